@@ -28,15 +28,15 @@ func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
 		}
 		g.Clear(key)
 	}
-	if len(g.pending) != 0 {
-		t.Errorf("%d keys are remembered", len(g.pending))
+	if len(g.pendingByKey) != 0 {
+		t.Errorf("%d keys are remembered", len(g.pendingByKey))
 	}
 }
 
 // What only the inside can see: what is remembered of keys that run by themselves,
 // and of what they wrote, is bounded, whatever becomes of their objects.
 func TestHotLoopStateIsBounded(t *testing.T) {
-	var l loopDetector
+	var l hotLoopDetector
 	var e recentWrites
 	now := time.Now()
 	for i := range 10_000 {
@@ -45,10 +45,10 @@ func TestHotLoopStateIsBounded(t *testing.T) {
 		l.recordReconcile(key, true, now)
 		e.record(key, strconv.Itoa(i))
 	}
-	if len(l.streaks) > 2*minPruneSize { // a thousand of them are of the last ten seconds
-		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minPruneSize)
+	if len(l.streaks) > 2*minStreaksToPrune { // a thousand of them are of the last ten seconds
+		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minStreaksToPrune)
 	}
-	if len(e.versionsByKey) > maxRecentKeys || len(e.order) > maxRecentKeys {
+	if len(e.versionsByKey) > maxRecentKeys || len(e.insertionOrder) > maxRecentKeys {
 		t.Errorf("writes of %d keys, want at most %d", len(e.versionsByKey), maxRecentKeys)
 	}
 	last := types.NamespacedName{Name: "9999"}

@@ -23,7 +23,7 @@ func SetCondition(conditions *[]metav1.Condition, c metav1.Condition) (changed b
 	}
 	c.LastTransitionTime = metav1.NewTime(c.LastTransitionTime.Truncate(time.Second))
 	if existing := meta.FindStatusCondition(*conditions, c.Type); existing != nil && existing.LastTransitionTime.IsZero() {
-		existing.LastTransitionTime, changed = c.LastTransitionTime, true // The API server requires it.
+		existing.LastTransitionTime, changed = c.LastTransitionTime, true // The API server requires this field.
 	}
 	return meta.SetStatusCondition(conditions, c) || changed, nil
 }

@@ -13,11 +13,12 @@ type PoolConfig struct {
 	// DrainTimeout is how long reconciles in flight may continue after Run's context ends. Negative
 	// interrupts them immediately. Default: 25s, within a pod's 30s grace period.
 	DrainTimeout time.Duration
-	// Sources must all be synced before the first reconcile.
+	// Sources lists the caches that must be synced before the first reconcile.
 	Sources []Source
 	// Gate delays a reconcile until the caches reflect the key's own writes. It is optional.
 	Gate *Gate
-	// GateTimeout limits each wait at the Gate. Default: 10s.
+	// GateTimeout limits how long a worker waits for the caches to reflect a key's writes. Default:
+	// 10s.
 	GateTimeout time.Duration
 	// Trouble reports whether an error comes from an unhealthy API server, and returns its
 	// Retry-After. Default: ServerTrouble.
@@ -25,8 +26,8 @@ type PoolConfig struct {
 	// TroubleCeiling is the maximum backoff after a server error or a Gate timeout, so that keys
 	// recover soon after a long outage. Default: 30s.
 	TroubleCeiling time.Duration
-	// ReleaseGap is the minimum interval between keys that leave their backoff early after the API
-	// server recovers. Default: 4ms, or 500 keys in two seconds.
+	// ReleaseGap spaces out the early retries after the API server recovers from an outage.
+	// Default: 4ms, or 500 keys in two seconds.
 	ReleaseGap time.Duration
 	// Trace holds optional hooks for metrics and debugging.
 	Trace Trace

@@ -23,9 +23,9 @@ type Cache interface {
 	Rewinds() int
 }
 
-// maxStaleWaits is the number of consecutive timeouts after which the Gate stops waiting and marks
-// the key InDoubt. A hung watch is detected sooner, so the cause is unknown by then.
-const maxStaleWaits = 3
+// maxCacheWaitTimeouts is how many waits for a cache may time out in a row. The Gate then stops
+// waiting and marks the key InDoubt, so that the reconcile reads from the API server.
+const maxCacheWaitTimeouts = 3
 
 // Gate provides read-your-writes consistency (KEP-5647). It delays a key's reconcile until the
 // caches reflect the writes of its previous reconcile. Without it, a worker that is faster than the
@@ -37,28 +37,28 @@ const maxStaleWaits = 3
 //
 // A Gate is safe for concurrent use.
 type Gate struct {
-	mu      sync.Mutex
-	pending map[types.NamespacedName]*pendingWrites
-	recent  recentWrites
+	mu           sync.Mutex
+	pendingByKey map[types.NamespacedName]*pendingWrites
+	recentWrites recentWrites
 }
 
-// pendingWrites holds the writes of one key that the caches have not shown yet. It is deleted when
-// it has no writes and the key is not InDoubt.
+// pendingWrites holds the writes of one key that have not reached the caches yet. It is deleted
+// when it has no writes and the key is not InDoubt.
 type pendingWrites struct {
-	writes   []write // the latest write for each cache
-	timeouts int     // consecutive waits that timed out
-	inDoubt  bool
+	writes              []pendingWrite // the latest write for each cache
+	consecutiveTimeouts int            // consecutive waits that timed out
+	cacheUntrusted      bool
 }
 
-type write struct {
+type pendingWrite struct {
 	cache           Cache
 	resourceVersion string
-	rewinds         int // Cache.Rewinds at the time of the write
+	serverRollbacks int // value of Cache.Rewinds at the time of the write
 }
 
 // NewGate returns a Gate with no pending writes.
 func NewGate() *Gate {
-	return &Gate{pending: map[types.NamespacedName]*pendingWrites{}}
+	return &Gate{pendingByKey: map[types.NamespacedName]*pendingWrites{}}
 }
 
 // Wrote records that a write for key returned resourceVersion and will appear in cache. An empty
@@ -69,16 +69,17 @@ func (g *Gate) Wrote(key types.NamespacedName, cache Cache, resourceVersion stri
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.recent.record(key, resourceVersion)
-	pending := g.pendingLocked(key)
-	w := write{cache, resourceVersion, cache.Rewinds()}
-	i := slices.IndexFunc(pending.writes, func(w write) bool { return w.cache == cache })
+	g.recentWrites.record(key, resourceVersion)
+	pending := g.getOrCreatePendingLocked(key)
+	w := pendingWrite{cache, resourceVersion, cache.Rewinds()}
+	i := slices.IndexFunc(pending.writes, func(w pendingWrite) bool { return w.cache == cache })
 	if i < 0 {
 		pending.writes = append(pending.writes, w)
 		return
 	}
-	if pending.writes[i].rewinds != w.rewinds { // The earlier write may be lost.
-		pending.inDoubt = true
+	if pending.writes[i].serverRollbacks != w.serverRollbacks {
+		// The server was rolled back, so the earlier write may be lost.
+		pending.cacheUntrusted = true
 	}
 	if w.newerThan(pending.writes[i]) {
 		pending.writes[i] = w
@@ -87,34 +88,34 @@ func (g *Gate) Wrote(key types.NamespacedName, cache Cache, resourceVersion stri
 
 // newerThan reports whether w is newer than other. If their resourceVersions are not comparable, it
 // returns true, because w was recorded later.
-func (w write) newerThan(other write) bool {
+func (w pendingWrite) newerThan(other pendingWrite) bool {
 	order, err := resourceversion.CompareResourceVersion(w.resourceVersion, other.resourceVersion)
-	return err != nil || order > 0 || w.rewinds != other.rewinds
+	return err != nil || order > 0 || w.serverRollbacks != other.serverRollbacks
 }
 
-// Doubt records that the outcome of a write for key is unknown, because the response was lost. The
-// write may appear in the cache at any time, or never.
+// Doubt marks the caches as untrusted for key. Call it when the response to a write was lost,
+// because that write may appear in the cache at any time, or never.
 func (g *Gate) Doubt(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.pendingLocked(key).inDoubt = true
+	g.getOrCreatePendingLocked(key).cacheUntrusted = true
 }
 
-// InDoubt reports whether the caches are untrusted for key, even after Wait.
+// InDoubt reports whether the caches may be missing a write for key, even after Wait has returned.
 func (g *Gate) InDoubt(key types.NamespacedName) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pending := g.pending[key]
-	return pending != nil && pending.inDoubt
+	pending := g.pendingByKey[key]
+	return pending != nil && pending.cacheUntrusted
 }
 
 // Clear marks the caches as trusted for key again. Call it after reading from the API server.
 func (g *Gate) Clear(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if pending := g.pending[key]; pending != nil {
-		pending.inDoubt = false
-		g.pruneLocked(key, pending)
+	if pending := g.pendingByKey[key]; pending != nil {
+		pending.cacheUntrusted = false
+		g.cleanUpKeyLocked(key, pending)
 	}
 }
 
@@ -122,29 +123,29 @@ func (g *Gate) Clear(key types.NamespacedName) {
 func (g *Gate) Drop(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	delete(g.pending, key)
-	g.recent.take(key)
+	delete(g.pendingByKey, key)
+	g.recentWrites.take(key)
 }
 
 // takeRecentWrites returns the resourceVersions written for key since the previous call.
 func (g *Gate) takeRecentWrites(key types.NamespacedName) []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.recent.take(key)
+	return g.recentWrites.take(key)
 }
 
 func (g *Gate) hasRecentWrites(key types.NamespacedName) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.recent.versionsByKey[key]) > 0
+	return len(g.recentWrites.versionsByKey[key]) > 0
 }
 
 // Wait blocks until every cache reflects the last write for key. It returns a *StaleError if ctx
-// ends first, and the third such error in a row marks the key InDoubt. If the server was rolled
-// back or a cache cannot confirm the write, Wait marks the key InDoubt and does not block.
+// ends first. The third such error in a row marks the key InDoubt. If the server was rolled back or
+// a cache cannot confirm the write, Wait marks the key InDoubt and does not block.
 func (g *Gate) Wait(ctx context.Context, key types.NamespacedName) error {
-	for _, w := range g.unobservedWrites(key) {
-		if w.cache.Rewinds() != w.rewinds {
+	for _, w := range g.writesNotYetCached(key) {
+		if w.cache.Rewinds() != w.serverRollbacks {
 			g.abandonWrite(key, w)
 			continue
 		}
@@ -175,31 +176,31 @@ func (e *StaleError) Error() string {
 
 func (e *StaleError) Unwrap() error { return e.Err }
 
-func (g *Gate) pendingLocked(key types.NamespacedName) *pendingWrites {
-	pending := g.pending[key]
+func (g *Gate) getOrCreatePendingLocked(key types.NamespacedName) *pendingWrites {
+	pending := g.pendingByKey[key]
 	if pending == nil {
 		pending = &pendingWrites{}
-		g.pending[key] = pending
+		g.pendingByKey[key] = pending
 	}
 	return pending
 }
 
-// pruneLocked resets the timeout count once no write is pending. It also deletes the key unless the
-// key is InDoubt.
-func (g *Gate) pruneLocked(key types.NamespacedName, pending *pendingWrites) {
+// cleanUpKeyLocked resets the timeout count of a key that has no pending writes. It also deletes
+// the key's state, unless the key is InDoubt.
+func (g *Gate) cleanUpKeyLocked(key types.NamespacedName, pending *pendingWrites) {
 	if len(pending.writes) > 0 {
 		return
 	}
-	pending.timeouts = 0
-	if !pending.inDoubt {
-		delete(g.pending, key)
+	pending.consecutiveTimeouts = 0
+	if !pending.cacheUntrusted {
+		delete(g.pendingByKey, key)
 	}
 }
 
-func (g *Gate) unobservedWrites(key types.NamespacedName) []write {
+func (g *Gate) writesNotYetCached(key types.NamespacedName) []pendingWrite {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pending := g.pending[key]
+	pending := g.pendingByKey[key]
 	if pending == nil {
 		return nil
 	}
@@ -207,19 +208,19 @@ func (g *Gate) unobservedWrites(key types.NamespacedName) []write {
 }
 
 // removeWrite stops waiting for w. A newer write that has replaced w stays pending.
-func (g *Gate) removeWrite(key types.NamespacedName, w write) {
+func (g *Gate) removeWrite(key types.NamespacedName, w pendingWrite) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pending := g.pending[key]
+	pending := g.pendingByKey[key]
 	if pending == nil {
 		return
 	}
-	pending.writes = slices.DeleteFunc(pending.writes, func(other write) bool { return other == w })
-	g.pruneLocked(key, pending)
+	pending.writes = slices.DeleteFunc(pending.writes, func(other pendingWrite) bool { return other == w })
+	g.cleanUpKeyLocked(key, pending)
 }
 
-// abandonWrite stops waiting for w and marks the key InDoubt.
-func (g *Gate) abandonWrite(key types.NamespacedName, w write) {
+// abandonWrite stops waiting for w and marks the caches as untrusted for key.
+func (g *Gate) abandonWrite(key types.NamespacedName, w pendingWrite) {
 	g.Doubt(key)
 	g.removeWrite(key, w)
 }
@@ -227,19 +228,19 @@ func (g *Gate) abandonWrite(key types.NamespacedName, w write) {
 func (g *Gate) recordTimeout(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pending := g.pending[key]
+	pending := g.pendingByKey[key]
 	if pending == nil {
 		return
 	}
-	pending.timeouts++
-	if pending.timeouts >= maxStaleWaits {
-		*pending = pendingWrites{inDoubt: true}
+	pending.consecutiveTimeouts++
+	if pending.consecutiveTimeouts >= maxCacheWaitTimeouts {
+		*pending = pendingWrites{cacheUntrusted: true}
 	}
 }
 
-// waitForOwnWrites reports whether the caches reflect the key's own writes. After GateTimeout it
-// enqueues the key with a backoff to free the worker. Shutdown ends the wait without a retry,
-// because the next process reconciles the key.
+// waitForOwnWrites waits until the caches reflect the key's own writes, and reports whether they
+// do. After GateTimeout it requeues the key with a backoff to free the worker. On shutdown it does
+// not requeue, because the next process reconciles every key.
 func (p *Pool) waitForOwnWrites(stopCtx context.Context, log klog.Logger, key types.NamespacedName) bool {
 	ctx, cancel := context.WithTimeout(stopCtx, p.cfg.GateTimeout)
 	defer cancel()
@@ -251,7 +252,7 @@ func (p *Pool) waitForOwnWrites(stopCtx context.Context, log klog.Logger, key ty
 	if stopCtx.Err() != nil {
 		return false
 	}
-	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.cause("stale"))
+	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.newCause("stale"))
 	log.Info("Reconcile postponed until the cache shows the key's own writes", "err", err)
 	if f := p.cfg.Trace.OnStaleWait; f != nil {
 		f(key, time.Since(start), err)

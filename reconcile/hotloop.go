@@ -17,7 +17,7 @@ import (
 // A key is in a hot loop if it keeps triggering itself, through RequeueAfter or its own writes. The
 // rate limiter does not see this, because nothing fails. After hotLoopThreshold such reconciles,
 // less than hotLoopInterval apart on average, the pool throttles the key with an exponential delay.
-// The maximum is low because non-urgent events also wait.
+// hotLoopMaxDelay is short because the delay also holds back ordinary watch events.
 const (
 	hotLoopThreshold = 10
 	hotLoopInterval  = time.Second
@@ -47,7 +47,8 @@ const (
 type Alarm struct {
 	Key  types.NamespacedName
 	Kind AlarmKind
-	// Since is when the first of the consecutive reconciles completed. Runs counts them.
+	// Since is when the first looping or panicking reconcile completed. Runs counts those
+	// reconciles.
 	Since time.Time
 	Runs  int
 	// Delay is the most recent throttling delay, and Until is when it ends.
@@ -57,106 +58,106 @@ type Alarm struct {
 	Err error
 }
 
-// loopDetector tracks the keys that trigger themselves or panic repeatedly.
-type loopDetector struct {
+// hotLoopDetector tracks the keys that trigger themselves or panic repeatedly.
+type hotLoopDetector struct {
 	mu            sync.Mutex
-	streaks       map[types.NamespacedName]*streak
-	pruneAt       int // map size at which expired streaks are deleted
+	streaks       map[types.NamespacedName]*reconcileStreak
+	pruneAtSize   int // map size at which expired streaks are deleted
 	throttleCount uint64
 }
 
-// streak counts the consecutive self-triggered or panicking reconciles of one key.
-type streak struct {
-	selfTriggered, panics    int
-	startedAt, lastReconcile time.Time
-	delay                    time.Duration // zero if the key is not throttled
-	lastPanic                error
+// reconcileStreak counts the consecutive self-triggered or panicking reconciles of one key.
+type reconcileStreak struct {
+	selfTriggeredCount, panicCount int
+	startedAt, lastReconcileAt     time.Time
+	throttleDelay                  time.Duration // zero if the key is not throttled
+	lastPanic                      error
 }
 
-// minPruneSize is the smallest map size at which expired streaks are deleted. Most of them belong
-// to deleted objects.
-const minPruneSize = 1024
+// minStreaksToPrune is the smallest map size at which expired streaks are deleted. Most expired
+// streaks belong to deleted objects.
+const minStreaksToPrune = 1024
 
-func (l *loopDetector) streakLocked(key types.NamespacedName, now time.Time) *streak {
+func (l *hotLoopDetector) getOrCreateStreakLocked(key types.NamespacedName, now time.Time) *reconcileStreak {
 	s := l.streaks[key]
 	if s != nil {
 		return s
 	}
 	if l.streaks == nil {
-		l.streaks = map[types.NamespacedName]*streak{}
+		l.streaks = map[types.NamespacedName]*reconcileStreak{}
 	}
-	if len(l.streaks) >= max(l.pruneAt, minPruneSize) {
-		maps.DeleteFunc(l.streaks, func(_ types.NamespacedName, s *streak) bool { return s.expired(now) })
-		l.pruneAt = 2 * len(l.streaks)
+	if len(l.streaks) >= max(l.pruneAtSize, minStreaksToPrune) {
+		maps.DeleteFunc(l.streaks, func(_ types.NamespacedName, s *reconcileStreak) bool { return s.expired(now) })
+		l.pruneAtSize = 2 * len(l.streaks)
 	}
-	s = &streak{startedAt: now}
+	s = &reconcileStreak{startedAt: now}
 	l.streaks[key] = s
 	return s
 }
 
 // expired reports whether the key has been inactive long enough to discard the streak.
-func (s *streak) expired(now time.Time) bool {
-	idle := now.Sub(s.lastReconcile)
-	return idle > 2*panicMaxDelay || s.delay == 0 && idle > hotLoopThreshold*hotLoopInterval
+func (s *reconcileStreak) expired(now time.Time) bool {
+	idle := now.Sub(s.lastReconcileAt)
+	return idle > 2*panicMaxDelay || s.throttleDelay == 0 && idle > hotLoopThreshold*hotLoopInterval
 }
 
 // recordReconcile counts a reconcile and returns the throttling delay, or zero if the key is not in
 // a hot loop.
-func (l *loopDetector) recordReconcile(key types.NamespacedName, selfTriggered bool, now time.Time) time.Duration {
+func (l *hotLoopDetector) recordReconcile(key types.NamespacedName, selfTriggered bool, now time.Time) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !selfTriggered {
 		delete(l.streaks, key)
 		return 0
 	}
-	s := l.streakLocked(key, now)
-	s.selfTriggered, s.panics, s.lastReconcile, s.lastPanic = s.selfTriggered+1, 0, now, nil
-	if s.selfTriggered < hotLoopThreshold || s.delay == 0 && now.Sub(s.startedAt) >= time.Duration(s.selfTriggered-1)*hotLoopInterval {
+	s := l.getOrCreateStreakLocked(key, now)
+	s.selfTriggeredCount, s.panicCount, s.lastReconcileAt, s.lastPanic = s.selfTriggeredCount+1, 0, now, nil
+	if s.selfTriggeredCount < hotLoopThreshold || s.throttleDelay == 0 && now.Sub(s.startedAt) >= time.Duration(s.selfTriggeredCount-1)*hotLoopInterval {
 		return 0
 	}
-	s.delay = min(max(2*s.delay, hotLoopBaseDelay), hotLoopMaxDelay)
-	return s.delay
+	s.throttleDelay = min(max(2*s.throttleDelay, hotLoopBaseDelay), hotLoopMaxDelay)
+	return s.throttleDelay
 }
 
 // recordPanic counts a panic and returns the minimum backoff for the key.
-func (l *loopDetector) recordPanic(key types.NamespacedName, err error, now time.Time) time.Duration {
+func (l *hotLoopDetector) recordPanic(key types.NamespacedName, err error, now time.Time) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := l.streakLocked(key, now)
-	if s.panics == 0 {
-		*s = streak{startedAt: now}
+	s := l.getOrCreateStreakLocked(key, now)
+	if s.panicCount == 0 {
+		*s = reconcileStreak{startedAt: now}
 	}
-	s.panics, s.lastReconcile, s.lastPanic = s.panics+1, now, err
-	if s.panics < panicThreshold {
+	s.panicCount, s.lastReconcileAt, s.lastPanic = s.panicCount+1, now, err
+	if s.panicCount < panicThreshold {
 		return 0
 	}
-	s.delay = min(max(2*s.delay, panicBaseDelay), panicMaxDelay)
-	return s.delay
+	s.throttleDelay = min(max(2*s.throttleDelay, panicBaseDelay), panicMaxDelay)
+	return s.throttleDelay
 }
 
-func (l *loopDetector) forget(key types.NamespacedName) {
+func (l *hotLoopDetector) forget(key types.NamespacedName) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.streaks, key)
 }
 
-func (l *loopDetector) countThrottle() {
+func (l *hotLoopDetector) countThrottle() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.throttleCount++
 }
 
-func (l *loopDetector) alarms() []Alarm {
+func (l *hotLoopDetector) alarms() []Alarm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var alarms []Alarm
 	for key, s := range l.streaks {
-		if s.delay == 0 {
+		if s.throttleDelay == 0 {
 			continue
 		}
-		a := Alarm{Key: key, Kind: HotLoop, Since: s.startedAt, Runs: s.selfTriggered, Delay: s.delay, Until: s.lastReconcile.Add(s.delay), Err: s.lastPanic}
-		if s.panics > 0 {
-			a.Kind, a.Runs = Poison, s.panics
+		a := Alarm{Key: key, Kind: HotLoop, Since: s.startedAt, Runs: s.selfTriggeredCount, Delay: s.throttleDelay, Until: s.lastReconcileAt.Add(s.throttleDelay), Err: s.lastPanic}
+		if s.panicCount > 0 {
+			a.Kind, a.Runs = Poison, s.panicCount
 		}
 		alarms = append(alarms, a)
 	}
@@ -168,20 +169,20 @@ func (l *loopDetector) alarms() []Alarm {
 
 // Alarms returns the keys that are throttled for a hot loop or repeated panics, oldest first. It is
 // safe for concurrent use.
-func (p *Pool) Alarms() []Alarm { return p.loopDetector.alarms() }
+func (p *Pool) Alarms() []Alarm { return p.hotLoopDetector.alarms() }
 
 // Damped returns how many times the pool has throttled a key in a hot loop.
 func (p *Pool) Damped() uint64 {
-	p.loopDetector.mu.Lock()
-	defer p.loopDetector.mu.Unlock()
-	return p.loopDetector.throttleCount
+	p.hotLoopDetector.mu.Lock()
+	defer p.hotLoopDetector.mu.Unlock()
+	return p.hotLoopDetector.throttleCount
 }
 
-// isSelfTriggered reports whether every cause is a requeue or a write from the key's previous
-// reconcile. Retries do not count, because they already back off.
+// isSelfTriggered reports whether the key was enqueued only by its previous reconcile, through a
+// requeue or a write. Retries after an error do not count, because they already back off.
 func (p *Pool) isSelfTriggered(causes []workqueue.Cause, ownWrites []string) bool {
 	for _, c := range causes {
-		requeued := c.Source == p.name && (c.Event == eventRequeueAfter || c.Event == eventHeldBack)
+		requeued := c.Source == p.name && (c.Event == eventRequeueAfter || c.Event == eventThrottled)
 		if !requeued && !isOwnWrite(c, ownWrites) {
 			return false
 		}
@@ -197,26 +198,26 @@ func isOwnWrite(c workqueue.Cause, ownWrites []string) bool {
 func (p *Pool) throttleHotLoop(log klog.Logger, done Reconciled, selfTriggered bool) bool {
 	panicErr := (*PanicError)(nil)
 	switch {
-	case errors.As(done.Err, &panicErr): // retryAfterError counts panics.
+	case errors.As(done.Err, &panicErr): // Panics are throttled by retryAfterError instead.
 		return false
 	case done.Outcome == RequeuedAfter, done.Outcome == Succeeded && p.cfg.Gate.hasRecentWrites(done.Key):
 	default:
-		p.loopDetector.forget(done.Key)
+		p.hotLoopDetector.forget(done.Key)
 		return false
 	}
-	delay := p.loopDetector.recordReconcile(done.Key, selfTriggered, time.Now())
+	delay := p.hotLoopDetector.recordReconcile(done.Key, selfTriggered, time.Now())
 	if delay <= done.Result.RequeueAfter || delay == 0 {
 		return false
 	}
 	p.queue.Forget(done.Key)
-	p.queue.HoldBack(done.Key, delay, p.cause(eventHeldBack))
-	p.loopDetector.countThrottle()
+	p.queue.HoldBack(done.Key, delay, p.newCause(eventThrottled))
+	p.hotLoopDetector.countThrottle()
 	log.Info("Hot loop detected; throttling the key", "delay", delay, "causes", formatCauses(done.Causes), "result", done.Result)
 	return true
 }
 
-// Cause events for a key that enqueues itself.
+// Values of Cause.Event for a key that enqueues itself.
 const (
 	eventRequeueAfter = "requeue-after"
-	eventHeldBack     = "held-back"
+	eventThrottled    = "held-back"
 )

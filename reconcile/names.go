@@ -2,7 +2,7 @@ package reconcile
 
 import "millrace/reconcile/internal/pure"
 
-// MaxName is the maximum length of a label value, and so of a name that is used as one.
+// MaxName is the maximum length of a child's name. The name must fit in a label value.
 const MaxName = pure.MaxName
 
 // ChildName returns parent+suffix, shortened with a hash if it exceeds MaxName. The result is

@@ -6,12 +6,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// recentWrites holds the resourceVersions that each key's last reconcile wrote, so that the pool
-// can recognize a reconcile triggered only by those writes. At maxRecentKeys keys it drops the
-// older half, which at worst delays the detection of a hot loop.
+// recentWrites holds the resourceVersions that each key's last reconcile wrote. The pool uses them
+// to recognize a reconcile that was triggered only by its own writes. When maxRecentKeys is
+// reached, the older half of the keys is dropped. At worst, a hot loop is then detected later.
 type recentWrites struct {
-	versionsByKey map[types.NamespacedName][]string
-	order         []types.NamespacedName // insertion order; may contain removed or repeated keys
+	versionsByKey  map[types.NamespacedName][]string
+	insertionOrder []types.NamespacedName // insertion order; may contain removed or repeated keys
 }
 
 const (
@@ -30,7 +30,7 @@ func (e *recentWrites) record(key types.NamespacedName, resourceVersion string) 
 	}
 	if !known {
 		e.evictIfFull()
-		e.order = append(e.order, key)
+		e.insertionOrder = append(e.insertionOrder, key)
 	}
 	if len(versions) == maxWritesPerKey {
 		versions = slices.Delete(versions, 0, 1)
@@ -39,16 +39,16 @@ func (e *recentWrites) record(key types.NamespacedName, resourceVersion string) 
 }
 
 func (e *recentWrites) evictIfFull() {
-	if len(e.order) < maxRecentKeys {
+	if len(e.insertionOrder) < maxRecentKeys {
 		return
 	}
-	for _, key := range e.order[:maxRecentKeys/2] {
+	for _, key := range e.insertionOrder[:maxRecentKeys/2] {
 		delete(e.versionsByKey, key)
 	}
-	e.order = slices.Delete(e.order, 0, maxRecentKeys/2)
+	e.insertionOrder = slices.Delete(e.insertionOrder, 0, maxRecentKeys/2)
 }
 
-// take returns and removes the writes of key.
+// take returns the resourceVersions recorded for key and removes them.
 func (e *recentWrites) take(key types.NamespacedName) []string {
 	versions := e.versionsByKey[key]
 	delete(e.versionsByKey, key)

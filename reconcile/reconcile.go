@@ -14,17 +14,17 @@ import (
 
 // Pool runs the workers that reconcile the keys of one queue.
 type Pool struct {
-	name         string
-	queue        *workqueue.Queue[types.NamespacedName]
-	fn           Func
-	cfg          PoolConfig
-	loopDetector loopDetector
+	name            string
+	queue           *workqueue.Queue[types.NamespacedName]
+	reconcileFunc   Func
+	cfg             PoolConfig
+	hotLoopDetector hotLoopDetector
 }
 
 // NewPool returns a pool without starting it. The name appears in logs and errors. The pool must be
 // the queue's only consumer.
 func NewPool(name string, q *workqueue.Queue[types.NamespacedName], fn Func, cfg PoolConfig) *Pool {
-	return &Pool{name: name, queue: q, fn: fn, cfg: cfg.withDefaults()}
+	return &Pool{name: name, queue: q, reconcileFunc: fn, cfg: cfg.withDefaults()}
 }
 
 // Workers returns the maximum number of concurrent reconciles.
@@ -73,12 +73,12 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 	if !p.waitForOwnWrites(stopCtx, log, key) {
 		return
 	}
-	p.cfg.Trace.started(key)
-	ctx := klog.NewContext(context.WithValue(workCtx, causesKey{}, causes), log)
+	p.cfg.Trace.callOnStart(key)
+	ctx := klog.NewContext(context.WithValue(workCtx, causesContextKey{}, causes), log)
 	selfTriggered := p.isSelfTriggered(causes, p.cfg.Gate.takeRecentWrites(key))
 
 	start := time.Now()
-	result, err := p.callFunc(ctx, key)
+	result, err := p.invokeReconciler(ctx, key)
 	done := Reconciled{
 		Key: key, Outcome: classifyOutcome(result, err), Result: result, Err: err,
 		Took: time.Since(start), Causes: causes,
@@ -88,26 +88,26 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 		p.requeue(done)
 	}
 	p.logResult(log, done)
-	p.cfg.Trace.finished(done)
+	p.cfg.Trace.callOnReconcile(done)
 }
 
-// requeue schedules the key's next reconcile according to the outcome.
+// requeue schedules the key's next reconcile according to the result of the completed one.
 func (p *Pool) requeue(done Reconciled) {
 	switch done.Outcome {
 	case Succeeded, FailedForGood:
 		p.queue.Forget(done.Key)
 	case RequeuedAfter:
 		p.queue.Forget(done.Key)
-		p.queue.AddAfter(done.Key, done.Result.RequeueAfter, p.cause(eventRequeueAfter))
+		p.queue.AddAfter(done.Key, done.Result.RequeueAfter, p.newCause(eventRequeueAfter))
 	case Requeued:
 		p.retryWithShortBackoff(done.Key, "requeue")
 	case Failed:
 		p.retryAfterError(done.Key, done.Err)
 		return
 	}
-	p.releaseIfServerResponded(done.Err)
+	p.endBackoffsIfServerResponded(done.Err)
 }
 
-func (p *Pool) cause(event string) workqueue.Cause {
+func (p *Pool) newCause(event string) workqueue.Cause {
 	return workqueue.Cause{Source: p.name, Event: event}
 }

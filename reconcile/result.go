@@ -23,8 +23,8 @@ type Result struct {
 	// Requeue retries with an exponential backoff from 100ms to 5s.
 	Requeue bool
 	// RequeueAfter reconciles the key again after this duration, unless an event comes first. It
-	// takes precedence over Requeue. A negative value is a deadline that has already passed. It
-	// acts like Requeue, which neither loses the reconcile nor hot-loops.
+	// takes precedence over Requeue. A negative value, such as the time until a missed deadline,
+	// acts like Requeue, so the key is retried without a hot loop.
 	RequeueAfter time.Duration
 }
 
@@ -51,17 +51,18 @@ func (e *terminalError) Unwrap() error { return e.err }
 // Outcome classifies a completed reconcile.
 type Outcome string
 
-// The outcomes. They are metric label values, and all but FailedForGood match controller-runtime's.
+// The values of Outcome are used as metric labels. All but FailedForGood match
+// controller-runtime's.
 const (
-	// Succeeded means a zero Result and no error.
+	// Succeeded means that the reconcile returned a zero Result and no error.
 	Succeeded Outcome = "success"
-	// RequeuedAfter means a positive Result.RequeueAfter and no error.
+	// RequeuedAfter means that the reconcile returned a positive RequeueAfter and no error.
 	RequeuedAfter Outcome = "requeue_after"
-	// Requeued means Result.Requeue or a negative Result.RequeueAfter, and no error.
+	// Requeued means that the reconcile returned Requeue or a negative RequeueAfter, and no error.
 	Requeued Outcome = "requeue"
-	// Failed means an error, a panic or a timeout. The key is retried with a backoff.
+	// Failed means that the reconcile returned an error, panicked or timed out. The key is retried.
 	Failed Outcome = "error"
-	// FailedForGood means a Terminal error. The key is not retried.
+	// FailedForGood means that the reconcile returned a Terminal error. The key is not retried.
 	FailedForGood Outcome = "terminal_error"
 )
 
@@ -83,8 +84,8 @@ func classifyOutcome(result Result, err error) Outcome {
 // Causes returns the reasons why the current reconcile was enqueued. The slice is valid only until
 // the reconcile returns.
 func Causes(ctx context.Context) []workqueue.Cause {
-	causes, _ := ctx.Value(causesKey{}).([]workqueue.Cause)
+	causes, _ := ctx.Value(causesContextKey{}).([]workqueue.Cause)
 	return causes
 }
 
-type causesKey struct{}
+type causesContextKey struct{}

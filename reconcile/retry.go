@@ -39,39 +39,39 @@ func ServerTrouble(err error) (retryAfter time.Duration, serverError bool) {
 // retryAfterError enqueues a failed key with the backoff that suits its error.
 func (p *Pool) retryAfterError(key types.NamespacedName, err error) {
 	if panicErr := (*PanicError)(nil); errors.As(err, &panicErr) {
-		atLeast := p.loopDetector.recordPanic(key, err, time.Now())
-		p.queue.AddRateLimitedWithin(key, atLeast, math.MaxInt64, p.cause("retry"))
+		atLeast := p.hotLoopDetector.recordPanic(key, err, time.Now())
+		p.queue.AddRateLimitedWithin(key, atLeast, math.MaxInt64, p.newCause("retry"))
 		return
 	}
 	retryAfter, serverError := p.cfg.Trouble(err)
 	switch {
 	case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-		// A missing permission is not granted within milliseconds, so start at one second.
-		// Treat it as a server error so that the key recovers soon after the fix.
-		p.queue.AddTroubled(key, p.exponentialDelay(key, time.Second, p.cfg.TroubleCeiling), p.cfg.TroubleCeiling, p.cause("retry"))
+		// Start the backoff at one second, because an RBAC fix takes longer than milliseconds. Cap
+		// the backoff as for a server error, so that the key recovers soon after the fix.
+		p.queue.AddTroubled(key, p.exponentialDelay(key, time.Second, p.cfg.TroubleCeiling), p.cfg.TroubleCeiling, p.newCause("retry"))
 		return
 	case serverError:
-		p.queue.AddTroubled(key, retryAfter, p.cfg.TroubleCeiling, p.cause("retry"))
+		p.queue.AddTroubled(key, retryAfter, p.cfg.TroubleCeiling, p.newCause("retry"))
 		return
 	case apierrors.IsConflict(err):
 		p.retryWithShortBackoff(key, "retry")
 	default:
-		p.queue.AddRateLimited(key, p.cause("retry"))
+		p.queue.AddRateLimited(key, p.newCause("retry"))
 	}
-	p.releaseIfServerResponded(err)
+	p.endBackoffsIfServerResponded(err)
 }
 
 func (p *Pool) retryWithShortBackoff(key types.NamespacedName, event string) {
-	p.queue.AddRateLimitedWithin(key, p.exponentialDelay(key, conflictBaseDelay, conflictMaxDelay), conflictMaxDelay, p.cause(event))
+	p.queue.AddRateLimitedWithin(key, p.exponentialDelay(key, conflictBaseDelay, conflictMaxDelay), conflictMaxDelay, p.newCause(event))
 }
 
-// releaseIfServerResponded shortens the backoffs of other keys if a reconcile shows that the
-// API server is healthy. A successful reconcile counts even though it may have sent no
-// request, because a wrong guess costs only a few extra reconciles.
-func (p *Pool) releaseIfServerResponded(err error) {
+// endBackoffsIfServerResponded retries other failed keys early if err shows that the API server
+// responded. A nil err counts as a response, even though the reconcile may have sent no request. A
+// wrong guess costs only a few extra reconciles.
+func (p *Pool) endBackoffsIfServerResponded(err error) {
 	var status apierrors.APIStatus
 	if err == nil || errors.As(err, &status) {
-		p.queue.Release(releasesPerResponse, p.cfg.ReleaseGap)
+		p.queue.Release(earlyRetriesPerResponse, p.cfg.ReleaseGap)
 	}
 }
 
@@ -88,7 +88,7 @@ const conflictBaseDelay = 100 * time.Millisecond
 // conflict only means that another writer was faster.
 const conflictMaxDelay = 5 * time.Second
 
-// releasesPerResponse is how many keys leave their backoff early for each reconcile that reaches
-// the API server. Two gives exponential recovery, but adds little load if the server is still
-// unhealthy.
-const releasesPerResponse = 2
+// earlyRetriesPerResponse is how many keys leave their backoff early for each reconcile that
+// reaches the API server. With two, recovery speeds up exponentially, but a server that is still
+// unhealthy gets little extra load.
+const earlyRetriesPerResponse = 2

@@ -11,17 +11,17 @@ import (
 // resync. The zero value is empty and safe for concurrent use.
 type Settled struct {
 	mu    sync.Mutex
-	byKey map[types.NamespacedName]settledRun
+	byKey map[types.NamespacedName]completedRun
 }
 
-type settledRun struct {
+type completedRun struct {
 	resourceVersion string
-	absentChild     string
-	ignoredUID      types.UID
+	absentChildName string
+	ignoredChildUID types.UID
 }
 
-// Is reports whether key was marked settled at resourceVersion. It removes the key if the version
-// differs. Pass an empty version for a deleted object.
+// Is reports whether key was marked settled (needing no more work) at resourceVersion. It removes
+// the key if the version differs. Pass an empty version for a deleted object.
 func (s *Settled) Is(key types.NamespacedName, resourceVersion string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,32 +32,33 @@ func (s *Settled) Is(key types.NamespacedName, resourceVersion string) bool {
 	return ok && run.resourceVersion == resourceVersion
 }
 
-// Without returns the child name and UID that were passed to AddWithout for key, or empty values if
-// there are none.
+// Without returns the name of the missing child and the ignored UID that AddWithout recorded for
+// key. It returns empty values if there are none.
 func (s *Settled) Without(key types.NamespacedName) (name string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	run := s.byKey[key]
-	return run.absentChild, run.ignoredUID
+	return run.absentChildName, run.ignoredChildUID
 }
 
-// Add marks key as settled at resourceVersion.
+// Add records that the run needs no more work while it stays at resourceVersion.
 func (s *Settled) Add(key types.NamespacedName, resourceVersion string) {
 	s.AddWithout(key, resourceVersion, "", "")
 }
 
-// AddWithout marks key as settled at resourceVersion for as long as no child with the given name
-// appears, which a lagging cache may still deliver. A child with ignoredUID does not count.
+// AddWithout is like Add, for a run whose child absentChild is missing from the cache. A lagging
+// cache may still deliver that child. The run then needs work again, unless the child has
+// ignoredUID.
 func (s *Settled) AddWithout(key types.NamespacedName, resourceVersion, absentChild string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byKey == nil {
-		s.byKey = map[types.NamespacedName]settledRun{}
+		s.byKey = map[types.NamespacedName]completedRun{}
 	}
-	s.byKey[key] = settledRun{resourceVersion, absentChild, ignoredUID}
+	s.byKey[key] = completedRun{resourceVersion, absentChild, ignoredUID}
 }
 
-// Len returns the number of settled keys.
+// Len returns the number of runs that are recorded as needing no more work.
 func (s *Settled) Len() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

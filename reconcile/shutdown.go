@@ -10,8 +10,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// errDraining is the context cause of a reconcile that shutdown interrupts.
-var errDraining = errors.New("the drain timeout expired during shutdown")
+// errDrainTimeout is the context cause of a reconcile that shutdown interrupts.
+var errDrainTimeout = errors.New("the drain timeout expired during shutdown")
 
 // waitForWorkers returns when all workers have exited. It interrupts the reconciles that are
 // still running DrainTimeout after ctx is done.
@@ -34,7 +34,7 @@ func (p *Pool) waitForWorkers(ctx context.Context, workers *sync.WaitGroup, inte
 		return nil
 	case <-drainTimer.C:
 	}
-	interrupt(errDraining)
+	interrupt(errDrainTimeout)
 	<-exited
 	return fmt.Errorf("pool %s: reconciles in flight were interrupted %v after the stop", p.name, p.cfg.DrainTimeout)
 }

@@ -12,9 +12,9 @@ import (
 // are ignored.
 const MaxSkew = pure.MaxSkew
 
-// StartTime returns the start time for a run, in whole seconds. It is not earlier than created,
-// unless the clocks differ by more than MaxSkew. Timeouts use the local clock, so a start time far
-// in the future would delay them.
+// StartTime returns the start time for a run, in whole seconds: the later of now and created. If
+// created is more than MaxSkew ahead of now, it returns now. Timeouts use the local clock, so a
+// start time far in the future would delay them.
 func StartTime(now time.Time, created metav1.Time) *metav1.Time {
 	return pure.StartTime(now, created)
 }

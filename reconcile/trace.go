@@ -18,7 +18,8 @@ type Trace struct {
 	OnReconcile func(Reconciled)
 	// OnPanic is called when the Func panics. OnReconcile follows with a *PanicError.
 	OnPanic func(key types.NamespacedName, p *PanicError)
-	// OnStaleWait is called when a reconcile is postponed because the wait at the Gate timed out.
+	// OnStaleWait is called when a reconcile is postponed because a cache lags behind the key's
+	// writes.
 	OnStaleWait func(key types.NamespacedName, waited time.Duration, err error)
 }
 
@@ -41,19 +42,20 @@ type Reconciled struct {
 	// Err is nil unless Outcome is Failed or FailedForGood. It wraps ErrTimeout after a timeout and
 	// is a *PanicError after a panic.
 	Err error
-	// Took is the time spent in the Func, excluding the queue and the Gate.
+	// Took is the time spent in the Func. It excludes waiting in the queue and waiting for the
+	// caches.
 	Took time.Duration
 	// Causes is the slice that Causes(ctx) returned. It is valid only during the hook.
 	Causes []workqueue.Cause
 }
 
-func (t Trace) started(key types.NamespacedName) {
+func (t Trace) callOnStart(key types.NamespacedName) {
 	if t.OnStart != nil {
 		t.OnStart(key)
 	}
 }
 
-func (t Trace) finished(done Reconciled) {
+func (t Trace) callOnReconcile(done Reconciled) {
 	if t.OnReconcile != nil {
 		t.OnReconcile(done)
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// AddRateLimited counts a failure of key and enqueues it after the limiter's delay. Workers
-// call it before Done. If the key runs before the backoff ends, c is dropped.
+// AddRateLimited counts a failure of key and enqueues it after the limiter's delay. Workers call it
+// before Done. If the key is reconciled before the backoff ends, the cause c is dropped.
 func (q *Queue[K]) AddRateLimited(key K, c Cause) { q.addWithBackoff(key, 0, math.MaxInt64, false, &c) }
 
 // AddRateLimitedWithin is like AddRateLimited but clamps the delay to [atLeast, atMost]. If
@@ -24,7 +24,7 @@ func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, releasab
 		return
 	}
 	q.stats.Retries++
-	e := q.entryLocked(key, hash)
+	e := q.getOrCreateEntryLocked(key, hash)
 	delay := q.cfg.Limiter(int(e.failures), atMost)
 	if delay < atMost || e.failures == 0 {
 		q.setFailuresLocked(e, min(e.failures, math.MaxInt32-1)+1)
@@ -32,11 +32,11 @@ func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, releasab
 	delay = max(min(delay, atMost), atLeast, 0)
 	now := q.clock.nowLocked()
 	var activeFlags scheduleFlags
-	if e.active != nil {
-		activeFlags = e.active.flags
+	if e.activeReconcile != nil {
+		activeFlags = e.activeReconcile.flags
 	}
-	request := schedule{state: BackingOff, due: addSaturating(now, delay), flags: activeFlags & priorityFlags}
-	if releasable && activeFlags&flagReleased == 0 {
+	request := schedule{state: BackingOff, dueAt: addSaturating(now, delay), flags: activeFlags & priorityFlags}
+	if releasable && activeFlags&flagBackoffShortened == 0 {
 		request.retryAfter = encodeRetryAfter(now, atLeast)
 	}
 	q.enqueueLocked(e, request, c, now)
@@ -56,9 +56,9 @@ func (q *Queue[K]) Forget(key K) {
 	}
 }
 
-// Reset clears the failures, delay and backoff of key when its object was recreated with a
-// new UID. A ready or dirty key stays queued. Follow Reset with an Add, which is not
-// delayed even if the old object's reconcile is still in flight and fails.
+// Reset clears the failures, delay and backoff of key. Call it, and then Add, when the key's object
+// is recreated with a new UID. That Add is not delayed, even if a reconcile of the old object is
+// still in flight and fails. A ready or dirty key stays queued.
 func (q *Queue[K]) Reset(key K) {
 	hash := q.entries.hash(key)
 	q.mu.Lock()
@@ -71,8 +71,8 @@ func (q *Queue[K]) Reset(key K) {
 	if e.schedule.state != Ready {
 		q.cancelDelayLocked(e)
 	}
-	if e.active != nil {
-		e.active.keyReset = true
+	if e.activeReconcile != nil {
+		e.activeReconcile.keyWasReset = true
 	}
 	q.trimIdleLocked()
 }
@@ -89,12 +89,12 @@ func (q *Queue[K]) NumRequeues(key K) int {
 }
 
 // setFailuresLocked sets the failure count and moves an idle entry to the matching idle list.
-func (q *Queue[K]) setFailuresLocked(e *entry[K], failures int32) {
+func (q *Queue[K]) setFailuresLocked(e *keyEntry[K], failures int32) {
 	if e.failures == failures || e.state() != Idle {
 		e.failures = failures
 		return
 	}
-	q.idleList(e).remove(e)
+	q.idleListFor(e).remove(e)
 	e.failures = failures
-	q.idleList(e).push(e)
+	q.idleListFor(e).push(e)
 }

@@ -23,11 +23,11 @@ func TestNamespacesWithoutKeysAreRemoved(t *testing.T) {
 		}
 		q.Done(k)
 	}
-	if n := len(q.ready.namespaces); n > maxCachedIdle+maxPooled {
-		t.Errorf("%d tenants are kept, want at most %d", n, maxCachedIdle+maxPooled)
+	if n := len(q.ready.namespaces); n > maxCachedIdle+maxFreeListSize {
+		t.Errorf("%d tenants are kept, want at most %d", n, maxCachedIdle+maxFreeListSize)
 	}
-	if n := q.entries.size; n > maxCachedIdle+maxPooled {
-		t.Errorf("%d idle keys are kept, want at most %d", n, maxCachedIdle+maxPooled)
+	if n := q.entries.size; n > maxCachedIdle+maxFreeListSize {
+		t.Errorf("%d idle keys are kept, want at most %d", n, maxCachedIdle+maxFreeListSize)
 	}
 }
 
@@ -43,7 +43,7 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 		q.AddRateLimited("fails", Cause{})
 		q.ShutDown()
 		q.Done("fails")
-		if q.timer.timer.Stop() {
+		if q.delayTimer.timer.Stop() {
 			t.Error("the timer was running after ShutDown")
 		}
 	})
@@ -53,10 +53,10 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
-		for i := range 3 * promoteBatch {
+		for i := range 3 * maxPromotionsPerLock {
 			q.AddAfter(i, time.Second, Cause{})
 		}
-		q.timer.stop()
+		q.delayTimer.stop()
 		time.Sleep(2 * time.Second)
 		q.mu.Lock()
 		q.promoteDueLocked()
@@ -64,8 +64,8 @@ func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 		q.mu.Unlock()
 		time.Sleep(time.Second) // the alarm takes the rest
 		synctest.Wait()
-		if all := q.Len(); first != promoteBatch || all != 3*promoteBatch {
-			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, promoteBatch, 3*promoteBatch)
+		if all := q.Len(); first != maxPromotionsPerLock || all != 3*maxPromotionsPerLock {
+			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, maxPromotionsPerLock, 3*maxPromotionsPerLock)
 		}
 	})
 }
@@ -78,7 +78,7 @@ func TestExpiredDelayIsReportedBeforeTimerFires(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})
 		q.AddAfter("b", time.Second+1, Cause{Event: "requeue-after"})
-		q.timer.stop()
+		q.delayTimer.stop()
 		time.Sleep(time.Second)
 		for key, want := range map[string]string{"a": "[requeue-after update]", "b": "[update]"} {
 			q.Add(key, Cause{Event: "update"})
@@ -129,15 +129,15 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.Add("a", Cause{})
-		if _, _, err := q.Get(t.Context()); err != nil || q.timer.timer != nil {
-			t.Fatalf("Get: %v, timer: %v", err, q.timer.timer)
+		if _, _, err := q.Get(t.Context()); err != nil || q.delayTimer.timer != nil {
+			t.Fatalf("Get: %v, timer: %v", err, q.delayTimer.timer)
 		}
 		q.AddAfter("a", time.Second, Cause{})
 		q.Done("a")
 		q.Reset("a")
 		time.Sleep(time.Second) // it rings once, in vain
 		synctest.Wait()
-		if q.timer.armed {
+		if q.delayTimer.armed {
 			t.Error("the timer is set without a key to wait for")
 		}
 	})
@@ -184,20 +184,20 @@ func heapAlloc() int64 {
 // Causes that are all different are kept one by one; what is shared is bounded.
 func TestSharedCausesAreBounded(t *testing.T) {
 	q := New(Config[int]{})
-	for i := range 10 * maxSharedCauses {
+	for i := range 10 * maxInternedCauses {
 		q.AddAfter(i, time.Hour, Cause{Event: fmt.Sprint("event-", i)})
 		q.AddAfter(-1-i, time.Hour, Cause{Event: "update", Name: fmt.Sprint("pod-", i)})
 	}
-	for i := range 10 * maxSharedCauses {
+	for i := range 10 * maxInternedCauses {
 		if got, want := fmt.Sprint(q.Explain(i).Causes, q.Explain(-1-i).Causes), fmt.Sprintf("[event-%d] [update pod-%d]", i, i); got != want {
 			t.Errorf("causes = %s, want %s", got, want)
 		}
 	}
-	if n := len(q.causePool.shared); n != maxSharedCauses {
+	if n := len(q.causePool.internedNodes); n != maxInternedCauses {
 		t.Errorf("%d reasons are shared", n)
 	}
 	q.ShutDown()
-	if n := q.causePool.freeCount; n == 0 || n > maxPooled {
+	if n := q.causePool.freeNodeCount; n == 0 || n > maxFreeListSize {
 		t.Errorf("%d reasons are spare", n)
 	}
 }

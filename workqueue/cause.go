@@ -12,25 +12,25 @@ import (
 type Cause struct {
 	// Source is the resource ("pods") or stage ("reconcile") that enqueued the key.
 	Source string
-	// Event is create, update, delete, generic, initial or resync for a handler, and retry,
-	// requeue or requeue-after for a worker.
+	// Event is the kind of trigger. Event handlers use create, update, delete, generic, initial or
+	// resync. Workers use retry, requeue or requeue-after.
 	Event string
-	// Name is the object that changed, if it is not the key's own: a TaskRun's pod, for example.
+	// Name names the changed object if it differs from the key's object, such as a TaskRun's pod.
 	Name string
 	// OldRV and NewRV are the object's resourceVersions before and after the event. A merged
 	// cause has the first OldRV and the last NewRV.
 	OldRV, NewRV string
 	// Count is the number of merged events. Zero means 1.
 	Count int
-	// First and Last are when the first and last event reached the queue, or when a delay
-	// expired. The queue sets both. A First set by the caller is only passed to Trace.OnAsk.
+	// First and Last are when the first and last merged event reached the queue, or when a delay
+	// expired. The queue sets both. If the caller sets First, only Trace.OnAsk sees that value.
 	First, Last time.Time
-	// Value is what Trace.OnCause stored. It is set on the first cause of a reconcile and
-	// covers all of its causes. The queue ignores a Value set by the caller.
+	// Value is data that the Trace.OnCause hook attached, such as tracing links. Only the first
+	// cause of a reconcile has a Value. The queue ignores a Value set by the caller.
 	Value any
 }
 
-// Others is the Event of the cause that counts the events beyond Config.MaxCauses.
+// Others is the Event of a summary cause that counts the events beyond Config.MaxCauses.
 const Others = "others"
 
 // String formats the cause for a log line, such as "pods update tr-1-pod 7→9 ×3".

@@ -5,37 +5,37 @@ import (
 	"time"
 )
 
-// maxSharedCauses limits causePool.shared. A worker pool uses only a few distinct causes.
-const maxSharedCauses = 16
+// maxInternedCauses limits how many distinct causes are interned. A worker pool uses only a few.
+const maxInternedCauses = 16
 
 // causeNode is the compact form of a Cause (128 bytes), stored in a linked list per key.
 type causeNode struct {
-	source, event, name, oldRV, newRV string
+	source, eventType, objectName, oldRV, newRV string
 
-	count       int32 // at least 1
-	shared      bool  // many delayed keys point to this node, so its times are unset
-	first, last int64
-	value       any // set only on the head of a list
-	next        *causeNode
+	eventCount              int32 // at least 1
+	interned                bool  // true if many delayed keys share this node; its timestamps are then unset
+	firstSeenAt, lastSeenAt int64
+	traceValue              any // data from Trace.OnCause; set only on the first node of a list
+	next                    *causeNode
 }
 
 func (n *causeNode) copyFrom(c *Cause) {
-	n.source, n.event, n.name, n.oldRV, n.newRV = c.Source, c.Event, c.Name, c.OldRV, c.NewRV
-	n.count = int32(min(max(c.Count, 1), math.MaxInt32))
+	n.source, n.eventType, n.objectName, n.oldRV, n.newRV = c.Source, c.Event, c.Name, c.OldRV, c.NewRV
+	n.eventCount = int32(min(max(c.Count, 1), math.MaxInt32))
 }
 
-// copyTo sets all fields of c except the times.
+// copyTo copies the node into c, except for the timestamps.
 func (n *causeNode) copyTo(c *Cause) {
-	c.Source, c.Event, c.Name, c.OldRV, c.NewRV, c.Count, c.Value = n.source, n.event, n.name, n.oldRV, n.newRV, int(n.count), n.value
+	c.Source, c.Event, c.Name, c.OldRV, c.NewRV, c.Count, c.Value = n.source, n.eventType, n.objectName, n.oldRV, n.newRV, int(n.eventCount), n.traceValue
 }
 
 func (n *causeNode) matches(c *Cause) bool {
-	return n.event == c.Event && n.source == c.Source && n.name == c.Name
+	return n.eventType == c.Event && n.source == c.Source && n.objectName == c.Name
 }
 
-func (n *causeNode) increment(c *Cause, now int64) {
-	n.count = int32(min(int64(n.count)+int64(max(c.Count, 1)), math.MaxInt32))
-	n.last = now
+func (n *causeNode) countRepeat(c *Cause, now int64) {
+	n.eventCount = int32(min(int64(n.eventCount)+int64(max(c.Count, 1)), math.MaxInt32))
+	n.lastSeenAt = now
 }
 
 func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
@@ -43,10 +43,10 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 		causes = append(causes, Cause{})
 		c := &causes[len(causes)-1] // A Cause is large, so fill it in place.
 		n.copyTo(c)
-		c.First = epoch.Add(time.Duration(n.first))
+		c.First = epoch.Add(time.Duration(n.firstSeenAt))
 		c.Last = c.First
-		if n.last != n.first {
-			c.Last = epoch.Add(time.Duration(n.last))
+		if n.lastSeenAt != n.firstSeenAt {
+			c.Last = epoch.Add(time.Duration(n.lastSeenAt))
 		}
 	}
 	return causes
@@ -54,57 +54,57 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 
 // causePool builds the cause lists of one queue and recycles their nodes.
 type causePool struct {
-	maxCauses int
-	onRelease func(value any) // Trace.OnRelease
-	free      *causeNode
-	freeCount int
-	shared    []*causeNode // interned delay causes
+	maxCauses     int
+	onRelease     func(value any) // the Trace.OnRelease hook
+	freeNodes     *causeNode
+	freeNodeCount int
+	internedNodes []*causeNode // nodes shared by all delayed keys that have the same cause
 }
 
-// add records c in a list. A cause with the same source, event and name as an existing one
-// is merged into it. The last slot is reserved for Others, which counts all overflow.
-func (p *causePool) add(head **causeNode, c *Cause, now int64) {
+// addToList appends c to the list at head, or merges c into a node with the same source, event and
+// name. In a full list, the last node is an Others cause that counts all further events.
+func (p *causePool) addToList(head **causeNode, c *Cause, now int64) {
 	if c.Event == "" && c.Source == "" {
 		return
 	}
 	length, link := 0, head
 	for n := *head; n != nil; n = n.next {
 		if n.matches(c) {
-			n.increment(c, now)
+			n.countRepeat(c, now)
 			if c.NewRV != "" {
 				n.newRV = c.NewRV
 			}
 			return
 		}
 		if length++; length == p.maxCauses {
-			n.increment(c, now)
+			n.countRepeat(c, now)
 			return
 		}
 		link = &n.next
 	}
 	n := p.newNode(c)
 	if length == p.maxCauses-1 {
-		*n = causeNode{event: Others, count: n.count}
+		*n = causeNode{eventType: Others, eventCount: n.eventCount}
 	}
-	n.first, n.last, *link = now, now, n
+	n.firstSeenAt, n.lastSeenAt, *link = now, now, n
 }
 
-// newDelayCause returns a node for the cause of a delay or backoff. If intern is set,
-// causes that name no object are shared, because 100,000 keys may back off with the same cause.
+// newDelayCause returns a node for the cause of a delay or backoff. If intern is true and c names
+// no object, equal causes share one node. This saves memory when many keys back off.
 func (p *causePool) newDelayCause(c *Cause, intern bool) *causeNode {
 	if c.Event == "" && c.Source == "" {
 		return nil
 	}
 	if intern && c.Name == "" && c.OldRV == "" && c.NewRV == "" && c.Count <= 1 {
-		for _, n := range p.shared {
+		for _, n := range p.internedNodes {
 			if n.matches(c) {
 				return n
 			}
 		}
-		if len(p.shared) < maxSharedCauses {
-			n := &causeNode{shared: true}
+		if len(p.internedNodes) < maxInternedCauses {
+			n := &causeNode{interned: true}
 			n.copyFrom(c)
-			p.shared = append(p.shared, n)
+			p.internedNodes = append(p.internedNodes, n)
 			return n
 		}
 	}
@@ -112,28 +112,29 @@ func (p *causePool) newDelayCause(c *Cause, intern bool) *causeNode {
 }
 
 func (p *causePool) newNode(c *Cause) *causeNode {
-	n := p.free
+	n := p.freeNodes
 	if n == nil {
 		n = &causeNode{}
 	} else {
-		p.free, n.next = n.next, nil
-		p.freeCount--
+		p.freeNodes, n.next = n.next, nil
+		p.freeNodeCount--
 	}
 	n.copyFrom(c)
 	return n
 }
 
-// release empties a list. It zeroes recycled nodes so that their strings can be collected.
-func (p *causePool) release(head **causeNode) {
+// releaseList empties the list at head and recycles its nodes. The nodes are zeroed so that their
+// strings can be garbage collected.
+func (p *causePool) releaseList(head **causeNode) {
 	for n := *head; n != nil; n = *head {
 		*head = n.next
-		if n.value != nil && p.onRelease != nil {
-			p.onRelease(n.value)
+		if n.traceValue != nil && p.onRelease != nil {
+			p.onRelease(n.traceValue)
 		}
-		if !n.shared && p.freeCount < maxPooled {
-			*n = causeNode{next: p.free}
-			p.free = n
-			p.freeCount++
+		if !n.interned && p.freeNodeCount < maxFreeListSize {
+			*n = causeNode{next: p.freeNodes}
+			p.freeNodes = n
+			p.freeNodeCount++
 		}
 	}
 }

@@ -5,26 +5,26 @@ import (
 	"time"
 )
 
-// clock measures monotonic nanoseconds since the queue was created. All int64 times in
-// this package use it.
-type clock struct {
-	epoch  time.Time
-	latest int64 // largest time passed to advance; guarded by the queue's lock
+// monotonicClock measures nanoseconds since the queue was created. All int64 timestamps in this
+// package come from this clock.
+type monotonicClock struct {
+	epoch       time.Time
+	latestNanos int64 // largest time passed to advance; guarded by the queue's lock
 }
 
-// read needs no lock, so callers can read the time before they take the lock.
-func (c *clock) read() int64 { return int64(time.Since(c.epoch)) }
+// elapsedNanos returns the current time. It is safe to call without the queue's lock.
+func (c *monotonicClock) elapsedNanos() int64 { return int64(time.Since(c.epoch)) }
 
-// advance returns the later of now and the latest time seen. It keeps timestamps in lock
-// order when another goroutine overtakes the caller between read and Lock.
-func (c *clock) advance(now int64) int64 {
-	c.latest = max(c.latest, now)
-	return c.latest
+// advanceTo returns now, or the latest time seen so far if that is later. Callers read the time
+// before they take the lock, so their timestamps could otherwise go backwards.
+func (c *monotonicClock) advanceTo(now int64) int64 {
+	c.latestNanos = max(c.latestNanos, now)
+	return c.latestNanos
 }
 
-func (c *clock) nowLocked() int64 { return c.advance(c.read()) }
+func (c *monotonicClock) nowLocked() int64 { return c.advanceTo(c.elapsedNanos()) }
 
-func (c *clock) toTime(nanos int64) time.Time { return c.epoch.Add(time.Duration(nanos)) }
+func (c *monotonicClock) toTime(nanos int64) time.Time { return c.epoch.Add(time.Duration(nanos)) }
 
 // addSaturating returns now + d, or the maximum time if the sum would overflow.
 func addSaturating(now int64, d time.Duration) int64 {

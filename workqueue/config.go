@@ -9,11 +9,12 @@ type Config[K comparable] struct {
 	// Namespace returns the namespace of a key, for round-robin fairness. It runs under the
 	// queue's lock and must be deterministic. Default: all keys share one namespace.
 	Namespace func(K) string
-	// LowEvery prevents starvation of low-priority keys: they get one of every LowEvery
-	// turns while other keys are ready too. 1 serves them first. Default: 8.
+	// LowEvery prevents starvation of low-priority keys. While other keys are also ready, one Get
+	// in every LowEvery returns a low-priority key. A value of 1 serves them first. Default: 8.
 	LowEvery int
-	// PlainEvery prevents starvation of non-urgent keys: they get one of every PlainEvery
-	// turns of their namespace while urgent keys are ready too. 1 serves them first. Default: 4.
+	// PlainEvery prevents starvation of non-urgent keys. While a namespace also has urgent keys,
+	// one in every PlainEvery keys taken from it is non-urgent. A value of 1 serves them first.
+	// Default: 4.
 	PlainEvery int
 	// MaxCauses limits the causes kept for one reconcile, including the final Others cause.
 	// The minimum is 2. Default: 8.

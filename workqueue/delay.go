@@ -7,14 +7,14 @@ import (
 )
 
 const (
-	// promoteBatch limits how many due keys become ready per lock acquisition, so that
+	// maxPromotionsPerLock limits how many delayed keys become ready per lock acquisition, so that
 	// 100,000 keys that are due together do not block the workers.
-	promoteBatch = 512
-	// minShrinkCapacity is the capacity above which a mostly empty heap is reallocated.
-	minShrinkCapacity = 4096
+	maxPromotionsPerLock = 512
+	// minHeapCapacityToShrink is the capacity above which a mostly empty delay heap is reallocated.
+	minHeapCapacityToShrink = 4096
 )
 
-// AddAfter enqueues key after d, or immediately if d is not positive. If the key runs
+// AddAfter enqueues key after d, or immediately if d is not positive. If the key is reconciled
 // earlier for another reason, the delay and its cause are dropped.
 func (q *Queue[K]) AddAfter(key K, d time.Duration, c Cause) {
 	state := Waiting
@@ -24,8 +24,8 @@ func (q *Queue[K]) AddAfter(key K, d time.Duration, c Cause) {
 	q.addDelayed(key, state, d, &c)
 }
 
-// HoldBack throttles a key that runs too often. It starts a backoff of d that counts as a
-// delay instead of a failure. Only AddUrgent ends it early.
+// HoldBack throttles a key that is reconciled too often. The key backs off for d, but its failure
+// count does not grow. Only AddUrgent ends this backoff early.
 func (q *Queue[K]) HoldBack(key K, d time.Duration, c Cause) { q.addDelayed(key, BackingOff, d, &c) }
 
 func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c *Cause) {
@@ -37,10 +37,10 @@ func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c *Cause) {
 	}
 	q.stats.Delays++
 	now := q.clock.nowLocked()
-	q.enqueueLocked(q.entryLocked(key, hash), schedule{state: state, due: addSaturating(now, max(d, 0))}, c, now)
+	q.enqueueLocked(q.getOrCreateEntryLocked(key, hash), schedule{state: state, dueAt: addSaturating(now, max(d, 0))}, c, now)
 }
 
-func (q *Queue[K]) pushDelayedLocked(e *entry[K], now int64) {
+func (q *Queue[K]) pushDelayedLocked(e *keyEntry[K], now int64) {
 	q.delaySeq++
 	e.delaySeq = q.delaySeq
 	heap.Push(&q.delayed, e)
@@ -48,88 +48,88 @@ func (q *Queue[K]) pushDelayedLocked(e *entry[K], now int64) {
 		q.stats.BackingOff++
 	}
 	if e.schedule.retryAfter > 0 {
-		q.releasable.push(e)
+		q.earlyRetryCandidates.push(e)
 	}
-	q.timer.fireBy(now, q.delayed[0].schedule.due, q.onTimer)
+	q.delayTimer.fireNoLaterThan(now, q.delayed[0].schedule.dueAt, q.onTimer)
 }
 
-func (q *Queue[K]) removeDelayedLocked(e *entry[K]) {
+func (q *Queue[K]) removeDelayedLocked(e *keyEntry[K]) {
 	heap.Remove(&q.delayed, int(e.heapIndex))
-	if cap(q.delayed) > minShrinkCapacity && len(q.delayed) < cap(q.delayed)/8 {
+	if cap(q.delayed) > minHeapCapacityToShrink && len(q.delayed) < cap(q.delayed)/8 {
 		q.delayed = slices.Clone(q.delayed)
 	}
 	if e.schedule.state == BackingOff {
 		q.stats.BackingOff--
 	}
 	if e.schedule.retryAfter > 0 {
-		q.releasable.remove(e)
+		q.earlyRetryCandidates.remove(e)
 	}
 }
 
-// recheckDelayLocked runs at Done for a delay that was requested during the reconcile. The
-// delay may have expired since, or the queue may have been shut down.
-func (q *Queue[K]) recheckDelayLocked(e *entry[K]) {
+// recheckDelayLocked handles a delay that was requested during a reconcile. It makes the key ready
+// if the delay has already expired, and cancels the delay if the queue is shutting down.
+func (q *Queue[K]) recheckDelayLocked(e *keyEntry[K]) {
 	switch now := q.clock.nowLocked(); {
 	case q.shuttingDown:
 		q.cancelDelayLocked(e)
-	case e.schedule.due <= now:
-		q.promoteLocked(e, now)
+	case e.schedule.dueAt <= now:
+		q.makeReadyLocked(e, now)
 	}
 }
 
 // cancelDelayLocked drops the pending delay or backoff of e, along with its causes.
-func (q *Queue[K]) cancelDelayLocked(e *entry[K]) {
-	q.causePool.release(&e.causes)
-	q.causePool.release(&e.delayCause)
-	q.moveLocked(e, schedule{}, 0)
+func (q *Queue[K]) cancelDelayLocked(e *keyEntry[K]) {
+	q.causePool.releaseList(&e.causes)
+	q.causePool.releaseList(&e.delayCause)
+	q.rescheduleLocked(e, schedule{}, 0)
 }
 
 func (q *Queue[K]) onTimer() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.timer.armed = false
+	q.delayTimer.armed = false
 	q.promoteDueLocked()
 }
 
-// promoteDueLocked makes one batch of due keys ready and sets the timer for the rest.
+// promoteDueLocked makes a batch of keys with expired delays ready, then re-arms the timer.
 func (q *Queue[K]) promoteDueLocked() {
 	now := q.clock.nowLocked()
-	for n := 0; n < promoteBatch && len(q.delayed) > 0 && q.delayed[0].schedule.due <= now; n++ {
-		q.promoteLocked(q.delayed[0], now)
+	for n := 0; n < maxPromotionsPerLock && len(q.delayed) > 0 && q.delayed[0].schedule.dueAt <= now; n++ {
+		q.makeReadyLocked(q.delayed[0], now)
 	}
 	if len(q.delayed) > 0 {
-		q.timer.fireBy(now, q.delayed[0].schedule.due, q.onTimer)
+		q.delayTimer.fireNoLaterThan(now, q.delayed[0].schedule.dueAt, q.onTimer)
 	}
 }
 
-func (q *Queue[K]) promoteLocked(e *entry[K], now int64) {
+func (q *Queue[K]) makeReadyLocked(e *keyEntry[K], now int64) {
 	q.recordExpiredDelayLocked(e, now)
-	q.moveLocked(e, schedule{state: Ready, due: now, flags: e.schedule.flags}, now)
+	q.rescheduleLocked(e, schedule{state: Ready, dueAt: now, flags: e.schedule.flags}, now)
 }
 
 // recordExpiredDelayLocked adds the delay's cause to the causes of e once the delay has expired.
-func (q *Queue[K]) recordExpiredDelayLocked(e *entry[K], now int64) {
-	if e.delayCause != nil && e.schedule.due <= now {
+func (q *Queue[K]) recordExpiredDelayLocked(e *keyEntry[K], now int64) {
+	if e.delayCause != nil && e.schedule.dueAt <= now {
 		var c Cause
 		e.delayCause.copyTo(&c)
-		q.causePool.add(&e.causes, &c, e.schedule.due)
+		q.causePool.addToList(&e.causes, &c, e.schedule.dueAt)
 		if c.Value != nil {
-			q.cfg.Trace.OnCause(e.key, c, &e.causes.value)
+			q.cfg.Trace.OnCause(e.key, c, &e.causes.traceValue)
 		}
-		q.causePool.release(&e.delayCause)
+		q.causePool.releaseList(&e.delayCause)
 	}
 }
 
 // delayHeap is a min-heap of entries ordered by due time. It implements heap.Interface.
-type delayHeap[K comparable] []*entry[K]
+type delayHeap[K comparable] []*keyEntry[K]
 
 func (h delayHeap[K]) Len() int { return len(h) }
 
 func (h delayHeap[K]) Less(i, j int) bool {
-	if h[i].schedule.due != h[j].schedule.due {
-		return h[i].schedule.due < h[j].schedule.due
+	if h[i].schedule.dueAt != h[j].schedule.dueAt {
+		return h[i].schedule.dueAt < h[j].schedule.dueAt
 	}
-	return int32(h[i].delaySeq-h[j].delaySeq) < 0 // This also holds after the counter wraps.
+	return int32(h[i].delaySeq-h[j].delaySeq) < 0 // The subtraction stays correct when delaySeq wraps around.
 }
 
 func (h delayHeap[K]) Swap(i, j int) {
@@ -139,7 +139,7 @@ func (h delayHeap[K]) Swap(i, j int) {
 
 // Push implements heap.Interface.
 func (h *delayHeap[K]) Push(x any) {
-	e := x.(*entry[K]) //nolint:forcetypeassert // Only entries are pushed.
+	e := x.(*keyEntry[K]) //nolint:forcetypeassert // Only entries are pushed.
 	e.heapIndex = int32(len(*h))
 	*h = append(*h, e)
 }
@@ -156,12 +156,12 @@ func (h *delayHeap[K]) Pop() any {
 type delayTimer struct {
 	timer    *time.Timer
 	armed    bool
-	deadline int64 // never later than the earliest due time
+	deadline int64 // when the timer fires; never later than the earliest due time of any key
 }
 
-// fireBy ensures that callback runs no later than deadline. The timer is not reset when its
-// key leaves the heap, because one spurious wake-up is cheaper than a reset per key.
-func (t *delayTimer) fireBy(now, deadline int64, callback func()) {
+// fireNoLaterThan arms the timer so that callback runs by deadline. A timer that would fire earlier
+// is left alone, because one spurious wake-up is cheaper than a reset for every key.
+func (t *delayTimer) fireNoLaterThan(now, deadline int64, callback func()) {
 	if t.armed && t.deadline <= deadline {
 		return
 	}

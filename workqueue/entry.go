@@ -2,28 +2,28 @@ package workqueue
 
 import "time"
 
-// entry holds the state of one key. With a 32-byte key it takes 112 bytes, exactly one
-// allocator size class. This matters when 100,000 keys are backing off.
-type entry[K comparable] struct {
+// keyEntry holds the queue's state for one key. With a 32-byte key it takes 112 bytes, exactly one
+// allocator size class. The size matters when 100,000 keys are backing off.
+type keyEntry[K comparable] struct {
 	key      K
 	schedule schedule
 
 	heapIndex int32
-	failures  int32  // since the last Forget or Reset
+	failures  int32  // failures since the last Forget or Reset
 	delaySeq  uint32 // orders keys with the same due time, first in, first out
-	hash      uint32
+	keyHash   uint32
 
-	prev, next *entry[K] // an entry is in at most one list
+	prev, next *keyEntry[K] // links of the entryList that holds this entry, if any
 
-	namespace  *namespaceQueues[K]
-	active     *activeReconcile // non-nil between Get and Done
-	causes     *causeNode       // causes of the next reconcile
-	delayCause *causeNode       // cause of the pending delay or backoff, until it expires
+	namespaceQueues *namespaceQueues[K]
+	activeReconcile *activeReconcile // the reconcile in flight; non-nil between Get and Done
+	causes          *causeNode       // why the key is enqueued for its next reconcile
+	delayCause      *causeNode       // why the key is delayed; moved to causes when the delay expires
 }
 
-func (e *entry[K]) state() State {
+func (e *keyEntry[K]) state() State {
 	switch {
-	case e.active == nil:
+	case e.activeReconcile == nil:
 		return e.schedule.state
 	case e.schedule.state == Ready:
 		return Dirty
@@ -34,55 +34,55 @@ func (e *entry[K]) state() State {
 
 // activeReconcile holds the state of a reconcile between Get and Done.
 type activeReconcile struct {
-	started  int64
-	flags    scheduleFlags // flags of the schedule that started the reconcile
-	keyReset bool          // Reset was called, so a failure belongs to the previous object
-	causes   *causeNode    // read-only until Done
-	exported []Cause       // buffer for the causes that Get returns
+	startedAt   int64
+	flags       scheduleFlags // flags of the schedule that started the reconcile
+	keyWasReset bool          // Reset was called after Get, so this reconcile is for a replaced object
+	causes      *causeNode    // why this reconcile was enqueued; read-only until Done
+	causeBuffer []Cause       // buffer for the causes that Get returns
 }
 
-// exportCauses converts the causes for the worker. It does not need the queue's lock.
+// exportCauses returns the reconcile's causes as a slice. It does not need the queue's lock.
 func (r *activeReconcile) exportCauses(epoch time.Time) []Cause {
-	r.exported = appendCauses(r.exported[:0], r.causes, epoch)
-	return r.exported
+	r.causeBuffer = appendCauses(r.causeBuffer[:0], r.causes, epoch)
+	return r.causeBuffer
 }
 
-// startReconcileLocked moves the schedule and causes of e into an activeReconcile, so that later adds
-// count toward the next reconcile.
-func (q *Queue[K]) startReconcileLocked(e *entry[K], now int64) {
+// startReconcileLocked marks e as in flight. It moves the entry's schedule and causes to an
+// activeReconcile, so that later adds count toward the next reconcile.
+func (q *Queue[K]) startReconcileLocked(e *keyEntry[K], now int64) {
 	var active *activeReconcile
-	if last := len(q.freeReconciles) - 1; last >= 0 {
-		active, q.freeReconciles = q.freeReconciles[last], q.freeReconciles[:last]
+	if last := len(q.reconcileFreeList) - 1; last >= 0 {
+		active, q.reconcileFreeList = q.reconcileFreeList[last], q.reconcileFreeList[:last]
 	} else {
 		active = &activeReconcile{}
 	}
-	active.started, active.flags, active.keyReset, active.causes = now, e.schedule.flags, false, e.causes
-	waited := time.Duration(now - e.schedule.due)
-	e.active, e.schedule, e.causes = active, schedule{}, nil
+	active.startedAt, active.flags, active.keyWasReset, active.causes = now, e.schedule.flags, false, e.causes
+	waited := time.Duration(now - e.schedule.dueAt)
+	e.activeReconcile, e.schedule, e.causes = active, schedule{}, nil
 	if onGet := q.cfg.Trace.OnGet; onGet != nil {
 		onGet(e.key, waited)
 	}
 }
 
 // finishReconcileLocked detaches the activeReconcile from e and recycles it.
-func (q *Queue[K]) finishReconcileLocked(e *entry[K]) {
+func (q *Queue[K]) finishReconcileLocked(e *keyEntry[K]) {
 	if onDone := q.cfg.Trace.OnDone; onDone != nil {
-		onDone(e.key, time.Duration(q.clock.nowLocked()-e.active.started))
+		onDone(e.key, time.Duration(q.clock.nowLocked()-e.activeReconcile.startedAt))
 	}
-	q.causePool.release(&e.active.causes)
-	if len(q.freeReconciles) < maxPooled {
-		q.freeReconciles = append(q.freeReconciles, e.active)
+	q.causePool.releaseList(&e.activeReconcile.causes)
+	if len(q.reconcileFreeList) < maxFreeListSize {
+		q.reconcileFreeList = append(q.reconcileFreeList, e.activeReconcile)
 	}
-	e.active = nil
+	e.activeReconcile = nil
 }
 
-// list is an intrusive doubly linked list, so moving an entry does not allocate.
-type list[K comparable] struct {
-	head, tail *entry[K]
+// entryList is an intrusive doubly linked list, so moving an entry does not allocate.
+type entryList[K comparable] struct {
+	head, tail *keyEntry[K]
 	size       int
 }
 
-func (l *list[K]) push(e *entry[K]) {
+func (l *entryList[K]) push(e *keyEntry[K]) {
 	e.prev, e.next = l.tail, nil
 	if l.tail == nil {
 		l.head = e
@@ -93,7 +93,7 @@ func (l *list[K]) push(e *entry[K]) {
 	l.size++
 }
 
-func (l *list[K]) remove(e *entry[K]) {
+func (l *entryList[K]) remove(e *keyEntry[K]) {
 	if e.prev == nil {
 		l.head = e.next
 	} else {

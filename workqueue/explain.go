@@ -7,12 +7,13 @@ type Stats struct {
 	// These fields count the keys in each state. Ready includes ReadyLow. client-go's
 	// workqueue_depth corresponds to Ready + Dirty.
 	Ready, ReadyLow, Waiting, BackingOff, Processing, Dirty int
-	// Troubled is the number of keys whose backoff Release may shorten.
+	// Troubled counts the keys that back off after an API server error and that Release may retry
+	// early.
 	Troubled int
 	// Remembered is the number of idle keys that have a failure count.
 	Remembered int
 
-	Adds          uint64 // times that a key became ready or dirty
+	Adds          uint64 // number of times that a key became ready or dirty
 	Retries       uint64 // calls of AddRateLimited, AddRateLimitedWithin and AddTroubled
 	Delays        uint64 // calls of AddAfter and HoldBack, which client-go counts as retries
 	Releases      uint64 // backoffs shortened by Release
@@ -28,15 +29,15 @@ func (q *Queue[K]) Stats() Stats {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s := q.stats
-	s.Ready, s.ReadyLow = q.ready.len(), q.ready.lanes[lowLane].keyCount
+	s.Ready, s.ReadyLow = q.ready.len(), q.ready.byPriority[lowPriority].keyCount
 	s.Waiting = len(q.delayed) - s.BackingOff
-	s.Troubled, s.Remembered = q.releasable.size, q.idleFailed.size
+	s.Troubled, s.Remembered = q.earlyRetryCandidates.size, q.idleWithFailures.size
 	now := q.clock.nowLocked()
 	for e := q.processing.head; e != nil; e = e.next {
 		if e.state() == Dirty {
 			s.Dirty++
 		}
-		age := time.Duration(now - e.active.started)
+		age := time.Duration(now - e.activeReconcile.startedAt)
 		s.UnfinishedWork += age
 		s.LongestRunning = max(s.LongestRunning, age)
 	}
@@ -47,7 +48,8 @@ func (q *Queue[K]) Stats() Stats {
 // Explanation is a snapshot of one key's state in the queue.
 type Explanation struct {
 	State State
-	// Ahead means high priority within the key's namespace, and Low means low priority.
+	// Ahead is true if the key has high priority in its namespace. Low is true if it has low
+	// priority.
 	Ahead, Low bool
 	// Failures counts the failures since the last Forget or Reset.
 	Failures int
@@ -57,8 +59,8 @@ type Explanation struct {
 	ReadySince time.Time
 	// ProcessingSince is when Get returned the key, if a worker still holds it.
 	ProcessingSince time.Time
-	// Causes and Running are copies of the causes of the next and the current reconcile.
-	// While Due is in the future, the last element of Causes is the cause of that delay.
+	// Causes lists why the next reconcile is enqueued, and Running why the current one was. If the
+	// key is delayed, the last element of Causes is the reason for the delay. Both are copies.
 	Causes, Running []Cause
 }
 
@@ -74,25 +76,25 @@ func (q *Queue[K]) Explain(key K) Explanation {
 	q.recordExpiredDelayLocked(e, q.clock.nowLocked())
 	x := Explanation{
 		State:    e.state(),
-		Ahead:    e.schedule.has(flagHighPriority),
-		Low:      e.schedule.has(flagLowPriority),
+		Ahead:    e.schedule.hasFlag(flagHighPriority),
+		Low:      e.schedule.hasFlag(flagLowPriority),
 		Failures: int(e.failures),
 		Causes:   appendCauses(nil, e.causes, q.clock.epoch),
 	}
 	switch {
-	case e.schedule.delayed():
-		x.Due = q.clock.toTime(e.schedule.due)
+	case e.schedule.isDelayed():
+		x.Due = q.clock.toTime(e.schedule.dueAt)
 		if e.delayCause != nil {
 			c := Cause{First: x.Due, Last: x.Due}
 			e.delayCause.copyTo(&c)
 			x.Causes = append(x.Causes, c)
 		}
 	case e.schedule.state == Ready:
-		x.ReadySince = q.clock.toTime(e.schedule.due)
+		x.ReadySince = q.clock.toTime(e.schedule.dueAt)
 	}
-	if e.active != nil {
-		x.ProcessingSince = q.clock.toTime(e.active.started)
-		x.Running = appendCauses(nil, e.active.causes, q.clock.epoch)
+	if e.activeReconcile != nil {
+		x.ProcessingSince = q.clock.toTime(e.activeReconcile.startedAt)
+		x.Running = appendCauses(nil, e.activeReconcile.causes, q.clock.epoch)
 	}
 	return x
 }

@@ -1,62 +1,63 @@
 package workqueue
 
 const (
-	// maxCachedIdle is how many idle entries are cached so that a returning key does not
-	// allocate. It covers all objects of most controllers and takes about 500 KB.
+	// maxCachedIdle is how many entries of idle keys are kept, so that enqueuing such a key again
+	// does not allocate. It covers all objects of most controllers and takes about 500 KB.
 	maxCachedIdle = 4096
-	// maxPooled limits how many spare entries, cause nodes and activeReconciles are kept for reuse.
+	// maxFreeListSize limits how many spare entries, cause nodes and activeReconciles are kept for reuse.
 	// Together they take about 200 KB.
-	maxPooled = 512
+	maxFreeListSize = 512
 )
 
-// entryLocked returns the entry of key, creating an idle entry if there is none.
-func (q *Queue[K]) entryLocked(key K, hash uint32) *entry[K] {
+// getOrCreateEntryLocked returns the entry of key, creating an idle entry if there is none.
+func (q *Queue[K]) getOrCreateEntryLocked(key K, hash uint32) *keyEntry[K] {
 	if e := q.entries.find(key, hash); e != nil {
 		return e
 	}
 	e := q.newEntryLocked(q.cfg.Namespace(key))
-	e.key, e.hash = key, hash
+	e.key, e.keyHash = key, hash
 	q.entries.insert(e)
 	q.idle.push(e)
 	return e
 }
 
-// newEntryLocked returns an empty entry. If the idle cache is full, it reuses the oldest.
-func (q *Queue[K]) newEntryLocked(namespace string) *entry[K] {
+// newEntryLocked returns an empty entry. If the idle cache is full, it reuses the oldest idle
+// entry.
+func (q *Queue[K]) newEntryLocked(namespace string) *keyEntry[K] {
 	if q.idle.size <= maxCachedIdle {
-		return &entry[K]{namespace: q.ready.retainNamespace(namespace)}
+		return &keyEntry[K]{namespaceQueues: q.ready.retainNamespace(namespace)}
 	}
 	e := q.idle.head
 	q.idle.remove(e)
 	q.entries.remove(e)
-	ns := e.namespace
+	ns := e.namespaceQueues
 	if ns.name != namespace {
 		q.ready.releaseNamespace(ns)
 		ns = q.ready.retainNamespace(namespace)
 	}
-	*e = entry[K]{namespace: ns}
+	*e = keyEntry[K]{namespaceQueues: ns}
 	return e
 }
 
-func (q *Queue[K]) idleList(e *entry[K]) *list[K] {
+func (q *Queue[K]) idleListFor(e *keyEntry[K]) *entryList[K] {
 	if e.failures > 0 {
-		return &q.idleFailed
+		return &q.idleWithFailures
 	}
 	return &q.idle
 }
 
 // trimIdleLocked evicts the oldest idle entries until both idle lists are within their limits.
 func (q *Queue[K]) trimIdleLocked() {
-	for q.idle.size > maxCachedIdle+maxPooled {
-		q.evictLocked(q.idle.head)
+	for q.idle.size > maxCachedIdle+maxFreeListSize {
+		q.evictIdleEntryLocked(q.idle.head)
 	}
-	for q.idleFailed.size > q.cfg.MaxRemembered {
-		q.evictLocked(q.idleFailed.head)
+	for q.idleWithFailures.size > q.cfg.MaxRemembered {
+		q.evictIdleEntryLocked(q.idleWithFailures.head)
 	}
 }
 
-func (q *Queue[K]) evictLocked(e *entry[K]) {
-	q.idleList(e).remove(e)
+func (q *Queue[K]) evictIdleEntryLocked(e *keyEntry[K]) {
+	q.idleListFor(e).remove(e)
 	q.entries.remove(e)
-	q.ready.releaseNamespace(e.namespace)
+	q.ready.releaseNamespace(e.namespaceQueues)
 }

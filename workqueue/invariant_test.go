@@ -22,29 +22,29 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 		}
 		keys++
 		counts[e.state()]++
-		tenants[e.namespace]++
-		if e.schedule.retryAfter > 0 && e.active == nil {
+		tenants[e.namespaceQueues]++
+		if e.schedule.retryAfter > 0 && e.activeReconcile == nil {
 			troubled++
 		}
 		switch {
-		case q.entries.find(e.key, e.hash) != e:
+		case q.entries.find(e.key, e.keyHash) != e:
 			t.Fatalf("%v is in the table and not found", e.key)
 		case e.state() == Idle && (e.causes != nil || e.delayCause != nil):
 			t.Fatalf("%v is idle and has causes", e.key)
-		case e.delayCause != nil && !e.schedule.delayed(), e.schedule.retryAfter > 0 && e.schedule.state != BackingOff:
+		case e.delayCause != nil && !e.schedule.isDelayed(), e.schedule.retryAfter > 0 && e.schedule.state != BackingOff:
 			t.Fatalf("%v has kept something of a backoff that is over: %+v", e.key, e.schedule)
 		}
 	}
-	reported := [Dirty + 1]int{q.idle.size + q.idleFailed.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
+	reported := [Dirty + 1]int{q.idle.size + q.idleWithFailures.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
 	if keys != q.entries.size || counts != reported {
 		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.entries.size, reported)
 	}
 	for place, n := range map[string][2]int{
-		"idle":     {q.idle.size + q.idleFailed.size, counts[Idle]},
+		"idle":     {q.idle.size + q.idleWithFailures.size, counts[Idle]},
 		"ready":    {q.ready.len(), counts[Ready]},
 		"delayed":  {len(q.delayed), counts[Waiting] + counts[BackingOff]},
 		"at work":  {q.processing.size, counts[Processing] + counts[Dirty]},
-		"troubled": {q.releasable.size, troubled},
+		"troubled": {q.earlyRetryCandidates.size, troubled},
 	} {
 		if n[0] != n[1] {
 			t.Fatalf("%d keys hang among those that are %s, where %d should", n[0], place, n[1])
@@ -52,7 +52,7 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 	}
 	lined := 0
 	for _, tenant := range q.ready.namespaces {
-		lined += tenant.byLane[normalLane].len() + tenant.byLane[lowLane].len()
+		lined += tenant.byPriority[normalPriority].len() + tenant.byPriority[lowPriority].len()
 	}
 	if lined != counts[Ready] {
 		t.Fatalf("%d keys stand in line, and %d are ready", lined, counts[Ready])
@@ -65,8 +65,8 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 	if len(tenants) != len(q.ready.namespaces) {
 		t.Fatalf("%d tenants have keys, %d are known", len(tenants), len(q.ready.namespaces))
 	}
-	if len(q.delayed) > 0 && (!q.timer.armed || q.timer.deadline > q.delayed[0].schedule.due) {
-		t.Fatalf("the first key is due at %d, the alarm is %+v", q.delayed[0].schedule.due, q.timer)
+	if len(q.delayed) > 0 && (!q.delayTimer.armed || q.delayTimer.deadline > q.delayed[0].schedule.dueAt) {
+		t.Fatalf("the first key is due at %d, the alarm is %+v", q.delayed[0].schedule.dueAt, q.delayTimer)
 	}
 }
 

@@ -23,10 +23,10 @@ func Exponential(base, limit time.Duration) Limiter {
 	}
 }
 
-// Bucket returns a token-bucket Limiter that all keys share. Each call reserves a token: if 10,000
-// keys fail at once at 10 per second, the last waits 1000 seconds. Use it only for retries. A
-// reservation beyond atMost is cancelled, so a long outage does not delay the failures that follow
-// it.
+// Bucket returns a token-bucket Limiter that all keys share. Use it only for retries, because each
+// call reserves a token: if 10,000 keys fail at once at 10 per second, the last waits 1000 seconds.
+// A reservation later than atMost is cancelled, so that a long outage does not delay future
+// retries.
 func Bucket(perSecond float64, burst int) Limiter {
 	l := rate.NewLimiter(rate.Limit(perSecond), max(burst, 1))
 	return func(_ int, atMost time.Duration) time.Duration {

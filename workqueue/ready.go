@@ -1,134 +1,136 @@
 package workqueue
 
-// Indexes of the two priority lanes.
+// Indexes of the two priority levels in readyQueue.byPriority.
 const (
-	normalLane = iota
-	lowLane
+	normalPriority = iota
+	lowPriority
 )
 
-// readyQueue orders the ready keys. It picks a priority lane, then the next namespace in
-// that lane, then that namespace's oldest key, preferring urgent keys.
+// readyQueue orders the ready keys. It picks a priority level, then the next namespace at that
+// level, then that namespace's oldest key, preferring urgent keys.
 type readyQueue[K comparable] struct {
-	lanes      [2]lane[K]
-	namespaces map[string]*namespaceQueues[K]
-	lowGuard   starvationGuard
+	byPriority       [2]priorityLevel[K]
+	namespaces       map[string]*namespaceQueues[K]
+	lowPriorityGuard starvationGuard
 }
 
-// lane serves namespaces round-robin. A flood of 10,000 keys in one namespace therefore
-// delays another namespace's key by only one turn.
-type lane[K comparable] struct {
+// priorityLevel holds the ready keys of one priority and serves their namespaces round-robin. So
+// 10,000 keys in one namespace delay another namespace's key by only one Get.
+type priorityLevel[K comparable] struct {
 	head, tail *subqueue[K]
 	keyCount   int
 }
 
-// namespaceQueues exists as long as the queue has an entry in the namespace.
+// namespaceQueues holds the ready keys of one namespace, by priority. It is deleted when the queue
+// has no more entries in that namespace.
 type namespaceQueues[K comparable] struct {
-	name     string
-	keyCount int // entries in any state
-	byLane   [2]subqueue[K]
+	name       string
+	keyCount   int // number of entries in this namespace, ready or not
+	byPriority [2]subqueue[K]
 }
 
-// subqueue holds the ready keys of one namespace in one lane. If its last key moves to the
-// other lane, it stays in the rotation until its turn comes or the lane is empty.
+// subqueue holds the ready keys of one namespace at one priority level. A subqueue can become empty
+// when a key changes priority. It is then removed from the round-robin lazily.
 type subqueue[K comparable] struct {
-	urgent, nonUrgent list[K]
-	nonUrgentGuard    starvationGuard
-	inRotation        bool
-	next              *subqueue[K]
+	urgentKeys, nonUrgentKeys entryList[K]
+	nonUrgentGuard            starvationGuard
+	inRoundRobin              bool
+	next                      *subqueue[K]
 }
 
-// starvationGuard counts how often lower-priority keys were passed over. It counts turns
-// instead of time, because after a restart all low-priority keys are old, and an age limit
-// would then invert the priorities.
-type starvationGuard struct{ skipped int }
+// starvationGuard counts how often lower-priority keys were passed over. It does not use their age,
+// because after a restart all low-priority keys are old and would always go first.
+type starvationGuard struct{ timesSkipped int }
 
-// preferLower reports whether a lower-priority key goes next, given how many keys of each
-// priority are ready. While both kinds are ready, it returns true once per period.
-func (g *starvationGuard) preferLower(higher, lower, period int) bool {
+// shouldServeLower reports whether a lower-priority key goes next. higher and lower are the numbers
+// of ready keys at each priority. While both are nonzero, one call in every period returns true.
+func (g *starvationGuard) shouldServeLower(higher, lower, period int) bool {
 	if lower == 0 {
 		return false
 	}
-	if higher > 0 && g.skipped < period-1 {
-		g.skipped++
+	if higher > 0 && g.timesSkipped < period-1 {
+		g.timesSkipped++
 		return false
 	}
-	g.skipped = 0
+	g.timesSkipped = 0
 	return true
 }
 
-func (r *readyQueue[K]) len() int { return r.lanes[normalLane].keyCount + r.lanes[lowLane].keyCount }
-
-// locate returns the lane, subqueue and list that match the priority of e.
-func (r *readyQueue[K]) locate(e *entry[K]) (*lane[K], *subqueue[K], *list[K]) {
-	i := normalLane
-	if e.schedule.has(flagLowPriority) {
-		i = lowLane
-	}
-	sub := &e.namespace.byLane[i]
-	if e.schedule.has(flagHighPriority) {
-		return &r.lanes[i], sub, &sub.urgent
-	}
-	return &r.lanes[i], sub, &sub.nonUrgent
+func (r *readyQueue[K]) len() int {
+	return r.byPriority[normalPriority].keyCount + r.byPriority[lowPriority].keyCount
 }
 
-func (r *readyQueue[K]) push(e *entry[K]) {
-	lane, sub, keys := r.locate(e)
-	if !sub.inRotation {
-		lane.pushBack(sub)
+// listFor returns the priority level, subqueue and list in which e belongs.
+func (r *readyQueue[K]) listFor(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K], *entryList[K]) {
+	i := normalPriority
+	if e.schedule.hasFlag(flagLowPriority) {
+		i = lowPriority
+	}
+	sub := &e.namespaceQueues.byPriority[i]
+	if e.schedule.hasFlag(flagHighPriority) {
+		return &r.byPriority[i], sub, &sub.urgentKeys
+	}
+	return &r.byPriority[i], sub, &sub.nonUrgentKeys
+}
+
+func (r *readyQueue[K]) push(e *keyEntry[K]) {
+	level, sub, keys := r.listFor(e)
+	if !sub.inRoundRobin {
+		level.pushBack(sub)
 	}
 	keys.push(e)
-	lane.keyCount++
+	level.keyCount++
 }
 
-func (r *readyQueue[K]) remove(e *entry[K]) {
-	lane, _, keys := r.locate(e)
+func (r *readyQueue[K]) remove(e *keyEntry[K]) {
+	level, _, keys := r.listFor(e)
 	keys.remove(e)
-	lane.keyRemoved()
+	level.decrementKeyCount()
 }
 
 // pop removes and returns the next key, or nil if no key is ready.
-func (r *readyQueue[K]) pop(lowEvery, plainEvery int) *entry[K] {
-	lane := &r.lanes[normalLane]
-	if r.lowGuard.preferLower(lane.keyCount, r.lanes[lowLane].keyCount, lowEvery) {
-		lane = &r.lanes[lowLane]
+func (r *readyQueue[K]) pop(lowEvery, plainEvery int) *keyEntry[K] {
+	level := &r.byPriority[normalPriority]
+	if r.lowPriorityGuard.shouldServeLower(level.keyCount, r.byPriority[lowPriority].keyCount, lowEvery) {
+		level = &r.byPriority[lowPriority]
 	}
-	for lane.head != nil {
-		sub := lane.popFront()
-		keys := &sub.urgent
-		if sub.nonUrgentGuard.preferLower(keys.size, sub.nonUrgent.size, plainEvery) {
-			keys = &sub.nonUrgent
+	for level.head != nil {
+		sub := level.popFront()
+		keys := &sub.urgentKeys
+		if sub.nonUrgentGuard.shouldServeLower(keys.size, sub.nonUrgentKeys.size, plainEvery) {
+			keys = &sub.nonUrgentKeys
 		}
 		if e := keys.head; e != nil {
 			keys.remove(e)
 			if sub.len() > 0 {
-				lane.pushBack(sub)
+				level.pushBack(sub)
 			}
-			lane.keyRemoved()
+			level.decrementKeyCount()
 			return e
 		}
 	}
 	return nil
 }
 
-func (s *subqueue[K]) len() int { return s.urgent.size + s.nonUrgent.size }
+func (s *subqueue[K]) len() int { return s.urgentKeys.size + s.nonUrgentKeys.size }
 
-func (l *lane[K]) pushBack(sub *subqueue[K]) {
+func (l *priorityLevel[K]) pushBack(sub *subqueue[K]) {
 	if l.head == nil {
 		l.head = sub
 	} else {
 		l.tail.next = sub
 	}
-	l.tail, sub.inRotation = sub, true
+	l.tail, sub.inRoundRobin = sub, true
 }
 
-func (l *lane[K]) popFront() *subqueue[K] {
+func (l *priorityLevel[K]) popFront() *subqueue[K] {
 	sub := l.head
-	l.head, sub.next, sub.inRotation = sub.next, nil, false
+	l.head, sub.next, sub.inRoundRobin = sub.next, nil, false
 	return sub
 }
 
-// keyRemoved updates the key count and clears the rotation when the lane becomes empty.
-func (l *lane[K]) keyRemoved() {
+// decrementKeyCount counts a removed key. After the last key, it unlinks all remaining subqueues.
+func (l *priorityLevel[K]) decrementKeyCount() {
 	l.keyCount--
 	for l.keyCount == 0 && l.head != nil {
 		l.popFront()

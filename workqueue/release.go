@@ -5,28 +5,27 @@ import (
 	"time"
 )
 
-// AddTroubled is like AddRateLimitedWithin, for a failure caused by an unhealthy API
-// server. Release may shorten the backoff, but not below atLeast (the server's Retry-After),
-// rounded up to a second. If the failed reconcile was itself started by Release, the key
-// waits out the full backoff.
+// AddTroubled is like AddRateLimitedWithin, for a failure caused by an unhealthy API server.
+// Release may shorten the backoff, but not below atLeast (the server's Retry-After), rounded up to
+// a second. If Release already started the failed reconcile early, this backoff is not shortened.
 func (q *Queue[K]) AddTroubled(key K, atLeast, atMost time.Duration, c Cause) {
 	q.addWithBackoff(key, atLeast, atMost, true, &c)
 }
 
-// Release shortens backoffs after the API server has recovered. It examines the n oldest
-// keys from AddTroubled and returns how many it released. A key whose Retry-After has not
-// passed moves to the back of the list. Released keys become ready at least gap apart,
-// across all calls, so that they do not overload the server again.
+// Release retries keys early after the API server has recovered. It examines the n oldest keys from
+// AddTroubled and returns how many backoffs it shortened. A key whose Retry-After has not passed
+// moves to the back of the list. Released keys become ready at least gap apart, across all calls,
+// so that they do not overload the server again.
 func (q *Queue[K]) Release(n int, gap time.Duration) int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.releasable.size == 0 {
+	if q.earlyRetryCandidates.size == 0 {
 		return 0
 	}
 	now := q.clock.nowLocked()
 	count := 0
-	for range min(n, q.releasable.size) {
-		if q.releaseLocked(q.releasable.head, gap, now) {
+	for range min(n, q.earlyRetryCandidates.size) {
+		if q.shortenBackoffLocked(q.earlyRetryCandidates.head, gap, now) {
 			count++
 		}
 	}
@@ -34,20 +33,20 @@ func (q *Queue[K]) Release(n int, gap time.Duration) int {
 	return count
 }
 
-func (q *Queue[K]) releaseLocked(e *entry[K], gap time.Duration, now int64) bool {
-	due := max(q.nextRelease, now)
+func (q *Queue[K]) shortenBackoffLocked(e *keyEntry[K], gap time.Duration, now int64) bool {
+	due := max(q.nextEarlyRetryAt, now)
 	if decodeRetryAfter(e.schedule.retryAfter) > now {
-		q.releasable.remove(e)
-		q.releasable.push(e)
+		q.earlyRetryCandidates.remove(e)
+		q.earlyRetryCandidates.push(e)
 		return false
 	}
-	if due >= e.schedule.due { // The backoff ends sooner without a release.
-		q.releasable.remove(e)
+	if due >= e.schedule.dueAt { // The backoff already ends before the next early retry could start.
+		q.earlyRetryCandidates.remove(e)
 		e.schedule.retryAfter = 0
 		return false
 	}
-	q.nextRelease = addSaturating(due, gap)
-	q.moveLocked(e, schedule{state: BackingOff, due: due, flags: e.schedule.flags | flagReleased}, now)
+	q.nextEarlyRetryAt = addSaturating(due, gap)
+	q.rescheduleLocked(e, schedule{state: BackingOff, dueAt: due, flags: e.schedule.flags | flagBackoffShortened}, now)
 	return true
 }
 

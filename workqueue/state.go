@@ -13,9 +13,9 @@ const (
 	BackingOff
 	// Ready means that Get can return the key.
 	Ready
-	// Processing means that a worker holds the key. A pending delay takes effect at Done.
+	// Processing means that a worker is reconciling the key. A pending delay takes effect at Done.
 	Processing
-	// Dirty means that a worker holds the key and that it becomes ready again at Done.
+	// Dirty means that the key was added again during its reconcile. It becomes ready at Done.
 	Dirty
 )
 
@@ -23,11 +23,11 @@ func (s State) String() string {
 	return [...]string{"idle", "waiting", "backing off", "ready", "processing", "processing and dirty"}[s]
 }
 
-// schedule describes when a key runs next. While the key is processing, the schedule takes
-// effect at Done. Go passes a struct in registers only up to four fields, hence the flags.
+// schedule describes when a key is reconciled next. For a key in flight, it takes effect at Done.
+// The booleans are packed into flags because Go keeps a struct in registers only up to four fields.
 type schedule struct {
-	due        int64  // when the delay ends, or when the key became ready
-	retryAfter uint32 // nonzero if Release may shorten the backoff; see encodeRetryAfter
+	dueAt      int64  // when the delay ends, or when the key became ready
+	retryAfter uint32 // earliest time to which Release may shorten the backoff (see encodeRetryAfter); 0 if it may not
 	state      State  // Idle, Waiting, BackingOff or Ready
 	flags      scheduleFlags
 }
@@ -35,39 +35,39 @@ type schedule struct {
 type scheduleFlags uint8
 
 const (
-	flagUrgent       scheduleFlags = 1 << iota // a failure does not delay the key
-	flagHighPriority                           // set by AddUrgent and inherited by retries
-	flagLowPriority                            // every add was an AddLow
-	flagReleased                               // Release shortened the backoff
+	flagUrgent           scheduleFlags = 1 << iota // set by AddUrgent; the key skips any backoff
+	flagHighPriority                               // set by AddUrgent and inherited by retries
+	flagLowPriority                                // set if the key was enqueued only by AddLow
+	flagBackoffShortened                           // Release shortened the backoff
 
 	priorityFlags = flagHighPriority | flagLowPriority
 )
 
-func (s schedule) has(flag scheduleFlags) bool { return s.flags&flag != 0 }
+func (s schedule) hasFlag(flag scheduleFlags) bool { return s.flags&flag != 0 }
 
-func (s schedule) delayed() bool { return s.state == Waiting || s.state == BackingOff }
+func (s schedule) isDelayed() bool { return s.state == Waiting || s.state == BackingOff }
 
-// mergeLocked merges request into the pending schedule of e. It reports whether the state
-// or due time changed, in which case the cause of the superseded delay is dropped.
-func (q *Queue[K]) mergeLocked(e *entry[K], request schedule, now int64) (rescheduled bool) {
-	next := merge(e.active != nil && !e.active.keyReset, e.schedule, request)
-	rescheduled = next.state != e.schedule.state || next.due != e.schedule.due
+// mergeScheduleLocked merges request into the pending schedule of e. It reports whether the state
+// or due time changed. If so, it drops the cause of the delay that was replaced.
+func (q *Queue[K]) mergeScheduleLocked(e *keyEntry[K], request schedule, now int64) (rescheduled bool) {
+	next := merge(e.activeReconcile != nil && !e.activeReconcile.keyWasReset, e.schedule, request)
+	rescheduled = next.state != e.schedule.state || next.dueAt != e.schedule.dueAt
 	if e.delayCause != nil {
 		q.recordExpiredDelayLocked(e, now)
 		if rescheduled {
-			q.causePool.release(&e.delayCause)
+			q.causePool.releaseList(&e.delayCause)
 		}
 	}
 	if rescheduled || next.flags&priorityFlags != e.schedule.flags&priorityFlags {
-		q.moveLocked(e, next, now)
+		q.rescheduleLocked(e, next, now)
 	} else {
-		e.schedule = next // The key keeps its position.
+		e.schedule = next // The key keeps its position in the queue.
 	}
 	return rescheduled
 }
 
-// merge implements the state table in the package documentation. inFlight is true if a
-// worker holds the key and the key has not been Reset since.
+// merge combines a key's current schedule with a new request, following the state table in doc.go.
+// inFlight is true if a worker is reconciling the key and Reset has not been called since Get.
 func merge(inFlight bool, current, request schedule) schedule {
 	if current.state == Idle {
 		return request
@@ -76,26 +76,26 @@ func merge(inFlight bool, current, request schedule) schedule {
 	next.flags &^= flagLowPriority
 	next.flags |= request.flags&current.flags&flagLowPriority | (request.flags|current.flags)&flagHighPriority
 	if next.state == Ready && current.state == Ready {
-		next.due = current.due
+		next.dueAt = current.dueAt
 	}
 	return next
 }
 
 func chooseSchedule(inFlight bool, current, request schedule) schedule {
 	switch {
-	case request.has(flagUrgent):
+	case request.hasFlag(flagUrgent):
 		return request
-	case current.has(flagUrgent):
+	case current.hasFlag(flagUrgent):
 		return current
 	case current.state == BackingOff && request.state != BackingOff:
-		return current // Only an earlier backoff replaces a backoff.
+		return current // An Add or AddAfter does not end a backoff.
 	case request.state == BackingOff && current.state == Ready && !inFlight:
-		return current // The failure did not come from the reconcile that is now pending.
+		return current // The key is already queued for a new reconcile, so an earlier failure does not delay it.
 	case request.state == BackingOff && current.state != BackingOff:
-		return request // Otherwise a failing reconcile's own events would cause a hot loop.
+		return request // The backoff wins, or a failing reconcile's own watch events would cause a hot loop.
 	case current.state == Ready:
 		return current
-	case request.state == Ready || request.due < current.due:
+	case request.state == Ready || request.dueAt < current.dueAt:
 		return request
 	default:
 		return current

@@ -16,20 +16,20 @@ func TestTableOfStatesInTheDocumentation(t *testing.T) {
 	}
 	rows := []row{
 		{false, schedule{}},
-		{false, schedule{state: Waiting, due: early}},
-		{false, schedule{state: BackingOff, due: early}},
+		{false, schedule{state: Waiting, dueAt: early}},
+		{false, schedule{state: BackingOff, dueAt: early}},
 		{false, schedule{state: Ready}},
 		{true, schedule{}},
-		{true, schedule{state: Waiting, due: early}},
-		{true, schedule{state: BackingOff, due: early}},
+		{true, schedule{state: Waiting, dueAt: early}},
+		{true, schedule{state: BackingOff, dueAt: early}},
 		{true, schedule{state: Ready}},
 		{true, schedule{state: Ready, flags: flagUrgent}},
 	}
 	asks := []schedule{
 		{state: Ready},
 		{state: Ready, flags: flagUrgent},
-		{state: Waiting, due: late},
-		{state: BackingOff, due: late},
+		{state: Waiting, dueAt: late},
+		{state: BackingOff, dueAt: late},
 	}
 	doc, err := os.ReadFile("doc.go")
 	if err != nil {
@@ -43,9 +43,9 @@ func TestTableOfStatesInTheDocumentation(t *testing.T) {
 		line := []string{name(r.held, r.have, true)}
 		for _, ask := range asks {
 			cell := name(r.held, merge(r.held, r.have, ask), false)
-			if ask.due > 0 && ask.state == r.have.state && merge(r.held, r.have, ask) == r.have {
+			if ask.dueAt > 0 && ask.state == r.have.state && merge(r.held, r.have, ask) == r.have {
 				earlier := ask
-				earlier.due = early - 1
+				earlier.dueAt = early - 1
 				if merge(r.held, r.have, earlier) == earlier {
 					cell += " *"
 				}
@@ -71,7 +71,7 @@ func columns(line string) []string {
 
 func name(held bool, w schedule, showUrgent bool) string {
 	then := w.state.String()
-	if w.has(flagUrgent) && showUrgent {
+	if w.hasFlag(flagUrgent) && showUrgent {
 		then = "urgent"
 	}
 	switch {

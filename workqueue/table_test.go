@@ -8,7 +8,7 @@ import (
 // The table is a map, whatever is put in and taken out; and it gets smaller.
 func TestTableMatchesMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	table, model := newTable[int](), map[int]*entry[int]{}
+	table, model := newEntryTable[int](), map[int]*keyEntry[int]{}
 	largest := 0
 	for step := range 200_000 {
 		key := r.IntN(3000)
@@ -32,29 +32,29 @@ func TestTableMatchesMap(t *testing.T) {
 			table.remove(want)
 			delete(model, key)
 		default:
-			e := &entry[int]{key: key, hash: hash}
+			e := &keyEntry[int]{key: key, keyHash: hash}
 			table.insert(e)
 			model[key] = e
 		}
 		largest = max(largest, len(table.entries))
 	}
 	for key, want := range model {
-		if got := table.find(key, want.hash); got != want {
+		if got := table.find(key, want.keyHash); got != want {
 			t.Errorf("find(%d) = %v, want %v", key, got, want)
 		}
 		table.remove(want)
 	}
-	if table.size != 0 || len(table.entries) > 8*minSlots || largest < 2048 {
+	if table.size != 0 || len(table.entries) > 8*minTableSlots || largest < 2048 {
 		t.Errorf("%d keys in %d slots are left; the table had %d slots", table.size, len(table.entries), largest)
 	}
 }
 
 // Keys whose hashes are all alike lie in one row, and are found.
 func TestTableHandlesCollisions(t *testing.T) {
-	table := newTable[int]()
-	var entries []*entry[int]
+	table := newEntryTable[int]()
+	var entries []*keyEntry[int]
 	for key := range 200 {
-		e := &entry[int]{key: key, hash: uint32(key%3) - 2} // around the end of the table
+		e := &keyEntry[int]{key: key, keyHash: uint32(key%3) - 2} // around the end of the table
 		entries = append(entries, e)
 		table.insert(e)
 	}
@@ -64,7 +64,7 @@ func TestTableHandlesCollisions(t *testing.T) {
 		}
 	}
 	for i, e := range entries {
-		got := table.find(e.key, e.hash)
+		got := table.find(e.key, e.keyHash)
 		if i%2 == 0 && got != nil || i%2 == 1 && got != e {
 			t.Errorf("find(%d) = %v", e.key, got)
 		}

@@ -11,11 +11,12 @@ import (
 type Trace[K comparable] struct {
 	// OnAsk is called for every enqueue, even if the key's state does not change.
 	OnAsk func(key K, asked Asked)
-	// OnCause is called when the queue records c, and may update value, a comparable value that
-	// the worker receives as Cause.Value. A pending delay has a separate value. If the delay
-	// expires, OnCause is called again with that value in c.Value. Only one observer can use values.
+	// OnCause is called when the queue records c. The hook may store comparable data in *value,
+	// which the worker receives as Cause.Value. A pending delay has its own value. When the delay
+	// expires, OnCause is called again with the delay's value in c.Value. Only one observer may
+	// store values.
 	OnCause func(key K, c Cause, value *any)
-	// OnRelease is called when a value is discarded with its causes or its delay.
+	// OnRelease is called when the queue discards a value that OnCause stored.
 	OnRelease func(value any)
 	// OnReady is called when a key becomes ready or dirty (workqueue_adds_total).
 	OnReady func(key K)
@@ -46,9 +47,10 @@ func (t Trace[K]) Then(other Trace[K]) Trace[K] {
 
 // Asked describes one enqueue and its effect on the key.
 type Asked struct {
-	// Cause is the caller's value. Its First, if set, is when the process received the event.
+	// Cause is the cause that the caller passed. Cause.First, if set, is when the event was
+	// received.
 	Cause Cause
-	// Urgent and Low are set by AddUrgent and AddLow.
+	// Urgent is true for AddUrgent, and Low is true for AddLow.
 	Urgent, Low bool
 	// From and To are the key's states before and after. They are equal if the enqueue was
 	// merged into a pending reconcile or must wait for a backoff.
@@ -57,22 +59,23 @@ type Asked struct {
 	Due time.Time
 }
 
-// traceEnqueueLocked reports an enqueue. The cause of a delay was recorded only if rescheduled is set.
-func (q *Queue[K]) traceEnqueueLocked(e *entry[K], from State, request schedule, c *Cause, rescheduled bool) {
-	asked := Asked{Cause: *c, Urgent: request.has(flagUrgent), Low: request.has(flagLowPriority), From: from, To: e.state()}
-	if e.schedule.delayed() {
-		asked.Due = q.clock.toTime(e.schedule.due)
+// traceEnqueueLocked calls the OnAsk and OnCause hooks for an enqueue. It skips OnCause for a delay
+// that did not change the key's schedule, because the queue does not record that cause.
+func (q *Queue[K]) traceEnqueueLocked(e *keyEntry[K], from State, request schedule, c *Cause, rescheduled bool) {
+	asked := Asked{Cause: *c, Urgent: request.hasFlag(flagUrgent), Low: request.hasFlag(flagLowPriority), From: from, To: e.state()}
+	if e.schedule.isDelayed() {
+		asked.Due = q.clock.toTime(e.schedule.dueAt)
 	}
 	if onAsk := q.cfg.Trace.OnAsk; onAsk != nil {
 		onAsk(e.key, asked)
 	}
 	list := e.causes
-	if request.delayed() {
+	if request.isDelayed() {
 		list = e.delayCause
 	}
-	if onCause := q.cfg.Trace.OnCause; onCause != nil && list != nil && (rescheduled || !request.delayed()) {
+	if onCause := q.cfg.Trace.OnCause; onCause != nil && list != nil && (rescheduled || !request.isDelayed()) {
 		asked.Cause.Value = nil
-		onCause(e.key, asked.Cause, &list.value)
+		onCause(e.key, asked.Cause, &list.traceValue)
 	}
 }
 

@@ -16,28 +16,28 @@ type Queue[K comparable] struct {
 	cfg Config[K]
 
 	mu      sync.Mutex
-	entries table[K] // one entry per known key, which deduplicates adds
+	entries entryTable[K] // one entry per known key, which deduplicates adds
 
 	// Each entry is in exactly one of these five collections.
-	ready      readyQueue[K] // keys that Get can return
-	processing list[K]       // keys between Get and Done, including dirty keys
-	delayed    delayHeap[K]  // keys that are waiting or backing off
-	idle       list[K]       // recently used entries, cached to avoid allocations
-	idleFailed list[K]       // idle keys that still have a failure count
+	ready            readyQueue[K] // keys that Get can return
+	processing       entryList[K]  // keys between Get and Done, including dirty keys
+	delayed          delayHeap[K]  // keys that are waiting or backing off
+	idle             entryList[K]  // recently used entries, cached to avoid allocations
+	idleWithFailures entryList[K]  // idle keys that still have a failure count
 
-	waiters      waiters
+	keyReadyCond cancellableCond
 	shuttingDown bool
 	drained      chan struct{} // closed after ShutDown once no key is ready or processing
 
-	clock       clock
-	timer       delayTimer
-	delaySeq    uint32  // source of entry.delaySeq
-	releasable  list[K] // delayed keys whose backoff Release may shorten, oldest first
-	nextRelease int64   // earliest time at which Release may make another key ready
+	clock                monotonicClock
+	delayTimer           delayTimer
+	delaySeq             uint32       // counter from which keyEntry.delaySeq is assigned
+	earlyRetryCandidates entryList[K] // keys whose backoff Release may shorten, oldest first
+	nextEarlyRetryAt     int64        // earliest time at which Release may make another key ready
 
-	causePool      causePool
-	freeReconciles []*activeReconcile
-	stats          Stats // holds only the counters and BackingOff; Stats computes the rest
+	causePool         causePool
+	reconcileFreeList []*activeReconcile
+	stats             Stats // holds only the counters and BackingOff; the Stats method computes the other fields
 }
 
 // New returns an empty queue. It starts no goroutine.
@@ -45,10 +45,10 @@ func New[K comparable](cfg Config[K]) *Queue[K] {
 	cfg = cfg.withDefaults()
 	return &Queue[K]{
 		cfg:       cfg,
-		entries:   newTable[K](),
+		entries:   newEntryTable[K](),
 		ready:     readyQueue[K]{namespaces: map[string]*namespaceQueues[K]{}},
 		drained:   make(chan struct{}),
-		clock:     clock{epoch: time.Now()},
+		clock:     monotonicClock{epoch: time.Now()},
 		causePool: causePool{maxCauses: cfg.MaxCauses, onRelease: cfg.Trace.OnRelease},
 	}
 }
@@ -58,40 +58,40 @@ func (q *Queue[K]) Name() string { return q.cfg.Name }
 
 // Add enqueues key. A key that is being processed runs again after Done, and a key in
 // backoff runs when the backoff ends.
-func (q *Queue[K]) Add(key K, c Cause) { q.add(key, 0, &c) }
+func (q *Queue[K]) Add(key K, c Cause) { q.addWithFlags(key, 0, &c) }
 
 // AddLow enqueues key at low priority, for an initial list or a resync. The key stays at
 // low priority only if every add for its next reconcile was an AddLow.
-func (q *Queue[K]) AddLow(key K, c Cause) { q.add(key, flagLowPriority, &c) }
+func (q *Queue[K]) AddLow(key K, c Cause) { q.addWithFlags(key, flagLowPriority, &c) }
 
-// AddUrgent enqueues key for an event that makes earlier failures irrelevant, such as a
-// spec change. It ends a backoff, and a failure of the reconcile in flight does not delay
-// it. The key and its retries go before the non-urgent keys of its namespace. Never use it
-// for events that the reconcile itself causes, or a failing key will hot-loop.
-func (q *Queue[K]) AddUrgent(key K, c Cause) { q.add(key, flagUrgent|flagHighPriority, &c) }
+// AddUrgent enqueues key immediately, even if it is backing off or its reconcile in flight fails.
+// Use it for an event that makes earlier failures irrelevant, such as a spec change. The key and
+// its retries go before the non-urgent keys of its namespace. Never use it for events that the
+// reconcile itself causes, or a failing key will hot-loop.
+func (q *Queue[K]) AddUrgent(key K, c Cause) { q.addWithFlags(key, flagUrgent|flagHighPriority, &c) }
 
-func (q *Queue[K]) add(key K, flags scheduleFlags, c *Cause) {
-	hash, now := q.entries.hash(key), q.clock.read()
+func (q *Queue[K]) addWithFlags(key K, flags scheduleFlags, c *Cause) {
+	hash, now := q.entries.hash(key), q.clock.elapsedNanos()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.shuttingDown {
 		return
 	}
-	now = q.clock.advance(now)
-	q.enqueueLocked(q.entryLocked(key, hash), schedule{state: Ready, due: now, flags: flags}, c, now)
+	now = q.clock.advanceTo(now)
+	q.enqueueLocked(q.getOrCreateEntryLocked(key, hash), schedule{state: Ready, dueAt: now, flags: flags}, c, now)
 }
 
 // enqueueLocked schedules the next reconcile of e and records its cause. If a reconcile
 // is already pending, the two requests are merged into one.
-func (q *Queue[K]) enqueueLocked(e *entry[K], request schedule, c *Cause, now int64) {
+func (q *Queue[K]) enqueueLocked(e *keyEntry[K], request schedule, c *Cause, now int64) {
 	from, rescheduled := e.state(), true
 	if e.schedule.state == Idle {
-		q.moveLocked(e, request, now)
+		q.rescheduleLocked(e, request, now)
 	} else {
-		rescheduled = q.mergeLocked(e, request, now)
+		rescheduled = q.mergeScheduleLocked(e, request, now)
 	}
 	if request.state == Ready {
-		q.causePool.add(&e.causes, c, now)
+		q.causePool.addToList(&e.causes, c, now)
 	} else if rescheduled {
 		e.delayCause = q.causePool.newDelayCause(c, q.cfg.Trace.OnCause == nil)
 	}
@@ -104,92 +104,93 @@ func (q *Queue[K]) enqueueLocked(e *entry[K], request schedule, c *Cause, now in
 // valid until Done. Get returns ErrShutDown when the queue is shut down and empty. It
 // returns ctx.Err() when ctx is done, even if keys are ready.
 func (q *Queue[K]) Get(ctx context.Context) (K, []Cause, error) {
-	key, active, err := q.pop(ctx)
+	key, active, err := q.waitForReadyKey(ctx)
 	if err != nil {
 		return key, nil, err
 	}
 	return key, active.exportCauses(q.clock.epoch), nil
 }
 
-func (q *Queue[K]) pop(ctx context.Context) (key K, active *activeReconcile, err error) {
-	now := q.clock.read()
+func (q *Queue[K]) waitForReadyKey(ctx context.Context) (key K, active *activeReconcile, err error) {
+	now := q.clock.elapsedNanos()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for ctx.Err() == nil {
 		if e := q.ready.pop(q.cfg.LowEvery, q.cfg.PlainEvery); e != nil {
 			q.processing.push(e)
-			q.startReconcileLocked(e, q.clock.advance(now))
-			return e.key, e.active, nil
+			q.startReconcileLocked(e, q.clock.advanceTo(now))
+			return e.key, e.activeReconcile, nil
 		}
 		if q.shuttingDown {
 			return key, nil, ErrShutDown
 		}
-		q.waiters.wait(ctx, &q.mu)
-		now = q.clock.read()
+		q.keyReadyCond.wait(ctx, &q.mu)
+		now = q.clock.elapsedNanos()
 	}
 	if q.ready.len() > 0 {
-		q.waiters.signal() // This call may have consumed the wake-up for a ready key.
+		q.keyReadyCond.signal() // Wake another worker, because this cancelled call may have consumed its signal.
 	}
 	return key, nil, ctx.Err()
 }
 
-// Done marks key as no longer processing. If key was added in the meantime, it is queued
-// again. Call Done exactly once per Get: a second call is ignored if the key is not
-// processing, but would end the turn of another worker that has taken the key since.
+// Done marks key as no longer processing. If key was added in the meantime, it is queued again.
+// Call Done exactly once per Get. An extra call is normally ignored, but if another worker has
+// taken the key since, the call wrongly marks that worker's reconcile as done.
 func (q *Queue[K]) Done(key K) {
 	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	e := q.entries.find(key, hash)
-	if e == nil || e.active == nil {
+	if e == nil || e.activeReconcile == nil {
 		q.countUnpairedDoneLocked(key)
 		return
 	}
-	if e.schedule.delayed() {
+	if e.schedule.isDelayed() {
 		q.recheckDelayLocked(e)
 	}
 	q.processing.remove(e)
 	q.finishReconcileLocked(e)
-	q.linkLocked(e, q.clock.latest)
+	q.insertByStateLocked(e, q.clock.latestNanos)
 	q.trimIdleLocked()
 	if q.shuttingDown {
 		q.signalDrainedLocked()
 	}
 }
 
-// moveLocked gives e a new schedule and moves it to the back of the matching collection.
-// An entry that is processing stays in place until Done, so no second worker can get it.
-func (q *Queue[K]) moveLocked(e *entry[K], next schedule, now int64) {
+// rescheduleLocked gives e a new schedule and moves it to the idle list, ready queue or delay heap.
+// An entry that is processing is not moved until Done, so no second worker can get it.
+func (q *Queue[K]) rescheduleLocked(e *keyEntry[K], next schedule, now int64) {
 	if next.state == Ready && e.schedule.state != Ready {
 		q.countAddLocked(e.key)
 	}
-	if e.active != nil {
+	if e.activeReconcile != nil {
 		e.schedule = next
 		return
 	}
-	q.unlinkLocked(e)
+	q.removeByStateLocked(e)
 	e.schedule = next
-	q.linkLocked(e, now)
+	q.insertByStateLocked(e, now)
 }
 
-// linkLocked inserts e, which is not processing, into the collection for its state.
-func (q *Queue[K]) linkLocked(e *entry[K], now int64) {
+// insertByStateLocked puts e in an idle list, the ready queue or the delay heap. e must not be in
+// flight.
+func (q *Queue[K]) insertByStateLocked(e *keyEntry[K], now int64) {
 	switch e.schedule.state {
 	case Idle:
-		q.idleList(e).push(e)
+		q.idleListFor(e).push(e)
 	case Ready:
 		q.ready.push(e)
-		q.waiters.signal()
+		q.keyReadyCond.signal()
 	default:
 		q.pushDelayedLocked(e, now)
 	}
 }
 
-// unlinkLocked reverses linkLocked. The state of e must not change between the two calls.
-func (q *Queue[K]) unlinkLocked(e *entry[K]) {
+// removeByStateLocked undoes insertByStateLocked. The state of e must not change in between.
+func (q *Queue[K]) removeByStateLocked(e *keyEntry[K]) {
 	switch e.schedule.state {
 	case Idle:
-		q.idleList(e).remove(e)
+		q.idleListFor(e).remove(e)
 	case Ready:
 		q.ready.remove(e)
 	default:
@@ -213,12 +214,12 @@ func (q *Queue[K]) ShutDown() {
 		return
 	}
 	q.shuttingDown = true
-	q.timer.stop()
+	q.delayTimer.stop()
 	for len(q.delayed) > 0 {
 		q.cancelDelayLocked(q.delayed[len(q.delayed)-1])
 		q.trimIdleLocked()
 	}
-	q.waiters.broadcast()
+	q.keyReadyCond.broadcast()
 	q.signalDrainedLocked()
 }
 

@@ -41,17 +41,17 @@ func TestHistoriesStayWithinTheirBudget(t *testing.T) {
 	runtime.ReadMemStats(&after)
 	heap := int(after.HeapAlloc) - int(before.HeapAlloc)
 	t.Logf("%d keys in %d bytes, of which the heap says %d", len(c.histories), c.totalBytes, heap)
-	if c.totalBytes > c.budget || len(c.histories) < 300 {
-		t.Errorf("%d keys in %d bytes of %d", len(c.histories), c.totalBytes, c.budget)
+	if c.totalBytes > c.memoryLimitBytes || len(c.histories) < 300 {
+		t.Errorf("%d keys in %d bytes of %d", len(c.histories), c.totalBytes, c.memoryLimitBytes)
 	}
-	if heap > c.budget*5/4 {
+	if heap > c.memoryLimitBytes*5/4 {
 		t.Errorf("they take %d bytes of heap, and are counted as %d", heap, c.totalBytes)
 	}
 	if _, newest := c.histories[types.NamespacedName{Namespace: "ci", Name: "build-3999"}]; !newest {
 		t.Error("the newest key is forgotten")
 	}
 	n := 0
-	for h := c.newest; h != nil; h = h.older {
+	for h := c.newestHistory; h != nil; h = h.lruOlder {
 		n++
 	}
 	if n != len(c.histories) || c.evictions != uint64(4_000-n) {
@@ -69,8 +69,8 @@ func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	life(c, quiet, 1)
 	life(c, hot, 10_000)
 	h := c.histories[hot]
-	if h.bytes > 16<<10 || h.enqueues.size != maxEnqueues || h.reconciles.size != maxReconciles || h.reconcileCount != 10_000 {
-		t.Errorf("%d bytes, %d asks, %d runs of %d", h.bytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
+	if h.accountedBytes > 16<<10 || h.enqueues.size != maxEnqueueRecords || h.reconciles.size != maxReconcileRecords || h.reconcileCount != 10_000 {
+		t.Errorf("%d bytes, %d asks, %d runs of %d", h.accountedBytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
 	}
 	if c.histories[quiet] == nil {
 		t.Error("the quiet key is forgotten")

@@ -13,45 +13,48 @@ import (
 	"millrace/workqueue"
 )
 
-// DefaultBudget is the memory limit, in bytes, for one controller's histories. It holds about 460
-// full histories, or 3,900 keys that were reconciled once.
+// DefaultBudget is the memory limit, in bytes, for the key histories of one controller. It fits
+// about 460 keys with a full history, or 3,900 keys that were reconciled once.
 const DefaultBudget = 4 << 20
 
 // Controller records the history of the keys in one queue and its worker pool. It is safe for
 // concurrent use.
 type Controller struct {
-	name     string
-	resource string // resource that the keys refer to
-	budget   int
+	name             string
+	resource         string // resource that the keys refer to
+	memoryLimitBytes int
 
 	queue *workqueue.Queue[types.NamespacedName]
 	pool  *reconcile.Pool
 
 	mu        sync.Mutex
-	histories map[types.NamespacedName]*history
-	// newest and oldest are the ends of an LRU list of all histories.
-	newest, oldest *history
-	totalBytes     int // total size of all histories
-	evictions      uint64
+	histories map[types.NamespacedName]*keyHistory
+	// newestHistory and oldest are the ends of an LRU list of all histories.
+	newestHistory, oldestHistory *keyHistory
+	totalBytes                   int // total size of all histories
+	evictions                    uint64
 
-	counters counters
+	counters controllerCounters
 }
 
-// counters holds the totals since the process started.
-type counters struct {
-	enqueues map[string]uint64 // enqueues by Cause.Source
-	merged   uint64            // enqueues that did not change the key's state
-	dropped  map[string]uint64 // filtered events by predicate
+// controllerCounters holds a controller's totals since the process started.
+type controllerCounters struct {
+	enqueuesBySource   map[string]uint64 // number of enqueues for each Cause.Source
+	mergedEnqueues     uint64            // enqueues that did not change the key's state
+	droppedByPredicate map[string]uint64 // number of events that each predicate filtered out
 
-	reconciles, failed, panicked, staleWaits uint64
-	lastWait                                 time.Duration // queue latency of the most recent Get
+	reconciles         uint64
+	failedReconciles   uint64
+	panickedReconciles uint64
+	staleCacheWaits    uint64
+	lastQueueLatency   time.Duration // queue latency of the most recent Get
 }
 
 func newController(name, resource string) *Controller {
 	return &Controller{
-		name: name, resource: resource, budget: DefaultBudget,
-		histories: map[types.NamespacedName]*history{},
-		counters:  counters{enqueues: map[string]uint64{}, dropped: map[string]uint64{}},
+		name: name, resource: resource, memoryLimitBytes: DefaultBudget,
+		histories: map[types.NamespacedName]*keyHistory{},
+		counters:  controllerCounters{enqueuesBySource: map[string]uint64{}, droppedByPredicate: map[string]uint64{}},
 	}
 }
 
@@ -71,19 +74,21 @@ func (c *Controller) queueAndPool() (*workqueue.Queue[types.NamespacedName], *re
 	return c.queue, c.pool
 }
 
-// Queue adds the controller's hooks to a queue's hooks.
+// Queue returns the given work queue hooks with hooks added that record each key's history.
 func (c *Controller) Queue(trace workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
-	onAsk := func(key types.NamespacedName, asked workqueue.Asked) { c.record(key, enqueueRecord{Asked: asked}) }
+	onAsk := func(key types.NamespacedName, asked workqueue.Asked) {
+		c.recordEnqueue(key, enqueueRecord{Asked: asked})
+	}
 	return trace.Then(workqueue.Trace[types.NamespacedName]{OnAsk: onAsk, OnGet: c.onGet})
 }
 
-// Pool adds the controller's hooks to a pool's hooks.
+// Pool returns the given pool hooks with hooks added that record each reconcile.
 func (c *Controller) Pool(trace reconcile.Trace) reconcile.Trace {
 	return trace.Then(reconcile.Trace{OnReconcile: c.onReconcile, OnStaleWait: c.onStaleWait})
 }
 
-// Dropped returns a queue for handler.WhenElse that records the events that the named predicate
-// filters out.
+// Dropped returns a stand-in queue to pass to handler.WhenElse. It records the events that the
+// named predicate filters out.
 func (c *Controller) Dropped(predicate string) Dropped { return Dropped{c, predicate} }
 
 // Dropped is a handler queue that records filtered events instead of enqueuing them.
@@ -94,7 +99,7 @@ type Dropped struct {
 
 // Add records that an event was filtered out.
 func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) {
-	d.controller.record(key, enqueueRecord{Asked: workqueue.Asked{Cause: cause}, droppedBy: d.predicate})
+	d.controller.recordEnqueue(key, enqueueRecord{Asked: workqueue.Asked{Cause: cause}, droppedByPredicate: d.predicate})
 }
 
 // AddUrgent is the same as Add.
@@ -103,34 +108,34 @@ func (d Dropped) AddUrgent(key types.NamespacedName, cause workqueue.Cause) { d.
 // AddLow is the same as Add.
 func (d Dropped) AddLow(key types.NamespacedName, cause workqueue.Cause) { d.Add(key, cause) }
 
-// Reset does nothing.
+// Reset does nothing, because Dropped keeps no backoff state.
 func (Dropped) Reset(types.NamespacedName) {}
 
-func (c *Controller) record(key types.NamespacedName, r enqueueRecord) {
+func (c *Controller) recordEnqueue(key types.NamespacedName, r enqueueRecord) {
 	now, count := time.Now(), uint64(max(r.Cause.Count, 1))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if r.droppedBy != "" {
-		c.counters.dropped[r.droppedBy] += count
+	if r.droppedByPredicate != "" {
+		c.counters.droppedByPredicate[r.droppedByPredicate] += count
 	} else {
-		c.counters.enqueues[r.Cause.Source] += count
+		c.counters.enqueuesBySource[r.Cause.Source] += count
 		if r.From == r.To {
-			c.counters.merged += count
+			c.counters.mergedEnqueues += count
 		}
 	}
-	h := c.historyLocked(key)
+	h := c.getOrCreateHistoryLocked(key)
 	h.addEnqueue(r, now)
-	c.enforceBudgetLocked(h)
+	c.enforceMemoryLimitLocked(h)
 }
 
 func (c *Controller) onGet(key types.NamespacedName, waited time.Duration) {
 	now := time.Now().UnixNano()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counters.lastWait = waited
-	h := c.historyLocked(key)
+	c.counters.lastQueueLatency = waited
+	h := c.getOrCreateHistoryLocked(key)
 	h.startReconcile(now, waited)
-	c.enforceBudgetLocked(h)
+	c.enforceMemoryLimitLocked(h)
 }
 
 func (c *Controller) onReconcile(done reconcile.Reconciled) {
@@ -138,33 +143,33 @@ func (c *Controller) onReconcile(done reconcile.Reconciled) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.counters.reconciles++
-	h := c.historyLocked(done.Key)
+	h := c.getOrCreateHistoryLocked(done.Key)
 	r := h.completeReconcile(now)
 	r.duration, r.outcome, r.requeueAfter = done.Took, done.Outcome, done.Result.RequeueAfter
 	if done.Err != nil {
-		c.counters.failed++
+		c.counters.failedReconciles++
 		r.requeueAfter, r.err = 0, truncateError(done.Err.Error())
 		if panicErr := (*reconcile.PanicError)(nil); errors.As(done.Err, &panicErr) {
-			c.counters.panicked++
+			c.counters.panickedReconciles++
 			r.panicked = true
 		}
 	}
-	h.lastCauses = h.lastCauses[:0]
+	h.lastReconcileCauses = h.lastReconcileCauses[:0]
 	for _, cause := range done.Causes {
-		h.lastCauses = append(h.lastCauses, h.cloneCause(cause))
+		h.lastReconcileCauses = append(h.lastReconcileCauses, h.cloneCause(cause))
 	}
-	c.enforceBudgetLocked(h)
+	c.enforceMemoryLimitLocked(h)
 }
 
 func (c *Controller) onStaleWait(key types.NamespacedName, _ time.Duration, err error) {
 	now := time.Now().UnixNano()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counters.staleWaits++
-	h := c.historyLocked(key)
+	c.counters.staleCacheWaits++
+	h := c.getOrCreateHistoryLocked(key)
 	r := h.completeReconcile(now)
-	r.stale, r.err = true, truncateError(err.Error())
-	c.enforceBudgetLocked(h)
+	r.postponedByStaleCache, r.err = true, truncateError(err.Error())
+	c.enforceMemoryLimitLocked(h)
 }
 
 func truncateError(text string) string {
@@ -174,52 +179,51 @@ func truncateError(text string) string {
 	return strings.ToValidUTF8(text[:maxErrorBytes], "") + "…"
 }
 
-// historyLocked returns the history of key, creating it if needed, and marks it as most recently
-// used.
-func (c *Controller) historyLocked(key types.NamespacedName) *history {
+// getOrCreateHistoryLocked returns the history of key and marks it as most recently used.
+func (c *Controller) getOrCreateHistoryLocked(key types.NamespacedName) *keyHistory {
 	h := c.histories[key]
 	if h == nil {
 		key = types.NamespacedName{Namespace: strings.Clone(key.Namespace), Name: strings.Clone(key.Name)}
-		h = &history{key: key}
+		h = &keyHistory{key: key}
 		c.histories[key] = h
 	} else {
-		c.unlinkLocked(h)
+		c.removeFromLRULocked(h)
 	}
-	h.older, h.newer = c.newest, nil
-	if c.newest != nil {
-		c.newest.newer = h
+	h.lruOlder, h.lruNewer = c.newestHistory, nil
+	if c.newestHistory != nil {
+		c.newestHistory.lruNewer = h
 	} else {
-		c.oldest = h
+		c.oldestHistory = h
 	}
-	c.newest = h
+	c.newestHistory = h
 	return h
 }
 
-func (c *Controller) unlinkLocked(h *history) {
-	if h.newer != nil {
-		h.newer.older = h.older
+func (c *Controller) removeFromLRULocked(h *keyHistory) {
+	if h.lruNewer != nil {
+		h.lruNewer.lruOlder = h.lruOlder
 	} else {
-		c.newest = h.older
+		c.newestHistory = h.lruOlder
 	}
-	if h.older != nil {
-		h.older.newer = h.newer
+	if h.lruOlder != nil {
+		h.lruOlder.lruNewer = h.lruNewer
 	} else {
-		c.oldest = h.newer
+		c.oldestHistory = h.lruNewer
 	}
-	h.newer, h.older = nil, nil
+	h.lruNewer, h.lruOlder = nil, nil
 }
 
-// enforceBudgetLocked updates the size of h and evicts the oldest histories until the total fits
-// the budget.
-func (c *Controller) enforceBudgetLocked(h *history) {
-	size := h.size()
-	c.totalBytes += size - h.bytes
-	h.bytes = size
-	for c.totalBytes > c.budget && c.oldest != h {
-		evicted := c.oldest
-		c.unlinkLocked(evicted)
+// enforceMemoryLimitLocked recomputes the size of h. It then evicts the least recently used
+// histories until the total fits the memory limit.
+func (c *Controller) enforceMemoryLimitLocked(h *keyHistory) {
+	size := h.estimateBytes()
+	c.totalBytes += size - h.accountedBytes
+	h.accountedBytes = size
+	for c.totalBytes > c.memoryLimitBytes && c.oldestHistory != h {
+		evicted := c.oldestHistory
+		c.removeFromLRULocked(evicted)
 		delete(c.histories, evicted.key)
-		c.totalBytes -= evicted.bytes
+		c.totalBytes -= evicted.accountedBytes
 		c.evictions++
 	}
 }
@@ -232,11 +236,11 @@ type Memory struct {
 	Forgotten uint64 `json:"forgotten"`
 }
 
-func (c *Controller) memoryLocked() Memory {
-	return Memory{Keys: len(c.histories), Bytes: c.totalBytes, Budget: c.budget, Forgotten: c.evictions}
+func (c *Controller) memoryUsageLocked() Memory {
+	return Memory{Keys: len(c.histories), Bytes: c.totalBytes, Budget: c.memoryLimitBytes, Forgotten: c.evictions}
 }
 
-func (n counters) clone() counters {
-	n.enqueues, n.dropped = maps.Clone(n.enqueues), maps.Clone(n.dropped)
+func (n controllerCounters) clone() controllerCounters {
+	n.enqueuesBySource, n.droppedByPredicate = maps.Clone(n.enqueuesBySource), maps.Clone(n.droppedByPredicate)
 	return n
 }

@@ -56,7 +56,8 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 	w.Write(append(text, '\n')) //nolint:errcheck // A write error means that the client disconnected.
 }
 
-// parseKeyQuery parses the controller and key parameters. An error names the invalid one.
+// parseKeyQuery parses the query parameters "controller" and "key". An error names the bad
+// parameter.
 func (i *Inspector) parseKeyQuery(r *http.Request) (c *Controller, key types.NamespacedName, code int, err error) {
 	name := r.URL.Query().Get("controller")
 	if name == "" {

@@ -13,82 +13,84 @@ import (
 )
 
 const (
-	// maxEnqueues and maxReconciles limit one key's history to its latest records. A typical
+	// maxEnqueueRecords and maxReconcileRecords limit one key's history to its latest records. A typical
 	// TaskRun is enqueued and reconciled about twenty times.
-	maxEnqueues, maxReconciles = 32, 16
-	maxErrorBytes              = 256
-	maxVersionBytes            = 23 // real resourceVersions have at most 20 digits
+	maxEnqueueRecords, maxReconcileRecords = 32, 16
+	maxErrorBytes                          = 256
+	maxResourceVersionBytes                = 23 // real resourceVersions have at most 20 digits
 )
 
-// enqueueRecord is one row of a key's history: consecutive identical enqueues, or events that a
-// predicate filtered out. Cause.First is when the process received the first event, if known.
+// enqueueRecord is one row of a key's history. It stands for consecutive identical events that
+// either enqueued the key or were filtered out. Cause.First is when the first was received, if
+// known.
 type enqueueRecord struct {
 	workqueue.Asked
-	droppedBy string // the predicate that filtered the event out, if any
-	firstAt   int64  // when the first event was recorded, in Unix nanoseconds
+	droppedByPredicate string // the predicate that filtered the event out, if any
+	firstRecordedAt    int64  // when the first event was recorded, in Unix nanoseconds
 }
 
 func (a *enqueueRecord) matches(b *enqueueRecord) bool {
 	return a.Cause.Source == b.Cause.Source && a.Cause.Event == b.Cause.Event && a.Cause.Name == b.Cause.Name &&
-		a.droppedBy == b.droppedBy && a.From == b.From && a.To == b.To && a.Urgent == b.Urgent && a.Low == b.Low
+		a.droppedByPredicate == b.droppedByPredicate && a.From == b.From && a.To == b.To && a.Urgent == b.Urgent && a.Low == b.Low
 }
 
-// reconcileRecord describes one Get of a key and its result.
+// reconcileRecord describes one reconcile of a key, from dequeue to result.
 type reconcileRecord struct {
 	startedAt, completedAt int64 // Unix nanoseconds; completedAt is 0 while in flight
-	waited                 time.Duration
+	queueLatency           time.Duration
 	duration               time.Duration // time spent in the reconcile function
 	requeueAfter           time.Duration
 	outcome                reconcile.Outcome
-	stale                  bool // postponed because a cache lagged behind the key's own writes
+	postponedByStaleCache  bool // postponed because a cache lagged behind the key's own writes
 	panicked               bool
 	err                    string
 }
 
-// history holds the recent enqueues and reconciles of one key.
-type history struct {
+// keyHistory holds the recent enqueues and reconciles of one key.
+type keyHistory struct {
 	key types.NamespacedName
 
-	enqueues   ring[enqueueRecord]
-	reconciles ring[reconcileRecord]
-	lastCauses []workqueue.Cause // causes of the last completed reconcile
+	enqueues            ringBuffer[enqueueRecord]
+	reconciles          ringBuffer[reconcileRecord]
+	lastReconcileCauses []workqueue.Cause // causes of the last completed reconcile
 
-	reconcileCount    uint64 // includes reconciles that the ring has overwritten
-	activity          float64
-	activityUpdatedAt int64 // when activity was last updated
+	reconcileCount uint64 // total reconciles, including those no longer in the ring buffer
+	reconcileRate  float64
+	rateUpdatedAt  int64 // when reconcileRate was last updated, in Unix nanoseconds
 
-	bytes        int // size as last counted toward the budget
-	newer, older *history
+	accountedBytes     int // size of this history as included in Controller.totalBytes
+	lruNewer, lruOlder *keyHistory
 }
 
-// activityWindow is the time constant of history.activity, an exponentially decaying count of
-// reconciles. The count approximates the reconciles per window.
-const activityWindow = time.Minute
+// rateWindow is the time constant of keyHistory.reconcileRate. That rate is an exponentially
+// decaying count, which approximates the number of reconciles per window.
+const rateWindow = time.Minute
 
-func (h *history) activityAt(now int64) float64 {
-	return h.activity * math.Exp(-float64(now-h.activityUpdatedAt)/float64(activityWindow))
+func (h *keyHistory) reconcileRateAt(now int64) float64 {
+	return h.reconcileRate * math.Exp(-float64(now-h.rateUpdatedAt)/float64(rateWindow))
 }
 
 // addEnqueue appends record, or merges it into the previous record if the two match and no reconcile
 // has started in between.
-func (h *history) addEnqueue(record enqueueRecord, now time.Time) {
+func (h *keyHistory) addEnqueue(record enqueueRecord, now time.Time) {
 	record.Cause = h.cloneCause(record.Cause)
-	record.firstAt, record.Cause.Last = now.UnixNano(), now
+	record.firstRecordedAt, record.Cause.Last = now.UnixNano(), now
 	last, latest := h.enqueues.last(), h.reconciles.last()
 	if last != nil && last.matches(&record) && (latest == nil || latest.startedAt < last.Cause.Last.UnixNano()) {
 		last.Cause.Count += record.Cause.Count
 		last.Cause.NewRV, last.Cause.Last, last.Due = record.Cause.NewRV, now, record.Due
 		return
 	}
-	h.enqueues.push(record, maxEnqueues)
+	h.enqueues.push(record, maxEnqueueRecords)
 }
 
-// cloneCause returns a copy of c that keeps no object or observer's value in memory.
-func (h *history) cloneCause(c workqueue.Cause) workqueue.Cause {
+// cloneCause returns a copy of c that is safe to retain. It clones the strings and clears Value, so
+// that the history does not keep cached objects or tracing data in memory.
+func (h *keyHistory) cloneCause(c workqueue.Cause) workqueue.Cause {
 	c.Count, c.Value = max(c.Count, 1), nil
-	c.OldRV, c.NewRV = strings.Clone(c.OldRV[:min(len(c.OldRV), maxVersionBytes)]), strings.Clone(c.NewRV[:min(len(c.NewRV), maxVersionBytes)])
+	c.OldRV, c.NewRV = strings.Clone(c.OldRV[:min(len(c.OldRV), maxResourceVersionBytes)]), strings.Clone(c.NewRV[:min(len(c.NewRV), maxResourceVersionBytes)])
 	for i := h.enqueues.size - 1; i >= 0; i-- {
-		if name := h.enqueues.at(i).Cause.Name; name == c.Name { // Reuse an earlier copy.
+		if name := h.enqueues.at(i).Cause.Name; name == c.Name { // Share the string of an earlier record.
 			c.Name = name
 			return c
 		}
@@ -97,35 +99,35 @@ func (h *history) cloneCause(c workqueue.Cause) workqueue.Cause {
 	return c
 }
 
-func (h *history) startReconcile(now int64, waited time.Duration) {
-	h.reconciles.push(reconcileRecord{startedAt: now, waited: waited}, maxReconciles)
-	h.activity = h.activityAt(now) + 1
-	h.activityUpdatedAt = now
+func (h *keyHistory) startReconcile(now int64, waited time.Duration) {
+	h.reconciles.push(reconcileRecord{startedAt: now, queueLatency: waited}, maxReconcileRecords)
+	h.reconcileRate = h.reconcileRateAt(now) + 1
+	h.rateUpdatedAt = now
 	h.reconcileCount++
 }
 
-// completeReconcile marks the reconcile in flight as completed and returns it. It adds a record if
-// the reconcile started before this history was created.
-func (h *history) completeReconcile(now int64) *reconcileRecord {
+// completeReconcile marks the record of the running reconcile as completed and returns it. It adds
+// a record if the reconcile started before this history was created.
+func (h *keyHistory) completeReconcile(now int64) *reconcileRecord {
 	last := h.reconciles.last()
 	if last == nil || last.completedAt != 0 {
-		h.reconciles.push(reconcileRecord{startedAt: now}, maxReconciles)
+		h.reconciles.push(reconcileRecord{startedAt: now}, maxReconcileRecords)
 		last = h.reconciles.last()
 	}
 	last.completedAt = now
 	return last
 }
 
-// size estimates the history's memory use in bytes. It excludes source and event strings, which are
-// constants.
-func (h *history) size() int {
+// estimateBytes returns the history's approximate memory use. It excludes source and event strings,
+// which are constants.
+func (h *keyHistory) estimateBytes() int {
 	n := int(unsafe.Sizeof(*h)) + mapEntryBytes + len(h.key.Namespace) + len(h.key.Name)
-	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastCauses)*int(unsafe.Sizeof(workqueue.Cause{}))
+	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastReconcileCauses)*int(unsafe.Sizeof(workqueue.Cause{}))
 	previousName := ""
 	for i := range h.enqueues.items {
 		c := &h.enqueues.items[i].Cause
 		n += len(c.OldRV) + len(c.NewRV)
-		if c.Name != previousName { // This overcounts names that alternate.
+		if c.Name != previousName { // Count a repeated name once. Names that alternate are overcounted.
 			n += len(c.Name)
 			previousName = c.Name
 		}
@@ -139,31 +141,31 @@ func (h *history) size() int {
 // mapEntryBytes is the approximate size of one entry in Controller.histories.
 const mapEntryBytes = 80
 
-// ring is a ring buffer that doubles in size up to a limit and then overwrites its oldest item.
-type ring[T any] struct {
-	items       []T
-	head, size  int
-	overwritten uint64
+// ringBuffer doubles in size up to a limit and then overwrites its oldest item.
+type ringBuffer[T any] struct {
+	items            []T
+	head, size       int
+	overwrittenCount uint64
 }
 
-func (r *ring[T]) at(i int) *T {
+func (r *ringBuffer[T]) at(i int) *T {
 	if i += r.head; i >= len(r.items) {
 		i -= len(r.items)
 	}
 	return &r.items[i]
 }
 
-func (r *ring[T]) last() *T {
+func (r *ringBuffer[T]) last() *T {
 	if r.size == 0 {
 		return nil
 	}
 	return r.at(r.size - 1)
 }
 
-func (r *ring[T]) push(v T, limit int) {
+func (r *ringBuffer[T]) push(v T, limit int) {
 	if r.size == len(r.items) && r.size < limit {
 		items := make([]T, min(max(2*r.size, 2), limit))
-		copy(items, r.items) // The ring has not wrapped yet.
+		copy(items, r.items) // The items are still in order, because the buffer wraps only at its limit.
 		r.items = items
 	}
 	if r.size < len(r.items) {
@@ -172,7 +174,7 @@ func (r *ring[T]) push(v T, limit int) {
 		if r.head++; r.head == len(r.items) {
 			r.head = 0
 		}
-		r.overwritten++
+		r.overwrittenCount++
 	}
 	*r.last() = v
 }

@@ -17,9 +17,9 @@ import (
 // Inspector collects the state of all informers and controllers in a process. It is safe for
 // concurrent use.
 type Inspector struct {
-	version       string
-	isLeader      func() bool
-	shardFraction func() float64 // nil if sharding is disabled
+	version           string
+	isLeader          func() bool
+	ownedHashFraction func() float64 // nil if sharding is disabled
 
 	mu          sync.Mutex
 	resources   []*Resource
@@ -32,9 +32,9 @@ func New(version string, leads func() bool) *Inspector {
 	return &Inspector{version: version, isLeader: leads}
 }
 
-// Shared enables shard reporting. share returns the fraction of the namespace hash space that this
-// replica owns, from 0 to 1. Call Shared before serving Handler.
-func (i *Inspector) Shared(share func() float64) { i.shardFraction = share }
+// Shared makes snapshots report this replica's shard. share returns the fraction of the namespace
+// hash space that this replica owns, from 0 to 1. Call Shared before serving Handler.
+func (i *Inspector) Shared(share func() float64) { i.ownedHashFraction = share }
 
 // Controller registers a controller whose keys refer to the given resource. It replaces any
 // controller with the same name.
@@ -50,7 +50,7 @@ func (i *Inspector) Controller(name, resource string) *Controller {
 	return c
 }
 
-// Resource registers the informer for a resource. It replaces any with the same name.
+// Resource registers the informer for a resource. It replaces any informer with the same name.
 func (i *Inspector) Resource(name string) *Resource {
 	r := &Resource{name: name}
 	i.mu.Lock()
@@ -63,16 +63,16 @@ func (i *Inspector) Resource(name string) *Resource {
 	return r
 }
 
-func (i *Inspector) registered() ([]*Resource, []*Controller) {
+func (i *Inspector) resourcesAndControllers() ([]*Resource, []*Controller) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	resources := slices.Clone(i.resources)
-	slices.SortStableFunc(resources, func(a, b *Resource) int { return cmp.Compare(a.sortRank(), b.sortRank()) })
+	slices.SortStableFunc(resources, func(a, b *Resource) int { return cmp.Compare(a.displayOrder(), b.displayOrder()) })
 	return resources, slices.Clone(i.controllers)
 }
 
 func (i *Inspector) findController(name string) (*Controller, bool) {
-	_, controllers := i.registered()
+	_, controllers := i.resourcesAndControllers()
 	index := slices.IndexFunc(controllers, func(c *Controller) bool { return c.name == name })
 	if index < 0 {
 		return nil, false
@@ -81,7 +81,7 @@ func (i *Inspector) findController(name string) (*Controller, bool) {
 }
 
 func (i *Inspector) findResource(name string) (*Resource, bool) {
-	resources, _ := i.registered()
+	resources, _ := i.resourcesAndControllers()
 	index := slices.IndexFunc(resources, func(r *Resource) bool { return r.name == name && r.stages.Load() != nil })
 	if index < 0 {
 		return nil, false
@@ -91,7 +91,7 @@ func (i *Inspector) findResource(name string) (*Resource, bool) {
 
 // controllerNames returns the controllers' names in sorted order.
 func (i *Inspector) controllerNames() []string {
-	_, controllers := i.registered()
+	_, controllers := i.resourcesAndControllers()
 	slices.SortFunc(controllers, func(a, b *Controller) int { return cmp.Compare(a.name, b.name) })
 	names := make([]string, len(controllers))
 	for n, c := range controllers {
@@ -105,14 +105,14 @@ type Resource struct {
 	name   string
 	stages atomic.Pointer[informerStages]
 
-	added, modified, deleted, bookmarks, otherEvents atomic.Uint64
-	lists                                            atomic.Uint64
-	lastFailure                                      atomic.Pointer[reflectorFailure]
+	addedEvents, modifiedEvents, deletedEvents, bookmarkEvents, otherEvents atomic.Uint64
+	listCount                                                               atomic.Uint64
+	lastFailure                                                             atomic.Pointer[reflectorFailure]
 }
 
-// sortRank puts informers for a whole resource (0) before those for a single object (1), which are
-// named resource/object.
-func (r *Resource) sortRank() int { return strings.Count(r.name, "/") }
+// displayOrder returns 0 for an informer of a whole resource, and 1 for an informer of a single
+// object. The latter is named "resource/object".
+func (r *Resource) displayOrder() int { return strings.Count(r.name, "/") }
 
 type informerStages struct {
 	reflector *reflector.Reflector
@@ -126,25 +126,25 @@ type reflectorFailure struct {
 	retryAt time.Time
 }
 
-// Source adds the resource's hooks to a reflector's hooks.
+// Source returns the given reflector hooks with hooks added that record events, lists and failures.
 func (r *Resource) Source(trace reflector.Trace) reflector.Trace {
 	return trace.Then(reflector.Trace{
-		Event:  func(e wire.EventType) { r.counter(e).Add(1) },
-		Listed: func(reflector.List) { r.lists.Add(1) },
+		Event:  func(e wire.EventType) { r.eventCounter(e).Add(1) },
+		Listed: func(reflector.List) { r.listCount.Add(1) },
 		Failed: func(f reflector.Failure) { r.lastFailure.Store(&reflectorFailure{f, time.Now().Add(f.Wait)}) },
 	})
 }
 
-func (r *Resource) counter(e wire.EventType) *atomic.Uint64 {
+func (r *Resource) eventCounter(e wire.EventType) *atomic.Uint64 {
 	switch e {
 	case wire.Added:
-		return &r.added
+		return &r.addedEvents
 	case wire.Modified:
-		return &r.modified
+		return &r.modifiedEvents
 	case wire.Deleted:
-		return &r.deleted
+		return &r.deletedEvents
 	case wire.Bookmark:
-		return &r.bookmarks
+		return &r.bookmarkEvents
 	default:
 		return &r.otherEvents
 	}

@@ -15,7 +15,7 @@ func TestWholeResourcesComeFirst(t *testing.T) {
 		i.Resource(name)
 	}
 	var names []string
-	resources, _ := i.registered()
+	resources, _ := i.resourcesAndControllers()
 	for _, r := range resources {
 		names = append(names, r.name)
 	}

@@ -15,7 +15,7 @@ type Report struct {
 	Controller string    `json:"controller"`
 	Key        string    `json:"key"`
 	Now        time.Time `json:"now"`
-	// Leads is true on the leader. The queues of other replicas are empty.
+	// Leads is true if this replica is the leader. The queues of other replicas are empty.
 	Leads bool `json:"leads"`
 
 	Object     *Object     `json:"object,omitempty"`
@@ -23,11 +23,11 @@ type Report struct {
 	Queue      Standing    `json:"queue"`
 	Alarm      *Alarm      `json:"alarm,omitempty"`
 
-	// Runs counts the reconciles since this replica started the key's history.
+	// Runs counts the reconciles since this replica started to record the key's history.
 	Runs uint64 `json:"runs"`
 	// PerMinute is the approximate recent reconcile rate.
 	PerMinute float64 `json:"perMinute"`
-	// Because lists the causes of the last completed reconcile.
+	// Because lists why the last completed reconcile was enqueued.
 	Because []Cause `json:"because,omitempty"`
 	// Events is the history in time order. Lost counts the earlier events that were discarded.
 	Events []Event `json:"events"`
@@ -40,7 +40,8 @@ type Object struct {
 	Cached          bool   `json:"cached"`
 	ResourceVersion string `json:"resourceVersion,omitempty"`
 	UID             string `json:"uid,omitempty"`
-	// Bytes is the cached size. Tier is "plain" (uncompressed) or "packed" (compressed).
+	// Bytes is the object's size in the cache. Tier is "plain" (uncompressed) or "packed"
+	// (compressed).
 	Bytes int    `json:"bytes,omitempty"`
 	Tier  string `json:"tier,omitempty"`
 }
@@ -67,7 +68,7 @@ type Standing struct {
 	Due             time.Time `json:"due,omitzero"`
 	ReadySince      time.Time `json:"readySince,omitzero"`
 	ProcessingSince time.Time `json:"processingSince,omitzero"`
-	// Next and Running are the causes of the next and the current reconcile.
+	// Next lists why the next reconcile is enqueued, and Running why the current one was.
 	Next    []Cause `json:"next,omitempty"`
 	Running []Cause `json:"running,omitempty"`
 }
@@ -82,7 +83,7 @@ type Cause struct {
 	Count  int       `json:"count"`
 	First  time.Time `json:"first"`
 	Last   time.Time `json:"last"`
-	Value  any       `json:"-"` // always nil
+	Value  any       `json:"-"` // always nil; needed for the conversion to and from workqueue.Cause
 }
 
 func (c Cause) String() string { return workqueue.Cause(c).String() }
@@ -109,21 +110,22 @@ type Event struct {
 	// Text summarizes the other fields on one line.
 	Text string `json:"text"`
 
-	// Predicate and queue events have a cause, the time when the process received it, and the time
-	// that it then spent in the FIFO and the store.
+	// These fields are set if Stage is "predicate" or "queue". Received is when the process
+	// received the watch event. Behind is how long the event then spent in the FIFO and the store.
 	Cause    *Cause        `json:"cause,omitempty"`
 	Received time.Time     `json:"received,omitzero"`
 	Behind   time.Duration `json:"behindNanoseconds,omitempty"`
 	// Predicate names the predicate that filtered the event out.
 	Predicate string `json:"predicate,omitempty"`
-	// Queue events have the key's state transition and the end of any delay.
+	// These fields are set if Stage is "queue". They give the key's state change and when any delay
+	// ends.
 	From   string    `json:"from,omitempty"`
 	To     string    `json:"to,omitempty"`
 	Due    time.Time `json:"due,omitzero"`
 	Urgent bool      `json:"urgent,omitempty"`
 	Low    bool      `json:"low,omitempty"`
 
-	// Worker events have the queue latency and the reconcile's duration and result.
+	// These fields are set if Stage is "worker". They give the queue latency, duration and result.
 	Waited       time.Duration `json:"waitedNanoseconds,omitempty"`
 	Took         time.Duration `json:"tookNanoseconds,omitempty"`
 	Ended        time.Time     `json:"ended,omitzero"`
@@ -140,13 +142,13 @@ const (
 
 func (a *enqueueRecord) toEvent() Event {
 	cause := Cause(a.Cause)
-	cause.First, cause.Last = fromUnixNano(a.firstAt), cause.Last.UTC()
+	cause.First, cause.Last = fromUnixNano(a.firstRecordedAt), cause.Last.UTC()
 	e := Event{Time: cause.First, Stage: stageQueue, Cause: &cause, Received: a.Cause.First.UTC(), Due: a.Due.UTC(), Urgent: a.Urgent, Low: a.Low}
 	if !e.Received.IsZero() {
 		e.Behind = e.Time.Sub(e.Received)
 	}
-	if a.droppedBy != "" {
-		e.Stage, e.Predicate = stagePredicate, a.droppedBy
+	if a.droppedByPredicate != "" {
+		e.Stage, e.Predicate = stagePredicate, a.droppedByPredicate
 		return e
 	}
 	e.From, e.To = a.From.String(), a.To.String()
@@ -154,11 +156,11 @@ func (a *enqueueRecord) toEvent() Event {
 }
 
 func (r *reconcileRecord) toEvent() Event {
-	e := Event{Time: fromUnixNano(r.startedAt), Stage: stageWorker, Waited: r.waited, Took: r.duration, Ended: fromUnixNano(r.completedAt), RequeueAfter: r.requeueAfter, Error: r.err}
+	e := Event{Time: fromUnixNano(r.startedAt), Stage: stageWorker, Waited: r.queueLatency, Took: r.duration, Ended: fromUnixNano(r.completedAt), RequeueAfter: r.requeueAfter, Error: r.err}
 	switch {
 	case r.completedAt == 0:
 		e.Outcome = outcomeInFlight
-	case r.stale:
+	case r.postponedByStaleCache:
 		e.Outcome = outcomeStaleCache
 	case r.panicked:
 		e.Outcome = "panic"
@@ -184,7 +186,7 @@ func (i *Inspector) Explain(c *Controller, key types.NamespacedName) (Report, bo
 	r.Object, r.Quarantine = i.lookupObject(c.resource, key)
 	queue, pool := c.queueAndPool()
 	if queue != nil {
-		r.Queue = newStanding(queue.Explain(key))
+		r.Queue = queueStateFromExplanation(queue.Explain(key))
 	}
 	if pool != nil {
 		r.Alarm = findAlarm(pool.Alarms(), key)
@@ -193,7 +195,8 @@ func (i *Inspector) Explain(c *Controller, key types.NamespacedName) (Report, bo
 	return r, hasHistory || r.Object.Cached || r.Quarantine != nil || r.Queue.State != workqueue.Idle.String()
 }
 
-// lookupObject finds the key's object in the cache and in the quarantine.
+// lookupObject returns the object's cache status, and its quarantine record if its latest version
+// was rejected.
 func (i *Inspector) lookupObject(resource string, key types.NamespacedName) (*Object, *Quarantine) {
 	o := &Object{Resource: resource}
 	r, ok := i.findResource(resource)
@@ -216,7 +219,7 @@ func (i *Inspector) lookupObject(resource string, key types.NamespacedName) (*Ob
 	return o, nil
 }
 
-func newStanding(x workqueue.Explanation) Standing {
+func queueStateFromExplanation(x workqueue.Explanation) Standing {
 	return Standing{
 		State: x.State.String(), Ahead: x.Ahead, Low: x.Low, Failures: x.Failures,
 		Due: x.Due.UTC(), ReadySince: x.ReadySince.UTC(), ProcessingSince: x.ProcessingSince.UTC(),
@@ -233,7 +236,7 @@ func findAlarm(alarms []reconcile.Alarm, key types.NamespacedName) *Alarm {
 	return &a
 }
 
-// fillHistory copies the key's history into r and reports whether there is one.
+// fillHistory copies the key's history into r and reports whether the key has a history.
 func (c *Controller) fillHistory(key types.NamespacedName, now time.Time, r *Report) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -241,9 +244,9 @@ func (c *Controller) fillHistory(key types.NamespacedName, now time.Time, r *Rep
 	if h == nil {
 		return false
 	}
-	r.Runs, r.Lost = h.reconcileCount, h.enqueues.overwritten+h.reconciles.overwritten
-	r.PerMinute = h.activityAt(now.UnixNano()) * float64(time.Minute) / float64(activityWindow)
-	r.Because = convertCauses(h.lastCauses)
+	r.Runs, r.Lost = h.reconcileCount, h.enqueues.overwrittenCount+h.reconciles.overwrittenCount
+	r.PerMinute = h.reconcileRateAt(now.UnixNano()) * float64(time.Minute) / float64(rateWindow)
+	r.Because = convertCauses(h.lastReconcileCauses)
 	for i := range h.enqueues.size {
 		r.Events = append(r.Events, h.enqueues.at(i).toEvent())
 	}

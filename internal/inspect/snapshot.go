@@ -17,7 +17,7 @@ type Snapshot struct {
 	Now         time.Time            `json:"now"`
 	Version     string               `json:"version"`
 	Leads       bool                 `json:"leads"`
-	Share       *float64             `json:"share,omitempty"` // fraction of the namespace hash space; nil without sharding
+	Share       *float64             `json:"share,omitempty"` // this replica's fraction of the namespace hash space; nil without sharding
 	Resources   []ResourceSnapshot   `json:"resources"`
 	Controllers []ControllerSnapshot `json:"controllers"`
 }
@@ -26,8 +26,8 @@ type Snapshot struct {
 type ResourceSnapshot struct {
 	Name string `json:"name"`
 
-	// These fields describe the reflector. Why is its current error, and InState and LastEvent are
-	// ages.
+	// These fields describe the reflector. Why is its current error. InState is the time since its
+	// last state change, and LastEvent is the time since its last watch event.
 	State           string       `json:"state"`
 	InState         float64      `json:"inState"`
 	Why             string       `json:"why,omitempty"`
@@ -41,11 +41,12 @@ type ResourceSnapshot struct {
 	Bookmarks       uint64       `json:"bookmarks"`
 	Lists           uint64       `json:"lists"`
 	Refused         uint64       `json:"refused"`
-	Quarantine      []Quarantine `json:"quarantine,omitempty"` // at most 20 objects
+	Quarantine      []Quarantine `json:"quarantine,omitempty"` // the first 20 quarantined objects
 	Quarantined     int          `json:"quarantined"`
 	ResourceVersion string       `json:"resourceVersion"`
 
-	// Backlog is the number of objects in the FIFO, and Oldest is the age of the oldest.
+	// Backlog is the number of objects in the FIFO. Oldest is the longest time that any of them has
+	// waited.
 	Backlog int     `json:"backlog"`
 	Oldest  float64 `json:"oldest"`
 
@@ -69,8 +70,8 @@ type ControllerSnapshot struct {
 	Name     string `json:"name"`
 	Resource string `json:"resource"`
 
-	// Asked counts enqueues by source, and Shared counts those that did not change the key's state.
-	// Dropped counts filtered events by predicate.
+	// Asked counts enqueues by source. Shared counts enqueues that did not change the key's state.
+	// Dropped counts the events that each predicate filtered out.
 	Asked   map[string]uint64 `json:"asked"`
 	Shared  uint64            `json:"shared"`
 	Dropped map[string]uint64 `json:"dropped"`
@@ -95,7 +96,7 @@ type ControllerSnapshot struct {
 	Panicked uint64   `json:"panicked"`
 	Stale    uint64   `json:"stale"`
 	Damped   uint64   `json:"damped"`
-	Alarms   []Alarm  `json:"alarms,omitempty"` // at most 20 keys
+	Alarms   []Alarm  `json:"alarms,omitempty"` // the 20 oldest alarms
 	Alarmed  int      `json:"alarmed"`
 	Hottest  []HotKey `json:"hottest"`
 	Memory   Memory   `json:"memory"`
@@ -128,19 +129,19 @@ type HotKey struct {
 	State     string  `json:"state"`
 }
 
-// maxHotKeys limits the hot keys per controller. maxListed limits the alarms and quarantined
-// objects in each list.
-const maxHotKeys, maxListed = 5, 20
+// maxHotKeys limits the most reconciled keys shown per controller. maxListedItems limits each list
+// of alarms or quarantined objects.
+const maxHotKeys, maxListedItems = 5, 20
 
 // Snapshot returns the current state. It briefly takes each stage's lock, one at a time.
 func (i *Inspector) Snapshot() Snapshot {
 	now := time.Now().UTC()
 	s := Snapshot{Now: now, Version: i.version, Leads: i.isLeader(), Resources: []ResourceSnapshot{}, Controllers: []ControllerSnapshot{}}
-	if i.shardFraction != nil {
-		share := i.shardFraction()
+	if i.ownedHashFraction != nil {
+		share := i.ownedHashFraction()
 		s.Share = &share
 	}
-	resources, controllers := i.registered()
+	resources, controllers := i.resourcesAndControllers()
 	for _, r := range resources {
 		if stages := r.stages.Load(); stages != nil {
 			s.Resources = append(s.Resources, r.snapshot(stages, now))
@@ -156,7 +157,7 @@ func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnaps
 	status, store := stages.reflector.Status(), stages.store.Stats()
 	s := ResourceSnapshot{
 		Name: r.name, State: status.State.String(), InState: ageSeconds(status.Since, now), LastEvent: -1, Sharded: status.Sharded,
-		Added: r.added.Load(), Modified: r.modified.Load(), Deleted: r.deleted.Load(), Bookmarks: r.bookmarks.Load(), Lists: r.lists.Load(),
+		Added: r.addedEvents.Load(), Modified: r.modifiedEvents.Load(), Deleted: r.deletedEvents.Load(), Bookmarks: r.bookmarkEvents.Load(), Lists: r.listCount.Load(),
 		Refused: status.Refused, Quarantined: status.Quarantined, ResourceVersion: stages.store.ResourceVersion(),
 		Backlog:      stages.fifo.Len(),
 		PlainObjects: store.Plain.Objects, PlainBytes: store.Plain.Bytes, PackedObjects: store.Packed.Objects, PackedBytes: store.Packed.Bytes,
@@ -181,7 +182,7 @@ func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnaps
 	default:
 	}
 	for n, q := range stages.reflector.Quarantine() {
-		if n == maxListed {
+		if n == maxListedItems {
 			break
 		}
 		s.Quarantine = append(s.Quarantine, *newQuarantine(r.name, q))
@@ -218,39 +219,39 @@ func (c *Controller) snapshot(now time.Time) ControllerSnapshot {
 	s.Workers, s.Damped = pool.Workers(), pool.Damped()
 	alarms := pool.Alarms()
 	s.Alarmed = len(alarms)
-	for _, a := range alarms[:min(maxListed, len(alarms))] {
+	for _, a := range alarms[:min(maxListedItems, len(alarms))] {
 		s.Alarms = append(s.Alarms, newAlarm(a))
 	}
 	return s
 }
 
-// fillCounters copies the counters and hot keys into s and returns the hot keys.
+// fillCounters copies the counters and the most reconciled keys into s, and returns those keys.
 func (c *Controller) fillCounters(now time.Time, s *ControllerSnapshot) (keys []types.NamespacedName) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	counts := c.counters.clone()
-	s.Asked, s.Shared, s.Dropped, s.Waited = counts.enqueues, counts.merged, counts.dropped, counts.lastWait.Seconds()
-	s.Runs, s.Failed, s.Panicked, s.Stale = counts.reconciles, counts.failed, counts.panicked, counts.staleWaits
-	s.Memory = c.memoryLocked()
+	s.Asked, s.Shared, s.Dropped, s.Waited = counts.enqueuesBySource, counts.mergedEnqueues, counts.droppedByPredicate, counts.lastQueueLatency.Seconds()
+	s.Runs, s.Failed, s.Panicked, s.Stale = counts.reconciles, counts.failedReconciles, counts.panickedReconciles, counts.staleCacheWaits
+	s.Memory = c.memoryUsageLocked()
 	s.Hottest = []HotKey{}
 	if c.queue == nil {
 		return nil
 	}
-	for _, h := range c.hottestLocked(now.UnixNano()) {
-		s.Hottest = append(s.Hottest, HotKey{Key: h.key.String(), PerMinute: h.activityAt(now.UnixNano())})
+	for _, h := range c.mostReconciledLocked(now.UnixNano()) {
+		s.Hottest = append(s.Hottest, HotKey{Key: h.key.String(), PerMinute: h.reconcileRateAt(now.UnixNano())})
 		keys = append(keys, h.key)
 	}
 	return keys
 }
 
-// hottestLocked returns the most active histories, highest first. It stops at the first history
-// that has been unused for ten activity windows.
-func (c *Controller) hottestLocked(now int64) (top []*history) {
-	for h := c.newest; h != nil && now-max(h.activityUpdatedAt, h.lastUsedAt()) < 10*int64(activityWindow); h = h.older {
-		if h.activityAt(now) < 0.05 {
+// mostReconciledLocked returns the histories with the highest reconcile rates, highest first. It
+// ignores histories that have been unused for ten times rateWindow.
+func (c *Controller) mostReconciledLocked(now int64) (top []*keyHistory) {
+	for h := c.newestHistory; h != nil && now-max(h.rateUpdatedAt, h.lastUsedAt()) < 10*int64(rateWindow); h = h.lruOlder {
+		if h.reconcileRateAt(now) < 0.05 {
 			continue
 		}
-		index, _ := slices.BinarySearchFunc(top, h, func(a, b *history) int { return cmp.Compare(b.activityAt(now), a.activityAt(now)) })
+		index, _ := slices.BinarySearchFunc(top, h, func(a, b *keyHistory) int { return cmp.Compare(b.reconcileRateAt(now), a.reconcileRateAt(now)) })
 		if index < maxHotKeys {
 			top = slices.Insert(top, index, h)
 			top = top[:min(len(top), maxHotKeys)]
@@ -259,8 +260,8 @@ func (c *Controller) hottestLocked(now int64) (top []*history) {
 	return top
 }
 
-func (h *history) lastUsedAt() int64 {
-	latest := h.activityUpdatedAt
+func (h *keyHistory) lastUsedAt() int64 {
+	latest := h.rateUpdatedAt
 	if last := h.enqueues.last(); last != nil {
 		latest = max(latest, last.Cause.Last.UnixNano())
 	}

@@ -29,7 +29,8 @@ func (i *Inspector) serveEvents(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// sendSnapshot writes one event. The write deadline disconnects clients that stop reading.
+// sendSnapshot writes one server-sent event. The write deadline disconnects clients that stop
+// reading.
 func (i *Inspector) sendSnapshot(w http.ResponseWriter, rc *http.ResponseController) error {
 	snapshot, err := json.Marshal(i.Snapshot())
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // timeLayout omits the date, which appears in the report's first line.
 const timeLayout = "15:04:05.000"
 
-// WriteText writes the report for a terminal.
+// WriteText writes the report as human-readable tables.
 func (r Report) WriteText(w io.Writer) error {
 	if err := writeTable(w, r.summaryTable()); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (r Report) summaryTable() string {
 	if q := r.Quarantine; q != nil {
 		row("quarantine", "latest version rejected since %s (%s); next retry at %s", q.Since.Format(timeLayout), q.Error, q.Next.Format(timeLayout))
 	}
-	row("queue", "%s", r.Queue.text(r.Now))
+	row("queue", "%s", r.Queue.describe(r.Now))
 	writeCauseRows(row, "running for", r.Queue.Running)
 	writeCauseRows(row, "next run for", r.Queue.Next)
 	if a := r.Alarm; a != nil {
@@ -93,7 +93,7 @@ func (o *Object) String() string {
 	return fmt.Sprintf("%s, resourceVersion %s, %d bytes, %s, uid %s", o.Resource, o.ResourceVersion, o.Bytes, o.Tier, o.UID)
 }
 
-func (s Standing) text(now time.Time) string {
+func (s Standing) describe(now time.Time) string {
 	words := []string{s.State}
 	if !s.ProcessingSince.IsZero() {
 		words = append(words, "for "+formatDuration(now.Sub(s.ProcessingSince)))

@@ -10,15 +10,15 @@ import (
 	"millrace/reconcile/pipelinerun"
 )
 
-type runSpanKey struct{}
+type runSpanContextKey struct{}
 
 func withRunSpan(ctx context.Context, span trace.SpanContext) context.Context {
-	return context.WithValue(ctx, runSpanKey{}, span)
+	return context.WithValue(ctx, runSpanContextKey{}, span)
 }
 
-// Children wraps client so that child runs join their PipelineRun's trace, through Tekton's span
-// context annotation. Unsampled runs pass on the annotation too, so that their children are not
-// sampled either.
+// Children wraps client so that child runs join their PipelineRun's trace. The wrapper sets
+// Tekton's span context annotation on each child. It does so for an unsampled run too, so that the
+// children of that run are not sampled either.
 func (t *Tracer) Children(client pipelinerun.Client) pipelinerun.Client {
 	if t == nil {
 		return client
@@ -28,21 +28,21 @@ func (t *Tracer) Children(client pipelinerun.Client) pipelinerun.Client {
 
 type annotatingClient struct{ pipelinerun.Client }
 
-// CreateTaskRun annotates the TaskRun and creates it.
+// CreateTaskRun adds the parent's span context annotation to the TaskRun and creates it.
 func (c annotatingClient) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
 	annotateChild(ctx, &run.ObjectMeta, "taskrun")
 	return c.Client.CreateTaskRun(ctx, run)
 }
 
-// CreatePipelineRun annotates the PipelineRun and creates it.
+// CreatePipelineRun adds the parent's span context annotation to the PipelineRun and creates it.
 func (c annotatingClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
 	annotateChild(ctx, &run.ObjectMeta, "pipelinerun")
 	return c.Client.CreatePipelineRun(ctx, run)
 }
 
 func annotateChild(ctx context.Context, child *metav1.ObjectMeta, kind string) {
-	span, _ := ctx.Value(runSpanKey{}).(trace.SpanContext)
-	text, ok := formatAnnotation(span)
+	span, _ := ctx.Value(runSpanContextKey{}).(trace.SpanContext)
+	text, ok := formatSpanAnnotation(span)
 	if !ok {
 		return
 	}

@@ -27,35 +27,35 @@ import (
 const (
 	// requestTimeout is OTLP's default export timeout.
 	requestTimeout = 10 * time.Second
-	// maxAttempts, with a doubling delay, outlasts a collector restart and gives up on a batch
-	// after about a minute.
-	maxAttempts      = 4
-	baseRetryDelay   = time.Second
-	maxRetryDelay    = 10 * time.Second
-	maxResponseBytes = 64 << 10
+	// maxExportAttempts limits the attempts to send one batch. The attempts span up to about a
+	// minute, which is long enough for a collector to restart.
+	maxExportAttempts = 4
+	baseRetryDelay    = time.Second
+	maxRetryDelay     = 10 * time.Second
+	maxResponseBytes  = 64 << 10
 )
 
-// collector is an OTLP/HTTP client that sends gzipped protobuf. It replaces otlptracehttp, which
-// imports gRPC for one message type and adds 5 MB to the binary. That message,
-// ExportTraceServiceRequest, has the same wire format as TracesData.
-type collector struct {
-	url      string
-	headers  http.Header
-	resource *resourcepb.Resource // identifies this process
-	client   *http.Client
-	hooks    Trace
+// collectorClient is an OTLP/HTTP client that sends gzipped protobuf. It replaces otlptracehttp,
+// which imports gRPC for ExportTraceServiceRequest and adds 5 MB to the binary. This client sends
+// TracesData instead, which has the same wire format.
+type collectorClient struct {
+	url          string
+	headers      http.Header
+	otelResource *resourcepb.Resource // identifies this process
+	client       *http.Client
+	hooks        Trace
 }
 
-func newCollector(cfg Config) (*collector, error) {
-	endpoint, err := cfg.url()
+func newCollectorClient(cfg Config) (*collectorClient, error) {
+	endpoint, err := cfg.collectorURL()
 	if err != nil {
 		return nil, err
 	}
-	headers, err := cfg.headers()
+	headers, err := cfg.exportHeaders()
 	if err != nil {
 		return nil, err
 	}
-	resource, err := cfg.resource()
+	resource, err := cfg.otelResource()
 	if err != nil {
 		return nil, err
 	}
@@ -69,10 +69,10 @@ func newCollector(cfg Config) (*collector, error) {
 		}
 	}
 	client := &http.Client{Transport: transport, Timeout: requestTimeout, CheckRedirect: rejectRedirect}
-	return &collector{endpoint, headers, resource, client, cfg.Trace}, nil
+	return &collectorClient{endpoint, headers, resource, client, cfg.Trace}, nil
 }
 
-func (c Config) url() (string, error) {
+func (c Config) collectorURL() (string, error) {
 	text := cmp.Or(c.TracesEndpoint, c.Endpoint)
 	endpoint, err := url.Parse(text)
 	if err != nil || endpoint.Host == "" || endpoint.Scheme != "http" && endpoint.Scheme != "https" {
@@ -84,8 +84,8 @@ func (c Config) url() (string, error) {
 	return endpoint.String(), nil
 }
 
-// headers merges Headers and HeadersFile.
-func (c Config) headers() (http.Header, error) {
+// exportHeaders returns the HTTP headers from Config.Headers and Config.HeadersFile.
+func (c Config) exportHeaders() (http.Header, error) {
 	headers, err := parseHeaders(c.Headers)
 	if err != nil {
 		return nil, fmt.Errorf("headers for the collector: %w", err)
@@ -106,7 +106,7 @@ func (c Config) headers() (http.Header, error) {
 }
 
 func parseHeaders(text string) (http.Header, error) {
-	pairs, err := parsePairs(text, func(p pair) bool { return isHeaderName(p.name) && p.value != "" })
+	pairs, err := parseNameValuePairs(text, func(p nameValuePair) bool { return isHeaderName(p.name) && p.value != "" })
 	headers := http.Header{}
 	for _, p := range pairs {
 		headers.Add(p.name, p.value)
@@ -159,18 +159,18 @@ func newTLSConfig(file string) (*tls.Config, error) {
 }
 
 // Start does nothing, because the client connects on demand.
-func (*collector) Start(context.Context) error { return nil }
+func (*collectorClient) Start(context.Context) error { return nil }
 
 // Stop closes idle connections.
-func (c *collector) Stop(context.Context) error {
+func (c *collectorClient) Stop(context.Context) error {
 	c.client.CloseIdleConnections()
 	return nil
 }
 
 // UploadTraces sends spans and retries transient failures.
-func (c *collector) UploadTraces(ctx context.Context, spans []*tracepb.ResourceSpans) error {
+func (c *collectorClient) UploadTraces(ctx context.Context, spans []*tracepb.ResourceSpans) error {
 	for _, resourceSpans := range spans {
-		resourceSpans.Resource = c.resource
+		resourceSpans.Resource = c.otelResource
 	}
 	body, err := encodeSpans(spans)
 	if err != nil {
@@ -178,8 +178,8 @@ func (c *collector) UploadTraces(ctx context.Context, spans []*tracepb.ResourceS
 	}
 	pause := baseRetryDelay
 	for n := 1; ; n++ {
-		wait, err := c.post(ctx, body)
-		if err == nil || wait < 0 || n == maxAttempts {
+		wait, err := c.postSpans(ctx, body)
+		if err == nil || wait < 0 || n == maxExportAttempts {
 			return err
 		}
 		select {
@@ -205,9 +205,9 @@ func encodeSpans(spans []*tracepb.ResourceSpans) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// post makes one export attempt. On error, wait is the collector's Retry-After, or negative if the
-// error is not retryable (OTLP 1.9, "Failures").
-func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, err error) {
+// postSpans makes one export attempt. On error, wait is the collector's Retry-After, or negative if
+// the error is not retryable (OTLP 1.9, "Failures").
+func (c *collectorClient) postSpans(ctx context.Context, body []byte) (wait time.Duration, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url, bytes.NewReader(body))
 	if err != nil {
 		return -1, err
@@ -221,7 +221,7 @@ func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, 
 	response, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	switch code := resp.StatusCode; {
 	case code < http.StatusMultipleChoices:
-		c.hooks.reportDropped(Rejected, rejectedSpans(response))
+		c.hooks.reportDropped(Rejected, rejectedSpanCount(response))
 		return 0, nil // The spans were accepted even if the response is truncated.
 	case err != nil:
 		return 0, err
@@ -234,24 +234,24 @@ func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, 
 	}
 }
 
-// rejectedSpans returns partial_success.rejected_spans from an ExportTraceServiceResponse, or 0 if
+// rejectedSpanCount returns partial_success.rejected_spans from an ExportTraceServiceResponse, or 0 if
 // the response cannot be parsed.
-func rejectedSpans(response []byte) int {
-	partial := seekField(response, 1, protowire.BytesType)
+func rejectedSpanCount(response []byte) int {
+	partial := seekProtoField(response, 1, protowire.BytesType)
 	inner, n := protowire.ConsumeBytes(partial)
 	if n < 0 {
 		return 0
 	}
-	count, n := protowire.ConsumeVarint(seekField(inner, 1, protowire.VarintType))
+	count, n := protowire.ConsumeVarint(seekProtoField(inner, 1, protowire.VarintType))
 	if n < 0 {
 		return 0
 	}
 	return int(min(count, maxBatchSize))
 }
 
-// seekField returns message from the start of the given field's value, or nil if the field is
-// absent.
-func seekField(message []byte, number protowire.Number, kind protowire.Type) []byte {
+// seekProtoField returns the rest of a protobuf message, starting at the value of the given field.
+// It returns nil if the field is absent.
+func seekProtoField(message []byte, number protowire.Number, kind protowire.Type) []byte {
 	for len(message) > 0 {
 		num, typ, n := protowire.ConsumeTag(message)
 		if n < 0 {

@@ -24,29 +24,29 @@ import (
 
 // Controller emits the spans of one queue and its worker pool. A nil Controller does nothing.
 type Controller struct {
-	tracer *Tracer
-	name   string
-	getRun func(types.NamespacedName) (indexer.Glance, bool)
-	// These facets extract a run's parent span context from its annotation and its status.
-	annotationFacet, statusFacet wire.Facet
+	tracer       *Tracer
+	name         string
+	getCachedRun func(types.NamespacedName) (indexer.Glance, bool)
+	// These facets (fields extracted when a run is cached) hold the run's parent span context.
+	spanAnnotationField, statusTraceparentField wire.Facet
 
-	mu           sync.Mutex
-	pendingCount int // total number of links in all lists
-	linkSeq      int // source of pendingLink.seq
-	inFlight     map[types.NamespacedName]*inFlight
+	mu               sync.Mutex
+	pendingLinkCount int // number of span links that wait for a reconcile, over all keys
+	nextLinkSequence int // counter from which pendingLink.enqueueOrder is assigned
+	inFlightByKey    map[types.NamespacedName]*reconcileTraceState
 }
 
-// inFlight holds the tracing state of a key from Get until a reconcile has run.
-type inFlight struct {
-	linkList
-	dequeuedAt time.Time
-	waited     time.Duration // time spent ready in the queue
-	staleWaits int           // times that the Gate postponed the reconcile
-	postponed  bool          // the key is back in the queue
+// reconcileTraceState holds the tracing data of a key from its dequeue until its reconcile ends.
+type reconcileTraceState struct {
+	pendingLinkList
+	dequeuedAt            time.Time
+	queueLatency          time.Duration // time spent ready in the queue
+	staleCacheWaits       int           // how often a stale cache postponed the reconcile
+	postponedByStaleCache bool          // true while a stale cache has sent the key back to the queue
 
-	runTrace   runTrace
-	span       trace.Span  // nil unless a sampled reconcile has started
-	completion *completion // set if this reconcile completed the run
+	runTrace      runTrace
+	reconcileSpan trace.Span     // nil unless a sampled reconcile has started
+	completion    *runCompletion // set if this reconcile completed the run
 }
 
 // Controller returns a Controller for one kind of run, named in lower case: taskrun or pipelinerun.
@@ -56,12 +56,12 @@ func (t *Tracer) Controller(name string) *Controller {
 		return nil
 	}
 	return &Controller{
-		tracer:          t,
-		name:            name,
-		getRun:          func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
-		annotationFacet: wire.NewFacet(`metadata.annotations["` + spanContextAnnotation(name) + `"]`),
-		statusFacet:     wire.NewFacet("status.spanContext.traceparent"),
-		inFlight:        map[types.NamespacedName]*inFlight{},
+		tracer:                 t,
+		name:                   name,
+		getCachedRun:           func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
+		spanAnnotationField:    wire.NewFacet(`metadata.annotations["` + spanContextAnnotation(name) + `"]`),
+		statusTraceparentField: wire.NewFacet("status.spanContext.traceparent"),
+		inFlightByKey:          map[types.NamespacedName]*reconcileTraceState{},
 	}
 }
 
@@ -72,17 +72,17 @@ func (c *Controller) Facets() []wire.Facet {
 	if c == nil {
 		return nil
 	}
-	return []wire.Facet{c.annotationFacet, c.statusFacet}
+	return []wire.Facet{c.spanAnnotationField, c.statusTraceparentField}
 }
 
 // Attach sets the cache of runs. Call it before the pool starts.
 func (c *Controller) Attach(runs *indexer.Indexer) {
 	if c != nil {
-		c.getRun = runs.Glance
+		c.getCachedRun = runs.Glance
 	}
 }
 
-// Queue adds the controller's hooks to a queue's hooks.
+// Queue returns the given work queue hooks with the tracing hooks added.
 func (c *Controller) Queue(hooks workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
 	if c == nil {
 		return hooks
@@ -90,7 +90,8 @@ func (c *Controller) Queue(hooks workqueue.Trace[types.NamespacedName]) workqueu
 	return hooks.Then(workqueue.Trace[types.NamespacedName]{OnCause: c.onCause, OnRelease: c.onRelease, OnGet: c.onGet})
 }
 
-// Pool adds the controller's hooks to a pool's hooks. The pool must run a function wrapped by Func.
+// Pool returns the given pool hooks with the tracing hooks added. Also wrap the pool's Func with
+// Func.
 func (c *Controller) Pool(hooks reconcile.Trace) reconcile.Trace {
 	if c == nil {
 		return hooks
@@ -115,7 +116,7 @@ func (c *Controller) TaskRuns(hooks taskrun.Trace) taskrun.Trace {
 		return hooks
 	}
 	hooks.Done = hook.One(hooks.Done, func(d taskrun.Done) {
-		c.recordCompletion(d.Key, completion{d.Task, d.Status, d.Reason, d.Duration})
+		c.recordCompletion(d.Key, runCompletion{d.Task, d.Status, d.Reason, d.Duration})
 	})
 	return hooks
 }
@@ -126,39 +127,39 @@ func (c *Controller) PipelineRuns(hooks pipelinerun.Trace) pipelinerun.Trace {
 		return hooks
 	}
 	hooks.Done = hook.One(hooks.Done, func(d pipelinerun.Done) {
-		c.recordCompletion(d.Key, completion{d.Pipeline, d.Status, d.Reason, d.Duration})
+		c.recordCompletion(d.Key, runCompletion{d.Pipeline, d.Status, d.Reason, d.Duration})
 	})
 	return hooks
 }
 
-// completion describes how a run completed.
-type completion struct {
-	definition string // name of the Task or Pipeline; empty if embedded
-	status     corev1.ConditionStatus
-	reason     string
-	duration   time.Duration
+// runCompletion holds the final status of a TaskRun or PipelineRun.
+type runCompletion struct {
+	taskOrPipelineName string // name of the Task or Pipeline; empty if embedded
+	status             corev1.ConditionStatus
+	reason             string
+	duration           time.Duration
 }
 
-func (c *Controller) recordCompletion(key types.NamespacedName, e completion) {
+func (c *Controller) recordCompletion(key types.NamespacedName, e runCompletion) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if w := c.inFlight[key]; w != nil {
-		w.completion = &e
+	if state := c.inFlightByKey[key]; state != nil {
+		state.completion = &e
 	}
 }
 
 // lookupTrace returns the trace of the key's run, or false if the run is not cached.
 func (c *Controller) lookupTrace(key types.NamespacedName) (runTrace, bool) {
-	cached, ok := c.getRun(key)
+	cached, ok := c.getCachedRun(key)
 	if !ok {
 		return runTrace{}, false
 	}
 	parent := trace.SpanContext{}
-	if text, ok := cached.Facet(c.statusFacet); ok { // Tekton's controller started this run.
+	if text, ok := cached.Facet(c.statusTraceparentField); ok { // Only Tekton's controller sets this status field.
 		parent = parseTraceparent(text)
 	}
-	if text, ok := cached.Facet(c.annotationFacet); ok && !parent.IsValid() {
-		parent = parseAnnotation(text)
+	if text, ok := cached.Facet(c.spanAnnotationField); ok && !parent.IsValid() {
+		parent = parseSpanAnnotation(text)
 	}
 	return c.tracer.traceForRun(cached.UID(), parent), true
 }
@@ -166,16 +167,16 @@ func (c *Controller) lookupTrace(key types.NamespacedName) (runTrace, bool) {
 func (c *Controller) onGet(key types.NamespacedName, waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	w := cmp.Or(c.inFlight[key], &inFlight{})
-	w.dequeuedAt, w.waited, w.postponed = time.Now(), waited, false
-	c.inFlight[key] = w
+	state := cmp.Or(c.inFlightByKey[key], &reconcileTraceState{})
+	state.dequeuedAt, state.queueLatency, state.postponedByStaleCache = time.Now(), waited, false
+	c.inFlightByKey[key] = state
 }
 
 func (c *Controller) onStaleWait(key types.NamespacedName, _ time.Duration, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if w := c.inFlight[key]; w != nil {
-		w.staleWaits, w.postponed = w.staleWaits+1, true
+	if state := c.inFlightByKey[key]; state != nil {
+		state.staleCacheWaits, state.postponedByStaleCache = state.staleCacheWaits+1, true
 	}
 }
 
@@ -187,30 +188,30 @@ func (c *Controller) beginReconcile(ctx context.Context, key types.NamespacedNam
 	}
 	ctx = withRunSpan(ctx, r.span)
 	c.mu.Lock()
-	w := c.inFlight[key]
+	state := c.inFlightByKey[key]
 	c.mu.Unlock()
-	if !r.span.IsSampled() || w == nil {
+	if !r.span.IsSampled() || state == nil {
 		return ctx
 	}
-	ctx, span := c.startSpans(ctx, key, r, w)
+	ctx, span := c.startSpans(ctx, key, r, state)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	w.runTrace, w.span = r, span
+	state.runTrace, state.reconcileSpan = r, span
 	return ctx
 }
 
-// startSpans emits the event and queue spans and starts the reconcile span, which the caller must
-// end.
-func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r runTrace, w *inFlight) (context.Context, trace.Span) {
+// startSpans emits the spans for the key's watch events and its time in the queue. It then starts
+// the reconcile span, which the caller must end.
+func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r runTrace, state *reconcileTraceState) (context.Context, trace.Span) {
 	causes := reconcile.Causes(ctx)
 	c.mu.Lock()
 	for _, cause := range causes {
-		if list, ok := cause.Value.(*linkList); ok {
-			c.moveLinksLocked(&w.linkList, list)
+		if list, ok := cause.Value.(*pendingLinkList); ok {
+			c.moveLinksLocked(&state.pendingLinkList, list)
 		}
 	}
 	c.mu.Unlock()
-	links, parent := c.spanLinks(r, w.links)
+	links, parent := c.spanLinks(r, state.links)
 	attributes := trace.WithAttributes(
 		attribute.String("millrace.controller", c.name),
 		attribute.String("k8s.namespace.name", key.Namespace),
@@ -218,24 +219,24 @@ func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r
 		attribute.StringSlice("millrace.causes", formatCauses(causes)),
 	)
 	_, queue := c.tracer.otelTracer.Start(trace.ContextWithRemoteSpanContext(context.Background(), parent), "queue "+c.name,
-		attributes, trace.WithTimestamp(w.dequeuedAt.Add(-w.waited)))
-	if len(w.links) > 0 {
-		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", w.discarded), attribute.Int("millrace.queue.stale", w.staleWaits))
+		attributes, trace.WithTimestamp(state.dequeuedAt.Add(-state.queueLatency)))
+	if len(state.links) > 0 {
+		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", state.discardedCount), attribute.Int("millrace.queue.stale", state.staleCacheWaits))
 	}
-	queue.End(trace.WithTimestamp(w.dequeuedAt))
+	queue.End(trace.WithTimestamp(state.dequeuedAt))
 	//nolint:spancheck // onReconcile ends the span.
 	return c.tracer.otelTracer.Start(trace.ContextWithSpanContext(ctx, queue.SpanContext()), "reconcile "+c.name, attributes, trace.WithLinks(links...))
 }
 
-// spanLinks returns the links of a reconcile span and the parent of its queue span. The parent is
-// the first event in the run's own trace, or else the run.
+// spanLinks returns the links for a reconcile span, and the parent for the preceding queue span.
+// That parent is the first watch event span in the run's trace, or the run's span if there is none.
 func (c *Controller) spanLinks(r runTrace, pending []pendingLink) (links []trace.Link, parent trace.SpanContext) {
 	runCtx := trace.ContextWithRemoteSpanContext(context.Background(), r.span)
 	parent = r.span
 	for _, p := range pending {
 		link := p.requeuedBy
 		if p.watchEvent != nil {
-			link = newLink(c.tracer.eventSpan(runCtx, p.watchEvent), p.watchEvent.cause)
+			link = newSpanLink(c.tracer.eventSpan(runCtx, p.watchEvent), p.watchEvent.cause)
 			if parent.Equal(r.span) && link.SpanContext.TraceID() == r.span.TraceID() {
 				parent = link.SpanContext
 			}
@@ -258,37 +259,37 @@ func formatCauses(causes []workqueue.Cause) []string {
 // onReconcile ends the reconcile span. If the run has completed, it also emits the run's span.
 func (c *Controller) onReconcile(done reconcile.Reconciled) {
 	c.mu.Lock()
-	w := cmp.Or(c.inFlight[done.Key], &inFlight{})
-	delete(c.inFlight, done.Key)
-	c.pendingCount -= len(w.links)
+	state := cmp.Or(c.inFlightByKey[done.Key], &reconcileTraceState{})
+	delete(c.inFlightByKey, done.Key)
+	c.pendingLinkCount -= len(state.links)
 	c.mu.Unlock()
-	if w.span == nil {
+	if state.reconcileSpan == nil {
 		return
 	}
-	w.span.SetAttributes(attribute.String("millrace.outcome", string(done.Outcome)))
+	state.reconcileSpan.SetAttributes(attribute.String("millrace.outcome", string(done.Outcome)))
 	if done.Outcome == reconcile.RequeuedAfter {
-		w.span.SetAttributes(attribute.Float64("millrace.requeue_after", done.Result.RequeueAfter.Seconds()))
+		state.reconcileSpan.SetAttributes(attribute.Float64("millrace.requeue_after", done.Result.RequeueAfter.Seconds()))
 	}
-	endSpan(w.span, done.Err)
-	if w.completion != nil {
-		c.emitRunSpan(done.Key, w)
+	endSpan(state.reconcileSpan, done.Err)
+	if state.completion != nil {
+		c.emitRunSpan(done.Key, state)
 	}
 }
 
-func (c *Controller) emitRunSpan(key types.NamespacedName, w *inFlight) {
+func (c *Controller) emitRunSpan(key types.NamespacedName, state *reconcileTraceState) {
 	ctx := context.Background()
-	if w.runTrace.parent.IsValid() {
-		ctx = trace.ContextWithRemoteSpanContext(ctx, w.runTrace.parent)
+	if state.runTrace.parent.IsValid() {
+		ctx = trace.ContextWithRemoteSpanContext(ctx, state.runTrace.parent)
 	}
 	now := time.Now()
-	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, w.runTrace.span), c.name, trace.WithTimestamp(now.Add(-w.completion.duration)), trace.WithAttributes(
+	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, state.runTrace.span), c.name, trace.WithTimestamp(now.Add(-state.completion.duration)), trace.WithAttributes(
 		attribute.String("k8s.namespace.name", key.Namespace),
 		attribute.String("millrace.key", key.String()),
-		attribute.String("millrace.of", w.completion.definition),
-		attribute.String("millrace.reason", w.completion.reason),
+		attribute.String("millrace.of", state.completion.taskOrPipelineName),
+		attribute.String("millrace.reason", state.completion.reason),
 	))
-	if w.completion.status == corev1.ConditionFalse {
-		span.SetStatus(codes.Error, w.completion.reason)
+	if state.completion.status == corev1.ConditionFalse {
+		span.SetStatus(codes.Error, state.completion.reason)
 	}
 	span.End(trace.WithTimestamp(now))
 }

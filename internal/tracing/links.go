@@ -13,76 +13,79 @@ import (
 	"millrace/workqueue"
 )
 
-// These limits on links, per reconcile and per controller, bound memory to about 10 MB.
+// These limits on pending span links, per key and per controller, bound memory to about 10 MB.
 const maxLinksPerKey, maxPendingLinks = 32, 16384
 
-// pendingLink is the span link for one enqueue.
+// pendingLink records one enqueue of a key. It becomes a link on the key's next reconcile span.
 type pendingLink struct {
-	seq        int         // orders the links by enqueue
-	watchEvent *watchEvent // the watch event, if any
-	requeuedBy trace.Link  // the reconcile that requeued the key, if any
+	enqueueOrder int         // sequence number, used to sort the links
+	watchEvent   *watchEvent // the watch event that enqueued the key, if any
+	requeuedBy   trace.Link  // the reconcile that requeued the key, if any
 }
 
-// linkList is the workqueue.Cause.Value of a key's causes. Controller.mu guards it.
-type linkList struct {
-	key       types.NamespacedName
-	links     []pendingLink
-	discarded int // links discarded because of the limits
+// pendingLinkList holds the span links for a key's next reconcile. The work queue carries it in
+// Cause.Value. Controller.mu guards it.
+type pendingLinkList struct {
+	key            types.NamespacedName
+	links          []pendingLink
+	discardedCount int // links discarded because of the limits
 }
 
-func newLink(target trace.SpanContext, cause workqueue.Cause) trace.Link {
+func newSpanLink(target trace.SpanContext, cause workqueue.Cause) trace.Link {
 	label := attribute.String("millrace.cause", strings.TrimSpace(cause.Source+" "+cause.Event))
 	return trace.Link{SpanContext: target, Attributes: []attribute.KeyValue{label}}
 }
 
-// onCause adds the link for a cause, or the links of an expired delay, to the list in value.
+// onCause adds a span link for an enqueue to the key's list, which is stored in *value. If the
+// cause is an expired delay, onCause moves the delay's links to that list instead.
 func (c *Controller) onCause(key types.NamespacedName, cause workqueue.Cause, value *any) {
 	event := c.tracer.latestEvents.getOrCreate(cause, key.Namespace, key.Name, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	list, ok := (*value).(*linkList)
+	list, ok := (*value).(*pendingLinkList)
 	if !ok {
-		list = &linkList{key: key}
+		list = &pendingLinkList{key: key}
 	}
-	switch expired, ok := cause.Value.(*linkList); {
+	switch expired, ok := cause.Value.(*pendingLinkList); {
 	case ok:
 		c.moveLinksLocked(list, expired)
-	case c.pendingCount >= maxPendingLinks || len(list.links) == maxLinksPerKey:
-		list.discarded++
+	case c.pendingLinkCount >= maxPendingLinks || len(list.links) == maxLinksPerKey:
+		list.discardedCount++
 		c.tracer.hooks.reportDropped(Forgotten, 1)
 	default:
-		link := pendingLink{seq: c.linkSeq, watchEvent: event}
-		if w := c.inFlight[key]; w != nil && w.span != nil && cause.Source == c.name {
-			link.requeuedBy = newLink(w.span.SpanContext(), cause)
+		link := pendingLink{enqueueOrder: c.nextLinkSequence, watchEvent: event}
+		if state := c.inFlightByKey[key]; state != nil && state.reconcileSpan != nil && cause.Source == c.name {
+			link.requeuedBy = newSpanLink(state.reconcileSpan.SpanContext(), cause)
 		}
 		list.links = append(list.links, link)
-		c.linkSeq, c.pendingCount = c.linkSeq+1, c.pendingCount+1
+		c.nextLinkSequence, c.pendingLinkCount = c.nextLinkSequence+1, c.pendingLinkCount+1
 	}
-	if len(list.links) > 0 { // At the total limit, a new key gets no list.
+	if len(list.links) > 0 { // Do not store an empty list, so that memory stays bounded at maxPendingLinks.
 		*value = list
 	}
 }
 
-// moveLinksLocked merges src into dst and empties src. The oldest links are kept.
-func (c *Controller) moveLinksLocked(dst, src *linkList) {
+// moveLinksLocked merges src into dst and empties src. Beyond maxLinksPerKey, it drops the newest
+// links.
+func (c *Controller) moveLinksLocked(dst, src *pendingLinkList) {
 	dst.links = append(dst.links, src.links...)
-	slices.SortFunc(dst.links, func(a, b pendingLink) int { return cmp.Compare(a.seq, b.seq) })
+	slices.SortFunc(dst.links, func(a, b pendingLink) int { return cmp.Compare(a.enqueueOrder, b.enqueueOrder) })
 	excess := max(len(dst.links)-maxLinksPerKey, 0)
 	dst.links = slices.Delete(dst.links, len(dst.links)-excess, len(dst.links))
-	dst.discarded += src.discarded + excess
-	src.links, src.discarded = nil, 0
-	c.pendingCount -= excess
+	dst.discardedCount += src.discardedCount + excess
+	src.links, src.discardedCount = nil, 0
+	c.pendingLinkCount -= excess
 	c.tracer.hooks.reportDropped(Forgotten, excess)
 }
 
-// onRelease frees the links of discarded causes. The queue discards the causes of a postponed
-// reconcile too, so their links are kept for the reconcile that follows.
+// onRelease frees a list of span links that the queue has discarded. If a stale cache postponed the
+// key's reconcile, the links are kept for the next attempt instead.
 func (c *Controller) onRelease(value any) {
-	list := value.(*linkList) //nolint:forcetypeassert // Only onCause stores values.
+	list := value.(*pendingLinkList) //nolint:forcetypeassert // Only onCause stores values.
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if w := c.inFlight[list.key]; w != nil && w.postponed {
-		c.moveLinksLocked(&w.linkList, list)
+	if state := c.inFlightByKey[list.key]; state != nil && state.postponedByStaleCache {
+		c.moveLinksLocked(&state.pendingLinkList, list)
 	}
-	c.pendingCount -= len(list.links)
+	c.pendingLinkCount -= len(list.links)
 }

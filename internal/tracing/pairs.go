@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-type pair struct{ name, value string }
+type nameValuePair struct{ name, value string }
 
-// parsePairs parses URL-encoded name=value pairs separated by commas or newlines, as in
+// parseNameValuePairs parses URL-encoded name=value pairs separated by commas or newlines, as in
 // OTEL_EXPORTER_OTLP_HEADERS. An error gives only the position of the bad pair, because its text
 // may be a secret.
-func parsePairs(text string, isValid func(pair) bool) (pairs []pair, err error) {
+func parseNameValuePairs(text string, isValid func(nameValuePair) bool) (pairs []nameValuePair, err error) {
 	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '\n' }) {
 		name, value, found := strings.Cut(item, "=")
 		value, err := url.PathUnescape(strings.TrimSpace(value))
-		p := pair{strings.TrimSpace(name), value}
+		p := nameValuePair{strings.TrimSpace(name), value}
 		if !found || p.name == "" || err != nil || !isValid(p) {
 			return nil, fmt.Errorf("pair %d: want name=value, the value URL-encoded", len(pairs)+1)
 		}

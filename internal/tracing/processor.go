@@ -21,11 +21,11 @@ const (
 // batchProcessor exports finished spans in batches. Unlike the SDK's batch processor, it starts no
 // goroutine when it is created, and it reports dropped spans.
 type batchProcessor struct {
-	exporter sdktrace.SpanExporter
-	hooks    Trace
-	queue    chan sdktrace.ReadOnlySpan
-	batch    []sdktrace.ReadOnlySpan // owned by the run goroutine
-	failing  bool                    // whether the last export failed; owned by the run goroutine
+	exporter         sdktrace.SpanExporter
+	hooks            Trace
+	queue            chan sdktrace.ReadOnlySpan
+	batch            []sdktrace.ReadOnlySpan // spans for the next export; used only by exportLoop
+	lastExportFailed bool                    // whether the last export failed; used only by exportLoop
 }
 
 func newBatchProcessor(exporter sdktrace.SpanExporter, hooks Trace) *batchProcessor {
@@ -47,24 +47,24 @@ func (s *batchProcessor) OnEnd(span sdktrace.ReadOnlySpan) {
 	}
 }
 
-// Shutdown does nothing. Cancel the context of run instead.
+// Shutdown does nothing. The processor stops when the context of exportLoop is cancelled.
 func (*batchProcessor) Shutdown(context.Context) error { return nil }
 
 // ForceFlush does nothing.
 func (*batchProcessor) ForceFlush(context.Context) error { return nil }
 
-// run exports spans until ctx is done and then flushes the rest.
-func (s *batchProcessor) run(ctx context.Context) {
+// exportLoop exports spans until ctx is done and then flushes the queued spans.
+func (s *batchProcessor) exportLoop(ctx context.Context) {
 	tick := time.NewTicker(batchInterval)
 	defer tick.Stop()
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case <-tick.C:
-			s.send(ctx)
+			s.sendBatch(ctx)
 		case span := <-s.queue:
 			if s.batch = append(s.batch, span); len(s.batch) == maxBatchSize {
-				s.send(ctx)
+				s.sendBatch(ctx)
 			}
 		}
 	}
@@ -83,14 +83,14 @@ func (s *batchProcessor) flush(ctx context.Context) {
 				more = false
 			}
 		}
-		s.send(ctx)
+		s.sendBatch(ctx)
 	}
 	s.hooks.reportDropped(Undelivered, len(s.batch)+len(s.queue))
 }
 
-// send exports the batch. A failed batch is dropped, unless ctx has ended and flush can still retry
-// it.
-func (s *batchProcessor) send(ctx context.Context) {
+// sendBatch exports the current batch and drops it if the export fails. If ctx was cancelled, it
+// keeps the batch so that flush can retry it.
+func (s *batchProcessor) sendBatch(ctx context.Context) {
 	if len(s.batch) == 0 {
 		return
 	}
@@ -103,8 +103,8 @@ func (s *batchProcessor) send(ctx context.Context) {
 	} else {
 		s.hooks.reportDropped(Undelivered, len(s.batch))
 	}
-	if failing := err != nil; failing != s.failing {
-		s.failing = failing
+	if failing := err != nil; failing != s.lastExportFailed {
+		s.lastExportFailed = failing
 		s.logExportState(ctx, err)
 	}
 	clear(s.batch)

@@ -49,7 +49,7 @@ func played(t *testing.T, collector exporter, tell func(s *batchProcessor)) (los
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
-		go func() { s.run(ctx); close(ended) }()
+		go func() { s.exportLoop(ctx); close(ended) }()
 		tell(s)
 		stopped := time.Now()
 		cancel()
@@ -153,7 +153,7 @@ func answers(t *testing.T, cfg Config, list ...func(http.ResponseWriter)) (asked
 	}))
 	defer server.Close()
 	cfg.Endpoint = server.URL
-	c, err := newCollector(cfg)
+	c, err := newCollectorClient(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +224,7 @@ func TestExportURL(t *testing.T) {
 		"https://vendor/api/v0.2/spans": {Endpoint: "http://c:4318", TracesEndpoint: "https://vendor/api/v0.2/spans"},
 		"http://c:4320":                 {TracesEndpoint: "http://c:4320"},
 	} {
-		if got, err := cfg.url(); got != want || err != nil {
+		if got, err := cfg.collectorURL(); got != want || err != nil {
 			t.Errorf("%+v: %q, %v, want %q", cfg, got, err, want)
 		}
 		if tracer, err := New(cfg); tracer == nil || err != nil || cfg.Off() {
@@ -236,7 +236,7 @@ func TestExportURL(t *testing.T) {
 // Headers of the variable are sent beside those of the file, which beat them by name.
 func TestHeadersFileOverridesHeaders(t *testing.T) {
 	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: fileWith(t, "Authorization=Bearer%20new\n")}
-	got, err := cfg.headers()
+	got, err := cfg.exportHeaders()
 	if err != nil || len(got) != 2 || got.Get("Authorization") != "Bearer new" || len(got.Values("Authorization")) != 1 || got.Get("X-Tenant") != "ci" {
 		t.Errorf("%v, %v", got, err)
 	}
@@ -288,7 +288,7 @@ func TestExportOverTLS(t *testing.T) {
 		CertificateFile: fileWith(t, string(authorities)),
 		HeadersFile:     fileWith(t, "Authorization=Bearer%20abc, X-Tenant = ci\n"),
 	}
-	c, err := newCollector(cfg)
+	c, err := newCollectorClient(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

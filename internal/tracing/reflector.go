@@ -20,19 +20,21 @@ type Resource struct {
 	name   string
 
 	mu         sync.Mutex
-	list       trace.Span // nil unless a list is in progress
-	watch      trace.Span // nil unless a watch is open
+	listSpan   trace.Span // nil unless a list is in progress
+	watchSpan  trace.Span // nil unless a watch is open
 	eventCount int        // events in the current watch
-	lastList   listSpan
+	lastList   listSpanInfo
 }
 
-// listSpan records a list's span and duration. end is zero while the list is in progress.
-type listSpan struct {
+// listSpanInfo holds the span and times of a list request. end is zero while the list is in
+// progress.
+type listSpanInfo struct {
 	span       trace.SpanContext
 	start, end time.Time
 }
 
-// resourceRegistry finds a Resource by name, so that an event can link to its list.
+// resourceRegistry finds a Resource by name, so that an event's span can link to the span of the
+// list request that delivered the event.
 type resourceRegistry struct {
 	mu     sync.Mutex
 	byName map[string]*Resource
@@ -70,7 +72,7 @@ func (t *Tracer) listSpanAt(resource string, when time.Time) trace.SpanContext {
 	return r.lastList.span
 }
 
-// Source adds the resource's hooks to a reflector's hooks.
+// Source returns the given reflector hooks with the tracing hooks added.
 func (r *Resource) Source(hooks reflector.Trace) reflector.Trace {
 	if r == nil {
 		return hooks
@@ -88,55 +90,55 @@ func (r *Resource) Source(hooks reflector.Trace) reflector.Trace {
 func (r *Resource) onStateChange(_, to reflector.State) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.endLocked(nil)
+	r.endCurrentSpanLocked(nil)
 	switch to {
 	case reflector.Listing, reflector.WatchListing:
-		r.list = r.startSpan("list")
-		r.lastList = listSpan{span: r.list.SpanContext(), start: time.Now()}
+		r.listSpan = r.startSpan("list")
+		r.lastList = listSpanInfo{span: r.listSpan.SpanContext(), start: time.Now()}
 	case reflector.Watching:
-		r.watch, r.eventCount = r.startSpan("watch"), 0
+		r.watchSpan, r.eventCount = r.startSpan("watch"), 0
 	case reflector.Stopped, reflector.Probing, reflector.BackingOff, reflector.Suspended:
 	}
 }
 
 func (r *Resource) startSpan(operation string) trace.Span {
-	_, span := r.tracer.otelTracer.Start(context.Background(), operation+" "+r.name, //nolint:spancheck // endLocked ends the span.
+	_, span := r.tracer.otelTracer.Start(context.Background(), operation+" "+r.name, //nolint:spancheck // endCurrentSpanLocked ends the span.
 		trace.WithAttributes(attribute.String("millrace.resource", r.name)))
-	return span //nolint:spancheck // endLocked ends the span.
+	return span //nolint:spancheck // endCurrentSpanLocked ends the span.
 }
 
 func (r *Resource) onListed(l reflector.List) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.list == nil {
+	if r.listSpan == nil {
 		return
 	}
-	r.list.SetAttributes(
+	r.listSpan.SetAttributes(
 		attribute.String("millrace.list.cause", string(l.Cause)),
 		attribute.Bool("millrace.list.streamed", l.Streamed),
 		attribute.Int("millrace.list.pages", l.Pages),
 		attribute.Int("millrace.list.items", l.Items),
 	)
-	r.endLocked(nil)
+	r.endCurrentSpanLocked(nil)
 }
 
 func (r *Resource) onFailure(f reflector.Failure) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.endLocked(f.Err)
+	r.endCurrentSpanLocked(f.Err)
 }
 
-// endLocked ends the current list or watch span, if there is one.
-func (r *Resource) endLocked(err error) {
-	if r.list != nil {
-		endSpan(r.list, err)
+// endCurrentSpanLocked ends the current list or watch span, if there is one.
+func (r *Resource) endCurrentSpanLocked(err error) {
+	if r.listSpan != nil {
+		endSpan(r.listSpan, err)
 		r.lastList.end = time.Now()
-		r.list = nil
+		r.listSpan = nil
 	}
-	if r.watch != nil {
-		r.watch.SetAttributes(attribute.Int("millrace.watch.events", r.eventCount))
-		endSpan(r.watch, err)
-		r.watch = nil
+	if r.watchSpan != nil {
+		r.watchSpan.SetAttributes(attribute.Int("millrace.watch.events", r.eventCount))
+		endSpan(r.watchSpan, err)
+		r.watchSpan = nil
 	}
 }
 

@@ -7,15 +7,15 @@ import (
 	resourcepb "go.opentelemetry.io/proto/otlp/resource/v1"
 )
 
-// resource returns the OpenTelemetry resource that identifies this process. ServiceName overrides
+// otelResource returns the OpenTelemetry resource that identifies this process. ServiceName overrides
 // ResourceAttributes, which override the built-in values. The SDK's resource is not used because it
 // merges in environment variables, which flags must be able to override.
-func (c Config) resource() (*resourcepb.Resource, error) {
-	configured, err := parsePairs(c.ResourceAttributes, func(pair) bool { return true })
+func (c Config) otelResource() (*resourcepb.Resource, error) {
+	configured, err := parseNameValuePairs(c.ResourceAttributes, func(nameValuePair) bool { return true })
 	if err != nil {
 		return nil, fmt.Errorf("resource attributes: %w", err)
 	}
-	builtIn := []pair{
+	builtIn := []nameValuePair{
 		{"service.name", "millrace"},
 		{"service.version", c.Version},
 		{"service.instance.id", c.Pod},
@@ -24,7 +24,7 @@ func (c Config) resource() (*resourcepb.Resource, error) {
 	}
 	var attributes []*commonpb.KeyValue
 	indexByName := map[string]int{}
-	for _, p := range append(append(builtIn, configured...), pair{"service.name", c.ServiceName}) {
+	for _, p := range append(append(builtIn, configured...), nameValuePair{"service.name", c.ServiceName}) {
 		if p.value == "" {
 			continue
 		}

@@ -24,8 +24,8 @@ type runTrace struct {
 	parent trace.SpanContext
 }
 
-// traceForRun returns the trace of the run with the given UID. A valid parent decides whether it is
-// sampled. Otherwise the sampling rate decides, deterministically.
+// traceForRun returns the trace of the run with the given UID. If parent is valid, the run inherits
+// its sampling decision. Otherwise the sampling rate is applied to the trace ID.
 func (t *Tracer) traceForRun(uid types.UID, parent trace.SpanContext) runTrace {
 	sum := sha256.Sum256([]byte(uid))
 	c := trace.SpanContextConfig{TraceID: trace.TraceID(sum[:16]), SpanID: trace.SpanID(sum[16:24])}
@@ -37,9 +37,9 @@ func (t *Tracer) traceForRun(uid types.UID, parent trace.SpanContext) runTrace {
 	return runTrace{trace.NewSpanContext(c), parent}
 }
 
-// parseAnnotation parses Tekton's span context annotation, a JSON object of W3C headers such as
+// parseSpanAnnotation parses Tekton's span context annotation, a JSON object of W3C headers such as
 // {"traceparent":"00-…"}. Malformed input gives an invalid span context.
-func parseAnnotation(annotation string) trace.SpanContext {
+func parseSpanAnnotation(annotation string) trace.SpanContext {
 	headers := propagation.MapCarrier{}
 	if json.Unmarshal([]byte(annotation), &headers) != nil {
 		return trace.SpanContext{}
@@ -47,8 +47,8 @@ func parseAnnotation(annotation string) trace.SpanContext {
 	return trace.SpanContextFromContext(propagation.TraceContext{}.Extract(context.Background(), headers))
 }
 
-// formatAnnotation is the inverse of parseAnnotation.
-func formatAnnotation(span trace.SpanContext) (string, bool) {
+// formatSpanAnnotation is the inverse of parseSpanAnnotation.
+func formatSpanAnnotation(span trace.SpanContext) (string, bool) {
 	headers := propagation.MapCarrier{}
 	propagation.TraceContext{}.Inject(trace.ContextWithSpanContext(context.Background(), span), headers)
 	text, err := json.Marshal(headers)

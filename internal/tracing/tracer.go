@@ -60,9 +60,10 @@ const (
 	Full Loss = "full"
 	// Undelivered means that all export attempts failed or that the process exited first.
 	Undelivered Loss = "undelivered"
-	// Rejected means that the collector rejected the spans. They also count as delivered.
+	// Rejected means that the collector received the spans but rejected them. Delivered counts them
+	// too.
 	Rejected Loss = "rejected"
-	// Forgotten means that a link was discarded because too many were pending.
+	// Forgotten means that a span link was discarded because too many links were pending.
 	Forgotten Loss = "forgotten"
 )
 
@@ -85,7 +86,7 @@ type Tracer struct {
 	sampler      sdktrace.Sampler
 	processor    *batchProcessor
 	hooks        Trace
-	latestEvents latestEvents
+	latestEvents latestEventCache
 	resources    resourceRegistry
 }
 
@@ -95,22 +96,23 @@ func (c Config) Off() bool { return c.Endpoint == "" && c.TracesEndpoint == "" }
 // Check validates the Config without reading any files. Errors never include header contents.
 func (c Config) Check() error {
 	c.HeadersFile = ""
-	if _, err := c.headers(); err != nil {
+	if _, err := c.exportHeaders(); err != nil {
 		return err
 	}
-	if _, err := c.resource(); err != nil || c.Off() {
+	if _, err := c.otelResource(); err != nil || c.Off() {
 		return err
 	}
-	_, err := c.url()
+	_, err := c.collectorURL()
 	return err
 }
 
-// New returns a Tracer, or nil if cfg is Off. It opens no connection; Run exports the spans.
+// New returns a Tracer, or nil if cfg has no endpoint. It opens no connection; Run exports the
+// spans.
 func New(cfg Config) (*Tracer, error) {
 	if cfg.Off() {
 		return nil, nil //nolint:nilnil // A nil Tracer means that tracing is disabled.
 	}
-	client, err := newCollector(cfg)
+	client, err := newCollectorClient(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -135,23 +137,23 @@ func (t *Tracer) Run(ctx context.Context) error {
 	if t == nil {
 		return nil
 	}
-	t.processor.run(ctx)
+	t.processor.exportLoop(ctx)
 	return nil
 }
 
 // idGenerator returns random span IDs, unless the context sets them with withFixedIDs.
 type idGenerator struct{}
 
-type fixedIDsKey struct{}
+type fixedIDsContextKey struct{}
 
 // withFixedIDs makes spans that are started with the returned context use the IDs of span.
 func withFixedIDs(ctx context.Context, span trace.SpanContext) context.Context {
-	return context.WithValue(ctx, fixedIDsKey{}, span)
+	return context.WithValue(ctx, fixedIDsContextKey{}, span)
 }
 
 // NewIDs returns the IDs for a root span.
 func (idGenerator) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
-	if span, ok := ctx.Value(fixedIDsKey{}).(trace.SpanContext); ok {
+	if span, ok := ctx.Value(fixedIDsContextKey{}).(trace.SpanContext); ok {
 		return span.TraceID(), span.SpanID()
 	}
 	return randomTraceID(), randomSpanID()
@@ -159,7 +161,7 @@ func (idGenerator) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
 
 // NewSpanID returns the ID for a child span.
 func (idGenerator) NewSpanID(ctx context.Context, _ trace.TraceID) trace.SpanID {
-	if span, ok := ctx.Value(fixedIDsKey{}).(trace.SpanContext); ok {
+	if span, ok := ctx.Value(fixedIDsContextKey{}).(trace.SpanContext); ok {
 		return span.SpanID()
 	}
 	return randomSpanID()

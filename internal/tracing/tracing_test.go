@@ -82,7 +82,7 @@ func TestRunIsOneTrace(t *testing.T) {
 // Two processes agree about the trace of a run without a word between them.
 func TestTraceIDIsDerivedFromUID(t *testing.T) {
 	one, other := newRig(t).tracer, newRig(t).tracer
-	none := parseAnnotation("")
+	none := parseSpanAnnotation("")
 	if a, b := one.traceForRun("uid", none), other.traceForRun("uid", none); !a.span.Equal(b.span) || !a.span.IsSampled() {
 		t.Errorf("%v and %v", a.span, b.span)
 	}
@@ -97,7 +97,7 @@ func TestSamplingRateAppliesToRuns(t *testing.T) {
 	sampled := 0
 	for n := range 20_000 {
 		uid := fmt.Sprintf("%08x-0000-4000-8000-000000000000", n) // the variant's bits, as all have them
-		if tracer.traceForRun(types.UID(uid), parseAnnotation("")).span.IsSampled() {
+		if tracer.traceForRun(types.UID(uid), parseSpanAnnotation("")).span.IsSampled() {
 			sampled++
 		}
 	}
@@ -257,8 +257,8 @@ func TestOverflowDoesNotLinkSupersededDelay(t *testing.T) {
 		r.next()
 		r.next()
 	})
-	if got := len(r.collector.Named("reconcile taskrun")[1].GetLinks()); got != 10 || r.ctl.pendingCount != 0 {
-		t.Errorf("%d links, %d still counted:\n%s", got, r.ctl.pendingCount, r.collector.Tree())
+	if got := len(r.collector.Named("reconcile taskrun")[1].GetLinks()); got != 10 || r.ctl.pendingLinkCount != 0 {
+		t.Errorf("%d links, %d still counted:\n%s", got, r.ctl.pendingLinkCount, r.collector.Tree())
 	}
 }
 
@@ -281,8 +281,8 @@ func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
 			r.next()
 		})
 		r.draws("deltafifo taskruns\n  queue taskrun\n    reconcile taskrun ← deltafifo taskruns, deltafifo pods\ndeltafifo pods\n")
-		if got := tracetest.Attribute(r.only("queue taskrun"), "millrace.queue.stale"); got != "1" || r.ctl.pendingCount != 0 {
-			t.Errorf("%s stale waits, %d links still counted", got, r.ctl.pendingCount)
+		if got := tracetest.Attribute(r.only("queue taskrun"), "millrace.queue.stale"); got != "1" || r.ctl.pendingLinkCount != 0 {
+			t.Errorf("%s stale waits, %d links still counted", got, r.ctl.pendingLinkCount)
 		}
 	}
 }
@@ -371,11 +371,11 @@ func FuzzParseAnnotation(f *testing.F) {
 	f.Add(`{"traceparent":"00-0-0-01","tracestate":"a=b"}`)
 	f.Add(`[]`)
 	f.Fuzz(func(t *testing.T, text string) {
-		span := parseAnnotation(text)
+		span := parseSpanAnnotation(text)
 		if !span.IsValid() {
 			return
 		}
-		if again, ok := formatAnnotation(span); !ok || !parseAnnotation(again).Equal(span) {
+		if again, ok := formatSpanAnnotation(span); !ok || !parseSpanAnnotation(again).Equal(span) {
 			t.Errorf("%q is %v, and is written as %q", text, span, again)
 		}
 	})
@@ -414,12 +414,12 @@ func TestChildRunsInheritTrace(t *testing.T) {
 			r.run(build, "")
 			r.next()
 		})
-		want := r.tracer.traceForRun("uid-of-build", parseAnnotation("")).span
+		want := r.tracer.traceForRun("uid-of-build", parseSpanAnnotation("")).span
 		for _, got := range []string{
 			made.taskRun.Annotations["tekton.dev/taskrunSpanContext"],
 			made.pipelineRun.Annotations["tekton.dev/pipelinerunSpanContext"],
 		} {
-			if g := parseAnnotation(got); g.TraceID() != want.TraceID() || g.SpanID() != want.SpanID() || g.IsSampled() != (rate > 0) {
+			if g := parseSpanAnnotation(got); g.TraceID() != want.TraceID() || g.SpanID() != want.SpanID() || g.IsSampled() != (rate > 0) {
 				t.Errorf("at a rate of %d the child is given %q, want %v", rate, got, want)
 			}
 		}
@@ -510,16 +510,16 @@ func TestPendingLinksAreBounded(t *testing.T) {
 	hasLinks := func(n int) bool {
 		return r.queue.Explain(key{Namespace: "ci", Name: fmt.Sprint(n)}).Causes[0].Value != nil
 	}
-	if !hasLinks(last-2) || hasLinks(last-1) || r.ctl.pendingCount != maxPendingLinks {
-		t.Errorf("%d asks are remembered, want %d for %d keys", r.ctl.pendingCount, maxPendingLinks, last)
+	if !hasLinks(last-2) || hasLinks(last-1) || r.ctl.pendingLinkCount != maxPendingLinks {
+		t.Errorf("%d asks are remembered, want %d for %d keys", r.ctl.pendingLinkCount, maxPendingLinks, last)
 	}
 	if got, want := r.losses[Forgotten], 20_100-maxPendingLinks; got != want {
 		t.Errorf("%d are told to be forgotten, want %d", got, want)
 	}
 	one, _, err := r.queue.Get(t.Context())
 	r.queue.Done(one)
-	if err != nil || r.ctl.pendingCount != maxPendingLinks-maxLinksPerKey {
-		t.Errorf("%d asks are counted when one key is gone", r.ctl.pendingCount)
+	if err != nil || r.ctl.pendingLinkCount != maxPendingLinks-maxLinksPerKey {
+		t.Errorf("%d asks are counted when one key is gone", r.ctl.pendingLinkCount)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 )
 
 // Transport returns a wrapper for rest.Config.Wrap, or nil if tracing is disabled. The wrapper
-// emits a span for each request of a sampled reconcile, until the response headers arrive. It also
-// sends the W3C trace context to the API server.
+// emits a span for each API request of a sampled reconcile, and sends the W3C trace context to the
+// API server. The span ends when the response headers arrive.
 func (t *Tracer) Transport() func(http.RoundTripper) http.RoundTripper {
 	if t == nil {
 		return nil
@@ -60,9 +60,9 @@ func (r tracingTransport) WrappedRoundTripper() http.RoundTripper { return r.nex
 func resourceFromPath(path string) string {
 	segments := strings.Split(strings.Trim(path, "/"), "/")
 	switch {
-	case len(segments) > 2 && segments[0] == "api": // api/v1/…
+	case len(segments) > 2 && segments[0] == "api": // core group: api/v1/…
 		segments = segments[2:]
-	case len(segments) > 3 && segments[0] == "apis": // apis/group/v1/…
+	case len(segments) > 3 && segments[0] == "apis": // named group: apis/group/v1/…
 		segments = segments[3:]
 	default:
 		return ""
@@ -70,7 +70,7 @@ func resourceFromPath(path string) string {
 	if len(segments) > 2 && segments[0] == "namespaces" {
 		segments = segments[2:]
 	}
-	if len(segments) > 2 { // resource/name/subresource
+	if len(segments) > 2 { // The path ends in resource/name/subresource.
 		return segments[0] + "/" + segments[2]
 	}
 	return segments[0]

@@ -33,15 +33,15 @@ func (e *watchEvent) matches(c workqueue.Cause, namespace string) bool {
 		e.cause.Event == c.Event && e.cause.Name == c.Name && e.namespace == namespace
 }
 
-// latestEvents holds the latest event of each resource. That is enough to deduplicate events,
-// because all enqueues for one event happen consecutively.
-type latestEvents struct {
+// latestEventCache holds the latest watch event of each resource, so that all keys enqueued by one
+// event share its span. Older events are not needed, because events are handled one at a time.
+type latestEventCache struct {
 	mu         sync.Mutex
 	byResource map[string]*watchEvent
 }
 
 // getOrCreate returns the event for c, or nil if c did not come from a watch.
-func (s *latestEvents) getOrCreate(c workqueue.Cause, namespace, key string, now time.Time) *watchEvent {
+func (s *latestEventCache) getOrCreate(c workqueue.Cause, namespace, key string, now time.Time) *watchEvent {
 	if c.First.IsZero() {
 		return nil
 	}
@@ -61,7 +61,8 @@ func (s *latestEvents) getOrCreate(c workqueue.Cause, namespace, key string, now
 	return e
 }
 
-// eventSpan returns the span of a watch event. The first call emits it as a child of ctx.
+// eventSpan returns the span of a watch event. The first call emits it as a child of the span in
+// ctx.
 func (t *Tracer) eventSpan(ctx context.Context, e *watchEvent) trace.SpanContext {
 	e.mu.Lock()
 	defer e.mu.Unlock()

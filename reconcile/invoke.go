@@ -13,8 +13,8 @@ import (
 // around the reconcile's error.
 var ErrTimeout = errors.New("reconcile timed out")
 
-// callFunc runs the Func with a timeout and converts a panic into a *PanicError.
-func (p *Pool) callFunc(ctx context.Context, key types.NamespacedName) (result Result, err error) {
+// invokeReconciler runs the pool's Func with a timeout and converts a panic into a *PanicError.
+func (p *Pool) invokeReconciler(ctx context.Context, key types.NamespacedName) (result Result, err error) {
 	if p.cfg.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, p.cfg.Timeout, ErrTimeout)
@@ -29,14 +29,14 @@ func (p *Pool) callFunc(ctx context.Context, key types.NamespacedName) (result R
 			}
 		}
 	}()
-	result, err = p.fn(ctx, key)
+	result, err = p.reconcileFunc(ctx, key)
 	if err != nil && ctx.Err() != nil { // Add the reason for the cancellation.
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 	return result, err
 }
 
-// PanicError is the error of a reconcile that panicked. Only that key backs off.
+// PanicError is the error of a reconcile that panicked. Other keys are not affected.
 type PanicError struct {
 	Value any
 	Stack []byte
