@@ -16,8 +16,8 @@ import (
 	"millrace/wire"
 )
 
-// enqueueParent enqueues the PipelineRun that owns a run, if the event matters to the
-// PipelineRun or the run was created after the PipelineRun completed.
+// enqueueParent returns a handler that enqueues a run's owning PipelineRun. It does so if the event
+// is relevant to the PipelineRun, or if the run was created after the PipelineRun completed.
 func (a *app) enqueueParent(resource string, facets pipelinerun.Facets) func(indexer.Change) {
 	enqueue := func(q handler.Queue) func(indexer.Change) {
 		return handler.EnqueueOwner(resource, tektonKind(crds.KindPipelineRun), q, facets.IsNews)
@@ -33,8 +33,8 @@ func (a *app) batcher(succeeded wire.Facet) runs.Batcher {
 	}
 }
 
-// completedBeforeChild passes the completion of a PipelineRun that still has a running
-// child. The child may have reached the cache after the last reconcile.
+// completedBeforeChild is true when a PipelineRun completes while a child is still running. The
+// last reconcile may have missed that child, because it reached the cache later.
 func (a *app) completedBeforeChild(c indexer.Change) bool {
 	return a.activePipelineRuns.Completed(c) && a.pipelineRunReconciler.HasUnended(c.New.UID())
 }
@@ -44,9 +44,9 @@ func (a *app) runOrOwnerActive(run *wire.Object) bool {
 	return a.activePipelineRuns.Running(run) || a.activePipelineRuns.OwnerRunning(run)
 }
 
-// recordDeletedPod passes a pod's last state to the reconciler, which would otherwise miss
-// a pod that started and was deleted between two reconciles. A standby skips the pods of
-// completed runs, because no reconcile would free those records.
+// recordDeletedPod passes a pod's last state to the reconciler, which would otherwise miss a pod
+// that started and was deleted between two reconciles. A standby replica skips the pods of
+// completed runs, because nothing would free those records.
 func (a *app) recordDeletedPod(c indexer.Change) {
 	cached := a.activeTaskRuns.OwnerCached(c.Old)
 	if cached && !a.Leading(c) && !a.activeTaskRuns.OwnerRunning(c.Old) {
@@ -71,7 +71,7 @@ func (a *app) forgetCompletedTaskRun(c indexer.Change) {
 
 func deleted(c indexer.Change) bool { return c.Type == indexer.Deleted }
 
-// podCompleted passes the event in which a pod reaches a terminal phase.
+// podCompleted matches the event in which a pod reaches a terminal phase.
 func podCompleted(phase wire.Facet) predicate.Func {
 	terminal := func(pod *wire.Object) bool {
 		value, _ := pod.Facet(phase)
@@ -82,7 +82,7 @@ func podCompleted(phase wire.Facet) predicate.Func {
 	}
 }
 
-// podLeftPending passes the event in which a pod leaves the phase Pending.
+// podLeftPending matches the event in which a pod leaves the phase Pending.
 func podLeftPending(phase wire.Facet) predicate.Func {
 	pending := func(pod *wire.Object) bool {
 		value, _ := pod.Facet(phase)

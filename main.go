@@ -45,8 +45,8 @@ import (
 // version is set by the linker: make build, make image.
 var version = "unknown"
 
-// gcPercent is the default GOGC. Go's 100 needs a third more memory, and more frequent
-// collections are cheap because most of the heap is cached bytes without pointers.
+// gcPercent is the default GOGC. Go's default of 100 needs a third more memory. Collecting more
+// often is cheap, because most of the heap is cached bytes without pointers.
 const gcPercent = 50
 
 func main() {
@@ -82,7 +82,7 @@ func newApp(scope *manager.Scope) *app {
 	a.taskRunController = a.newController("taskrun", crds.ResourceTaskRuns)
 	a.pipelineRunController = a.newController("pipelinerun", crds.ResourcePipelineRuns)
 
-	// Register owners before the objects that they own.
+	// Watch owners first, because the informers of owned objects refer to their owners' caches.
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	a.watchPipelineRuns(succeeded)
 	a.watchTaskRuns(succeeded)
@@ -95,8 +95,8 @@ func newApp(scope *manager.Scope) *app {
 	return a
 }
 
-// newInformer connects reflector → transform → FIFO → indexer for one resource.
-// The transform strips fields: check its list before you read a new field from a cache.
+// newInformer connects reflector → transform → FIFO → indexer for one resource. The transform
+// strips some fields, so check transform.Default before you read a new field from a cache.
 func (a *app) newInformer(client rest.Interface, resource string, cfg reflector.Config) *manager.Informer {
 	hooks := a.InformerHooks(resource)
 	store := indexer.New(resource)

@@ -21,7 +21,7 @@ import (
 // A controller holds the work queue of one kind of run, and the state that its workers share.
 type controller struct {
 	queue *manager.Queue
-	gate  *reconcile.Gate // delays a key until the caches show its last reconcile's writes
+	gate  *reconcile.Gate // delays a run's next reconcile until the caches show its last writes
 	hooks *manager.ControllerHooks
 }
 
@@ -57,15 +57,15 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	return hooks
 }
 
-// enqueueNextInGroup adds a kind of run to the concurrency groups. The handler enqueues
-// the oldest queued run of a group when another run leaves it.
+// enqueueNextInGroup registers a cache of runs with the concurrency groups. It returns a handler
+// that enqueues a group's oldest waiting run when another run leaves the group.
 func (a *app) enqueueNextInGroup(cache *manager.Informer, c controller) func(indexer.Change) {
 	return a.groups.Watch(cache.Indexer, a.API.Tekton, func(key types.NamespacedName) {
 		c.queue.Add(key, workqueue.Cause{Source: "concurrency", Event: "generic"})
 	}, a.Metrics.Concurrency)
 }
 
-// isExternalResolver reports whether references to a resolver become ResolutionRequests.
+// isExternalResolver reports whether the named resolver is called through ResolutionRequests.
 func (a *app) isExternalResolver(name string) bool {
 	return resolution.IsCustom(name) || a.Config.MayResolve(name)
 }
@@ -111,8 +111,8 @@ func (a *app) addTaskRunWorkers() {
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.accounts, a.limitRanges)
 }
 
-// addPipelineRunWorkers connects the PipelineRun reconciler. It reads the state of
-// children from their facets and decodes a child only for its results.
+// addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from
+// fields extracted on arrival (facets), and decodes a child only for its results.
 func (a *app) addPipelineRunWorkers() {
 	c := a.pipelineRunController
 	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.isExternalResolver, Namespace: a.Config.WatchNamespace}

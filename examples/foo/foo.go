@@ -47,7 +47,7 @@ type Foo struct {
 type FooSpec struct {
 	Image    string   `json:"image"`
 	Command  []string `json:"command,omitempty"`  // defaults to the image's entrypoint
-	Replicas int32    `json:"replicas,omitempty"` // config/crd.yaml sets the default, 1
+	Replicas int32    `json:"replicas,omitempty"` // defaults to 1, set in config/crd.yaml
 	Port     int32    `json:"port,omitempty"`     // defaults to 8080
 }
 
@@ -71,7 +71,7 @@ func desiredService(foo *Foo) *corev1.Service {
 
 // A reconciler reads from the caches and writes to the API server.
 type reconciler struct {
-	foos, deployments, services resource
+	foos, deployments, services watchedResource
 	gate                        *reconcile.Gate
 }
 
@@ -110,32 +110,32 @@ func (r *reconciler) reconcile(ctx context.Context, key types.NamespacedName) (r
 
 // createOrUpdate writes a child with a controller reference, so that it is garbage collected with
 // the Foo. It leaves an existing object alone unless the owner's UID matches.
-func (r *reconciler) createOrUpdate(ctx context.Context, key types.NamespacedName, res resource, foo *Foo, desired metav1.Object) error {
+func (r *reconciler) createOrUpdate(ctx context.Context, key types.NamespacedName, res watchedResource, foo *Foo, desired metav1.Object) error {
 	if err := reconcile.SetControllerReference(foo, fooKind(), desired); err != nil {
 		return reconcile.Terminal(err)
 	}
 	cached, exists := res.cache.Object(key)
 	if !exists {
-		return r.write(ctx, key, res, res.client.Post(), desired)
+		return r.sendWrite(ctx, key, res, res.client.Post(), desired)
 	}
 	if owner, _ := cached.Controller(); owner.UID != foo.UID {
 		return reconcile.Terminal(fmt.Errorf("%s %s belongs to somebody else: delete it, or give the Foo another name", res.name, key))
 	}
-	// The API server adds defaults, so compare only the desired fields. That misses removed fields,
-	// so always patch when the Foo has a new generation.
+	// Compare only the desired fields, because the API server adds defaults. This cannot detect a
+	// removed field, so always patch when the Foo has a new generation.
 	var desiredFields, cachedFields map[string]any
 	body, err := json.Marshal(desired)
 	err = errors.Join(err, json.Unmarshal(body, &desiredFields), json.Unmarshal(cached.Bytes(), &cachedFields))
 	if err != nil || foo.Status.ObservedGeneration == foo.Generation && equality.Semantic.DeepDerivative(desiredFields["spec"], cachedFields["spec"]) {
 		return err
 	}
-	return r.patch(ctx, key, res, "", map[string]any{"metadata": precondition(cached.ResourceVersion()), "spec": desiredFields["spec"]})
+	return r.patch(ctx, key, res, "", map[string]any{"metadata": versionPrecondition(cached.ResourceVersion()), "spec": desiredFields["spec"]})
 }
 
 // cleanUp deletes the Service before the Deployment, an order that garbage collection cannot
 // guarantee. Each deletion enqueues the Foo again, and the last reconcile removes the finalizer.
 func (r *reconciler) cleanUp(ctx context.Context, key types.NamespacedName, foo *Foo) error {
-	for _, res := range []resource{r.services, r.deployments} {
+	for _, res := range []watchedResource{r.services, r.deployments} {
 		for _, o := range res.byOwner.Objects(foo.UID) {
 			if owner, _ := o.Controller(); owner.UID == foo.UID {
 				// The UID precondition protects a recreated object with the same name.
@@ -179,20 +179,22 @@ func (r *reconciler) updateStatus(ctx context.Context, key types.NamespacedName,
 	if err != nil || !changed {
 		return err
 	}
-	return r.patch(ctx, key, r.foos, "status", map[string]any{"metadata": precondition(foo.ResourceVersion), "status": foo.Status})
+	return r.patch(ctx, key, r.foos, "status", map[string]any{"metadata": versionPrecondition(foo.ResourceVersion), "status": foo.Status})
 }
 
-// precondition returns metadata that makes a patch fail if the object's version has changed.
-func precondition(version string) map[string]any { return map[string]any{"resourceVersion": version} }
+// versionPrecondition returns metadata that makes a patch fail if the object's version has changed.
+func versionPrecondition(version string) map[string]any {
+	return map[string]any{"resourceVersion": version}
+}
 
 // patch sends only the changed fields. An update would erase the fields that the cache strips.
-func (r *reconciler) patch(ctx context.Context, key types.NamespacedName, res resource, subresource string, change map[string]any) error {
-	return r.write(ctx, key, res, res.client.Patch(types.MergePatchType).Name(key.Name).SubResource(subresource), change)
+func (r *reconciler) patch(ctx context.Context, key types.NamespacedName, res watchedResource, subresource string, change map[string]any) error {
+	return r.sendWrite(ctx, key, res, res.client.Patch(types.MergePatchType).Name(key.Name).SubResource(subresource), change)
 }
 
-// write sends a request, and delays the next reconcile until the cache shows the result. It ignores
+// sendWrite sends a request, and delays the next reconcile until the cache shows the result. It ignores
 // NotFound, because the delete event will enqueue the Foo.
-func (r *reconciler) write(ctx context.Context, key types.NamespacedName, res resource, request *rest.Request, payload any) error {
+func (r *reconciler) sendWrite(ctx context.Context, key types.NamespacedName, res watchedResource, request *rest.Request, payload any) error {
 	body, err := json.Marshal(payload)
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", res.name, err)

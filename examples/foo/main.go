@@ -49,7 +49,7 @@ func main() {
 }
 
 // A resource pairs a watched resource's cache, used for reads, with its client, used for writes.
-type resource struct {
+type watchedResource struct {
 	client  rest.Interface
 	name    string
 	cache   *indexer.Indexer
@@ -72,7 +72,7 @@ func run(ctx context.Context, config *rest.Config) error {
 	var sources []reconcile.Source
 	// The reflector lists and watches, and relists after 410 Gone. The FIFO merges pending events
 	// per object. The indexer updates the cache and then calls the handler.
-	watch := func(client rest.Interface, name string, cfg reflector.Config, handle func(indexer.Change)) resource {
+	watch := func(client rest.Interface, name string, cfg reflector.Config, handle func(indexer.Change)) watchedResource {
 		cache := indexer.New(name)
 		byOwner := indexer.AddIndex(cache, "owner", indexer.OwnerUID)
 		deltas := fifo.New(cache, fifo.Config{Transform: transform.Default()})
@@ -80,7 +80,7 @@ func run(ctx context.Context, config *rest.Config) error {
 		sources = append(sources, reconcile.Source{Name: name, Synced: cache.Synced(), LastError: source.LastError})
 		group.Go(func() error { return source.Run(ctx) })
 		group.Go(func() error { return cache.Run(ctx, deltas, handle) })
-		return resource{client, name, cache, byOwner}
+		return watchedResource{client, name, cache, byOwner}
 	}
 
 	// Enqueue a Foo when its spec changes, but not for its own status updates. A resync enqueues
@@ -88,7 +88,7 @@ func run(ctx context.Context, config *rest.Config) error {
 	specChanged := predicate.Or(predicate.GenerationChanged, predicate.NoGeneration)
 	foos := watch(custom, "foos", reflector.Config{Kind: "Foo", ResyncPeriod: 30 * time.Second},
 		handler.When(specChanged, handler.Enqueue("foos", queue)))
-	// A change to a child enqueues its owner. Facets read two status fields without decoding the
+	// A change to a child enqueues its owner. A facet extracts one field without decoding the
 	// object.
 	observed, available := wire.NewFacet("status.observedGeneration"), wire.NewFacet("status.availableReplicas")
 	deployments := watch(builtIn.AppsV1().RESTClient(), "deployments", reflector.Config{Kind: "Deployment", Facets: []wire.Facet{observed, available}},
@@ -96,7 +96,7 @@ func run(ctx context.Context, config *rest.Config) error {
 	services := watch(builtIn.CoreV1().RESTClient(), "services", reflector.Config{Kind: "Service"},
 		handler.When(predicate.Dependent, handler.EnqueueOwner("services", fooKind().GroupKind(), queue)))
 
-	// Workers wait until the sources have synced. With an empty cache, every child would look
+	// Workers wait until the caches have synced. With an empty cache, every child would look
 	// missing.
 	r := &reconciler{foos: foos, deployments: deployments, services: services, gate: reconcile.NewGate()}
 	pool := reconcile.NewPool("foo", queue, r.reconcile, reconcile.PoolConfig{Workers: 4, Gate: r.gate, Sources: sources})
@@ -104,7 +104,7 @@ func run(ctx context.Context, config *rest.Config) error {
 	return group.Wait()
 }
 
-// facetsChanged passes adds, deletes, and updates that change one of the facets.
+// facetsChanged matches adds, deletes, and updates that change one of the given fields.
 func facetsChanged(facets ...wire.Facet) predicate.Func {
 	return func(c indexer.Change) bool {
 		return c.Old == nil || c.New == nil || slices.ContainsFunc(facets, func(f wire.Facet) bool {

@@ -30,12 +30,12 @@ import (
 var tourScript string
 
 func main() {
-	flags := flag.NewFlagSet("tour", flag.ExitOnError) // datadriven adds flags to the global set
+	flags := flag.NewFlagSet("tour", flag.ExitOnError) // the global flag set also has the datadriven package's flags
 	step := flags.Bool("step", false, "wait for Enter after each step, except during the server outage")
 	address := flags.String("web", "", "host:port to serve the tour on, as a page")
-	_ = flags.Parse(os.Args[1:]) // exits on error
+	_ = flags.Parse(os.Args[1:]) // Parse exits on error
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	p := player{out: os.Stdout, style: styleFor(os.Stdout)}
+	p := terminalPlayer{out: os.Stdout, style: styleFor(os.Stdout)}
 	if *step {
 		p.stdin = bufio.NewReader(os.Stdin)
 	}
@@ -48,14 +48,14 @@ func main() {
 }
 
 // A player plays the tour in a terminal.
-type player struct {
+type terminalPlayer struct {
 	out   io.Writer
-	style style
+	style terminalStyle
 	stdin *bufio.Reader // nil disables pauses
 }
 
 // run plays the tour in the terminal, or serves it on address if that is set.
-func (p player) run(ctx context.Context, address string) error {
+func (p terminalPlayer) run(ctx context.Context, address string) error {
 	if address == "" {
 		return p.play(ctx, tourScript)
 	}
@@ -70,7 +70,7 @@ func (p player) run(ctx context.Context, address string) error {
 }
 
 // play runs a script in real time.
-func (p player) play(ctx context.Context, script string) error {
+func (p terminalPlayer) play(ctx context.Context, script string) error {
 	scenes, err := parseScript(script)
 	if err != nil {
 		return err
@@ -105,7 +105,7 @@ func pollUntil(ctx context.Context, condition func() bool) {
 	}
 }
 
-func (p player) playScene(ctx context.Context, w *stagetest.World, scene scene) error {
+func (p terminalPlayer) playScene(ctx context.Context, w *stagetest.World, scene scene) error {
 	output, err := w.Do(ctx, scene.command)
 	if err != nil {
 		return err
@@ -114,11 +114,11 @@ func (p player) playScene(ctx context.Context, w *stagetest.World, scene scene) 
 	return err
 }
 
-func (p player) pause() error {
+func (p terminalPlayer) pause() error {
 	if p.stdin == nil {
 		return nil
 	}
 	_, err := io.WriteString(p.out, p.style.colourize("sentence", "Enter ↵ "))
-	_, _ = p.stdin.ReadString('\n') // continues without pausing at EOF
+	_, _ = p.stdin.ReadString('\n') // at EOF, the tour continues without pausing
 	return err
 }

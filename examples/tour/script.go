@@ -12,9 +12,9 @@ import (
 
 // A scene is one step of the tour: narration and a command.
 type scene struct {
-	sentences []string
-	line      string // the command's source text
-	command   stagetest.Command
+	narration   []string
+	commandText string // the command's source text
+	command     stagetest.Command
 }
 
 // parseScript parses the scenes of a script and ignores its recorded output.
@@ -25,7 +25,7 @@ func parseScript(script string) ([]scene, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.line != "" {
+		if s.commandText != "" {
 			scenes = append(scenes, s)
 		}
 	}
@@ -40,11 +40,11 @@ func parseScene(block string) (s scene, err error) {
 		line = strings.TrimSpace(line)
 		switch {
 		case strings.HasPrefix(line, "#"):
-			s.sentences = append(s.sentences, strings.TrimSpace(line[1:]))
-		case line == "----" || s.line != "":
+			s.narration = append(s.narration, strings.TrimSpace(line[1:]))
+		case line == "----" || s.commandText != "":
 			return s, nil
 		default:
-			s.line = line
+			s.commandText = line
 			verb, args, err := datadriven.ParseLine(line)
 			if err != nil {
 				return s, fmt.Errorf("read %q: %w", line, err)

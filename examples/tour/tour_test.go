@@ -61,7 +61,7 @@ func TestRealTimeOutputMatchesUntilOutage(t *testing.T) {
 func played(t *testing.T, story string) string {
 	t.Helper()
 	var out strings.Builder
-	if err := (player{out: &out}).play(t.Context(), story); err != nil {
+	if err := (terminalPlayer{out: &out}).play(t.Context(), story); err != nil {
 		t.Fatal(err)
 	}
 	return words(out.String())
@@ -82,7 +82,7 @@ func textOf(t *testing.T) string {
 func TestStepModePrintsSameOutput(t *testing.T) {
 	var out strings.Builder
 	thinking := &thoughtful{out: &out}
-	if err := (player{out: &out, stdin: bufio.NewReaderSize(thinking, 16)}).play(t.Context(), tourScript); err != nil {
+	if err := (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(thinking, 16)}).play(t.Context(), tourScript); err != nil {
 		t.Fatal(err)
 	}
 	for _, seen := range thinking.seen {
@@ -123,7 +123,7 @@ func TestInvalidScriptIsRejected(t *testing.T) {
 			t.Errorf("%q was read", story)
 		}
 	}
-	if err := (player{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil || !strings.Contains(err.Error(), `no command "dance"`) {
+	if err := (terminalPlayer{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil || !strings.Contains(err.Error(), `no command "dance"`) {
 		t.Errorf("%v", err)
 	}
 }

@@ -30,12 +30,12 @@ var pageJS []byte
 
 // A webTour shows the tour next to the pipeline's live debug page. All browsers share its progress.
 type webTour struct {
-	world     *stagetest.World
-	scenes    []scene
-	debugPage http.Handler
+	fakeCluster *stagetest.World
+	scenes      []scene
+	debugPage   http.Handler
 
-	mu     sync.Mutex
-	played []sceneJSON
+	mu           sync.Mutex
+	playedScenes []sceneJSON
 }
 
 type sceneJSON struct {
@@ -58,10 +58,10 @@ func serveWeb(ctx context.Context, listener net.Listener, script string) error {
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	inspector := inspect.New("tour", func() bool { return true })
 	s := &webTour{scenes: scenes, debugPage: inspector.Handler()}
-	s.world = stagetest.NewInspected(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
+	s.fakeCluster = stagetest.NewInspected(func() { pollUntil(ctx, s.fakeCluster.CaughtUp) }, inspector)
 	server := &http.Server{Handler: s.handler(ctx), ReadHeaderTimeout: 10 * time.Second}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return s.world.Run(ctx) })
+	group.Go(func() error { return s.fakeCluster.Run(ctx) })
 	group.Go(func() error {
 		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("serve the tour: %w", err)
@@ -102,18 +102,19 @@ func (s *webTour) handler(ctx context.Context) http.Handler {
 	return mux
 }
 
-// playNext plays one scene. It does not pause during the outage, where backoff timers keep running.
+// playNext plays the next scene. It plays all scenes of the API server outage at once, because
+// backoff timers would keep running during a pause.
 func (s *webTour) playNext(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for len(s.played) < len(s.scenes) {
-		scene := s.scenes[len(s.played)]
-		output, err := s.world.Do(ctx, scene.command)
+	for len(s.playedScenes) < len(s.scenes) {
+		scene := s.scenes[len(s.playedScenes)]
+		output, err := s.fakeCluster.Do(ctx, scene.command)
 		if err != nil {
 			return err
 		}
-		s.played = append(s.played, sceneJSON{scene.sentences, scene.line, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
-		if !s.world.Unavailable() {
+		s.playedScenes = append(s.playedScenes, sceneJSON{scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
+		if !s.fakeCluster.Unavailable() {
 			break
 		}
 	}
@@ -124,7 +125,7 @@ func (s *webTour) writeProgress(w http.ResponseWriter) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
-	if err := json.NewEncoder(w).Encode(progressJSON{len(s.scenes), s.played}); err != nil {
+	if err := json.NewEncoder(w).Encode(progressJSON{len(s.scenes), s.playedScenes}); err != nil {
 		panic(http.ErrAbortHandler) // the client has disconnected
 	}
 }
@@ -132,17 +133,17 @@ func (s *webTour) writeProgress(w http.ResponseWriter) {
 // allowFraming lets the tour's page embed the debug page in an iframe.
 func allowFraming(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h.ServeHTTP(&framingWriter{ResponseWriter: w}, r)
+		h.ServeHTTP(&allowFramingWriter{ResponseWriter: w}, r)
 	})
 }
 
-type framingWriter struct{ http.ResponseWriter }
+type allowFramingWriter struct{ http.ResponseWriter }
 
-func (f *framingWriter) WriteHeader(code int) {
+func (f *allowFramingWriter) WriteHeader(code int) {
 	const policy = "Content-Security-Policy"
 	f.Header().Set(policy, strings.Replace(f.Header().Get(policy), "frame-ancestors 'none'", "frame-ancestors 'self'", 1))
 	f.ResponseWriter.WriteHeader(code)
 }
 
 // Unwrap supports http.ResponseController, which the live page's stream needs.
-func (f *framingWriter) Unwrap() http.ResponseWriter { return f.ResponseWriter }
+func (f *allowFramingWriter) Unwrap() http.ResponseWriter { return f.ResponseWriter }

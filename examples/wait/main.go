@@ -51,7 +51,7 @@ func run(ctx context.Context, config *rest.Config) error {
 	deltas := fifo.New(runs, fifo.Config{})
 	source := reflector.New(client, crds.ResourceCustomRuns, deltas, reflector.Config{Kind: crds.KindCustomRun})
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: crds.ResourceCustomRuns})
-	w := &waiter{runs: runs, gate: reconcile.NewGate(), client: client}
+	w := &waitReconciler{runs: runs, gate: reconcile.NewGate(), client: client}
 	pool := reconcile.NewPool("wait", queue, w.reconcile, reconcile.PoolConfig{
 		Gate:    w.gate,
 		Sources: []reconcile.Source{{Name: crds.ResourceCustomRuns, Synced: runs.Synced(), LastError: source.LastError}},

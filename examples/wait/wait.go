@@ -23,14 +23,14 @@ const (
 	kind       = "Wait"
 )
 
-// waiter reconciles CustomRuns. It reads from the cache and writes to the API server.
-type waiter struct {
+// waitReconciler reconciles CustomRuns. It reads from the cache and writes to the API server.
+type waitReconciler struct {
 	runs   *indexer.Indexer
 	gate   *reconcile.Gate
 	client rest.Interface
 }
 
-func (w *waiter) reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+func (w *waitReconciler) reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	run, ok, err := indexer.Read[crds.CustomRun](w.runs).Get(key)
 	if !ok || err != nil {
 		return reconcile.Result{}, err
@@ -48,7 +48,7 @@ func (w *waiter) reconcile(ctx context.Context, key types.NamespacedName) (recon
 
 // patchStatus uses resourceVersion as a precondition. The gate then delays the key's next reconcile
 // until the cache shows the write.
-func (w *waiter) patchStatus(ctx context.Context, key types.NamespacedName, resourceVersion string, status *crds.CustomRunStatus) error {
+func (w *waitReconciler) patchStatus(ctx context.Context, key types.NamespacedName, resourceVersion string, status *crds.CustomRunStatus) error {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]string{"resourceVersion": resourceVersion}, "status": status})
 	if err != nil {
 		return fmt.Errorf("encode the status: %w", err)
@@ -66,8 +66,8 @@ func (w *waiter) patchStatus(ctx context.Context, key types.NamespacedName, reso
 	return nil
 }
 
-// planStatus is a pure function. It returns the new status, or nil for no change, and a requeue
-// delay.
+// planStatus returns the run's new status, or nil for no change, and a requeue delay. It does no
+// I/O.
 func planStatus(run *crds.CustomRun, now time.Time) (status *crds.CustomRunStatus, requeueAfter time.Duration) {
 	ref := run.Spec.CustomRef
 	if ref == nil || ref.APIVersion != apiVersion || ref.Kind != kind || run.IsDone() || run.DeletionTimestamp != nil {

@@ -23,8 +23,8 @@ type Config struct {
 
 	File       string        // path of the optional config file
 	Namespace  string        // holds the Lease and the ConfigMaps
-	Kubeconfig string        // empty inside a cluster
-	ManagedBy  []string      // the spec.managedBy values to reconcile
+	Kubeconfig string        // kubeconfig path; empty selects the in-cluster configuration
+	ManagedBy  []string      // only runs with one of these spec.managedBy values are reconciled
 	Resolvers  []string      // external resolvers, called through ResolutionRequests
 	Resync     time.Duration // 0 disables resyncs
 	Workers    int           // concurrent reconciles per kind of run
@@ -42,13 +42,13 @@ type Config struct {
 	WebhookBind    string // host:port of the webhook; empty disables it
 	WebhookService string // name of the webhook's Service
 
-	Shards        int // 0 uses a single leader
+	Shards        int // number of shards; 0 disables sharding
 	LeaderElect   bool
 	LeaseDuration time.Duration
 	RenewDeadline time.Duration
 	RetryPeriod   time.Duration
 
-	PodName         string // empty outside a cluster
+	PodName         string // this replica's pod; empty outside a cluster
 	EntrypointImage string // empty uses the controller's image
 	EntrypointMode  string // auto, image-volume or init-container
 	RegistryMirror  string
@@ -65,7 +65,7 @@ type Config struct {
 // A Row defines one option: its flag, environment variable, config file field and help text.
 type Row struct {
 	Flag  string
-	Env   string // names separated by ", "; the first one set wins
+	Env   string // environment variables, separated by ", "; the first that is set wins
 	Field string // dotted path in the config file; empty if there is none
 	Value option.Value
 	Help  string
@@ -116,8 +116,8 @@ func (c *Config) Rows() []Row {
 	}
 }
 
-// ResolversNamespace holds the resolvers' ConfigMaps. Only the default installation
-// creates Tekton's namespace for them, so no other may trust a namespace of that name.
+// ResolversNamespace returns the namespace of the resolvers' ConfigMaps. Only the default
+// installation creates tekton-pipelines-resolvers, so other installations use their own namespace.
 func (c Config) ResolversNamespace() string {
 	if c.Namespace == "tekton-pipelines" && c.WatchNamespace == "" {
 		return "tekton-pipelines-resolvers"
@@ -125,7 +125,7 @@ func (c Config) ResolversNamespace() string {
 	return c.Namespace
 }
 
-// MayResolve reports whether --resolvers names a resolver.
+// MayResolve reports whether resolver is listed in --resolvers.
 func (c Config) MayResolve(resolver string) bool { return slices.Contains(c.Resolvers, resolver) }
 
 // Commit extracts the short hash and any "-dirty" suffix from a `git describe` version, or returns

@@ -234,12 +234,12 @@ func FuzzConfigFile(f *testing.F) {
 		for _, r := range c.Rows() {
 			origins = append(origins, Origin{Row: r})
 		}
-		given, err := parseConfigFile(raw, fileFields(origins))
+		given, err := parseConfigFile(raw, optionsByFileField(origins))
 		if err != nil {
 			return
 		}
 		for field := range given {
-			if _, ok := fileFields(origins)[field]; !ok {
+			if _, ok := optionsByFileField(origins)[field]; !ok {
 				t.Errorf("%q gives %s, which is no field", raw, field)
 			}
 		}

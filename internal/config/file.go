@@ -61,15 +61,16 @@ func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]str
 		delete(object, required.field)
 	}
 	values := map[string]string{}
-	return values, flatten(values, "", object, fields)
+	return values, flattenFields(values, "", object, fields)
 }
 
-// flatten adds an object's nested fields to values. It returns the first error in sorted order.
-func flatten(values map[string]string, prefix string, object map[string]any, fields map[string]option.Value) error {
+// flattenFields adds an object's nested fields to values, keyed by dotted path. It visits fields in
+// sorted order, so that the error is deterministic.
+func flattenFields(values map[string]string, prefix string, object map[string]any, fields map[string]option.Value) error {
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		path := prefix + name
 		target, isField := fields[path]
-		if !isField && !isSection(path, fields) {
+		if !isField && !isConfigSection(path, fields) {
 			return fmt.Errorf("unknown field %q%s", path, suggestField(path, fields))
 		}
 		if object[name] == nil {
@@ -87,14 +88,14 @@ func flatten(values map[string]string, prefix string, object map[string]any, fie
 		if !isObject {
 			return fmt.Errorf("%s must be a section: put its fields on indented lines below it", path)
 		}
-		if err := flatten(values, path+".", inner, fields); err != nil {
+		if err := flattenFields(values, path+".", inner, fields); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func isSection(path string, fields map[string]option.Value) bool {
+func isConfigSection(path string, fields map[string]option.Value) bool {
 	for field := range fields {
 		if strings.HasPrefix(field, path+".") {
 			return true

@@ -10,11 +10,11 @@ import (
 	"millrace/internal/config/option"
 )
 
-// A source supplies option values from flags, the environment or the config file.
-type source struct {
-	precedence int                      // the highest wins
-	name       func(Row) string         // describes the option's location, for messages
-	lookup     func(Row) (string, bool) // returns false if the option is not set
+// An optionSource supplies option values from flags, the environment or the config file.
+type optionSource struct {
+	precedence     int                      // the source with the highest precedence wins
+	describeOption func(Row) string         // names the option's flag, variable or file field, for messages
+	lookup         func(Row) (string, bool) // returns false if the option is not set
 }
 
 // An Origin pairs an option with the source of its value.
@@ -52,12 +52,12 @@ func AddFlags(flags *pflag.FlagSet) {
 	for _, r := range new(Config).Rows() {
 		shorthand := ""
 		if len(r.Flag) == 1 {
-			shorthand = r.Flag // -v=4, as in Kubernetes
+			shorthand = r.Flag // a one-letter flag takes a single dash, such as -v=4
 		}
 		f := flags.VarPF(r.Value, r.Flag, shorthand, r.Help)
 		f.Annotations = map[string][]string{EnvAnnotation: {r.Env}}
 		if r.Value.Type() == "boolean" {
-			f.NoOptDefVal = "true" // allows a bare --leader-elect
+			f.NoOptDefVal = "true" // lets --leader-elect mean --leader-elect=true
 		}
 	}
 }
@@ -73,12 +73,12 @@ func Read(flags *pflag.FlagSet, getenv func(string) string) (Config, []Origin, e
 	for _, r := range c.Rows() {
 		origins = append(origins, Origin{Row: r, From: ByDefault})
 	}
-	commandLine, environment := fromFlags(flags), fromEnvironmentVariables(getenv)
-	if err := applySources(origins, environment, commandLine); err != nil { // resolves the config file's path
+	commandLine, environment := flagSource(flags), environmentSource(getenv)
+	if err := applySources(origins, environment, commandLine); err != nil { // this first pass finds the config file's path
 		return c, nil, err
 	}
 	if c.File != "" {
-		file, err := fromFile(c.File, origins)
+		file, err := fileSource(c.File, origins)
 		if err != nil {
 			return c, nil, err
 		}
@@ -91,7 +91,7 @@ func Read(flags *pflag.FlagSet, getenv func(string) string) (Config, []Origin, e
 }
 
 // applySources sets the options from each source in turn, so later sources win.
-func applySources(origins []Origin, sources ...source) error {
+func applySources(origins []Origin, sources ...optionSource) error {
 	for _, src := range sources {
 		for i, o := range origins {
 			text, ok := src.lookup(o.Row)
@@ -99,15 +99,16 @@ func applySources(origins []Origin, sources ...source) error {
 				continue
 			}
 			if err := o.Value.Set(text); err != nil {
-				return fmt.Errorf("%s=%q: %w", src.name(o.Row), text, err)
+				return fmt.Errorf("%s=%q: %w", src.describeOption(o.Row), text, err)
 			}
-			origins[i].From, origins[i].precedence = src.name(o.Row), src.precedence
+			origins[i].From, origins[i].precedence = src.describeOption(o.Row), src.precedence
 		}
 	}
 	return nil
 }
 
-// clearIfOutranked empties flag if otherFlag, which it normally overrides, has a higher precedence.
+// clearIfOutranked clears flag if otherFlag came from a source with higher precedence. Without
+// this, flag would override otherFlag regardless of their sources.
 func clearIfOutranked(origins []Origin, flag, otherFlag string) {
 	find := func(flag string) *Origin {
 		return &origins[slices.IndexFunc(origins, func(o Origin) bool { return o.Flag == flag })]
@@ -118,17 +119,17 @@ func clearIfOutranked(origins []Origin, flag, otherFlag string) {
 	}
 }
 
-func fromFlags(flags *pflag.FlagSet) source {
+func flagSource(flags *pflag.FlagSet) optionSource {
 	given := map[string]string{}
 	flags.Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
-	return source{
-		precedence: flagPrecedence,
-		name:       func(r Row) string { return "flag --" + r.Flag },
-		lookup:     func(r Row) (string, bool) { text, ok := given[r.Flag]; return text, ok },
+	return optionSource{
+		precedence:     flagPrecedence,
+		describeOption: func(r Row) string { return "flag --" + r.Flag },
+		lookup:         func(r Row) (string, bool) { text, ok := given[r.Flag]; return text, ok },
 	}
 }
 
-func fromEnvironmentVariables(getenv func(string) string) source {
+func environmentSource(getenv func(string) string) optionSource {
 	first := func(r Row) (name, text string) {
 		for name := range strings.SplitSeq(r.Env, ", ") {
 			if text := getenv(name); text != "" {
@@ -137,23 +138,23 @@ func fromEnvironmentVariables(getenv func(string) string) source {
 		}
 		return r.Env, ""
 	}
-	return source{
-		precedence: envPrecedence,
-		name:       func(r Row) string { name, _ := first(r); return "environment variable " + name },
-		lookup:     func(r Row) (string, bool) { _, text := first(r); return text, text != "" },
+	return optionSource{
+		precedence:     envPrecedence,
+		describeOption: func(r Row) string { name, _ := first(r); return "environment variable " + name },
+		lookup:         func(r Row) (string, bool) { _, text := first(r); return text, text != "" },
 	}
 }
 
-func fromFile(name string, origins []Origin) (source, error) {
-	given, err := readConfigFile(name, fileFields(origins))
-	return source{
-		precedence: filePrecedence,
-		name:       func(r Row) string { return "file " + name + ": " + r.Field },
-		lookup:     func(r Row) (string, bool) { text, ok := given[r.Field]; return text, ok },
+func fileSource(name string, origins []Origin) (optionSource, error) {
+	given, err := readConfigFile(name, optionsByFileField(origins))
+	return optionSource{
+		precedence:     filePrecedence,
+		describeOption: func(r Row) string { return "file " + name + ": " + r.Field },
+		lookup:         func(r Row) (string, bool) { text, ok := given[r.Field]; return text, ok },
 	}, err
 }
 
-func fileFields(origins []Origin) map[string]option.Value {
+func optionsByFileField(origins []Origin) map[string]option.Value {
 	fields := map[string]option.Value{}
 	for _, o := range origins {
 		if o.Field != "" {

@@ -26,8 +26,8 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// validateNames rejects invalid object names. A watch on an invalid namespace never reports an
-// error.
+// validateNames rejects invalid object names. Otherwise a watch on an invalid namespace would
+// silently return nothing.
 func (c *Config) validateNames() error {
 	if strings.Contains(c.WatchNamespace, ",") {
 		return fmt.Errorf("--watch-namespace=%q: must be one namespace; install once for each of several", c.WatchNamespace)
@@ -54,7 +54,7 @@ func (c *Config) validateNames() error {
 	return nil
 }
 
-type listenAddress struct{ flag, text, host, port string }
+type listenAddress struct{ flagName, hostPort, host, port string }
 
 // validateAddresses rejects malformed and conflicting listen addresses.
 func (c *Config) validateAddresses() error {
@@ -62,20 +62,20 @@ func (c *Config) validateAddresses() error {
 		return errors.New("--bind-address must not be empty: kubelet's probes go there")
 	}
 	var taken []listenAddress
-	for _, addr := range []listenAddress{{flag: "bind-address", text: c.Bind}, {flag: "debug-bind-address", text: c.DebugBind}, {flag: "webhook-bind-address", text: c.WebhookBind}} {
-		if addr.text == "" {
+	for _, addr := range []listenAddress{{flagName: "bind-address", hostPort: c.Bind}, {flagName: "debug-bind-address", hostPort: c.DebugBind}, {flagName: "webhook-bind-address", hostPort: c.WebhookBind}} {
+		if addr.hostPort == "" {
 			continue
 		}
 		var err error
-		if addr.host, addr.port, err = net.SplitHostPort(addr.text); err == nil {
+		if addr.host, addr.port, err = net.SplitHostPort(addr.hostPort); err == nil {
 			_, err = strconv.ParseUint(addr.port, 10, 16)
 		}
 		if err != nil {
-			return fmt.Errorf("--%s=%q: want host:port, or :port for all addresses of the machine", addr.flag, addr.text)
+			return fmt.Errorf("--%s=%q: want host:port, or :port for all addresses of the machine", addr.flagName, addr.hostPort)
 		}
 		for _, other := range taken {
-			if addr.collides(other) {
-				return fmt.Errorf("--%s=%s conflicts with --%s=%s; use a different port", addr.flag, addr.text, other.flag, other.text)
+			if addr.conflictsWith(other) {
+				return fmt.Errorf("--%s=%s conflicts with --%s=%s; use a different port", addr.flagName, addr.hostPort, other.flagName, other.hostPort)
 			}
 		}
 		taken = append(taken, addr)
@@ -83,8 +83,8 @@ func (c *Config) validateAddresses() error {
 	return nil
 }
 
-// collides reports whether a and b need the same port. Port 0 selects any free port.
-func (a listenAddress) collides(b listenAddress) bool {
+// conflictsWith reports whether a and b need the same port. Port 0 selects any free port.
+func (a listenAddress) conflictsWith(b listenAddress) bool {
 	return a.port == b.port && a.port != "0" && (a.host == b.host || a.isWildcard() || b.isWildcard())
 }
 
@@ -144,8 +144,8 @@ func (c *Config) validateLease() error {
 	return nil
 }
 
-// validateTracing checks each flag separately, so that the error can name it. It ignores
-// cluster-wide OpenTelemetry variables while tracing is off.
+// validateTracing checks each tracing flag separately, so that the error can name the flag. If
+// tracing is off it checks nothing, because OpenTelemetry variables may be set cluster-wide.
 func (c *Config) validateTracing() error {
 	if c.Tracing.Off() {
 		return nil

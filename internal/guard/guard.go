@@ -26,64 +26,64 @@ import (
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 )
 
-// TokenHeader carries a token through the API server's pod proxy, which drops Authorization. The
-// token must be issued for Audience, so that it is useless elsewhere if it leaks.
+// TokenHeader is an alternative to the Authorization header, which the API server's pod proxy
+// drops. Its token must be issued for Audience, so that it is useless elsewhere if it leaks.
 const TokenHeader = "Millrace-Token"
 
 // Audience is the required audience of a token in TokenHeader.
 const Audience = "millrace-debug"
 
 const (
-	allowTTL, denyTTL  = 10 * time.Second, 2 * time.Second
-	maxCachedDecisions = 1000
-	// reviewTimeout covers both reviews of one request.
+	allowCacheTTL, denyCacheTTL = 10 * time.Second, 2 * time.Second
+	maxCachedDecisions          = 1000
+	// reviewTimeout limits a request's TokenReview and SubjectAccessReview together.
 	reviewTimeout = 10 * time.Second
 )
 
 // A Guard is HTTP middleware that is safe for concurrent use. Create it with New.
 type Guard struct {
-	tokens authenticationclient.TokenReviewInterface
-	access authorizationclient.SubjectAccessReviewInterface
+	tokenReviews  authenticationclient.TokenReviewInterface
+	accessReviews authorizationclient.SubjectAccessReviewInterface
 
 	mu        sync.Mutex
-	decisions map[cacheKey]decision
+	decisions map[cacheKey]authDecision
 }
 
 type cacheKey struct {
-	tokenHash [sha256.Size]byte
-	header    string
-	path      string
+	tokenHash  [sha256.Size]byte
+	headerName string
+	path       string
 }
 
-type decision struct {
+type authDecision struct {
 	err     error
 	expires time.Time
 }
 
 // New returns a Guard that uses the given review clients.
 func New(tokens authenticationclient.TokenReviewInterface, access authorizationclient.SubjectAccessReviewInterface) *Guard {
-	return &Guard{tokens: tokens, access: access, decisions: map[cacheKey]decision{}}
+	return &Guard{tokenReviews: tokens, accessReviews: access, decisions: map[cacheKey]authDecision{}}
 }
 
 // A deniedError rejects a request with an HTTP status code.
 type deniedError struct {
-	code int
-	text string
+	statusCode int
+	message    string
 }
 
-func (r *deniedError) Error() string { return r.text }
+func (r *deniedError) Error() string { return r.message }
 
 // Wrap returns a handler that passes only authorized requests to next.
 func (g *Guard) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		err := g.check(r)
+		err := g.authorize(r)
 		if err == nil {
 			next.ServeHTTP(w, r)
 			return
 		}
 		code := http.StatusServiceUnavailable
 		if denied := (*deniedError)(nil); errors.As(err, &denied) {
-			code = denied.code
+			code = denied.statusCode
 		}
 		if code == http.StatusUnauthorized {
 			w.Header().Set("WWW-Authenticate", "Bearer")
@@ -92,7 +92,7 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 	})
 }
 
-func (g *Guard) check(r *http.Request) error {
+func (g *Guard) authorize(r *http.Request) error {
 	if isLoopback(r.RemoteAddr) {
 		return checkLocalHost(r.Host)
 	}
@@ -105,7 +105,7 @@ func (g *Guard) check(r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), reviewTimeout)
 	defer cancel()
-	err = g.review(ctx, key, token)
+	err = g.reviewTokenAndAccess(ctx, key, token)
 	g.cacheDecision(key, err)
 	return err
 }
@@ -151,21 +151,21 @@ func bearerToken(header string) string {
 	return token
 }
 
-func (g *Guard) review(ctx context.Context, key cacheKey, token string) error {
+func (g *Guard) reviewTokenAndAccess(ctx context.Context, key cacheKey, token string) error {
 	review := &authentication.TokenReview{Spec: authentication.TokenReviewSpec{Token: token}}
-	if key.header == TokenHeader {
+	if key.headerName == TokenHeader {
 		review.Spec.Audiences = []string{Audience}
 	}
-	review, err := g.tokens.Create(ctx, review, metav1.CreateOptions{})
+	review, err := g.tokenReviews.Create(ctx, review, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("TokenReview failed: %w", err)
 	}
-	if !review.Status.Authenticated || key.header == TokenHeader && !hasAudience(review.Status.Audiences) {
+	if !review.Status.Authenticated || key.headerName == TokenHeader && !hasDebugAudience(review.Status.Audiences) {
 		return &deniedError{http.StatusUnauthorized, "the API server rejected this token"}
 	}
 	user := review.Status.User
-	access, err := g.access.Create(ctx, &authorization.SubjectAccessReview{Spec: authorization.SubjectAccessReviewSpec{
-		User: user.Username, UID: user.UID, Groups: user.Groups, Extra: convertExtra(user.Extra),
+	access, err := g.accessReviews.Create(ctx, &authorization.SubjectAccessReview{Spec: authorization.SubjectAccessReviewSpec{
+		User: user.Username, UID: user.UID, Groups: user.Groups, Extra: convertUserExtra(user.Extra),
 		NonResourceAttributes: &authorization.NonResourceAttributes{Path: key.path, Verb: "get"},
 	}}, metav1.CreateOptions{})
 	if err != nil {
@@ -177,12 +177,13 @@ func (g *Guard) review(ctx context.Context, key cacheKey, token string) error {
 	return nil
 }
 
-// hasAudience also fails for an authenticator that ignores audiences.
-func hasAudience(audiences []string) bool {
+// hasDebugAudience reports whether a TokenReview confirmed the token for Audience. An authenticator
+// that ignores audiences does not confirm it, so its tokens are rejected.
+func hasDebugAudience(audiences []string) bool {
 	return slices.Contains(audiences, Audience)
 }
 
-func convertExtra(in map[string]authentication.ExtraValue) map[string]authorization.ExtraValue {
+func convertUserExtra(in map[string]authentication.ExtraValue) map[string]authorization.ExtraValue {
 	out := make(map[string]authorization.ExtraValue, len(in))
 	for k, v := range in {
 		out[k] = authorization.ExtraValue(v)
@@ -197,19 +198,19 @@ func (g *Guard) cachedDecision(key cacheKey) (error, bool) { //nolint:revive // 
 	return cached.err, ok && time.Now().Before(cached.expires)
 }
 
-// cacheDecision caches an approval or a denial, but not a failed review.
+// cacheDecision caches an approval or a denial. It does not cache an error from the API server.
 func (g *Guard) cacheDecision(key cacheKey, err error) {
-	ttl := allowTTL
+	ttl := allowCacheTTL
 	if err != nil {
 		if denied := (*deniedError)(nil); !errors.As(err, &denied) {
 			return
 		}
-		ttl = denyTTL
+		ttl = denyCacheTTL
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if len(g.decisions) >= maxCachedDecisions {
 		clear(g.decisions)
 	}
-	g.decisions[key] = decision{err, time.Now().Add(ttl)}
+	g.decisions[key] = authDecision{err, time.Now().Add(ttl)}
 }

@@ -31,12 +31,12 @@ var errLeaseLost = errors.New("the Lease was lost to another replica or could no
 // work returns. If the Lease is lost, a successor may already be running: Run calls onLost, cancels
 // work and returns an error, and the process should exit.
 func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
-	// The election outlives ctx: it keeps renewing until work has returned.
+	// The elector ignores ctx's cancellation, so that it renews the Lease until work has returned.
 	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
 	defer resign()
 	leading := make(chan struct{})
 	guarded := &guardedLock{Interface: lock, renewDeadline: cfg.RenewDeadline, expired: make(chan struct{})}
-	defer guarded.stopTimer()
+	defer guarded.stopExpiryTimer()
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name:            lock.Describe(),
 		Lock:            guarded,
@@ -46,7 +46,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 		ReleaseOnCancel: true,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(context.Context) { close(leading) },
-			OnStoppedLeading: func() {}, // required by client-go; electorDone reports the stop
+			OnStoppedLeading: func() {}, // client-go requires this callback; electorDone is used instead
 			OnNewLeader: func(holder string) {
 				if holder != lock.Identity() {
 					klog.FromContext(ctx).Info("another replica holds the Lease", "lease", lock.Describe(), "holder", holder)
@@ -75,7 +75,7 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	}
 	workCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	unwatch := watchLoss(electorDone, guarded.expired, func(err error) { onLost(err); stop(err) })
+	unwatch := watchForLeaseLoss(electorDone, guarded.expired, func(err error) { onLost(err); stop(err) })
 	defer unwatch()
 	if err = work(workCtx); errors.Is(context.Cause(workCtx), errLeaseLost) {
 		return errLeaseLost
@@ -93,9 +93,9 @@ func While(ctx context.Context, fn reconcile.Func) reconcile.Func {
 	}
 }
 
-// watchLoss calls stop if the elector exits or the Lease expires. It returns a func that ends the
-// watch.
-func watchLoss(electorDone, expired <-chan struct{}, stop func(error)) func() {
+// watchForLeaseLoss calls stop if the elector exits or the Lease expires. It returns a func that
+// ends the watch.
+func watchForLeaseLoss(electorDone, expired <-chan struct{}, stop func(error)) func() {
 	quit, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
@@ -112,7 +112,7 @@ func watchLoss(electorDone, expired <-chan struct{}, stop func(error)) func() {
 
 // NewLock returns this replica's lock on the leader Lease.
 func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.Interface, error) {
-	name, err := identity(cfg.PodName)
+	name, err := holderIdentity(cfg.PodName)
 	if err != nil {
 		return nil, err
 	}
@@ -123,9 +123,9 @@ func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.
 	}, nil
 }
 
-// identity returns the holder identity. The pod name lets a restarted container reuse its Lease at
-// once, which is safe because the kubelet never overlaps containers. Outside a pod it is unique.
-func identity(podName string) (string, error) {
+// holderIdentity returns the pod name, or a unique name outside a pod. A restarted container can
+// thus reuse its Lease at once. That is safe because the kubelet stops the old container first.
+func holderIdentity(podName string) (string, error) {
 	if podName != "" {
 		return podName, nil
 	}
@@ -136,7 +136,7 @@ func identity(podName string) (string, error) {
 	return host + "_" + string(uuid.NewUUID()), nil
 }
 
-// AfterShards delays work until no sharded replica claims a range.
+// AfterShards wraps work so that it starts only when no sharded replica owns any namespaces.
 func AfterShards(leader *shard.Leader, work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		if err := leader.AwaitUnclaimed(ctx); err != nil {
@@ -146,7 +146,7 @@ func AfterShards(leader *shard.Leader, work func(context.Context) error) func(co
 	}
 }
 
-// UnlessStopped wraps work to ignore its cancellation error once shutdown is cancelled.
+// UnlessStopped wraps work so that context.Canceled is not an error during a shutdown.
 func UnlessStopped(shutdown context.Context, work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		err := work(ctx)

@@ -22,13 +22,14 @@ type guardedLock struct {
 	expired       chan struct{} // closed when the renew deadline passes
 
 	mu              sync.Mutex
-	timer           *time.Timer
-	holder          string // as of the last read or write
+	expiryTimer     *time.Timer
+	holder          string // the Lease's holder as of the last read or write
 	isExpired       bool
 	releaseDeadline time.Time // zero until allowRelease is called
 }
 
-// releaseTimeout fits in the 40 s termination grace period, after the 25 s drain timeout.
+// releaseTimeout limits the release of the Lease at shutdown. With the 25 s drain timeout, it fits
+// in the 40 s termination grace period.
 const releaseTimeout = 3 * time.Second
 
 func (l *guardedLock) allowRelease() {
@@ -42,7 +43,7 @@ var (
 	errNotHolder    = errors.New("cannot release the Lease: another replica holds it")
 )
 
-func (l *guardedLock) checkRelease() error {
+func (l *guardedLock) checkReleaseAllowed() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -85,17 +86,17 @@ func (l *guardedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionReco
 
 // Create implements resourcelock.Interface.
 func (l *guardedLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, record, l.Interface.Create)
+	return l.writeLease(ctx, record, l.Interface.Create)
 }
 
 // Update implements resourcelock.Interface.
 func (l *guardedLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, record, l.Interface.Update)
+	return l.writeLease(ctx, record, l.Interface.Update)
 }
 
-func (l *guardedLock) write(ctx context.Context, record resourcelock.LeaderElectionRecord, write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
+func (l *guardedLock) writeLease(ctx context.Context, record resourcelock.LeaderElectionRecord, write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
 	if record.HolderIdentity != l.Identity() {
-		if err := l.checkRelease(); err != nil {
+		if err := l.checkReleaseAllowed(); err != nil {
 			return err
 		}
 	}
@@ -107,25 +108,25 @@ func (l *guardedLock) write(ctx context.Context, record resourcelock.LeaderElect
 	}
 	l.setHolder(record.HolderIdentity)
 	if record.HolderIdentity == l.Identity() {
-		l.resetTimer(sentAt)
+		l.resetExpiryTimer(sentAt)
 	} else {
-		l.stopTimer()
+		l.stopExpiryTimer()
 	}
 	return nil
 }
 
-func (l *guardedLock) resetTimer(renewedAt time.Time) {
+func (l *guardedLock) resetExpiryTimer(renewedAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	remaining := l.renewDeadline - time.Since(renewedAt)
-	if l.timer == nil {
-		l.timer = time.AfterFunc(remaining, l.expire)
+	if l.expiryTimer == nil {
+		l.expiryTimer = time.AfterFunc(remaining, l.markExpired)
 		return
 	}
-	l.timer.Reset(remaining)
+	l.expiryTimer.Reset(remaining)
 }
 
-func (l *guardedLock) expire() {
+func (l *guardedLock) markExpired() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.isExpired {
@@ -134,10 +135,10 @@ func (l *guardedLock) expire() {
 	}
 }
 
-func (l *guardedLock) stopTimer() {
+func (l *guardedLock) stopExpiryTimer() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.timer != nil {
-		l.timer.Stop()
+	if l.expiryTimer != nil {
+		l.expiryTimer.Stop()
 	}
 }

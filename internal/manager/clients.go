@@ -39,16 +39,16 @@ import (
 type Clients struct {
 	Tekton     rest.Interface // tekton.dev/v1
 	TektonBeta rest.Interface // tekton.dev/v1beta1, for StepActions and CustomRuns
-	Core       rest.Interface // v1, for reflectors
+	Core       rest.Interface // core/v1, for reflectors
 	CoreV1     typedcorev1.CoreV1Interface
 
-	// The API groups whose objects hold the webhook's caBundle.
-	registration, extensions rest.Interface
+	// Clients for webhook configurations and CRDs, which hold the webhook's caBundle.
+	admissionRegistration, apiExtensions rest.Interface
 
-	leases coordination.LeasesGetter
-	lock   resourcelock.Interface // the leader Lease
+	leases     coordination.LeasesGetter
+	leaderLock resourcelock.Interface // the leader Lease
 
-	pulse *reflector.Pulse // notified of every successful request
+	apiSuccessSignal *reflector.Pulse // tells the reflectors that an API request succeeded
 
 	Images    taskrun.Images
 	Resolvers *resolver.Service
@@ -57,10 +57,10 @@ type Clients struct {
 	close     func() // stops the resolvers and the recorder
 
 	// The startup steps set the fields below.
-	Settings        *settings.Settings
-	configMaps      map[string]*corev1.ConfigMap // as read at startup
-	EntrypointImage string
-	EntrypointMode  taskrun.Mode
+	Settings          *settings.Settings
+	initialConfigMaps map[string]*corev1.ConfigMap // the settings ConfigMaps as read at startup
+	EntrypointImage   string
+	EntrypointMode    taskrun.Mode
 }
 
 // newClients builds the clients without sending a request.
@@ -73,23 +73,23 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	pulse := &reflector.Pulse{}
 	restConfig.Wrap(withHeaderTimeout)
 	restConfig.Wrap(registry.Transport())
-	restConfig.Wrap(pulseOnSuccess(pulse))
+	restConfig.Wrap(notifyOnSuccess(pulse))
 	restConfig.Wrap(tracer.Transport())
 	httpClient, err := rest.HTTPClientFor(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("client of the API server: %w", err)
 	}
-	c := &Clients{pulse: pulse}
-	if c.Tekton, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
+	c := &Clients{apiSuccessSignal: pulse}
+	if c.Tekton, err = newRESTClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
 		return nil, err
 	}
-	if c.TektonBeta, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.VersionStepActions}); err != nil {
+	if c.TektonBeta, err = newRESTClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.VersionStepActions}); err != nil {
 		return nil, err
 	}
-	if c.registration, err = rawClient(restConfig, httpClient, admissionv1.SchemeGroupVersion); err != nil {
+	if c.admissionRegistration, err = newRESTClient(restConfig, httpClient, admissionv1.SchemeGroupVersion); err != nil {
 		return nil, err
 	}
-	if c.extensions, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: "apiextensions.k8s.io", Version: "v1"}); err != nil {
+	if c.apiExtensions, err = newRESTClient(restConfig, httpClient, schema.GroupVersion{Group: "apiextensions.k8s.io", Version: "v1"}); err != nil {
 		return nil, err
 	}
 	// Protobuf is much cheaper than JSON for the API server to decode.
@@ -106,7 +106,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 		return nil, fmt.Errorf("client of coordination.k8s.io/v1: %w", err)
 	}
 	c.leases = leases
-	if c.lock, err = leader.NewLock(cfg, leases); err != nil {
+	if c.leaderLock, err = leader.NewLock(cfg, leases); err != nil {
 		return nil, err
 	}
 	if c.Images, err = taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: cfg.RegistryMirror}); err != nil {
@@ -131,8 +131,8 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 func (c *Clients) startupSteps(cfg config.Config, registry *metrics.Registry) []startupStep {
 	return []startupStep{
 		{"the settings", func(ctx context.Context) (err error) {
-			if c.configMaps, err = GetConfigMaps(ctx, cfg.Namespace, c.CoreV1); err == nil {
-				c.Settings = newSettings(ctx, cfg.Namespace, c.configMaps, registry, c.Recorder)
+			if c.initialConfigMaps, err = GetConfigMaps(ctx, cfg.Namespace, c.CoreV1); err == nil {
+				c.Settings = newSettings(ctx, cfg.Namespace, c.initialConfigMaps, registry, c.Recorder)
 			}
 			return err
 		}},
@@ -147,28 +147,29 @@ func (c *Clients) startupSteps(cfg config.Config, registry *metrics.Registry) []
 	}
 }
 
-// pulseOnSuccess reports each successful response to pulse, which ends backoffs after an outage.
-func pulseOnSuccess(pulse *reflector.Pulse) func(http.RoundTripper) http.RoundTripper {
-	return func(next http.RoundTripper) http.RoundTripper { return pulseTransport{pulse, next} }
+// notifyOnSuccess wraps a transport to report each successful response to pulse. Reflectors use
+// that signal to end their backoff after an outage.
+func notifyOnSuccess(pulse *reflector.Pulse) func(http.RoundTripper) http.RoundTripper {
+	return func(next http.RoundTripper) http.RoundTripper { return successNotifyingTransport{pulse, next} }
 }
 
-type pulseTransport struct {
-	pulse *reflector.Pulse
-	next  http.RoundTripper
+type successNotifyingTransport struct {
+	apiSuccessSignal *reflector.Pulse
+	next             http.RoundTripper
 }
 
-func (b pulseTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+func (b successNotifyingTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := b.next.RoundTrip(req)
 	if err == nil && resp.StatusCode < http.StatusMultipleChoices {
-		b.pulse.Beat()
+		b.apiSuccessSignal.Beat()
 	}
 	return resp, err
 }
 
 // WrappedRoundTripper lets client-go reach the underlying transport.
-func (b pulseTransport) WrappedRoundTripper() http.RoundTripper { return b.next }
+func (b successNotifyingTransport) WrappedRoundTripper() http.RoundTripper { return b.next }
 
-func rawClient(restConfig *rest.Config, httpClient *http.Client, gv schema.GroupVersion) (rest.Interface, error) {
+func newRESTClient(restConfig *rest.Config, httpClient *http.Client, gv schema.GroupVersion) (rest.Interface, error) {
 	raw := rest.CopyConfig(restConfig)
 	raw.GroupVersion, raw.APIPath = &gv, "/apis"
 	raw.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
@@ -192,10 +193,12 @@ func entrypointImage(ctx context.Context, cfg config.Config, core typedcorev1.Co
 	return pod.Spec.Containers[max(index, 0)].Image, nil
 }
 
-// controllerContainer is looked up by name, because a service mesh may inject a container first.
+// controllerContainer names the controller's container. A service mesh may inject another before
+// it.
 const controllerContainer = "controller"
 
-// entrypointMode replaces ModeAuto on older servers, which silently drop image volumes.
+// entrypointMode chooses how pods get the entrypoint binary. On older API servers, which silently
+// drop image volumes, it replaces ModeAuto with an init container.
 func entrypointMode(ctx context.Context, cfg config.Config, core rest.Interface) (taskrun.Mode, error) {
 	mode := taskrun.Mode(cfg.EntrypointMode)
 	if mode != taskrun.ModeAuto {

@@ -16,12 +16,12 @@ import (
 // infoConfigMap is where tkn and the Dashboard read the version.
 const infoConfigMap = "pipelines-info"
 
-// tektonVersion is the release of Tekton Pipelines that Millrace is compared with.
+// tektonVersion is the Tekton Pipelines release that Millrace is tested against.
 const tektonVersion = "v1.15.0"
 
-// infoVersion starts with Tekton's version, because `tkn hub install` compares the string
-// with a Task's tekton.dev/pipelines.minVersion.
-func infoVersion(version string) string { return tektonVersion + "-millrace." + version }
+// publishedVersion returns the version for pipelines-info. It starts with Tekton's version, because
+// `tkn hub install` compares it with a Task's tekton.dev/pipelines.minVersion.
+func publishedVersion(version string) string { return tektonVersion + "-millrace." + version }
 
 // publishConfigMaps creates the settings ConfigMaps that are missing, so that users can
 // patch them, and records the version. Runs need neither, so errors are only logged.
@@ -30,11 +30,11 @@ func infoVersion(version string) string { return tektonVersion + "-millrace." + 
 // the keys of every earlier apply, whether that was Tekton's release or a user's file.
 func (p *process) publishConfigMaps(ctx context.Context) {
 	if p.cfg.WebhookBind == "" {
-		return // another installation may own the API and these ConfigMaps
+		return // without a webhook, another installation may own these ConfigMaps
 	}
-	log, client := klog.FromContext(ctx), p.api.CoreV1.ConfigMaps(p.cfg.Namespace)
+	log, client := klog.FromContext(ctx), p.clients.CoreV1.ConfigMaps(p.cfg.Namespace)
 	for _, name := range []string{settings.FeatureFlags, settings.ConfigDefaults} {
-		if p.api.configMaps[name] != nil {
+		if p.clients.initialConfigMaps[name] != nil {
 			continue
 		}
 		// Without the annotation, a user's first kubectl apply prints a warning.
@@ -43,7 +43,7 @@ func (p *process) publishConfigMaps(ctx context.Context) {
 			log.Error(err, "Cannot create the ConfigMap; create it yourself to change a setting", "configMap", name)
 		}
 	}
-	patch, err := json.Marshal(map[string]any{"data": map[string]string{"version": infoVersion(p.cfg.Version)}})
+	patch, err := json.Marshal(map[string]any{"data": map[string]string{"version": publishedVersion(p.cfg.Version)}})
 	if err == nil {
 		_, err = client.Patch(ctx, infoConfigMap, types.MergePatchType, patch, metav1.PatchOptions{})
 	}

@@ -37,7 +37,7 @@ func serveDebug(ctx context.Context, cfg config.Config, restConfig *rest.Config,
 			Handler:           debugGuard.Wrap(pages),
 			ReadHeaderTimeout: 5 * time.Second,
 			IdleTimeout:       2 * time.Minute,
-			MaxHeaderBytes:    32 << 10, // also bounds the token size
+			MaxHeaderBytes:    32 << 10, // also limits the size of a bearer token
 			BaseContext:       func(net.Listener) context.Context { return ctx },
 		}
 		defer context.AfterFunc(ctx, func() { server.Close() })()
@@ -52,13 +52,14 @@ func serveDebug(ctx context.Context, cfg config.Config, restConfig *rest.Config,
 	return nil
 }
 
-// The review rate is limited so that invalid tokens cannot use up the controller's API share.
-const reviewQPS, reviewBurst = 5, 20
+// Limit the rate of TokenReviews, so that invalid tokens cannot use up the controller's API quota.
+const tokenReviewQPS, tokenReviewBurst = 5, 20
 
-// newDebugGuard gives the guard separate rate-limited clients, so reviews never delay reconciles.
+// newDebugGuard builds the authorization middleware for /debug. It has its own rate-limited
+// clients, so that its requests never delay reconciles.
 func newDebugGuard(restConfig *rest.Config, version string) (*guard.Guard, error) {
 	restConfig = rest.CopyConfig(restConfig)
-	restConfig.UserAgent, restConfig.QPS, restConfig.Burst, restConfig.RateLimiter = "millrace/"+version, reviewQPS, reviewBurst, nil
+	restConfig.UserAgent, restConfig.QPS, restConfig.Burst, restConfig.RateLimiter = "millrace/"+version, tokenReviewQPS, tokenReviewBurst, nil
 	tokens, err := authentication.NewForConfig(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("client of authentication.k8s.io/v1: %w", err)

@@ -94,7 +94,7 @@ func TestTokenReviewsAreRateLimited(t *testing.T) {
 		}
 		all.Wait()
 		// Those of the last second are asked about within the guard's ten.
-		if most := int64(reviewBurst + 20*reviewQPS); source.Load() > most || source.Load() < reviewBurst {
+		if most := int64(tokenReviewBurst + 20*tokenReviewQPS); source.Load() > most || source.Load() < tokenReviewBurst {
 			t.Errorf("the API server was asked %d times, want at most %d", source.Load(), most)
 		}
 		if refused.Load() != strangers || shown.Load() != 0 {

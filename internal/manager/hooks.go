@@ -23,9 +23,9 @@ import (
 // InformerHooks connect the stages of one informer to metrics, tracing, the
 // debug page and sharding.
 type InformerHooks struct {
-	scope    *Scope
-	resource string
-	trace    metrics.Chain
+	scope      *Scope
+	resource   string
+	stageHooks metrics.Chain
 }
 
 // InformerHooks returns the hooks for a resource. If the resource has a
@@ -36,24 +36,24 @@ func (s *Scope) InformerHooks(resource string) InformerHooks {
 
 // FIFO adds the hooks to a FIFO's configuration.
 func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
-	cfg.Trace = h.trace.FIFO
+	cfg.Trace = h.stageHooks.FIFO
 	return cfg
 }
 
-// Sink drops objects outside the scope's namespaces before they reach the FIFO.
-// An API server that cannot select by shard sends all objects.
+// Sink wraps the FIFO to drop objects outside the scope's namespaces. This is needed if the API
+// server cannot filter by shard and sends all objects.
 func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
-	return shard.Over(deltas, h.scope.hashRange, h.trace.Foreign)
+	return shard.Over(deltas, h.scope.namespaceRange, h.stageHooks.Foreign)
 }
 
 // Reflector adds the hooks and the scope's namespaces to a reflector's configuration.
 func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
 	s := h.scope
-	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.hashRange.Selector(), true
-	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.pulse, s.process.host.Random(h.resource), h.trace.Source
+	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.namespaceRange.Selector(), true
+	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.apiSuccessSignal, s.process.host.Random(h.resource), h.stageHooks.Source
 	for _, c := range s.controllers {
 		if c.resource == h.resource {
-			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.pruneFacets(h.resource))
+			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.prunerFacets(h.resource))
 		}
 	}
 	return cfg
@@ -61,7 +61,7 @@ func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
 
 // Register hands the stages to the manager, which runs them and checks their health.
 func (h InformerHooks) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
-	h.trace.Watch(source, deltas, store)
+	h.stageHooks.Watch(source, deltas, store)
 	informer := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
 	h.scope.informers = append(h.scope.informers, informer)
 	return informer
@@ -73,23 +73,23 @@ type Queue = workqueue.Queue[types.NamespacedName]
 // ControllerHooks connect one work queue and its worker pool to metrics, tracing,
 // the debug page and leader election.
 type ControllerHooks struct {
-	scope          *Scope
-	name, resource string
-	debug          *inspect.Controller
-	tracing        *tracing.Controller // nil if tracing is off
-	watchQueue     func(*Queue)
+	scope                *Scope
+	name, resource       string
+	debugHooks           *inspect.Controller
+	tracing              *tracing.Controller // nil if tracing is off
+	registerQueueMetrics func(*Queue)
 
 	// Set by Register.
-	queue  *Queue
-	pool   *reconcile.Pool
-	active runs.Active
+	queue      *Queue
+	pool       *reconcile.Pool
+	activeRuns runs.Active
 }
 
 // ControllerHooks returns the hooks for the controller that reconciles a resource.
 // The wiring must call their Queue and Register methods.
 func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 	h := &ControllerHooks{scope: s, name: name, resource: resource,
-		debug: s.process.inspector.Controller(name, resource), tracing: s.Tracer.Controller(name)}
+		debugHooks: s.process.inspector.Controller(name, resource), tracing: s.Tracer.Controller(name)}
 	s.controllers = append(s.controllers, h)
 	return h
 }
@@ -99,23 +99,23 @@ func (h *ControllerHooks) Name() string { return h.name }
 
 // Queue adds the name and the hooks to a queue's configuration.
 func (h *ControllerHooks) Queue(cfg workqueue.Config[types.NamespacedName]) workqueue.Config[types.NamespacedName] {
-	cfg.Trace, h.watchQueue = metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
-	cfg.Name, cfg.Trace = h.name, h.tracing.Queue(h.debug.Queue(cfg.Trace))
+	cfg.Trace, h.registerQueueMetrics = metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
+	cfg.Name, cfg.Trace = h.name, h.tracing.Queue(h.debugHooks.Queue(cfg.Trace))
 	return cfg
 }
 
-// Dropped returns a queue that only records, for `millrace why`, that an event was
-// filtered out.
-func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debug.Dropped(reason) }
+// Dropped returns a stand-in queue that enqueues nothing. It records that an event was filtered
+// out, so that `millrace why` can show the reason.
+func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debugHooks.Dropped(reason) }
 
-// Func traces each reconcile and cancels it if the Lease is lost.
+// Func wraps fn to trace each reconcile, and to cancel it if the Lease is lost.
 func (h *ControllerHooks) Func(fn reconcile.Func) reconcile.Func {
-	return h.tracing.Func(h.scope.whileLeader(fn))
+	return h.tracing.Func(h.scope.cancelOnLeaseLoss(fn))
 }
 
 // Pool adds the hooks to a worker pool's configuration.
 func (h *ControllerHooks) Pool(cfg reconcile.PoolConfig) reconcile.PoolConfig {
-	cfg.Trace = h.tracing.Pool(h.debug.Pool(h.scope.Metrics.Pool(h.name, cfg.Workers)))
+	cfg.Trace = h.tracing.Pool(h.debugHooks.Pool(h.scope.Metrics.Pool(h.name, cfg.Workers)))
 	return cfg
 }
 
@@ -132,9 +132,9 @@ func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
 // Register hands the queue and pool to the manager, which runs the pool while this
 // replica leads.
 func (h *ControllerHooks) Register(queue *Queue, pool *reconcile.Pool, active runs.Active) {
-	h.queue, h.pool, h.active = queue, pool, active
-	h.watchQueue(queue)
+	h.queue, h.pool, h.activeRuns = queue, pool, active
+	h.registerQueueMetrics(queue)
 	h.tracing.Attach(active.Store())
-	h.debug.Attach(queue, pool)
+	h.debugHooks.Attach(queue, pool)
 	h.scope.Metrics.Alarms(h.name, pool)
 }

@@ -62,13 +62,14 @@ func (c Informer) run(ctx context.Context, group *errgroup.Group, extraHandlers 
 	group.Go(func() error { return c.Run(ctx, c.FIFO, handlers...) })
 }
 
-// Source returns the sync state that a worker pool waits for.
+// Source returns the informer's sync state, so that a worker pool can wait for the cache.
 func (c Informer) Source() reconcile.Source {
 	return reconcile.Source{Name: c.Name(), Synced: c.Synced(), LastError: c.Reflector.LastError}
 }
 
-// runPacked is like run, and also compresses objects that have been unused for the given time.
-func (c Informer) runPacked(ctx context.Context, group *errgroup.Group, after time.Duration) {
+// runWithCompression is like run, and also compresses objects that have been unused for the given
+// time.
+func (c Informer) runWithCompression(ctx context.Context, group *errgroup.Group, after time.Duration) {
 	if after == 0 {
 		c.run(ctx, group)
 		return
@@ -79,8 +80,8 @@ func (c Informer) runPacked(ctx context.Context, group *errgroup.Group, after ti
 	group.Go(func() error { return packer.Run(ctx) })
 }
 
-// freeMemoryAfterSweeps returns memory to the OS whenever compression has freed 32 MiB. The runtime
-// would otherwise keep the startup peak for a long time.
+// freeMemoryAfterSweeps returns a hook that releases memory to the OS whenever compression has
+// freed 32 MiB. The runtime would otherwise keep the startup peak for a long time.
 func freeMemoryAfterSweeps() func(indexer.Sweep) {
 	const threshold = 32 << 20
 	freed := int64(0)

@@ -56,34 +56,35 @@ func (m Host) withDefaults() Host {
 	return m
 }
 
-// process holds the state that outlives changes of the shard's namespace range.
+// process holds the state that lasts as long as the controller process. State that is rebuilt when
+// the shard's namespace range changes belongs in a Scope.
 type process struct {
 	cfg        config.Config
 	restConfig *rest.Config
 	host       Host
 	wiring     Wiring
-	api        *Clients
+	clients    *Clients
 	registry   *metrics.Registry
 	inspector  *inspect.Inspector
 	tracer     *tracing.Tracer // nil if tracing is off
 
-	listener          net.Listener // serves /metrics, /healthz and /readyz
-	currentProbes     atomic.Pointer[probes]
+	metricsListener   net.Listener // serves /metrics, /healthz and /readyz
+	currentProbes     atomic.Pointer[healthProbes]
 	settingsInformers []settingsInformer
 	webhook           webhookServer
 
-	scope  atomic.Pointer[Scope] // nil while this replica has no range
-	member *shard.Member         // nil unless sharding is on
-	leader *shard.Leader         // nil if sharding is on
+	currentScope    atomic.Pointer[Scope] // nil while this replica has no namespaces assigned
+	shardMember     *shard.Member         // nil unless sharding is on
+	unshardedLeader *shard.Leader         // detects sharded replicas; nil if sharding is on
 
-	electionStart     atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
-	wasReadyWithRange atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
+	electionStart   atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
+	wasReadyAsShard atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
 
-	neededConversion sync.Map // informer names; see withoutAwaitingConversion
+	blockedOnConversion sync.Map // set of informer names; see excludeBlockedOnConversion
 }
 
-// A runMode starts the informers, which run until cacheCtx is cancelled. It returns a function that
-// runs the workers.
+// A runMode runs the controller either sharded or unsharded. It starts the informers, which run
+// until cacheCtx is cancelled, and returns a function that runs the workers.
 type runMode func(cacheCtx context.Context, group *errgroup.Group) func(ctx context.Context) error
 
 // Run runs the controller until ctx is cancelled or a component fails. It opens its ports first and
@@ -94,13 +95,13 @@ func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host H
 	if err != nil {
 		return err
 	}
-	defer p.api.close()
-	if p.listener, err = p.host.Listen(ctx, "tcp", cfg.Bind); err != nil {
+	defer p.clients.close()
+	if p.metricsListener, err = p.host.Listen(ctx, "tcp", cfg.Bind); err != nil {
 		return fmt.Errorf("--bind-address=%s: %w", cfg.Bind, err)
 	}
 	leaseCtx, onLeaseLost := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer onLeaseLost(nil)
-	if p.webhook, err = newWebhookServer(ctx, cfg, p.api, p.registry, p.host, p.reflectorConfig); err != nil {
+	if p.webhook, err = newWebhookServer(ctx, cfg, p.clients, p.registry, p.host, p.reflectorConfig); err != nil {
 		return err
 	}
 	if l := p.webhook.listener; l != nil {
@@ -109,7 +110,7 @@ func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host H
 	mode := p.unshardedMode
 	if cfg.Shards > 0 {
 		mode = p.shardedMode
-		p.inspector.Shared(p.rangeFraction)
+		p.inspector.Shared(p.ownedNamespaceFraction)
 	}
 	return p.run(ctx, mode(leaseCtx, onLeaseLost))
 }
@@ -120,20 +121,22 @@ func newProcess(cfg config.Config, restConfig *rest.Config, host Host, wiring Wi
 	if p.tracer, err = p.newTracer(); err != nil {
 		return nil, fmt.Errorf("tracing: %w", err)
 	}
-	p.api, err = newClients(cfg, restConfig, p.registry, p.tracer)
+	p.clients, err = newClients(cfg, restConfig, p.registry, p.tracer)
 	return p, err
 }
 
 // run starts the servers, completes the startup steps, and then runs the informers and workers.
 func (p *process) run(ctx context.Context, mode runMode) error {
-	defer p.startTraceExport(ctx)() // stops last, to export the final spans
+	defer p.startTraceExport(ctx)() // the exporter stops last, so that it sends the final spans
 	// The informers outlive ctx, because draining workers still read the caches.
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
 	group, cacheCtx := errgroup.WithContext(cacheCtx)
-	start := newStartup(p.api.startupSteps(p.cfg, p.registry))
+	start := newStartupRunner(p.clients.startupSteps(p.cfg, p.registry))
 	p.currentProbes.Store(start.probes(ctx))
-	group.Go(func() error { return serve(cacheCtx, p.listener, p.registry.Handler(), p.currentProbes.Load) })
+	group.Go(func() error {
+		return serveMetricsAndProbes(cacheCtx, p.metricsListener, p.registry.Handler(), p.currentProbes.Load)
+	})
 	group.Go(func() error { return serveDebug(cacheCtx, p.cfg, p.restConfig, p.host, p.inspector.Handler()) })
 	group.Go(func() error {
 		defer stopCaches()
@@ -146,7 +149,7 @@ func (p *process) run(ctx context.Context, mode runMode) error {
 		p.publishConfigMaps(runCtx)
 		runWorkers := p.startComponents(cacheCtx, group, mode)
 		p.currentProbes.Store(p.probes(ctx))
-		if !awaitValidSettings(runCtx, p.api.Settings) {
+		if !awaitValidSettings(runCtx, p.clients.Settings) {
 			return nil
 		}
 		return runWorkers(runCtx)
@@ -162,7 +165,7 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 	}
 	runWorkers := mode(cacheCtx, group)
 	for _, c := range p.settingsInformers {
-		c.start(cacheCtx, group, p.api.Settings)
+		c.start(cacheCtx, group, p.clients.Settings)
 	}
 	p.webhook.run(cacheCtx, group)
 	return runWorkers
@@ -170,15 +173,15 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 
 // unshardedMode caches all namespaces at all times, and runs the workers while this replica leads.
 func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
-	p.leader = shard.NewLeader(p.shardLeases(), p.cfg.RetryPeriod/2)
+	p.unshardedLeader = shard.NewLeader(p.shardLeases(), p.cfg.RetryPeriod/2)
 	setLeaderMetric := func(bool) {}
 	if p.cfg.LeaderElect {
-		setLeaderMetric = p.registry.Leader(leader.LeaseName) // exports 0 until the workers start
+		setLeaderMetric = p.registry.Leader(leader.LeaseName) // the gauge is 0 until the workers start
 	}
 	return func(cacheCtx context.Context, group *errgroup.Group) func(context.Context) error {
 		s := newScope(leaseCtx, p, shard.Range{})
 		s.prependHandler(p.host.Handling)
-		p.scope.Store(s)
+		p.currentScope.Store(s)
 		s.startInformers(cacheCtx, group)
 		return func(ctx context.Context) error {
 			if !p.cfg.LeaderElect {
@@ -189,7 +192,7 @@ func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.Ca
 				defer setLeaderMetric(false)
 				return s.Work(ctx)
 			}
-			return leader.Run(ctx, p.cfg, p.api.lock, leader.UnlessStopped(ctx, leader.AfterShards(p.leader, work)), onLeaseLost)
+			return leader.Run(ctx, p.cfg, p.clients.leaderLock, leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader, work)), onLeaseLost)
 		}
 	}
 }
@@ -221,64 +224,64 @@ func (p *process) newTracer() (*tracing.Tracer, error) {
 }
 
 func (p *process) isLeading() bool {
-	s := p.scope.Load()
+	s := p.currentScope.Load()
 	return s != nil && s.Leading(indexer.Change{})
 }
 
-// rangeFraction returns the fraction of the namespace hashes that this replica covers.
-func (p *process) rangeFraction() float64 {
-	s := p.scope.Load()
+// ownedNamespaceFraction returns the fraction of the namespace hash space that this replica owns.
+func (p *process) ownedNamespaceFraction() float64 {
+	s := p.currentScope.Load()
 	if s == nil {
 		return 0
 	}
-	return s.hashRange.Fraction()
+	return s.namespaceRange.Fraction()
 }
 
 func (p *process) reflectorConfig(resource, kind string, format wire.Format) reflector.Config {
-	return reflector.Config{Kind: kind, Namespace: p.cfg.WatchNamespace, Format: format, Pulse: p.api.pulse, Rand: p.host.Random(resource)}
+	return reflector.Config{Kind: kind, Namespace: p.cfg.WatchNamespace, Format: format, Pulse: p.clients.apiSuccessSignal, Rand: p.host.Random(resource)}
 }
 
 // watchConfigMap builds the informer for one settings ConfigMap. A change enqueues no runs.
 func (p *process) watchConfigMap(name string) settingsInformer {
 	source := p.reflectorConfig("configmaps", "ConfigMap", wire.Protobuf)
 	source.Namespace, source.FieldSelector = p.cfg.Namespace, "metadata.name="+name
-	c := newInformer(p.api.Core, "configmaps", p.api.Settings.Now().Transform(), informerTrace(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
-	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.api.configMaps[name])
+	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(), informerTrace(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
+	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.clients.initialConfigMaps[name])
 }
 
-func (p *process) probes(ctx context.Context) *probes {
-	return &probes{
-		ready: func() error { return p.ready(ctx) },
-		live: func() error {
+func (p *process) probes(ctx context.Context) *healthProbes {
+	return &healthProbes{
+		checkReady: func() error { return p.checkReady(ctx) },
+		checkLive: func() error {
 			informers, pools := p.informersAndPools()
-			return liveness(informers, pools...)()
+			return livenessCheck(informers, pools...)()
 		},
 	}
 }
 
-// ready is the readiness check. It waits for this replica's first namespace range, which paces a
-// rollout. It ignores later ranges: a rebalance affects all replicas at once, and would leave the
-// webhook without endpoints.
-func (p *process) ready(ctx context.Context) error {
-	s := p.scope.Load()
+// checkReady is the readiness check. With sharding it waits for this replica's first namespace
+// range to sync, which slows a rollout to a safe pace. It does not wait for later ranges. A
+// rebalance affects all replicas at once, so the webhook would lose all of its endpoints.
+func (p *process) checkReady(ctx context.Context) error {
+	s := p.currentScope.Load()
 	informers, shardingErr := p.unshardedInformers(), error(nil)
-	if !p.wasReadyWithRange.Load() {
+	if !p.wasReadyAsShard.Load() {
 		if s != nil {
-			informers = append(p.withoutAwaitingConversion(s.Informers()), informers...)
+			informers = append(p.excludeBlockedOnConversion(s.Informers()), informers...)
 		}
-		shardingErr = p.shardingReady()
+		shardingErr = p.checkShardingReady()
 	}
-	err := errors.Join(readiness(ctx, informers...)(), shardingErr, invalidSettingError(p.api.Settings), p.webhook.ready())
-	if err == nil && p.member != nil && (s != nil || p.member.Led()) {
-		p.wasReadyWithRange.Store(true)
+	err := errors.Join(readinessCheck(ctx, informers...)(), shardingErr, invalidSettingError(p.clients.Settings), p.webhook.checkReady())
+	if err == nil && p.shardMember != nil && (s != nil || p.shardMember.Led()) {
+		p.wasReadyAsShard.Store(true)
 	}
 	return err
 }
 
 func (p *process) informersAndPools() (informers []Informer, pools []*reconcile.Pool) {
 	informers = p.unshardedInformers()
-	if s := p.scope.Load(); s != nil {
-		return append(s.Informers(), informers...), s.pools()
+	if s := p.currentScope.Load(); s != nil {
+		return append(s.Informers(), informers...), s.workerPools()
 	}
 	return informers, nil
 }

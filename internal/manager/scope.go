@@ -35,22 +35,23 @@ type Scope struct {
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
 
-	process     *process
-	hashRange   shard.Range
-	whileLeader func(reconcile.Func) reconcile.Func
-	standby     runs.Standby
-	informers   []*Informer
-	controllers []*ControllerHooks
+	process           *process
+	namespaceRange    shard.Range
+	cancelOnLeaseLoss func(reconcile.Func) reconcile.Func
+	standby           runs.Standby
+	informers         []*Informer
+	controllers       []*ControllerHooks
 }
 
-// newScope wires a scope. Its reconciles are cancelled when leaseCtx is.
+// newScope creates a Scope and calls the Wiring. Cancelling leaseCtx cancels the scope's
+// reconciles.
 func newScope(leaseCtx context.Context, p *process, hashRange shard.Range) *Scope {
 	s := &Scope{
-		Config: p.cfg, API: p.api, Transform: p.api.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.tracer,
-		process: p, hashRange: hashRange,
-		whileLeader: func(fn reconcile.Func) reconcile.Func { return leader.While(leaseCtx, fn) },
+		Config: p.cfg, API: p.clients, Transform: p.clients.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.tracer,
+		process: p, namespaceRange: hashRange,
+		cancelOnLeaseLoss: func(fn reconcile.Func) reconcile.Func { return leader.While(leaseCtx, fn) },
 	}
-	s.CloudEvents = s.newEventSender()
+	s.CloudEvents = s.newCloudEventSender()
 	p.wiring(s)
 	return s
 }
@@ -62,13 +63,13 @@ func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Confi
 	if err != nil {
 		return nil, err
 	}
-	context.AfterFunc(ctx, p.api.close)
-	p.api.Settings = settings.New(settings.Trace{})
+	context.AfterFunc(ctx, p.clients.close)
+	p.clients.Settings = settings.New(settings.Trace{})
 	return newScope(ctx, p, shard.Range{}), nil
 }
 
-// Leading is a predicate that passes events once this replica has workers.
-// A standby keeps its caches warm and its queues empty.
+// Leading is a predicate that is true once this replica is the leader. Handlers use it so that a
+// standby replica keeps its caches warm and its queues empty.
 func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsOver(c) }
 
 // Informers returns the registered informers.
@@ -80,7 +81,7 @@ func (s *Scope) Informers() []Informer {
 	return all
 }
 
-func (s *Scope) pools() []*reconcile.Pool {
+func (s *Scope) workerPools() []*reconcile.Pool {
 	all := make([]*reconcile.Pool, len(s.controllers))
 	for i, c := range s.controllers {
 		all[i] = c.pool
@@ -88,7 +89,7 @@ func (s *Scope) pools() []*reconcile.Pool {
 	return all
 }
 
-// prependHandler calls handling before the handlers of every informer that has any.
+// prependHandler makes handling the first handler of every informer that has handlers.
 func (s *Scope) prependHandler(handling func(resource string)) {
 	for _, c := range s.informers {
 		if handling != nil && len(c.Handlers) > 0 {
@@ -99,19 +100,19 @@ func (s *Scope) prependHandler(handling func(resource string)) {
 
 func (s *Scope) startInformers(ctx context.Context, group *errgroup.Group) {
 	for _, c := range s.informers {
-		c.runPacked(ctx, group, s.Config.PackAfter)
+		c.runWithCompression(ctx, group, s.Config.PackAfter)
 	}
 }
 
-// TakeOver ends standby and enqueues every cached run.
+// TakeOver switches this replica from standby to leader, and enqueues every cached run.
 func (s *Scope) TakeOver() {
 	for _, c := range s.controllers {
-		s.standby.TakeOver(c.active, c.queue)
+		s.standby.TakeOver(c.activeRuns, c.queue)
 	}
 }
 
-// Work takes over and runs the worker pools until ctx ends and they have drained.
-// It also runs cleanup, and sends CloudEvents until the last worker has stopped.
+// Work calls TakeOver, and runs the worker pools until ctx is cancelled and they have drained. It
+// also runs the pruner, and sends CloudEvents until the last worker has stopped.
 func (s *Scope) Work(ctx context.Context) error {
 	s.TakeOver()
 	sending, stopSending := context.WithCancel(context.WithoutCancel(ctx))
@@ -119,10 +120,10 @@ func (s *Scope) Work(ctx context.Context) error {
 	sender.Go(func() error { return s.CloudEvents.Run(sending) })
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
-		s.prune(ctx)
+		s.runPruner(ctx)
 		return nil
 	})
-	for _, pool := range s.pools() {
+	for _, pool := range s.workerPools() {
 		group.Go(func() error { return pool.Run(ctx) })
 	}
 	err := group.Wait()

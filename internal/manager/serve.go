@@ -14,16 +14,16 @@ import (
 	"millrace/reconcile"
 )
 
-// probes holds the readiness and liveness checks. Neither contacts the API server, because a
+// healthProbes holds the readiness and liveness checks. Neither contacts the API server, because a
 // restart does not help during an outage.
-type probes struct{ ready, live func() error }
+type healthProbes struct{ checkReady, checkLive func() error }
 
-// serve serves /metrics, /healthz and /readyz until ctx is cancelled.
-func serve(ctx context.Context, listener net.Listener, metrics http.Handler, currentProbes func() *probes) error {
+// serveMetricsAndProbes serves /metrics, /healthz and /readyz until ctx is cancelled.
+func serveMetricsAndProbes(ctx context.Context, listener net.Listener, metrics http.Handler, currentProbes func() *healthProbes) error {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().live()) })
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().ready()) })
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().checkLive()) })
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().checkReady()) })
 	server := &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: 5 * time.Second,
@@ -50,8 +50,8 @@ func writeProbeResult(w http.ResponseWriter, err error) {
 	io.WriteString(w, text+"\n") //nolint:errcheck // A write fails only if the client has disconnected.
 }
 
-// readiness returns a check that fails during shutdown and until the informers have synced.
-func readiness(ctx context.Context, informers ...Informer) func() error {
+// readinessCheck returns a check that fails during shutdown and until the informers have synced.
+func readinessCheck(ctx context.Context, informers ...Informer) func() error {
 	return func() error {
 		if ctx.Err() != nil {
 			return errors.New("stopping")
@@ -77,12 +77,12 @@ func hasSynced(c Informer) bool {
 	}
 }
 
-// indexerStallTimeout is how long a delta may wait in the FIFO. Even 50,000 objects take only
-// seconds.
+// indexerStallTimeout is how long a delta may wait in the FIFO before the liveness check fails. A
+// healthy indexer needs only seconds for 50,000 objects.
 const indexerStallTimeout = 5 * time.Minute
 
-// liveness returns a check that fails if a reflector, an indexer or a worker is stalled.
-func liveness(informers []Informer, pools ...*reconcile.Pool) func() error {
+// livenessCheck returns a check that fails if a reflector, an indexer or a worker is stalled.
+func livenessCheck(informers []Informer, pools ...*reconcile.Pool) func() error {
 	return func() error {
 		errs := make([]error, 0, 2*len(informers)+len(pools))
 		for _, c := range informers {

@@ -26,7 +26,7 @@ import (
 func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	pods, tasks := indexer.New("pods"), indexer.New("tasks")
-	ready := readiness(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
+	ready := readinessCheck(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
 	hasListed(t, tasks)
 	if err := ready(); err == nil || !strings.Contains(err.Error(), "pods") || strings.Contains(err.Error(), "tasks") {
 		t.Errorf("with pods missing: %v", err)
@@ -68,14 +68,14 @@ func (s *Scope) hasListed(t *testing.T) {
 // unready, the webhook, which each of them serves all the time, would have nobody left.
 func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
-	p := &process{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
+	p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 	p.electionStart.Store(&time.Time{})
-	ready := p.probes(ctx).ready
+	ready := p.probes(ctx).checkReady
 	if err := ready(); err != nil {
 		t.Errorf("who stands by is not ready: %v", err)
 	}
 	first := newShareWithoutLists()
-	p.scope.Store(first)
+	p.currentScope.Store(first)
 	if err := ready(); err == nil {
 		t.Error("ready before its first share has its lists: an update would go on to the next replica")
 	}
@@ -84,7 +84,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 		t.Errorf("at work on its first share: %v", err)
 	}
 	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newShareWithoutLists()} {
-		p.scope.Store(next)
+		p.currentScope.Store(next)
 		if err := ready(); err != nil {
 			t.Errorf("%s: %v", what, err)
 		}
@@ -99,26 +99,26 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 // was ready at once, the update would be at the next one before this one has begun.
 func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &process{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
+		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 		p.cfg.LeaseDuration = 15 * time.Second
-		ready := p.probes(t.Context()).ready
-		if err := ready(); !errors.Is(err, errAwaitingAssignment) {
+		ready := p.probes(t.Context()).checkReady
+		if err := ready(); !errors.Is(err, errNoShardAssignment) {
 			t.Errorf("it does not even try to get one: %v", err)
 		}
 		now := time.Now()
 		p.electionStart.Store(&now)
 		time.Sleep(p.cfg.LeaseDuration - time.Second)
-		if err := ready(); !errors.Is(err, errAwaitingAssignment) {
+		if err := ready(); !errors.Is(err, errNoShardAssignment) {
 			t.Errorf("it may still get a share: %v", err)
 		}
 		mine := newShareWithoutLists()
 		mine.hasListed(t)
-		p.scope.Store(mine)
+		p.currentScope.Store(mine)
 		if err := ready(); err != nil {
 			t.Errorf("it has one: %v", err)
 		}
-		p.wasReadyWithRange.Store(false)
-		p.scope.Store(nil)
+		p.wasReadyAsShard.Store(false)
+		p.currentScope.Store(nil)
 		time.Sleep(time.Second)
 		if err := ready(); err != nil {
 			t.Errorf("it has waited for one: %v", err)
@@ -136,8 +136,8 @@ func TestServeRunsUntilCancelled(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "up 1\n") }) //nolint:errcheck // a test's
 	ended := make(chan error, 1)
 	go func() {
-		probe := &probes{ready: func() error { return errors.New("waiting for pods") }, live: func() error { return nil }}
-		ended <- serve(ctx, listener, metrics, func() *probes { return probe })
+		probe := &healthProbes{checkReady: func() error { return errors.New("waiting for pods") }, checkLive: func() error { return nil }}
+		ended <- serveMetricsAndProbes(ctx, listener, metrics, func() *healthProbes { return probe })
 	}()
 	for path, want := range map[string]string{
 		"/healthz": "200 ok\n", "/readyz": "503 waiting for pods\n", "/metrics": "200 up 1\n", "/": "404 404 page not found\n",
@@ -161,7 +161,7 @@ func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 		pods.Reflector = reflector.New(&rest.RESTClient{}, "pods", pods.FIFO, reflector.Config{})
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 		pool := reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{})
-		live := liveness([]Informer{pods}, pool)
+		live := livenessCheck([]Informer{pods}, pool)
 		time.Sleep(time.Hour) // nothing happens
 		if err := live(); err != nil {
 			t.Errorf("while nothing happens: %v", err)
@@ -184,7 +184,7 @@ func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 		key := types.NamespacedName{Namespace: "ci", Name: "build"}
 		queue.Add(key, workqueue.Cause{})
-		live := liveness(nil, reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{}))
+		live := livenessCheck(nil, reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{}))
 		if _, _, err := queue.Get(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -13,12 +13,12 @@ import (
 	"millrace/wire"
 )
 
-// RunMetrics returns the input of the metrics for one kind of run.
+// RunMetrics returns the cache and settings that the metrics of one kind of run are computed from.
 func (s *Scope) RunMetrics(active runs.Active) metrics.Runs {
 	return metrics.Runs{Active: active, Settings: func() settings.Metrics { return s.API.Settings.Now().Metrics }}
 }
 
-func (s *Scope) newEventSender() *cloudevents.Sender {
+func (s *Scope) newCloudEventSender() *cloudevents.Sender {
 	return cloudevents.New(cloudevents.Config{
 		ManagedBy: s.Config.ManagedBy, Recorder: s.API.Recorder, Count: s.Metrics.CloudEvents(),
 		Sink: func(kind string) string {
@@ -30,23 +30,23 @@ func (s *Scope) newEventSender() *cloudevents.Sender {
 	})
 }
 
-// pruneFacets returns no facets while cleanup is disabled. They include timestamps,
-// so cached runs cannot share them.
-func (s *Scope) pruneFacets(resource string) []wire.Facet {
+// prunerFacets returns the fields that a cache must extract for the pruner, or nil if cleanup is
+// off. They cost memory: they include timestamps, so runs cannot share one copy of the values.
+func (s *Scope) prunerFacets(resource string) []wire.Facet {
 	if s.Config.PruneInterval == 0 {
 		return nil
 	}
 	return prune.Facets(resource)
 }
 
-// prune deletes the scope's finished runs until ctx ends, if cleanup is enabled.
-func (s *Scope) prune(ctx context.Context) {
+// runPruner deletes the scope's finished runs until ctx is cancelled, if cleanup is enabled.
+func (s *Scope) runPruner(ctx context.Context) {
 	if s.Config.PruneInterval == 0 {
 		return
 	}
 	caches := make([]*indexer.Indexer, len(s.controllers))
 	for i, c := range s.controllers {
-		caches[i] = c.active.Store()
+		caches[i] = c.activeRuns.Store()
 	}
 	pruner := prune.Pruner{
 		Cluster: prune.Cluster{Client: s.API.CoreV1, SystemNamespace: s.Config.Namespace, Namespace: s.Config.WatchNamespace},

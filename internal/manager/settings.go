@@ -91,7 +91,7 @@ func invalidSettingError(s *settings.Settings) error {
 	return nil
 }
 
-// awaitValidSettings blocks until every setting has been valid. It returns false if ctx is
+// awaitValidSettings blocks until every setting has had a valid value. It returns false if ctx is
 // cancelled.
 func awaitValidSettings(ctx context.Context, s *settings.Settings) bool {
 	select {
@@ -133,7 +133,7 @@ func (c settingsInformer) start(ctx context.Context, group *errgroup.Group, s *s
 		s.Take(key.Name, configMap.UID, configMap.Data)
 	}}
 	c.run(ctx, group)
-	// A ConfigMap that is deleted between startup and the initial list produces no event.
+	// Check that the ConfigMap still exists. A deletion before the initial list produces no event.
 	group.Go(func() error {
 		select {
 		case <-c.Synced():

@@ -12,37 +12,39 @@ import (
 	"millrace/shard"
 )
 
-// shardedMode works on this replica's namespace range while it holds a shard Lease. Each new range
-// gets new informers: after a change of selector, objects that left the range would look deleted.
+// shardedMode reconciles this replica's namespace range while it holds a shard Lease. It builds new
+// informers for each range. Reused informers would report objects outside the new range as deleted.
 func (p *process) shardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
 	leases := p.shardLeases()
-	p.member = shard.NewMember(leases, shard.MemberConfig{
-		Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.weights, Trace: p.registry.Sharding(),
+	p.shardMember = shard.NewMember(leases, shard.MemberConfig{
+		Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.namespaceWeights, Trace: p.registry.Sharding(),
 	})
-	runRange := func(ctx context.Context, hashRange shard.Range) error { return p.runRange(leaseCtx, ctx, hashRange) }
+	runRange := func(ctx context.Context, hashRange shard.Range) error {
+		return p.runNamespaceRange(leaseCtx, ctx, hashRange)
+	}
 	return func(context.Context, *errgroup.Group) func(context.Context) error {
 		return func(ctx context.Context) error {
 			now := time.Now()
 			p.electionStart.Store(&now)
-			run := func(ctx context.Context) error { return p.member.Run(ctx, runRange) }
+			run := func(ctx context.Context) error { return p.shardMember.Run(ctx, runRange) }
 			return leader.Run(ctx, p.cfg, leases, run, onLeaseLost)
 		}
 	}
 }
 
 func (p *process) shardLeases() *shard.Leases {
-	return shard.NewLeases(p.api.leases.Leases(p.cfg.Namespace), shard.Config{
-		Shards: p.cfg.Shards, Identity: p.api.lock.Identity(), LeaseDuration: p.cfg.LeaseDuration, Timeout: p.cfg.RenewDeadline / 2, Leader: leader.LeaseName,
+	return shard.NewLeases(p.clients.leases.Leases(p.cfg.Namespace), shard.Config{
+		Shards: p.cfg.Shards, Identity: p.clients.leaderLock.Identity(), LeaseDuration: p.cfg.LeaseDuration, Timeout: p.cfg.RenewDeadline / 2, Leader: leader.LeaseName,
 	})
 }
 
-// runRange runs the informers and workers for one range, until ctx is cancelled.
-func (p *process) runRange(leaseCtx, ctx context.Context, hashRange shard.Range) error {
+// runNamespaceRange runs the informers and workers for one range, until ctx is cancelled.
+func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange shard.Range) error {
 	s := newScope(leaseCtx, p, hashRange)
-	p.scope.Store(s)
+	p.currentScope.Store(s)
 	defer func() {
-		p.scope.Store(nil)
-		p.registry.Part() // drops the range's metrics
+		p.currentScope.Store(nil)
+		p.registry.Part() // replacing the child registry drops this range's metrics
 	}()
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
@@ -58,24 +60,24 @@ func (p *process) runRange(leaseCtx, ctx context.Context, hashRange shard.Range)
 	return group.Wait()
 }
 
-var errAwaitingAssignment = errors.New("waiting for a shard assignment")
+var errNoShardAssignment = errors.New("waiting for a shard assignment")
 
-// shardingReady returns an error while this replica waits for its range. A new replica without a
-// range stays unready for one Lease duration, because it may inherit one from a stopping replica.
-func (p *process) shardingReady() error {
-	if p.member == nil {
-		return p.leader.Ready()
+// checkShardingReady returns an error while this replica waits for a namespace range. A new replica
+// waits for up to one Lease duration, because it may inherit a range from a stopping replica.
+func (p *process) checkShardingReady() error {
+	if p.shardMember == nil {
+		return p.unshardedLeader.Ready()
 	}
 	since := p.electionStart.Load()
-	if p.scope.Load() == nil && (since == nil || time.Since(*since) < p.cfg.LeaseDuration) {
-		return errAwaitingAssignment
+	if p.currentScope.Load() == nil && (since == nil || time.Since(*since) < p.cfg.LeaseDuration) {
+		return errNoShardAssignment
 	}
-	return p.member.Ready()
+	return p.shardMember.Ready()
 }
 
-// weights returns the cached bytes per namespace, or false until the caches have synced.
-func (p *process) weights() (shard.Weights, bool) {
-	s := p.scope.Load()
+// namespaceWeights returns the cached bytes per namespace, or false until the caches have synced.
+func (p *process) namespaceWeights() (shard.Weights, bool) {
+	s := p.currentScope.Load()
 	if s == nil {
 		return nil, false
 	}
@@ -84,14 +86,14 @@ func (p *process) weights() (shard.Weights, bool) {
 		if !hasSynced(c) {
 			return nil, false
 		}
-		addWeights(weights, c.Indexer)
+		addNamespaceWeights(weights, c.Indexer)
 	}
 	return weights, true
 }
 
-// addWeights counts uncompressed sizes, so that a new replica does not look heavier than an old
-// one.
-func addWeights(weights shard.Weights, store *indexer.Indexer) {
+// addNamespaceWeights adds each object's size to its namespace's weight. It uses uncompressed
+// sizes, so that the result does not depend on how much a replica has compressed.
+func addNamespaceWeights(weights shard.Weights, store *indexer.Indexer) {
 	for key := range store.Keys() {
 		if o, ok := store.Glance(key); ok {
 			weights[shard.Hash(key.Namespace)] += int64(o.PlainSize())

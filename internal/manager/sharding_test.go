@@ -24,14 +24,14 @@ func TestWeightsIgnoreCompression(t *testing.T) {
 		store.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 	}
 	was, is := shard.Weights{}, shard.Weights{}
-	addWeights(was, store)
+	addNamespaceWeights(was, store)
 	packer := indexer.NewPacker(store, indexer.PackConfig{After: time.Minute})
 	for range 3 {
 		if err := packer.Sweep(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	addWeights(is, store)
+	addNamespaceWeights(is, store)
 	if n := store.Stats().Packed.Objects; n != 100 || len(was) != 1 || !maps.Equal(was, is) {
 		t.Errorf("plain it weighs %v, with %d objects packed %v", was, n, is)
 	}

@@ -17,71 +17,71 @@ type startupStep struct {
 	run         func(ctx context.Context) error
 }
 
-// startup runs the startup steps. It retries every error, because a restart would only add crash
-// backoff. That includes 401 and 403: RBAC may be applied after the Deployment, and tokens rotate.
-type startup struct {
+// A startupRunner runs the startup steps. It retries every error, because exiting would only cause
+// CrashLoopBackOff. That includes 401 and 403: RBAC may be applied later, and tokens rotate.
+type startupRunner struct {
 	steps []startupStep
 
-	mu         sync.Mutex
-	pendingErr error // why startup is not complete
+	mu          sync.Mutex
+	notReadyErr error // why startup is not complete
 }
 
-func newStartup(steps []startupStep) *startup {
-	s := &startup{steps: steps}
-	s.setPending(fmt.Errorf("%s: %w", steps[0].description, errNoResponseYet))
+func newStartupRunner(steps []startupStep) *startupRunner {
+	s := &startupRunner{steps: steps}
+	s.setNotReadyReason(fmt.Errorf("%s: %w", steps[0].description, errNoResponseYet))
 	return s
 }
 
-// errStartingInformers keeps the replica unready until the informers' probes replace startup's.
+// errStartingInformers keeps the replica unready between the last startup step and informer start.
 var errStartingInformers = errors.New("starting informers")
 
-// probes reports live but not ready.
-func (s *startup) probes(ctx context.Context) *probes {
-	return &probes{
-		ready: func() error { return errors.Join(readiness(ctx)(), s.pending()) },
-		live:  func() error { return nil },
+// probes returns the health checks for use during startup. They report live but not ready.
+func (s *startupRunner) probes(ctx context.Context) *healthProbes {
+	return &healthProbes{
+		checkReady: func() error { return errors.Join(readinessCheck(ctx)(), s.notReadyReason()) },
+		checkLive:  func() error { return nil },
 	}
 }
 
-func (s *startup) pending() error {
+func (s *startupRunner) notReadyReason() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.pendingErr
+	return s.notReadyErr
 }
 
-func (s *startup) setPending(reason error) {
+func (s *startupRunner) setNotReadyReason(reason error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pendingErr = fmt.Errorf("waiting for the API server: %w", reason)
+	s.notReadyErr = fmt.Errorf("waiting for the API server: %w", reason)
 }
 
-func (s *startup) finish() {
+func (s *startupRunner) markStepsDone() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pendingErr = errStartingInformers
+	s.notReadyErr = errStartingInformers
 }
 
 // run completes the steps in order. It returns false if ctx is cancelled first.
-func (s *startup) run(ctx context.Context) bool {
+func (s *startupRunner) run(ctx context.Context) bool {
 	for _, step := range s.steps {
-		s.setPending(fmt.Errorf("%s: %w", step.description, errNoResponseYet))
-		if !s.retry(ctx, step) {
+		s.setNotReadyReason(fmt.Errorf("%s: %w", step.description, errNoResponseYet))
+		if !s.retryStep(ctx, step) {
 			return false
 		}
 	}
-	s.finish()
+	s.markStepsDone()
 	return true
 }
 
-// retry repeats a step until it succeeds, waiting at most 10 seconds between attempts.
-func (s *startup) retry(ctx context.Context, step startupStep) bool {
+// retryStep repeats a step until it succeeds, waiting at most 10 seconds between attempts.
+func (s *startupRunner) retryStep(ctx context.Context, step startupStep) bool {
 	backoff := wait.Backoff{Duration: 800 * time.Millisecond, Factor: 2, Jitter: 1, Steps: 10, Cap: 5 * time.Second}
 	for {
-		err := step.try(ctx)
+		err := step.runWithTimeout(ctx)
 		if err == nil || ctx.Err() != nil {
 			return err == nil
 		}
-		s.setPending(err)
+		s.setNotReadyReason(err)
 		delay := backoff.Step()
 		klog.FromContext(ctx).Error(err, "API request failed during startup; retrying", "after", delay.Round(time.Millisecond))
 		select {
@@ -92,8 +92,9 @@ func (s *startup) retry(ctx context.Context, step startupStep) bool {
 	}
 }
 
-// try adds an overall timeout, because responseHeaderTimeout does not cover a stalled body.
-func (step startupStep) try(ctx context.Context) error {
+// runWithTimeout runs the step once. It adds a timeout, because responseHeaderTimeout does not
+// cover a stalled response body.
+func (step startupStep) runWithTimeout(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*responseHeaderTimeout)
 	defer cancel()
 	return step.run(ctx)

@@ -66,7 +66,7 @@ func (reset) RoundTrip(*http.Request) (*http.Response, error) {
 }
 
 // starting are clients of a server, by whose start nothing is known yet.
-func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startup) {
+func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startupRunner) {
 	t.Helper()
 	cfg, err := config.Parse(flags, func(string) string { return "" })
 	if err != nil {
@@ -78,7 +78,7 @@ func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients
 		t.Fatal(err)
 	}
 	t.Cleanup(api.close)
-	return api, newStartup(api.startupSteps(cfg, registry))
+	return api, newStartupRunner(api.startupSteps(cfg, registry))
 }
 
 // What the server says is not the last word, whatever it is: rights come after a
@@ -107,15 +107,15 @@ func TestStartupRetriesEveryError(t *testing.T) {
 					failed := ""
 					for range 1200 {
 						time.Sleep(100 * time.Millisecond)
-						if err := start.pending(); err != nil && failed == "" && !errors.Is(err, errNoResponseYet) {
+						if err := start.notReadyReason(); err != nil && failed == "" && !errors.Is(err, errNoResponseYet) {
 							failed = err.Error()
 						}
 					}
 					if !strings.Contains(failed, trouble) {
 						t.Errorf("/readyz says %q", failed)
 					}
-					if !<-learned || !errors.Is(start.pending(), errStartingInformers) {
-						t.Errorf("not learned: %v", start.pending())
+					if !<-learned || !errors.Is(start.notReadyReason(), errStartingInformers) {
+						t.Errorf("not learned: %v", start.notReadyReason())
 					}
 					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer || !awaitValidSettings(t.Context(), api.Settings) {
 						t.Errorf("learned the image %q and the mode %q", api.EntrypointImage, api.EntrypointMode)
@@ -143,7 +143,7 @@ func TestStartupBacksOffDuringOutage(t *testing.T) {
 		if start.run(ctx) {
 			t.Error("learned from nobody")
 		}
-		if err := start.pending(); err == nil || !strings.Contains(err.Error(), "InternalError") {
+		if err := start.notReadyReason(); err == nil || !strings.Contains(err.Error(), "InternalError") {
 			t.Errorf("/readyz says %v", err)
 		}
 		if n := len(server.asked); n < answered+60 || n > answered+122 {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// responseHeaderTimeout is shorter than the API server's own 60 s limit, and lets several requests
-// fit in one reconcile timeout (see reconcile.PoolConfig).
+// responseHeaderTimeout limits the wait for a response's headers. It is below the API server's own
+// 60 s limit, so that several requests fit in one reconcile timeout (see reconcile.PoolConfig).
 const responseHeaderTimeout = 45 * time.Second
 
 var errResponseTimeout = errors.New("no answer from the API server within " + responseHeaderTimeout.String())

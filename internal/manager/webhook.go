@@ -32,13 +32,13 @@ import (
 )
 
 const (
-	webhookSecret        = "millrace-webhook-certs" //nolint:gosec // the name of a Secret in the manifests
-	webhookConfiguration = "millrace-webhook"       // names both webhook configurations in the manifests
-	webhookKey           = "certificate"            // the only key in the queue
+	webhookSecretName        = "millrace-webhook-certs" //nolint:gosec // the name of a Secret in the manifests
+	webhookConfigurationName = "millrace-webhook"       // names both webhook configurations in the manifests
+	certificateQueueKey      = "certificate"            // the only key in the certificate controller's queue
 )
 
-// convertedCRDs returns the names of the CRDs that use the conversion webhook.
-func convertedCRDs() []string {
+// crdsWithConversion returns the names of the CRDs that use the conversion webhook.
+func crdsWithConversion() []string {
 	names := []string{crds.ResourcePipelineRuns, crds.ResourcePipelines, crds.ResourceTaskRuns, crds.ResourceTasks}
 	for i, resource := range names {
 		names[i] = resource + "." + crds.Group
@@ -49,12 +49,12 @@ func convertedCRDs() []string {
 // A webhookServer runs on every replica. It serves the webhook, and reconciles the certificate when
 // the Secret, a webhook configuration or a CRD changes. The zero value is disabled.
 type webhookServer struct {
-	informers []Informer
-	pool      *reconcile.Pool
-	queue     handler.Queue
-	keeper    *certificate.Keeper
-	listener  net.Listener
-	cfg       webhook.Config
+	informers          []Informer
+	certificateWorkers *reconcile.Pool
+	certificateQueue   handler.Queue
+	certificateKeeper  *certificate.Keeper
+	listener           net.Listener
+	cfg                webhook.Config
 }
 
 // newWebhookServer wires the certificate controller and opens the webhook's port.
@@ -65,7 +65,7 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 	trace, watch := metrics.Queue[types.NamespacedName](registry, "certificate")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "certificate", Trace: trace})
 	watch(queue)
-	h.queue = queue
+	h.certificateQueue = queue
 	h.cfg = webhook.Config{Options: func() validation.Options {
 		o := AdmissionOptions(cfg, api.Settings.Now())
 		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
@@ -81,37 +81,37 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		return c
 	}
 	strip := transform.Default()
-	watchByName(api.Core, cfg.Namespace, "secrets", webhookSecret, "Secret", transform.Chain(strip, transform.Cut(wire.Path{"data"})))
-	mutating := watchByName(api.registration, "", certificate.ResourceMutating, webhookConfiguration, "MutatingWebhookConfiguration", strip)
-	validating := watchByName(api.registration, "", certificate.ResourceValidating, webhookConfiguration, "ValidatingWebhookConfiguration", strip)
+	watchByName(api.Core, cfg.Namespace, "secrets", webhookSecretName, "Secret", transform.Chain(strip, transform.Cut(wire.Path{"data"})))
+	mutating := watchByName(api.admissionRegistration, "", certificate.ResourceMutating, webhookConfigurationName, "MutatingWebhookConfiguration", strip)
+	validating := watchByName(api.admissionRegistration, "", certificate.ResourceValidating, webhookConfigurationName, "ValidatingWebhookConfiguration", strip)
 	definitions := map[string]Informer{}
-	for _, name := range convertedCRDs() {
-		definitions[name] = watchByName(api.extensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
+	for _, name := range crdsWithConversion() {
+		definitions[name] = watchByName(api.apiExtensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
 			transform.Chain(strip, transform.Cut(wire.Path{"spec", "versions"}, wire.Path{"status"})))
 	}
 
-	h.keeper = certificate.New(
-		certificate.Config{DNSName: cfg.WebhookService + "." + cfg.Namespace + ".svc", SecretName: webhookSecret},
+	h.certificateKeeper = certificate.New(
+		certificate.Config{DNSName: cfg.WebhookService + "." + cfg.Namespace + ".svc", SecretName: webhookSecretName},
 		api.CoreV1.Secrets(cfg.Namespace),
 		certificate.Published{
 			Service:       types.NamespacedName{Namespace: cfg.Namespace, Name: cfg.WebhookService},
-			Configuration: webhookConfiguration,
-			CRDs:          convertedCRDs(),
+			Configuration: webhookConfigurationName,
+			CRDs:          crdsWithConversion(),
 			Mutating:      indexer.Read[admissionv1.MutatingWebhookConfiguration](mutating.Indexer).Get,
 			Validating:    indexer.Read[admissionv1.ValidatingWebhookConfiguration](validating.Indexer).Get,
 			CRD: func(key types.NamespacedName) (certificate.CustomResourceDefinition, bool, error) {
 				return indexer.Read[certificate.CustomResourceDefinition](definitions[key.Name].Indexer).Get(key)
 			},
-			Registration: api.registration,
-			Extensions:   api.extensions,
+			Registration: api.admissionRegistration,
+			Extensions:   api.apiExtensions,
 		})
-	registry.Certificate(h.keeper.Expires)
+	registry.Certificate(h.certificateKeeper.Expires)
 	var sources []reconcile.Source
 	for _, c := range h.informers {
 		sources = append(sources, c.Source())
 	}
-	h.pool = reconcile.NewPool("certificate", queue, h.reconcile, reconcile.PoolConfig{
-		Workers: 1, // the Keeper requires a single worker
+	h.certificateWorkers = reconcile.NewPool("certificate", queue, h.reconcileCertificate, reconcile.PoolConfig{
+		Workers: 1, // certificate.Keeper is not safe for concurrent reconciles
 		Trace:   registry.Pool("certificate", 1),
 		Sources: sources,
 	})
@@ -121,9 +121,10 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 	return h, nil
 }
 
-// reconcile calls the Keeper. Losing a race with another replica causes a requeue, not an error.
-func (h webhookServer) reconcile(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
-	after, err := h.keeper.Reconcile(ctx)
+// reconcileCertificate reconciles the webhook's certificate. A conflict with another replica causes
+// a requeue, not an error.
+func (h webhookServer) reconcileCertificate(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
+	after, err := h.certificateKeeper.Reconcile(ctx)
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
 		return reconcile.Result{Requeue: true}, nil
 	}
@@ -135,19 +136,21 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 		return
 	}
 	// Reconcile once even if none of the watched objects exists yet.
-	h.queue.AddUrgent(types.NamespacedName{Name: webhookKey}, workqueue.Cause{Source: "webhook", Event: "start"})
+	h.certificateQueue.AddUrgent(types.NamespacedName{Name: certificateQueueKey}, workqueue.Cause{Source: "webhook", Event: "start"})
 	for _, c := range h.informers {
-		key := func(indexer.Change) []types.NamespacedName { return []types.NamespacedName{{Name: webhookKey}} }
-		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.queue, key)}
+		key := func(indexer.Change) []types.NamespacedName {
+			return []types.NamespacedName{{Name: certificateQueueKey}}
+		}
+		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
 		c.run(ctx, group)
 	}
-	group.Go(func() error { return h.pool.Run(ctx) })
+	group.Go(func() error { return h.certificateWorkers.Run(ctx) })
 	group.Go(func() error {
-		return webhook.Serve(ctx, h.listener, webhook.NewHandler(h.cfg), h.keeper.Certificate, h.cfg.Trace)
+		return webhook.Serve(ctx, h.listener, webhook.NewHandler(h.cfg), h.certificateKeeper.Certificate, h.cfg.Trace)
 	})
 }
 
-func (h webhookServer) ready() error {
+func (h webhookServer) checkReady() error {
 	if h.listener == nil {
 		return nil
 	}
@@ -156,7 +159,7 @@ func (h webhookServer) ready() error {
 			return fmt.Errorf("the webhook waits for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
 		}
 	}
-	return h.keeper.Ready()
+	return h.certificateKeeper.Ready()
 }
 
 var errNoResponseYet = errors.New("no response yet")

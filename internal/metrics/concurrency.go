@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Concurrency exports how many runs of a resource wait in concurrency groups, and returns
-// the observer of their wait times. Group names are unbounded, so they are not a label.
+// Concurrency exports the number of runs that wait in concurrency groups. It returns a function
+// that records a run's wait time. Group names are unbounded, so they are not a label.
 func (r *Registry) Concurrency(resource string, queued func() int) (waited func(time.Duration)) {
 	labels := prometheus.Labels{"resource": resource}
 	r.factory.NewGaugeFunc(prometheus.GaugeOpts{

@@ -8,7 +8,7 @@ import (
 	"millrace/reflector"
 )
 
-// A Chain holds the hooks of one informer pipeline. Call Watch once its stages exist.
+// A Chain holds the metrics hooks of one informer pipeline. Call Watch once its stages exist.
 type Chain struct {
 	FIFO   fifo.Trace
 	Source reflector.Trace
@@ -22,7 +22,7 @@ type Chain struct {
 func (r *Registry) Chain(resource string) Chain {
 	source, watchSource := r.reflectorMetrics(resource)
 	queue, watchStore := r.storeMetrics(resource)
-	foreign := r.counter("informer_foreign_objects_total",
+	foreign := r.newCounter("informer_foreign_objects_total",
 		"Objects dropped because their namespace belongs to another shard.", prometheus.Labels{"resource": resource})
 	return Chain{queue, source, foreign.Inc, func(s *reflector.Reflector, f *fifo.FIFO, x *indexer.Indexer) {
 		watchSource(s)

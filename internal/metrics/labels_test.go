@@ -69,7 +69,7 @@ func TestNoHookPutsAnObjectNameInALabel(t *testing.T) {
 	}
 	for _, line := range lines {
 		// Tekton's durations name namespaces and definitions, and their series are capped.
-		if strings.HasPrefix(line, tektonPrefix) && strings.Contains(line, "_duration_seconds") {
+		if strings.HasPrefix(line, tektonMetricPrefix) && strings.Contains(line, "_duration_seconds") {
 			line = strings.NewReplacer(`namespace="`+objectName, "", `task="`+objectName, "", `pipeline="`+objectName, "").Replace(line)
 		}
 		if strings.Contains(line, objectName) {

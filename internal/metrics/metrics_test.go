@@ -226,7 +226,7 @@ func TestMetricsPassPromlint(t *testing.T) {
 	}
 	for _, p := range problems {
 		// Tekton chose these two names.
-		if p.Metric != tektonPrefix+"taskruns_pod_latency_milliseconds" && p.Metric != tektonPrefix+"running_taskruns_waiting_on_task_resolution_count" {
+		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" && p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
 			t.Errorf("%s: %s", p.Metric, p.Text)
 		}
 	}

@@ -13,21 +13,21 @@ import (
 
 // PipelineRuns registers Tekton's PipelineRun metrics and returns the reconciler's hooks.
 func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
-	seconds := r.registerFamily(&family{
+	seconds := r.registerHistogram(&runHistogram{
 		name: "pipelinerun_duration_seconds", help: "How long PipelineRuns took in seconds, from start to completion.",
-		buckets: runBuckets(), settings: in.Settings,
-		lastValue: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
+		buckets: runDurationBuckets(), currentSettings: in.Settings,
+		exportAsGauge: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
 	})
-	completed := r.counters(tektonPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
+	completed := r.newCounterVec(tektonMetricPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
 	initSeries(completed, "success", "failed", "cancelled")
-	noop := r.noopCounter("pipelinerun")
-	r.registry.MustRegister(dynamicCollector(in.runningPipelineRuns))
+	noop := r.noopReconcileCounter("pipelinerun")
+	r.registry.MustRegister(dynamicCollector(in.collectRunningPipelineRuns))
 	return pipelinerun.Trace{
 		Done: func(d pipelinerun.Done) {
-			run := in.cachedNames(d.Key)
+			run := in.readLabelFields(d.Key)
 			l := runLabels{
-				namespace: d.Key.Namespace, pipeline: cmp.Or(d.Pipeline, run.pipeline()), pipelineRun: d.Key.Name,
-				status: runStatus(d.Status, d.Reason == string(crds.PipelineRunReasonCancelled)), reason: d.Reason,
+				namespace: d.Key.Namespace, pipeline: cmp.Or(d.Pipeline, run.pipelineName()), pipelineRun: d.Key.Name,
+				status: statusLabel(d.Status, d.Reason == string(crds.PipelineRunReasonCancelled)), reason: d.Reason,
 			}
 			seconds.observe(l, d.Duration.Seconds())
 			completed.WithLabelValues(l.status).Inc()
@@ -36,25 +36,25 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 	}
 }
 
-func (in Runs) runningPipelineRuns(ch chan<- prometheus.Metric) {
+func (in Runs) collectRunningPipelineRuns(ch chan<- prometheus.Metric) {
 	running := gaugeValues{}
 	if cfg := in.Settings(); cfg.RunningLevel != "cluster" {
 		for _, cached := range in.Active.Unfinished() {
 			l := runLabels{namespace: cached.Key().Namespace}
 			if cfg.RunningLevel != "namespace" {
-				run := in.cachedNames(cached.Key())
-				l.pipeline = run.pipeline()
+				run := in.readLabelFields(cached.Key())
+				l.pipeline = run.pipelineName()
 			}
 			if cfg.RunningLevel == "pipelinerun" {
 				l.pipelineRun = cached.Key().Name
 			}
-			running[capLabels(l, running, cfg.MaxSeries)]++
+			running[labelsOrOverflow(l, running, cfg.MaxSeries)]++
 		}
 	}
-	running[runLabels{}] = in.Active.Count() // as in Tekton, the total is exported at every level
+	running[runLabels{}] = in.Active.Count() // as in Tekton, always export the unlabelled total too
 	running.send(ch, "running_pipelineruns", "PipelineRuns that have not completed.")
 
-	keys := in.byReason()
-	unlabelled(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
-	unlabelled(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
+	keys := in.unfinishedByReason()
+	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
+	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
 }

@@ -13,9 +13,9 @@ import (
 // Pool returns the hooks of a controller's worker pool.
 func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	labels := prometheus.Labels{"controller": controller}
-	total := r.counters("controller_runtime_reconcile_total", "Total number of reconciliations per controller.", labels, "result")
-	errors := r.counter("controller_runtime_reconcile_errors_total", "Total number of reconciliation errors per controller.", labels)
-	panics := r.counter("controller_runtime_reconcile_panics_total", "Total number of reconciliation panics per controller.", labels)
+	total := r.newCounterVec("controller_runtime_reconcile_total", "Total number of reconciliations per controller.", labels, "result")
+	errors := r.newCounter("controller_runtime_reconcile_errors_total", "Total number of reconciliation errors per controller.", labels)
+	panics := r.newCounter("controller_runtime_reconcile_panics_total", "Total number of reconciliation panics per controller.", labels)
 	seconds := r.factory.NewHistogram(prometheus.HistogramOpts{
 		Name:        "controller_runtime_reconcile_time_seconds",
 		Help:        "Length of time per reconciliation per controller.",
@@ -27,8 +27,8 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	}
 	gauge("controller_runtime_max_concurrent_reconciles", "Maximum number of concurrent reconciles per controller.").Set(float64(workers))
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
-	triggers := r.counters("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
-	stale := r.counter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
+	triggers := r.newCounterVec("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
+	stale := r.newCounter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
 	initSeries(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },
@@ -55,7 +55,7 @@ func (r *Registry) Alarms(controller string, pool *reconcile.Pool) {
 	hot := desc("reconcile_hot_loop_keys", "Keys that are throttled because they are in a hot loop.")
 	poison := desc("reconcile_poisoned_keys", "Keys that are backing off after repeated panics.")
 	damped := desc("reconcile_damped_total", "Times a key in a hot loop was throttled.")
-	r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+	r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 		kinds := map[reconcile.AlarmKind]float64{}
 		for _, a := range pool.Alarms() {
 			kinds[a.Kind]++

@@ -9,12 +9,12 @@ import (
 
 // Pruner returns the hooks of the pruner.
 func (r *Registry) Pruner() prune.Trace {
-	deleted := r.counters("prune_deleted_runs_total", "Runs deleted by cleanup.", nil, "resource")
+	deleted := r.newCounterVec("prune_deleted_runs_total", "Runs deleted by cleanup.", nil, "resource")
 	initSeries(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)
 	invalid := r.factory.NewGauge(prometheus.GaugeOpts{Name: "prune_invalid_objects", Help: "ConfigMaps and runs with invalid cleanup settings."})
 	return prune.Trace{
 		Deleted: func(resource string) { deleted.WithLabelValues(resource).Inc() },
 		Invalid: func(n int) { invalid.Set(float64(n)) },
-		Failed:  r.counter("prune_errors_total", "Cleanup passes with a failed API request.", nil).Inc,
+		Failed:  r.newCounter("prune_errors_total", "Cleanup passes with a failed API request.", nil).Inc,
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"millrace/workqueue"
 )
 
-// Queue returns the hooks for client-go's queue metrics, and a function to call with the queue.
+// Queue registers client-go's workqueue metrics. It returns the queue's hooks, and a function that
+// the caller must call with the queue once it exists.
 func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*workqueue.Queue[K])) {
 	labels := prometheus.Labels{"name": name}
 	seconds := func(metric, help string) prometheus.Histogram {
@@ -33,7 +34,7 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	}
 	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"), stateDesc("ready"), stateDesc("processing"), stateDesc("dirty")
 	return trace, func(q *workqueue.Queue[K]) {
-		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := q.Stats()
 			send(waiting, prometheus.GaugeValue, float64(s.Waiting))
 			send(backingOff, prometheus.GaugeValue, float64(s.BackingOff))
@@ -49,14 +50,14 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	}
 }
 
-// collect registers a function that runs at each scrape.
-func (r *Registry) collect(read func(send func(*prometheus.Desc, prometheus.ValueType, float64)), descs ...*prometheus.Desc) {
+// registerCollector registers a function that reads metric values at each scrape.
+func (r *Registry) registerCollector(read func(send func(*prometheus.Desc, prometheus.ValueType, float64)), descs ...*prometheus.Desc) {
 	r.registry.MustRegister(funcCollector{descs, read})
 }
 
 type funcCollector struct {
-	descs []*prometheus.Desc
-	read  func(send func(*prometheus.Desc, prometheus.ValueType, float64))
+	descs      []*prometheus.Desc
+	readValues func(send func(*prometheus.Desc, prometheus.ValueType, float64))
 }
 
 func (c funcCollector) Describe(ch chan<- *prometheus.Desc) {
@@ -66,7 +67,7 @@ func (c funcCollector) Describe(ch chan<- *prometheus.Desc) {
 }
 
 func (c funcCollector) Collect(ch chan<- prometheus.Metric) {
-	c.read(func(d *prometheus.Desc, kind prometheus.ValueType, v float64) {
+	c.readValues(func(d *prometheus.Desc, kind prometheus.ValueType, v float64) {
 		ch <- prometheus.MustNewConstMetric(d, kind, v)
 	})
 }

@@ -11,14 +11,14 @@ import (
 
 func (r *Registry) reflectorMetrics(resource string) (reflector.Trace, func(*reflector.Reflector)) {
 	labels := prometheus.Labels{"resource": resource}
-	events := r.counters("informer_events_total", "Watch events passed to the FIFO, by type.", labels, "type")
-	relists := r.counters("informer_relists_total", "Completed lists, by cause. The initial list has the cause start.", labels, "cause")
-	failures := r.counters("informer_failures_total", "Failed list and watch requests, by reflector state.", labels, "state")
+	events := r.newCounterVec("informer_events_total", "Watch events passed to the FIFO, by type.", labels, "type")
+	relists := r.newCounterVec("informer_relists_total", "Completed lists, by cause. The initial list has the cause start.", labels, "cause")
+	failures := r.newCounterVec("informer_failures_total", "Failed list and watch requests, by reflector state.", labels, "state")
 	initSeries(events, wire.Added, wire.Modified, wire.Deleted, wire.Bookmark)
 	initSeries(relists, reflector.CauseStart, reflector.CauseExpired, reflector.CauseRewound, reflector.CauseSilent,
 		reflector.CauseGap, reflector.CauseStuck, reflector.CauseMissing, reflector.CauseRejected)
 	initSeries(failures, reflector.WatchListing.String(), reflector.Listing.String(), reflector.Watching.String(), reflector.Probing.String())
-	rejected := r.counter("informer_refused_objects_total", "Objects rejected by the scanner or the transform.", labels)
+	rejected := r.newCounter("informer_refused_objects_total", "Objects rejected by the scanner or the transform.", labels)
 	trace := reflector.Trace{
 		Event:   func(t wire.EventType) { events.WithLabelValues(string(t)).Inc() },
 		Listed:  func(l reflector.List) { relists.WithLabelValues(string(l.Cause)).Inc() },
@@ -30,7 +30,7 @@ func (r *Registry) reflectorMetrics(resource string) (reflector.Trace, func(*ref
 	quarantined := prometheus.NewDesc("quarantined_keys",
 		"Objects whose latest version was rejected and will be fetched again.", nil, labels)
 	return trace, func(source *reflector.Reflector) {
-		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			status := source.Status()
 			send(quarantined, prometheus.GaugeValue, float64(status.Quarantined))
 			if last := status.LastEvent; !last.IsZero() {
@@ -40,8 +40,8 @@ func (r *Registry) reflectorMetrics(resource string) (reflector.Trace, func(*ref
 	}
 }
 
-// counters registers a CounterVec with constant labels and one variable label.
-func (r *Registry) counters(name, help string, labels prometheus.Labels, variable string) *prometheus.CounterVec {
+// newCounterVec registers a CounterVec with constant labels and one variable label.
+func (r *Registry) newCounterVec(name, help string, labels prometheus.Labels, variable string) *prometheus.CounterVec {
 	return r.factory.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{variable})
 }
 
@@ -52,6 +52,6 @@ func initSeries[V ~string](c *prometheus.CounterVec, values ...V) {
 	}
 }
 
-func (r *Registry) counter(name, help string, labels prometheus.Labels) prometheus.Counter {
+func (r *Registry) newCounter(name, help string, labels prometheus.Labels) prometheus.Counter {
 	return r.factory.NewCounter(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels})
 }

@@ -16,11 +16,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// A Registry is safe for concurrent use. Registering a series twice panics.
+// A Registry holds one process's metrics and is safe for concurrent use. Registering a series twice
+// panics.
 type Registry struct {
-	registry *prometheus.Registry
-	factory  promauto.Factory
-	child    atomic.Pointer[prometheus.Registry] // nil until Part is called
+	registry      *prometheus.Registry
+	factory       promauto.Factory
+	childRegistry atomic.Pointer[prometheus.Registry] // the registry most recently returned by Part, or nil
 }
 
 // New returns a Registry with the metrics of the Go runtime and the process.
@@ -38,15 +39,15 @@ func New() *Registry {
 // It replaces the previous child, whose series are reset.
 func (r *Registry) Part() *Registry {
 	part := prometheus.NewRegistry()
-	r.child.Store(part)
+	r.childRegistry.Store(part)
 	return &Registry{registry: part, factory: promauto.With(part)}
 }
 
-// Handler serves the metrics, including those of the current Part.
+// Handler serves the metrics, including those of the current child registry (see Part).
 func (r *Registry) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		all := prometheus.Gatherers{r.registry}
-		if part := r.child.Load(); part != nil {
+		if part := r.childRegistry.Load(); part != nil {
 			all = append(all, part)
 		}
 		promhttp.HandlerFor(all, promhttp.HandlerOpts{EnableOpenMetrics: true}).ServeHTTP(w, request)

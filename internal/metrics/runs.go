@@ -15,19 +15,19 @@ import (
 )
 
 const (
-	anonymous     = "anonymous" // a Task or Pipeline without a name
-	labelPipeline = "tekton.dev/pipeline"
-	reasonPath    = "status.conditions[type=Succeeded].reason"
+	anonymousName       = "anonymous" // the label value for an unnamed Task or Pipeline
+	labelPipeline       = "tekton.dev/pipeline"
+	succeededReasonPath = "status.conditions[type=Succeeded].reason"
 )
 
-// Runs is the input of the metrics for one kind of run.
+// Runs holds the cache and the settings that the metrics of one kind of run are computed from.
 type Runs struct {
-	Active   runs.Active // the cache must have the facet of the condition's reason
+	Active   runs.Active // its cache must extract the reason of the Succeeded condition
 	Settings func() settings.Metrics
 }
 
-// runNames is the part of a run that determines its labels.
-type runNames struct {
+// runLabelFields holds the fields of a run that determine its metric labels.
+type runLabelFields struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
@@ -38,31 +38,32 @@ type runNames struct {
 	} `json:"spec"`
 }
 
-// cachedNames returns the zero value for a run that was deleted or cannot be decoded.
-func (in Runs) cachedNames(key types.NamespacedName) (run runNames) {
+// readLabelFields reads a run from the cache. It returns the zero value if the run is gone or
+// invalid.
+func (in Runs) readLabelFields(key types.NamespacedName) (run runLabelFields) {
 	if cached, ok := in.Active.Store().Glance(key); ok {
-		run, _ = wire.Decode[runNames](cached.Peek())
+		run, _ = wire.Decode[runLabelFields](cached.Peek())
 	}
 	return run
 }
 
-func (run *runNames) task() string {
+func (run *runLabelFields) taskName() string {
 	if run.Spec.TaskSpec != nil {
-		return cmp.Or(run.Labels["tekton.dev/pipelineTask"], anonymous)
+		return cmp.Or(run.Labels["tekton.dev/pipelineTask"], anonymousName)
 	}
-	return cmp.Or(run.Spec.TaskRef.Name, run.Labels[crds.LabelTask], anonymous)
+	return cmp.Or(run.Spec.TaskRef.Name, run.Labels[crds.LabelTask], anonymousName)
 }
 
-func (run *runNames) pipeline() string {
+func (run *runLabelFields) pipelineName() string {
 	if run.Spec.PipelineSpec != nil && run.GenerateName == "" {
-		return anonymous
+		return anonymousName
 	}
-	return cmp.Or(run.Spec.PipelineRef.Name, run.Labels[labelPipeline], anonymous)
+	return cmp.Or(run.Spec.PipelineRef.Name, run.Labels[labelPipeline], anonymousName)
 }
 
-// byReason groups the keys of unfinished runs by their condition's reason.
-func (in Runs) byReason() map[string][]types.NamespacedName {
-	facet, keys := wire.NewFacet(reasonPath), map[string][]types.NamespacedName{}
+// unfinishedByReason groups the keys of unfinished runs by the reason of their Succeeded condition.
+func (in Runs) unfinishedByReason() map[string][]types.NamespacedName {
+	facet, keys := wire.NewFacet(succeededReasonPath), map[string][]types.NamespacedName{}
 	for _, run := range in.Active.Unfinished() {
 		reason, _ := run.Facet(facet)
 		keys[reason] = append(keys[reason], run.Key())
@@ -70,7 +71,7 @@ func (in Runs) byReason() map[string][]types.NamespacedName {
 	return keys
 }
 
-func runStatus(status corev1.ConditionStatus, cancelled bool) string {
+func statusLabel(status corev1.ConditionStatus, cancelled bool) string {
 	switch {
 	case status == corev1.ConditionTrue:
 		return "success"
@@ -90,13 +91,13 @@ func (c gaugeValues) send(ch chan<- prometheus.Metric, name, help string) {
 	}
 }
 
-func unlabelled(n int) gaugeValues { return gaugeValues{{}: n} }
+func unlabelledGauge(n int) gaugeValues { return gaugeValues{{}: n} }
 
-// runBuckets returns Tekton's buckets in seconds, plus 1 and 5.
-func runBuckets() []float64 {
+// runDurationBuckets returns Tekton's histogram buckets, in seconds, plus buckets for 1 s and 5 s.
+func runDurationBuckets() []float64 {
 	return []float64{1, 5, 10, 30, 60, 300, 900, 1800, 3600, 5400, 10800, 21600, 43200, 86400}
 }
 
-func (r *Registry) noopCounter(controller string) prometheus.Counter {
-	return r.counter("reconcile_noop_total", "Reconciles that found nothing to do.", prometheus.Labels{"controller": controller})
+func (r *Registry) noopReconcileCounter(controller string) prometheus.Counter {
+	return r.newCounter("reconcile_noop_total", "Reconciles that found nothing to do.", prometheus.Labels{"controller": controller})
 }

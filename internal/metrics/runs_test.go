@@ -29,7 +29,7 @@ func scanned(tb testing.TB, text string) *wire.Object {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o, err := wire.NewScanner(succeeded, wire.NewFacet(reasonPath)).Scan(wire.JSON, raw)
+	o, err := wire.NewScanner(succeeded, wire.NewFacet(succeededReasonPath)).Scan(wire.JSON, raw)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func wantSeries(t *testing.T, r *Registry, containing string, want ...string) {
 	t.Helper()
 	var got []string
 	for _, line := range scrape(t, r) {
-		if series, ok := strings.CutPrefix(line, tektonPrefix); ok && strings.Contains(series, containing) {
+		if series, ok := strings.CutPrefix(line, tektonMetricPrefix); ok && strings.Contains(series, containing) {
 			got = append(got, series)
 		}
 	}
@@ -75,13 +75,13 @@ func TestDefinitionNames(t *testing.T) {
 	for _, c := range []struct{ metadata, spec, task, pipeline string }{
 		{"labels: {tekton.dev/task: l, tekton.dev/pipeline: l}", "taskRef: {name: t}, pipelineRef: {name: p}", "t", "p"},
 		{"labels: {tekton.dev/task: t, tekton.dev/pipeline: p}", "taskRef: {resolver: git}, pipelineRef: {resolver: git}", "t", "p"},
-		{"labels: {tekton.dev/task: t, tekton.dev/pipeline: p}", "taskSpec: {}, pipelineSpec: {}", anonymous, anonymous},
+		{"labels: {tekton.dev/task: t, tekton.dev/pipeline: p}", "taskSpec: {}, pipelineSpec: {}", anonymousName, anonymousName},
 		{"generateName: p-, labels: {tekton.dev/pipelineTask: t, tekton.dev/pipeline: p}", "taskSpec: {}, pipelineSpec: {}", "t", "p"},
-		{"", "taskRef: {resolver: git}, pipelineRef: {resolver: git}", anonymous, anonymous},
+		{"", "taskRef: {resolver: git}, pipelineRef: {resolver: git}", anonymousName, anonymousName},
 	} {
-		run := CachedRuns(t, nil, "{metadata: {name: a, namespace: ci, "+c.metadata+"}, spec: {"+c.spec+"}}").cachedNames(inCI("a"))
-		if run.task() != c.task || run.pipeline() != c.pipeline {
-			t.Errorf("%+v: got task %q and pipeline %q", c, run.task(), run.pipeline())
+		run := CachedRuns(t, nil, "{metadata: {name: a, namespace: ci, "+c.metadata+"}, spec: {"+c.spec+"}}").readLabelFields(inCI("a"))
+		if run.taskName() != c.task || run.pipelineName() != c.pipeline {
+			t.Errorf("%+v: got task %q and pipeline %q", c, run.taskName(), run.pipelineName())
 		}
 	}
 }
@@ -152,7 +152,7 @@ func TestSeriesAreCappedAndStaleOnesMakeRoom(t *testing.T) {
 		const series = count + `{namespace="ci",status="success",task=`
 		record("a", "b", "c", "d", "a")
 		wantSeries(t, r, count, series+`"a"} 2`, series+`"b"} 1`, count+`{otel_metric_overflow="true",status="success"} 2`)
-		time.Sleep(staleAfter + time.Second)
+		time.Sleep(staleSeriesAge + time.Second)
 		record("a")
 		scrape(t, r)
 		record("e")

@@ -42,7 +42,7 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
 	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {
-		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := x.Stats()
 			send(queued, prometheus.GaugeValue, float64(f.Len()))
 			send(uncompressedObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
@@ -66,12 +66,13 @@ func observeLatency(latency prometheus.Histogram, e fifo.Entry) {
 	for _, d := range e.Deltas {
 		if !d.Received.IsZero() {
 			latency.Observe(time.Since(d.Received).Seconds())
-			return // the first delta has waited longest
+			return // record only the oldest delta, which has waited longest
 		}
 	}
 }
 
-// versionAsFloat keeps the last 15 digits, as client-go does, to fit a float64 exactly.
+// versionAsFloat parses a resourceVersion's last 15 digits, as client-go does, so the float is
+// exact.
 func versionAsFloat(resourceVersion string) (float64, bool) {
 	if n := len(resourceVersion); n > 15 {
 		resourceVersion = resourceVersion[n-15:]

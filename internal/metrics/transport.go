@@ -12,12 +12,12 @@ import (
 // metrics hook is unsuitable because it is global. The duration ends at the response headers, so
 // watches do not distort it.
 func (r *Registry) Transport() func(http.RoundTripper) http.RoundTripper {
-	t := transport{
-		requests: r.factory.NewCounterVec(prometheus.CounterOpts{
+	t := instrumentedTransport{
+		requestCount: r.factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "rest_client_requests_total",
 			Help: "Number of HTTP requests, partitioned by status code, method, and host.",
 		}, []string{"code", "method", "host"}),
-		seconds: r.factory.NewHistogramVec(prometheus.HistogramOpts{
+		requestDuration: r.factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "rest_client_request_duration_seconds",
 			Help:    "Request latency in seconds, until the response's headers. Broken down by verb, and host.",
 			Buckets: []float64{0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60},
@@ -30,23 +30,23 @@ func (r *Registry) Transport() func(http.RoundTripper) http.RoundTripper {
 	}
 }
 
-type transport struct {
-	requests *prometheus.CounterVec
-	seconds  *prometheus.HistogramVec
-	next     http.RoundTripper
+type instrumentedTransport struct {
+	requestCount    *prometheus.CounterVec
+	requestDuration *prometheus.HistogramVec
+	next            http.RoundTripper
 }
 
-func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
+func (t instrumentedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	start := time.Now()
 	resp, err := t.next.RoundTrip(req)
-	code := "<error>" // client-go's code for a request without a response
+	code := "<error>" // client-go's label value for a request that got no response
 	if err == nil {
 		code = strconv.Itoa(resp.StatusCode)
 	}
-	t.requests.WithLabelValues(code, req.Method, req.URL.Host).Inc()
-	t.seconds.WithLabelValues(req.Method, req.URL.Host).Observe(time.Since(start).Seconds())
+	t.requestCount.WithLabelValues(code, req.Method, req.URL.Host).Inc()
+	t.requestDuration.WithLabelValues(req.Method, req.URL.Host).Observe(time.Since(start).Seconds())
 	return resp, err
 }
 
 // WrappedRoundTripper lets client-go reach the underlying transport to close idle connections.
-func (t transport) WrappedRoundTripper() http.RoundTripper { return t.next }
+func (t instrumentedTransport) WrappedRoundTripper() http.RoundTripper { return t.next }

@@ -11,18 +11,19 @@ import (
 	"millrace/wire"
 )
 
-// Active tracks the unfinished runs of one kind. It reads a facet and decodes nothing.
+// Active tracks the unfinished runs of one kind. It reads only a field that was extracted when each
+// run was cached, so it decodes nothing.
 type Active struct {
-	succeeded   wire.Facet // the status of the Succeeded condition
-	runs        *indexer.Indexer
-	byCompleted *indexer.Index[bool]
+	succeededFacet  wire.Facet // the status of the Succeeded condition
+	runs            *indexer.Indexer
+	completionIndex *indexer.Index[bool]
 }
 
 // NewActive adds an index to the cache of runs. The cache's reflector must extract the succeeded
 // facet.
 func NewActive(runs *indexer.Indexer, succeeded wire.Facet) Active {
-	w := Active{succeeded: succeeded, runs: runs}
-	w.byCompleted = indexer.AddIndex(runs, "ended", func(o *wire.Object, add func(bool)) { add(!w.Running(o)) })
+	w := Active{succeededFacet: succeeded, runs: runs}
+	w.completionIndex = indexer.AddIndex(runs, "ended", func(o *wire.Object, add func(bool)) { add(!w.Running(o)) })
 	return w
 }
 
@@ -30,26 +31,26 @@ func NewActive(runs *indexer.Indexer, succeeded wire.Facet) Active {
 func (w Active) Store() *indexer.Indexer { return w.runs }
 
 // Count returns the number of unfinished runs.
-func (w Active) Count() int { return w.byCompleted.Len(false) }
+func (w Active) Count() int { return w.completionIndex.Len(false) }
 
 // Unfinished returns the runs that have not completed, in key order.
-func (w Active) Unfinished() []indexer.Glance { return w.byCompleted.Glances(false) }
+func (w Active) Unfinished() []indexer.Glance { return w.completionIndex.Glances(false) }
 
-// Running reports whether a run is unfinished. A run whose facet was not extracted counts as
-// unfinished.
+// Running reports whether a run is unfinished. If the run's Succeeded status was not extracted, the
+// run counts as unfinished.
 func (w Active) Running(o interface {
 	Facet(wire.Facet) (string, bool)
 },
 ) bool {
-	status, _ := o.Facet(w.succeeded)
+	status, _ := o.Facet(w.succeededFacet)
 	return status != "True" && status != "False"
 }
 
-// OwnerRunning reports whether a cached, unfinished run owns the object. An uncached owner counts
-// as finished, or else every pod listed before its run would stay uncompressed. A pod that is
-// compressed by mistake is decompressed on its third read.
+// OwnerRunning reports whether a cached, unfinished run owns the object. The cache uses it to
+// decide what stays uncompressed. An uncached owner counts as finished, or else every pod listed
+// before its run would stay uncompressed. A wrongly compressed pod is restored on its third read.
 func (w Active) OwnerRunning(o *wire.Object) bool {
-	for run := range w.owners(o) {
+	for run := range w.owningRuns(o) {
 		if w.Running(run) {
 			return true
 		}
@@ -59,14 +60,14 @@ func (w Active) OwnerRunning(o *wire.Object) bool {
 
 // OwnerCached reports whether a run that owns the object is in the cache.
 func (w Active) OwnerCached(o *wire.Object) bool {
-	for range w.owners(o) {
+	for range w.owningRuns(o) {
 		return true
 	}
 	return false
 }
 
 // CreatedLate is a predicate that matches a new, unfinished child of a completed run. This happens
-// when a failed leader's create request lands after the next leader has completed the parent.
+// if an old leader's create request arrives after the new leader has completed the owning run.
 func (w Active) CreatedLate(c indexer.Change) bool {
 	return c.Old == nil && c.New != nil && w.Running(c.New) && w.OwnerCached(c.New) && !w.OwnerRunning(c.New)
 }
@@ -76,8 +77,8 @@ func (w Active) Completed(c indexer.Change) bool {
 	return c.Old != nil && c.New != nil && w.Running(c.Old) && !w.Running(c.New)
 }
 
-// owners yields the cached runs that own an object, matched by name and UID.
-func (w Active) owners(o *wire.Object) iter.Seq[indexer.Glance] {
+// owningRuns yields the cached runs that own an object, matched by name and UID.
+func (w Active) owningRuns(o *wire.Object) iter.Seq[indexer.Glance] {
 	return func(yield func(indexer.Glance) bool) {
 		for _, owner := range o.Owners() {
 			key := types.NamespacedName{Namespace: o.Key().Namespace, Name: owner.Name}

@@ -13,16 +13,18 @@ import (
 
 // Standby keeps the queue of a standby replica empty. Its informers run but its workers do not, so
 // the queue would otherwise grow without bound.
-type Standby struct{ tookOver atomic.Bool }
+type Standby struct{ isLeader atomic.Bool }
 
 // IsOver is a predicate that is true once this replica has taken over.
-func (s *Standby) IsOver(indexer.Change) bool { return s.tookOver.Load() }
+func (s *Standby) IsOver(indexer.Change) bool { return s.isLeader.Load() }
 
-// TakeOver enables the handlers and enqueues every cached run, completed runs at low priority. No
-// key is missed, because the cache is updated before the handlers run. Keys are cloned so that they
-// do not keep a compressed object's memory alive.
+// TakeOver enables the handlers and enqueues every cached run. Completed runs get low priority. No
+// key is missed, because the cache is updated before the handlers run.
+//
+// Keys are cloned because they point into the object's bytes, which compression would otherwise
+// free.
 func (s *Standby) TakeOver(active Active, q handler.Queue) {
-	s.tookOver.Store(true)
+	s.isLeader.Store(true)
 	for key := range active.runs.Keys() {
 		add := q.AddLow
 		if run, ok := active.runs.Glance(key); ok && active.Running(run) {

@@ -97,11 +97,11 @@ func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s Standby
-			s.tookOver.Store(name == "first list")
+			s.isLeader.Store(name == "first list")
 			store, runs := cacheOfRuns()
 			queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 			handle := handler.When(s.IsOver, Enqueue("taskruns", runs, queue))
-			takeIn(t, store, firstList(t, store, runs.succeeded, list.String()), handle)
+			takeIn(t, store, firstList(t, store, runs.succeededFacet, list.String()), handle)
 			takeOver(&s, runs, queue)
 			if n := queue.Len(); n != 102 {
 				t.Fatalf("%d keys of 102 are in the queue", n)

@@ -28,7 +28,7 @@ func Names() []string {
 // An Effect describes when a change to a setting takes effect.
 type Effect string
 
-// Existing runs and pods keep their settings, unless the effect is AtOnce.
+// A change does not affect existing runs and pods, unless its Effect is AtOnce.
 const (
 	AtOnce   Effect = "immediately"
 	NextRun  Effect = "for new runs"
@@ -54,15 +54,15 @@ func (k Key) Text() string { return k.value.String() }
 func (k Key) Type() string { return k.value.Type() }
 
 // Keys returns the supported settings, with their default values.
-func Keys() []Key { return new(Values).keys() }
+func Keys() []Key { return new(Values).bindKeys() }
 
-// keys resets v to the defaults and returns the settings bound to its fields.
-func (v *Values) keys() []Key {
+// bindKeys resets v to the defaults, and returns one Key per setting that writes to v's field.
+func (v *Values) bindKeys() []Key {
 	flags, defaults := FeatureFlags, ConfigDefaults
 	return append([]Key{
-		{flags, "enable-api-fields", NextRun, "alpha allows nested pipelines and breakpoints; stable rejects beta fields", choice(&v.APIFields, Beta, Alpha, Stable)},
-		{flags, "coschedule", NextRun, "which pods share a node: workspaces, pipelineruns, isolate-pipelinerun or disabled", choice(&v.Coschedule, coschedule.Workspaces, coschedule.PipelineRuns, coschedule.Isolate, coschedule.Disabled)},
-		{flags, "results-from", NextPod, "termination-message (4 KiB per step, 12 KiB per pod) or sidecar-logs", choice(&v.ResultsFrom, taskrun.ResultsFromMessages, taskrun.ResultsFromLogs)},
+		{flags, "enable-api-fields", NextRun, "alpha allows nested pipelines and breakpoints; stable rejects beta fields", caseInsensitiveChoice(&v.APIFields, Beta, Alpha, Stable)},
+		{flags, "coschedule", NextRun, "which pods share a node: workspaces, pipelineruns, isolate-pipelinerun or disabled", caseInsensitiveChoice(&v.Coschedule, coschedule.Workspaces, coschedule.PipelineRuns, coschedule.Isolate, coschedule.Disabled)},
+		{flags, "results-from", NextPod, "termination-message (4 KiB per step, 12 KiB per pod) or sidecar-logs", caseInsensitiveChoice(&v.ResultsFrom, taskrun.ResultsFromMessages, taskrun.ResultsFromLogs)},
 		{flags, "max-result-size", NextPod, "maximum bytes per result with sidecar-logs", option.Number(&v.MaxResultSize, 4096, 1, resultSizeLimit-1)},
 		{flags, "enable-termination-message-compression", NextPod, "compress termination messages that would exceed the limit", option.Boolean(&v.CompressMessages, false)},
 		{flags, "keep-pod-on-cancel", AtOnce, "stop the pod of a cancelled or timed-out run and keep its logs, instead of deleting it", option.Boolean(&v.KeepPodOnCancel, false)},
@@ -73,8 +73,8 @@ func (v *Values) keys() []Key {
 		{flags, "require-git-ssh-secret-known-hosts", NextPod, "fail runs with an SSH Secret that lacks known_hosts", option.Boolean(&v.RequireKnownHosts, false)},
 		{flags, "set-security-context", NextPod, "keep Millrace's containers non-root even in a root pod", option.Boolean(&v.SetSecurityContext, false)},
 		{flags, "set-security-context-read-only-root-filesystem", NextPod, "Millrace's containers are read-only with either value", option.Boolean(&v.ReadOnlyRoot, false)},
-		{flags, "enforce-nonfalsifiability", NextPod, "spire is unsupported and fails every TaskRun", choice(&v.Nonfalsifiability, "none", "spire")},
-		{flags, "trusted-resources-verification-no-match-policy", NextRun, "ignore, warn or fail if no VerificationPolicy matches", choice(&v.NoMatchPolicy, trust.NoMatchIgnore, trust.NoMatchWarn, trust.NoMatchFail)},
+		{flags, "enforce-nonfalsifiability", NextPod, "spire is unsupported and fails every TaskRun", caseInsensitiveChoice(&v.Nonfalsifiability, "none", "spire")},
+		{flags, "trusted-resources-verification-no-match-policy", NextRun, "ignore, warn or fail if no VerificationPolicy matches", caseInsensitiveChoice(&v.NoMatchPolicy, trust.NoMatchIgnore, trust.NoMatchWarn, trust.NoMatchFail)},
 		{flags, "disable-inline-spec", NextRun, "reject embedded specs in these kinds: taskrun, pipelinerun, pipeline", option.Of(&v.DisableInlineSpec, nil, "list", parseLowercaseList, formatList)},
 		{flags, "enable-artifacts", NextRun, "allow artifacts", option.Boolean(&v.Artifacts, false)},
 		{flags, "enable-provenance-in-status", NextRun, "record feature flags and the resolved source in status.provenance", option.Boolean(&v.ProvenanceInStatus, true)},
@@ -86,9 +86,9 @@ func (v *Values) keys() []Key {
 		{defaults, "default-service-account", NextPod, "ServiceAccount of runs that specify none; empty means default", option.Text(&v.DefaultServiceAccount, "")},
 		{defaults, "default-managed-by-label-value", NextPod, "value of the app.kubernetes.io/managed-by label", option.Text(&v.ManagedByLabel, "tekton-pipelines")},
 		{defaults, "default-max-matrix-combinations-count", NextTask, "maximum runs per matrix", option.Number(&v.MaxMatrix, 256, 1, math.MaxInt32)},
-		{defaults, "default-imagepullbackoff-timeout", AtOnce, "how long to wait after the first image pull failure; 0 fails immediately", durationDefaultZero(&v.ImagePullBackOffTimeout)},
-		{defaults, "default-create-container-error-timeout", AtOnce, "how long to wait after a container creation error; 0 fails immediately", durationDefaultZero(&v.CreateContainerErrorTimeout)},
-		{defaults, "default-maximum-resolution-timeout", AtOnce, "time limit for resolving one reference", duration(&v.ResolutionTimeout, time.Minute)},
+		{defaults, "default-imagepullbackoff-timeout", AtOnce, "how long to wait after the first image pull failure; 0 fails immediately", durationOptionDefaultZero(&v.ImagePullBackOffTimeout)},
+		{defaults, "default-create-container-error-timeout", AtOnce, "how long to wait after a container creation error; 0 fails immediately", durationOptionDefaultZero(&v.CreateContainerErrorTimeout)},
+		{defaults, "default-maximum-resolution-timeout", AtOnce, "time limit for resolving one reference", nonNegativeDuration(&v.ResolutionTimeout, time.Minute)},
 		{defaults, "default-resolver-type", Created, "resolver for references without a name or resolver", option.Text(&v.DefaultResolver, "")},
 		{defaults, "default-forbidden-env", NextPod, "comma-separated environment variables that pod templates must not set", option.Of(&v.ForbiddenEnv, nil, "list", parseList, formatList)},
 		{defaults, "default-pod-template", NextPod, "defaults for fields that a run's pod template omits", yamlOption(&v.PodTemplate)},
@@ -98,13 +98,15 @@ func (v *Values) keys() []Key {
 	}, v.observabilityKeys()...)
 }
 
-// resultSizeLimit is Tekton's exclusive upper bound for max-result-size, the size limit of an
-// object.
+// resultSizeLimit is the size limit of a Kubernetes object. As in Tekton, max-result-size must be
+// less.
 const resultSizeLimit = 1572864
 
-func durationDefaultZero(field *time.Duration) option.Value { return duration(field, 0) }
+func durationOptionDefaultZero(field *time.Duration) option.Value {
+	return nonNegativeDuration(field, 0)
+}
 
-func duration(field *time.Duration, defaultValue time.Duration) option.Value {
+func nonNegativeDuration(field *time.Duration, defaultValue time.Duration) option.Value {
 	return option.Of(field, defaultValue, "duration", func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {

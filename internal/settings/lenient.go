@@ -13,20 +13,20 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// caseInsensitive accepts any letter case, as Tekton does.
+// caseInsensitiveValue wraps an option so that it accepts any letter case, as Tekton does.
 
-type caseInsensitive struct{ option.Value }
+type caseInsensitiveValue struct{ option.Value }
 
-func (v caseInsensitive) Set(text string) error { return v.Value.Set(strings.ToLower(text)) }
+func (v caseInsensitiveValue) Set(text string) error { return v.Value.Set(strings.ToLower(text)) }
 
-// choice is option.Choice, ignoring case.
-func choice[T ~string](field *T, words ...T) option.Value {
-	return caseInsensitive{option.Choice(field, words...)}
+// caseInsensitiveChoice is like option.Choice, but ignores letter case.
+func caseInsensitiveChoice[T ~string](field *T, words ...T) option.Value {
+	return caseInsensitiveValue{option.Choice(field, words...)}
 }
 
 func parseLowercaseList(text string) ([]string, error) { return parseList(strings.ToLower(text)) }
 
-// errPartlyApplied is returned for a value that took effect as on Tekton, but not as written.
+// errPartlyApplied means that a YAML value was applied but part of it was ignored, as in Tekton.
 var errPartlyApplied = errors.New("the value is only partly applied")
 
 type yamlValue[T any] struct{ option.Value }
@@ -58,16 +58,17 @@ func yamlOption[T any](field *T) option.Value {
 	})}
 }
 
-// trim removes surrounding white space, but keeps the indentation of YAML.
-func trim(k Key, text string) string {
+// trimValue removes surrounding white space from a setting's value, but keeps YAML indentation.
+func trimValue(k Key, text string) string {
 	if k.Type() == "YAML" {
 		return strings.TrimRight(text, " \t\r\n")
 	}
 	return strings.TrimSpace(text)
 }
 
-// tektonStartsWith reports whether Tekton loads an unusable value, such as a negative limit.
-func tektonStartsWith(k Key, text string) bool {
+// acceptedByTekton reports whether Tekton would start with a value that Millrace rejects, such as a
+// negative limit.
+func acceptedByTekton(k Key, text string) bool {
 	switch k.Type() {
 	case "integer", "minutes":
 		n, err := strconv.Atoi(text)
@@ -76,7 +77,7 @@ func tektonStartsWith(k Key, text string) bool {
 		_, err := time.ParseDuration(text)
 		return err == nil
 	default:
-		// Tekton parses the first only for a run, and defaults the second.
+		// Tekton does not validate these two settings at startup.
 		return k.Name == "default-task-run-workspace-binding" || k.Name == "enable-informer-cache-transforms"
 	}
 }

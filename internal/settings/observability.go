@@ -34,43 +34,43 @@ type Events struct {
 // Sink returns the URL that receives CloudEvents, or "" if they are disabled.
 func (e Events) Sink() string { return cmp.Or(e.sink, e.defaultSink) }
 
-// observabilityKeys returns the settings that cannot affect the outcome of a run.
-// An invalid value in one of them never delays startup.
+// observabilityKeys returns the settings for metrics and CloudEvents. They cannot affect a run's
+// result, so an invalid value never delays startup.
 func (v *Values) observabilityKeys() []Key {
 	m, e := &v.Metrics, &v.Events
 	return []Key{
 		{FeatureFlags, "send-cloudevents-for-runs", AtOnce, "send CloudEvents for CustomRuns", option.Boolean(&e.CustomRuns, true)},
-		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sinkURL(&e.defaultSink)},
+		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sinkURLOption(&e.defaultSink)},
 
-		{ConfigObservability, "metrics.taskrun.level", AtOnce, "most specific label: namespace, task or taskrun", choice(&m.TaskRunLevel, "task", "taskrun", "namespace")},
-		{ConfigObservability, "metrics.pipelinerun.level", AtOnce, "most specific label: namespace, pipeline or pipelinerun", choice(&m.PipelineRunLevel, "pipeline", "pipelinerun", "namespace")},
-		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "the same for running PipelineRuns, or cluster", choice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
-		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "histogram or lastvalue", choice(&m.TaskRunDuration, "histogram", "lastvalue")},
-		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "histogram or lastvalue", choice(&m.PipelineRunDuration, "histogram", "lastvalue")},
-		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", unlessFalse(&m.Reason)},
-		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", unlessFalse(&m.ThrottleNamespace)},
+		{ConfigObservability, "metrics.taskrun.level", AtOnce, "most specific label: namespace, task or taskrun", caseInsensitiveChoice(&m.TaskRunLevel, "task", "taskrun", "namespace")},
+		{ConfigObservability, "metrics.pipelinerun.level", AtOnce, "most specific label: namespace, pipeline or pipelinerun", caseInsensitiveChoice(&m.PipelineRunLevel, "pipeline", "pipelinerun", "namespace")},
+		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "the same for running PipelineRuns, or cluster", caseInsensitiveChoice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
+		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.TaskRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.PipelineRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", trueUnlessFalse(&m.Reason)},
+		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", trueUnlessFalse(&m.ThrottleNamespace)},
 		{ConfigObservability, "metrics.max-series", AtOnce, "label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
 
-		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sinkURL(&e.sink)},
-		{ConfigEvents, "formats", AtOnce, "must be tektonv1", choice(&e.format, "tektonv1")},
+		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sinkURLOption(&e.sink)},
+		{ConfigEvents, "formats", AtOnce, "must be tektonv1", caseInsensitiveChoice(&e.format, "tektonv1")},
 	}
 }
 
-// initialValues treats the default of each observability key as its last valid value.
-func initialValues() lastValidValues {
+// initialLastValid makes the observability settings fall back to their defaults from the start.
+func initialLastValid() lastValidValues {
 	initial := lastValidValues{}
 	for _, k := range new(Values).observabilityKeys() {
-		initial[keyID{k.ConfigMap, k.Name}] = ""
+		initial[settingID{k.ConfigMap, k.Name}] = ""
 	}
 	return initial
 }
 
-// unlessFalse is a boolean as Tekton's metrics read it: any text but "false" is true.
-func unlessFalse(field *bool) option.Value {
+// trueUnlessFalse binds a boolean for which any text but "false" is true, as in Tekton's metrics.
+func trueUnlessFalse(field *bool) option.Value {
 	return option.Of(field, false, "boolean", func(text string) (bool, error) { return text != "false", nil }, strconv.FormatBool)
 }
 
-func sinkURL(field *string) option.Value {
+func sinkURLOption(field *string) option.Value {
 	return option.Of(field, "", "URL", func(text string) (string, error) {
 		if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 			return "", errors.New("want a URL that starts with http:// or https://")

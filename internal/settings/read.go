@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A Fault is the reason why a ConfigMap key has no effect.
+// A Fault is the kind of problem that a ConfigMap key has: invalid, unsupported or unknown.
 type Fault string
 
 // Values of Fault.
@@ -35,15 +35,16 @@ type configMap struct {
 	data map[string]string
 }
 
-// lastValidValues holds the last valid text of each key that has had one. Empty means the default.
-type lastValidValues map[keyID]string
+// lastValidValues maps each setting to its most recent valid text. An empty string means the
+// default. A setting that has never been valid has no entry.
+type lastValidValues map[settingID]string
 
-type keyID struct{ configMap, key string }
+type settingID struct{ configMap, key string }
 
 type parseResult struct {
-	values     *Values
-	texts      []string // the effective values, in the order of Keys
-	complaints []Complaint
+	values          *Values
+	effectiveValues []string // the effective values, in the order of Keys
+	complaints      []Complaint
 }
 
 // parseConfigMaps parses all keys, falling back to lastValid for an invalid value. It records valid
@@ -52,26 +53,26 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 	v := new(Values)
 	r := parseResult{values: v}
 	var complaints []Complaint
-	supported := map[keyID]bool{}
-	for _, k := range v.keys() {
-		id := keyID{k.ConfigMap, k.Name}
+	supported := map[settingID]bool{}
+	for _, k := range v.bindKeys() {
+		id := settingID{k.ConfigMap, k.Name}
 		supported[id] = true
 		cm, loaded := configMaps[k.ConfigMap]
-		text := trim(k, cm.data[k.Name])
+		text := trimValue(k, cm.data[k.Name])
 		if err := setUnlessEmpty(k, text); err != nil {
-			lastValid.tolerate(k, text, err)
+			lastValid.fallBackLikeTekton(k, text, err)
 			previous, hasValid := lastValid[id]
-			_ = setUnlessEmpty(k, previous) // it parsed successfully before
+			_ = setUnlessEmpty(k, previous) // cannot fail: this text has been parsed before
 			complaints = append(complaints, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: cm.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !hasValid})
 		} else if loaded {
 			lastValid[id] = text
 		}
-		r.texts = append(r.texts, k.Text())
+		r.effectiveValues = append(r.effectiveValues, k.Text())
 	}
 	for name, cm := range configMaps {
 		for key, value := range cm.data {
 			value = strings.TrimSpace(value)
-			if supported[keyID{name, key}] || value == "" || strings.HasPrefix(key, "_") { // _example is documentation
+			if supported[settingID{name, key}] || value == "" || strings.HasPrefix(key, "_") { // keys such as _example are documentation
 				continue
 			}
 			if fault, warn := classifyIgnoredKey(name, key, value); warn {
@@ -86,17 +87,18 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 	return r
 }
 
-// tolerate gives a key a last valid value if Tekton would start with its rejected text.
-func (lastValid lastValidValues) tolerate(k Key, text string, err error) {
-	id := keyID{k.ConfigMap, k.Name}
+// fallBackLikeTekton keeps an invalid value from blocking startup if Tekton would accept it. It
+// records the partly applied text, or else the default, as the last valid value.
+func (lastValid lastValidValues) fallBackLikeTekton(k Key, text string, err error) {
+	id := settingID{k.ConfigMap, k.Name}
 	if errors.Is(err, errPartlyApplied) {
 		lastValid[id] = text
-	} else if _, hasValid := lastValid[id]; !hasValid && tektonStartsWith(k, text) {
+	} else if _, hasValid := lastValid[id]; !hasValid && acceptedByTekton(k, text) {
 		lastValid[id] = ""
 	}
 }
 
-// setUnlessEmpty keeps the default if text is empty.
+// setUnlessEmpty parses text into the setting. Empty text leaves the default in place.
 func setUnlessEmpty(k Key, text string) error {
 	if text == "" {
 		return nil

@@ -47,7 +47,7 @@ type Settings struct {
 
 // New returns Settings with the default values.
 func New(trace Trace) *Settings {
-	s := &Settings{trace: trace, allValid: make(chan struct{}), configMaps: map[string]configMap{}, lastValid: initialValues()}
+	s := &Settings{trace: trace, allValid: make(chan struct{}), configMaps: map[string]configMap{}, lastValid: initialLastValid()}
 	s.parsed = parseConfigMaps(nil, lastValidValues{})
 	s.current.Store(s.parsed.values)
 	return s
@@ -63,7 +63,7 @@ func (s *Settings) Good() <-chan struct{} { return s.allValid }
 func (s *Settings) InForce() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.parsed.texts)
+	return slices.Clone(s.parsed.effectiveValues)
 }
 
 // Complaints returns the current problems.
@@ -73,24 +73,24 @@ func (s *Settings) Complaints() []Complaint {
 	return slices.Clone(s.parsed.complaints)
 }
 
-// Take applies a ConfigMap's data. The first call for a name does not call Trace.Changed.
+// Take applies a ConfigMap's data. The initial load of a ConfigMap does not call Trace.Changed.
 func (s *Settings) Take(name string, uid types.UID, data map[string]string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.applyLocked(name, configMap{uid, maps.Clone(data)})
+	s.applyConfigMapLocked(name, configMap{uid, maps.Clone(data)})
 }
 
-// Gone applies a ConfigMap's deletion, or its initial absence if uid is empty. It does nothing if
-// the ConfigMap has been recreated with another UID.
+// Gone resets a deleted ConfigMap's settings to their defaults. Pass an empty uid if it did not
+// exist at startup. Gone does nothing if the ConfigMap has been recreated with another UID.
 func (s *Settings) Gone(name string, uid types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.configMaps[name].uid == uid {
-		s.applyLocked(name, configMap{})
+		s.applyConfigMapLocked(name, configMap{})
 	}
 }
 
-func (s *Settings) applyLocked(name string, cm configMap) {
+func (s *Settings) applyConfigMapLocked(name string, cm configMap) {
 	_, wasLoaded := s.configMaps[name]
 	s.configMaps[name] = cm
 	before := s.parsed
@@ -99,8 +99,8 @@ func (s *Settings) applyLocked(name string, cm configMap) {
 	if wasLoaded {
 		s.reportChanges(before)
 	}
-	reportDifference(before.complaints, s.parsed.complaints, s.trace.Righted)
-	reportDifference(s.parsed.complaints, before.complaints, s.trace.Complains)
+	reportComplaintsExcept(before.complaints, s.parsed.complaints, s.trace.Righted)
+	reportComplaintsExcept(s.parsed.complaints, before.complaints, s.trace.Complains)
 	s.signalAllValidLocked()
 }
 
@@ -116,14 +116,14 @@ func (s *Settings) signalAllValidLocked() {
 
 func (s *Settings) reportChanges(before parseResult) {
 	for i, k := range Keys() {
-		if from, to := before.texts[i], s.parsed.texts[i]; from != to && s.trace.Changed != nil {
+		if from, to := before.effectiveValues[i], s.parsed.effectiveValues[i]; from != to && s.trace.Changed != nil {
 			s.trace.Changed(Change{k, from, to})
 		}
 	}
 }
 
-// reportDifference calls report for each complaint that is not in except.
-func reportDifference(complaints, except []Complaint, report func(Complaint)) {
+// reportComplaintsExcept calls report for each complaint that is not in except.
+func reportComplaintsExcept(complaints, except []Complaint, report func(Complaint)) {
 	for _, c := range complaints {
 		if report != nil && !slices.Contains(except, c) {
 			report(c)

@@ -10,7 +10,7 @@ func unsupportedKeys() map[string]map[string][]string {
 			"enable-concise-resolver-syntax":  {"false"},
 			"enable-step-actions":             {"true"},
 			"enable-tekton-oci-bundles":       nil, // Tekton ignores it too
-			"enable-wait-exponential-backoff": nil, // Millrace does not poll
+			"enable-wait-exponential-backoff": nil, // Millrace does not poll, so any value is harmless
 		},
 		ConfigObservability: {
 			"metrics-protocol": {"prometheus"}, "metrics.backend-destination": {"prometheus"}, "metrics-endpoint": {}, "metrics-export-interval": nil,
@@ -18,13 +18,14 @@ func unsupportedKeys() map[string]map[string][]string {
 			"runtime-profiling": {"disabled"}, "runtime-export-interval": nil,
 		},
 		ConfigDefaults: {
-			"default-sidecar-log-polling-interval": nil, // Millrace does not poll
+			"default-sidecar-log-polling-interval": nil, // Millrace does not poll, so any value is harmless
 			"default-step-ref-concurrency-limit":   nil, // internal/resolver has its own limits
 		},
 	}
 }
 
-// classifyIgnoredKey returns the Fault for an ignored key, or false if it needs no warning.
+// classifyIgnoredKey reports whether an ignored key is unknown or unsupported. It returns false if
+// the key needs no warning.
 func classifyIgnoredKey(configMap, key, value string) (Fault, bool) {
 	accepted, known := unsupportedKeys()[configMap][key]
 	switch {

@@ -125,8 +125,8 @@ func (v *Values) Transform() transform.Func {
 	return transform.Chain()
 }
 
-// provenance returns the feature flags for a run's status under Tekton's keys, or
-// nil if that is disabled. As in Tekton, flags that are off are omitted.
+// provenance returns the feature flags to record in a run's status.provenance, or nil if that is
+// disabled. As in Tekton, flags that are off are omitted.
 func (v *Values) provenance() *crds.Provenance {
 	if !v.ProvenanceInStatus {
 		return nil

@@ -30,17 +30,17 @@ type Value interface {
 	Words() []string
 }
 
-type boundValue[T any] struct {
-	field    *T
-	kind     string
-	parse    func(string) (T, error)
-	format   func(T) string
-	fromJSON func(any) (string, bool)
-	toJSON   func(T) any
-	words    []string
+type fieldValue[T any] struct {
+	field         *T
+	typeName      string
+	parse         func(string) (T, error)
+	format        func(T) string
+	fromJSON      func(any) (string, bool)
+	toJSON        func(T) any
+	allowedValues []string
 }
 
-func (v boundValue[T]) Set(text string) error {
+func (v fieldValue[T]) Set(text string) error {
 	parsed, err := v.parse(text)
 	if err == nil {
 		*v.field = parsed
@@ -48,31 +48,31 @@ func (v boundValue[T]) Set(text string) error {
 	return err
 }
 
-func (v boundValue[T]) String() string { return v.format(*v.field) }
+func (v fieldValue[T]) String() string { return v.format(*v.field) }
 
-func (v boundValue[T]) Shown() string { return v.String() }
+func (v fieldValue[T]) Shown() string { return v.String() }
 
-func (v boundValue[T]) Type() string { return v.kind }
+func (v fieldValue[T]) Type() string { return v.typeName }
 
-func (v boundValue[T]) JSON() any { return v.toJSON(*v.field) }
+func (v fieldValue[T]) JSON() any { return v.toJSON(*v.field) }
 
-func (v boundValue[T]) Words() []string { return v.words }
+func (v fieldValue[T]) Words() []string { return v.allowedValues }
 
-func (v boundValue[T]) FromJSON(decoded any) (string, error) {
+func (v fieldValue[T]) FromJSON(decoded any) (string, error) {
 	if text, ok := v.fromJSON(decoded); ok {
 		return text, nil
 	}
-	if v.kind == "duration" {
+	if v.typeName == "duration" {
 		return "", fmt.Errorf("is %v: want a duration with a unit, such as 90s", decoded)
 	}
-	return "", fmt.Errorf("is %v: want %s%s", decoded, withArticle(v.kind), v.quotingFix(decoded))
+	return "", fmt.Errorf("is %v: want %s%s", decoded, withIndefiniteArticle(v.typeName), v.quotingHint(decoded))
 }
 
-// quotingFix returns the fix for a value that has the wrong type only because of quotes.
-func (v boundValue[T]) quotingFix(decoded any) string {
+// quotingHint returns advice to add or remove quotes, if that would give a value the right type.
+func (v fieldValue[T]) quotingHint(decoded any) string {
 	switch decoded := decoded.(type) {
 	case string:
-		if _, err := v.parse(decoded); err == nil && (v.kind == "integer" || v.kind == "boolean") {
+		if _, err := v.parse(decoded); err == nil && (v.typeName == "integer" || v.typeName == "boolean") {
 			return "; remove the quotes"
 		}
 	case bool, json.Number:
@@ -83,7 +83,7 @@ func (v boundValue[T]) quotingFix(decoded any) string {
 	return ""
 }
 
-func withArticle(kind string) string {
+func withIndefiniteArticle(kind string) string {
 	if strings.IndexByte("aeiou", kind[0]) >= 0 {
 		return "an " + kind
 	}
@@ -92,7 +92,7 @@ func withArticle(kind string) string {
 
 // newStringValue returns a Value that is encoded as a JSON string.
 func newStringValue[T any](field *T, kind string, parse func(string) (T, error), format func(T) string, words ...string) Value {
-	return boundValue[T]{field, kind, parse, format,
+	return fieldValue[T]{field, kind, parse, format,
 		func(decoded any) (text string, ok bool) { text, ok = decoded.(string); return text, ok },
 		func(t T) any { return format(t) },
 		words,
@@ -101,35 +101,35 @@ func newStringValue[T any](field *T, kind string, parse func(string) (T, error),
 
 func identity(text string) string { return text }
 
-// Text binds a string.
+// Text returns a Value for a string field.
 func Text(field *string, defaultValue string) Value {
 	*field = defaultValue
 	return newStringValue(field, "string", func(text string) (string, error) { return text, nil }, identity)
 }
 
-type secret struct{ Value }
+type secretValue struct{ Value }
 
-func (s secret) Shown() string {
+func (s secretValue) Shown() string {
 	if s.String() == "" {
 		return ""
 	}
 	return "(secret)"
 }
 
-func (s secret) JSON() any { return s.Shown() }
+func (s secretValue) JSON() any { return s.Shown() }
 
-// FromJSON omits the rejected value from the error.
-func (s secret) FromJSON(decoded any) (string, error) {
+// FromJSON converts a JSON value to text. Its error omits the value, which is secret.
+func (s secretValue) FromJSON(decoded any) (string, error) {
 	text, err := s.Value.FromJSON(decoded)
 	if err != nil {
-		err = errors.New("is secret, and not shown: want " + withArticle(s.Type()))
+		err = errors.New("is secret, and not shown: want " + withIndefiniteArticle(s.Type()))
 	}
 	return text, err
 }
 
 // Secret binds a string that is redacted in Shown, JSON and errors.
 func Secret(field *string) Value {
-	return secret{Text(field, "")}
+	return secretValue{Text(field, "")}
 }
 
 // Duration binds a duration in the format of time.ParseDuration.
@@ -144,15 +144,15 @@ func Duration(field *time.Duration, defaultValue time.Duration) Value {
 	}
 	fromJSON := func(decoded any) (string, bool) {
 		if decoded == json.Number("0") {
-			return "0", true // the only duration that needs no unit
+			return "0", true // 0 is the only duration that needs no unit
 		}
 		text, ok := decoded.(string)
 		return text, ok
 	}
-	return boundValue[time.Duration]{field, "duration", parse, time.Duration.String, fromJSON, func(d time.Duration) any { return d.String() }, nil}
+	return fieldValue[time.Duration]{field, "duration", parse, time.Duration.String, fromJSON, func(d time.Duration) any { return d.String() }, nil}
 }
 
-// Choice binds one of the given words. The first is the default.
+// Choice returns a Value that accepts only the given words. The first word is the default.
 func Choice[T ~string](field *T, words ...T) Value {
 	*field = words[0]
 	names := make([]string, len(words))
@@ -168,7 +168,7 @@ func Choice[T ~string](field *T, words ...T) Value {
 	return newStringValue(field, "word", parse, func(t T) string { return string(t) }, names...)
 }
 
-// Of binds a value with custom parse and format functions. It is a string in JSON.
+// Of returns a Value with custom parse and format functions. It is a string in JSON.
 func Of[T any](field *T, defaultValue T, kind string, parse func(string) (T, error), format func(T) string) Value {
 	*field = defaultValue
 	return newStringValue(field, kind, parse, format)
@@ -184,7 +184,7 @@ func Number(field *int, defaultValue, minimum, maximum int) Value {
 		}
 		return n, nil
 	}
-	return boundValue[int]{field, "integer", parse, strconv.Itoa,
+	return fieldValue[int]{field, "integer", parse, strconv.Itoa,
 		func(decoded any) (string, bool) { n, ok := decoded.(json.Number); return n.String(), ok },
 		func(n int) any { return n },
 		nil,
@@ -201,7 +201,7 @@ func Boolean(field *bool, defaultValue bool) Value {
 		}
 		return b, nil
 	}
-	return boundValue[bool]{field, "boolean", parse, strconv.FormatBool,
+	return fieldValue[bool]{field, "boolean", parse, strconv.FormatBool,
 		func(decoded any) (string, bool) { b, ok := decoded.(bool); return strconv.FormatBool(b), ok },
 		func(b bool) any { return b },
 		[]string{"true", "false"},
@@ -219,7 +219,7 @@ func List(field *[]string, defaultValue ...string) Value {
 		}
 		return words, nil
 	}
-	return boundValue[[]string]{field, "list of strings", parse, func(words []string) string { return strings.Join(words, ",") },
+	return fieldValue[[]string]{field, "list of strings", parse, func(words []string) string { return strings.Join(words, ",") },
 		joinJSONList, func(words []string) any { return append([]string{}, words...) },
 		nil,
 	}

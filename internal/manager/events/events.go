@@ -26,11 +26,11 @@ import (
 )
 
 const (
-	component = "millrace"
+	sourceComponent = "millrace"
 
-	finalCapacity    = 10_000
-	finalSenders     = 4
-	progressCapacity = 200
+	resultQueueCapacity   = 10_000
+	resultSenderCount     = 4
+	progressQueueCapacity = 200
 
 	maxAttempts  = 12
 	retryDelay   = 10 * time.Second
@@ -39,18 +39,18 @@ const (
 
 // A Recorder queues events and sends them in the background.
 type Recorder struct {
-	core       rest.Interface
-	count      func(priority, result string)
+	coreClient rest.Interface
+	countEvent func(priority, result string)
 	correlator *record.EventCorrelator
 
-	final, progress queue
+	resultQueue, progressQueue eventQueue
 
 	closing chan struct{}
 	cancel  context.CancelFunc
 	senders sync.WaitGroup
 }
 
-type queue struct {
+type eventQueue struct {
 	priority string
 	events   chan *corev1.Event
 }
@@ -60,32 +60,32 @@ type queue struct {
 func Start(core rest.Interface, count func(priority, result string)) *Recorder {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &Recorder{
-		core: core, count: count, cancel: cancel, closing: make(chan struct{}),
-		final:    queue{"final", make(chan *corev1.Event, finalCapacity)},
-		progress: queue{"progress", make(chan *corev1.Event, progressCapacity)},
-		// The default rate limit ignores the reason, so a long PipelineRun would spend it
-		// on Running events and lose Succeeded.
+		coreClient: core, countEvent: count, cancel: cancel, closing: make(chan struct{}),
+		resultQueue:   eventQueue{"final", make(chan *corev1.Event, resultQueueCapacity)},
+		progressQueue: eventQueue{"progress", make(chan *corev1.Event, progressQueueCapacity)},
+		// Rate-limit by object and reason. client-go's default ignores the reason, so a long
+		// PipelineRun would use up its limit on Running events and lose the Succeeded event.
 		correlator: record.NewEventCorrelatorWithOptions(record.CorrelatorOptions{SpamKeyFunc: func(e *corev1.Event) string {
 			return string(e.InvolvedObject.UID) + e.Reason
 		}}),
 	}
-	for range finalSenders {
-		r.senders.Go(func() { r.run(ctx, r.final) })
+	for range resultSenderCount {
+		r.senders.Go(func() { r.runSender(ctx, r.resultQueue) })
 	}
-	r.senders.Go(func() { r.run(ctx, r.progress) })
+	r.senders.Go(func() { r.runSender(ctx, r.progressQueue) })
 	return r
 }
 
 // Event queues an event, or drops it if its queue is full.
 func (r *Recorder) Event(object runtime.Object, eventType, reason, message string) {
-	q := r.progress
+	q := r.progressQueue
 	if eventType == corev1.EventTypeWarning || reason == "Succeeded" {
-		q = r.final
+		q = r.resultQueue
 	}
 	ref, err := reference.GetReference(scheme.Scheme, object)
 	if err != nil {
 		klog.Background().Error(err, "Dropped an event for an unknown kind of object", "reason", reason)
-		r.count(q.priority, "error")
+		r.countEvent(q.priority, "error")
 		return
 	}
 	now := metav1.Now()
@@ -94,10 +94,10 @@ func (r *Recorder) Event(object runtime.Object, eventType, reason, message strin
 		ObjectMeta:     metav1.ObjectMeta{Namespace: ref.Namespace, Name: util.GenerateEventName(ref.Name, now.UnixNano())},
 		InvolvedObject: *ref, Type: eventType, Reason: reason, Message: message,
 		FirstTimestamp: now, LastTimestamp: now, Count: 1,
-		Source: corev1.EventSource{Component: component}, ReportingController: component,
+		Source: corev1.EventSource{Component: sourceComponent}, ReportingController: sourceComponent,
 	}:
 	default:
-		r.count(q.priority, "queue_full")
+		r.countEvent(q.priority, "queue_full")
 	}
 }
 
@@ -109,11 +109,11 @@ func (r *Recorder) Close() {
 	r.senders.Wait()
 }
 
-func (r *Recorder) run(ctx context.Context, q queue) {
+func (r *Recorder) runSender(ctx context.Context, q eventQueue) {
 	for ctx.Err() == nil {
 		select {
 		case event := <-q.events:
-			r.count(q.priority, r.send(ctx, event))
+			r.countEvent(q.priority, r.sendWithRetry(ctx, event))
 		case <-r.closing:
 			if len(q.events) == 0 {
 				return
@@ -122,7 +122,7 @@ func (r *Recorder) run(ctx context.Context, q queue) {
 	}
 }
 
-func (r *Recorder) send(ctx context.Context, event *corev1.Event) (result string) {
+func (r *Recorder) sendWithRetry(ctx context.Context, event *corev1.Event) (result string) {
 	correlated, err := r.correlator.EventCorrelate(event)
 	if err != nil {
 		return "error"
@@ -131,7 +131,7 @@ func (r *Recorder) send(ctx context.Context, event *corev1.Event) (result string
 		return "rate_limited"
 	}
 	for attempt := 1; ; attempt++ {
-		err := r.write(ctx, correlated)
+		err := r.patchOrCreate(ctx, correlated)
 		if err == nil || apierrors.IsAlreadyExists(err) {
 			return "sent"
 		}
@@ -147,14 +147,15 @@ func (r *Recorder) send(ctx context.Context, event *corev1.Event) (result string
 	}
 }
 
-// write raises the count of a repeated event. It creates an event that is new or has expired.
-func (r *Recorder) write(ctx context.Context, c *record.EventCorrelateResult) error {
+// patchOrCreate increments the count of a repeated event, or creates it if it is new or has
+// expired.
+func (r *Recorder) patchOrCreate(ctx context.Context, c *record.EventCorrelateResult) error {
 	if c.Event.Count > 1 {
-		err := r.core.Patch(types.StrategicMergePatchType).Namespace(c.Event.Namespace).Resource("events").
+		err := r.coreClient.Patch(types.StrategicMergePatchType).Namespace(c.Event.Namespace).Resource("events").
 			Name(c.Event.Name).Body(c.Patch).Do(ctx).Error()
 		if !apierrors.IsNotFound(err) {
 			return err
 		}
 	}
-	return r.core.Post().Namespace(c.Event.Namespace).Resource("events").Body(c.Event).Do(ctx).Error()
+	return r.coreClient.Post().Namespace(c.Event.Namespace).Resource("events").Body(c.Event).Do(ctx).Error()
 }

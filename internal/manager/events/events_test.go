@@ -74,7 +74,7 @@ func TestAFloodDropsOnlyProgressEvents(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		r.Close()
-		want := map[string]int{"final sent": 1000, "progress sent": progressCapacity + 1, "progress queue_full": 999 - progressCapacity}
+		want := map[string]int{"final sent": 1000, "progress sent": progressQueueCapacity + 1, "progress queue_full": 999 - progressQueueCapacity}
 		if diff := cmp.Diff(want, s.counts); diff != "" {
 			t.Error(diff)
 		}

@@ -14,17 +14,17 @@ import (
 	"millrace/wire"
 )
 
-// A notification is a queued event. It shares the run's bytes with the cache.
-type notification struct {
+// A queuedEvent is a CloudEvent that waits to be sent. It shares the run's bytes with the cache.
+type queuedEvent struct {
 	kind, state string
 	run         *wire.Object
 }
 
-func (n notification) eventType() string {
+func (n queuedEvent) eventType() string {
 	return "dev.tekton.event." + strings.ToLower(n.kind) + "." + n.state + ".v1"
 }
 
-func (n notification) reference() *corev1.ObjectReference {
+func (n queuedEvent) runReference() *corev1.ObjectReference {
 	ref := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: n.kind, Namespace: n.run.Key().Namespace, Name: n.run.Key().Name, UID: n.run.UID()}
 	if n.kind == crds.KindCustomRun {
 		ref.APIVersion = crds.APIVersionCustomRuns
@@ -32,8 +32,8 @@ func (n notification) reference() *corev1.ObjectReference {
 	return ref
 }
 
-// event builds an event in the format tektonv1, whose payload is the run as v1beta1.
-func (n notification) event() (*event.Event, error) {
+// toCloudEvent builds the event in the format tektonv1, whose payload is the run as v1beta1.
+func (n queuedEvent) toCloudEvent() (*event.Event, error) {
 	run, err := wire.Decode[map[string]any](n.run)
 	if err == nil && n.kind != crds.KindCustomRun {
 		run, err = conversion.Convert(run, conversion.V1Beta1)
@@ -41,12 +41,12 @@ func (n notification) event() (*event.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Two replicas can send the same event around a failover. Both derive the same ID.
+	// The ID is deterministic, because two replicas can send the same event during a failover.
 	identity := string(n.run.UID()) + "/" + n.state
-	if n.state == unknown {
+	if n.state == stateUnknown {
 		identity += "/" + n.run.ResourceVersion()
 	}
-	e, ref := event.New(), n.reference()
+	e, ref := event.New(), n.runReference()
 	e.SetID(uuid.NewSHA1(uuid.Nil, []byte(identity)).String())
 	e.SetType(n.eventType())
 	e.SetSource(path.Join("/apis", ref.APIVersion, "namespaces", ref.Namespace, ref.Kind, ref.Name))

@@ -13,60 +13,60 @@ import (
 
 // These run states appear in CloudEvent types.
 const (
-	queued     = "queued"
-	started    = "started"
-	running    = "running"
-	unknown    = "unknown"
-	successful = "successful"
-	failed     = "failed"
+	stateQueued     = "queued"
+	stateStarted    = "started"
+	stateRunning    = "running"
+	stateUnknown    = "unknown"
+	stateSuccessful = "successful"
+	stateFailed     = "failed"
 )
 
 // Handler returns an informer handler for one kind of run. It never blocks. The caller
 // must pass it events only while this replica owns the runs.
 func (s *Sender) Handler(kind string) func(indexer.Change) {
-	reached := map[types.UID][]string{} // states of unfinished runs that need no further event
+	reportedStates := map[types.UID][]string{} // for each unfinished run, the states already reported
 	return func(c indexer.Change) {
 		uid := c.Object().UID()
 		if s.cfg.Sink(kind) == "" || c.New == nil {
-			delete(reached, uid)
+			delete(reportedStates, uid)
 			return
 		}
 		if c.Initial || c.Resync {
 			return
 		}
-		now := summarize(c.New)
+		now := summarizeRun(c.New)
 		if !slices.Contains(s.cfg.ManagedBy, now.managedBy) {
 			return
 		}
-		var before summary
-		seen := reached[uid]
+		var before runSummary
+		seen := reportedStates[uid]
 		if c.Old != nil {
-			if before = summarize(c.Old); seen == nil {
-				seen = before.states(kind)
+			if before = summarizeRun(c.Old); seen == nil {
+				seen = before.reachedStates(kind)
 			}
 		}
-		for _, state := range now.states(kind) {
+		for _, state := range now.reachedStates(kind) {
 			if !slices.Contains(seen, state) {
 				seen = append(seen, state)
-			} else if state != unknown || now == before {
-				continue // as in Tekton, only "unknown" repeats, when the condition changes
+			} else if state != stateUnknown || now == before {
+				continue // as in Tekton, a state is sent once, but "unknown" is resent when the condition changes
 			}
-			s.enqueue(notification{kind, state, c.New})
+			s.enqueue(queuedEvent{kind, state, c.New})
 		}
-		if reached[uid] = seen; now.status == "True" || now.status == "False" {
-			delete(reached, uid)
+		if reportedStates[uid] = seen; now.status == "True" || now.status == "False" {
+			delete(reportedStates, uid)
 		}
 	}
 }
 
-// A summary is the part of a run that determines its events.
-type summary struct {
+// A runSummary holds the fields of a run that determine its CloudEvents.
+type runSummary struct {
 	managedBy, status, reason, message string
 	hasStarted                         bool
 }
 
-// summarize returns the zero value for a run that cannot be decoded.
-func summarize(o *wire.Object) summary {
+// summarizeRun decodes a run's summary. It returns the zero value if decoding fails.
+func summarizeRun(o *wire.Object) runSummary {
 	run, err := wire.Decode[struct {
 		Spec struct {
 			ManagedBy string `json:"managedBy"`
@@ -77,9 +77,9 @@ func summarize(o *wire.Object) summary {
 		} `json:"status"`
 	}](o)
 	if err != nil {
-		return summary{}
+		return runSummary{}
 	}
-	s := summary{managedBy: cmp.Or(run.Spec.ManagedBy, crds.ManagedBy), hasStarted: run.Status.StartTime != ""}
+	s := runSummary{managedBy: cmp.Or(run.Spec.ManagedBy, crds.ManagedBy), hasStarted: run.Status.StartTime != ""}
 	for _, c := range run.Status.Conditions {
 		if c.Type == "Succeeded" {
 			s.status, s.reason, s.message = string(c.Status), c.Reason, c.Message
@@ -88,30 +88,30 @@ func summarize(o *wire.Object) summary {
 	return s
 }
 
-// states returns the current state, preceded by "started" if the run has a start time.
-// The reason Started itself may be overwritten before a handler sees it.
-func (s summary) states(kind string) []string {
+// reachedStates returns the run's current state, preceded by "started" if it has a start time. It
+// uses the start time because the reason Started may be overwritten before a handler sees it.
+func (s runSummary) reachedStates(kind string) []string {
 	if s.hasStarted {
-		return []string{started, s.state(kind)}
+		return []string{stateStarted, s.currentState(kind)}
 	}
-	return []string{s.state(kind)}
+	return []string{s.currentState(kind)}
 }
 
-func (s summary) state(kind string) string {
+func (s runSummary) currentState(kind string) string {
 	switch custom := kind == crds.KindCustomRun; {
 	case s.status == "True":
-		return successful
+		return stateSuccessful
 	case s.status == "False":
-		return failed
+		return stateFailed
 	case s.status == "" && custom:
-		return started
+		return stateStarted
 	case s.status == "":
-		return queued
+		return stateQueued
 	case custom || s.reason == "Running":
-		return running
+		return stateRunning
 	case s.reason == "Started":
-		return started
+		return stateStarted
 	default:
-		return unknown
+		return stateUnknown
 	}
 }

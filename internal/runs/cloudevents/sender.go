@@ -28,20 +28,21 @@ import (
 )
 
 const (
-	workers     = 16
-	queueLength = 256      // per worker
-	queueBytes  = 32 << 20 // shared by all workers
+	workers        = 16
+	queueLength    = 256      // events per worker
+	maxQueuedBytes = 32 << 20 // total for all workers
 
-	// Tekton's retries. Their delays add up to 20 s.
-	retries, retryPeriod = 10, 10 * time.Millisecond
-	requestTimeout       = 10 * time.Second
-	eventTimeout         = 30 * time.Second
+	// The retry policy matches Tekton's. The exponential delays add up to 20 s.
+	maxRetries, retryPeriod = 10, 10 * time.Millisecond
+	requestTimeout          = 10 * time.Second
+	eventTimeout            = 30 * time.Second
 
-	// At shutdown, the last status writes get watchDelay to reach the cache.
-	watchDelay, flushTimeout = 250 * time.Millisecond, 2 * time.Second
+	// At shutdown, the sender polls until its queues are empty. The first wait lets the last status
+	// writes reach the cache.
+	flushPollInterval, flushTimeout = 250 * time.Millisecond, 2 * time.Second
 )
 
-// A Result is the delivery outcome of an event.
+// A Result reports whether an event was delivered.
 type Result string
 
 // These are the possible Results.
@@ -53,18 +54,18 @@ const (
 
 // Config configures a Sender. Only Transport is optional.
 type Config struct {
-	Sink      func(kind string) string // the current URL; "" disables events
+	Sink      func(kind string) string // returns the current sink URL; "" disables events
 	ManagedBy []string                 // values of spec.managedBy whose runs get events
 	Recorder  call.Recorder
 	Count     func(Result)
 	Transport http.RoundTripper
 }
 
-// A Sender delivers events. Those of one run share a queue and arrive in order.
+// A Sender delivers CloudEvents. The events of one run share a queue and arrive in order.
 type Sender struct {
-	cfg    Config
-	queues [workers]chan *notification
-	bytes  atomic.Int64 // the total size of the runs that are queued or being sent
+	cfg         Config
+	queues      [workers]chan *queuedEvent
+	queuedBytes atomic.Int64 // the total size of the runs that are queued or being sent
 }
 
 // New returns a Sender. It sends nothing until Run is called.
@@ -74,24 +75,24 @@ func New(cfg Config) *Sender {
 	}
 	s := &Sender{cfg: cfg}
 	for i := range s.queues {
-		s.queues[i] = make(chan *notification, queueLength)
+		s.queues[i] = make(chan *queuedEvent, queueLength)
 	}
 	return s
 }
 
-func (s *Sender) enqueue(n notification) {
-	if s.bytes.Add(int64(n.run.Size())) <= queueBytes {
+func (s *Sender) enqueue(n queuedEvent) {
+	if s.queuedBytes.Add(int64(n.run.Size())) <= maxQueuedBytes {
 		select {
 		case s.queues[crc32.ChecksumIEEE([]byte(n.run.UID()))%workers] <- &n:
 			return
 		default:
 		}
 	}
-	s.finish(&n, Dropped)
+	s.recordResult(&n, Dropped)
 }
 
-func (s *Sender) finish(n *notification, result Result) {
-	s.bytes.Add(-int64(n.run.Size()))
+func (s *Sender) recordResult(n *queuedEvent, result Result) {
+	s.queuedBytes.Add(-int64(n.run.Size()))
 	s.cfg.Count(result)
 }
 
@@ -109,7 +110,7 @@ func (s *Sender) Run(ctx context.Context) error {
 			for sending.Err() == nil || len(queue) > 0 {
 				select {
 				case n := <-queue:
-					s.finish(n, s.deliver(sending, client, n))
+					s.recordResult(n, s.deliver(sending, client, n))
 				case <-sending.Done():
 				}
 			}
@@ -126,37 +127,38 @@ func (s *Sender) flush() {
 	if s.cfg.Sink(crds.KindTaskRun) == "" {
 		return
 	}
-	for range flushTimeout / watchDelay {
-		if <-time.After(watchDelay); s.bytes.Load() == 0 {
+	for range flushTimeout / flushPollInterval {
+		if <-time.After(flushPollInterval); s.queuedBytes.Load() == 0 {
 			return
 		}
 	}
 }
 
-func (s *Sender) deliver(ctx context.Context, client *cehttp.Protocol, n *notification) Result {
+func (s *Sender) deliver(ctx context.Context, client *cehttp.Protocol, n *queuedEvent) Result {
 	sink := s.cfg.Sink(n.kind)
 	if ctx.Err() != nil || sink == "" {
 		return Dropped
 	}
 	if err := send(cecontext.WithTarget(ctx, sink), client, n); err != nil {
-		// Only the log gets the error, which can contain the sink's URL.
+		// The error can contain the sink's URL, so it is logged but left out of the Kubernetes
+		// Event.
 		klog.FromContext(ctx).Error(err, "Cannot send a CloudEvent", "type", n.eventType(), "run", n.run.Key())
-		s.cfg.Recorder.Event(n.reference(), corev1.EventTypeWarning, "CloudEventFailed", "Could not send "+n.eventType()+"; see the controller's log")
+		s.cfg.Recorder.Event(n.runReference(), corev1.EventTypeWarning, "CloudEventFailed", "Could not send "+n.eventType()+"; see the controller's log")
 		return Failed
 	}
-	s.cfg.Recorder.Event(n.reference(), corev1.EventTypeNormal, "CloudEventSent", "Sent "+n.eventType())
+	s.cfg.Recorder.Event(n.runReference(), corev1.EventTypeNormal, "CloudEventSent", "Sent "+n.eventType())
 	return Sent
 }
 
-func send(ctx context.Context, client *cehttp.Protocol, n *notification) error {
-	e, err := n.event()
+func send(ctx context.Context, client *cehttp.Protocol, n *queuedEvent) error {
+	e, err := n.toCloudEvent()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, eventTimeout)
 	defer cancel()
-	ctx = cecontext.WithRetriesExponentialBackoff(ctx, retryPeriod, retries)
-	response, result := client.Request(ctx, binding.ToMessage(e)) // Send would read an error's body without a limit
+	ctx = cecontext.WithRetriesExponentialBackoff(ctx, retryPeriod, maxRetries)
+	response, result := client.Request(ctx, binding.ToMessage(e)) // unlike Request, Send reads an error response without a size limit
 	if response != nil {
 		err = response.Finish(nil)
 	}

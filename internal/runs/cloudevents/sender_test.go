@@ -73,8 +73,8 @@ func (s *sink) receive(t *testing.T, lasts time.Duration, kind string, changes .
 		ctx, cancel := context.WithTimeout(klog.NewContext(t.Context(), klog.Logger{}), lasts)
 		defer cancel()
 		began := time.Now()
-		if err := sender.Run(ctx); err != nil || sender.bytes.Load() != 0 || time.Since(began) > lasts+flushTimeout {
-			t.Errorf("Run returned %v after %v with %d bytes queued", err, time.Since(began), sender.bytes.Load())
+		if err := sender.Run(ctx); err != nil || sender.queuedBytes.Load() != 0 || time.Since(began) > lasts+flushTimeout {
+			t.Errorf("Run returned %v after %v with %d bytes queued", err, time.Since(began), sender.queuedBytes.Load())
 		}
 	})
 }
@@ -177,7 +177,7 @@ func TestDropsAreCounted(t *testing.T) {
 	sender := New(Config{Count: func(Result) { dropped++ }})
 	large := history(t, "TaskRun", `"x":"`+strings.Repeat("x", 1<<20)+`"`, "")[0].New
 	for range 40 {
-		sender.enqueue(notification{run: large})
+		sender.enqueue(queuedEvent{run: large})
 	}
 	if dropped != 9 {
 		t.Errorf("dropped %d of 40 runs of just over 1 MiB, want 9", dropped)

@@ -18,17 +18,18 @@ import (
 	"millrace/wire"
 )
 
-const tektonPath = "/apis/" + crds.APIVersion
+const tektonAPIPath = "/apis/" + crds.APIVersion
 
-// A Cluster gives access to the cleanup policy and the runs.
+// A Cluster reads the cleanup policy from the API server, and lists and deletes runs there.
 type Cluster struct {
 	Client          typedcorev1.CoreV1Interface // also used for requests to Tekton's API paths
 	SystemNamespace string                      // the namespace of the global ConfigMap
 	Namespace       string                      // the namespace of the runs; empty for all
 }
 
-// policy reads from the API server, because a stale cache could apply a withdrawn limit.
-func (c Cluster) policy(ctx context.Context) (*policy, error) {
+// readPolicy reads the ConfigMaps from the API server. A stale cache could still hold a limit that
+// the user has removed.
+func (c Cluster) readPolicy(ctx context.Context) (*policy, error) {
 	global, err := c.Client.ConfigMaps(c.SystemNamespace).Get(ctx, globalConfigMap, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return &policy{}, nil
@@ -46,7 +47,7 @@ func (c Cluster) policy(ctx context.Context) (*policy, error) {
 			return nil, fmt.Errorf("list the ConfigMaps %s: %w", namespaceConfigMap, err)
 		}
 		for i := range list.Items {
-			p.addNamespace(&list.Items[i])
+			p.addNamespaceConfigMap(&list.Items[i])
 		}
 		if options.Continue = list.Continue; list.Continue == "" {
 			return p, nil
@@ -56,7 +57,7 @@ func (c Cluster) policy(ctx context.Context) (*policy, error) {
 
 // DryRun lists the runs and returns what a pruner would delete now.
 func (c Cluster) DryRun(ctx context.Context) (Plan, error) {
-	policy, err := c.policy(ctx)
+	policy, err := c.readPolicy(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -66,42 +67,42 @@ func (c Cluster) DryRun(ctx context.Context) (Plan, error) {
 	p := newPlanner(policy, time.Now())
 	for _, resource := range []string{crds.ResourcePipelineRuns, crds.ResourceTaskRuns} {
 		for next, more := "", true; more; more = next != "" {
-			if next, err = c.addPage(ctx, p, resource, next); err != nil {
+			if next, err = c.addPageToPlanner(ctx, p, resource, next); err != nil {
 				return Plan{}, fmt.Errorf("list %s: %w", resource, err)
 			}
 		}
 	}
-	return p.plan(), nil
+	return p.buildPlan(), nil
 }
 
 type listedRun struct{ *wire.Object }
 
 func (l listedRun) Peek() *wire.Object { return l.Object }
 
-func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string) (next string, err error) {
-	body, err := c.Client.RESTClient().Get().AbsPath(tektonPath).Namespace(c.Namespace).Resource(resource).
+func (c Cluster) addPageToPlanner(ctx context.Context, p *planner, resource, token string) (next string, err error) {
+	body, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(c.Namespace).Resource(resource).
 		SetHeader("Accept", "application/json").Param("limit", "500").Param("continue", token).Stream(ctx)
 	if err != nil {
 		return "", err
 	}
 	defer body.Close()
-	page, err := wire.NewScanner(p.facets[resource]...).List(wire.JSON, body, func(o *wire.Object, err error) error {
+	page, err := wire.NewScanner(p.facetsByResource[resource]...).List(wire.JSON, body, func(o *wire.Object, err error) error {
 		if err == nil {
-			p.add(resource, listedRun{o.Own()})
+			p.addRun(resource, listedRun{o.Own()})
 		}
 		return err
 	})
 	return page.Continue, err
 }
 
-// descendantsKnown reports whether seen has the current version of each descendant of a
-// PipelineRun. The preconditions of a deletion do not cover the runs that go with it.
-func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, uid types.UID, seen marksCache) (bool, error) {
+// descendantsUpToDate reports whether cached has the current version of every descendant of a
+// PipelineRun. Descendants are deleted with it, but the delete's preconditions do not cover them.
+func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string, uid types.UID, cached annotationCache) (bool, error) {
 	if len(validation.IsValidLabelValue(name)) > 0 {
-		return true, nil // no child can have the label
+		return true, nil // the name is not a valid label value, so no child is labelled with it
 	}
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
-		raw, err := c.Client.RESTClient().Get().AbsPath(tektonPath).Namespace(namespace).Resource(resource).Param("labelSelector", labelParent+"="+name).
+		raw, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(namespace).Resource(resource).Param("labelSelector", labelPipelineRun+"="+name).
 			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
 		var list metav1.PartialObjectMetadataList
 		if err == nil {
@@ -114,9 +115,9 @@ func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, u
 			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 || child.OwnerReferences[i].UID != uid {
 				continue
 			}
-			known := seen[child.UID].version == child.ResourceVersion
+			known := cached[child.UID].resourceVersion == child.ResourceVersion
 			if known && resource == crds.ResourcePipelineRuns {
-				known, err = c.descendantsKnown(ctx, namespace, child.Name, child.UID, seen)
+				known, err = c.descendantsUpToDate(ctx, namespace, child.Name, child.UID, cached)
 			}
 			if !known {
 				return false, err
@@ -126,9 +127,9 @@ func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, u
 	return true, nil
 }
 
-// createIgnoredEvent creates the Event about an ignored setting. It bypasses the recorder, which
-// can drop Events, because deletions wait for this Event.
-func (c Cluster) createIgnoredEvent(ctx context.Context, ignored Problem) error {
+// createIgnoredSettingEvent creates the warning Event for an ignored setting. Deletions wait for
+// this Event, so it bypasses the recorder, which can drop Events.
+func (c Cluster) createIgnoredSettingEvent(ctx context.Context, ignored Problem) error {
 	now := metav1.Now()
 	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
 		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},
@@ -139,15 +140,15 @@ func (c Cluster) createIgnoredEvent(ctx context.Context, ignored Problem) error 
 	return err
 }
 
-// delete fails with a conflict if the run has changed or was recreated since it was selected.
-func (c Cluster) delete(ctx context.Context, d *Deletion) error {
+// deleteRun deletes a run. It fails with a conflict if the run has changed or been recreated.
+func (c Cluster) deleteRun(ctx context.Context, d *Deletion) error {
 	options, err := json.Marshal(metav1.DeleteOptions{
 		TypeMeta:      metav1.TypeMeta{APIVersion: "v1", Kind: "DeleteOptions"},
-		Preconditions: &metav1.Preconditions{UID: &d.uid, ResourceVersion: &d.version},
+		Preconditions: &metav1.Preconditions{UID: &d.uid, ResourceVersion: &d.resourceVersion},
 	})
 	if err != nil {
 		return err
 	}
-	return c.Client.RESTClient().Delete().AbsPath(tektonPath).Namespace(d.Namespace).Resource(d.Resource).Name(d.Name).
+	return c.Client.RESTClient().Delete().AbsPath(tektonAPIPath).Namespace(d.Namespace).Resource(d.Resource).Name(d.Name).
 		SetHeader("Accept", "application/json").SetHeader("Content-Type", "application/json").Body(options).MaxRetries(0).Do(ctx).Error()
 }

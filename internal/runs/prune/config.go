@@ -20,20 +20,20 @@ const (
 	levelResource  = "resource"
 )
 
-// A setting is one of the limits that can delete a run.
-type setting string
+// A limitName is the name of a TTL or history limit.
+type limitName string
 
 const (
-	ttl               setting = "ttlSecondsAfterFinished"
-	successfulHistory setting = "successfulHistoryLimit"
-	failedHistory     setting = "failedHistoryLimit"
-	anyHistory        setting = "historyLimit"
+	ttlAfterFinished       limitName = "ttlSecondsAfterFinished"
+	successfulHistoryLimit limitName = "successfulHistoryLimit"
+	failedHistoryLimit     limitName = "failedHistoryLimit"
+	historyLimit           limitName = "historyLimit"
 )
 
-// The ceilings for a namespace where the global policy has no value.
+// These cap a namespace's TTL and history limits if the global policy does not set that limit.
 const (
-	maxTTL     = 30 * 24 * 60 * 60
-	maxHistory = 100
+	maxTTLSeconds   = 30 * 24 * 60 * 60
+	maxHistoryLimit = 100
 )
 
 type limits struct {
@@ -53,78 +53,79 @@ type globalSpec struct {
 type namespaceSpec struct {
 	limits
 
-	PipelineRuns []group `json:"pipelineRuns"`
-	TaskRuns     []group `json:"taskRuns"`
+	PipelineRuns []runGroup `json:"pipelineRuns"`
+	TaskRuns     []runGroup `json:"taskRuns"`
 }
 
-type group struct {
+type runGroup struct {
 	limits
 
-	Name     string     `json:"name"`
-	Selector []selector `json:"selector"`
+	Name     string        `json:"name"`
+	Selector []runSelector `json:"selector"`
 }
 
-type selector struct {
+type runSelector struct {
 	MatchLabels      map[string]string `json:"matchLabels"`
 	MatchAnnotations map[string]string `json:"matchAnnotations"`
 }
 
-// field returns a setting as written, or nil.
-func (l *limits) field(s setting) *int32 {
+// valueOf returns the value of the named limit, or nil if it is not set.
+func (l *limits) valueOf(s limitName) *int32 {
 	switch s {
-	case ttl:
+	case ttlAfterFinished:
 		return l.TTL
-	case successfulHistory:
+	case successfulHistoryLimit:
 		return l.Successful
-	case failedHistory:
+	case failedHistoryLimit:
 		return l.Failed
 	default:
 		return l.History
 	}
 }
 
-// effective returns the setting that provides the value of s: s itself or historyLimit.
-func (l *limits) effective(s setting) setting {
-	if s != ttl && l.field(s) == nil {
-		return anyHistory
+// effectiveName returns s, or historyLimit if s is a history limit that l does not set.
+func (l *limits) effectiveName(s limitName) limitName {
+	if s != ttlAfterFinished && l.valueOf(s) == nil {
+		return historyLimit
 	}
 	return s
 }
 
-// without returns the annotation limits of l that differ from those of other.
-func (l *limits) without(other *limits) *limits {
-	own := func(s setting) *int32 {
-		if a, b := l.field(s), other.field(s); a != nil && b != nil && *a == *b {
+// differingFrom returns the TTL, successful and failed limits of l that differ from those of other.
+func (l *limits) differingFrom(other *limits) *limits {
+	own := func(s limitName) *int32 {
+		if a, b := l.valueOf(s), other.valueOf(s); a != nil && b != nil && *a == *b {
 			return nil
 		}
-		return l.field(s)
+		return l.valueOf(s)
 	}
-	return &limits{TTL: own(ttl), Successful: own(successfulHistory), Failed: own(failedHistory)}
+	return &limits{TTL: own(ttlAfterFinished), Successful: own(successfulHistoryLimit), Failed: own(failedHistoryLimit)}
 }
 
-func (l *limits) ceiling(s setting) int32 {
-	if n := l.field(l.effective(s)); n != nil {
+func (l *limits) maxAllowed(s limitName) int32 {
+	if n := l.valueOf(l.effectiveName(s)); n != nil {
 		return *n
 	}
-	if s == ttl {
-		return maxTTL
+	if s == ttlAfterFinished {
+		return maxTTLSeconds
 	}
-	return maxHistory
+	return maxHistoryLimit
 }
 
-// validate checks the values, and their ceilings unless global is nil.
+// validate rejects an unknown level and negative limits. If global is not nil, it also rejects
+// limits that exceed the global ones.
 func (l *limits) validate(path string, global *limits) error {
 	if !slices.Contains([]string{"", levelGlobal, levelNamespace, levelResource}, l.Level) {
 		return fmt.Errorf("%s.enforcedConfigLevel: %q is not a level: use global, namespace or resource", path, l.Level)
 	}
-	for _, s := range []setting{ttl, successfulHistory, failedHistory, anyHistory} {
-		written := l.effective(s)
-		switch n := l.field(written); {
+	for _, s := range []limitName{ttlAfterFinished, successfulHistoryLimit, failedHistoryLimit, historyLimit} {
+		written := l.effectiveName(s)
+		switch n := l.valueOf(written); {
 		case n == nil:
 		case *n < 0:
 			return fmt.Errorf("%s.%s: %d is negative: use 0 or more, or remove the field", path, written, *n)
-		case global != nil && *n > global.ceiling(s):
-			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, written, *n, global.ceiling(s), globalKey)
+		case global != nil && *n > global.maxAllowed(s):
+			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, written, *n, global.maxAllowed(s), globalConfigKey)
 		}
 	}
 	return nil
@@ -135,34 +136,35 @@ func (n *namespaceSpec) validate(path string, global *limits) error {
 		validateGroups(path+".pipelineRuns", n.PipelineRuns, global), validateGroups(path+".taskRuns", n.TaskRuns, global))
 }
 
-// validateGroups applies the ceilings to each group, and to the sum of the selectors' history limits.
-func validateGroups(path string, groups []group, global *limits) error {
-	sums := map[setting]int64{}
+// validateGroups validates each group of runs. The history limits of all groups with a selector
+// must not add up to more than the global limit.
+func validateGroups(path string, groups []runGroup, global *limits) error {
+	sums := map[limitName]int64{}
 	for i, g := range groups {
 		at := fmt.Sprintf("%s[%d]", path, i)
 		if g.Name == "" && len(g.Selector) == 0 {
 			return fmt.Errorf("%s: the group matches no run: specify name or selector", at)
 		}
-		if g.Name != "" && slices.ContainsFunc(groups[:i], func(earlier group) bool { return earlier.Name == g.Name }) {
+		if g.Name != "" && slices.ContainsFunc(groups[:i], func(earlier runGroup) bool { return earlier.Name == g.Name }) {
 			return fmt.Errorf("%s.name: an earlier group is also named %q: merge them", at, g.Name)
 		}
-		if err := cmp.Or(g.validate(at, global), g.validateMatch(at)); err != nil {
+		if err := cmp.Or(g.validate(at, global), g.validateNameAndSelector(at)); err != nil {
 			return err
 		}
-		for _, s := range []setting{successfulHistory, failedHistory, anyHistory} {
-			if n := g.field(g.effective(s)); n != nil && len(g.Selector) > 0 {
+		for _, s := range []limitName{successfulHistoryLimit, failedHistoryLimit, historyLimit} {
+			if n := g.valueOf(g.effectiveName(s)); n != nil && len(g.Selector) > 0 {
 				sums[s] += int64(*n)
 			}
-			if sums[s] > int64(global.ceiling(s)) {
-				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, g.effective(s), sums[s], global.ceiling(s))
+			if sums[s] > int64(global.maxAllowed(s)) {
+				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, g.effectiveName(s), sums[s], global.maxAllowed(s))
 			}
 		}
 	}
 	return nil
 }
 
-// validateMatch rejects a name or selector that no run can have, such as a pattern.
-func (g *group) validateMatch(path string) error {
+// validateNameAndSelector rejects a name or selector that can match no run, such as a wildcard.
+func (g *runGroup) validateNameAndSelector(path string) error {
 	if len(validation.IsValidLabelValue(g.Name)) > 0 {
 		return fmt.Errorf("%s.name: %.100q matches no run: use the exact name of a Pipeline or Task", path, g.Name)
 	}
@@ -181,13 +183,13 @@ func (g *group) validateMatch(path string) error {
 	return nil
 }
 
-// checkValues rejects what decodes without an error but not as its author meant: a missing
-// value, and a number that YAML reads as octal. n is the value of field, a key in parent.
-func checkValues(n *yaml.Node, parent, field string) error {
+// checkYAMLValues rejects two mistakes that the decoder accepts: a key without a value, and a
+// number with a leading zero, which YAML reads as octal. n is the value of the key parent.field.
+func checkYAMLValues(n *yaml.Node, parent, field string) error {
 	if n.Alias != nil {
 		n = n.Alias
 	}
-	// An empty list or namespace entry is the same as [] or {}.
+	// A list or a namespace entry may be null, which means empty.
 	collection := strings.EqualFold(parent, "namespaces") ||
 		slices.Contains([]string{"", "namespaces", "pipelineruns", "taskruns", "selector"}, strings.ToLower(field))
 	digits := strings.TrimLeft(n.Value, "+-")
@@ -200,9 +202,9 @@ func checkValues(n *yaml.Node, parent, field string) error {
 	for i, child := range n.Content {
 		var err error
 		if n.Kind == yaml.SequenceNode {
-			err = checkValues(child, field, fmt.Sprintf("%s[%d]", field, i))
+			err = checkYAMLValues(child, field, fmt.Sprintf("%s[%d]", field, i))
 		} else if i%2 == 1 {
-			err = checkValues(child, field, n.Content[i-1].Value)
+			err = checkYAMLValues(child, field, n.Content[i-1].Value)
 		}
 		if err != nil {
 			return err
@@ -211,9 +213,9 @@ func checkValues(n *yaml.Node, parent, field string) error {
 	return nil
 }
 
-// decode accepts what Tekton's pruner accepts, unless a part of the text would be lost or
-// changed: a dropped exception would delete what it was meant to keep.
-func decode(data map[string]string, key string, into any) error {
+// decodePolicy decodes the YAML under a ConfigMap key. Unlike Tekton's pruner, it rejects input
+// that would be partly ignored, because the ignored part might protect runs from deletion.
+func decodePolicy(data map[string]string, key string, into any) error {
 	text, ok := data[key]
 	if !ok {
 		return fmt.Errorf("the key %s is missing: put the policy under it", key)
@@ -225,7 +227,7 @@ func decode(data map[string]string, key string, into any) error {
 	if err == nil {
 		var root *yaml.Node
 		if root, err = yamlread.Tree([]byte(text)); err == nil && root != nil {
-			err = checkValues(root, "", "")
+			err = checkYAMLValues(root, "", "")
 		}
 	}
 	if err != nil {
@@ -234,21 +236,21 @@ func decode(data map[string]string, key string, into any) error {
 	return nil
 }
 
-func parseGlobal(data map[string]string) (*globalSpec, error) {
+func parseGlobalSpec(data map[string]string) (*globalSpec, error) {
 	spec := &globalSpec{}
-	if err := decode(data, globalKey, spec); err != nil {
+	if err := decodePolicy(data, globalConfigKey, spec); err != nil {
 		return nil, err
 	}
-	if err := spec.validate(globalKey, nil); err != nil {
+	if err := spec.validate(globalConfigKey, nil); err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(spec.Namespaces)) {
-		n, path := cmp.Or(spec.Namespaces[name], &namespaceSpec{}), globalKey+".namespaces."+name
+		n, path := cmp.Or(spec.Namespaces[name], &namespaceSpec{}), globalConfigKey+".namespaces."+name
 		spec.Namespaces[name] = n
 		if len(validation.IsDNS1123Label(name)) > 0 {
-			return nil, fmt.Errorf("%s.namespaces: %.100q is not a valid namespace name: use the exact name, in lower case", globalKey, name)
+			return nil, fmt.Errorf("%s.namespaces: %.100q is not a valid namespace name: use the exact name, in lower case", globalConfigKey, name)
 		}
-		if slices.ContainsFunc(slices.Concat(n.PipelineRuns, n.TaskRuns), func(g group) bool { return len(g.Selector) > 0 }) {
+		if slices.ContainsFunc(slices.Concat(n.PipelineRuns, n.TaskRuns), func(g runGroup) bool { return len(g.Selector) > 0 }) {
 			return nil, fmt.Errorf("%s: selector is not supported here: move it to the namespace's ConfigMap %s", path, namespaceConfigMap)
 		}
 		if err := n.validate(path, &spec.limits); err != nil {
@@ -258,12 +260,12 @@ func parseGlobal(data map[string]string) (*globalSpec, error) {
 	return spec, nil
 }
 
-func parseNamespace(data map[string]string, global *limits) (*namespaceSpec, error) {
+func parseNamespaceSpec(data map[string]string, global *limits) (*namespaceSpec, error) {
 	spec := &namespaceSpec{}
-	if err := decode(data, namespaceKey, spec); err != nil {
+	if err := decodePolicy(data, namespaceConfigKey, spec); err != nil {
 		return nil, err
 	}
-	if err := spec.validate(namespaceKey, global); err != nil {
+	if err := spec.validate(namespaceConfigKey, global); err != nil {
 		return nil, err
 	}
 	return spec, nil

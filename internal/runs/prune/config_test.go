@@ -15,10 +15,10 @@ func TestPolicyThatWouldBeMisreadIsRejected(t *testing.T) {
 		"historyLimits: 9":                                                                       `line 1: historyLimits: unknown field: did you mean "historyLimit"?`,
 		"ttlSecondsAfterFinished: 1h":                                                            "line 1: ttlSecondsAfterFinished: must be a whole number, not a string: write one without quotes or a unit",
 	} {
-		if _, err := parseGlobal(map[string]string{globalKey: text}); err == nil || err.Error() != "global-config: "+want {
+		if _, err := parseGlobalSpec(map[string]string{globalConfigKey: text}); err == nil || err.Error() != "global-config: "+want {
 			t.Errorf("global %.60q: %v; want %s", text, err, want)
 		}
-		if _, err := parseNamespace(map[string]string{namespaceKey: text}, &limits{}); err == nil || err.Error() != "ns-config: "+want {
+		if _, err := parseNamespaceSpec(map[string]string{namespaceConfigKey: text}, &limits{}); err == nil || err.Error() != "ns-config: "+want {
 			t.Errorf("namespace %.60q: %v; want %s", text, err, want)
 		}
 	}
@@ -26,19 +26,19 @@ func TestPolicyThatWouldBeMisreadIsRejected(t *testing.T) {
 
 func TestNamespaceNameThatYAMLChangesIsRejected(t *testing.T) {
 	const want = `global-config: line 1: namespaces: 007 is read as "7": put it in quotes`
-	if _, err := parseGlobal(map[string]string{globalKey: "namespaces: {007: {}}"}); err == nil || err.Error() != want {
+	if _, err := parseGlobalSpec(map[string]string{globalConfigKey: "namespaces: {007: {}}"}); err == nil || err.Error() != want {
 		t.Errorf("%v; want %s", err, want)
 	}
 }
 
 func TestPolicyAcceptsUnquotedLabelsAndAnyCase(t *testing.T) {
 	const text = "---\npipelineruns:\n- selector: [{matchLabels: {keep: true, tier: 1}}]\n  TTLSecondsAfterFinished: 60\n---\n"
-	got, err := parseNamespace(map[string]string{namespaceKey: text}, &limits{})
+	got, err := parseNamespaceSpec(map[string]string{namespaceConfigKey: text}, &limits{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []group{{limits: limits{TTL: new(int32(60))}, Selector: []selector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
-	if diff := cmp.Diff(want, got.PipelineRuns, cmp.AllowUnexported(group{})); diff != "" {
+	want := []runGroup{{limits: limits{TTL: new(int32(60))}, Selector: []runSelector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
+	if diff := cmp.Diff(want, got.PipelineRuns, cmp.AllowUnexported(runGroup{})); diff != "" {
 		t.Error(diff)
 	}
 }

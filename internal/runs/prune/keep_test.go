@@ -30,7 +30,7 @@ import (
 )
 
 const (
-	ttlKey    = annotationPrefix + string(ttl)
+	ttlKey    = annotationPrefix + string(ttlAfterFinished)
 	exemption = "annotations: {" + ttlKey + ": '-1'}"
 )
 
@@ -40,7 +40,7 @@ func planOf(t *testing.T, p *policy, runs ...fixture) Plan {
 	for _, f := range runs {
 		put(t, cache, wire.NewScanner(Facets("pipelineruns")...), f.json(t))
 	}
-	return (&Pruner{Caches: []*indexer.Indexer{cache}}).plan(p, now)
+	return (&Pruner{Caches: []*indexer.Indexer{cache}}).planFromCaches(p, now)
 }
 
 // has reports whether there is exactly one problem and it contains text, or none if text is empty.
@@ -143,7 +143,7 @@ func TestSettingsThatKeepOrAreReported(t *testing.T) {
 			c.runs = one("")
 		}
 		plan := planOf(t, policyOf(c.global, c.namespace), c.runs...)
-		notice := slices.ContainsFunc(plan.Deletions, func(d *Deletion) bool { return len(d.notices) > 0 })
+		notice := slices.ContainsFunc(plan.Deletions, func(d *Deletion) bool { return len(d.ignoredSettings) > 0 })
 		if names(plan) != c.want || !has(plan.Problems, c.problem) || !has(plan.Ignored, c.ignored) || notice != c.notice {
 			t.Errorf("%s: deletes %q (notice: %v) with problems %v and ignored settings %v", c.name, names(plan), notice, plan.Problems, plan.Ignored)
 		}
@@ -151,8 +151,8 @@ func TestSettingsThatKeepOrAreReported(t *testing.T) {
 }
 
 func TestOtherKeysOfAConfigMap(t *testing.T) {
-	for key, problem := range map[string]string{"_example": "", "global_config": "the key global_config is unknown", namespaceKey: "the key ns-config is unknown"} {
-		c := configMap("system", globalConfigMap, globalKey, "historyLimit: 0")
+	for key, problem := range map[string]string{"_example": "", "global_config": "the key global_config is unknown", namespaceConfigKey: "the key ns-config is unknown"} {
+		c := configMap("system", globalConfigMap, globalConfigKey, "historyLimit: 0")
 		c.Data[key] = "namespaces: {ci: {}}"
 		if plan := planOf(t, newPolicy(c), fixture{"a", 1, "", ""}); !has(plan.Problems, problem) || (names(plan) == "a") != (problem == "") {
 			t.Errorf("%s: deletes %q with problems %v", key, names(plan), plan.Problems)
@@ -240,7 +240,7 @@ func (c *testCluster) sync() {
 // pass runs one pass and checks which runs of a resource are left.
 func (c *testCluster) pass(resource, want string) {
 	c.Helper()
-	c.must(nil, c.pruner.pass(c.ctx, rate.NewLimiter(10, 1)))
+	c.must(nil, c.pruner.pruneOnce(c.ctx, rate.NewLimiter(10, 1)))
 	var left []string
 	for _, o := range c.server.Objects(resource) {
 		left = append(left, o.GetName())
@@ -295,7 +295,7 @@ func TestNoticePeriodStartsOnlyWithAStoredEvent(t *testing.T) {
 		c.sync()
 		c.pruner.Cluster.Client = eventsForbidden{c.pruner.Cluster.Client}
 		for range 2 {
-			if err := c.pruner.pass(c.ctx, rate.NewLimiter(10, 1)); err == nil || !strings.Contains(err.Error(), "create an Event") {
+			if err := c.pruner.pruneOnce(c.ctx, rate.NewLimiter(10, 1)); err == nil || !strings.Contains(err.Error(), "create an Event") {
 				t.Errorf("pass: %v", err)
 			}
 			time.Sleep(2 * noticePeriod)
@@ -344,11 +344,11 @@ func TestSecondDocumentSuspendsCleanup(t *testing.T) {
 func TestPipelineRunIsKeptWhileTheCacheLacksAChangeToAChild(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
-		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalKey, "historyLimit: 0")))
+		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
 		parent, err := user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "parent"}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
 		c.must(nil, err)
 		c.must(user.Create("taskruns", &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}, ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: "child", Labels: map[string]string{labelParent: "parent"},
+			Namespace: "ci", Name: "child", Labels: map[string]string{labelPipelineRun: "parent"},
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "parent", UID: parent.GetUID()}},
 		}}))
 		c.finish("taskruns", "child")
@@ -373,15 +373,15 @@ func TestRerunThatHasReadItsSourceReleasesIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if m := readMarks(o); m != nil {
-		t.Errorf("marks: %+v, want none", m)
+	if m := parseAnnotations(o); m != nil {
+		t.Errorf("annotations: %+v, want none", m)
 	}
 }
 
 func TestLongPassNoticesANewRerun(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
-		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalKey, "historyLimit: 0")))
+		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
 		for i := range 70 { // seven seconds of deletions
 			name := fmt.Sprintf("run-%02d", i)
 			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))

@@ -16,11 +16,11 @@ import (
 // A Plan lists the runs to delete, oldest first, and the settings that are invalid or ignored.
 type Plan struct {
 	Deletions []*Deletion `json:"deletions"`
-	Problems  []Problem   `json:"problems,omitempty"` // runs that these settings may govern are kept
+	Problems  []Problem   `json:"problems,omitempty"` // invalid settings; the affected runs are kept
 	Ignored   []Problem   `json:"ignored,omitempty"`
 }
 
-// A Deletion is a run that the policy selects.
+// A Deletion identifies a run to delete, and gives the reason.
 type Deletion struct {
 	Resource  string    `json:"resource"`
 	Namespace string    `json:"namespace"`
@@ -28,150 +28,150 @@ type Deletion struct {
 	Completed time.Time `json:"completionTime"`
 	Reason    string    `json:"reason"`
 
-	uid     types.UID
-	version string
-	created int64
-	notices []Problem // the ignored settings that might have kept the run
+	uid             types.UID
+	resourceVersion string
+	createdUnix     int64
+	ignoredSettings []Problem // ignored settings that might have protected the run
 }
 
-// oldestFirst orders by creation. Timestamps have whole seconds, so ties are common.
+// oldestFirst orders runs by creation time. It breaks ties, because timestamps have whole seconds.
 func oldestFirst(a, b *Deletion) int {
-	if c := cmp.Or(cmp.Compare(a.created, b.created), a.Completed.Compare(b.Completed)); c != 0 {
+	if c := cmp.Or(cmp.Compare(a.createdUnix, b.createdUnix), a.Completed.Compare(b.Completed)); c != 0 {
 		return c
 	}
 	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Resource, b.Resource))
 }
 
-// A pool identifies the runs that count toward one history limit.
-type historyPool struct {
+// A historyKey identifies a set of runs that count toward the same history limit.
+type historyKey struct {
 	resource, namespace string
-	outcome             setting
-	rule                rule
+	historyLimitName    limitName
+	rule                limitRule
 }
 
 // A planner applies a policy to runs. It does no I/O.
 type planner struct {
-	policy *policy
-	now    time.Time
-	facets map[string][]wire.Facet
+	policy           *policy
+	now              time.Time
+	facetsByResource map[string][]wire.Facet
 
-	previousMarks, marksByUID marksCache
+	previousAnnotations, annotationsByUID annotationCache
 
-	current           run // reused, to save an allocation for each run
-	unmarked          marks
-	expired           map[rule][]*Deletion
-	pools             map[historyPool][]*Deletion
-	parents           map[types.UID]types.UID // the parent of each nested PipelineRun
-	children          []child
-	rerunSources      map[types.NamespacedName]bool // the sources that reruns have yet to read
-	notices           map[types.UID][]Problem       // the ignored annotations that might keep a run
-	problems, ignored []Problem
+	currentRun                candidateRun // the run being added; reused to avoid an allocation per run
+	emptyAnnotations          runAnnotations
+	expiredRuns               map[limitRule][]*Deletion
+	runsByHistoryKey          map[historyKey][]*Deletion
+	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
+	children                  []childRun
+	neededByRerun             map[types.NamespacedName]bool // PipelineRuns that a rerun still has to read
+	ignoredByRun              map[types.UID][]Problem       // by run: ignored annotations that might protect it
+	problems, ignoredSettings []Problem
 }
 
-// A child is a run of a PipelineRun that can prevent the deletion of its ancestors.
-type child struct {
-	object   corev1.ObjectReference
-	parent   types.UID
-	marks    *marks
-	finished bool
+// A childRun is a run owned by a PipelineRun. It can prevent the deletion of its ancestors.
+type childRun struct {
+	object      corev1.ObjectReference
+	parentUID   types.UID
+	annotations *runAnnotations
+	finished    bool
 }
 
 func newPlanner(p *policy, now time.Time) *planner {
 	return &planner{
-		policy: p, now: now, problems: slices.Clone(p.problems), ignored: slices.Concat(slices.Collect(maps.Values(p.ignored))...),
-		facets:     map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
-		marksByUID: marksCache{}, expired: map[rule][]*Deletion{}, pools: map[historyPool][]*Deletion{},
-		parents: map[types.UID]types.UID{}, rerunSources: map[types.NamespacedName]bool{}, notices: map[types.UID][]Problem{},
+		policy: p, now: now, problems: slices.Clone(p.problems), ignoredSettings: slices.Concat(slices.Collect(maps.Values(p.ignoredByNamespace))...),
+		facetsByResource: map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
+		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyKey][]*Deletion{},
+		parentByUID: map[types.UID]types.UID{}, neededByRerun: map[types.NamespacedName]bool{}, ignoredByRun: map[types.UID][]Problem{},
 	}
 }
 
-func (p *planner) add(resource string, o object) {
+func (p *planner) addRun(resource string, o runObject) {
 	if p.policy.global == nil {
 		return
 	}
-	p.current = run{resource: resource, object: o}
-	r := &p.current
-	if !r.read(p.facets[resource]) {
+	p.currentRun = candidateRun{resource: resource, object: o}
+	r := &p.currentRun
+	if !r.readFields(p.facetsByResource[resource]) {
 		p.problems = append(p.problems, Problem{r.reference(), "the run's status and owners cannot be read: delete it yourself"})
 		return
 	}
-	entry, ok := p.previousMarks[o.UID()]
-	if !ok || entry.version != o.ResourceVersion() {
-		entry.marks = readMarks(r.fullObject())
+	entry, ok := p.previousAnnotations[o.UID()]
+	if !ok || entry.resourceVersion != o.ResourceVersion() {
+		entry.annotations = parseAnnotations(r.fullObject())
 	}
-	p.marksByUID[o.UID()], r.marks = marksCacheEntry{o.ResourceVersion(), entry.marks}, cmp.Or(entry.marks, &p.unmarked)
+	p.annotationsByUID[o.UID()], r.annotations = annotationCacheEntry{o.ResourceVersion(), entry.annotations}, cmp.Or(entry.annotations, &p.emptyAnnotations)
 
-	finished, parent := r.facets[facetStatus] == "True" || r.facets[facetStatus] == "False", types.UID(r.facets[facetParentUID])
-	if name := r.marks.unreadSource; name != "" && !finished && resource == crds.ResourcePipelineRuns {
-		p.rerunSources[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
+	finished, parent := r.fieldValues[fieldSucceeded] == "True" || r.fieldValues[fieldSucceeded] == "False", types.UID(r.fieldValues[fieldParentUID])
+	if name := r.annotations.pendingRerunOf; name != "" && !finished && resource == crds.ResourcePipelineRuns {
+		p.neededByRerun[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
 	}
 	switch {
 	case parent != "":
 		if resource == crds.ResourcePipelineRuns {
-			p.parents[o.UID()] = parent
+			p.parentByUID[o.UID()] = parent
 		}
-		if !finished || r.marks.invalid != "" || r.marks.limits != (limits{}) {
-			p.children = append(p.children, child{r.reference(), parent, r.marks, finished})
+		if !finished || r.annotations.invalidMessage != "" || r.annotations.limits != (limits{}) {
+			p.children = append(p.children, childRun{r.reference(), parent, r.annotations, finished})
 		}
-	case r.facets[facetDeleting] == "" && r.facets[facetParentLabel] == "":
-		if sources := p.check(r); finished && sources != nil {
-			p.addFinished(r, sources)
+	case r.fieldValues[fieldDeletionTimestamp] == "" && r.fieldValues[fieldParentLabel] == "":
+		if sources := p.limitsForRun(r); finished && sources != nil {
+			p.addFinishedRun(r, sources)
 		}
 	}
 }
 
-// check reports the invalid and ignored annotations of a run, and returns its limits.
-func (p *planner) check(r *run) []source {
-	if r.marks.invalid != "" {
-		p.problems = append(p.problems, Problem{r.reference(), r.marks.invalid})
+// limitsForRun returns the limits that apply to a run. It records invalid and ignored annotations.
+func (p *planner) limitsForRun(r *candidateRun) []limitSource {
+	if r.annotations.invalidMessage != "" {
+		p.problems = append(p.problems, Problem{r.reference(), r.annotations.invalidMessage})
 		return nil
 	}
-	sources, err := p.policy.sources(r)
+	sources, err := p.policy.limitSources(r)
 	if err != nil {
 		p.problems = append(p.problems, Problem{r.reference(), err.Error()})
 		return nil
 	}
-	if level := p.policy.level(r.object.Key().Namespace); level != levelResource {
-		if names, mightKeep := ignoredAnnotations(&r.marks.limits, sources); names != "" {
-			p.ignore(Problem{r.reference(), needsLevel(names, level, levelResource)}, r.object.UID(), mightKeep)
+	if level := p.policy.enforcedLevel(r.object.Key().Namespace); level != levelResource {
+		if names, mightKeep := ignoredAnnotations(&r.annotations.limits, sources); names != "" {
+			p.recordIgnored(Problem{r.reference(), wrongLevelMessage(names, level, levelResource)}, r.object.UID(), mightKeep)
 		}
 	}
 	return sources
 }
 
-func (p *planner) ignore(problem Problem, affected types.UID, mightKeep bool) {
-	p.ignored = append(p.ignored, problem)
+func (p *planner) recordIgnored(problem Problem, affected types.UID, mightKeep bool) {
+	p.ignoredSettings = append(p.ignoredSettings, problem)
 	if mightKeep {
-		p.notices[affected] = append(p.notices[affected], problem)
+		p.ignoredByRun[affected] = append(p.ignoredByRun[affected], problem)
 	}
 }
 
-func (p *planner) addFinished(r *run, sources []source) {
-	created, noCreation := time.Parse(time.RFC3339, r.facets[facetCreated])
-	completed, noCompletion := time.Parse(time.RFC3339, r.facets[facetCompleted])
-	if cmp.Or(noCreation, noCompletion) != nil {
+func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
+	created, createdErr := time.Parse(time.RFC3339, r.fieldValues[fieldCreationTimestamp])
+	completed, completedErr := time.Parse(time.RFC3339, r.fieldValues[fieldCompletionTime])
+	if cmp.Or(createdErr, completedErr) != nil {
 		return
 	}
 	key := r.object.Key()
 	d := Deletion{Resource: r.resource, Namespace: key.Namespace, Name: key.Name, Completed: completed,
-		uid: r.object.UID(), version: r.object.ResourceVersion(), created: created.Unix()}
-	outcome := failedHistory
-	if r.facets[facetStatus] == "True" {
-		outcome = successfulHistory
+		uid: r.object.UID(), resourceVersion: r.object.ResourceVersion(), createdUnix: created.Unix()}
+	historyName := failedHistoryLimit
+	if r.fieldValues[fieldSucceeded] == "True" {
+		historyName = successfulHistoryLimit
 	}
-	// An expired run takes no place in the history, so the order of deletions does not matter.
-	if limit, ok := findRule(sources, ttl); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
-		p.expired[limit] = append(p.expired[limit], new(d))
-	} else if limit, ok := findRule(sources, outcome); ok {
-		in := historyPool{r.resource, key.Namespace, outcome, limit}
-		p.pools[in] = append(p.pools[in], new(d))
+	// A run past its TTL does not count toward a history limit, so deletion order does not matter.
+	if limit, ok := findLimitRule(sources, ttlAfterFinished); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
+		p.expiredRuns[limit] = append(p.expiredRuns[limit], new(d))
+	} else if limit, ok := findLimitRule(sources, historyName); ok {
+		in := historyKey{r.resource, key.Namespace, historyName, limit}
+		p.runsByHistoryKey[in] = append(p.runsByHistoryKey[in], new(d))
 	}
 }
 
-// root returns the outermost PipelineRun of which uid is a part.
-func (p *planner) root(uid types.UID) types.UID {
-	for range len(p.parents) { // owner references can form a cycle
-		parent, ok := p.parents[uid]
+// rootPipelineRun returns the UID of the outermost PipelineRun that contains the run with this uid.
+func (p *planner) rootPipelineRun(uid types.UID) types.UID {
+	for range len(p.parentByUID) { // bounded, because owner references can form a cycle
+		parent, ok := p.parentByUID[uid]
 		if !ok {
 			break
 		}
@@ -180,50 +180,50 @@ func (p *planner) root(uid types.UID) types.UID {
 	return uid
 }
 
-// checkChildren applies the children's marks to their outermost PipelineRun, because
-// Kubernetes deletes them with it. A busy PipelineRun has an unfinished descendant.
+// checkChildren finds the outermost PipelineRuns that a descendant protects from deletion. The
+// descendant is exempt or has invalid annotations (kept), or is still running (busy).
 func (p *planner) checkChildren() (kept, busy map[types.UID]bool) {
 	kept, busy = map[types.UID]bool{}, map[types.UID]bool{}
 	for _, c := range p.children {
-		root := p.root(c.parent)
-		inherited := cmp.Or(p.marksByUID[root].marks, &p.unmarked)
+		root := p.rootPipelineRun(c.parentUID)
+		inherited := cmp.Or(p.annotationsByUID[root].annotations, &p.emptyAnnotations)
 		busy[root] = busy[root] || !c.finished
 		switch {
-		case c.marks.invalid != "":
-			if kept[root] = true; c.marks.invalid != inherited.invalid {
-				p.problems = append(p.problems, Problem{c.object, c.marks.invalid})
+		case c.annotations.invalidMessage != "":
+			if kept[root] = true; c.annotations.invalidMessage != inherited.invalidMessage {
+				p.problems = append(p.problems, Problem{c.object, c.annotations.invalidMessage})
 			}
-		case c.marks.exempt() && p.policy.level(c.object.Namespace) == levelResource:
+		case c.annotations.exemptFromCleanup() && p.policy.enforcedLevel(c.object.Namespace) == levelResource:
 			kept[root] = true
 		default:
-			if names, _ := ignoredAnnotations(c.marks.limits.without(&inherited.limits), nil); names != "" {
-				p.ignore(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
+			if names, _ := ignoredAnnotations(c.annotations.limits.differingFrom(&inherited.limits), nil); names != "" {
+				p.recordIgnored(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
 			}
 		}
 	}
 	return kept, busy
 }
 
-func (p *planner) plan() Plan {
+func (p *planner) buildPlan() Plan {
 	kept, busy := p.checkChildren()
 	isKept := func(d *Deletion) bool { return kept[d.uid] }
-	plan := Plan{Deletions: []*Deletion{}, Problems: sorted(p.problems), Ignored: sorted(p.ignored)}
+	plan := Plan{Deletions: []*Deletion{}, Problems: sortProblems(p.problems), Ignored: sortProblems(p.ignoredSettings)}
 	remove := func(runs []*Deletion, reason string) {
 		for _, d := range runs {
-			if busy[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.rerunSources[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
+			if busy[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.neededByRerun[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
 				continue
 			}
-			d.Reason, d.notices = reason, slices.Concat(p.policy.ignored[d.Namespace], p.notices[d.uid])
-			if len(d.notices) > 0 {
+			d.Reason, d.ignoredSettings = reason, slices.Concat(p.policy.ignoredByNamespace[d.Namespace], p.ignoredByRun[d.uid])
+			if len(d.ignoredSettings) > 0 {
 				d.Reason += ", at least an hour after the IgnoredSetting Event"
 			}
 			plan.Deletions = append(plan.Deletions, d)
 		}
 	}
-	for limit, runs := range p.expired {
+	for limit, runs := range p.expiredRuns {
 		remove(slices.DeleteFunc(runs, isKept), limit.String())
 	}
-	for in, runs := range p.pools {
+	for in, runs := range p.runsByHistoryKey {
 		runs = slices.DeleteFunc(runs, isKept)
 		if excess := len(runs) - int(in.rule.value); excess > 0 {
 			slices.SortFunc(runs, oldestFirst)
@@ -234,7 +234,7 @@ func (p *planner) plan() Plan {
 	return plan
 }
 
-func sorted(problems []Problem) []Problem {
+func sortProblems(problems []Problem) []Problem {
 	slices.SortFunc(problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.Object.Kind, b.Object.Kind), cmp.Compare(a.Object.Namespace, b.Object.Namespace),
 			cmp.Compare(a.Object.Name, b.Object.Name), cmp.Compare(a.Message, b.Message))

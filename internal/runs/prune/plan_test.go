@@ -52,9 +52,9 @@ func configMap(namespace, name, key, text string) *corev1.ConfigMap {
 }
 
 func policyOf(global, namespace string) *policy {
-	p := newPolicy(configMap("system", globalConfigMap, globalKey, global))
+	p := newPolicy(configMap("system", globalConfigMap, globalConfigKey, global))
 	if namespace != "" && p.global != nil {
-		p.addNamespace(configMap("ci", namespaceConfigMap, namespaceKey, namespace))
+		p.addNamespaceConfigMap(configMap("ci", namespaceConfigMap, namespaceConfigKey, namespace))
 	}
 	return p
 }
@@ -126,7 +126,7 @@ func TestPlan(t *testing.T) {
 			for _, f := range c.runs {
 				put(t, p.Caches[0], scanner, f.json(t))
 			}
-			plan := p.plan(policyOf(c.global, c.namespace), now)
+			plan := p.planFromCaches(policyOf(c.global, c.namespace), now)
 			if names(plan) != c.want || (c.problem == "") != (len(plan.Problems) == 0) || !strings.Contains(fmt.Sprint(plan.Problems), c.problem) {
 				t.Errorf("%s: deletes %q with problems %v; want %q and %q", c.name, names(plan), plan.Problems, c.want, c.problem)
 			}
@@ -160,19 +160,19 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 }
 
 // keepTen plans with one group that keeps ten runs, and returns how many runs it opened.
-func keepTen(tb testing.TB, cache *indexer.Indexer, seen *marksCache, group string) (peeks int) {
+func keepTen(tb testing.TB, cache *indexer.Indexer, seen *annotationCache, group string) (peeks int) {
 	tb.Helper()
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
-	p.previousMarks, *seen = *seen, p.marksByUID
+	p.previousAnnotations, *seen = *seen, p.annotationsByUID
 	for key := range cache.Keys() {
 		run, _ := cache.Glance(key)
 		if _, packed := run.Size(); !packed {
 			tb.Fatalf("%s is not compressed", key)
 		}
-		p.add(cache.Name(), counted{run, &peeks})
+		p.addRun(cache.Name(), counted{run, &peeks})
 		n++
 	}
-	if got := len(p.plan().Deletions); got != n-10 {
+	if got := len(p.buildPlan().Deletions); got != n-10 {
 		tb.Errorf("%d deletions, want %d", got, n-10)
 	}
 	return peeks
@@ -181,7 +181,7 @@ func keepTen(tb testing.TB, cache *indexer.Indexer, seen *marksCache, group stri
 const byName, bySelector = "name: build", "selector: [{matchLabels: {tekton.dev/task: build}}]"
 
 func TestPlanningLeavesRunsCompressed(t *testing.T) {
-	cache, seen := compressed(t, 600), new(marksCache)
+	cache, seen := compressed(t, 600), new(annotationCache)
 	if first := keepTen(t, cache, seen, byName); first != 600 {
 		t.Errorf("the first pass opened %d runs, want 600", first)
 	}
@@ -193,10 +193,10 @@ func TestPlanningLeavesRunsCompressed(t *testing.T) {
 }
 
 func BenchmarkPlan50000(b *testing.B) {
-	cache, seen := compressed(b, 50_000), new(marksCache)
+	cache, seen := compressed(b, 50_000), new(annotationCache)
 	b.Run("first", func(b *testing.B) {
 		for b.Loop() {
-			keepTen(b, cache, new(marksCache), byName)
+			keepTen(b, cache, new(annotationCache), byName)
 		}
 	})
 	keepTen(b, cache, seen, byName)
@@ -219,7 +219,7 @@ func FuzzPolicy(f *testing.F) {
 		put(f, p.Caches[0], wire.NewScanner(Facets("taskruns")...), run.json(f))
 	}
 	f.Fuzz(func(t *testing.T, global, namespace string) {
-		if plan := p.plan(policyOf(global, namespace), now); names(plan) != "" && (names(plan) != "done" || len(plan.Problems) > 0) {
+		if plan := p.planFromCaches(policyOf(global, namespace), now); names(plan) != "" && (names(plan) != "done" || len(plan.Problems) > 0) {
 			t.Errorf("deletes %q with problems %v", names(plan), plan.Problems)
 		}
 	})

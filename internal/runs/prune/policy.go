@@ -15,9 +15,9 @@ import (
 
 // These names match those of Tekton's pruner.
 const (
-	globalConfigMap, globalKey       = "tekton-pruner-default-spec", "global-config"
-	namespaceConfigMap, namespaceKey = "tekton-pruner-namespace-spec", "ns-config"
-	annotationPrefix                 = "pruner.tekton.dev/"
+	globalConfigMap, globalConfigKey       = "tekton-pruner-default-spec", "global-config"
+	namespaceConfigMap, namespaceConfigKey = "tekton-pruner-namespace-spec", "ns-config"
+	annotationPrefix                       = "pruner.tekton.dev/"
 )
 
 // A Problem is a setting that is invalid or ignored.
@@ -30,47 +30,48 @@ func (p Problem) String() string {
 	return fmt.Sprintf("%s %s/%s: %s", p.Object.Kind, p.Object.Namespace, p.Object.Name, p.Message)
 }
 
-// A policy is the content of all ConfigMaps at one time.
+// A policy is a parsed snapshot of all of the pruner's ConfigMaps.
 type policy struct {
-	global     *globalSpec               // nil if missing or invalid
-	namespaces map[string]*namespaceSpec // an invalid ConfigMap has a nil entry
-	problems   []Problem
-	ignored    map[string][]Problem // by the namespace of the affected runs
+	global             *globalSpec               // nil if the global ConfigMap is missing or invalid
+	namespaces         map[string]*namespaceSpec // a nil entry means that the namespace's ConfigMap is invalid
+	problems           []Problem
+	ignoredByNamespace map[string][]Problem // ignored settings, keyed by the namespace that they affect
 }
 
 func newPolicy(global *corev1.ConfigMap) *policy {
-	p := &policy{namespaces: map[string]*namespaceSpec{}, ignored: map[string][]Problem{}}
-	spec, err := parseGlobal(global.Data)
-	if p.accept(global, globalKey, err) {
+	p := &policy{namespaces: map[string]*namespaceSpec{}, ignoredByNamespace: map[string][]Problem{}}
+	spec, err := parseGlobalSpec(global.Data)
+	if p.checkConfigMap(global, globalConfigKey, err) {
 		p.global = spec
 		p.findIgnoredEntries(global)
 	}
 	return p
 }
 
-func (p *policy) addNamespace(c *corev1.ConfigMap) {
-	if level := p.level(c.Namespace); level != levelNamespace {
-		p.ignore(c, c.Namespace, needsLevel(namespaceKey, level, levelNamespace))
+func (p *policy) addNamespaceConfigMap(c *corev1.ConfigMap) {
+	if level := p.enforcedLevel(c.Namespace); level != levelNamespace {
+		p.recordIgnored(c, c.Namespace, wrongLevelMessage(namespaceConfigKey, level, levelNamespace))
 		return
 	}
 	p.namespaces[c.Namespace] = nil
-	spec, err := parseNamespace(c.Data, &p.global.limits)
-	if p.accept(c, namespaceKey, err) {
+	spec, err := parseNamespaceSpec(c.Data, &p.global.limits)
+	if p.checkConfigMap(c, namespaceConfigKey, err) {
 		p.namespaces[c.Namespace] = spec
-		p.findIgnoredLevels(c, c.Namespace, namespaceKey, spec)
+		p.findIgnoredLevels(c, c.Namespace, namespaceConfigKey, spec)
 	}
 }
 
-// accept records a problem unless the policy under key was parsed and the ConfigMap has no
-// other setting.
-func (p *policy) accept(c *corev1.ConfigMap, key string, err error) bool {
+// checkConfigMap reports whether a ConfigMap is usable, and otherwise records a Problem. It is not
+// usable if parsing failed with err, or if it has an unknown key, pruner label or pruner
+// annotation.
+func (p *policy) checkConfigMap(c *corev1.ConfigMap, key string, err error) bool {
 	for _, other := range slices.Concat(slices.Sorted(maps.Keys(c.Data)), slices.Sorted(maps.Keys(c.BinaryData))) {
 		if other != key && !strings.HasPrefix(other, "_") {
 			err = fmt.Errorf("the key %s is unknown: put the whole policy under %s, and start the key of a comment with _", other, key)
 			break
 		}
 	}
-	if err = cmp.Or(err, checkKeys(c.Labels, c.Annotations, nil)); err != nil {
+	if err = cmp.Or(err, checkPrunerKeys(c.Labels, c.Annotations, nil)); err != nil {
 		p.problems = append(p.problems, Problem{configMapReference(c), err.Error()})
 	}
 	return err == nil
@@ -80,88 +81,92 @@ func configMapReference(c *corev1.ConfigMap) corev1.ObjectReference {
 	return corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: c.Namespace, Name: c.Name, UID: c.UID}
 }
 
-func (p *policy) level(namespace string) string {
+func (p *policy) enforcedLevel(namespace string) string {
 	if n := p.global.Namespaces[namespace]; n != nil && n.Level != "" {
 		return n.Level
 	}
 	return cmp.Or(p.global.Level, levelResource)
 }
 
-// A source is a place that sets limits for a run.
-type source struct {
-	limits *limits
-	path   string
+// A limitSource is a set of limits and the place that defines them, such as a ConfigMap field.
+type limitSource struct {
+	limits    *limits
+	fieldPath string
 }
 
-// A rule is the value of one setting and its origin. Runs that share a history rule are
-// counted together.
-type rule struct {
-	setting setting
-	value   int32
-	path    string
+// A limitRule is the value of one limit and the place that defines it. Runs under the same history
+// rule are counted together.
+type limitRule struct {
+	name      limitName
+	value     int32
+	fieldPath string
 }
 
-func (r rule) String() string { return fmt.Sprintf("%s is %d in %s", r.setting, r.value, r.path) }
+func (r limitRule) String() string {
+	return fmt.Sprintf("%s is %d in %s", r.name, r.value, r.fieldPath)
+}
 
-// findRule returns the rule of the first source that has the setting.
-func findRule(sources []source, s setting) (rule, bool) {
+// findLimitRule returns the named limit from the first source that sets it.
+func findLimitRule(sources []limitSource, s limitName) (limitRule, bool) {
 	for _, from := range sources {
-		effective := from.limits.effective(s)
-		if n := from.limits.field(effective); n != nil {
-			return rule{effective, *n, from.path}, true
+		effective := from.limits.effectiveName(s)
+		if n := from.limits.valueOf(effective); n != nil {
+			return limitRule{effective, *n, from.fieldPath}, true
 		}
 	}
-	return rule{}, false
+	return limitRule{}, false
 }
 
-// sources returns the limits that apply to a run, most specific first. An exempt run has none.
-func (p *policy) sources(r *run) ([]source, error) {
+// limitSources returns the limits that apply to a run, most specific first. It returns none for a
+// run that is exempt from cleanup.
+func (p *policy) limitSources(r *candidateRun) ([]limitSource, error) {
 	namespace := r.object.Key().Namespace
-	level, inline := p.level(namespace), p.global.Namespaces[namespace]
-	fallback := source{&p.global.limits, globalKey}
+	level, inline := p.enforcedLevel(namespace), p.global.Namespaces[namespace]
+	fallback := limitSource{&p.global.limits, globalConfigKey}
 	if inline != nil && level != levelGlobal {
-		// As in Tekton, the entry replaces the global limits and inherits none of them.
-		fallback = source{&inline.limits, globalKey + ".namespaces." + namespace}
+		// As in Tekton, a namespace's entry replaces the global limits and inherits none of them.
+		fallback = limitSource{&inline.limits, globalConfigKey + ".namespaces." + namespace}
 	}
-	var sources []source
+	var sources []limitSource
 	var err error
 	switch namespaceConfig, hasConfig := p.namespaces[namespace]; {
 	case hasConfig && namespaceConfig == nil:
 		return nil, nil
 	case hasConfig:
-		sources, err = namespaceConfig.match(r, namespaceKey)
-		sources = append(sources, source{&namespaceConfig.limits, namespaceKey})
+		sources, err = namespaceConfig.matchGroup(r, namespaceConfigKey)
+		sources = append(sources, limitSource{&namespaceConfig.limits, namespaceConfigKey})
 	case level == levelResource:
-		if r.marks.exempt() {
+		if r.annotations.exemptFromCleanup() {
 			return nil, nil
 		}
 		if inline != nil {
-			sources, err = inline.match(r, fallback.path)
+			sources, err = inline.matchGroup(r, fallback.fieldPath)
 		}
-		if r.marks.limits != (limits{}) {
-			sources = slices.Insert(sources, 0, source{&r.marks.limits, "the annotations of runs of " + strconv.Quote(r.definition())})
+		if r.annotations.limits != (limits{}) {
+			sources = slices.Insert(sources, 0, limitSource{&r.annotations.limits, "the annotations of runs of " + strconv.Quote(r.definitionName())})
 		}
 	}
 	return append(sources, fallback), err
 }
 
-// match returns the run's group, if any. A name takes precedence over all selectors.
-func (n *namespaceSpec) match(r *run, path string) ([]source, error) {
+// matchGroup returns the limits of the group that the run belongs to, if any. A match by name takes
+// precedence over a match by selector.
+func (n *namespaceSpec) matchGroup(r *candidateRun, path string) ([]limitSource, error) {
 	groups, list := n.PipelineRuns, "pipelineRuns"
 	if r.resource == crds.ResourceTaskRuns {
 		groups, list = n.TaskRuns, "taskRuns"
 	}
-	if r.marks.nameLabel != "" && r.marks.name == "" && slices.ContainsFunc(groups, func(g group) bool { return g.Name != "" }) {
-		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation", annotationPrefix, nameLabelKey, r.marks.nameLabel)
+	if r.annotations.nameLabel != "" && r.annotations.nameLabelValue == "" && slices.ContainsFunc(groups, func(g runGroup) bool { return g.Name != "" }) {
+		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation", annotationPrefix, nameLabelAnnotation, r.annotations.nameLabel)
 	}
 	for i := range groups {
-		if g := &groups[i]; g.Name != "" && g.Name == r.definition() {
-			return []source{{&g.limits, fmt.Sprintf("%s.%s[%d]", path, list, i)}}, nil
+		if g := &groups[i]; g.Name != "" && g.Name == r.definitionName() {
+			return []limitSource{{&g.limits, fmt.Sprintf("%s.%s[%d]", path, list, i)}}, nil
 		}
 	}
 	for i := range groups {
 		if j := slices.IndexFunc(groups[i].Selector, r.matches); j >= 0 {
-			return []source{{&groups[i].limits, fmt.Sprintf("%s.%s[%d].selector[%d]", path, list, i, j)}}, nil
+			return []limitSource{{&groups[i].limits, fmt.Sprintf("%s.%s[%d].selector[%d]", path, list, i, j)}}, nil
 		}
 	}
 	return nil, nil

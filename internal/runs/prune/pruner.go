@@ -30,10 +30,10 @@ import (
 )
 
 const (
-	// recheckAfter is how long a pass deletes before it reads the policy and the caches again.
-	recheckAfter = 5 * time.Second
-	// maxAnnouncements limits the IgnoredSetting Events of a pass, which delay its deletions.
-	maxAnnouncements = 100
+	// recheckInterval is how often a long cleanup pass rereads the policy and the caches.
+	recheckInterval = 5 * time.Second
+	// maxWarningsPerPass caps the IgnoredSetting Events per pass, because they delay deletions.
+	maxWarningsPerPass = 100
 )
 
 // Trace receives the pruner's results.
@@ -46,15 +46,15 @@ type Trace struct {
 // A Pruner deletes runs periodically. All exported fields are required.
 type Pruner struct {
 	Cluster  Cluster
-	Caches   []*indexer.Indexer // the PipelineRun and TaskRun caches, which must extract Facets
-	Interval time.Duration      // the time between passes
+	Caches   []*indexer.Indexer // the PipelineRun and TaskRun caches; they must extract the fields from [Facets]
+	Interval time.Duration      // the time between cleanup passes
 	Rate     int                // deletions per second
 	Recorder call.Recorder
 	Trace    Trace
 
-	marksByUID marksCache
-	reported   map[Problem]bool
-	announced  map[Problem]time.Time // when the Event about an ignored setting was created
+	annotationsByUID annotationCache
+	reportedProblems map[Problem]bool
+	warnedAt         map[Problem]time.Time // when the warning Event for each ignored setting was created
 }
 
 // Run waits for the caches and prunes until ctx ends.
@@ -67,7 +67,7 @@ func (p *Pruner) Run(ctx context.Context) {
 	}
 	limiter := rate.NewLimiter(rate.Limit(p.Rate), 1)
 	for ctx.Err() == nil {
-		if err := p.pass(ctx, limiter); err != nil && ctx.Err() == nil {
+		if err := p.pruneOnce(ctx, limiter); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Cleanup failed; retrying in the next pass")
 			p.Trace.Failed()
 		}
@@ -78,126 +78,127 @@ func (p *Pruner) Run(ctx context.Context) {
 	}
 }
 
-func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) {
-	policy, err := p.Cluster.policy(ctx)
+func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr error) {
+	policy, err := p.Cluster.readPolicy(ctx)
 	if err != nil {
 		return err
 	}
 	checked := time.Now()
-	plan := p.plan(policy, checked)
-	p.report(ctx, plan.Problems)
-	first = p.announce(ctx, limiter, plan.Ignored)
-	selected := p.dueVersions(plan)
+	plan := p.planFromCaches(policy, checked)
+	p.reportProblems(ctx, plan.Problems)
+	firstErr = p.warnAboutIgnored(ctx, limiter, plan.Ignored)
+	selected := p.deletableVersions(plan)
 	for _, d := range plan.Deletions {
-		if selected[d.uid] != d.version {
+		if selected[d.uid] != d.resourceVersion {
 			continue
 		}
 		if err := limiter.Wait(ctx); err != nil {
 			return err
 		}
-		if time.Since(checked) > recheckAfter {
-			if current, err := p.Cluster.policy(ctx); err != nil || !reflect.DeepEqual(current, policy) {
-				return cmp.Or(first, err)
+		if time.Since(checked) > recheckInterval {
+			if current, err := p.Cluster.readPolicy(ctx); err != nil || !reflect.DeepEqual(current, policy) {
+				return cmp.Or(firstErr, err)
 			}
-			// A rerun may have been created, or a child annotated.
-			selected = p.dueVersions(p.plan(policy, time.Now()))
-			if checked = time.Now(); selected[d.uid] != d.version {
+			// Plan again, because a new rerun or a child's new annotation may now protect a run.
+			selected = p.deletableVersions(p.planFromCaches(policy, time.Now()))
+			if checked = time.Now(); selected[d.uid] != d.resourceVersion {
 				continue
 			}
 		}
-		switch err := p.delete(ctx, d); {
-		case errors.Is(err, errCacheBehind):
+		switch err := p.deleteRun(ctx, d); {
+		case errors.Is(err, errCacheStale):
 			klog.FromContext(ctx).Info("Postponed a deletion", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
 		case err == nil:
 			klog.FromContext(ctx).Info("Deleted a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name), "reason", d.Reason)
 			p.Trace.Deleted(d.Resource)
 		case !apierrors.IsNotFound(err) && !apierrors.IsConflict(err):
-			first = cmp.Or(first, fmt.Errorf("delete %s %s/%s: %w", d.Resource, d.Namespace, d.Name, err))
-			// A run that admission rejects, also with a 500, must not block the others.
+			firstErr = cmp.Or(firstErr, fmt.Errorf("delete %s %s/%s: %w", d.Resource, d.Namespace, d.Name, err))
+			// Stop if the API server is unavailable. A 500 may be a webhook rejecting only this
+			// run.
 			if _, unavailable := reconcile.ServerTrouble(err); unavailable && !apierrors.IsInternalError(err) {
-				return first
+				return firstErr
 			}
 		}
 	}
-	return first
+	return firstErr
 }
 
-var errCacheBehind = errors.New("the cache lacks the current version of a child run")
+var errCacheStale = errors.New("the cache lacks the current version of a child run")
 
-func (p *Pruner) delete(ctx context.Context, d *Deletion) error {
+func (p *Pruner) deleteRun(ctx context.Context, d *Deletion) error {
 	if d.Resource == crds.ResourcePipelineRuns {
-		if known, err := p.Cluster.descendantsKnown(ctx, d.Namespace, d.Name, d.uid, p.marksByUID); !known {
-			return cmp.Or(err, errCacheBehind)
+		if known, err := p.Cluster.descendantsUpToDate(ctx, d.Namespace, d.Name, d.uid, p.annotationsByUID); !known {
+			return cmp.Or(err, errCacheStale)
 		}
 	}
-	return p.Cluster.delete(ctx, d)
+	return p.Cluster.deleteRun(ctx, d)
 }
 
-// dueVersions returns the resourceVersion of each selected run whose notice periods have ended.
-func (p *Pruner) dueVersions(plan Plan) map[types.UID]string {
+// deletableVersions returns the resourceVersion of each run in plan that is not in a notice period.
+func (p *Pruner) deletableVersions(plan Plan) map[types.UID]string {
 	versions := map[types.UID]string{}
 	for _, d := range plan.Deletions {
-		if !slices.ContainsFunc(d.notices, p.inNoticePeriod) {
-			versions[d.uid] = d.version
+		if !slices.ContainsFunc(d.ignoredSettings, p.inNoticePeriod) {
+			versions[d.uid] = d.resourceVersion
 		}
 	}
 	return versions
 }
 
 func (p *Pruner) inNoticePeriod(ignored Problem) bool {
-	at, ok := p.announced[ignored]
+	at, ok := p.warnedAt[ignored]
 	return !ok || time.Since(at) < noticePeriod
 }
 
-// announce creates one Event for each ignored setting. A failed Event is retried in the next pass.
-func (p *Pruner) announce(ctx context.Context, limiter *rate.Limiter, ignored []Problem) (first error) {
-	previous, left := p.announced, maxAnnouncements
-	p.announced = map[Problem]time.Time{}
+// warnAboutIgnored creates one Event for each ignored setting. The next pass retries failed Events.
+func (p *Pruner) warnAboutIgnored(ctx context.Context, limiter *rate.Limiter, ignored []Problem) (firstErr error) {
+	previous, left := p.warnedAt, maxWarningsPerPass
+	p.warnedAt = map[Problem]time.Time{}
 	for _, problem := range ignored {
 		if at, ok := previous[problem]; ok {
-			p.announced[problem] = at
+			p.warnedAt[problem] = at
 			continue
 		}
 		if left == 0 || limiter.Wait(ctx) != nil {
 			continue
 		}
-		err := p.Cluster.createIgnoredEvent(ctx, problem)
+		err := p.Cluster.createIgnoredSettingEvent(ctx, problem)
 		if err == nil {
 			klog.FromContext(ctx).Info("Warning: ignored cleanup setting", "problem", problem.String())
-			p.announced[problem] = time.Now()
+			p.warnedAt[problem] = time.Now()
 			left--
 			continue
 		}
-		first = cmp.Or(first, fmt.Errorf("create an Event for %s: %w", problem, err))
+		firstErr = cmp.Or(firstErr, fmt.Errorf("create an Event for %s: %w", problem, err))
 		if _, unavailable := reconcile.ServerTrouble(err); unavailable {
 			left = 0
 		}
 	}
-	return first
+	return firstErr
 }
 
-func (p *Pruner) plan(policy *policy, now time.Time) Plan {
+func (p *Pruner) planFromCaches(policy *policy, now time.Time) Plan {
 	planner := newPlanner(policy, now)
-	planner.previousMarks, p.marksByUID = p.marksByUID, planner.marksByUID
+	planner.previousAnnotations, p.annotationsByUID = p.annotationsByUID, planner.annotationsByUID
 	for _, cache := range p.Caches {
 		for key := range cache.Keys() {
 			if run, ok := cache.Glance(key); ok {
-				planner.add(cache.Name(), run)
+				planner.addRun(cache.Name(), run)
 			}
 		}
 	}
-	return planner.plan()
+	return planner.buildPlan()
 }
 
-// report logs each problem and records an Event, once until the problem is fixed.
-func (p *Pruner) report(ctx context.Context, problems []Problem) {
+// reportProblems logs each new problem and records an Event for it.
+func (p *Pruner) reportProblems(ctx context.Context, problems []Problem) {
 	current := map[Problem]bool{}
 	for _, problem := range problems {
-		if current[problem] = true; !p.reported[problem] {
+		if current[problem] = true; !p.reportedProblems[problem] {
 			klog.FromContext(ctx).Info("Warning: invalid cleanup setting; the affected runs are kept", "problem", problem.String())
 			p.Recorder.Event(&problem.Object, corev1.EventTypeWarning, "InvalidSetting", fmt.Sprintf("%.900s; the affected runs are kept", problem.Message))
 		}
 	}
-	p.reported = current
+	p.reportedProblems = current
 	p.Trace.Invalid(len(problems))
 }

@@ -62,7 +62,7 @@ func TestPrunerAgainstAServer(t *testing.T) {
 			must(nil, err)
 			put(t, cache, wire.NewScanner(Facets("taskruns")...), raw)
 		}
-		must(user.Create("configmaps", configMap("system", globalConfigMap, globalKey, "historyLimit: 1")))
+		must(user.Create("configmaps", configMap("system", globalConfigMap, globalConfigKey, "historyLimit: 1")))
 
 		events := record.NewFakeRecorder(10)
 		p := Pruner{Cluster: Cluster{Client: client, SystemNamespace: "system"}, Caches: []*indexer.Indexer{cache}, Interval: time.Minute, Rate: 1, Recorder: events,

@@ -8,7 +8,7 @@ import (
 )
 
 func TestReleasedPolicyKeys(t *testing.T) {
-	released.Check(t, "pruner", policyKeys(globalKey, reflect.TypeFor[globalSpec]()))
+	released.Check(t, "pruner", policyKeys(globalConfigKey, reflect.TypeFor[globalSpec]()))
 }
 
 // policyKeys returns the path of every field below a type. A namespace's policy has the

@@ -8,39 +8,39 @@ import (
 	"millrace/wire"
 )
 
-const labelParent = "tekton.dev/pipelineRun"
+const labelPipelineRun = "tekton.dev/pipelineRun"
 
-// These are indexes into the result of Facets.
+// These are the positions of the extracted fields in the slice that Facets returns.
 const (
-	facetStatus = iota
-	facetDeleting
-	facetParentUID
-	facetParentLabel
-	facetCreated
-	facetCompleted
-	facetDefinition
-	facetCount
+	fieldSucceeded = iota
+	fieldDeletionTimestamp
+	fieldParentUID
+	fieldParentLabel
+	fieldCreationTimestamp
+	fieldCompletionTime
+	fieldDefinitionName
+	fieldCount
 )
 
-// Facets returns the facets that the pruner needs in the cache of a resource.
+// Facets returns the fields that a cache of runs must extract for the pruner.
 func Facets(resource string) []wire.Facet {
 	label := "tekton.dev/pipeline"
 	if resource == crds.ResourceTaskRuns {
 		label = crds.LabelTask
 	}
 	return []wire.Facet{
-		facetStatus:      wire.NewFacet("status.conditions[type=Succeeded].status"),
-		facetDeleting:    wire.NewFacet("metadata.deletionTimestamp"),
-		facetParentUID:   wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
-		facetParentLabel: wire.NewFacet(`metadata.labels["` + labelParent + `"]`),
-		facetCreated:     wire.NewFacet("metadata.creationTimestamp"),
-		facetCompleted:   wire.NewFacet("status.completionTime"),
-		facetDefinition:  wire.NewFacet(`metadata.labels["` + label + `"]`),
+		fieldSucceeded:         wire.NewFacet("status.conditions[type=Succeeded].status"),
+		fieldDeletionTimestamp: wire.NewFacet("metadata.deletionTimestamp"),
+		fieldParentUID:         wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
+		fieldParentLabel:       wire.NewFacet(`metadata.labels["` + labelPipelineRun + `"]`),
+		fieldCreationTimestamp: wire.NewFacet("metadata.creationTimestamp"),
+		fieldCompletionTime:    wire.NewFacet("status.completionTime"),
+		fieldDefinitionName:    wire.NewFacet(`metadata.labels["` + label + `"]`),
 	}
 }
 
-// An object is a run in a cache (indexer.Glance) or in a list response.
-type object interface {
+// A runObject is an undecoded run, from either a cache or a list response.
+type runObject interface {
 	Key() types.NamespacedName
 	UID() types.UID
 	ResourceVersion() string
@@ -48,47 +48,47 @@ type object interface {
 	Peek() *wire.Object
 }
 
-// A run is an object and the values of its facets.
-type run struct {
-	resource string
-	object   object
-	facets   [facetCount]string
-	marks    *marks
-	peeked   *wire.Object
+// A candidateRun is a run that the planner is examining, with the fields extracted from it.
+type candidateRun struct {
+	resource         string
+	object           runObject
+	fieldValues      [fieldCount]string
+	annotations      *runAnnotations
+	cachedFullObject *wire.Object
 }
 
-// read extracts the facets, and reports whether all are known.
-func (r *run) read(facets []wire.Facet) bool {
-	if r.object.Facets(facets, r.facets[:]) {
+// readFields fills in r.fieldValues, and reports whether all of the fields could be read.
+func (r *candidateRun) readFields(facets []wire.Facet) bool {
+	if r.object.Facets(facets, r.fieldValues[:]) {
 		return true
 	}
-	// Other facets, such as a long spec.statusMessage, can use up the space in the cache.
+	// The cache has limited space for extracted fields. If they did not fit, scan the object.
 	o, err := wire.NewScanner(facets...).Scan(wire.JSON, r.fullObject().Bytes())
-	return err == nil && o.Facets(facets, r.facets[:])
+	return err == nil && o.Facets(facets, r.fieldValues[:])
 }
 
-// fullObject gives access to arbitrary labels and annotations. It may decompress, but does not
-// decode.
-func (r *run) fullObject() *wire.Object {
-	if r.peeked == nil {
-		r.peeked = r.object.Peek()
+// fullObject returns the whole run, for reading any label or annotation. It may decompress the run,
+// but does not decode it.
+func (r *candidateRun) fullObject() *wire.Object {
+	if r.cachedFullObject == nil {
+		r.cachedFullObject = r.object.Peek()
 	}
-	return r.peeked
+	return r.cachedFullObject
 }
 
-// definition returns the name of the run's Pipeline or Task.
-func (r *run) definition() string {
-	if r.marks.nameLabel != "" {
-		return r.marks.name
+// definitionName returns the name of the run's Pipeline or Task.
+func (r *candidateRun) definitionName() string {
+	if r.annotations.nameLabel != "" {
+		return r.annotations.nameLabelValue
 	}
-	return r.facets[facetDefinition]
+	return r.fieldValues[fieldDefinitionName]
 }
 
-func (r *run) matches(s selector) bool {
-	return hasAll(s.MatchLabels, r.fullObject().Label) && hasAll(s.MatchAnnotations, r.fullObject().Annotation)
+func (r *candidateRun) matches(s runSelector) bool {
+	return hasAllEntries(s.MatchLabels, r.fullObject().Label) && hasAllEntries(s.MatchAnnotations, r.fullObject().Annotation)
 }
 
-func hasAll(want map[string]string, lookup func(string) (string, bool)) bool {
+func hasAllEntries(want map[string]string, lookup func(string) (string, bool)) bool {
 	for key, value := range want {
 		if got, ok := lookup(key); !ok || got != value {
 			return false
@@ -97,7 +97,7 @@ func hasAll(want map[string]string, lookup func(string) (string, bool)) bool {
 	return true
 }
 
-func (r *run) reference() corev1.ObjectReference {
+func (r *candidateRun) reference() corev1.ObjectReference {
 	key, kind := r.object.Key(), crds.KindPipelineRun
 	if r.resource == crds.ResourceTaskRuns {
 		kind = crds.KindTaskRun
