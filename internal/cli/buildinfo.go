@@ -2,9 +2,9 @@ package cli
 
 import "runtime/debug"
 
-// versionOf returns the version that the linker set. A plain go build or go install sets
-// none, so it falls back to the revision that the go command recorded.
-func versionOf(linked string, build *debug.BuildInfo) string {
+// resolveVersion returns the version that the linker set. A plain go build or go install sets none,
+// and then resolveVersion returns the VCS revision from the build info.
+func resolveVersion(linked string, build *debug.BuildInfo) string {
 	if linked != "unknown" || build == nil {
 		return linked
 	}

@@ -20,7 +20,7 @@ func TestVersionFallsBackToTheRevision(t *testing.T) {
 		{"unknown", &debug.BuildInfo{}, "unknown"},
 		{"unknown", nil, "unknown"},
 	} {
-		if got := versionOf(c.linked, c.build); got != c.want {
+		if got := resolveVersion(c.linked, c.build); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

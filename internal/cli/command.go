@@ -23,7 +23,7 @@ import (
 	"millrace/internal/manager"
 )
 
-// App is what package main provides to the commands.
+// App holds the version and the controller's dependencies, which package main provides.
 type App struct {
 	Version string
 	Wiring  manager.Wiring
@@ -63,19 +63,19 @@ func (a App) rootCommand(getenv func(string) string, out, errOut io.Writer) *cob
 
 // Exit codes.
 const (
-	exitFailed = 1
-	exitUsage  = 2   // invalid flags, environment variables or config file
-	exitKilled = 128 // plus the signal number
+	exitFailed     = 1
+	exitUsage      = 2   // a flag, an environment variable or the config file is invalid
+	exitSignalBase = 128 // the signal's number is added to this code
 )
 
 // Execute runs the command in args and returns the exit code.
 func (a App) Execute(ctx context.Context, args []string, getenv func(string) string, out, errOut io.Writer) int {
 	build, _ := debug.ReadBuildInfo()
-	a.Version = versionOf(a.Version, build)
+	a.Version = resolveVersion(a.Version, build)
 	root := a.rootCommand(getenv, out, errOut)
-	root.SetArgs(append([]string{}, args...)) // cobra would replace nil with os.Args
+	root.SetArgs(append([]string{}, args...)) // never pass nil, or cobra uses os.Args
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		io.WriteString(c.OutOrStdout(), helpText(c)) //nolint:errcheck // the output is closed
+		io.WriteString(c.OutOrStdout(), helpText(c)) //nolint:errcheck // a write error has nowhere to be reported
 	})
 	// Errors are printed below, once and without the usage text.
 	root.SilenceErrors, root.SilenceUsage = true, true
@@ -143,9 +143,9 @@ func (a App) runController(ctx context.Context, cfg config.Config) error {
 	return nil
 }
 
-// signalContext returns a context that the first SIGINT or SIGTERM cancels. A second signal exits
-// at once with 128 plus the signal number. As PID 1, Go's runtime would exit with 2, which means a
-// usage error here. Call stop after shutdown.
+// signalContext returns a context that is canceled by the first SIGINT or SIGTERM. A second signal
+// exits the process with 128 plus the signal number. Go's default as PID 1 is exit code 2, which
+// this command reserves for usage errors. Call stop after shutdown.
 func signalContext(ctx context.Context) (signalCtx context.Context, stop func()) {
 	signalCtx, cancel := context.WithCancel(ctx)
 	signals, done := make(chan os.Signal, 2), make(chan struct{})
@@ -157,7 +157,7 @@ func signalContext(ctx context.Context) (signalCtx context.Context, stop func())
 			case s := <-signals:
 				if number, ok := s.(syscall.Signal); ok && signalCtx.Err() != nil {
 					logForcedExit(s)
-					os.Exit(exitKilled + int(number))
+					os.Exit(exitSignalBase + int(number))
 				}
 				cancel()
 			case <-done:

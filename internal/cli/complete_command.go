@@ -11,14 +11,14 @@ import (
 	"millrace/internal/config/option"
 )
 
-// A completion returns the shell completions of a word.
-type completion = func(c *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective)
+// A completionFunc returns the shell completions for a partly typed argument.
+type completionFunc = func(c *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective)
 
 // registerFlagCompletions adds completions for the enum, namespace and context flags of c and its
 // subcommands.
 func registerFlagCompletions(c *cobra.Command) {
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		complete := completion(nil)
+		complete := completionFunc(nil)
 		if v, ok := f.Value.(option.Value); ok && len(v.Words()) > 0 {
 			complete = cobra.FixedCompletions(v.Words(), cobra.ShellCompDirectiveNoFileComp)
 		}
@@ -29,7 +29,7 @@ func registerFlagCompletions(c *cobra.Command) {
 			complete = completeContext
 		}
 		if complete != nil {
-			// It fails only if the flag is missing or already has a completion.
+			// Registration fails only if the flag is missing or already has a completion.
 			_ = c.RegisterFlagCompletionFunc(f.Name, complete)
 		}
 	})
@@ -60,16 +60,16 @@ func completeNamespace(c *cobra.Command, _ []string, word string) ([]cobra.Compl
 }
 
 func completeContext(c *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	file, err := clusterFlagsOf(c.Flags()).config().RawConfig()
+	file, err := clusterFlagsOf(c.Flags()).clientConfig().RawConfig()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return slices.Sorted(maps.Keys(file.Contexts)), cobra.ShellCompDirectiveNoFileComp
 }
 
-// completionCluster returns the cluster that the command would use, or nil.
+// completionCluster returns a client for the cluster that c's flags select, or nil on error.
 func completionCluster(c *cobra.Command) *complete.Cluster {
-	config := clusterFlagsOf(c.Flags()).config()
+	config := clusterFlagsOf(c.Flags()).clientConfig()
 	rc, err := config.ClientConfig()
 	if err != nil {
 		return nil

@@ -36,12 +36,12 @@ func configCommand(getenv func(string) string) *cobra.Command {
 			if err != nil {
 				return &usageError{err}
 			}
-			report := configReport{Options: optionsOf(origins)}
+			report := configReport{Options: optionReports(origins)}
 			found, err := readConfigMaps(c.Context(), cfg)
 			if err != nil {
 				report.NoCluster = err.Error()
 			} else {
-				report.Settings = settingsOf(cfg.Namespace, found)
+				report.Settings = settingReports(cfg.Namespace, found)
 			}
 			return report.print(c.OutOrStdout(), format)
 		},
@@ -55,18 +55,18 @@ func configCommand(getenv func(string) string) *cobra.Command {
 type configReport struct {
 	Options  []optionReport  `json:"options"`
 	Settings []settingReport `json:"settings,omitempty"`
-	// NoCluster explains why the cluster's settings are missing.
+	// NoCluster holds the error if the ConfigMaps could not be read from the cluster.
 	NoCluster string `json:"noCluster,omitempty"`
 }
 
 type optionReport struct {
 	Flag  string `json:"flag"`
 	Env   string `json:"env"`
-	Field string `json:"field,omitempty"` // the field in the config file
+	Field string `json:"field,omitempty"` // the option's field name in the config file
 	Value any    `json:"value"`
 	From  string `json:"from"`
 
-	text string
+	displayValue string
 }
 
 type settingReport struct {
@@ -77,10 +77,10 @@ type settingReport struct {
 	Problem   string `json:"problem,omitempty"`
 }
 
-func optionsOf(origins []config.Origin) []optionReport {
+func optionReports(origins []config.Origin) []optionReport {
 	all := make([]optionReport, 0, len(origins))
 	for _, o := range origins {
-		all = append(all, optionReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, text: o.Value.Shown()})
+		all = append(all, optionReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()})
 	}
 	return all
 }
@@ -99,8 +99,8 @@ func readConfigMaps(ctx context.Context, cfg config.Config) (map[string]*corev1.
 	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
 }
 
-// settingsOf reports the supported keys, followed by the ignored ones.
-func settingsOf(namespace string, found map[string]*corev1.ConfigMap) []settingReport {
+// settingReports returns a row for each supported ConfigMap key, then for each ignored key.
+func settingReports(namespace string, found map[string]*corev1.ConfigMap) []settingReport {
 	s := settings.New(settings.Trace{})
 	given := map[string]map[string]string{}
 	for name, configMap := range found {
@@ -123,7 +123,7 @@ func settingsOf(namespace string, found map[string]*corev1.ConfigMap) []settingR
 		for i := range all {
 			if r := &all[i]; r.ConfigMap == c.ConfigMap && r.Key == c.Key {
 				r.Problem = fmt.Sprintf("%q %s: %s", c.Value, c.Fault, c.Wants)
-				if r.Value == settings.Keys()[i].Text() { // otherwise the value applies without its unknown fields
+				if r.Value == settings.Keys()[i].Text() { // an invalid value is not always replaced by the default
 					r.From = config.ByDefault
 				}
 			}
@@ -134,7 +134,7 @@ func settingsOf(namespace string, found map[string]*corev1.ConfigMap) []settingR
 
 func (r configReport) print(out io.Writer, format string) error {
 	if format == "table" {
-		return r.table(out)
+		return r.printTable(out)
 	}
 	return printAs(out, format, r)
 }
@@ -152,11 +152,11 @@ func printAs(out io.Writer, format string, report any) error {
 	return err
 }
 
-func (r configReport) table(out io.Writer) error {
+func (r configReport) printTable(out io.Writer) error {
 	options := make([]string, 0, 1+len(r.Options))
 	options = append(options, "OPTION\tVALUE\tFROM")
 	for _, o := range r.Options {
-		options = append(options, o.Flag+"\t"+tableCell(o.text)+"\t"+o.From)
+		options = append(options, o.Flag+"\t"+tableCell(o.displayValue)+"\t"+o.From)
 	}
 	if r.NoCluster != "" {
 		return errors.Join(writeColumns(out, options), writeColumns(out, []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}))

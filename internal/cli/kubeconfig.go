@@ -18,7 +18,7 @@ func (a *clusterFlags) addFlags(flags *pflag.FlagSet) {
 	flags.Var(option.Text(&a.context, ""), "context", "kubeconfig context (default: the current context)")
 }
 
-// clusterFlagsOf reads the flags from a command. Undefined flags are left empty.
+// clusterFlagsOf returns the values of --kubeconfig and --context, or "" for an undefined flag.
 func clusterFlagsOf(flags *pflag.FlagSet) clusterFlags {
 	flagValue := func(name string) string {
 		if f := flags.Lookup(name); f != nil {
@@ -29,16 +29,17 @@ func clusterFlagsOf(flags *pflag.FlagSet) clusterFlags {
 	return clusterFlags{flagValue("kubeconfig"), flagValue("context")}
 }
 
-func (a clusterFlags) config() clientcmd.ClientConfig {
+func (a clusterFlags) clientConfig() clientcmd.ClientConfig {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = a.kubeconfig
 	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: a.context})
 }
 
-// restConfig disables client-side rate limiting, because logs sends two requests per task at once.
-// The API server enforces its own limits.
+// restConfig returns the client config of the selected cluster. Client-side rate limiting is off,
+// because millrace logs sends two requests per task at once. The API server enforces its own
+// limits.
 func (a clusterFlags) restConfig() (*rest.Config, error) {
-	rc, err := a.config().ClientConfig()
+	rc, err := a.clientConfig().ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("load cluster configuration: %w", err)
 	}

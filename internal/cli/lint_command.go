@@ -36,7 +36,7 @@ func lintCommand() *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Strict = strict
-			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's GC setting is too slow for lint
+			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's GC percentage makes lint slow
 			report, err := lint.Check(paths, c.InOrStdin(), cfg)
 			if err != nil {
 				return &usageError{err}

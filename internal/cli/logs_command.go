@@ -22,7 +22,7 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 			"Logs that could not be read are reported at the end.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := parseKey(args[0])
+			key, err := parseNamespacedName(args[0])
 			if err != nil {
 				return &usageError{err}
 			}

@@ -46,7 +46,7 @@ func pruneCommand() *cobra.Command {
 			for _, ignored := range plan.Ignored {
 				c.PrintErrln("millrace: warning:", tableCell(ignored.String()))
 			}
-			if err := printPlan(c.OutOrStdout(), format, plan); err != nil || len(plan.Problems) == 0 {
+			if err := printPrunePlan(c.OutOrStdout(), format, plan); err != nil || len(plan.Problems) == 0 {
 				return err
 			}
 			for _, problem := range plan.Problems {
@@ -62,7 +62,7 @@ func pruneCommand() *cobra.Command {
 	return c
 }
 
-func printPlan(out io.Writer, format string, plan prune.Plan) error {
+func printPrunePlan(out io.Writer, format string, plan prune.Plan) error {
 	if format != "table" {
 		return printAs(out, format, plan)
 	}

@@ -22,7 +22,7 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			"It exits with 1 if the new run cannot start or, with -f, if it fails.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := parseKey(args[0])
+			key, err := parseNamespacedName(args[0])
 			if err != nil {
 				return &usageError{err}
 			}

@@ -13,7 +13,7 @@ import (
 // A versionReport is the output of millrace version -o json.
 type versionReport struct {
 	Version   string `json:"version"`
-	Commit    string `json:"commit,omitempty"` // matches the annotation pipeline.tekton.dev/release
+	Commit    string `json:"commit,omitempty"` // the value of the pipeline.tekton.dev/release annotation
 	GoVersion string `json:"goVersion"`
 	Platform  string `json:"platform"`
 }

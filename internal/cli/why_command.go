@@ -23,7 +23,7 @@ func whyCommand() *cobra.Command {
 			"the events that enqueued it, the result of each reconcile, and its state in the work queue.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := parseKey(args[0])
+			key, err := parseNamespacedName(args[0])
 			if err != nil {
 				return &usageError{err}
 			}
@@ -42,9 +42,9 @@ func whyCommand() *cobra.Command {
 		},
 	}
 	for _, row := range []struct {
-		flag string
-		to   option.Value
-		help string
+		flag  string
+		value option.Value
+		help  string
 	}{
 		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"), "taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
 		{"namespace", option.Text(&install.Namespace, "tekton-pipelines"), "namespace where Millrace is installed"},
@@ -53,13 +53,13 @@ func whyCommand() *cobra.Command {
 		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"), "ServiceAccount with permission to get /debug/*; the command requests a token for it"},
 		{"server", option.Text(&server, ""), "URL to query directly, for example through kubectl port-forward: http://127.0.0.1:6060"},
 	} {
-		c.Flags().Var(row.to, row.flag, row.help)
+		c.Flags().Var(row.value, row.flag, row.help)
 	}
 	cluster.addFlags(c.Flags())
 	return c
 }
 
-func parseKey(text string) (types.NamespacedName, error) {
+func parseNamespacedName(text string) (types.NamespacedName, error) {
 	namespace, name, ok := strings.Cut(text, "/")
 	if !ok || namespace == "" || name == "" || strings.Contains(name, "/") {
 		return types.NamespacedName{}, fmt.Errorf("%q must have the form NAMESPACE/NAME", text)

@@ -24,44 +24,44 @@ import (
 )
 
 const (
-	// cacheTTL is how long an acceptance is reused, and so how long a new policy can be
-	// missed. Denials are not cached, so a corrected policy applies at once.
+	// cacheTTL is how long a successful dry run is cached. A new policy can take this long to
+	// apply. Denials are not cached, so a corrected policy applies at once.
 	cacheTTL = 10 * time.Second
-	// The cache holds at most 16 MiB. It stores a spec only if a policy changed it.
-	maxEntries         = 256
+	// These limits bound the cache at 16 MiB. An entry holds a spec only if a policy mutated it.
+	maxCacheEntries    = 256
 	maxCachedSpecBytes = 64 << 10
 )
 
 // An Admitter implements resolution.Hooks.Admit. It is safe for concurrent use.
 type Admitter struct {
-	api      rest.Interface
-	accepted *cache.LRUExpireCache // digest of namespace and content → changed spec, or nil
-	blocked  *cache.Expiring       // attempt → time of the first failure
+	api           rest.Interface
+	acceptedSpecs *cache.LRUExpireCache // accepted definitions by digest; the value is the mutated spec, or nil
+	failingSince  *cache.Expiring       // the time of the first failed dry run, by dryRunKey
 }
 
-// An attempt identifies one definition of one run.
-type attempt struct {
-	run    string
+// A dryRunKey identifies the dry run of one Task, Pipeline or StepAction for one run.
+type dryRunKey struct {
+	runUID string
 	digest [sha256.Size]byte
 }
 
 // New returns an Admitter. api is a client for any API group.
 func New(api rest.Interface) *Admitter {
-	return &Admitter{api: api, accepted: cache.NewLRUExpireCache(maxEntries), blocked: cache.NewExpiring()}
+	return &Admitter{api: api, acceptedSpecs: cache.NewLRUExpireCache(maxCacheEntries), failingSince: cache.NewExpiring()}
 }
 
-type object struct {
+type definitionObject struct {
 	metav1.TypeMeta
 
 	Metadata metav1.ObjectMeta `json:"metadata"`
 	Spec     json.RawMessage   `json:"spec"`
 }
 
-// Admit creates a definition in the run's namespace as a dry run. It returns the spec
-// if a policy changed it. A returned error is transient.
+// Admit creates a Task, Pipeline or StepAction in the run's namespace as a dry run. It returns the
+// spec if a policy mutated it, and nil otherwise. A returned error is transient.
 func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav1.ObjectMeta, spec []byte) ([]byte, resolution.Outcome, error) {
 	apiVersion, resource := resourceOf(q.Kind)
-	definition := object{
+	definition := definitionObject{
 		TypeMeta: metav1.TypeMeta{APIVersion: apiVersion, Kind: q.Kind},
 		Metadata: metav1.ObjectMeta{Namespace: q.Run.GetNamespace(), Labels: metadata.Labels, Annotations: metadata.Annotations},
 		Spec:     spec,
@@ -70,19 +70,20 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 	if err != nil {
 		return nil, resolution.Outcome{}, err
 	}
-	id := attempt{string(q.Run.GetUID()), sha256.Sum256(content)}
-	if cached, ok := a.accepted.Get(id.digest); ok {
+	id := dryRunKey{string(q.Run.GetUID()), sha256.Sum256(content)}
+	if cached, ok := a.acceptedSpecs.Get(id.digest); ok {
 		changed, _ := cached.([]byte)
 		return changed, resolution.Outcome{}, nil
 	}
 
-	// As in Tekton, the name is a UUID, because an object of the real name may exist.
-	definition.Metadata.Name = uuid.NewSHA1(uuid.Nil, append([]byte(id.run), id.digest[:]...)).String()
-	changed, err := a.create(ctx, resource, definition)
+	// Use a UUID as the name, as Tekton does, because an object with the real name may already
+	// exist.
+	definition.Metadata.Name = uuid.NewSHA1(uuid.Nil, append([]byte(id.runUID), id.digest[:]...)).String()
+	changed, err := a.createDryRun(ctx, resource, definition)
 	switch {
 	case err == nil:
 		if len(changed) <= maxCachedSpecBytes {
-			a.accepted.Add(id.digest, changed, cacheTTL)
+			a.acceptedSpecs.Add(id.digest, changed, cacheTTL)
 		}
 		return changed, resolution.Outcome{}, nil
 	case isDenial(err):
@@ -105,15 +106,15 @@ func resourceOf(kind string) (apiVersion, resource string) {
 	}
 }
 
-// create returns the spec that the API server would store, or nil if that is the one sent.
-func (a *Admitter) create(ctx context.Context, resource string, definition object) ([]byte, error) {
+// createDryRun returns the spec that the API server would store, or nil if admission left it as is.
+func (a *Admitter) createDryRun(ctx context.Context, resource string, definition definitionObject) ([]byte, error) {
 	body, err := json.Marshal(definition)
 	if err != nil {
 		return nil, err
 	}
 	request := a.api.Post().AbsPath("/apis", definition.APIVersion).Namespace(definition.Metadata.Namespace).Resource(resource).
 		Param("dryRun", metav1.DryRunAll).SetHeader("Content-Type", runtime.ContentTypeJSON).Body(body)
-	admitted, err := call.Get[object](ctx, request, definition.Kind)
+	admitted, err := call.Get[definitionObject](ctx, request, definition.Kind)
 	if err != nil {
 		return nil, err
 	}
@@ -124,21 +125,22 @@ func (a *Admitter) create(ctx context.Context, resource string, definition objec
 	return admitted.Spec, nil
 }
 
-// isDenial reports whether the schema or a policy rejected the definition. A policy can
-// choose any status code, and only the message distinguishes its 403 from that of RBAC.
+// isDenial reports whether the schema or a policy rejected the definition. It also checks the
+// message, because a policy can return any status code, including the 403 that RBAC uses.
 func isDenial(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsMethodNotSupported(err) || apierrors.IsRequestEntityTooLargeError(err) ||
 		strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
 }
 
 // retryUntilTimeout handles an error that an operator can correct, such as a missing RBAC
-// permission or an unavailable webhook. The run reports it and fails if it persists.
-func (a *Admitter) retryUntilTimeout(id attempt, timeout time.Duration, cause error) resolution.Outcome {
-	stored, _ := a.blocked.Get(id)
+// permission or an unavailable webhook. The run stays pending and shows the error, then fails after
+// timeout.
+func (a *Admitter) retryUntilTimeout(id dryRunKey, timeout time.Duration, cause error) resolution.Outcome {
+	stored, _ := a.failingSince.Get(id)
 	since, ok := stored.(time.Time)
 	if !ok {
 		since = time.Now()
-		a.blocked.Set(id, since, timeout+10*time.Minute) // longer than a run's longest pause between retries
+		a.failingSince.Set(id, since, timeout+10*time.Minute) // the entry must outlive the longest backoff between retries
 	}
 	if time.Since(since) >= timeout {
 		return resolution.Outcome{Err: fmt.Errorf("timed out after %s: %w", timeout, cause)}

@@ -15,7 +15,7 @@ import (
 // A Client sends requests with optional credentials.
 type Client struct {
 	Transport http.RoundTripper
-	// Authorization is the value of that header. Redirects to another origin drop it.
+	// Authorization is the Authorization header to send. It is dropped on a cross-origin redirect.
 	Authorization string
 }
 
@@ -24,7 +24,7 @@ func Basic(user, password string) string {
 	return "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password))
 }
 
-// ParseURL accepts only http and https URLs. Its error does not quote the URL.
+// ParseURL parses an http or https URL. Its error omits the URL, which may hold credentials.
 func ParseURL(raw string) (*url.URL, error) {
 	u, err := url.Parse(raw)
 	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
@@ -33,10 +33,10 @@ func ParseURL(raw string) (*url.URL, error) {
 	return u, nil
 }
 
-// SameOrigin compares scheme, host and port.
+// SameOrigin reports whether a and b have the same scheme, host and port.
 func SameOrigin(a, b *url.URL) bool { return a.Scheme == b.Scheme && strings.EqualFold(a.Host, b.Host) }
 
-// Do returns the response if its status is 200.
+// Do sends req and returns the response. Any status other than 200 is an error.
 func (c Client) Do(req *http.Request) (*http.Response, error) {
 	if c.Authorization != "" {
 		req.Header.Set("Authorization", c.Authorization)
@@ -52,7 +52,7 @@ func (c Client) Do(req *http.Request) (*http.Response, error) {
 	default:
 		return resp, nil
 	}
-	// The user info and the query may hold tokens.
+	// Omit the URL's user info and query from the error, because they may hold tokens.
 	return nil, fmt.Errorf("%s %s://%.260s%.500s: %w", req.Method, req.URL.Scheme, req.URL.Host, req.URL.EscapedPath(), err)
 }
 
@@ -67,7 +67,7 @@ func checkRedirect(req *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// Get returns a body of at most limit bytes after decompression.
+// Get returns the response body. It fails if the decompressed body exceeds limit bytes.
 func (c Client) Get(ctx context.Context, address string, limit int64) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
@@ -85,7 +85,7 @@ func (c Client) Get(ctx context.Context, address string, limit int64) ([]byte, e
 	return body, nil
 }
 
-// GetJSON decodes a body of at most limit bytes.
+// GetJSON is like Get, but decodes the body as JSON.
 func (c Client) GetJSON(ctx context.Context, address string, limit int64, into any) error {
 	body, err := c.Get(ctx, address, limit)
 	if err != nil {
@@ -97,7 +97,7 @@ func (c Client) GetJSON(ctx context.Context, address string, limit int64, into a
 	return nil
 }
 
-// Limit returns a reader that fails after limit bytes. The error names the content by description.
+// Limit returns a reader that fails after limit bytes. description names the content in the error.
 func Limit(r io.ReadCloser, limit int64, description string) io.ReadCloser {
 	return limitedReader{http.MaxBytesReader(nil, r, limit), description}
 }
@@ -116,7 +116,7 @@ func (l limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// TooLarge reports that something exceeds a limit in bytes.
+// TooLarge returns an error saying that the described content exceeds limit bytes.
 func TooLarge(description string, limit int64) error {
 	return Errorf("the %s exceeds the limit of %g MiB", description, float64(limit)/(1<<20))
 }

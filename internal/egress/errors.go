@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// An Error has a message without response bodies or credentials.
+// An Error is safe to show to users: its message contains no response body or credentials.
 type Error struct {
 	Message    string
 	Transient  bool
@@ -49,8 +49,8 @@ func StatusError(code int, header http.Header) error {
 	return e
 }
 
-// Sanitize replaces a library's error, which may quote what the server sent.
-// expected names what the server should have sent.
+// Sanitize converts err to an Error that is safe to show, because library errors can quote the
+// server's response. expected describes the expected response, such as "git pack".
 func Sanitize(err error, expected string) error {
 	if safe, ok := errors.AsType[*Error](err); ok {
 		return safe

@@ -1,5 +1,5 @@
-// Package egress is the HTTP client for URLs that tenants choose. It restricts the
-// addresses it connects to, bounds responses, and keeps them out of errors.
+// Package egress is the HTTP client for URLs that tenants choose. It restricts the addresses that
+// it connects to, limits response sizes, and keeps response bodies out of error messages.
 package egress
 
 import (
@@ -14,8 +14,8 @@ import (
 // A Policy lists the hosts that may be contacted. The zero value allows any host
 // except at loopback, link-local and cloud metadata addresses.
 type Policy struct {
-	names    []string
-	networks []netip.Prefix
+	allowedHosts    []string
+	allowedNetworks []netip.Prefix
 }
 
 // ParsePolicy accepts host names, *.domain, *, IP addresses and CIDR ranges.
@@ -28,9 +28,9 @@ func ParsePolicy(entries []string) (Policy, error) {
 		}
 		switch network, err := netip.ParsePrefix(entry); {
 		case err == nil:
-			p.networks = append(p.networks, network.Masked())
+			p.allowedNetworks = append(p.allowedNetworks, network.Masked())
 		case entry == "*" || len(validation.IsDNS1123Subdomain(strings.TrimPrefix(entry, "*."))) == 0:
-			p.names = append(p.names, entry)
+			p.allowedHosts = append(p.allowedHosts, entry)
 		default:
 			return p, fmt.Errorf("%q: use a host name, *.domain, an IP address or a CIDR range, without scheme or port", entry)
 		}
@@ -40,34 +40,36 @@ func ParsePolicy(entries []string) (Policy, error) {
 
 func (p Policy) allowsName(host string) bool {
 	host = strings.TrimSuffix(strings.ToLower(host), ".")
-	return len(p.names)+len(p.networks) == 0 || slices.ContainsFunc(p.names, func(name string) bool {
+	return len(p.allowedHosts)+len(p.allowedNetworks) == 0 || slices.ContainsFunc(p.allowedHosts, func(name string) bool {
 		suffix, wildcard := strings.CutPrefix(name, "*")
 		return name == host || wildcard && strings.HasSuffix(host, suffix)
 	})
 }
 
-// allows reports whether host may be contacted at addr. Neither a name nor a wide
-// range such as 0.0.0.0/0 opens a restricted address.
-func (p Policy) allows(host string, addr netip.Addr) bool {
+// allowsAddress reports whether host may be contacted at addr. A restricted address, such as
+// loopback, must be listed explicitly. A host name or a wide range like 0.0.0.0/0 does not allow
+// it.
+func (p Policy) allowsAddress(host string, addr netip.Addr) bool {
 	addr = addr.Unmap().WithZone("")
-	for _, network := range p.networks {
-		if network.Contains(addr) && (!isRestricted(addr) || network.Bits() >= 8 && isRestricted(network.Addr())) {
+	for _, network := range p.allowedNetworks {
+		if network.Contains(addr) && (!isRestrictedAddress(addr) || network.Bits() >= 8 && isRestrictedAddress(network.Addr())) {
 			return true
 		}
 	}
-	return !isRestricted(addr) && p.allowsName(host)
+	return !isRestrictedAddress(addr) && p.allowsName(host)
 }
 
-// allowsProxied checks a host whose name only the proxy resolves.
+// allowsProxied reports whether host may be contacted through the proxy, which does the DNS lookup.
 func (p Policy) allowsProxied(host string) bool {
 	if addr, err := netip.ParseAddr(host); err == nil {
-		return p.allows(host, addr)
+		return p.allowsAddress(host, addr)
 	}
 	return p.allowsName(host)
 }
 
-func isRestricted(addr netip.Addr) bool {
-	// The metadata services of AWS and Google over IPv6, and Alibaba's, are not link-local.
+func isRestrictedAddress(addr netip.Addr) bool {
+	// These metadata addresses are not link-local, so they are listed: AWS and Google (IPv6),
+	// Alibaba.
 	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// credentialParam matches the query parameters of access tokens and presigned URLs.
+// credentialParam matches the names of query parameters that carry tokens or URL signatures.
 var credentialParam = regexp.MustCompile(`(?i)token|secret|passw|credential|signature|authorization|(api|access|private)[-_]?key|^(sig|key|auth|jwt|code|pwd|pass)$`)
 
 // WithoutCredentials removes the user info and the credentials in the query from a URL.

@@ -16,7 +16,7 @@ type Network struct {
 	Proxy  func(*http.Request) (*url.URL, error)
 }
 
-// System returns the machine's network, with the proxy from the environment.
+// System returns a Network that uses the host's DNS and the proxy environment variables.
 func System() Network {
 	dialer := &net.Dialer{Timeout: 10 * time.Second}
 	return Network{net.DefaultResolver.LookupNetIP, dialer.DialContext, http.ProxyFromEnvironment}
@@ -29,7 +29,7 @@ type Transport struct {
 	direct, proxied *http.Transport
 }
 
-// NewTransport returns a Transport without open connections.
+// NewTransport returns a Transport that enforces policy and connects through network.
 func NewTransport(policy Policy, network Network) *Transport {
 	t := &Transport{policy: policy, network: network}
 	t.direct = &http.Transport{
@@ -37,7 +37,7 @@ func NewTransport(policy Policy, network Network) *Transport {
 		MaxIdleConns: 32, IdleConnTimeout: 30 * time.Second, MaxResponseHeaderBytes: 64 << 10,
 	}
 	t.proxied = t.direct.Clone()
-	t.proxied.DialContext, t.proxied.Proxy = network.Dial, network.Proxy // the operator chose the proxy
+	t.proxied.DialContext, t.proxied.Proxy = network.Dial, network.Proxy // the proxy's own address is trusted
 	return t
 }
 
@@ -55,14 +55,14 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// Dial connects without the proxy. It uses the address that it checked, so DNS cannot
-// change in between.
+// Dial connects directly, without the proxy. It dials the IP address that the policy approved,
+// which prevents DNS rebinding.
 func (t *Transport) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
-	if len(t.policy.networks) == 0 && !t.policy.allowsName(host) {
+	if len(t.policy.allowedNetworks) == 0 && !t.policy.allowsName(host) {
 		return nil, deniedError(host)
 	}
 	addrs, err := t.network.Lookup(ctx, "ip", host)
@@ -71,7 +71,7 @@ func (t *Transport) Dial(ctx context.Context, network, address string) (net.Conn
 	}
 	err = deniedError(host)
 	for _, addr := range addrs {
-		if !t.policy.allows(host, addr) {
+		if !t.policy.allowsAddress(host, addr) {
 			continue
 		}
 		var conn net.Conn

@@ -13,7 +13,7 @@ import (
 )
 
 // build builds the image for every platform and writes the OCI layout.
-func build(ctx context.Context, c config, out io.Writer) error {
+func build(ctx context.Context, c buildConfig, out io.Writer) error {
 	if err := checkReplaceable(c.outDir); err != nil {
 		return err // fail before the slow compile
 	}

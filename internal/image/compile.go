@@ -12,7 +12,7 @@ import (
 )
 
 // compile builds a package as a static, reproducible binary and returns its bytes.
-func compile(ctx context.Context, c config, pkg string, p v1.Platform) ([]byte, error) {
+func compile(ctx context.Context, c buildConfig, pkg string, p v1.Platform) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "image")
 	if err != nil {
 		return nil, err

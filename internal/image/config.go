@@ -9,17 +9,17 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// config holds the inputs of an image build.
-type config struct {
+// buildConfig holds the inputs of an image build.
+type buildConfig struct {
 	outDir    string // the directory of the OCI layout
 	version   string
-	revision  string // optional
-	source    string // optional
+	revision  string // the source commit, for an image label; optional
+	sourceURL string // the source URL, for an image label; optional
 	tag       string
 	moduleDir string // the root directory of the millrace module
-	caBundle  string // the CA bundle; default: the host's
+	caBundle  string // the path of the CA bundle; defaults to the host's bundle
 	platforms []v1.Platform
-	time      time.Time // the timestamp of all files and layers
+	timestamp time.Time // the timestamp of all files and layers
 }
 
 func parsePlatforms(list string) ([]v1.Platform, error) {

@@ -18,15 +18,15 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// nonrootUID is distroless's UID. The kubelet needs a number to verify runAsNonRoot.
+// nonrootUID is the UID of distroless's nonroot user. runAsNonRoot requires a numeric user.
 const nonrootUID = 65532
 
 //nolint:gosec // the content of /etc/passwd, which holds no password
-const passwd = `root:x:0:0:root:/:/sbin/nologin
+const etcPasswd = `root:x:0:0:root:/:/sbin/nologin
 nonroot:x:65532:65532:nonroot:/:/sbin/nologin
 `
 
-const group = `root:x:0:
+const etcGroup = `root:x:0:
 nonroot:x:65532:
 `
 
@@ -56,21 +56,21 @@ func readCABundle(bundle string) ([]byte, error) {
 	return nil, fmt.Errorf("no CA certificates in %s: install the package ca-certificates or name a file with -ca", strings.Join(candidates, ", "))
 }
 
-// A file is a regular file in a layer. It is owned by root.
-type file struct {
+// A layerFile is a regular file in a layer. It is owned by root.
+type layerFile struct {
 	name    string // an absolute path
 	mode    int64
 	content []byte
 }
 
 // buildLayer archives files and their parent directories in a reproducible order.
-func buildLayer(modTime time.Time, files ...file) (v1.Layer, error) {
+func buildLayer(modTime time.Time, files ...layerFile) (v1.Layer, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
-	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.name, b.name) })
+	slices.SortFunc(files, func(a, b layerFile) int { return strings.Compare(a.name, b.name) })
 	created := map[string]bool{"/": true}
 	for _, f := range files {
-		if err := makeDirs(w, modTime, path.Dir(f.name), created); err != nil {
+		if err := writeParentDirs(w, modTime, path.Dir(f.name), created); err != nil {
 			return nil, err
 		}
 		h := tar.Header{Typeflag: tar.TypeReg, Name: f.name[1:], Mode: f.mode, Size: int64(len(f.content)), ModTime: modTime}
@@ -88,11 +88,11 @@ func buildLayer(modTime time.Time, files ...file) (v1.Layer, error) {
 	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer), tarball.WithCompressedCaching)
 }
 
-func makeDirs(w *tar.Writer, modTime time.Time, dir string, created map[string]bool) error {
+func writeParentDirs(w *tar.Writer, modTime time.Time, dir string, created map[string]bool) error {
 	if created[dir] {
 		return nil
 	}
-	if err := makeDirs(w, modTime, path.Dir(dir), created); err != nil {
+	if err := writeParentDirs(w, modTime, path.Dir(dir), created); err != nil {
 		return err
 	}
 	created[dir] = true

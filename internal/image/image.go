@@ -16,8 +16,8 @@ type namedLayer struct {
 	uncompressedSize int
 }
 
-// buildLayers puts the most stable layers first, so that nodes can reuse them.
-func buildLayers(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]namedLayer, error) {
+// buildLayers returns the image's layers, least frequently changed first, so nodes can cache them.
+func buildLayers(ctx context.Context, c buildConfig, bundle []byte, p v1.Platform) ([]namedLayer, error) {
 	entrypoint, err := compile(ctx, c, "./entrypoint", p)
 	if err != nil {
 		return nil, err
@@ -32,18 +32,18 @@ func buildLayers(ctx context.Context, c config, bundle []byte, p v1.Platform) ([
 	}
 	var layers []namedLayer
 	for _, spec := range []struct {
-		what  string
-		files []file
+		name  string
+		files []layerFile
 	}{
-		{"base", []file{
-			{"/etc/group", 0o444, []byte(group)},
-			{"/etc/passwd", 0o444, []byte(passwd)},
+		{"base", []layerFile{
+			{"/etc/group", 0o444, []byte(etcGroup)},
+			{"/etc/passwd", 0o444, []byte(etcPasswd)},
 			{"/etc/ssl/certs/ca-certificates.crt", 0o444, bundle},
 		}},
-		{"entrypoint", []file{{"/entrypoint", 0o555, entrypoint}, {"/cel", 0o555, cel}}},
-		{"millrace", []file{{"/millrace", 0o555, controller}}},
+		{"entrypoint", []layerFile{{"/entrypoint", 0o555, entrypoint}, {"/cel", 0o555, cel}}},
+		{"millrace", []layerFile{{"/millrace", 0o555, controller}}},
 	} {
-		layer, err := buildLayer(c.time, spec.files...)
+		layer, err := buildLayer(c.timestamp, spec.files...)
 		if err != nil {
 			return nil, err
 		}
@@ -51,18 +51,18 @@ func buildLayers(ctx context.Context, c config, bundle []byte, p v1.Platform) ([
 		for _, f := range spec.files {
 			size += len(f.content)
 		}
-		layers = append(layers, namedLayer{spec.what, layer, size})
+		layers = append(layers, namedLayer{spec.name, layer, size})
 	}
 	return layers, nil
 }
 
-func buildImage(c config, p v1.Platform, layers []namedLayer) (v1.Image, error) {
+func buildImage(c buildConfig, p v1.Platform, layers []namedLayer) (v1.Image, error) {
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	adds := make([]mutate.Addendum, 0, len(layers))
 	for _, layer := range layers {
 		adds = append(adds, mutate.Addendum{
 			Layer:   layer.layer,
-			History: v1.History{Created: v1.Time{Time: c.time}, CreatedBy: "millrace/internal/image: " + layer.name},
+			History: v1.History{Created: v1.Time{Time: c.timestamp}, CreatedBy: "millrace/internal/image: " + layer.name},
 		})
 	}
 	image, err := mutate.Append(base, adds...)
@@ -75,17 +75,17 @@ func buildImage(c config, p v1.Platform, layers []namedLayer) (v1.Image, error) 
 	}
 	file = file.DeepCopy()
 	file.OS, file.Architecture, file.Variant = p.OS, p.Architecture, p.Variant
-	file.Created = v1.Time{Time: c.time}
+	file.Created = v1.Time{Time: c.timestamp}
 	file.Config = v1.Config{
 		User:       strconv.Itoa(nonrootUID) + ":" + strconv.Itoa(nonrootUID),
 		Entrypoint: []string{"/millrace"},
 		WorkingDir: "/",
-		Labels:     labels(c),
+		Labels:     imageLabels(c),
 	}
 	return mutate.ConfigFile(image, file)
 }
 
-func labels(c config) map[string]string {
+func imageLabels(c buildConfig) map[string]string {
 	all := map[string]string{
 		"org.opencontainers.image.title":    "millrace",
 		"org.opencontainers.image.version":  c.version,
@@ -94,8 +94,8 @@ func labels(c config) map[string]string {
 	if c.revision != "" {
 		all["org.opencontainers.image.revision"] = c.revision
 	}
-	if c.source != "" {
-		all["org.opencontainers.image.source"] = c.source
+	if c.sourceURL != "" {
+		all["org.opencontainers.image.source"] = c.sourceURL
 	}
 	return all
 }

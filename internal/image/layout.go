@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 )
 
-// refName is the OCI annotation that names an image within a layout.
-const refName = "org.opencontainers.image.ref.name"
+// refNameAnnotation is the OCI annotation that names an image within a layout.
+const refNameAnnotation = "org.opencontainers.image.ref.name"
 
 // checkReplaceable returns an error unless dir is missing, empty or an OCI layout.
 func checkReplaceable(dir string) error {
@@ -30,8 +30,8 @@ func checkReplaceable(dir string) error {
 	return nil
 }
 
-// writeLayout replaces dir with a layout of one index. It writes to a temporary directory first, so
-// an interrupted build keeps the old layout.
+// writeLayout replaces dir with an OCI layout that holds index. It writes to a temporary directory
+// first, so an interrupted build keeps the old layout.
 func writeLayout(dir, tag string, index v1.ImageIndex) error {
 	tmp := dir + ".part"
 	if err := os.RemoveAll(tmp); err != nil {
@@ -41,7 +41,7 @@ func writeLayout(dir, tag string, index v1.ImageIndex) error {
 	if err != nil {
 		return err
 	}
-	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{refName: tag})); err != nil {
+	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{refNameAnnotation: tag})); err != nil {
 		return err
 	}
 	if err := os.RemoveAll(dir); err != nil {

@@ -32,7 +32,7 @@ func main() {
 	if err := run(ctx, os.Args[1:], os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "image:", err)
 		stop()
-		os.Exit(1) //nolint:gocritic // stop has been called
+		os.Exit(1) //nolint:gocritic // the deferred stop was already called above
 	}
 }
 
@@ -44,12 +44,12 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 }
 
 func runBuild(ctx context.Context, args []string, out io.Writer) error {
-	var c config
+	var c buildConfig
 	f := newFlagSet("image")
 	f.StringVar(&c.outDir, "out", "", "`folder` for the OCI layout; one that is there is replaced")
 	f.StringVar(&c.version, "version", "", "`version` of the programs and the image")
 	f.StringVar(&c.revision, "revision", "", "`commit` that the source is at (optional)")
-	f.StringVar(&c.source, "source", "", "`URL` of the source (optional)")
+	f.StringVar(&c.sourceURL, "source", "", "`URL` of the source (optional)")
 	f.StringVar(&c.tag, "tag", "", "`name` of the image in the layout (default: the version)")
 	f.StringVar(&c.moduleDir, "module", "../..", "`folder` of the module millrace")
 	f.StringVar(&c.caBundle, "ca", "", "`file` of CA certificates (default: this machine's)")
@@ -67,7 +67,7 @@ func runBuild(ctx context.Context, args []string, out io.Writer) error {
 	if c.platforms, err = parsePlatforms(*platforms); err != nil {
 		return err
 	}
-	if c.time, err = sourceDate(os.Getenv("SOURCE_DATE_EPOCH")); err != nil {
+	if c.timestamp, err = sourceDate(os.Getenv("SOURCE_DATE_EPOCH")); err != nil {
 		return err
 	}
 	return build(ctx, c, out)

@@ -13,8 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Logins returns the entries of pull secrets that match a repository, most specific key
-// first, as the kubelet orders them. Malformed secrets are skipped.
+// Logins returns the credentials in pull secrets that match a repository. As in the kubelet, the
+// most specific match comes first. Malformed secrets are skipped.
 func Logins(secrets []corev1.Secret, repository name.Repository) []authn.AuthConfig {
 	byLength := map[int][]authn.AuthConfig{}
 	for _, secret := range secrets {
@@ -28,7 +28,7 @@ func Logins(secrets []corev1.Secret, repository name.Repository) []authn.AuthCon
 			_ = json.Unmarshal(secret.Data[corev1.DockerConfigKey], &config.Auths)
 		}
 		for _, key := range slices.Sorted(maps.Keys(config.Auths)) {
-			if prefix := repositoryOf(key); covers(prefix, repository.String()) {
+			if prefix := normalizeConfigKey(key); keyMatchesRepository(prefix, repository.String()) {
 				byLength[len(prefix)] = append(byLength[len(prefix)], config.Auths[key])
 			}
 		}
@@ -40,7 +40,7 @@ func Logins(secrets []corev1.Secret, repository name.Repository) []authn.AuthCon
 	return logins
 }
 
-// NameMissing adds the names of pull secrets that do not exist to an error, which may be nil.
+// NameMissing appends the names of missing pull secrets to err. It returns nil if err is nil.
 func NameMissing(err error, missing []string) error {
 	if err == nil || len(missing) == 0 {
 		return err
@@ -48,8 +48,8 @@ func NameMissing(err error, missing []string) error {
 	return fmt.Errorf("%w; pull Secret not found: %s", err, strings.Join(missing, ", "))
 }
 
-// repositoryOf strips the scheme and API version from a key of a Docker config.
-func repositoryOf(key string) string {
+// normalizeConfigKey strips the scheme and API version from a key of a Docker config.
+func normalizeConfigKey(key string) string {
 	key = strings.TrimPrefix(strings.TrimPrefix(key, "https://"), "http://")
 	key = strings.TrimSuffix(key, "/")
 	key = strings.TrimSuffix(strings.TrimSuffix(key, "/v1"), "/v2")
@@ -59,7 +59,7 @@ func repositoryOf(key string) string {
 	return key
 }
 
-func covers(key, repository string) bool {
+func keyMatchesRepository(key, repository string) bool {
 	keyHost, keyPath, _ := strings.Cut(key, "/")
 	host, rest, _ := strings.Cut(repository, "/")
 	if strings.Count(keyHost, ".") != strings.Count(host, ".") {

@@ -27,7 +27,7 @@ func FuzzLogins(f *testing.F) {
 			return
 		}
 		host := ref.Context().RegistryStr()
-		keyHost, path, _ := strings.Cut(repositoryOf(string([]rune(key))), "/") // JSON replaces invalid UTF-8
+		keyHost, path, _ := strings.Cut(normalizeConfigKey(string([]rune(key))), "/") // JSON replaces invalid UTF-8
 		if strings.ContainsAny(keyHost, `*?[\`) {
 			if strings.Count(keyHost, ".") != strings.Count(host, ".") {
 				t.Errorf("the login for %q goes to %s", key, host)

@@ -22,25 +22,25 @@ import (
 // maxResponseBytes limits manifests, image configurations and compressed bundle layers.
 const maxResponseBytes = 4 << 20
 
-// Get tries each login in order, then the controller's own identity, which is anonymous
-// unless configured. It leaves retries to the caller.
+// Get fetches the manifest of ref. It tries each login in order, and then the controller's own
+// credentials, which are anonymous by default. It does not retry transient errors.
 func Get(ctx context.Context, next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (*remote.Descriptor, error) {
 	get := func(auth authn.Authenticator) (*remote.Descriptor, error) {
-		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(boundedTransport{next}),
-			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // 0 matches no status
+		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
+			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // disables retries: no response has status 0
 	}
 	var notFound error
 	for _, login := range logins {
 		descriptor, err := get(authn.FromConfig(login))
 		switch Status(err) {
 		case http.StatusUnauthorized, http.StatusForbidden:
-		case http.StatusNotFound: // some registries hide what a login may not read
+		case http.StatusNotFound: // some registries return 404 for missing permission, so try the next login
 			notFound = err
 		default:
 			return descriptor, err
 		}
 	}
-	descriptor, err := get(controllerIdentity(ctx, ref.Context()))
+	descriptor, err := get(controllerCredentials(ctx, ref.Context()))
 	if err != nil && notFound != nil {
 		return nil, notFound
 	}
@@ -55,13 +55,14 @@ func Status(err error) int {
 	return 0
 }
 
-// controllerIdentity reads $DOCKER_CONFIG/config.json, which may name credential helpers.
-func controllerIdentity(ctx context.Context, repository name.Repository) authn.Authenticator {
+// controllerCredentials returns the credentials from $DOCKER_CONFIG/config.json, or anonymous
+// access.
+func controllerCredentials(ctx context.Context, repository name.Repository) authn.Authenticator {
 	if os.Getenv("DOCKER_CONFIG") == "" {
 		return authn.Anonymous
 	}
 	found := make(chan authn.Authenticator, 1)
-	go func() { // the library cannot cancel a credential helper
+	go func() { // use a goroutine, because a credential helper cannot be canceled
 		auth, err := authn.DefaultKeychain.Resolve(repository)
 		if err != nil {
 			klog.FromContext(ctx).Error(err, "Cannot get credentials from DOCKER_CONFIG; trying anonymous access", "registry", repository.RegistryStr())
@@ -99,9 +100,9 @@ func Image(descriptor *remote.Descriptor) (v1.Image, error) {
 	return index.Image(linux[max(native, 0)].Digest)
 }
 
-type boundedTransport struct{ next http.RoundTripper }
+type sizeLimitedTransport struct{ next http.RoundTripper }
 
-func (b boundedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+func (b sizeLimitedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := b.next.RoundTrip(req)
 	if err == nil {
 		resp.Body = egress.Limit(resp.Body, maxResponseBytes, "registry's response")

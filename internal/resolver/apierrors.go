@@ -8,14 +8,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// clusterGracePeriod is how long the cluster resolver's settings may be unreadable before
-// runs fail. It is short because the work queue's backoff delays the last attempt.
+// clusterGracePeriod is how long reads of the cluster resolver's settings may fail before runs
+// fail. It is short because the work queue's backoff adds to the time until the final retry.
 const clusterGracePeriod = 15 * time.Second
 
-// errAPIServer marks errors that are retried for a limited time before they fail the run.
+// errAPIServer wraps API server errors that are retried for a limited time before the run fails.
 var errAPIServer = errors.New("API request failed")
 
-// apiError describes a failed read. A retry does not help if the request is forbidden.
+// apiError wraps the error of a failed GET. Every error except Forbidden is made retryable.
 func apiError(kind, name string, err error) error {
 	if apierrors.IsForbidden(err) {
 		return fmt.Errorf("get %s %s: %w: give the controller's ServiceAccount permission to get it", kind, name, err)
@@ -23,15 +23,15 @@ func apiError(kind, name string, err error) error {
 	return fmt.Errorf("%w: get %s %s: %w", errAPIServer, kind, name, err)
 }
 
-// An outage is a series of failed requests.
-type outage struct{ first, last time.Time }
+// An outage records the times of the first and last of consecutive failed API requests.
+type outage struct{ firstFailure, lastFailure time.Time }
 
-// extend records a failure and returns the length of the outage. A failure long after
+// recordFailure records a failure and returns the length of the outage. A failure long after
 // the previous one starts a new outage.
-func (o *outage) extend(now time.Time) time.Duration {
-	if now.Sub(o.last) > 10*time.Minute {
-		o.first = now
+func (o *outage) recordFailure(now time.Time) time.Duration {
+	if now.Sub(o.lastFailure) > 10*time.Minute {
+		o.firstFailure = now
 	}
-	o.last = now
-	return now.Sub(o.first)
+	o.lastFailure = now
+	return now.Sub(o.firstFailure)
 }

@@ -10,12 +10,12 @@ import (
 
 func TestPersistentAPIErrorFailsTheRun(t *testing.T) {
 	for object, ref := range map[string]string{
-		"system/configmaps/" + featureFlags:       httpRef,
-		"system/configmaps/git-resolver-config":   cloneRef,
-		"system/configmaps/resolver-cache-config": httpRef,
-		"team/secrets/login":                      cloneRef + " gitToken=login",
-		"team/secrets/pull":                       bundleRef + " secret=pull",
-		"team/serviceaccounts/default":            bundleRef,
+		"system/configmaps/" + featureFlagsConfigMap: httpRef,
+		"system/configmaps/git-resolver-config":      cloneRef,
+		"system/configmaps/resolver-cache-config":    httpRef,
+		"team/secrets/login":                         cloneRef + " gitToken=login",
+		"team/secrets/pull":                          bundleRef + " secret=pull",
+		"team/serviceaccounts/default":               bundleRef,
 	} {
 		for _, c := range []struct {
 			answer   http.HandlerFunc
@@ -44,7 +44,7 @@ func TestPersistentAPIErrorFailsTheRun(t *testing.T) {
 func TestRunSurvivesShortAPIOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, start := newFixture(t, reply("task")), time.Now()
-		f.objects["system/configmaps/"+featureFlags] = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		f.objects["system/configmaps/"+featureFlagsConfigMap] = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if time.Since(start) < 40*time.Second {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			} else {
@@ -56,7 +56,7 @@ func TestRunSurvivesShortAPIOutage(t *testing.T) {
 }
 
 func TestUnreadableSettingsDisableTheClusterResolver(t *testing.T) {
-	for _, name := range []string{featureFlags, "cluster-resolver-config"} {
+	for _, name := range []string{featureFlagsConfigMap, "cluster-resolver-config"} {
 		for code, want := range map[int]time.Duration{http.StatusForbidden: 0, http.StatusServiceUnavailable: clusterGracePeriod} {
 			synctest.Test(t, func(t *testing.T) {
 				f := newFixture(t, nil)

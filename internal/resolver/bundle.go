@@ -26,24 +26,24 @@ import (
 )
 
 const (
-	maxLayers       = 20
-	maxLayerBytes   = 2 << 20 // a document and its tar framing
-	layerAnnotation = "dev.tekton.image."
+	maxLayers             = 20
+	maxLayerBytes         = 2 << 20 // enough for the largest document plus tar headers
+	layerAnnotationPrefix = "dev.tekton.image."
 )
 
-func (r *request) bundleJob(ctx context.Context) (job, error) {
-	if err := r.require("bundle", "name"); err != nil {
-		return job{}, err
+func (r *request) bundleDownloadSpec(ctx context.Context) (downloadSpec, error) {
+	if err := r.requireParams("bundle", "name"); err != nil {
+		return downloadSpec{}, err
 	}
 	ref, err := name.ParseReference(r.params["bundle"])
-	if err != nil { // the library's error quotes the reference, which may hold a password
-		return job{}, errors.New("invalid bundle reference: use REGISTRY/REPOSITORY:TAG or REGISTRY/REPOSITORY@DIGEST, without scheme or credentials")
+	if err != nil { // discard err: it quotes the reference, which may hold a password
+		return downloadSpec{}, errors.New("invalid bundle reference: use REGISTRY/REPOSITORY:TAG or REGISTRY/REPOSITORY@DIGEST, without scheme or credentials")
 	}
 	secrets, missing, err := r.pullSecrets(ctx)
 	logins := registry.Logins(secrets, ref.Context())
-	_, pinned := ref.(name.Digest)
-	return job{pinned: pinned, credentials: hashOf(logins, missing), host: ref.Context().RegistryStr(), download: func(ctx context.Context) (document, error) {
-		transport := &retryAfter{next: r.config.Transport}
+	_, immutable := ref.(name.Digest)
+	return downloadSpec{immutable: immutable, credentials: hashOf(logins, missing), host: ref.Context().RegistryStr(), download: func(ctx context.Context) (fetchedDocument, error) {
+		transport := &retryAfterRecorder{next: r.config.Transport}
 		doc, err := r.readBundle(ctx, transport, ref, logins)
 		if status := registry.Status(err); status != 0 {
 			err = egress.StatusError(status, transport.header())
@@ -55,22 +55,23 @@ func (r *request) bundleJob(ctx context.Context) (job, error) {
 	}}, err
 }
 
-// retryAfter records the last Retry-After header, which the registry library's errors lack.
-type retryAfter struct {
-	next http.RoundTripper
-	last atomic.Value // holds a string
+// retryAfterRecorder is a RoundTripper that saves the last Retry-After header, because the registry
+// library's errors do not include it.
+type retryAfterRecorder struct {
+	next           http.RoundTripper
+	lastRetryAfter atomic.Value // holds a string
 }
 
-func (t *retryAfter) RoundTrip(req *http.Request) (*http.Response, error) {
+func (t *retryAfterRecorder) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := t.next.RoundTrip(req)
 	if err == nil && resp.StatusCode >= http.StatusBadRequest {
-		t.last.Store(resp.Header.Get("Retry-After"))
+		t.lastRetryAfter.Store(resp.Header.Get("Retry-After"))
 	}
 	return resp, err
 }
 
-func (t *retryAfter) header() http.Header {
-	value, _ := t.last.Load().(string)
+func (t *retryAfterRecorder) header() http.Header {
+	value, _ := t.lastRetryAfter.Load().(string)
 	return http.Header{"Retry-After": {value}}
 }
 
@@ -78,14 +79,14 @@ func (t *retryAfter) header() http.Header {
 // secrets. Like the kubelet, it skips missing Secrets, but it returns their names.
 func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missing []string, err error) {
 	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
-	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.value("serviceAccount", "default-service-account", "default"))
+	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.paramOrSetting("serviceAccount", "default-service-account", "default"))
 	if err == nil {
 		refs = append(refs, account.ImagePullSecrets...)
 	} else if !apierrors.IsNotFound(err) {
 		return nil, nil, err
 	}
 	for _, ref := range refs {
-		switch secret, err := r.secret(ctx, r.namespace, ref.Name); {
+		switch secret, err := r.getSecret(ctx, r.namespace, ref.Name); {
 		case err == nil:
 			secrets = append(secrets, *secret)
 		case apierrors.IsNotFound(err):
@@ -97,25 +98,25 @@ func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, mis
 	return secrets, missing, nil
 }
 
-func (r *request) readBundle(ctx context.Context, transport http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (document, error) {
+func (r *request) readBundle(ctx context.Context, transport http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (fetchedDocument, error) {
 	descriptor, err := registry.Get(ctx, transport, ref, logins)
 	if err != nil {
-		return document{}, err
+		return fetchedDocument{}, err
 	}
 	image, err := registry.Image(descriptor)
 	if err != nil {
-		return document{}, err
+		return fetchedDocument{}, err
 	}
 	layer, err := findLayer(image, r.kind, r.params["name"])
 	if err != nil {
-		return document{}, err
+		return fetchedDocument{}, err
 	}
 	digest, err := image.Digest()
 	if err != nil {
-		return document{}, err
+		return fetchedDocument{}, err
 	}
 	data, err := readLayer(layer)
-	return document{data, &crds.RefSource{URI: ref.Context().Name(), Digest: map[string]string{digest.Algorithm: digest.Hex}, EntryPoint: r.params["name"]}}, err
+	return fetchedDocument{data, &crds.RefSource{URI: ref.Context().Name(), Digest: map[string]string{digest.Algorithm: digest.Hex}, EntryPoint: r.params["name"]}}, err
 }
 
 func findLayer(image v1.Image, kind, object string) (v1.Layer, error) {
@@ -128,16 +129,16 @@ func findLayer(image v1.Image, kind, object string) (v1.Layer, error) {
 	}
 	for i, layer := range manifest.Layers {
 		for _, key := range []string{"apiVersion", "kind", "name"} {
-			if _, ok := layer.Annotations[layerAnnotation+key]; !ok {
-				return nil, egress.Errorf("layer %d has no annotation %s: build the image with tkn bundle push", i, layerAnnotation+key)
+			if _, ok := layer.Annotations[layerAnnotationPrefix+key]; !ok {
+				return nil, egress.Errorf("layer %d has no annotation %s: build the image with tkn bundle push", i, layerAnnotationPrefix+key)
 			}
 		}
-		if k := layer.Annotations[layerAnnotation+"kind"]; k != strings.TrimSuffix(strings.ToLower(k), "s") {
-			return nil, egress.Errorf("layer %d: annotation %skind must be lower case and singular", i, layerAnnotation)
+		if k := layer.Annotations[layerAnnotationPrefix+"kind"]; k != strings.TrimSuffix(strings.ToLower(k), "s") {
+			return nil, egress.Errorf("layer %d: annotation %skind must be lower case and singular", i, layerAnnotationPrefix)
 		}
 	}
 	i := slices.IndexFunc(manifest.Layers, func(layer v1.Descriptor) bool {
-		return layer.Annotations[layerAnnotation+"kind"] == kind && layer.Annotations[layerAnnotation+"name"] == object
+		return layer.Annotations[layerAnnotationPrefix+"kind"] == kind && layer.Annotations[layerAnnotationPrefix+"name"] == object
 	})
 	if i < 0 {
 		return nil, egress.Errorf("could not find object in image with kind: %s and name: %s", kind, object)
@@ -152,7 +153,7 @@ func readLayer(layer v1.Layer) ([]byte, error) {
 		return nil, err
 	}
 	defer blob.Close()
-	data, err := io.ReadAll(blob) // the digest is verified only at the end
+	data, err := io.ReadAll(blob) // read to EOF, which is when the digest is verified
 	if err != nil {
 		return nil, err
 	}
@@ -161,12 +162,13 @@ func readLayer(layer v1.Layer) ([]byte, error) {
 	}
 	archive := tar.NewReader(bytes.NewReader(data))
 	if _, err := archive.Next(); err == nil {
-		return io.ReadAll(egress.Limit(io.NopCloser(archive), maxDocumentBytes, "document")) // a sparse file can exceed its archive
+		return io.ReadAll(egress.Limit(io.NopCloser(archive), maxDocumentBytes, "document")) // a sparse file can be larger than its archive
 	}
 	return data, nil
 }
 
-// decompress replaces Layer.Uncompressed, which lets a zstd header claim a huge window.
+// decompress decodes gzip or zstd data with bounded memory. Layer.Uncompressed is not used, because
+// it lets a zstd header request a huge buffer.
 func decompress(data []byte) ([]byte, error) {
 	var reader io.ReadCloser
 	switch {

@@ -12,55 +12,55 @@ import (
 	"millrace/internal/resolver/git"
 )
 
-// A gitFile is the part of a job that names a file in a repository.
+// A gitFile identifies one file at one revision of a git repository.
 type gitFile struct {
-	remote                  git.Remote
-	address, revision, path string
+	remote                        git.Remote
+	repositoryURL, revision, path string
 }
 
-// A checkout is one lookup of a revision. A run reads all its files of that revision
-// through one checkout, so they come from one commit even if a branch moves.
+// A checkout resolves a git revision to a commit once. A run reads all files of that revision
+// through the same checkout, so they come from one commit even if the branch moves.
 type checkout struct {
-	id        uint64
-	namespace string
-	source    key         // identifies the repository and credential; checkouts with the same source share packs
-	closed    atomic.Bool // new runs must look up the revision again
+	id              uint64
+	namespace       string
+	repositoryKey   hashKey     // hash of the repository and credentials; checkouts with equal keys share packs
+	closedToNewRuns atomic.Bool // if set, other runs may not join and must resolve the revision again
 
-	lock *semaphore.Weighted // guards the fields below
-	hash string              // empty until the server has listed its refs
-	err  error               // the download's error, saved so that the remaining files do not retry
+	lock        *semaphore.Weighted // guards the fields below
+	commitHash  string              // the commit hash; empty until the server has listed its refs
+	downloadErr error               // the download's error, saved so that the remaining files do not retry
 }
 
-// checkout returns the run's checkout of a revision. A run that has none shares that of
-// another run if the server has not answered it yet, or if the policy allows caching.
-func (s *Service) checkout(r *run, namespace string, j job, p policy, exclusive types.UID) *checkout {
-	mayBeStale := p.ttl > 0 && !j.pinned
-	own := hashOf(j.file.address, j.file.revision, j.credentials, mayBeStale)
+// checkoutFor returns the run's checkout of a git revision, creating it if needed. A run can
+// join another run's checkout while the revision is still unresolved, or if caching is allowed.
+func (s *Service) checkoutFor(r *runState, namespace string, spec downloadSpec, p fetchPolicy, exclusive types.UID) *checkout {
+	mayBeStale := p.cacheTTL > 0 && !spec.immutable
+	own := hashOf(spec.gitFile.repositoryURL, spec.gitFile.revision, spec.credentials, mayBeStale)
 	if c := r.checkouts[own]; c != nil {
 		return c
 	}
-	source := hashOf(namespace, j.file.address, j.credentials, exclusive)
-	shared := hashOf(source, j.file.revision, p.ttl, p.fetchTimeout, p.timeout)
+	source := hashOf(namespace, spec.gitFile.repositoryURL, spec.credentials, exclusive)
+	shared := hashOf(source, spec.gitFile.revision, p.cacheTTL, p.fetchTimeout, p.resolutionTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found, _ := s.checkouts.Get(shared)
 	c, _ := found.(*checkout)
-	if c == nil || c.closed.Load() {
-		s.lastCheckout++
-		c = &checkout{id: s.lastCheckout, namespace: namespace, source: source, lock: semaphore.NewWeighted(1)}
-		s.checkouts.Set(shared, c, cmp.Or(p.ttl, time.Minute))
+	if c == nil || c.closedToNewRuns.Load() {
+		s.lastCheckoutID++
+		c = &checkout{id: s.lastCheckoutID, namespace: namespace, repositoryKey: source, lock: semaphore.NewWeighted(1)}
+		s.checkouts.Set(shared, c, cmp.Or(p.cacheTTL, time.Minute))
 	}
 	r.checkouts[own] = c
 	return c
 }
 
-// readFile reads a job's file from the checkout's commit.
-func (s *Service) readFile(ctx context.Context, c *checkout, j job, p policy) (doc document, err error) {
+// readGitFile reads spec.gitFile from the checkout's commit.
+func (s *Service) readGitFile(ctx context.Context, c *checkout, spec downloadSpec, p fetchPolicy) (doc fetchedDocument, err error) {
 	if err := c.lock.Acquire(ctx, 1); err != nil {
 		return doc, err
 	}
 	defer c.lock.Release(1)
-	pack, err := s.packOf(ctx, c, j, p)
+	pack, err := s.acquirePack(ctx, c, spec, p)
 	if err != nil {
 		return doc, err
 	}
@@ -69,40 +69,40 @@ func (s *Service) readFile(ctx context.Context, c *checkout, j job, p policy) (d
 		return doc, err
 	}
 	defer pack.lock.Release(1)
-	defer s.packs.limitIndex(pack)
-	err = s.runLimited(ctx, readLimits(c.namespace), p, func(ctx context.Context) error {
-		data, commit, err := pack.content.Load().ReadFile(ctx, j.file.path)
-		doc = gitDocument(data, j.file.address, commit, j.file.path)
+	defer s.packs.limitIndexMemory(pack)
+	err = s.runLimited(ctx, packReadLimits(c.namespace), p, func(ctx context.Context) error {
+		data, commit, err := pack.content.Load().ReadFile(ctx, spec.gitFile.path)
+		doc = documentFromGit(data, spec.gitFile.repositoryURL, commit, spec.gitFile.path)
 		return err
 	})
 	return doc, err
 }
 
-// packOf returns the checkout's pack, which the caller must release. If the pack has
-// been removed since the checkout's last file, packOf downloads the same commit again.
-func (s *Service) packOf(ctx context.Context, c *checkout, j job, p policy) (*storedPack, error) {
-	if c.err != nil {
-		return nil, c.err
+// acquirePack returns the git pack of the checkout's commit, which the caller must release. It
+// downloads the pack if the pack store does not have it or has evicted it.
+func (s *Service) acquirePack(ctx context.Context, c *checkout, spec downloadSpec, p fetchPolicy) (*storedPack, error) {
+	if c.downloadErr != nil {
+		return nil, c.downloadErr
 	}
-	pack := s.packs.find(hashOf(c.source, c.hash))
+	pack := s.packs.acquire(hashOf(c.repositoryKey, c.commitHash))
 	if pack != nil {
 		return pack, nil
 	}
-	c.err = s.runLimited(ctx, downloadLimits(c.namespace, j.host), p, func(ctx context.Context) error {
-		session, err := git.Open(ctx, j.file.remote, cmp.Or(c.hash, j.file.revision))
+	c.downloadErr = s.runLimited(ctx, downloadLimits(c.namespace, spec.host), p, func(ctx context.Context) error {
+		session, err := git.Open(ctx, spec.gitFile.remote, cmp.Or(c.commitHash, spec.gitFile.revision))
 		if err != nil {
 			return err
 		}
 		defer session.Close()
-		c.hash = session.Hash()
-		if p.ttl == 0 {
-			c.closed.Store(true)
+		c.commitHash = session.Hash()
+		if p.cacheTTL == 0 {
+			c.closedToNewRuns.Store(true)
 		}
-		pack, err = s.packs.load(ctx, hashOf(c.source, c.hash), c.namespace, session.Fetch)
+		pack, err = s.packs.acquireOrDownload(ctx, hashOf(c.repositoryKey, c.commitHash), c.namespace, session.Fetch)
 		return err
 	})
-	if c.err != nil {
-		c.closed.Store(true)
+	if c.downloadErr != nil {
+		c.closedToNewRuns.Store(true)
 	}
-	return pack, c.err
+	return pack, c.downloadErr
 }

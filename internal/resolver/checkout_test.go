@@ -154,16 +154,16 @@ func TestPackStoreIsBounded(t *testing.T) {
 		equal(t, "packs when idle", stored(), 0)
 		f.packs.maxBytes = 100_000
 		f.fails(ref, "limit on disk space")
-		equal(t, "left over", fmt.Sprint(stored(), f.packs.bytes, f.packs.indexed, f.packs.used), "0 0 0 map[]")
+		equal(t, "left over", fmt.Sprint(stored(), f.packs.totalBytes, f.packs.indexedObjects, f.packs.bytesByNamespace), "0 0 0 map[]")
 	})
 }
 
 func TestFilesAreReadWithoutAStoredIndex(t *testing.T) {
 	c := newCatalog(t)
 	f := newFixture(t, c.serve)
-	f.packs.indexed = maxIndexedObjects
+	f.packs.indexedObjects = maxIndexedObjects
 	equal(t, "files", f.newRun().resolve(catalogRefs("")...), twenty("one"))
-	equal(t, "indexed objects", f.packs.indexed, maxIndexedObjects)
+	equal(t, "indexed objects", f.packs.indexedObjects, maxIndexedObjects)
 	equal(t, "packs", c.packs.Load(), 1)
 }
 

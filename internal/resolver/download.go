@@ -12,13 +12,13 @@ import (
 	"millrace/internal/egress"
 )
 
-// downloadJob runs a job and returns its document. c is nil unless the job reads a git repository.
-func (s *Service) downloadJob(ctx context.Context, namespace string, j job, c *checkout, p policy) (doc document, err error) {
+// downloadDocument downloads the document that spec describes. c is nil unless spec names a git file.
+func (s *Service) downloadDocument(ctx context.Context, namespace string, spec downloadSpec, c *checkout, p fetchPolicy) (doc fetchedDocument, err error) {
 	if c != nil {
-		doc, err = s.readFile(ctx, c, j, p)
+		doc, err = s.readGitFile(ctx, c, spec, p)
 	} else {
-		err = s.runLimited(ctx, downloadLimits(namespace, j.host), p, func(ctx context.Context) (err error) {
-			doc, err = j.download(ctx)
+		err = s.runLimited(ctx, downloadLimits(namespace, spec.host), p, func(ctx context.Context) (err error) {
+			doc, err = spec.download(ctx)
 			return err
 		})
 	}
@@ -26,7 +26,7 @@ func (s *Service) downloadJob(ctx context.Context, namespace string, j job, c *c
 		err = egress.TooLarge("document", maxDocumentBytes)
 	}
 	if err != nil {
-		return document{}, err
+		return fetchedDocument{}, err
 	}
 	doc.source.URI = egress.WithoutCredentials(doc.source.URI)
 	return doc, nil
@@ -34,15 +34,15 @@ func (s *Service) downloadJob(ctx context.Context, namespace string, j job, c *c
 
 // runLimited runs f with retries, within the limits on concurrency and time. The timeout starts
 // when f does, so time spent waiting for a slot does not count.
-func (s *Service) runLimited(ctx context.Context, limits []limit, p policy, f func(context.Context) error) error {
+func (s *Service) runLimited(ctx context.Context, limits []concurrencyLimit, p fetchPolicy, f func(context.Context) error) error {
 	timeout, setting := p.fetchTimeout, "fetch-timeout"
-	if p.timeout < timeout {
-		timeout, setting = p.timeout, "default-maximum-resolution-timeout"
+	if p.resolutionTimeout < timeout {
+		timeout, setting = p.resolutionTimeout, "default-maximum-resolution-timeout"
 	}
-	return s.limiter.do(ctx, limits, func() error {
+	return s.limiter.runWithSlots(ctx, limits, func() error {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		err := retry(ctx, p, f)
+		err := retryTransient(ctx, p, f)
 		if err != nil && ctx.Err() != nil {
 			err = fmt.Errorf("timed out after %s: check the server, or raise %s", timeout, setting)
 		}
@@ -50,8 +50,8 @@ func (s *Service) runLimited(ctx context.Context, limits []limit, p policy, f fu
 	})
 }
 
-// retry repeats f after transient errors, if the delay fits in the remaining time.
-func retry(ctx context.Context, p policy, f func(context.Context) error) error {
+// retryTransient repeats f after transient errors, if the delay fits in the remaining time.
+func retryTransient(ctx context.Context, p fetchPolicy, f func(context.Context) error) error {
 	deadline, _ := ctx.Deadline()
 	for remaining := p.backoff.Steps; ; remaining-- {
 		err := callWithRecover(ctx, f)
@@ -71,8 +71,8 @@ func retry(ctx context.Context, p policy, f func(context.Context) error) error {
 	}
 }
 
-// callWithRecover turns a panic into an error, so that a malformed response fails only its own
-// runs.
+// callWithRecover calls f and turns a panic into an error, so that a malformed response cannot
+// crash the controller.
 func callWithRecover(ctx context.Context, f func(context.Context) error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -18,24 +18,24 @@ const maxHTTPBytes = 1 << 20
 
 var digestPattern = regexp.MustCompile(`^(sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$`)
 
-func (r *request) httpJob(ctx context.Context) (job, error) {
+func (r *request) httpDownloadSpec(ctx context.Context) (downloadSpec, error) {
 	address, digest := r.params["url"], strings.ToLower(r.params["digest"])
 	if _, err := egress.ParseURL(address); err != nil {
-		return job{}, fmt.Errorf("param url %w", err)
+		return downloadSpec{}, fmt.Errorf("param url %w", err)
 	}
 	if digest != "" && !digestPattern.MatchString(digest) {
-		return job{}, errors.New("param digest must be sha256: with 64 hex digits or sha512: with 128")
+		return downloadSpec{}, errors.New("param digest must be sha256: with 64 hex digits or sha512: with 128")
 	}
 	authorization, err := r.basicAuth(ctx)
-	return job{pinned: digest != "", credentials: authorization, host: hostOf(address), download: func(ctx context.Context) (document, error) {
-		data, err := r.client(authorization).Get(ctx, address, maxHTTPBytes)
+	return downloadSpec{immutable: digest != "", credentials: authorization, host: hostOf(address), download: func(ctx context.Context) (fetchedDocument, error) {
+		data, err := r.httpClient(authorization).Get(ctx, address, maxHTTPBytes)
 		if err != nil {
-			return document{}, err
+			return fetchedDocument{}, err
 		}
 		if digest != "" && digest != fmt.Sprintf("sha256:%x", sha256.Sum256(data)) && digest != fmt.Sprintf("sha512:%x", sha512.Sum512(data)) {
-			return document{}, errors.New("the content does not match param digest: check the URL, or update the digest")
+			return fetchedDocument{}, errors.New("the content does not match param digest: check the URL, or update the digest")
 		}
-		return documentAt(address, data), nil
+		return documentFromURL(address, data), nil
 	}}, err
 }
 
@@ -44,13 +44,13 @@ func (r *request) basicAuth(ctx context.Context) (string, error) {
 	if user == "" && secret == "" {
 		return "", nil
 	}
-	if err := r.require("http-username", "http-password-secret"); err != nil {
+	if err := r.requireParams("http-username", "http-password-secret"); err != nil {
 		return "", err
 	}
 	password, err := r.secretValue(ctx, r.namespace, secret, cmp.Or(r.params["http-password-secret-key"], "password"))
 	return egress.Basic(user, password), err
 }
 
-func documentAt(address string, data []byte) document {
-	return document{data, &crds.RefSource{URI: address, Digest: map[string]string{"sha256": fmt.Sprintf("%x", sha256.Sum256(data))}}}
+func documentFromURL(address string, data []byte) fetchedDocument {
+	return fetchedDocument{data, &crds.RefSource{URI: address, Digest: map[string]string{"sha256": fmt.Sprintf("%x", sha256.Sum256(data))}}}
 }

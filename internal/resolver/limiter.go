@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Each limit on downloads is well below those that contain it, so that neither a hanging
-// server nor one namespace can take every slot.
+// Limits on concurrent downloads. The per-host and per-namespace limits are well below the total,
+// so that neither a hanging server nor one namespace can take every slot.
 const (
 	maxDownloads                    = 48
 	maxDownloadsPerNamespace        = 24
@@ -16,22 +16,23 @@ const (
 	maxDownloadsPerNamespaceAndHost = 8
 )
 
-// Reading a git pack takes CPU time and memory but does not wait for a server.
+// Limits on concurrent reads of downloaded git packs, which use CPU and memory but no network.
 const (
-	maxReads             = 4
-	maxReadsPerNamespace = 2
+	maxPackReads             = 4
+	maxPackReadsPerNamespace = 2
 )
 
-// A limit allows a number of concurrent operations of a kind. An empty namespace or host
-// stands for all of them.
-type limit struct {
+// A concurrencyLimit caps the concurrent operations of one kind ("download" or "read"). An empty
+// namespace or host means that the limit applies across all namespaces or hosts.
+type concurrencyLimit struct {
 	kind, namespace, host string
-	slots                 int64
+	maxConcurrent         int64
 }
 
-// downloadLimits starts with the narrowest limit, so that waiting downloads hold few shared slots.
-func downloadLimits(namespace, host string) []limit {
-	return []limit{
+// downloadLimits returns the limits that apply to a download. The narrowest is acquired first, so
+// that a waiting download holds as few shared slots as possible.
+func downloadLimits(namespace, host string) []concurrencyLimit {
+	return []concurrencyLimit{
 		{"download", namespace, host, maxDownloadsPerNamespaceAndHost},
 		{"download", namespace, "", maxDownloadsPerNamespace},
 		{"download", "", host, maxDownloadsPerHost},
@@ -39,28 +40,28 @@ func downloadLimits(namespace, host string) []limit {
 	}
 }
 
-func readLimits(namespace string) []limit {
-	return []limit{{"read", namespace, "", maxReadsPerNamespace}, {"read", "", "", maxReads}}
+func packReadLimits(namespace string) []concurrencyLimit {
+	return []concurrencyLimit{{"read", namespace, "", maxPackReadsPerNamespace}, {"read", "", "", maxPackReads}}
 }
 
 // A limiter bounds concurrent operations.
 type limiter struct {
-	mu     sync.Mutex
-	quotas map[limit]*quota
+	mu         sync.Mutex
+	semaphores map[concurrencyLimit]*sharedSemaphore
 }
 
-type quota struct {
-	slots *semaphore.Weighted
-	users int
+type sharedSemaphore struct {
+	slots    *semaphore.Weighted
+	refCount int
 }
 
-func newLimiter() *limiter { return &limiter{quotas: map[limit]*quota{}} }
+func newLimiter() *limiter { return &limiter{semaphores: map[concurrencyLimit]*sharedSemaphore{}} }
 
-// do calls f when every limit has a free slot.
-func (l *limiter) do(ctx context.Context, limits []limit, f func() error) error {
+// runWithSlots acquires a slot of every limit, in order, and then calls f.
+func (l *limiter) runWithSlots(ctx context.Context, limits []concurrencyLimit, f func() error) error {
 	for _, each := range limits {
-		slots := l.addUsers(each, 1)
-		defer l.addUsers(each, -1)
+		slots := l.adjustRefCount(each, 1)
+		defer l.adjustRefCount(each, -1)
 		if err := slots.Acquire(ctx, 1); err != nil {
 			return err
 		}
@@ -69,16 +70,16 @@ func (l *limiter) do(ctx context.Context, limits []limit, f func() error) error 
 	return f()
 }
 
-func (l *limiter) addUsers(of limit, n int) *semaphore.Weighted {
+func (l *limiter) adjustRefCount(of concurrencyLimit, n int) *semaphore.Weighted {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	q := l.quotas[of]
+	q := l.semaphores[of]
 	if q == nil {
-		q = &quota{slots: semaphore.NewWeighted(of.slots)}
-		l.quotas[of] = q
+		q = &sharedSemaphore{slots: semaphore.NewWeighted(of.maxConcurrent)}
+		l.semaphores[of] = q
 	}
-	if q.users += n; q.users == 0 {
-		delete(l.quotas, of)
+	if q.refCount += n; q.refCount == 0 {
+		delete(l.semaphores, of)
 	}
 	return q.slots
 }

@@ -34,7 +34,7 @@ func TestHangingServerDelaysOnlyItsOwnRuns(t *testing.T) {
 			f.resolves(httpRef, "task")
 			equal(t, name+": delay", time.Since(start), 0)
 			f.Close()
-			equal(t, "quotas left", len(f.limiter.quotas), 0)
+			equal(t, "quotas left", len(f.limiter.semaphores), 0)
 		})
 	}
 }

@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	packRetention     = time.Minute // measured from the last use
+	packRetention     = time.Minute // how long a pack is kept after its last use
 	maxIdlePacks      = 64
-	maxDiskBytes      = 8 << 30 // one namespace may use half
-	maxIndexedObjects = 500_000 // counts all packs that are not being read
+	maxDiskBytes      = 8 << 30 // for all packs; one namespace may use half of it
+	maxIndexedObjects = 500_000 // the total over all packs that are not being read
 )
 
 // A packStore keeps git packs in temporary files, so that one download serves many
@@ -25,56 +25,56 @@ const (
 type packStore struct {
 	maxBytes int64
 
-	mu      sync.Mutex
-	packs   map[key]*storedPack
-	bytes   int64
-	used    map[string]int64 // bytes by namespace
-	indexed int
+	mu               sync.Mutex
+	packs            map[hashKey]*storedPack
+	totalBytes       int64
+	bytesByNamespace map[string]int64
+	indexedObjects   int
 }
 
-// A storedPack is the download of one commit.
+// A storedPack is the git packfile of one commit, held in a temporary file.
 type storedPack struct {
 	store     *packStore
-	key       key
+	key       hashKey
 	namespace string
 
 	lock    *semaphore.Weighted // held to download or read the pack
 	file    *os.File
 	content atomic.Pointer[git.Pack] // nil until the download is complete
 
-	// The store's mutex guards these.
-	users, indexed int
-	bytes          int64
-	lastUse        time.Time
-	cleanup        *time.Timer
+	// The packStore's mutex guards the fields below.
+	refCount, indexedObjects int
+	diskBytes                int64
+	lastUse                  time.Time
+	expiryTimer              *time.Timer
 }
 
 func newPackStore() *packStore {
-	return &packStore{maxBytes: maxDiskBytes, packs: map[key]*storedPack{}, used: map[string]int64{}}
+	return &packStore{maxBytes: maxDiskBytes, packs: map[hashKey]*storedPack{}, bytesByNamespace: map[string]int64{}}
 }
 
-// find returns a downloaded pack, which the caller must release, or nil.
-func (s *packStore) find(k key) *storedPack {
+// acquire returns a downloaded pack, or nil if there is none. The caller must release the pack.
+func (s *packStore) acquire(k hashKey) *storedPack {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.packs[k]
 	if p == nil || p.content.Load() == nil {
 		return nil
 	}
-	p.users++
+	p.refCount++
 	return p
 }
 
-// load returns a pack, which the caller must release. It calls fetch unless the pack is
-// stored or another caller completes the download first.
-func (s *packStore) load(ctx context.Context, k key, namespace string, fetch func(context.Context, git.Spool) (*git.Pack, error)) (*storedPack, error) {
+// acquireOrDownload returns a pack, which the caller must release. It calls fetch only if the pack
+// is not stored yet. Concurrent callers share one download.
+func (s *packStore) acquireOrDownload(ctx context.Context, k hashKey, namespace string, fetch func(context.Context, git.Spool) (*git.Pack, error)) (*storedPack, error) {
 	s.mu.Lock()
 	p := s.packs[k]
 	if p == nil {
 		p = &storedPack{store: s, key: k, namespace: namespace, lock: semaphore.NewWeighted(1)}
 		s.packs[k] = p
 	}
-	p.users++
+	p.refCount++
 	s.mu.Unlock()
 	defer s.release(p)
 	if p.content.Load() == nil {
@@ -82,7 +82,7 @@ func (s *packStore) load(ctx context.Context, k key, namespace string, fetch fun
 			return nil, err
 		}
 	}
-	return s.find(k), nil
+	return s.acquire(k), nil
 }
 
 func (p *storedPack) download(ctx context.Context, fetch func(context.Context, git.Spool) (*git.Pack, error)) (err error) {
@@ -94,7 +94,7 @@ func (p *storedPack) download(ctx context.Context, fetch func(context.Context, g
 		return nil
 	}
 	p.store.mu.Lock()
-	p.store.free(p) // discard the remains of a failed download
+	p.store.freeDiskSpace(p) // discard the remains of a failed download
 	p.store.mu.Unlock()
 	if p.file, err = os.CreateTemp("", "millrace-pack-"); err == nil {
 		err = os.Remove(p.file.Name()) // unlink now, so that a crash leaves no file behind
@@ -112,22 +112,22 @@ func (p *storedPack) ReadAt(into []byte, offset int64) (int, error) {
 	return p.file.ReadAt(into, offset)
 }
 
-// Write implements git.Spool within the store's limits.
+// Write implements git.Spool. It fails if the store's disk space limit would be exceeded.
 func (p *storedPack) Write(data []byte) (int, error) {
-	if err := p.store.reserve(p, int64(len(data))); err != nil {
+	if err := p.store.reserveDiskSpace(p, int64(len(data))); err != nil {
 		return 0, err
 	}
 	return p.file.Write(data)
 }
 
-func (s *packStore) reserve(p *storedPack, n int64) error {
+func (s *packStore) reserveDiskSpace(p *storedPack, n int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {
 		namespace := ""
-		if s.used[p.namespace]+n > s.maxBytes/2 {
+		if s.bytesByNamespace[p.namespace]+n > s.maxBytes/2 {
 			namespace = p.namespace
-		} else if s.bytes+n <= s.maxBytes {
+		} else if s.totalBytes+n <= s.maxBytes {
 			break
 		}
 		oldest, _ := s.oldestIdle(namespace)
@@ -136,29 +136,29 @@ func (s *packStore) reserve(p *storedPack, n int64) error {
 		}
 		s.remove(oldest)
 	}
-	p.bytes += n
-	s.bytes += n
-	s.used[p.namespace] += n
+	p.diskBytes += n
+	s.totalBytes += n
+	s.bytesByNamespace[p.namespace] += n
 	return nil
 }
 
-// limitIndex drops the index of a pack that has been read if the indexes take too much
-// memory. The caller holds the pack's lock.
-func (s *packStore) limitIndex(p *storedPack) {
+// limitIndexMemory drops p's object index if the indexes of all packs together exceed
+// maxIndexedObjects. The caller must hold p.lock.
+func (s *packStore) limitIndexMemory(p *storedPack) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	content := p.content.Load()
-	if s.indexed -= p.indexed; s.indexed+content.Indexed() > maxIndexedObjects {
+	if s.indexedObjects -= p.indexedObjects; s.indexedObjects+content.Indexed() > maxIndexedObjects {
 		content.DropIndex()
 	}
-	p.indexed = content.Indexed()
-	s.indexed += p.indexed
+	p.indexedObjects = content.Indexed()
+	s.indexedObjects += p.indexedObjects
 }
 
 func (s *packStore) release(p *storedPack) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p.users--; p.users > 0 {
+	if p.refCount--; p.refCount > 0 {
 		return
 	}
 	if p.content.Load() == nil {
@@ -166,26 +166,26 @@ func (s *packStore) release(p *storedPack) {
 		return
 	}
 	p.lastUse = time.Now()
-	if p.cleanup == nil {
-		p.cleanup = time.AfterFunc(packRetention, func() {
+	if p.expiryTimer == nil {
+		p.expiryTimer = time.AfterFunc(packRetention, func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if p.users == 0 && s.packs[p.key] == p {
+			if p.refCount == 0 && s.packs[p.key] == p {
 				s.remove(p)
 			}
 		})
 	}
-	p.cleanup.Reset(packRetention)
+	p.expiryTimer.Reset(packRetention)
 	if oldest, idle := s.oldestIdle(""); idle > maxIdlePacks {
 		s.remove(oldest)
 	}
 }
 
-// oldestIdle returns the least recently used idle pack of a namespace, or of all if
-// namespace is empty, and the number of idle packs.
+// oldestIdle returns the least recently used idle pack in a namespace, and the number of idle packs
+// there. An empty namespace means all namespaces.
 func (s *packStore) oldestIdle(namespace string) (oldest *storedPack, idle int) {
 	for _, p := range s.packs {
-		if p.users > 0 || namespace != "" && p.namespace != namespace {
+		if p.refCount > 0 || namespace != "" && p.namespace != namespace {
 			continue
 		}
 		if idle++; oldest == nil || p.lastUse.Before(oldest.lastUse) {
@@ -205,20 +205,20 @@ func (s *packStore) clear() {
 }
 
 func (s *packStore) remove(p *storedPack) {
-	if p.cleanup != nil {
-		p.cleanup.Stop()
+	if p.expiryTimer != nil {
+		p.expiryTimer.Stop()
 	}
-	s.free(p)
+	s.freeDiskSpace(p)
 	delete(s.packs, p.key)
 }
 
-// free closes a pack's file and returns its space.
-func (s *packStore) free(p *storedPack) {
-	_ = p.file.Close() // a nil file only returns an error
-	s.bytes -= p.bytes
-	s.indexed -= p.indexed
-	if s.used[p.namespace] -= p.bytes; s.used[p.namespace] == 0 {
-		delete(s.used, p.namespace)
+// freeDiskSpace closes a pack's file and subtracts its size from the store's totals.
+func (s *packStore) freeDiskSpace(p *storedPack) {
+	_ = p.file.Close() // Close is safe on a nil *os.File
+	s.totalBytes -= p.diskBytes
+	s.indexedObjects -= p.indexedObjects
+	if s.bytesByNamespace[p.namespace] -= p.diskBytes; s.bytesByNamespace[p.namespace] == 0 {
+		delete(s.bytesByNamespace, p.namespace)
 	}
-	p.bytes, p.indexed = 0, 0
+	p.diskBytes, p.indexedObjects = 0, 0
 }

@@ -20,19 +20,20 @@ import (
 
 const maxParamBytes = 4096
 
-// A request is a reference together with its resolver's settings.
+// A request holds the params of one remote reference, such as a taskRef, and its resolver's
+// settings.
 type request struct {
 	config    Config
 	resolver  string
 	namespace string // the run's namespace
-	kind      string // lower case
+	kind      string // the referenced kind in lower case, such as "task"
 	params    map[string]string
 	settings  settings
 }
 
 func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request, error) {
 	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace(), params: map[string]string{}}
-	flags, err := s.settings(ctx, featureFlags)
+	flags, err := s.loadSettings(ctx, featureFlagsConfigMap)
 	if err = cmp.Or(err, checkEnabled(flags, r.resolver)); err != nil {
 		return nil, err
 	}
@@ -43,7 +44,7 @@ func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request,
 		r.params[p.Name] = p.Value.StringVal
 	}
 	r.kind = strings.ToLower(cmp.Or(r.params["kind"], q.Kind))
-	r.settings, err = s.settings(ctx, map[string]string{
+	r.settings, err = s.loadSettings(ctx, map[string]string{
 		"git": "git-resolver-config", "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
 	}[r.resolver])
 	if err != nil {
@@ -53,44 +54,45 @@ func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request,
 	case "git":
 		r.settings, err = r.settings.profile(cmp.Or(r.params["configKey"], "default"))
 	case "bundles", "hub":
-		err = resolution.CheckDefaultKind(q.Ref, q.Kind, r.settings.get("default-kind"), r.settings.name)
+		err = resolution.CheckDefaultKind(q.Ref, q.Kind, r.settings.get("default-kind"), r.settings.configMapName)
 	}
 	return r, err
 }
 
-// job validates the params and reads the credentials.
-func (r *request) job(ctx context.Context) (job, error) {
+// newDownloadSpec validates the request's params and reads the credentials that they name.
+func (r *request) newDownloadSpec(ctx context.Context) (downloadSpec, error) {
 	switch r.resolver {
 	case "git":
-		return r.gitJob(ctx)
+		return r.gitDownloadSpec(ctx)
 	case "bundles":
-		return r.bundleJob(ctx)
+		return r.bundleDownloadSpec(ctx)
 	case "hub":
-		return r.hubJob()
+		return r.hubDownloadSpec()
 	default:
-		return r.httpJob(ctx)
+		return r.httpDownloadSpec(ctx)
 	}
 }
 
-// value returns a param, or else a setting, or else a default.
-func (r *request) value(param, setting, fallback string) string {
+// paramOrSetting returns the first non-empty value of the param, the ConfigMap setting and
+// fallback.
+func (r *request) paramOrSetting(param, setting, fallback string) string {
 	return cmp.Or(r.params[param], r.settings.get(setting), fallback)
 }
 
-func (r *request) require(params ...string) error {
+func (r *request) requireParams(params ...string) error {
 	if missing := slices.DeleteFunc(params, func(name string) bool { return r.params[name] != "" }); len(missing) > 0 {
 		return fmt.Errorf("missing required params: %s", strings.Join(missing, ", "))
 	}
 	return nil
 }
 
-func (r *request) client(authorization string) egress.Client {
+func (r *request) httpClient(authorization string) egress.Client {
 	return egress.Client{Transport: r.config.Transport, Authorization: authorization}
 }
 
-// secretValue drops the trailing newline that a value read from a file usually has.
+// secretValue returns one value of a Secret, without trailing newlines.
 func (r *request) secretValue(ctx context.Context, namespace, name, key string) (string, error) {
-	secret, err := r.secret(ctx, namespace, name)
+	secret, err := r.getSecret(ctx, namespace, name)
 	if err != nil {
 		return "", err
 	}
@@ -101,7 +103,7 @@ func (r *request) secretValue(ctx context.Context, namespace, name, key string) 
 	return strings.TrimRight(string(value), "\r\n"), nil
 }
 
-func (r *request) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+func (r *request) getSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
 	if err != nil {
 		return nil, fmt.Errorf("namespace %s: %w", namespace, err)
@@ -130,8 +132,8 @@ func getObject[T any](ctx context.Context, get func(context.Context, string, met
 	return object, err
 }
 
-// checkSegments rejects values that would escape their place in a path.
-func checkSegments(values map[string]string) error {
+// rejectPathTraversal returns an error if a value contains a ".." path segment.
+func rejectPathTraversal(values map[string]string) error {
 	for _, param := range slices.Sorted(maps.Keys(values)) {
 		if slices.Contains(strings.Split(strings.ReplaceAll(values[param], `\`, "/"), "/"), "..") {
 			return fmt.Errorf("invalid %s %q: must not contain '..' components", param, values[param])

@@ -1,10 +1,10 @@
 // Package resolver implements the git, bundles, http and hub resolvers.
 //
-//	reconcile ──Fetch──▶ params + ConfigMap + Secrets ──▶ job ──▶ cached or in flight?
+//	reconcile ──Fetch──▶ params + ConfigMap + Secrets ──▶ spec ─▶ cached or in flight?
 //	    ▲                                                              │ no
 //	    └────────────── enqueue ◀── store ◀── download in a goroutine ◀┘
 //
-// A job that reads a git repository goes through the run's checkout of the revision,
+// A download from a git repository goes through the run's checkout of the revision,
 // which fixes the commit, and the pack store, which downloads each commit once.
 //
 // A reconcile worker reads only from the API server. All state is in memory: after a
@@ -31,11 +31,11 @@ import (
 )
 
 const (
-	maxDocumentBytes = 1536 << 10 // the size of one API object
-	maxAPIBytes      = 4 << 20    // a JSON response of a hub or git provider
-	maxRefetches     = 3
+	maxDocumentBytes    = 1536 << 10 // the maximum size of a Kubernetes object
+	maxAPIResponseBytes = 4 << 20    // limits a JSON response from a hub or git provider
+	maxRefetches        = 3
 
-	apiTimeout    = 10 * time.Second // for reading the settings and credentials of one reference
+	apiTimeout    = 10 * time.Second // limits reading the ConfigMaps and Secrets for one reference
 	apiRetryDelay = 2 * time.Second
 )
 
@@ -43,7 +43,7 @@ const (
 type Config struct {
 	Core      typedcorev1.CoreV1Interface
 	Transport http.RoundTripper
-	Dial      func(ctx context.Context, network, address string) (net.Conn, error) // for SSH
+	Dial      func(ctx context.Context, network, address string) (net.Conn, error) // opens SSH connections
 	SSH       SSHFiles
 	Namespace string // the namespace of the resolvers' ConfigMaps
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
@@ -52,60 +52,61 @@ type Config struct {
 
 // A Service resolves references for all runs of the process.
 type Service struct {
-	config     Config
-	configMaps *cache.Expiring // name → settings
-	checkouts  *cache.Expiring // source and revision → *checkout
-	store      *store
-	packs      *packStore
-	limiter    *limiter
-	spawn      func(func(context.Context))
-	stop       func()
+	config         Config
+	configMaps     *cache.Expiring // caches settings by ConfigMap name
+	checkouts      *cache.Expiring // the *checkout values that runs can share, by repository and revision
+	fetches        *fetchStore
+	packs          *packStore
+	limiter        *limiter
+	startGoroutine func(func(context.Context))
+	stopDownloads  func()
 
-	mu            sync.Mutex
-	runs          map[types.UID]*run
-	lastCheckout  uint64
-	clusterOutage outage
+	mu                    sync.Mutex
+	runs                  map[types.UID]*runState
+	lastCheckoutID        uint64
+	clusterSettingsOutage outage
 }
 
-// A job is a validated reference, ready to download. It has either download or file.
-type job struct {
-	pinned      bool   // the content cannot change
-	credentials any    // part of the cache key
-	host        string // with the port, if the reference has one
-	download    func(context.Context) (document, error)
-	file        *gitFile
+// A downloadSpec is a validated reference, ready to download. Either download or gitFile is set.
+type downloadSpec struct {
+	immutable   bool   // the reference names a digest or commit, so its content cannot change
+	credentials any    // used only as part of the cache key
+	host        string // the server's host name, with the port if the reference has one
+	download    func(context.Context) (fetchedDocument, error)
+	gitFile     *gitFile
 }
 
-type document struct {
+type fetchedDocument struct {
 	data   []byte
 	source *crds.RefSource
 }
 
-// New returns an idle Service.
+// New returns a Service. It starts no goroutine until the first download.
 func New(config Config) *Service {
 	ctx, cancel := context.WithCancel(context.Background())
 	var downloads sync.WaitGroup
 	return &Service{
 		config: config, configMaps: cache.NewExpiring(), checkouts: cache.NewExpiring(),
-		store: newStore(), packs: newPackStore(), limiter: newLimiter(), runs: map[types.UID]*run{},
-		spawn: func(f func(context.Context)) { downloads.Go(func() { f(ctx) }) },
-		stop:  func() { cancel(); downloads.Wait() },
+		fetches: newFetchStore(), packs: newPackStore(), limiter: newLimiter(), runs: map[types.UID]*runState{},
+		startGoroutine: func(f func(context.Context)) { downloads.Go(func() { f(ctx) }) },
+		stopDownloads:  func() { cancel(); downloads.Wait() },
 	}
 }
 
-// Close cancels the downloads and waits for them. Their runs stay pending.
+// Close cancels the downloads and waits for them to stop. Runs that were waiting stay pending.
 func (s *Service) Close() {
-	s.stop()
+	s.stopDownloads()
 	s.packs.clear()
 }
 
-// Hooks connects a reconciler. enqueue is called for each waiting run when a fetch completes.
+// Hooks returns the resolution hooks for a reconciler. When a fetch completes, enqueue is called
+// for each run that is waiting for it.
 func (s *Service) Hooks(enqueue func(types.NamespacedName)) resolution.Hooks {
 	return resolution.Hooks{
 		ClusterPolicy: s.clusterPolicy,
 		Fetch: func(ctx context.Context, q resolution.Query) ([]byte, resolution.Outcome, error) {
 			key := types.NamespacedName{Namespace: q.Run.GetNamespace(), Name: q.Run.GetName()}
-			state, err := s.poll(ctx, q, func() { enqueue(key) })
+			state, err := s.pollFetch(ctx, q, func() { enqueue(key) })
 			if err != nil && ctx.Err() != nil { // the reconcile was canceled
 				return nil, resolution.Outcome{}, err
 			}
@@ -113,101 +114,102 @@ func (s *Service) Hooks(enqueue func(types.NamespacedName)) resolution.Hooks {
 				return nil, resolution.Outcome{Err: fmt.Errorf("error requesting remote resource: %s resolver: %w", q.Ref.Resolver, err)}, nil
 			}
 			if !state.done {
-				return nil, resolution.Outcome{Pending: true, Started: state.started}, nil
+				return nil, resolution.Outcome{Pending: true, Started: state.startTime}, nil
 			}
 			return state.data, resolution.Outcome{Source: state.source}, nil
 		},
 	}
 }
 
-// poll returns the state of the run's fetch, and starts or joins one if it has none.
-func (s *Service) poll(ctx context.Context, q resolution.Query, notify func()) (state, error) {
-	uid, lifetime := q.Run.GetUID(), ticketLifetime(q.Timeout)
-	r := s.run(uid, lifetime)
+// pollFetch returns the state of the fetch for q. On the first call it starts or joins that fetch.
+func (s *Service) pollFetch(ctx context.Context, q resolution.Query, notify func()) (fetchState, error) {
+	uid, lifetime := q.Run.GetUID(), runStateLifetime(q.Timeout)
+	r := s.touchRun(uid, lifetime)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	id := hashOf(q.Kind, q.Ref)
-	t := cmp.Or(r.tickets[id], &ticket{})
-	r.tickets[id] = t
+	t := cmp.Or(r.references[id], &referenceState{})
+	r.references[id] = t
 	for {
 		if t.fetch != nil {
-			if current := s.store.watch(t.fetch, uid, func() { s.run(uid, lifetime); notify() }); !current.evicted {
+			if current := s.fetches.subscribe(t.fetch, uid, func() { s.touchRun(uid, lifetime); notify() }); !current.evicted {
 				return current, current.err
 			}
-			if t.refetches >= maxRefetches {
-				return state{}, fmt.Errorf("documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
+			if t.refetchCount >= maxRefetches {
+				return fetchState{}, fmt.Errorf("documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
 			}
 			t.fetch = nil
-			t.refetches++
+			t.refetchCount++
 		}
 		now := time.Now()
 		if now.Before(r.retryAt) {
-			return state{started: cmp.Or(t.failingSince, now)}, nil
+			return fetchState{startTime: cmp.Or(t.failingSince, now)}, nil
 		}
 		var err error
-		if t.fetch, err = s.join(ctx, r, q); errors.Is(err, errAPIServer) {
+		if t.fetch, err = s.joinOrStartFetch(ctx, r, q); errors.Is(err, errAPIServer) {
 			return r.retryLater(t, now, q.Timeout, err, notify)
 		} else if err != nil {
-			return state{}, err
+			return fetchState{}, err
 		}
 		t.failingSince = time.Time{}
 	}
 }
 
-// retryLater keeps a run pending after a failed API request, until the timeout. It sets
-// its own timer because the work queue's backoff can exceed the timeout.
-func (r *run) retryLater(t *ticket, attempted time.Time, timeout time.Duration, err error, notify func()) (state, error) {
+// retryLater schedules a retry after a failed API request, or returns err once timeout is reached.
+// It uses a timer because the work queue's backoff can exceed the timeout.
+func (r *runState) retryLater(t *referenceState, attempted time.Time, timeout time.Duration, err error, notify func()) (fetchState, error) {
 	t.failingSince = cmp.Or(t.failingSince, attempted)
-	if time.Since(t.failingSince)+apiRetryDelay+time.Since(attempted) > timeout { // another attempt would end too late
-		return state{}, err
+	if time.Since(t.failingSince)+apiRetryDelay+time.Since(attempted) > timeout { // another attempt would not finish before the timeout
+		return fetchState{}, err
 	}
 	r.retryAt = time.Now().Add(apiRetryDelay)
 	time.AfterFunc(apiRetryDelay, notify)
-	return state{started: t.failingSince}, nil
+	return fetchState{startTime: t.failingSince}, nil
 }
 
-// join returns a cached or running fetch for the query, or starts one.
-func (s *Service) join(ctx context.Context, run *run, q resolution.Query) (*fetch, error) {
+// joinOrStartFetch returns a cached or running fetch for the query, or starts one.
+func (s *Service) joinOrStartFetch(ctx context.Context, run *runState, q resolution.Query) (*fetch, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(apiTimeout, q.Timeout))
 	defer cancel()
 	r, err := s.newRequest(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	j, err := r.job(ctx)
+	spec, err := r.newDownloadSpec(ctx)
 	if err != nil {
 		return nil, err
 	}
-	cacheSettings, err := s.settings(ctx, "resolver-cache-config")
+	cacheSettings, err := s.loadSettings(ctx, "resolver-cache-config")
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPolicy(r, cacheSettings, j.pinned, q.Timeout)
+	p, err := newFetchPolicy(r, cacheSettings, spec.immutable, q.Timeout)
 	if err != nil {
 		return nil, err
 	}
 	var exclusive types.UID
-	if p.exclusive {
+	if p.unshared {
 		exclusive = q.Run.GetUID()
 	}
-	id := hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, j.credentials, exclusive)
+	id := hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, spec.credentials, exclusive)
 	var c *checkout
-	if j.file != nil {
-		c = s.checkout(run, r.namespace, j, p, exclusive)
+	if spec.gitFile != nil {
+		c = s.checkoutFor(run, r.namespace, spec, p, exclusive)
 		id = hashOf(id, c.id)
 	}
-	f, created := s.store.join(id)
+	f, created := s.fetches.getOrCreate(id)
 	if created {
-		s.spawn(func(ctx context.Context) {
-			if doc, err := s.downloadJob(ctx, r.namespace, j, c, p); ctx.Err() == nil {
-				s.store.complete(f, doc, err, p)
+		s.startGoroutine(func(ctx context.Context) {
+			if doc, err := s.downloadDocument(ctx, r.namespace, spec, c, p); ctx.Err() == nil {
+				s.fetches.complete(f, doc, err, p)
 			}
 		})
 	}
 	return f, nil
 }
 
-type key [sha256.Size]byte
+type hashKey [sha256.Size]byte
 
-// hashOf hashes values that hold no pointers. fmt quotes strings and sorts maps.
-func hashOf(values ...any) key { return sha256.Sum256(fmt.Appendf(nil, "%#v", values)) }
+// hashOf returns the SHA-256 of values, which must not contain pointers. The %#v encoding is
+// unambiguous and stable, because it quotes strings and sorts map keys.
+func hashOf(values ...any) hashKey { return sha256.Sum256(fmt.Appendf(nil, "%#v", values)) }

@@ -45,7 +45,7 @@ func TestHTTP(t *testing.T) {
 
 // CVE-2026-40924.
 func TestResponsesAreBounded(t *testing.T) {
-	f := newFixture(t, reply(strings.Repeat("x", maxAPIBytes+1)))
+	f := newFixture(t, reply(strings.Repeat("x", maxAPIResponseBytes+1)))
 	f.secret("team", "api", "token", "canary")
 	f.fails(httpRef, "limit of 1 MiB")
 	for _, ref := range []string{"hub name=t version=1", "bundles bundle=registry.test/tasks name=t", providerRef + " token=api"} {
@@ -115,9 +115,9 @@ func TestMergingAndCacheModes(t *testing.T) {
 			}
 			equal(t, "fetches with "+params, f.requests.Load(), want)
 			time.Sleep(time.Hour)
-			f.store.mu.Lock()
-			defer f.store.mu.Unlock()
-			equal(t, "bytes held when idle", f.store.bytes, 0)
+			f.fetches.mu.Lock()
+			defer f.fetches.mu.Unlock()
+			equal(t, "bytes held when idle", f.fetches.totalBytes, 0)
 		})
 	}
 }
@@ -154,8 +154,8 @@ func TestStoreIsBounded(t *testing.T) {
 		data, _ := evicted()
 		equal(t, "refetched", len(data), len(body))
 		equal(t, "fetches", f.requests.Load(), 42)
-		equal(t, "entries", len(f.store.cached), 3)
-		equal(t, "within the limit", f.store.bytes <= maxStoreBytes, true)
+		equal(t, "entries", len(f.fetches.cached), 3)
+		equal(t, "within the limit", f.fetches.totalBytes <= maxStoreBytes, true)
 	})
 }
 
@@ -163,7 +163,7 @@ func TestSettings(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("http-resolver-config", "fetch-timeout=soon")
 	f.fails(httpRef, `fetch-timeout: "soon" is invalid`)
-	f.configure(featureFlags, "enable-http-resolver=false enable-git-resolver=false enable-cluster-resolver=typo")
+	f.configure(featureFlagsConfigMap, "enable-http-resolver=false enable-git-resolver=false enable-cluster-resolver=typo")
 	f.fails(httpRef, "enable-http-resolver")
 	check := f.Checker(t.Context(), func(name string) bool { return name == "git" })
 	for name, warns := range map[string]bool{"http": true, "cluster": true, "git": false, "hub": false} {

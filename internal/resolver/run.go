@@ -7,50 +7,51 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A run is what the Service remembers about one TaskRun or PipelineRun while it resolves.
-type run struct {
-	mu        sync.Mutex
-	tickets   map[key]*ticket   // keyed by reference
-	checkouts map[key]*checkout // keyed by repository, revision and credential
-	retryAt   time.Time         // the time of the next API request after a failure
-	expiry    *time.Timer
+// A runState tracks one TaskRun or PipelineRun while its references are being resolved.
+type runState struct {
+	mu          sync.Mutex
+	references  map[hashKey]*referenceState // keyed by the hash of the reference
+	checkouts   map[hashKey]*checkout       // keyed by repository, revision and credential
+	retryAt     time.Time                   // after a failed API request, no request is sent before this time
+	expiryTimer *time.Timer
 }
 
-// A ticket ties a run to the fetch that it joined. The run sees that result in each
-// reconcile until all its references are resolved, even if the result is not cacheable.
-type ticket struct {
+// A referenceState links one reference of a run to its fetch. Every reconcile gets the same result
+// until all of the run's references are resolved, even if the result is not cacheable.
+type referenceState struct {
 	fetch        *fetch
-	refetches    int
+	refetchCount int
 	failingSince time.Time // when reads of the reference's settings and credentials started to fail
 }
 
-// ticketLifetime covers the resolution of a document and then of those it refers to.
-// It starts again at each of the run's reconciles and completed fetches.
-func ticketLifetime(timeout time.Duration) time.Duration { return 2*timeout + time.Minute }
+// runStateLifetime returns how long an unused runState is kept: long enough to resolve a Pipeline
+// and then its Tasks. Each reconcile and each completed fetch restarts the timer.
+func runStateLifetime(timeout time.Duration) time.Duration { return 2*timeout + time.Minute }
 
-// run returns the state of a run and extends its lifetime.
-func (s *Service) run(uid types.UID, lifetime time.Duration) *run {
+// touchRun returns the state of a run, creating it if needed, and restarts its expiry timer.
+func (s *Service) touchRun(uid types.UID, lifetime time.Duration) *runState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.runs[uid]
 	if r == nil {
-		r = &run{tickets: map[key]*ticket{}, checkouts: map[key]*checkout{}}
-		r.expiry = time.AfterFunc(lifetime, func() { s.expire(uid, r, lifetime) })
+		r = &runState{references: map[hashKey]*referenceState{}, checkouts: map[hashKey]*checkout{}}
+		r.expiryTimer = time.AfterFunc(lifetime, func() { s.expireRun(uid, r, lifetime) })
 		s.runs[uid] = r
 	}
-	r.expiry.Reset(lifetime)
+	r.expiryTimer.Reset(lifetime)
 	return r
 }
 
-// expire forgets a run unless it waits for a fetch, which may be queued for any length of time.
-func (s *Service) expire(uid types.UID, r *run, lifetime time.Duration) {
+// expireRun deletes a run's state. It keeps the state while a fetch is unfinished, because a fetch
+// can wait for a download slot indefinitely.
+func (s *Service) expireRun(uid types.UID, r *runState, lifetime time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, t := range r.tickets {
-		if t.fetch != nil && s.store.isRunning(t.fetch) {
-			r.expiry.Reset(lifetime)
+	for _, t := range r.references {
+		if t.fetch != nil && s.fetches.isRunning(t.fetch) {
+			r.expiryTimer.Reset(lifetime)
 			return
 		}
 	}

@@ -17,24 +17,24 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// settingsTTL is how long a ConfigMap is reused. They are read on demand, because seven
-// watches would cost every installation, including those that use no resolver.
+// settingsTTL is how long a resolver ConfigMap is cached. The seven ConfigMaps are read on demand
+// and not watched, so that installations without resolvers pay nothing for them.
 const settingsTTL = 10 * time.Second
 
-const featureFlags = "resolvers-feature-flags"
+const featureFlagsConfigMap = "resolvers-feature-flags"
 
 // settings are the contents of one ConfigMap. A missing ConfigMap has no keys.
 type settings struct {
-	name string
-	data map[string]string
+	configMapName string
+	data          map[string]string
 }
 
-func (s *Service) settings(ctx context.Context, name string) (settings, error) {
+func (s *Service) loadSettings(ctx context.Context, name string) (settings, error) {
 	cached, _ := s.configMaps.Get(name)
 	if found, ok := cached.(settings); ok {
 		return found, nil
 	}
-	found := settings{name: name}
+	found := settings{configMapName: name}
 	switch configMap, err := s.config.Core.ConfigMaps(s.config.Namespace).Get(ctx, name, metav1.GetOptions{}); {
 	case err == nil:
 		found.data = configMap.Data
@@ -47,13 +47,14 @@ func (s *Service) settings(ctx context.Context, name string) (settings, error) {
 
 func (s settings) get(key string) string { return strings.TrimSpace(s.data[key]) }
 
-func (s settings) list(key string) []string {
+func (s settings) getList(key string) []string {
 	return strings.Fields(strings.ReplaceAll(s.get(key), ",", " "))
 }
 
-// profile returns the keys written as NAME.key. Bare keys belong to the profile "default".
+// profile returns the settings of one git configKey, which are the keys with the prefix "NAME.".
+// Keys without a prefix belong to the profile "default".
 func (s settings) profile(name string) (settings, error) {
-	selected := settings{name: s.name, data: map[string]string{}}
+	selected := settings{configMapName: s.configMapName, data: map[string]string{}}
 	for key, value := range s.data {
 		if bare, ok := strings.CutPrefix(key, name+"."); ok {
 			selected.data[bare] = value
@@ -62,27 +63,28 @@ func (s settings) profile(name string) (settings, error) {
 		}
 	}
 	if name != "default" && len(selected.data) == 0 {
-		return selected, fmt.Errorf("no git resolver configuration found for configKey %s: add it to %s", name, s.name)
+		return selected, fmt.Errorf("no git resolver configuration found for configKey %s: add it to %s", name, s.configMapName)
 	}
 	return selected, nil
 }
 
-// checkEnabled treats an invalid flag as off.
+// checkEnabled returns an error if the resolver's feature flag is false or not a valid boolean.
 func checkEnabled(flags settings, resolver string) error {
 	key := "enable-" + resolver + "-resolver"
 	if on, _ := strconv.ParseBool(cmp.Or(flags.get(key), "true")); !on {
-		return fmt.Errorf("the resolver is disabled: set %s to \"true\" in the ConfigMap %s", key, flags.name)
+		return fmt.Errorf("the resolver is disabled: set %s to \"true\" in the ConfigMap %s", key, flags.configMapName)
 	}
 	return nil
 }
 
-// Checker returns a function that reports why a built-in resolver is disabled. It is for
-// the warnings of one admission request, so it reports nothing if the flags are unavailable.
+// Checker returns a function that returns an error if a built-in resolver is disabled. The webhook
+// uses it for the warnings of one admission request. If the feature flags cannot be read, the
+// function returns nil.
 func (s *Service) Checker(ctx context.Context, external func(resolver string) bool) func(resolver string) error {
 	flags := sync.OnceValue(func() settings {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		found, _ := s.settings(ctx, featureFlags)
+		found, _ := s.loadSettings(ctx, featureFlagsConfigMap)
 		return found
 	})
 	return func(resolver string) error {
@@ -93,8 +95,9 @@ func (s *Service) Checker(ctx context.Context, external func(resolver string) bo
 	}
 }
 
-// clusterPolicy disables the cluster resolver if its settings cannot be read, which
-// fails the run. It returns a transient error only at the start of an outage.
+// clusterPolicy returns the cluster resolver's settings. If they cannot be read, it returns a
+// retryable error for up to clusterGracePeriod. After that it disables the resolver, which fails
+// the run.
 func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, error) {
 	limited, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -103,9 +106,9 @@ func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, 
 	defer s.mu.Unlock()
 	switch {
 	case err == nil:
-		s.clusterOutage = outage{}
+		s.clusterSettingsOutage = outage{}
 		return policy, nil
-	case ctx.Err() != nil, errors.Is(err, errAPIServer) && s.clusterOutage.extend(time.Now()) < clusterGracePeriod:
+	case ctx.Err() != nil, errors.Is(err, errAPIServer) && s.clusterSettingsOutage.recordFailure(time.Now()) < clusterGracePeriod:
 		return resolution.ClusterPolicy{}, err
 	default:
 		return resolution.ClusterPolicy{Disabled: fmt.Errorf("cluster resolver: %w", err)}, nil
@@ -113,55 +116,55 @@ func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, 
 }
 
 func (s *Service) readClusterPolicy(ctx context.Context) (resolution.ClusterPolicy, error) {
-	flags, err := s.settings(ctx, featureFlags)
+	flags, err := s.loadSettings(ctx, featureFlagsConfigMap)
 	if err != nil {
 		return resolution.ClusterPolicy{}, err
 	}
-	own, err := s.settings(ctx, "cluster-resolver-config")
+	own, err := s.loadSettings(ctx, "cluster-resolver-config")
 	_, hasDefault := own.data["default-namespace"]
 	return resolution.ClusterPolicy{
 		Disabled:         checkEnabled(flags, resolution.ClusterResolver),
 		DefaultKind:      own.get("default-kind"),
 		DefaultNamespace: own.get("default-namespace"),
 		RequireNamespace: hasDefault,
-		Allowed:          own.list("allowed-namespaces"),
-		Blocked:          own.list("blocked-namespaces"),
+		Allowed:          own.getList("allowed-namespaces"),
+		Blocked:          own.getList("blocked-namespaces"),
 	}, err
 }
 
-// A policy holds the timeouts, retries and caching of one fetch.
-type policy struct {
-	timeout, fetchTimeout time.Duration
-	backoff               wait.Backoff
-	ttl                   time.Duration // 0: not cached
-	maxEntries            int
-	exclusive             bool // not merged with the fetches of other runs
+// A fetchPolicy holds the timeouts, retries and caching of one fetch.
+type fetchPolicy struct {
+	resolutionTimeout, fetchTimeout time.Duration
+	backoff                         wait.Backoff
+	cacheTTL                        time.Duration // how long the result is cached; 0 disables caching
+	maxCacheEntries                 int
+	unshared                        bool // the fetch is not shared with other runs
 }
 
-func newPolicy(r *request, cache settings, pinned bool, timeout time.Duration) (policy, error) {
-	p := policy{
-		timeout: timeout, fetchTimeout: time.Minute, ttl: 5 * time.Minute, maxEntries: 1000,
+func newFetchPolicy(r *request, cache settings, immutable bool, timeout time.Duration) (fetchPolicy, error) {
+	p := fetchPolicy{
+		resolutionTimeout: timeout, fetchTimeout: time.Minute, cacheTTL: 5 * time.Minute, maxCacheEntries: 1000,
 		backoff: wait.Backoff{Duration: 2 * time.Second, Factor: 2, Jitter: 0.1, Steps: 2, Cap: 10 * time.Second},
 	}
 	parseFloat := func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }
 	err := cmp.Or(
-		override(&p.maxEntries, cache, "max-size", strconv.Atoi),
-		override(&p.ttl, cache, "ttl", time.ParseDuration),
-		override(&p.ttl, r.settings, "ttl", time.ParseDuration),
-		override(&p.fetchTimeout, r.settings, "fetch-timeout", time.ParseDuration),
-		override(&p.backoff.Duration, r.settings, "backoff-duration", time.ParseDuration),
-		override(&p.backoff.Cap, r.settings, "backoff-cap", time.ParseDuration),
-		override(&p.backoff.Factor, r.settings, "backoff-factor", parseFloat),
-		override(&p.backoff.Jitter, r.settings, "backoff-jitter", parseFloat),
-		override(&p.backoff.Steps, r.settings, "backoff-steps", strconv.Atoi),
+		overrideFromSetting(&p.maxCacheEntries, cache, "max-size", strconv.Atoi),
+		overrideFromSetting(&p.cacheTTL, cache, "ttl", time.ParseDuration),
+		overrideFromSetting(&p.cacheTTL, r.settings, "ttl", time.ParseDuration),
+		overrideFromSetting(&p.fetchTimeout, r.settings, "fetch-timeout", time.ParseDuration),
+		overrideFromSetting(&p.backoff.Duration, r.settings, "backoff-duration", time.ParseDuration),
+		overrideFromSetting(&p.backoff.Cap, r.settings, "backoff-cap", time.ParseDuration),
+		overrideFromSetting(&p.backoff.Factor, r.settings, "backoff-factor", parseFloat),
+		overrideFromSetting(&p.backoff.Jitter, r.settings, "backoff-jitter", parseFloat),
+		overrideFromSetting(&p.backoff.Steps, r.settings, "backoff-steps", strconv.Atoi),
 	)
-	switch mode := r.value("cache", "default-cache-mode", "auto"); mode {
+	switch mode := r.paramOrSetting("cache", "default-cache-mode", "auto"); mode {
 	case "always":
 	case "never":
-		p.ttl, p.exclusive = 0, true
+		p.cacheTTL, p.unshared = 0, true
 	case "auto":
-		if !pinned {
-			p.ttl = 0
+		if !immutable {
+			p.cacheTTL = 0
 		}
 	default:
 		err = fmt.Errorf("invalid cache mode %q: use always, never or auto", mode)
@@ -169,14 +172,14 @@ func newPolicy(r *request, cache settings, pinned bool, timeout time.Duration) (
 	return p, err
 }
 
-// override replaces a default with the value of a key, if the key is set.
-func override[T int | float64 | time.Duration](into *T, s settings, key string, parse func(string) (T, error)) error {
+// overrideFromSetting parses the value of key and stores it in *into, if the key is set.
+func overrideFromSetting[T int | float64 | time.Duration](into *T, s settings, key string, parse func(string) (T, error)) error {
 	if s.get(key) == "" {
 		return nil
 	}
 	value, err := parse(s.get(key))
 	if err != nil || value < 0 {
-		return fmt.Errorf("ConfigMap %s: %s: %q is invalid: use a value such as %v", s.name, key, s.get(key), *into)
+		return fmt.Errorf("ConfigMap %s: %s: %q is invalid: use a value such as %v", s.configMapName, key, s.get(key), *into)
 	}
 	*into = value
 	return nil

@@ -21,7 +21,7 @@ type SSHFiles struct {
 	Keys, KnownHosts []string
 }
 
-// DefaultSSHFiles returns the files that ssh reads, and so Tekton's git resolver too.
+// DefaultSSHFiles returns OpenSSH's default key and known_hosts paths, which Tekton also uses.
 func DefaultSSHFiles() SSHFiles {
 	dir := filepath.Join(cmp.Or(os.Getenv("HOME"), "/"), ".ssh")
 	return SSHFiles{
@@ -30,9 +30,9 @@ func DefaultSSHFiles() SSHFiles {
 	}
 }
 
-// sshRemote uses the key in the Secret that param gitToken names, or else the
-// controller's keys. Only the controller's known_hosts applies to the controller's keys,
-// so a run cannot offer them to a server of its choice.
+// sshRemote returns an SSH remote with the private key from the Secret that the gitToken param
+// names, or else with the controller's keys. The controller's keys are used only with the
+// controller's known_hosts, so a run cannot offer them to a server of its choice.
 func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SSH, error) {
 	remote := git.SSH{SSHAddress: address, Dial: r.config.Dial}
 	knownHosts, err := readFiles(r.config.SSH.KnownHosts)
@@ -42,7 +42,7 @@ func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SS
 	name, key := r.params["gitToken"], cmp.Or(r.params["gitTokenKey"], corev1.SSHAuthPrivateKey)
 	missing := fmt.Errorf("an SSH URL needs a private key: set param gitToken to a Secret with the keys %s and known_hosts", key)
 	if name != "" {
-		secret, err := r.secret(ctx, r.namespace, name)
+		secret, err := r.getSecret(ctx, r.namespace, name)
 		if err != nil {
 			return remote, err
 		}

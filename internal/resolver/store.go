@@ -9,123 +9,125 @@ import (
 )
 
 const (
-	maxStoreBytes = 32 << 20
-	entryOverhead = 1 << 10
+	maxStoreBytes      = 32 << 20
+	entryOverheadBytes = 1 << 10
 )
 
-// A store merges identical fetches and holds their results. When it is full it evicts
-// the least recently used.
-type store struct {
-	mu        sync.Mutex
-	running   map[key]*fetch
-	cached    map[key]*fetch
-	completed list.List // holds *fetch, least recently used first
-	bytes     int
+// A fetchStore deduplicates identical fetches and caches their results. When it is full, it evicts
+// the least recently used result.
+type fetchStore struct {
+	mu         sync.Mutex
+	running    map[hashKey]*fetch
+	cached     map[hashKey]*fetch
+	completed  list.List // holds *fetch, least recently used first
+	totalBytes int
 }
 
-// A fetch is one download. The store's mutex guards it.
+// A fetch is one download, which several runs may wait for. The fetchStore's mutex guards it.
 type fetch struct {
-	state
+	fetchState
 
-	key      key
-	waiters  map[types.UID]func()
-	expires  time.Time
-	element  *list.Element
-	cleanup  *time.Timer
-	lifetime time.Duration // measured from the last use
+	key           hashKey
+	waiters       map[types.UID]func()
+	cachedUntil   time.Time
+	lruElement    *list.Element
+	evictionTimer *time.Timer
+	lifetime      time.Duration // how long the result is kept after its last use
 }
 
-type state struct {
-	document
+type fetchState struct {
+	fetchedDocument
 
 	err           error
-	started       time.Time
+	startTime     time.Time
 	done, evicted bool
 }
 
-func newStore() *store { return &store{running: map[key]*fetch{}, cached: map[key]*fetch{}} }
+func newFetchStore() *fetchStore {
+	return &fetchStore{running: map[hashKey]*fetch{}, cached: map[hashKey]*fetch{}}
+}
 
-// join returns the fetch for a key. If it was created, the caller must complete it.
-func (s *store) join(k key) (f *fetch, created bool) {
+// getOrCreate returns the fetch for a key. If created is true, the caller must call complete.
+func (s *fetchStore) getOrCreate(k hashKey) (f *fetch, created bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f := s.cached[k]; f != nil && time.Now().Before(f.expires) {
+	if f := s.cached[k]; f != nil && time.Now().Before(f.cachedUntil) {
 		return f, false
 	}
 	if f := s.running[k]; f != nil {
 		return f, false
 	}
-	s.running[k] = &fetch{key: k, state: state{started: time.Now()}, waiters: map[types.UID]func(){}}
+	s.running[k] = &fetch{key: k, fetchState: fetchState{startTime: time.Now()}, waiters: map[types.UID]func(){}}
 	return s.running[k], true
 }
 
-// watch returns the state of f. If f is running, notify is called when it completes.
-func (s *store) watch(f *fetch, run types.UID, notify func()) state {
+// subscribe returns the state of f. If f is still running, notify is called when it completes.
+func (s *fetchStore) subscribe(f *fetch, run types.UID, notify func()) fetchState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !f.done {
 		f.waiters[run] = notify
 	} else if !f.evicted {
-		s.completed.MoveToBack(f.element)
-		f.cleanup.Reset(f.lifetime)
+		s.completed.MoveToBack(f.lruElement)
+		f.evictionTimer.Reset(f.lifetime)
 	}
-	return f.state
+	return f.fetchState
 }
 
-func (s *store) isRunning(f *fetch) bool {
+func (s *fetchStore) isRunning(f *fetch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return !f.done
 }
 
-func (s *store) complete(f *fetch, doc document, err error, p policy) {
+func (s *fetchStore) complete(f *fetch, doc fetchedDocument, err error, p fetchPolicy) {
 	s.mu.Lock()
 	waiters := f.waiters
-	f.document, f.err, f.done, f.waiters = doc, err, true, nil
+	f.fetchedDocument, f.err, f.done, f.waiters = doc, err, true, nil
 	delete(s.running, f.key)
-	if err == nil && p.ttl > 0 {
-		s.cached[f.key], f.expires = f, time.Now().Add(p.ttl)
+	if err == nil && p.cacheTTL > 0 {
+		s.cached[f.key], f.cachedUntil = f, time.Now().Add(p.cacheTTL)
 	}
-	f.element = s.completed.PushBack(f)
-	s.bytes += cap(f.data) + entryOverhead
-	f.lifetime = p.ttl + ticketLifetime(p.timeout)
-	f.cleanup = time.AfterFunc(f.lifetime, func() {
+	f.lruElement = s.completed.PushBack(f)
+	s.totalBytes += cap(f.data) + entryOverheadBytes
+	f.lifetime = p.cacheTTL + runStateLifetime(p.resolutionTimeout)
+	f.evictionTimer = time.AfterFunc(f.lifetime, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.evict(f)
 	})
-	s.trim(p.maxEntries)
+	s.enforceLimits(p.maxCacheEntries)
 	s.mu.Unlock()
 	for _, notify := range waiters {
 		notify()
 	}
 }
 
-func (s *store) trim(maxEntries int) {
-	for e := s.completed.Front(); e != nil && (s.bytes > maxStoreBytes || len(s.cached) > maxEntries); {
+func (s *fetchStore) enforceLimits(maxEntries int) {
+	for e := s.completed.Front(); e != nil && (s.totalBytes > maxStoreBytes || len(s.cached) > maxEntries); {
 		f, _ := e.Value.(*fetch)
 		e = e.Next()
 		s.uncache(f)
-		if s.bytes > maxStoreBytes {
+		if s.totalBytes > maxStoreBytes {
 			s.evict(f)
 		}
 	}
 }
 
-// uncache hides f from new runs. Runs that have joined it can still read it.
-func (s *store) uncache(f *fetch) {
+// uncache removes f from the cache, so new runs do not find it. Runs that hold f can still read it.
+func (s *fetchStore) uncache(f *fetch) {
 	if s.cached[f.key] == f {
 		delete(s.cached, f.key)
 	}
 }
 
-func (s *store) evict(f *fetch) {
+func (s *fetchStore) evict(f *fetch) {
 	if f.evicted {
 		return
 	}
-	f.cleanup.Stop()
+	f.evictionTimer.Stop()
 	s.uncache(f)
-	s.completed.Remove(f.element)
-	s.bytes -= cap(f.data) + entryOverhead
-	f.document, f.evicted = document{}, true
+	s.completed.Remove(f.lruElement)
+	s.totalBytes -= cap(f.data) + entryOverheadBytes
+	f.fetchedDocument, f.evicted = fetchedDocument{}, true
 }

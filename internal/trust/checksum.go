@@ -22,27 +22,27 @@ func checksum(raw []byte, withDefaults bool) ([]byte, error) {
 	if err := json.Unmarshal(raw, &meta); err != nil {
 		return nil, err
 	}
-	n := normalizer{beta: meta.APIVersion != crds.APIVersion, withDefaults: withDefaults}
+	n := normalizer{isV1Beta1: meta.APIVersion != crds.APIVersion, withDefaults: withDefaults}
 	switch meta.Kind {
 	case crds.KindTask:
-		return checksumOf(raw, n.task)
+		return normalizedChecksum(raw, n.normalizeTask)
 	case crds.KindPipeline:
-		return checksumOf(raw, n.pipeline)
+		return normalizedChecksum(raw, n.normalizePipeline)
 	case crds.KindStepAction:
-		return checksumOf(raw, func(*crds.StepActionSpec) {})
+		return normalizedChecksum(raw, func(*crds.StepActionSpec) {})
 	default:
 		return nil, fmt.Errorf("kind %q has no checksum", meta.Kind)
 	}
 }
 
-func checksumOf[Spec any](raw []byte, normalize func(*Spec)) ([]byte, error) {
+func normalizedChecksum[Spec any](raw []byte, normalize func(*Spec)) ([]byte, error) {
 	var object struct {
 		metav1.TypeMeta
 		Metadata metav1.ObjectMeta `json:"metadata"`
 		Spec     Spec              `json:"spec"`
 	}
-	// A field that is dropped here could still take effect through a more lenient
-	// decoder, for example "Script" next to "script".
+	// Reject unknown fields. The checksum would not cover them, but a more lenient decoder could
+	// still apply them, for example "Script" next to "script".
 	dropped, err := strictjson.UnmarshalStrict(raw, &object)
 	if err != nil {
 		return nil, err
@@ -64,38 +64,38 @@ func checksumOf[Spec any](raw []byte, normalize func(*Spec)) ([]byte, error) {
 	return sum[:], nil
 }
 
-// A normalizer adds the fields that Tekton encodes although a document omits them.
+// A normalizer adds the empty and default fields that Tekton includes when it computes a checksum.
 type normalizer struct {
-	beta         bool
+	isV1Beta1    bool
 	withDefaults bool
 }
 
-func (n normalizer) task(spec *taskSpec) {
+func (n normalizer) normalizeTask(spec *taskSpec) {
 	for i := range spec.Steps {
-		n.container(&spec.Steps[i].container)
+		n.normalizeContainer(&spec.Steps[i].container)
 	}
 	for i := range spec.Sidecars {
-		n.container(&spec.Sidecars[i].container)
+		n.normalizeContainer(&spec.Sidecars[i].container)
 	}
 	if spec.StepTemplate != nil {
-		n.container(&spec.StepTemplate.container)
+		n.normalizeContainer(&spec.StepTemplate.container)
 	}
 	if n.withDefaults {
 		defaulting.Defaults{}.TaskSpec(&crds.TaskSpec{Params: spec.Params, Results: spec.Results})
 	}
 }
 
-func (n normalizer) container(c *container) {
+func (n normalizer) normalizeContainer(c *container) {
 	switch {
-	case c.Resources != nil || c.ComputeResources != nil: // tkn writes and signs "resources" in v1 too
-	case n.beta:
+	case c.Resources != nil || c.ComputeResources != nil: // keep what is set: tkn signs "resources" even in v1
+	case n.isV1Beta1:
 		c.Resources = &corev1.ResourceRequirements{}
 	default:
 		c.ComputeResources = &corev1.ResourceRequirements{}
 	}
 }
 
-func (n normalizer) pipeline(spec *pipelineSpec) {
+func (n normalizer) normalizePipeline(spec *pipelineSpec) {
 	if n.withDefaults {
 		defaulting.Defaults{}.PipelineSpec(&crds.PipelineSpec{Params: spec.Params})
 	}
@@ -104,10 +104,10 @@ func (n normalizer) pipeline(spec *pipelineSpec) {
 			ref.Kind = crds.KindTask
 		}
 		if task.TaskSpec != nil {
-			n.task(&task.TaskSpec.taskSpec)
+			n.normalizeTask(&task.TaskSpec.taskSpec)
 		}
 		if task.PipelineSpec != nil {
-			normalizer{beta: n.beta}.pipeline(task.PipelineSpec) // Tekton sets no defaults in nested pipelines
+			normalizer{isV1Beta1: n.isV1Beta1}.normalizePipeline(task.PipelineSpec) // Tekton sets no defaults in nested pipelines
 		}
 	}
 }

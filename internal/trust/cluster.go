@@ -17,12 +17,12 @@ import (
 	"millrace/crds"
 )
 
-const policyAPI = "/apis/" + crds.Group + "/" + crds.VersionVerificationPolicies
+const policyAPIPath = "/apis/" + crds.Group + "/" + crds.VersionVerificationPolicies
 
-// errUnavailable marks a failed request that a retry may fix.
+// errUnavailable wraps an API request failure that a retry may fix.
 var errUnavailable = errors.New("API request failed")
 
-func (v Verifier) get(ctx context.Context, path string, into any) error {
+func (v Verifier) getJSON(ctx context.Context, path string, into any) error {
 	result := v.API.Get().AbsPath(path).SetHeader("Accept", "application/json").Do(ctx)
 	raw, err := result.Raw()
 	if err == nil {
@@ -34,16 +34,16 @@ func (v Verifier) get(ctx context.Context, path string, into any) error {
 	return cmp.Or(result.Error(), err) // result.Error has the API server's message
 }
 
-// policies lists a namespace's policies. There are none if the CRD is not installed.
-func (v Verifier) policies(ctx context.Context, namespace string) ([]crds.VerificationPolicy, error) {
+// listPolicies lists a namespace's policies. There are none if the CRD is not installed.
+func (v Verifier) listPolicies(ctx context.Context, namespace string) ([]crds.VerificationPolicy, error) {
 	var list struct {
 		Items []crds.VerificationPolicy `json:"items"`
 	}
-	err := v.get(ctx, policyAPI+"/namespaces/"+namespace+"/"+crds.ResourceVerificationPolicies, &list)
+	err := v.getJSON(ctx, policyAPIPath+"/namespaces/"+namespace+"/"+crds.ResourceVerificationPolicies, &list)
 	if apierrors.IsForbidden(err) {
-		// Authorization comes before routing, so only discovery shows whether the CRD exists.
+		// The API server returns Forbidden even if the CRD is not installed, so check discovery.
 		var served metav1.APIResourceList
-		err = v.get(ctx, policyAPI, &served)
+		err = v.getJSON(ctx, policyAPIPath, &served)
 		if apierrors.IsForbidden(err) || slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == crds.ResourceVerificationPolicies }) {
 			return nil, fmt.Errorf("the controller may not list verificationpolicies.tekton.dev in namespace %s: grant it this RBAC permission", namespace)
 		}
@@ -60,7 +60,7 @@ func (v Verifier) loadKey(ctx context.Context, namespace string, ref *crds.KeyRe
 	case ref.Data != "":
 		return parseKey([]byte(ref.Data), ref.HashAlgorithm)
 	case ref.SecretRef != nil:
-		data, err := v.secretEntry(ctx, cmp.Or(ref.SecretRef.Namespace, namespace), ref.SecretRef.Name)
+		data, err := v.readKeyFromSecret(ctx, cmp.Or(ref.SecretRef.Namespace, namespace), ref.SecretRef.Name)
 		if err != nil {
 			return publicKey{}, fmt.Errorf("key.secretRef: %w", err)
 		}
@@ -71,12 +71,12 @@ func (v Verifier) loadKey(ctx context.Context, namespace string, ref *crds.KeyRe
 	return publicKey{}, errors.New("no key: specify key.data or key.secretRef")
 }
 
-func (v Verifier) secretEntry(ctx context.Context, namespace, name string) ([]byte, error) {
+func (v Verifier) readKeyFromSecret(ctx context.Context, namespace, name string) ([]byte, error) {
 	if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return nil, errors.New("specify a valid name and namespace")
 	}
 	var secret corev1.Secret
-	if err := v.get(ctx, "/api/v1/namespaces/"+namespace+"/secrets/"+name, &secret); err != nil {
+	if err := v.getJSON(ctx, "/api/v1/namespaces/"+namespace+"/secrets/"+name, &secret); err != nil {
 		return nil, fmt.Errorf("get Secret %s/%s: %w", namespace, name, err)
 	}
 	entries := slices.Collect(maps.Values(secret.Data))

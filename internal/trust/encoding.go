@@ -100,7 +100,7 @@ type pipelineTask struct {
 	Name         string                              `json:"name,omitempty"`
 	DisplayName  string                              `json:"displayName,omitempty"`
 	Description  string                              `json:"description,omitempty"`
-	TaskRef      *reference                          `json:"taskRef,omitempty"`
+	TaskRef      *taskOrPipelineRef                  `json:"taskRef,omitempty"`
 	TaskSpec     *embeddedTask                       `json:"taskSpec,omitempty"`
 	When         crds.WhenExpressions                `json:"when,omitempty"`
 	Retries      int                                 `json:"retries,omitempty"`
@@ -110,12 +110,12 @@ type pipelineTask struct {
 	Matrix       *crds.Matrix                        `json:"matrix,omitempty"`
 	Workspaces   []crds.WorkspacePipelineTaskBinding `json:"workspaces,omitempty"`
 	Timeout      *metav1.Duration                    `json:"timeout,omitempty"`
-	PipelineRef  *reference                          `json:"pipelineRef,omitempty"`
+	PipelineRef  *taskOrPipelineRef                  `json:"pipelineRef,omitempty"`
 	PipelineSpec *pipelineSpec                       `json:"pipelineSpec,omitempty"`
 	OnError      string                              `json:"onError,omitempty"`
 }
 
-type reference struct {
+type taskOrPipelineRef struct {
 	Name       string `json:"name,omitempty"`
 	Kind       string `json:"kind,omitempty"`
 	APIVersion string `json:"apiVersion,omitempty"`
@@ -143,7 +143,7 @@ type resourceLists struct {
 	Outputs []pipelineResource `json:"outputs,omitempty"`
 }
 
-// pipelineResource is a declaration or a use of a v1beta1 PipelineResource.
+// pipelineResource has the fields of both a v1beta1 PipelineResource declaration and its binding.
 type pipelineResource struct {
 	Name        string   `json:"name"`
 	Type        *string  `json:"type,omitempty"`

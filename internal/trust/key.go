@@ -13,12 +13,12 @@ import (
 	"strings"
 )
 
-// maxRSABits limits the CPU time of verifying with a tenant's key.
+// maxRSABits limits the size of a tenant's RSA key, to bound the CPU time of verification.
 const maxRSABits = 16384
 
 type publicKey struct {
-	key  crypto.PublicKey
-	hash crypto.Hash
+	key           crypto.PublicKey
+	hashAlgorithm crypto.Hash
 }
 
 // parseKey reads a PEM public key. Errors never quote data, which may come from a Secret.
@@ -45,17 +45,18 @@ func parseKey(data []byte, algorithm string) (publicKey, error) {
 	return publicKey{key, hash}, nil
 }
 
-// verifies checks a signature in Sigstore's formats.
-func (k publicKey) verifies(message, signature []byte) bool {
-	hash := k.hash.New()
+// verifySignature reports whether signature is valid for message, in a format that Sigstore
+// accepts.
+func (k publicKey) verifySignature(message, signature []byte) bool {
+	hash := k.hashAlgorithm.New()
 	hash.Write(message)
 	digest := hash.Sum(nil)
 	switch key := k.key.(type) {
 	case *ecdsa.PublicKey:
-		r, s := signature[:len(signature)/2], signature[len(signature)/2:] // IEEE P1363
+		r, s := signature[:len(signature)/2], signature[len(signature)/2:] // the IEEE P1363 format is r followed by s
 		return ecdsa.VerifyASN1(key, digest, signature) || ecdsa.Verify(key, digest, new(big.Int).SetBytes(r), new(big.Int).SetBytes(s))
 	case *rsa.PublicKey:
-		return rsa.VerifyPKCS1v15(key, k.hash, digest, signature) == nil
+		return rsa.VerifyPKCS1v15(key, k.hashAlgorithm, digest, signature) == nil
 	case ed25519.PublicKey:
 		return ed25519.Verify(key, message, signature)
 	default:

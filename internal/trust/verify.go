@@ -38,7 +38,7 @@ const (
 type Verifier struct {
 	// API is a client for any API group.
 	API rest.Interface
-	// NoMatch returns the current setting.
+	// NoMatch returns the current value of trusted-resources-verification-no-match-policy.
 	NoMatch func() NoMatchPolicy
 }
 
@@ -52,46 +52,46 @@ func (v Verifier) Verify(ctx context.Context, doc resolution.Document) (resoluti
 	case err == nil:
 		return resolution.Verdict{Condition: condition}, nil
 	default:
-		return resolution.Verdict{Condition: conditionFor(err), Rejected: err}, nil
+		return resolution.Verdict{Condition: verifiedCondition(err), Rejected: err}, nil
 	}
 }
 
-// verify returns the condition of a document that may run, or why it may not.
+// verify returns the TrustedResourcesVerified condition, or an error if the document must not run.
 func (v Verifier) verify(ctx context.Context, doc resolution.Document) (*crds.Condition, error) {
-	policies, err := v.policies(ctx, doc.Namespace)
+	policies, err := v.listPolicies(ctx, doc.Namespace)
 	if err != nil {
 		return nil, err
 	}
 	source := cmp.Or(doc.Source, &crds.RefSource{}).URI
-	if policies, err = matching(policies, source); err != nil {
+	if policies, err = matchingPolicies(policies, source); err != nil {
 		return nil, err
 	}
 	noMatch := v.NoMatch()
 	if len(policies) == 0 && noMatch == NoMatchIgnore {
-		return nil, nil //nolint:nilnil // an unverified run has no condition
+		return nil, nil //nolint:nilnil // verification is skipped, so no condition is set
 	}
 	var object metav1.PartialObjectMetadata
 	if err := json.Unmarshal(doc.Raw, &object); err != nil {
 		return nil, fmt.Errorf("decode metadata: %w", err)
 	}
 	if len(policies) > 0 {
-		return v.checkAll(ctx, policies, doc, &object.ObjectMeta)
+		return v.checkPolicies(ctx, policies, doc, &object.ObjectMeta)
 	}
 	err = fmt.Errorf("no matching policies are found for resource: %s against source: %s: add a VerificationPolicy, or change trusted-resources-verification-no-match-policy", object.Name, source)
 	if noMatch == NoMatchWarn {
-		return conditionFor(err), nil
+		return verifiedCondition(err), nil
 	}
 	return nil, err
 }
 
-func (v Verifier) checkAll(ctx context.Context, policies []crds.VerificationPolicy, doc resolution.Document, meta *metav1.ObjectMeta) (*crds.Condition, error) {
+func (v Verifier) checkPolicies(ctx context.Context, policies []crds.VerificationPolicy, doc resolution.Document, meta *metav1.ObjectMeta) (*crds.Condition, error) {
 	signature, err := base64.StdEncoding.DecodeString(meta.Annotations[crds.AnnotationSignature])
-	if err != nil { // fatal in warn mode too, as in Tekton
+	if err != nil { // a malformed signature fails the run even in warn mode, as in Tekton
 		return nil, fmt.Errorf("annotation %s of %s %s: %w", crds.AnnotationSignature, doc.Kind, meta.Name, err)
 	}
 	var warning error
 	for _, policy := range policies {
-		err := v.check(ctx, policy.Spec.Authorities, doc, signature)
+		err := v.checkPolicy(ctx, policy.Spec.Authorities, doc, signature)
 		if err == nil {
 			continue
 		}
@@ -101,11 +101,11 @@ func (v Verifier) checkAll(ctx context.Context, policies []crds.VerificationPoli
 		}
 		warning = cmp.Or(warning, err)
 	}
-	return conditionFor(warning), nil
+	return verifiedCondition(warning), nil
 }
 
-// check requires that all of a policy's keys load and that one of them verifies.
-func (v Verifier) check(ctx context.Context, authorities []crds.Authority, doc resolution.Document, signature []byte) error {
+// checkPolicy returns nil if all of a policy's keys can be loaded and one verifies the signature.
+func (v Verifier) checkPolicy(ctx context.Context, authorities []crds.Authority, doc resolution.Document, signature []byte) error {
 	keys := make([]publicKey, len(authorities))
 	for i, authority := range authorities {
 		var err error
@@ -116,21 +116,22 @@ func (v Verifier) check(ctx context.Context, authorities []crds.Authority, doc r
 	if len(signature) == 0 {
 		return fmt.Errorf("annotation %s is missing: sign the %s", crds.AnnotationSignature, doc.Kind)
 	}
-	// tkn signs a document as written, while Tekton's controller sets defaults first.
+	// Try both forms: tkn signs a document as written, but Tekton's controller applies defaults
+	// first.
 	for _, withDefaults := range []bool{false, true} {
 		sum, err := checksum(doc.Raw, withDefaults)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(keys, func(key publicKey) bool { return key.verifies(sum, signature) }) {
+		if slices.ContainsFunc(keys, func(key publicKey) bool { return key.verifySignature(sum, signature) }) {
 			return nil
 		}
 	}
 	return errors.New("no key verifies the signature: the document changed after signing, or another key signed it")
 }
 
-// matching returns the policies with a pattern that matches the whole source.
-func matching(policies []crds.VerificationPolicy, source string) ([]crds.VerificationPolicy, error) {
+// matchingPolicies returns the policies with a pattern that matches the entire source URI.
+func matchingPolicies(policies []crds.VerificationPolicy, source string) ([]crds.VerificationPolicy, error) {
 	source = strings.TrimPrefix(strings.TrimSpace(source), "git+")
 	var matched []crds.VerificationPolicy
 	for _, policy := range policies {
@@ -149,7 +150,7 @@ func matching(policies []crds.VerificationPolicy, source string) ([]crds.Verific
 	return matched, nil
 }
 
-func conditionFor(failure error) *crds.Condition {
+func verifiedCondition(failure error) *crds.Condition {
 	if failure == nil {
 		return &crds.Condition{Type: crds.ConditionTrustedResourcesVerified, Status: corev1.ConditionTrue}
 	}

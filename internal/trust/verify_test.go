@@ -187,9 +187,9 @@ func TestPolicies(t *testing.T) {
 		"policies unavailable":  {api: replies{policiesPath: 500}, want: "retry"},
 		"no CRD":                {api: replies{}, want: "runs$"},
 		"no CRD, fail":          {replies{}, NoMatchFail, "rejected"},
-		"no CRD, no RBAC":       {api: replies{policiesPath: 403, policyAPI: served("stepactions")}, want: "runs$"},
-		"CRD, no RBAC":          {api: replies{policiesPath: 403, policyAPI: served("verificationpolicies")}, want: "rejected .*RBAC"},
-		"discovery unavailable": {api: replies{policiesPath: 403, policyAPI: 500}, want: "retry"},
+		"no CRD, no RBAC":       {api: replies{policiesPath: 403, policyAPIPath: served("stepactions")}, want: "runs$"},
+		"CRD, no RBAC":          {api: replies{policiesPath: 403, policyAPIPath: served("verificationpolicies")}, want: "rejected .*RBAC"},
+		"discovery unavailable": {api: replies{policiesPath: 403, policyAPIPath: 500}, want: "retry"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantOutcome(t, c.api, cmp.Or(c.noMatch, NoMatchIgnore), document("sparse-task-v1"), c.want)
@@ -202,7 +202,7 @@ func TestPatternsMatchTheWholeSource(t *testing.T) {
 	const trusted = "https://example.com/tasks"
 	for _, pattern := range []string{trusted, "^" + trusted, trusted + "$", "https|" + trusted, "^" + trusted + "|other$", `\Q` + trusted} {
 		for source, want := range map[string]int{trusted: 1, "git+" + trusted: 1, trusted + "-fork": 0, "https://example.org/?" + trusted: 0, trusted + "\nx": 0, "": 0} {
-			if got := len(must(matching([]crds.VerificationPolicy{policy(pattern, "")}, source))); got != want {
+			if got := len(must(matchingPolicies([]crds.VerificationPolicy{policy(pattern, "")}, source))); got != want {
 				t.Errorf("pattern %q, source %q: %d matches, want %d", pattern, source, got, want)
 			}
 		}

@@ -12,8 +12,8 @@ const MaxBytes = 4 << 20
 
 const (
 	maxDepth = 200
-	// maxIndicators bounds the parser's memory. The parser has no limit of its own and
-	// allocates 160 bytes for a node, but an indicator starts at most two nodes.
+	// maxIndicators limits the YAML syntax characters in a document (see Indicators). This bounds
+	// the parser's memory: an indicator starts at most two nodes, of 160 bytes each.
 	maxIndicators = 100_000
 
 	// The bytes that a node adds to the expanded size, besides its text.
@@ -21,35 +21,36 @@ const (
 	mappingOverhead = 32
 )
 
-// tagDirective matches %TAG, whose prefix the parser copies into every node that uses it.
+// tagDirective matches a %TAG directive. It is rejected because the parser copies its prefix into
+// every node that uses it, which can exhaust memory.
 var tagDirective = regexp.MustCompile(`(^|[\n\r\x{85}\x{2028}\x{2029}\x{feff}])%TAG[ \t]`)
 
-func tooLarge() *Error {
+func tooLargeError() *Error {
 	return &Error{Message: fmt.Sprintf("the document is larger than %d MiB: split it", MaxBytes>>20)}
 }
 
-func expandsTooFar(line int) *Error {
+func expansionLimitError(line int) *Error {
 	return &Error{Line: line, Message: fmt.Sprintf("the document expands to more than %d MiB: use fewer aliases, or split it", MaxBytes>>20)}
 }
 
-func tooDeep(line int) *Error {
+func tooDeepError(line int) *Error {
 	return &Error{Line: line, Message: fmt.Sprintf("the document is nested more than %d levels deep: flatten it", maxDepth)}
 }
 
-func tooDense() *Error {
+func tooManyIndicatorsError() *Error {
 	return &Error{Message: fmt.Sprintf("the document has more than %d YAML indicators (, : ? [ { # -): split it, or move large data out of it", maxIndicators)}
 }
 
-// Indicators counts the characters that can start a node or a comment, which bounds the
-// cost of parsing text. It also counts those inside strings, because only the parser can
-// tell them apart.
+// Indicators counts the characters that can start a YAML node or comment. The count is an upper
+// bound on the cost of parsing text. Characters inside strings are counted too, because recognizing
+// strings would require parsing.
 func Indicators(text []byte) (count int) {
 	for i, c := range text {
 		switch c {
 		case ',', ':', '?', '[', '{', '#':
 			count++
 		case '-':
-			if i+1 == len(text) || text[i+1] <= ' ' || text[i+1] > '~' { // Unicode has more line breaks
+			if i+1 == len(text) || text[i+1] <= ' ' || text[i+1] > '~' { // a non-ASCII byte may start a Unicode line break
 				count++
 			}
 		}
@@ -57,34 +58,34 @@ func Indicators(text []byte) (count int) {
 	return count
 }
 
-// An extent is the size and depth of a node after expansion.
-type extent struct{ bytes, levels int }
+// An expandedSize is the size and depth of a node after its aliases are expanded.
+type expandedSize struct{ bytes, depth int }
 
-// A meter measures a document without expanding it. It visits each node once.
-type meter struct {
-	anchors map[*yaml.Node]extent
-	total   int // the expanded size so far
-	aliased int // the part of total that aliases add
+// A sizeCounter computes a document's expanded size without expanding it, visiting each node once.
+type sizeCounter struct {
+	anchorSizes map[*yaml.Node]expandedSize
+	totalBytes  int // the expanded size so far
+	aliasBytes  int // the part of total that aliases add
 }
 
-// measure adds n to the total, and returns the number of levels in n.
-func (m *meter) measure(n *yaml.Node, depth int) (levels int, err error) {
-	start := m.total
+// measure adds the expanded size of n to the total, and returns n's nesting depth.
+func (m *sizeCounter) measure(n *yaml.Node, depth int) (levels int, err error) {
+	start := m.totalBytes
 	if n.Alias == nil {
-		m.total, levels = m.total+nodeOverhead+escapedLength(n.Value), 1
-	} else if anchor, complete := m.anchors[n.Alias]; complete {
-		m.total, m.aliased, levels = m.total+anchor.bytes, m.aliased+anchor.bytes, anchor.levels
+		m.totalBytes, levels = m.totalBytes+nodeOverhead+escapedLength(n.Value), 1
+	} else if anchor, complete := m.anchorSizes[n.Alias]; complete {
+		m.totalBytes, m.aliasBytes, levels = m.totalBytes+anchor.bytes, m.aliasBytes+anchor.bytes, anchor.depth
 	} else {
 		return 0, &Error{Line: n.Line, Message: "an alias refers to a value that contains it, or to another document: remove the alias"}
 	}
 	if n.Kind == yaml.MappingNode {
-		m.total += mappingOverhead
+		m.totalBytes += mappingOverhead
 	}
-	if m.total > MaxBytes {
-		return 0, expandsTooFar(n.Line)
+	if m.totalBytes > MaxBytes {
+		return 0, expansionLimitError(n.Line)
 	}
 	if depth+levels > maxDepth {
-		return 0, tooDeep(n.Line)
+		return 0, tooDeepError(n.Line)
 	}
 	for _, child := range n.Content {
 		below, err := m.measure(child, depth+1)
@@ -94,12 +95,12 @@ func (m *meter) measure(n *yaml.Node, depth int) (levels int, err error) {
 		levels = max(levels, below+1)
 	}
 	if n.Anchor != "" {
-		m.anchors[n] = extent{m.total - start, levels}
+		m.anchorSizes[n] = expandedSize{m.totalBytes - start, levels}
 	}
 	return levels, nil
 }
 
-// escapedLength counts six bytes for the ASCII characters that JSON writes as \u00XX.
+// escapedLength estimates the length of text in JSON, where a \u00XX escape takes six bytes.
 func escapedLength(text string) int {
 	length := len(text)
 	for _, c := range []byte(text) {

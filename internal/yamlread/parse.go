@@ -14,39 +14,39 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// A tree is the first non-empty document of an input, within the limits.
-type tree struct {
+// A syntaxTree is the first non-empty document of an input, parsed and checked against the limits.
+type syntaxTree struct {
 	root        *yaml.Node
-	trailingErr *Error // the error for any input after the first document
-	aliased     int    // the bytes that expansion will add
+	trailingErr *Error // set if more input follows the first document
+	aliasBytes  int    // the bytes that expanding aliases will add
 }
 
-func parse(data []byte) (parsed tree, err error) {
+func parse(data []byte) (parsed syntaxTree, err error) {
 	if len(data) > MaxBytes {
-		return tree{}, tooLarge()
+		return syntaxTree{}, tooLargeError()
 	}
 	text, err := toUTF8(data)
 	switch {
 	case err != nil:
 	case Indicators(text) > maxIndicators:
-		err = tooDense()
+		err = tooManyIndicatorsError()
 	case json.Valid(text):
 		parsed.root, err = parseJSON(text)
 	default:
 		parsed.root, parsed.trailingErr, err = parseYAML(text)
 	}
 	if err != nil {
-		return tree{}, err
+		return syntaxTree{}, err
 	}
-	m := meter{anchors: map[*yaml.Node]extent{}}
+	m := sizeCounter{anchorSizes: map[*yaml.Node]expandedSize{}}
 	if _, err := m.measure(parsed.root, 0); err != nil {
-		return tree{}, err
+		return syntaxTree{}, err
 	}
-	parsed.aliased = m.aliased
+	parsed.aliasBytes = m.aliasBytes
 	return parsed, nil
 }
 
-// toUTF8 handles the byte order marks and the UTF-16 that Windows editors write.
+// toUTF8 strips a byte order mark and converts UTF-16, both of which Windows editors write.
 func toUTF8(data []byte) ([]byte, error) {
 	if utf8.Valid(data) {
 		return bytes.TrimPrefix(data, []byte("\ufeff")), nil
@@ -77,7 +77,7 @@ func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
 	return first.Content[0], rest, nil
 }
 
-// nextDocument skips empty documents. It returns nil at the end of the input.
+// nextDocument returns the next non-empty document, or nil at the end of the input.
 func nextDocument(decoder *yaml.Decoder, text []byte) (*yaml.Node, *Error) {
 	for {
 		document := new(yaml.Node)
@@ -92,8 +92,8 @@ func nextDocument(decoder *yaml.Decoder, text []byte) (*yaml.Node, *Error) {
 	}
 }
 
-// A jsonParser builds the same tree from JSON. The YAML parser rejects some valid JSON,
-// such as surrogate pairs and long keys.
+// A jsonParser builds a yaml.Node tree from JSON. It exists because the YAML parser rejects some
+// valid JSON, such as surrogate pairs and long keys.
 type jsonParser struct {
 	text         []byte
 	decoder      *json.Decoder
@@ -104,10 +104,10 @@ type jsonParser struct {
 func parseJSON(text []byte) (*yaml.Node, error) {
 	p := jsonParser{text: text, decoder: json.NewDecoder(bytes.NewReader(text)), line: 1, column: 1}
 	p.decoder.UseNumber()
-	return p.node()
+	return p.parseNode()
 }
 
-func (p *jsonParser) node() (*yaml.Node, error) {
+func (p *jsonParser) parseNode() (*yaml.Node, error) {
 	p.advanceToNextValue()
 	n := &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
 	token, err := p.decoder.Token()
@@ -125,7 +125,7 @@ func (p *jsonParser) node() (*yaml.Node, error) {
 		if n.Kind = yaml.SequenceNode; token == '{' {
 			n.Kind = yaml.MappingNode
 		}
-		return n, p.children(n)
+		return n, p.parseChildren(n)
 	default:
 		n.Value = fmt.Sprint(token)
 		n.Tag = n.ShortTag()
@@ -133,9 +133,9 @@ func (p *jsonParser) node() (*yaml.Node, error) {
 	return n, nil
 }
 
-func (p *jsonParser) children(parent *yaml.Node) error {
+func (p *jsonParser) parseChildren(parent *yaml.Node) error {
 	for p.decoder.More() {
-		child, err := p.node()
+		child, err := p.parseNode()
 		if err != nil {
 			return err
 		}

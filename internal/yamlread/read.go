@@ -19,14 +19,15 @@ import (
 type Document struct {
 	// JSON is the content with sorted keys, or null if the input is empty.
 	JSON []byte
-	// Ignored lists the first few parts that JSON lacks: duplicate keys, of which the
-	// last one wins, and a second document.
+	// Ignored lists the first few parts of the input that were left out of the JSON field:
+	// overridden duplicate keys, and a second document.
 	Ignored []*Error
 }
 
-// Read is ToJSON for callers that tolerate what kubectl tolerates.
+// Read is like ToJSON, but reports duplicate keys and extra documents in Ignored instead of
+// failing.
 func Read(data []byte) (Document, error) {
-	return new(converter).read(data, nil)
+	return new(converter).parseAndConvert(data, nil)
 }
 
 // ToJSON converts exactly one YAML or JSON document to JSON with sorted keys. An empty
@@ -46,18 +47,18 @@ func ToJSON(data []byte) ([]byte, error) {
 // Field names are case-sensitive. The first unknown field or value of the wrong type is
 // returned as an *Error.
 func Decode(data []byte, into any) error {
-	document, err := new(converter).read(data, reflect.TypeOf(into))
+	document, err := new(converter).parseAndConvert(data, reflect.TypeOf(into))
 	if err != nil {
 		return err
 	}
 	if len(document.Ignored) > 0 {
 		return document.Ignored[0]
 	}
-	return undecodable(kjson.UnmarshalCaseSensitivePreserveInts(document.JSON, into))
+	return wrapJSONError(kjson.UnmarshalCaseSensitivePreserveInts(document.JSON, into))
 }
 
-// DecodeJSON is Decode for generated JSON, such as the result of ToJSON. Its errors have
-// no line, because the user has not seen that text.
+// DecodeJSON is like Decode, for generated JSON such as the result of ToJSON. Its errors have no
+// line numbers, because the user never saw that JSON.
 func DecodeJSON(raw []byte, into any) error {
 	err := Decode(raw, into)
 	if e, ok := errors.AsType[*Error](err); ok {
@@ -71,11 +72,11 @@ func DecodeJSON(raw []byte, into any) error {
 // few places where the result differs from what is written, such as an unknown field, a
 // second document, or 1.10 read as "1.1".
 func DecodeLenient(data []byte, into any) (warnings []*Error, err error) {
-	document, err := (&converter{lenient: true}).read(data, reflect.TypeOf(into))
+	document, err := (&converter{lenient: true}).parseAndConvert(data, reflect.TypeOf(into))
 	if err != nil {
 		return nil, err
 	}
-	return document.Ignored, undecodable(json.Unmarshal(document.JSON, into))
+	return document.Ignored, wrapJSONError(json.Unmarshal(document.JSON, into))
 }
 
 // Tree returns the syntax tree of the first non-empty document, for its lines and
@@ -85,10 +86,11 @@ func Tree(data []byte) (*yaml.Node, error) {
 	return parsed.root, err
 }
 
-// undecodable wraps an error that the converter did not foresee.
-func undecodable(err error) error {
+// wrapJSONError wraps an unexpected JSON encoding or decoding error as an *Error. It passes nil
+// through.
+func wrapJSONError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &Error{Message: err.Error(), redacted: "a value has the wrong type"}
+	return &Error{Message: err.Error(), redactedMessage: "a value has the wrong type"}
 }

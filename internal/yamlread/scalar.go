@@ -18,17 +18,18 @@ const (
 	mergeTag  = "!!merge"
 )
 
-// booleans are those of YAML 1.1. The parser implements YAML 1.2, which has fewer.
-var booleans = map[string]bool{ //nolint:gochecknoglobals // a constant table
+// yaml11Booleans lists YAML 1.1's boolean spellings. The parser implements YAML 1.2, which has
+// fewer.
+var yaml11Booleans = map[string]bool{ //nolint:gochecknoglobals // a constant table
 	"true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false,
 	"yes": true, "Yes": true, "YES": true, "no": false, "No": false, "NO": false,
 	"on": true, "On": true, "ON": true, "off": false, "Off": false, "OFF": false,
 	"y": true, "Y": true, "n": false, "N": false,
 }
 
-// scalar returns nil, a boolean, a number or a string.
-func (c *converter) scalar(n *yaml.Node) (any, error) {
-	if value, ok := booleans[n.Value]; ok && (n.Style == 0 || n.Tag == boolTag) {
+// convertScalar returns nil, a boolean, a number or a string.
+func (c *converter) convertScalar(n *yaml.Node) (any, error) {
+	if value, ok := yaml11Booleans[n.Value]; ok && (n.Style == 0 || n.Tag == boolTag) {
 		return value, nil
 	}
 	switch n.Tag {
@@ -46,7 +47,7 @@ func (c *converter) scalar(n *yaml.Node) (any, error) {
 	}
 }
 
-// asString converts a scalar as kubectl converts a key.
+// asString converts a scalar to a string, the way kubectl converts a non-string map key.
 func (c *converter) asString(n *yaml.Node, value any) string {
 	var text string
 	switch value := value.(type) {
@@ -58,7 +59,7 @@ func (c *converter) asString(n *yaml.Node, value any) string {
 		text = fmt.Sprint(value)
 	}
 	if c.lenient && text != n.Value {
-		c.ignore(n, "a value is not read as written: put it in quotes", func() string {
+		c.addWarning(n, "a value is not read as written: put it in quotes", func() string {
 			return fmt.Sprintf("%.63s is read as %q: put it in quotes", n.Value, text)
 		})
 	}

@@ -16,8 +16,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// concrete removes pointers. It returns nil for a type that accepts any value.
-func concrete(t reflect.Type) reflect.Type {
+// derefType strips pointers from t. It returns nil for an interface type, which accepts any value.
+func derefType(t reflect.Type) reflect.Type {
 	for t != nil && t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -47,7 +47,7 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 	for field := range t.Fields() {
 		tag := field.Tag.Get("json")
 		name, _, _ := strings.Cut(tag, ",")
-		if inner := concrete(field.Type); field.Anonymous && name == "" && inner != nil && inner.Kind() == reflect.Struct {
+		if inner := derefType(field.Type); field.Anonymous && name == "" && inner != nil && inner.Kind() == reflect.Struct {
 			maps.Copy(fields, fieldsOf(inner))
 		} else if field.IsExported() && tag != "-" {
 			own[cmp.Or(name, field.Name)] = field.Type
@@ -58,8 +58,8 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 	return fields
 }
 
-// member returns the name and type that a key has in t.
-func (c *converter) member(key *yaml.Node, written string, t reflect.Type) (string, reflect.Type, error) {
+// lookupField returns the name and type of the struct field or map entry that a key selects in t.
+func (c *converter) lookupField(key *yaml.Node, written string, t reflect.Type) (string, reflect.Type, error) {
 	if t == nil {
 		return written, nil, nil
 	}
@@ -84,13 +84,13 @@ func (c *converter) member(key *yaml.Node, written string, t reflect.Type) (stri
 			return name, field, nil
 		}
 	}
-	c.ignore(key, "", message, written)
+	c.addWarning(key, "", message, written)
 	return written, nil, nil
 }
 
-// leaf converts a value that the converter does not descend into, and checks that t accepts it.
-func (c *converter) leaf(n *yaml.Node, t reflect.Type) (any, error) {
-	value, err := c.value(n, nil)
+// convertLeaf converts n as a whole, and checks that the result can be unmarshaled into t.
+func (c *converter) convertLeaf(n *yaml.Node, t reflect.Type) (any, error) {
+	value, err := c.convertValue(n, nil)
 	if err != nil || value == nil {
 		return nil, err
 	}
@@ -105,16 +105,16 @@ func (c *converter) leaf(n *yaml.Node, t reflect.Type) (any, error) {
 		return value, nil
 	}
 	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return nil, c.errorAt(n, wrongType(concrete(mismatch.Type), mismatch.Value))
+		return nil, c.errorAt(n, wrongTypeMessage(derefType(mismatch.Type), mismatch.Value))
 	}
 	invalid := c.errorAt(n, fmt.Sprintf("invalid value: %.300s", err))
-	invalid.redacted = "invalid value"
+	invalid.redactedMessage = "invalid value"
 	return nil, invalid
 }
 
-// wrongType explains a json.UnmarshalTypeError without Go's type names.
-func wrongType(want reflect.Type, jsonType string) string {
-	jsonType, _, _ = strings.Cut(jsonType, " ") // a number is followed by its value
+// wrongTypeMessage describes a json.UnmarshalTypeError in YAML terms, without Go's type names.
+func wrongTypeMessage(want reflect.Type, jsonType string) string {
+	jsonType, _, _ = strings.Cut(jsonType, " ") // encoding/json reports a number as, for example, "number 1.5"
 	got := map[string]string{"object": "a mapping", "array": "a list", "bool": "a boolean", "number": "a number", "string": "a string"}[jsonType]
 	expected, fix := "a number", "write one without quotes or a unit"
 	switch zero := reflect.Zero(want); {

@@ -20,7 +20,7 @@ import (
 	"millrace/crds"
 )
 
-// Patience is the timeout of one completion.
+// Patience is the timeout for the API requests of one shell completion.
 const Patience = 3 * time.Second
 
 const pageSize = 500
@@ -34,7 +34,7 @@ type Cluster struct {
 // New returns a Cluster for rc. defaultNamespace is offered if namespaces cannot be listed.
 func New(rc *rest.Config, defaultNamespace string) (*Cluster, error) {
 	rc = metadata.ConfigFor(rc)
-	rc.WarningHandlerWithContext = rest.NoWarnings{} // a warning would corrupt the command line
+	rc.WarningHandlerWithContext = rest.NoWarnings{} // a printed API warning would corrupt the user's command line
 	client, err := metadata.NewForConfig(rc)
 	if err != nil {
 		return nil, fmt.Errorf("client for metadata: %w", err)

@@ -16,22 +16,22 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// maxFindings limits a document's findings of each severity, because locating each takes time.
+// maxFindings limits the findings per document and severity, because computing positions is slow.
 const maxFindings = 100
 
 // A document is one YAML document or JSON value of a file.
 type document struct {
-	file   *file
-	text   []byte
-	offset int              // the number of lines before text in the file
-	counts map[Severity]int // the number of findings so far
+	file          *file
+	text          []byte
+	lineOffset    int              // the number of lines before text in the file
+	findingCounts map[Severity]int // the number of findings so far
 }
 
-// split separates the documents before parsing, so that a syntax error hides no other document.
-func (f *file) split(text []byte) ([]*document, error) {
-	ends := jsonEnds(text)
+// splitDocuments splits text without parsing it, so that a syntax error affects only one document.
+func (f *file) splitDocuments(text []byte) ([]*document, error) {
+	ends := jsonEndOffsets(text)
 	if ends == nil {
-		ends = yamlEnds(text)
+		ends = yamlEndOffsets(text)
 	}
 	if len(ends) > maxDocuments {
 		return nil, fmt.Errorf("the file has more than %d documents: split it", maxDocuments)
@@ -39,15 +39,15 @@ func (f *file) split(text []byte) ([]*document, error) {
 	documents := make([]*document, len(ends))
 	start, offset := 0, 0
 	for i, end := range ends {
-		documents[i] = &document{file: f, text: text[start:end], offset: offset, counts: map[Severity]int{}}
+		documents[i] = &document{file: f, text: text[start:end], lineOffset: offset, findingCounts: map[Severity]int{}}
 		start, offset = end, offset+bytes.Count(text[start:end], []byte("\n"))
 	}
 	return documents, nil
 }
 
-// jsonEnds returns where each value ends, or nil if text is not a stream of JSON values
-// of a size that the reader accepts.
-func jsonEnds(text []byte) (ends []int) {
+// jsonEndOffsets returns the end offset of each JSON value in text. It returns nil if text is not a
+// stream of JSON values, or if a value exceeds yamlread.MaxBytes.
+func jsonEndOffsets(text []byte) (ends []int) {
 	limited := &io.LimitedReader{R: bytes.NewReader(text)}
 	for decoder := json.NewDecoder(limited); len(ends) <= maxDocuments; {
 		limited.N = yamlread.MaxBytes
@@ -62,14 +62,14 @@ func jsonEnds(text []byte) (ends []int) {
 }
 
 var (
-	separator  = regexp.MustCompile(`^(---|%YAML)(\s|$)`)
-	directives = regexp.MustCompile(`^(\s|#.*\n|%.*\n)*$`)
+	documentSeparator         = regexp.MustCompile(`^(---|%YAML)(\s|$)`)
+	onlyDirectivesAndComments = regexp.MustCompile(`^(\s|#.*\n|%.*\n)*$`)
 )
 
-func yamlEnds(text []byte) (ends []int) {
+func yamlEndOffsets(text []byte) (ends []int) {
 	at := 0
 	for line := range bytes.Lines(text) {
-		if at > 0 && len(ends) < maxDocuments && (line[0] == '-' || line[0] == '%') && separator.Match(line) {
+		if at > 0 && len(ends) < maxDocuments && (line[0] == '-' || line[0] == '%') && documentSeparator.Match(line) {
 			ends = append(ends, at)
 		}
 		at += len(line)
@@ -78,69 +78,69 @@ func yamlEnds(text []byte) (ends []int) {
 }
 
 func (d *document) load(batch *yamlread.Batch, cfg Config) {
-	content, err := batch.Read(d.text, d.offset)
+	content, err := batch.Read(d.text, d.lineOffset)
 	var value any
 	if err == nil {
 		err = kjson.Unmarshal(content.JSON, &value)
 	}
 	if err != nil {
-		d.reportUnreadable(err)
+		d.reportParseError(err)
 		return
 	}
 	before := len(d.file.objects)
-	d.add(value, "", cfg)
+	d.addObjects(value, "", cfg)
 	if len(d.file.objects) == before {
 		return
 	}
-	// These are warnings, because kubectl sends the same values and the cluster accepts them.
+	// Duplicate keys are only warnings, because kubectl also keeps the last value.
 	for _, ignored := range content.Ignored {
-		d.report(&yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, Warning, "", ignored.Message)
+		d.addFinding(&yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, Warning, "", ignored.Message)
 	}
 }
 
-func (d *document) reportUnreadable(err error) {
-	if !d.file.isRelevant(d.text) || len(d.text) <= yamlread.MaxBytes && directives.Match(d.text) {
+func (d *document) reportParseError(err error) {
+	if !d.file.shouldReportParseError(d.text) || len(d.text) <= yamlread.MaxBytes && onlyDirectivesAndComments.Match(d.text) {
 		return
 	}
 	problem, ok := errors.AsType[*yamlread.Error](err)
 	if !ok {
 		problem = &yamlread.Error{Message: err.Error()}
 	}
-	d.report(&yamlv3.Node{Line: problem.Line, Column: problem.Column}, Error, "", problem.Message)
+	d.addFinding(&yamlv3.Node{Line: problem.Line, Column: problem.Column}, Error, "", problem.Message)
 }
 
-// add checks a value if it is a Tekton object, or its items if it is a List.
-func (d *document) add(value any, prefix string, cfg Config) {
+// addObjects validates and records value if it is a Tekton object, or its items if it is a List.
+func (d *document) addObjects(value any, prefix string, cfg Config) {
 	fields, _ := value.(map[string]any)
 	kind, _ := fields["kind"].(string)
 	apiVersion, _ := fields["apiVersion"].(string)
-	if items, ok := fields["items"].([]any); ok && newValue(kind) == nil || strings.HasSuffix(kind, "List") {
+	if items, ok := fields["items"].([]any); ok && newTypedObject(kind) == nil || strings.HasSuffix(kind, "List") {
 		for i, item := range items {
 			if untyped, ok := item.(map[string]any); ok && untyped["kind"] == nil && untyped["apiVersion"] == nil {
 				untyped["kind"], untyped["apiVersion"] = strings.TrimSuffix(kind, "List"), apiVersion
 			}
-			d.add(item, fmt.Sprintf("%sitems[%d].", prefix, i), cfg)
+			d.addObjects(item, fmt.Sprintf("%sitems[%d].", prefix, i), cfg)
 		}
 		return
 	}
 	group, _, _ := strings.Cut(apiVersion, "/")
-	lacksGroup := !strings.Contains(apiVersion, "/") && newValue(kind) != nil && fields["spec"] != nil
+	lacksGroup := !strings.Contains(apiVersion, "/") && newTypedObject(kind) != nil && fields["spec"] != nil
 	if group == crds.Group || group == crds.GroupResolution || lacksGroup {
-		o := &object{document: d, prefix: prefix, kind: kind}
+		o := &tektonObject{document: d, pathPrefix: prefix, kind: kind}
 		d.file.objects = append(d.file.objects, o)
 		o.admit(apiVersion, fields, cfg)
 	}
 }
 
-// reportField reports a finding at the position of path, up to maxFindings.
+// reportField adds a finding at the field that path names. Findings beyond maxFindings are dropped.
 func (d *document) reportField(path string, severity Severity, field, message string) {
-	if d.counts[severity]++; d.counts[severity] <= maxFindings {
-		d.report(d.locate(path), severity, field, message)
-	} else if d.counts[severity] == maxFindings+1 {
-		d.report(d.node(), severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity))
+	if d.findingCounts[severity]++; d.findingCounts[severity] <= maxFindings {
+		d.addFinding(d.locate(path), severity, field, message)
+	} else if d.findingCounts[severity] == maxFindings+1 {
+		d.addFinding(d.syntaxTree(), severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity))
 	}
 }
 
-func (d *document) report(at *yamlv3.Node, severity Severity, field, message string) {
-	d.file.findings = append(d.file.findings, Finding{d.file.name, d.offset + max(at.Line, 1), max(at.Column, 1), severity, field, message})
+func (d *document) addFinding(at *yamlv3.Node, severity Severity, field, message string) {
+	d.file.findings = append(d.file.findings, Finding{d.file.name, d.lineOffset + max(at.Line, 1), max(at.Column, 1), severity, field, message})
 }

@@ -19,21 +19,21 @@ import (
 )
 
 const (
-	maxFileSize       = 16 << 20
-	maxFileIndicators = 500_000
-	maxDocuments      = 20_000
-	stdinName         = "<stdin>"
+	maxFileSize              = 16 << 20
+	maxYAMLIndicatorsPerFile = 500_000
+	maxDocuments             = 20_000
+	stdinName                = "<stdin>"
 )
 
 type file struct {
-	name     string
-	explicit bool // named by the user, not found in a directory
-	objects  []*object
-	findings []Finding
+	name        string
+	namedByUser bool // named by the user, not found in a directory
+	objects     []*tektonObject
+	findings    []Finding
 
-	// Syntax trees are large, so only that of the last located document is kept.
-	parsed *document
-	root   *yaml.Node
+	// cachedRoot is the syntax tree of cachedDocument. Trees are large, so only one is cached.
+	cachedDocument *document
+	cachedRoot     *yaml.Node
 }
 
 // findFiles expands directories and lists each file once.
@@ -42,7 +42,7 @@ func findFiles(paths []string) ([]*file, error) {
 	seen := map[string]bool{}
 	add := func(name string, explicit bool) {
 		if absolute, err := filepath.Abs(name); err != nil || !seen[absolute] {
-			seen[absolute], files = true, append(files, &file{name: name, explicit: explicit})
+			seen[absolute], files = true, append(files, &file{name: name, namedByUser: explicit})
 		}
 	}
 	for _, path := range paths {
@@ -54,7 +54,7 @@ func findFiles(paths []string) ([]*file, error) {
 		case !info.IsDir():
 			add(path, true)
 		default:
-			if err := walk(path, func(name string) { add(name, false) }); err != nil {
+			if err := walkManifests(path, func(name string) { add(name, false) }); err != nil {
 				return nil, err
 			}
 		}
@@ -62,8 +62,9 @@ func findFiles(paths []string) ([]*file, error) {
 	return files, nil
 }
 
-// walk includes hidden directories, because Pipelines-as-Code keeps its files in .tekton.
-func walk(dir string, found func(name string)) error {
+// walkManifests calls found for each YAML or JSON file under dir. It includes hidden directories,
+// because Pipelines-as-Code keeps its files in .tekton.
+func walkManifests(dir string, found func(name string)) error {
 	// The separator makes WalkDir follow dir if it is a symbolic link.
 	return filepath.WalkDir(dir+string(filepath.Separator), func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -78,42 +79,42 @@ func walk(dir string, found func(name string)) error {
 	})
 }
 
-// load reads the file and checks each object on its own.
+// load reads the file and validates each object. References between objects are checked later.
 func (f *file) load(stdin io.Reader, batch *yamlread.Batch, cfg Config) {
-	documents, err := f.documents(stdin)
+	documents, err := f.readDocuments(stdin)
 	if err != nil {
 		f.findings = append(f.findings, Finding{File: f.name, Line: 1, Column: 1, Severity: Error, Message: err.Error()})
 	}
 	for _, d := range documents {
 		d.load(batch, cfg)
-		f.dropTree()
+		f.dropCachedTree()
 	}
 }
 
-func (f *file) documents(stdin io.Reader) (documents []*document, err error) {
-	text, err := f.read(stdin)
+func (f *file) readDocuments(stdin io.Reader) (documents []*document, err error) {
+	text, err := f.readText(stdin)
 	if err != nil {
 		return nil, err
 	}
-	if yamlread.Indicators(text) > maxFileIndicators {
-		err = fmt.Errorf("the file has more than %d YAML indicators (, : ? [ { # -): split it", maxFileIndicators)
+	if yamlread.Indicators(text) > maxYAMLIndicatorsPerFile {
+		err = fmt.Errorf("the file has more than %d YAML indicators (, : ? [ { # -): split it", maxYAMLIndicatorsPerFile)
 	} else {
-		documents, err = f.split(text)
+		documents, err = f.splitDocuments(text)
 	}
-	if err != nil && f.isRelevant(text) {
+	if err != nil && f.shouldReportParseError(text) {
 		return nil, err
 	}
 	return documents, nil
 }
 
-// isRelevant reports whether unreadable text is an error. A directory may hold unrelated
-// files, such as Helm templates.
-func (f *file) isRelevant(text []byte) bool {
-	return f.explicit || bytes.Contains(text, []byte(crds.Group+"/v"))
+// shouldReportParseError reports whether the user named the file or text mentions Tekton's API
+// group. Other files in a directory, such as Helm templates, need not be valid YAML.
+func (f *file) shouldReportParseError(text []byte) bool {
+	return f.namedByUser || bytes.Contains(text, []byte(crds.Group+"/v"))
 }
 
-// read returns UTF-8 with LF line endings.
-func (f *file) read(from io.Reader) ([]byte, error) {
+// readText returns the file's content as UTF-8 with LF line endings.
+func (f *file) readText(from io.Reader) ([]byte, error) {
 	var buffer bytes.Buffer
 	if f.name != stdinName {
 		opened, err := os.Open(f.name)
@@ -122,7 +123,7 @@ func (f *file) read(from io.Reader) ([]byte, error) {
 		}
 		defer opened.Close()
 		if info, err := opened.Stat(); err == nil {
-			buffer.Grow(int(min(info.Size(), maxFileSize+1)) + bytes.MinRead) // avoids copies of a large file
+			buffer.Grow(int(min(info.Size(), maxFileSize+1)) + bytes.MinRead) // preallocate, to avoid copying a large file
 		}
 		from = opened
 	}
@@ -131,12 +132,13 @@ func (f *file) read(from io.Reader) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !f.explicit && !bytes.Contains(text, []byte("kind")):
+	case !f.namedByUser && !bytes.Contains(text, []byte("kind")):
 		return nil, nil
 	case len(text) > maxFileSize:
 		return nil, fmt.Errorf("the file is larger than %d MiB: split it", maxFileSize>>20)
 	}
-	// Concatenated files have byte order marks in the middle.
+	// Normalize line breaks, and remove the byte order marks that concatenating files leaves
+	// behind.
 	for _, lineBreak := range []string{"\n\ufeff", "\r\n", "\r"} {
 		if bytes.Contains(text, []byte(lineBreak)) {
 			text = bytes.ReplaceAll(text, []byte(lineBreak), []byte("\n"))

@@ -11,15 +11,15 @@ import (
 	"millrace/crds"
 )
 
-// An index holds the objects of all files, by kind and name.
-type index map[string]map[string][]*object
+// An objectIndex holds the objects of all files, by kind and name.
+type objectIndex map[string]map[string][]*tektonObject
 
-func newIndex(files []*file) index {
-	x := index{}
+func newObjectIndex(files []*file) objectIndex {
+	x := objectIndex{}
 	for _, f := range files {
 		for _, o := range f.objects {
 			if x[o.kind] == nil {
-				x[o.kind] = map[string][]*object{}
+				x[o.kind] = map[string][]*tektonObject{}
 			}
 			x[o.kind][o.name] = append(x[o.kind][o.name], o)
 		}
@@ -27,38 +27,38 @@ func newIndex(files []*file) index {
 	return x
 }
 
-// find returns the value of the definition that an object refers to, or nil if that is
-// unknown. An object without a namespace can be applied to any.
-func (x index) find(from *object, kind, name string, resolver crds.ResolverRef, at *field.Path) any {
+// findDefinition returns the decoded Task, Pipeline or StepAction that from refers to, or nil if it
+// is missing or ambiguous. An object without a namespace matches every namespace.
+func (x objectIndex) findDefinition(from *tektonObject, kind, name string, resolver crds.ResolverRef, at *field.Path) any {
 	if name == "" || resolver.Resolver != "" || strings.Contains(name, "$(") || len(x[kind]) == 0 {
 		return nil
 	}
-	found := filter(x[kind][name], func(o *object) bool {
+	found := filterObjects(x[kind][name], func(o *tektonObject) bool {
 		return o.namespace == from.namespace || o.namespace == "" || from.namespace == ""
 	})
-	for _, isCloser := range []func(*object) bool{
-		func(o *object) bool { return o.document.file == from.document.file },
-		func(o *object) bool { return o.namespace == from.namespace },
-		func(o *object) bool {
+	for _, isCloser := range []func(*tektonObject) bool{
+		func(o *tektonObject) bool { return o.document.file == from.document.file },
+		func(o *tektonObject) bool { return o.namespace == from.namespace },
+		func(o *tektonObject) bool {
 			return filepath.Dir(o.document.file.name) == filepath.Dir(from.document.file.name)
 		},
 	} {
-		if closer := filter(found, isCloser); len(closer) > 0 {
+		if closer := filterObjects(found, isCloser); len(closer) > 0 {
 			found = closer
 		}
 	}
 	switch len(found) {
 	case 1:
-		return found[0].value
+		return found[0].typed
 	case 0:
-		from.report(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
+		from.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
 	default:
-		from.report(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
+		from.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
 			kind, name, found[0].document.file.name, found[1].document.file.name))
 	}
 	return nil
 }
 
-func filter(objects []*object, keep func(*object) bool) []*object {
-	return slices.DeleteFunc(slices.Clone(objects), func(o *object) bool { return !keep(o) })
+func filterObjects(objects []*tektonObject, keep func(*tektonObject) bool) []*tektonObject {
+	return slices.DeleteFunc(slices.Clone(objects), func(o *tektonObject) bool { return !keep(o) })
 }

@@ -22,14 +22,14 @@ import (
 // Config holds the cluster settings to assume. The zero value is Tekton's defaults.
 type Config struct {
 	Admission        validation.Options
-	DefaultWorkspace bool // default-task-run-workspace-binding is set
+	DefaultWorkspace bool // whether default-task-run-workspace-binding is set
 	Strict           bool // reject unknown fields, as kubectl does
 }
 
 // Severity is Error or Warning.
 type Severity string
 
-// The severities. Only errors fail a check.
+// The severities of a finding. Only an Error makes millrace lint fail.
 const (
 	Error   Severity = "error"
 	Warning Severity = "warning"
@@ -58,7 +58,7 @@ func (f Finding) String() string {
 
 // A Report is the result of a check.
 type Report struct {
-	Objects  int       `json:"objects"` // Tekton objects that were checked
+	Objects  int       `json:"objects"` // the number of Tekton objects that were checked
 	Errors   int       `json:"errors"`
 	Findings []Finding `json:"findings"`
 }
@@ -81,12 +81,12 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 	if err := group.Wait(); err != nil {
 		return Report{}, err
 	}
-	report, index := Report{Findings: []Finding{}}, newIndex(files)
+	report, index := Report{Findings: []Finding{}}, newObjectIndex(files)
 	for _, f := range files {
 		for _, o := range f.objects {
 			referenceChecker{o, index, cfg.DefaultWorkspace}.check()
 		}
-		f.dropTree()
+		f.dropCachedTree()
 		slices.SortStableFunc(f.findings, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
 		report.Objects += len(f.objects)
 		report.Findings = append(report.Findings, slices.Compact(f.findings)...)

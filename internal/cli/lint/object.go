@@ -19,16 +19,16 @@ import (
 	"millrace/webhook"
 )
 
-// An object is a Tekton object in a document.
-type object struct {
+// A tektonObject is a Tekton object in a document.
+type tektonObject struct {
 	document              *document
-	prefix                string // the object's path within a List
+	pathPrefix            string // the object's field path within a List, such as "items[0]."
 	kind, namespace, name string
-	value                 metav1.Object // nil if it cannot be decoded
+	typed                 metav1.Object // the typed object, or nil if decoding failed
 }
 
-// newValue returns nil for an unknown kind.
-func newValue(kind string) metav1.Object {
+// newTypedObject returns an empty object of the given kind, or nil for an unknown kind.
+func newTypedObject(kind string) metav1.Object {
 	switch kind {
 	case crds.KindTask:
 		return new(crds.Task)
@@ -51,17 +51,17 @@ func newValue(kind string) metav1.Object {
 	}
 }
 
-// admit does what the API server does with a new object: schema, conversion, admission.
-func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
-	value := newValue(o.kind)
+// admit applies the API server's steps for a create: schema validation, conversion and admission.
+func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Config) {
+	value := newTypedObject(o.kind)
 	if !strings.Contains(apiVersion, "/") {
-		o.report(Error, "apiVersion", "specify the group and version, such as "+crds.APIVersion)
+		o.addFinding(Error, "apiVersion", "specify the group and version, such as "+crds.APIVersion)
 		return
 	} else if value == nil {
-		o.reject(field.Invalid(field.NewPath("kind"), o.kind, "not a supported Tekton kind: check its spelling"))
+		o.reportErrors(field.Invalid(field.NewPath("kind"), o.kind, "not a supported Tekton kind: check its spelling"))
 		return
 	}
-	delete(fields, "status") // ignored on creation
+	delete(fields, "status") // the API server ignores status on create
 	metadata, _ := fields["metadata"].(map[string]any)
 	o.namespace, _ = metadata["namespace"].(string)
 	o.name, _ = metadata["name"].(string)
@@ -70,9 +70,9 @@ func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	for _, warning := range shape.Warnings {
 		o.reportText(Warning, warning)
 	}
-	o.reject(shape.Rejected...)
+	o.reportErrors(shape.Rejected...)
 	if len(shape.Mistyped) > 0 {
-		o.reject(slices.Concat(shape.Mistyped, shape.Missing)...)
+		o.reportErrors(slices.Concat(shape.Mistyped, shape.Missing)...)
 		return
 	}
 	if beta {
@@ -85,49 +85,49 @@ func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	}
 	raw, err := json.Marshal(fields)
 	if err != nil {
-		o.report(Error, "", err.Error())
+		o.addFinding(Error, "", err.Error())
 		return
 	}
 	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.kind), raw, cfg.Admission)
-	o.reject(errs...)
-	o.reject(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { // admission has the more specific message
+	o.reportErrors(errs...)
+	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { // skip fields that admission has already reported
 		return slices.ContainsFunc(errs, func(other *field.Error) bool { return other.Field == e.Field })
 	})...)
 	for _, warning := range warnings {
 		o.reportText(Warning, warning)
 	}
-	if kjson.Unmarshal(raw, value) == nil { // admission has reported any error
-		o.value = value
-		o.reject(validateMetadata(value)...)
+	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
+		o.typed = value
+		o.reportErrors(validateMetadata(value)...)
 	}
 }
 
-// validateMetadata first fills in what kubectl and the API server would.
+// validateMetadata validates ObjectMeta, after defaulting the name and namespace as a create would.
 func validateMetadata(meta metav1.Object) field.ErrorList {
 	if prefix := meta.GetGenerateName(); meta.GetName() == "" && prefix != "" {
 		meta.SetName("generated")
 	}
 	meta.SetNamespace(cmp.Or(meta.GetNamespace(), metav1.NamespaceDefault))
 	errs := apivalidation.ValidateObjectMetaAccessor(meta, true, apivalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
-	slices.SortFunc(errs, func(a, b *field.Error) int { return strings.Compare(a.Error(), b.Error()) }) // labels come in map order
+	slices.SortFunc(errs, func(a, b *field.Error) int { return strings.Compare(a.Error(), b.Error()) }) // label errors are in random map order
 	return errs
 }
 
-func (o *object) reject(errs ...*field.Error) {
+func (o *tektonObject) reportErrors(errs ...*field.Error) {
 	for _, err := range errs {
-		o.report(Error, err.Field, err.ErrorBody())
+		o.addFinding(Error, err.Field, err.ErrorBody())
 	}
 }
 
 // reportText reports a message of the form "FIELD: TEXT".
-func (o *object) reportText(severity Severity, text string) {
+func (o *tektonObject) reportText(severity Severity, text string) {
 	path, message, ok := strings.Cut(text, ": ")
 	if !ok {
 		path, message = "", text
 	}
-	o.report(severity, path, message)
+	o.addFinding(severity, path, message)
 }
 
-func (o *object) report(severity Severity, path, message string) {
-	o.document.reportField(o.prefix+path, severity, path, message)
+func (o *tektonObject) addFinding(severity Severity, path, message string) {
+	o.document.reportField(o.pathPrefix+path, severity, path, message)
 }

@@ -9,28 +9,28 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// node returns the document's syntax tree, or an empty node if it cannot be parsed.
-func (d *document) node() *yaml.Node {
-	if d.file.parsed != d {
-		d.file.parsed, d.file.root = d, &yaml.Node{}
+// syntaxTree returns the document's syntax tree, or an empty node if it cannot be parsed.
+func (d *document) syntaxTree() *yaml.Node {
+	if d.file.cachedDocument != d {
+		d.file.cachedDocument, d.file.cachedRoot = d, &yaml.Node{}
 		if root, err := yamlread.Tree(d.text); err == nil {
-			d.file.root = root
+			d.file.cachedRoot = root
 		}
 	}
-	return d.file.root
+	return d.file.cachedRoot
 }
 
-func (f *file) dropTree() { f.parsed, f.root = nil, nil }
+func (f *file) dropCachedTree() { f.cachedDocument, f.cachedRoot = nil, nil }
 
-// locate returns the key or list item that a field path names. For a field that is
-// absent, it returns the closest parent.
+// locate returns the YAML node of the key or list item that a field path names. If the field is
+// absent, it returns the node of the closest enclosing field.
 func (d *document) locate(path string) *yaml.Node {
-	at, value := d.node(), d.node()
+	at, value := d.syntaxTree(), d.syntaxTree()
 	path = strings.NewReplacer("[", ".", "]", "").Replace(path) + "."
 	for path != "" {
-		key, child, rest := descend(value, path)
+		key, child, rest := findChild(value, path)
 		if key == nil {
-			key, child, rest = descend(value, inV1Beta1(path))
+			key, child, rest = findChild(value, toV1Beta1Path(path))
 		}
 		if key == nil {
 			break
@@ -40,8 +40,8 @@ func (d *document) locate(path string) *yaml.Node {
 	return at
 }
 
-// inV1Beta1 returns a path with the v1beta1 name of its first field.
-func inV1Beta1(path string) string {
+// toV1Beta1Path replaces the first field of a v1 path with that field's v1beta1 name.
+func toV1Beta1Path(path string) string {
 	for _, names := range [][2]string{
 		{"computeResources.", "resources."}, {"stepSpecs.", "stepOverrides."}, {"sidecarSpecs.", "sidecarOverrides."},
 		{"taskRunTemplate.", ""}, {"timeouts.", "timeout."}, {"podTemplate.", "taskPodTemplate."},
@@ -53,27 +53,27 @@ func inV1Beta1(path string) string {
 	return path
 }
 
-// descend follows the first element of a path in which every element ends with a dot.
-// Keys can contain dots, so the longest match wins.
-func descend(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
-	if n = resolve(n); n.Kind == yaml.SequenceNode {
+// findChild returns the child of n that the start of path names, and the rest of the path. Every
+// path element ends with a dot. Keys can contain dots too, so the longest matching key wins.
+func findChild(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
+	if n = resolveAlias(n); n.Kind == yaml.SequenceNode {
 		index, rest, _ := strings.Cut(path, ".")
 		if i, err := strconv.Atoi(index); err == nil && i >= 0 && i < len(n.Content) {
 			return n.Content[i], n.Content[i], rest
 		}
-		for _, item := range n.Content { // some paths identify an item by its name
-			if _, name, _ := member(item, "name."); name != nil && name.Value == index {
+		for _, item := range n.Content { // some paths select a list item by name, not by index
+			if _, name, _ := findMappingEntry(item, "name."); name != nil && name.Value == index {
 				return item, item, rest
 			}
 		}
 		return nil, nil, ""
 	}
-	return member(n, path)
+	return findMappingEntry(n, path)
 }
 
-func member(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
+func findMappingEntry(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 	var merged []*yaml.Node
-	n = resolve(n)
+	n = resolveAlias(n)
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 		k, v := n.Content[i], n.Content[i+1]
 		after, matches := strings.CutPrefix(path, k.Value)
@@ -90,12 +90,12 @@ func member(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 		}
 	}
 	for i := 0; key == nil && i < len(merged); i++ {
-		key, value, rest = member(merged[i], path)
+		key, value, rest = findMappingEntry(merged[i], path)
 	}
 	return key, value, rest
 }
 
-func resolve(n *yaml.Node) *yaml.Node {
+func resolveAlias(n *yaml.Node) *yaml.Node {
 	if n.Alias != nil {
 		return n.Alias
 	}

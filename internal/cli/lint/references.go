@@ -15,18 +15,18 @@ import (
 // A referenceChecker checks an object against the definitions that it refers to by name. Admission
 // cannot do this; on a cluster, each of these errors fails a run.
 type referenceChecker struct {
-	from             *object
-	index            index
-	defaultWorkspace bool
+	referrer            *tektonObject
+	index               objectIndex
+	hasDefaultWorkspace bool
 }
 
 func (r referenceChecker) errorf(at *field.Path, format string, args ...any) {
-	r.from.report(Error, at.String(), fmt.Sprintf(format, args...))
+	r.referrer.addFinding(Error, at.String(), fmt.Sprintf(format, args...))
 }
 
 func (r referenceChecker) check() {
 	at := field.NewPath("spec")
-	switch v := r.from.value.(type) {
+	switch v := r.referrer.typed.(type) {
 	case *crds.Task:
 		r.checkSteps(v.Spec.Steps, at)
 	case *crds.Pipeline:
@@ -35,7 +35,7 @@ func (r referenceChecker) check() {
 		if v.Spec.TaskSpec != nil {
 			r.checkSteps(v.Spec.TaskSpec.Steps, at.Child("taskSpec"))
 		}
-		if task := r.task(v.Spec.TaskRef, at); task != nil {
+		if task := r.findTask(v.Spec.TaskRef, at); task != nil {
 			r.checkParams(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, v.Spec.Params, nil, at)
 			bound := workspaceNames(v.Spec.Workspaces)
 			r.checkRequiredWorkspaces(task, bound, at)
@@ -48,11 +48,11 @@ func (r referenceChecker) check() {
 	}
 }
 
-func (r referenceChecker) task(ref *crds.TaskRef, at *field.Path) *crds.Task {
+func (r referenceChecker) findTask(ref *crds.TaskRef, at *field.Path) *crds.Task {
 	if ref == nil || ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "") {
-		return nil // a custom task
+		return nil // no reference, or a custom task, which lint cannot check
 	}
-	task, _ := r.index.find(r.from, crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef")).(*crds.Task)
+	task, _ := r.index.findDefinition(r.referrer, crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef")).(*crds.Task)
 	return task
 }
 
@@ -62,7 +62,7 @@ func (r referenceChecker) checkSteps(steps []crds.Step, spec *field.Path) {
 			continue
 		}
 		at := spec.Child("steps").Index(i)
-		action, ok := r.index.find(r.from, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")).(*crds.StepAction)
+		action, ok := r.index.findDefinition(r.referrer, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")).(*crds.StepAction)
 		if !ok {
 			continue
 		}
@@ -83,7 +83,7 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *field.
 	if run.PipelineRef == nil {
 		return
 	}
-	pipeline, ok := r.index.find(r.from, crds.KindPipeline, run.PipelineRef.Name, run.PipelineRef.ResolverRef, at.Child("pipelineRef")).(*crds.Pipeline)
+	pipeline, ok := r.index.findDefinition(r.referrer, crds.KindPipeline, run.PipelineRef.Name, run.PipelineRef.ResolverRef, at.Child("pipelineRef")).(*crds.Pipeline)
 	if !ok {
 		return
 	}
@@ -101,8 +101,8 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *field.
 	}
 }
 
-// checkPipeline checks a Pipeline spec. An embedded spec may use the workspaces that its run
-// propagates.
+// checkPipeline checks the references in a Pipeline spec. propagated lists the workspaces that an
+// embedded spec inherits from its run.
 func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []string, at *field.Path) {
 	eachTask := func(visit func(*crds.PipelineTask, *field.Path)) {
 		for i := range spec.Tasks {
@@ -113,7 +113,9 @@ func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []st
 		}
 	}
 	tasks := map[string]*crds.Task{}
-	eachTask(func(t *crds.PipelineTask, at *field.Path) { tasks[t.Name] = r.pipelineTask(spec, t, propagated, at) })
+	eachTask(func(t *crds.PipelineTask, at *field.Path) {
+		tasks[t.Name] = r.checkPipelineTask(spec, t, propagated, at)
+	})
 	eachTask(func(t *crds.PipelineTask, at *field.Path) {
 		graph.Texts(t, at, func(text graph.Text) { r.checkResults(tasks, crds.NewString(text.Text), text.At) })
 	})
@@ -122,8 +124,8 @@ func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []st
 	}
 }
 
-// pipelineTask returns the Task that t refers to, or nil.
-func (r referenceChecker) pipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
+// checkPipelineTask checks one pipeline task, and returns the Task that it refers to, or nil.
+func (r referenceChecker) checkPipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
 	bound := slices.Clone(propagated)
 	for _, w := range t.Workspaces {
 		bound = append(bound, w.Name)
@@ -134,7 +136,7 @@ func (r referenceChecker) pipelineTask(spec *crds.PipelineSpec, t *crds.Pipeline
 	if t.PipelineSpec != nil {
 		r.checkPipeline(t.PipelineSpec, bound, at.Child("pipelineSpec"))
 	}
-	task := r.task(t.TaskRef, at)
+	task := r.findTask(t.TaskRef, at)
 	if task == nil {
 		return nil
 	}
@@ -154,8 +156,8 @@ func (r referenceChecker) pipelineTask(spec *crds.PipelineSpec, t *crds.Pipeline
 	return task
 }
 
-// checkParams checks that every required param has a value. The values in untyped count as present,
-// but their types are not compared.
+// checkParams checks that every required param has a value of the declared type. Params in untyped,
+// such as matrix params, count as present and are not type-checked.
 func (r referenceChecker) checkParams(definition string, declared crds.ParamSpecs, given, untyped crds.Params, at *field.Path) {
 	for _, spec := range declared {
 		named := func(p crds.Param) bool { return p.Name == spec.Name }
@@ -171,13 +173,14 @@ func (r referenceChecker) checkParams(definition string, declared crds.ParamSpec
 
 func (r referenceChecker) checkRequiredWorkspaces(task *crds.Task, bound []string, at *field.Path) {
 	for _, w := range task.Spec.Workspaces {
-		if !w.Optional && !r.defaultWorkspace && !slices.Contains(bound, w.Name) {
+		if !w.Optional && !r.hasDefaultWorkspace && !slices.Contains(bound, w.Name) {
 			r.errorf(at.Child("workspaces"), "Task %q requires the workspace %q: bind it", task.Name, w.Name)
 		}
 	}
 }
 
-// checkBinding checks one workspace binding, whose source may be an optional Pipeline workspace.
+// checkBinding checks one workspace binding. optional is set if the Pipeline's workspace is
+// optional.
 func (r referenceChecker) checkBinding(task *crds.Task, name string, optional bool, at *field.Path) {
 	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == name }); {
 	case i < 0 && !optional:
@@ -187,7 +190,7 @@ func (r referenceChecker) checkBinding(task *crds.Task, name string, optional bo
 	}
 }
 
-// checkResults checks the result references in a value.
+// checkResults checks that each task result that value refers to is declared by its Task.
 func (r referenceChecker) checkResults(tasks map[string]*crds.Task, value crds.ParamValue, at *field.Path) {
 	var names []string
 	reference.EachOf(value, func(name string) { names = append(names, name) })

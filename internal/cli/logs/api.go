@@ -20,8 +20,8 @@ import (
 
 // API implements [Cluster] with requests to the API server.
 type API struct {
-	tekton rest.Interface
-	core   typedcorev1.CoreV1Interface
+	tektonClient rest.Interface
+	coreClient   typedcorev1.CoreV1Interface
 }
 
 // NewAPI returns an API for the cluster in rc.
@@ -42,16 +42,16 @@ func NewAPI(rc *rest.Config) (*API, error) {
 
 // TaskRun gets a TaskRun.
 func (a *API) TaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return get[crds.TaskRun](ctx, a, crds.ResourceTaskRuns, key)
+	return getRun[crds.TaskRun](ctx, a, crds.ResourceTaskRuns, key)
 }
 
 // PipelineRun gets a PipelineRun.
 func (a *API) PipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
-	return get[crds.PipelineRun](ctx, a, crds.ResourcePipelineRuns, key)
+	return getRun[crds.PipelineRun](ctx, a, crds.ResourcePipelineRuns, key)
 }
 
-func get[T any](ctx context.Context, a *API, resource string, key types.NamespacedName) (*T, error) {
-	raw, err := a.tekton.Get().Namespace(key.Namespace).Resource(resource).Name(key.Name).Do(ctx).Raw()
+func getRun[T any](ctx context.Context, a *API, resource string, key types.NamespacedName) (*T, error) {
+	raw, err := a.tektonClient.Get().Namespace(key.Namespace).Resource(resource).Name(key.Name).Do(ctx).Raw()
 	if err != nil {
 		return nil, err
 	}
@@ -64,11 +64,11 @@ func get[T any](ctx context.Context, a *API, resource string, key types.Namespac
 
 // News watches one run, and returns at the first event or when the watch closes.
 func (a *API) News(ctx context.Context, resource string, key types.NamespacedName, version string) error {
-	stream, err := a.tekton.Get().Namespace(key.Namespace).Resource(resource).
+	stream, err := a.tektonClient.Get().Namespace(key.Namespace).Resource(resource).
 		Param("watch", "true").Param("resourceVersion", version).Param("fieldSelector", "metadata.name="+key.Name).
 		Stream(ctx)
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
-		return nil // the version has expired, so the run may have changed
+		return nil // the resourceVersion has expired, so the run may have changed
 	}
 	if err != nil {
 		return fmt.Errorf("watch %s %s: %w", resource, key, err)
@@ -86,5 +86,5 @@ func (a *API) Log(ctx context.Context, pod types.NamespacedName, container strin
 	if !part.Since.IsZero() {
 		options.SinceTime = &metav1.Time{Time: part.Since}
 	}
-	return a.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
+	return a.coreClient.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }

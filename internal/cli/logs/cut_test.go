@@ -558,8 +558,8 @@ func FuzzDroppedLogStream(f *testing.F) {
 		s := newStage()
 		s.tapes["p/c"] = log
 		var out strings.Builder
-		p := &printer{Cluster: s, writer: &lineWriter{out: &out}, cancel: func(err error) { t.Error(err) }}
-		from := position{}
+		p := &logPrinter{Cluster: s, writer: &lineWriter{out: &out}, cancel: func(err error) { t.Error(err) }}
+		from := logPosition{}
 		for range cuts {
 			if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, true); err != nil && !errors.Is(err, errReset) {
 				t.Fatal(err)

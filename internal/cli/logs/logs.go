@@ -65,7 +65,7 @@ type Config struct {
 }
 
 // Print writes the logs of a TaskRun or PipelineRun to out. It returns an error if key matches no
-// run or both kinds, or if any log failed permanently.
+// run, if it matches both a TaskRun and a PipelineRun, or if a log could not be read.
 func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config, out io.Writer) error {
 	if cfg.Patience <= 0 {
 		cfg.Patience = 5 * time.Minute
@@ -82,7 +82,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	p := &printer{Cluster: c, Config: cfg, writer: &lineWriter{out: out, colour: cfg.Colour}, cancel: stop}
+	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, colour: cfg.Colour}, cancel: stop}
 	if errTask == nil {
 		p.recordFailure(ctx, p.printTaskRun(ctx, key, ""))
 	} else {
@@ -101,20 +101,21 @@ func ignoreNotFound(err error) error {
 	return err
 }
 
-type printer struct {
+type logPrinter struct {
 	Cluster
 	Config
 
-	writer  *lineWriter
-	visited sync.Map                // names of the PipelineRuns that have been visited
-	cancel  context.CancelCauseFunc // cancels all streams
+	writer      *lineWriter
+	visitedRuns sync.Map                // names of the PipelineRuns that have been visited
+	cancel      context.CancelCauseFunc // cancels all streams
 
 	mu       sync.Mutex
 	failures []error // permanent errors, which Print returns
 }
 
-// recordFailure saves err for Print. Forbidden applies to all streams, so it cancels them.
-func (p *printer) recordFailure(ctx context.Context, err error) {
+// recordFailure saves err for Print to return. A Forbidden error also cancels all log streams,
+// because they need the same permission.
+func (p *logPrinter) recordFailure(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
@@ -127,8 +128,8 @@ func (p *printer) recordFailure(ctx context.Context, err error) {
 }
 
 // printPipelineRun prints the logs of a PipelineRun's children.
-func (p *printer) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) {
-	if _, visited := p.visited.LoadOrStore(key.Name, true); visited { // a forged status can contain a cycle
+func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) {
+	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited { // forged childReferences can form a cycle
 		return
 	}
 	var children errgroup.Group
@@ -155,13 +156,14 @@ func (p *printer) printPipelineRun(ctx context.Context, key types.NamespacedName
 			break
 		}
 	}
-	_ = children.Wait() // errors are in p.failures
+	_ = children.Wait() // the goroutines record their errors in p.failures
 	if p.recordFailure(ctx, err); err == nil {
 		p.printFailure("PipelineRun", key, run.Succeeded())
 	}
 }
 
-// childLabel returns the pipeline task's name, or the child's if the task has several.
+// childLabel returns the log prefix of a child run: the name of its pipeline task, or the child's
+// own name if that task has several children, as with a matrix.
 func childLabel(run *crds.PipelineRun, name string, child crds.ChildStatusReference) string {
 	for _, other := range run.Status.ChildReferences {
 		if other.PipelineTaskName == child.PipelineTaskName && other.Name != child.Name {
@@ -171,7 +173,7 @@ func childLabel(run *crds.PipelineRun, name string, child crds.ChildStatusRefere
 	return child.PipelineTaskName
 }
 
-func (p *printer) printChild(ctx context.Context, namespace string, child crds.ChildStatusReference, label string) error {
+func (p *logPrinter) printChild(ctx context.Context, namespace string, child crds.ChildStatusReference, label string) error {
 	key := types.NamespacedName{Namespace: namespace, Name: child.Name}
 	switch child.Kind {
 	case crds.KindTaskRun:
@@ -188,8 +190,8 @@ func (p *printer) printChild(ctx context.Context, namespace string, child crds.C
 	}
 }
 
-// printTaskRun prints each attempt in order.
-func (p *printer) printTaskRun(ctx context.Context, key types.NamespacedName, label string) error {
+// printTaskRun prints the logs of a TaskRun's first attempt and then of each retry.
+func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName, label string) error {
 	run, err := getWithRetry(ctx, p, key, p.TaskRun)
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("TaskRun %s is gone, and its logs with it", key)
@@ -209,7 +211,7 @@ func (p *printer) printTaskRun(ctx context.Context, key types.NamespacedName, la
 	return err
 }
 
-func (p *printer) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
+func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
 	if c.Status == corev1.ConditionFalse {
 		p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
 	}

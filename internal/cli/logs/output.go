@@ -8,13 +8,13 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// A lineWriter lets several goroutines write whole lines.
+// A lineWriter serializes writes, so that lines from concurrent goroutines are not mixed.
 type lineWriter struct {
 	colour bool
 
 	mu          sync.Mutex
 	out         io.Writer
-	colourIndex map[string]int // the colour index of each label
+	colourIndex map[string]int // maps each log prefix to an index into colours()
 }
 
 // colours returns ANSI colour codes that are readable on light and dark backgrounds.
@@ -25,13 +25,13 @@ func (p *lineWriter) writeLine(label, text string) error {
 	defer p.mu.Unlock()
 	before, after := "", ""
 	if p.colour {
-		before, after = fmt.Sprintf("\x1b[%dm", p.colourLocked(label)), "\x1b[0m"
+		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
 	}
 	_, err := fmt.Fprintf(p.out, "%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text)
 	return err
 }
 
-func (p *lineWriter) colourLocked(label string) int {
+func (p *lineWriter) colourForLabelLocked(label string) int {
 	if p.colourIndex == nil {
 		p.colourIndex = map[string]int{}
 	}
@@ -43,9 +43,9 @@ func (p *lineWriter) colourLocked(label string) int {
 	return colours()[n%len(colours())]
 }
 
-// notef prints a status message, marked to distinguish it from log lines.
+// notef prints a status message, prefixed with "-- " to distinguish it from log lines.
 func (p *lineWriter) notef(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	fmt.Fprintln(p.out, "-- "+terminal.Plain(fmt.Sprintf(format, args...), "")) //nolint:errcheck // the next log line reports a broken output
+	fmt.Fprintln(p.out, "-- "+terminal.Plain(fmt.Sprintf(format, args...), "")) //nolint:errcheck // a write error will recur, and be reported, at the next log line
 }

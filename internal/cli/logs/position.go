@@ -15,55 +15,57 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A position records how much of one container's log has been printed. The zero value is the start.
+// A logPosition records how much of one container's log has been printed. The zero value is the
+// start of the log.
 //
-// The API resumes a log only at whole seconds, and stdout and stderr are stamped separately, so
-// timestamps can be slightly out of order. A position therefore keeps hashes of the lines from the
-// last two seconds, to skip them when the stream resumes.
-type position struct {
-	lastSecond     time.Time      // the latest timestamp, truncated; zero before the first line
-	printed        map[lineID]int // how often each recent line was printed
-	seed           maphash.Seed
+// The log API can resume only at a whole second. Timestamps can also be slightly out of order,
+// because stdout and stderr are stamped separately. So a logPosition keeps hashes of the last two
+// seconds of lines, which are skipped when the stream resumes.
+type logPosition struct {
+	lastSecond     time.Time      // the latest timestamp, in whole seconds; zero before the first line
+	printedCounts  map[lineID]int // how often each recent line was printed
+	hashSeed       maphash.Seed
 	kubeletMessage string // the last line without a timestamp, which comes from the kubelet
 	partialLine    string // a line whose newline has not arrived
 }
 
 // A lineID identifies a log line.
 type lineID struct {
-	second int64 // Unix time
+	second int64 // the line's timestamp in Unix seconds
 	hash   uint64
 }
 
-// since returns the time from which to resume. Lines are at most one second out of order.
-func (p *position) since() time.Time {
+// resumeTime returns the time from which to resume the stream. It is one second before the latest
+// timestamp, because lines can be that far out of order.
+func (p *logPosition) resumeTime() time.Time {
 	if p.lastSecond.IsZero() {
 		return p.lastSecond
 	}
 	return p.lastSecond.Add(-time.Second)
 }
 
-// started reports whether any output has been received.
-func (p *position) started() bool {
+// hasOutput reports whether any output has been received.
+func (p *logPosition) hasOutput() bool {
 	return !p.lastSecond.IsZero() || p.kubeletMessage != "" || p.partialLine != ""
 }
 
 // A deduplicator skips the lines that a resumed stream repeats.
 type deduplicator struct {
-	*position
+	*logPosition
 
-	repeats  map[lineID]int
-	caughtUp bool // the stream is past the repeated lines
+	expectedRepeats map[lineID]int
+	caughtUp        bool // the stream is past the repeated lines
 }
 
-func (p *position) resume() deduplicator {
-	first := p.printed == nil
+func (p *logPosition) newDeduplicator() deduplicator {
+	first := p.printedCounts == nil
 	if first {
-		p.printed, p.seed = map[lineID]int{}, maphash.MakeSeed()
+		p.printedCounts, p.hashSeed = map[lineID]int{}, maphash.MakeSeed()
 	}
-	return deduplicator{position: p, repeats: maps.Clone(p.printed), caughtUp: first}
+	return deduplicator{logPosition: p, expectedRepeats: maps.Clone(p.printedCounts), caughtUp: first}
 }
 
-// accept returns a line without its timestamp, and false if it was already printed.
+// accept strips a line's timestamp and records the line. isNew is false if it was already printed.
 func (r *deduplicator) accept(line string) (text string, isNew bool) {
 	timestamp, text := splitTimestamp(line)
 	if timestamp.IsZero() {
@@ -74,35 +76,35 @@ func (r *deduplicator) accept(line string) (text string, isNew bool) {
 		return text, true
 	}
 	second := timestamp.Truncate(time.Second)
-	m := lineID{second.Unix(), maphash.String(r.seed, line)}
-	if r.repeats[m] > 0 {
-		if r.repeats[m]--; r.repeats[m] == 0 {
-			delete(r.repeats, m)
+	m := lineID{second.Unix(), maphash.String(r.hashSeed, line)}
+	if r.expectedRepeats[m] > 0 {
+		if r.expectedRepeats[m]--; r.expectedRepeats[m] == 0 {
+			delete(r.expectedRepeats, m)
 		}
 		return text, false
 	}
 	r.caughtUp, r.partialLine = true, ""
 	if second.After(r.lastSecond) {
 		r.lastSecond = second
-		oldest := r.since().Unix()
-		maps.DeleteFunc(r.printed, func(m lineID, _ int) bool { return m.second < oldest })
+		oldest := r.resumeTime().Unix()
+		maps.DeleteFunc(r.printedCounts, func(m lineID, _ int) bool { return m.second < oldest })
 	}
-	if !second.Before(r.since()) { // older lines are never sent again
-		r.printed[m]++
+	if !second.Before(r.resumeTime()) { // record only lines that a resumed stream can repeat
+		r.printedCounts[m]++
 	}
 	return text, true
 }
 
-// savePartial keeps the longest received prefix of an unterminated line, in case the log
-// disappears. It ignores fragments of repeated lines.
+// savePartial saves an unterminated line, so that it can be printed if the pod is deleted. It keeps
+// the longest version received, and ignores fragments of lines that were already printed.
 func (r *deduplicator) savePartial(line string) {
-	if (r.caughtUp || len(r.repeats) == 0) && !strings.HasPrefix(r.partialLine, line) {
+	if (r.caughtUp || len(r.expectedRepeats) == 0) && !strings.HasPrefix(r.partialLine, line) {
 		r.partialLine = line
 	}
 }
 
 // takePartial returns and clears the text of the unterminated line, if any.
-func (p *position) takePartial() string {
+func (p *logPosition) takePartial() string {
 	line := p.partialLine
 	if p.partialLine = ""; !strings.Contains(line, " ") {
 		return "" // the line was truncated within its timestamp
@@ -111,7 +113,7 @@ func (p *position) takePartial() string {
 	return text
 }
 
-// splitTimestamp separates a line's timestamp, which is zero if there is none, from its text.
+// splitTimestamp splits a log line into timestamp and text. A missing timestamp is the zero time.
 func splitTimestamp(line string) (timestamp time.Time, text string) {
 	stamp, text, _ := strings.Cut(line, " ")
 	timestamp, err := time.Parse(time.RFC3339Nano, stamp)
@@ -121,14 +123,14 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 	return timestamp, text
 }
 
-// streamLog prints a container's log from a position, and advances the position. It reports
-// progress if output arrived or the stream stayed open for a while. When following, an unterminated
-// last line is saved instead of printed, because the next read will return it whole.
-func (p *printer) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, from *position, follow bool) (progressed bool, err error) {
+// streamLog prints a container's log starting at from, and advances from. progressed is true if
+// output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated last
+// line is saved instead of printed, because the next read returns the whole line.
+func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, from *logPosition, follow bool) (progressed bool, err error) {
 	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
 	}
-	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: from.since()})
+	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: from.resumeTime()})
 	if err != nil {
 		return false, err
 	}
@@ -137,7 +139,7 @@ func (p *printer) streamLog(ctx context.Context, pod types.NamespacedName, conta
 	defer func() {
 		progressed = progressed || from.partialLine != oldPartial || time.Since(start) >= maxRetryDelay
 	}()
-	reader, dedup := bufio.NewReader(log), from.resume()
+	reader, dedup := bufio.NewReader(log), from.newDeduplicator()
 	for {
 		line, err := reader.ReadString('\n')
 		eof := errors.Is(err, io.EOF)
@@ -161,7 +163,7 @@ func (p *printer) streamLog(ctx context.Context, pod types.NamespacedName, conta
 }
 
 // printLine prints one log line. A write error cancels all streams.
-func (p *printer) printLine(label, text string) error {
+func (p *logPrinter) printLine(label, text string) error {
 	err := p.writer.writeLine(label, text)
 	if err != nil {
 		p.cancel(err)

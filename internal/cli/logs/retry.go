@@ -18,7 +18,7 @@ const (
 	maxPollDelay = 5 * time.Second
 )
 
-// A backoff holds the previous delay.
+// A backoff is an exponentially growing delay. Its value is the last delay returned.
 type backoff time.Duration
 
 // next doubles the delay, from half a second up to limit.
@@ -29,20 +29,21 @@ func (p *backoff) next(limit time.Duration) time.Duration {
 
 // A retrier tracks the consecutive failures of one request.
 type retrier struct {
-	*printer
+	*logPrinter
 
 	firstFailure time.Time // zero if no request has failed
 	delay        backoff
 	warned       bool
 }
 
-func (p *printer) newRetrier() retrier { return retrier{printer: p} }
+func (p *logPrinter) newRetrier() retrier { return retrier{logPrinter: p} }
 
 // errNoProgress means that a watch closed without showing a change.
 var errNoProgress = errors.New("no new log output")
 
-// wait sleeps until the next retry after err. It returns an error if the caller should give up.
-func (t *retrier) wait(ctx context.Context, err error) error {
+// waitToRetry sleeps until the next retry after err. It returns an error if the caller should give
+// up.
+func (t *retrier) waitToRetry(ctx context.Context, err error) error {
 	limit := maxRetryDelay
 	switch {
 	case !t.Follow || isPermanent(err):
@@ -80,21 +81,21 @@ func isPermanent(err error) bool {
 	}
 }
 
-type versioned interface{ GetResourceVersion() string }
+type versionedObject interface{ GetResourceVersion() string }
 
-func getWithRetry[T versioned](ctx context.Context, p *printer, key types.NamespacedName, read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
+func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key types.NamespacedName, read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
 	for retry := p.newRetrier(); ; {
 		if run, err = read(ctx, key); err == nil {
 			return run, nil
 		}
-		if err = retry.wait(ctx, err); err != nil {
+		if err = retry.waitToRetry(ctx, err); err != nil {
 			return run, err
 		}
 	}
 }
 
 // waitForChange returns the run once its resourceVersion differs from that of previous.
-func waitForChange[T versioned](ctx context.Context, p *printer, resource string, key types.NamespacedName, previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
+func waitForChange[T versionedObject](ctx context.Context, p *logPrinter, resource string, key types.NamespacedName, previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	for retry := p.newRetrier(); ; {
 		err := p.News(ctx, resource, key, previous.GetResourceVersion())
 		if err == nil {
@@ -106,7 +107,7 @@ func waitForChange[T versioned](ctx context.Context, p *printer, resource string
 				err = errNoProgress
 			}
 		}
-		if err = retry.wait(ctx, err); err != nil {
+		if err = retry.waitToRetry(ctx, err); err != nil {
 			return previous, err
 		}
 	}

@@ -15,8 +15,9 @@ import (
 	"millrace/crds"
 )
 
-// printAttempt prints every step, even after errors, and returns the latest version of the run.
-func (p *printer) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
+// printAttempt prints the step logs of one attempt of a TaskRun, and continues after a log fails.
+// It returns the latest version of the TaskRun.
+func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
 	if attempt > 0 {
 		p.writer.notef("TaskRun %s is tried again", key)
 	}
@@ -37,16 +38,16 @@ func (p *printer) printAttempt(ctx context.Context, key types.NamespacedName, ru
 		return run
 	}
 	if p.Follow && p.Sidecars {
-		snapshot := run // the loop below reassigns run concurrently
-		for _, c := range sidecars(snapshot) {
+		snapshot := run // copy the pointer: the loop below reassigns run while the goroutines read it
+		for _, c := range sidecarContainers(snapshot) {
 			sidecarStreams.Go(func() { show(snapshot, c) })
 		}
 	}
-	for _, c := range steps(run) {
+	for _, c := range stepContainers(run) {
 		run = show(run, c)
 	}
 	if !p.Follow && p.Sidecars {
-		for _, c := range sidecars(run) {
+		for _, c := range sidecarContainers(run) {
 			show(run, c)
 		}
 	}
@@ -55,16 +56,17 @@ func (p *printer) printAttempt(ctx context.Context, key types.NamespacedName, ru
 
 // printContainer waits for a container's log and prints all of it.
 //
-// EOF does not prove that a log is complete, because the API server also closes the stream cleanly
-// when it loses the kubelet. So the final read happens after the container has terminated. The pod
-// may be deleted by then, so every EOF is also rechecked at once. The kubelet keeps a running
-// container's stream open, so a second EOF without output proves that the log is complete. Without
-// such proof, the error warns of missing output.
-func (p *printer) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
-	from, retry, pollDelay := position{}, p.newRetrier(), backoff(0)
+// EOF does not prove that the log is complete: the API server also closes the stream cleanly when
+// it loses the kubelet. So printContainer reads once more after the container has terminated.
+//
+// The pod may be deleted before that read, so the stream is also reopened right after each EOF. The
+// kubelet keeps a running container's stream open, so a second EOF without output proves that the
+// log is complete. If neither read succeeds, the error says that output may be missing.
+func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
+	from, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete := false, false
-	label += c.label
-	defer p.flushPartial(label, &from)
+	label += c.logPrefix
+	defer p.flushPartialLine(label, &from)
 	for {
 		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt
 		finalRead := attemptDone || !p.Follow || c.terminated(run)
@@ -90,14 +92,14 @@ func (p *printer) printContainer(ctx context.Context, key types.NamespacedName, 
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
 			return run, c.lostLogError(key, &from, fmt.Errorf("pod %s is gone", pod.Name))
-		case apierrors.IsBadRequest(err) && finalRead && from.started(): // the kubelet has lost the log
+		case apierrors.IsBadRequest(err) && finalRead && from.hasOutput(): // the kubelet has lost the log
 			return run, c.lostLogError(key, &from, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
 			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
 		default:
-			if err = retry.wait(ctx, err); err != nil {
+			if err = retry.waitToRetry(ctx, err); err != nil {
 				err = fmt.Errorf("log of %s of %s: %w", c, key, err)
 			}
 		}
@@ -107,22 +109,22 @@ func (p *printer) printContainer(ctx context.Context, key types.NamespacedName, 
 	}
 }
 
-func (p *printer) flushPartial(label string, from *position) {
+func (p *logPrinter) flushPartialLine(label string, from *logPosition) {
 	if text := from.takePartial(); text != "" {
-		_ = p.printLine(label, text) // printLine has already reported the error
+		_ = p.printLine(label, text) // printLine handles a write error by canceling all streams
 	}
 }
 
 // lostLogError returns the error for a log that is no longer available.
-func (c container) lostLogError(key types.NamespacedName, from *position, cause error) error {
-	if from.started() {
+func (c container) lostLogError(key types.NamespacedName, from *logPosition, cause error) error {
+	if from.hasOutput() {
 		return fmt.Errorf("log of %s of %s: there may have been more: %w", c, key, cause)
 	}
 	return fmt.Errorf("log of %s of %s: %w", c, key, cause)
 }
 
-// pollRun returns the run when it changes, or after wait.
-func (p *printer) pollRun(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, wait time.Duration) (*crds.TaskRun, error) {
+// pollRun returns the latest TaskRun as soon as it changes, or when the wait duration has passed.
+func (p *logPrinter) pollRun(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, wait time.Duration) (*crds.TaskRun, error) {
 	waitCtx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	if updated, err := waitForChange(waitCtx, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err == nil {
@@ -140,17 +142,17 @@ func attemptStatus(run *crds.TaskRun, attempt int) crds.TaskRunStatus {
 }
 
 // A container is a step or a sidecar. Its label prefixes its log lines.
-type container struct{ kind, label, name string }
+type container struct{ kind, logPrefix, name string }
 
-func (c container) String() string { return c.kind + " " + c.label }
+func (c container) String() string { return c.kind + " " + c.logPrefix }
 
 // terminated reports whether the run's status shows the step as terminated.
 func (c container) terminated(run *crds.TaskRun) bool {
 	return slices.ContainsFunc(run.Status.Steps, func(s crds.StepState) bool { return s.Container == c.name && s.Terminated != nil })
 }
 
-// neverStarted reports whether the step was skipped, or the run was stopped during an earlier step.
-// In that case the earlier step has the run's reason, and this step has no output.
+// neverStarted reports whether the step was skipped, or the TaskRun was stopped during an earlier
+// step. That earlier step is recognized by having the same failure reason as the TaskRun.
 func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 	finished := crds.TaskRun{Status: attemptStatus(run, attempt)}
 	reason, stopped := finished.Succeeded().Reason, false
@@ -163,8 +165,8 @@ func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 	return false
 }
 
-// steps returns the run's step containers, or nil if the run has not started.
-func steps(run *crds.TaskRun) (all []container) {
+// stepContainers returns the run's step containers, or nil if the run has not started.
+func stepContainers(run *crds.TaskRun) (all []container) {
 	if run.Status.TaskSpec == nil {
 		return nil
 	}
@@ -175,7 +177,7 @@ func steps(run *crds.TaskRun) (all []container) {
 	return all
 }
 
-func sidecars(run *crds.TaskRun) (all []container) {
+func sidecarContainers(run *crds.TaskRun) (all []container) {
 	if run.Status.TaskSpec == nil {
 		return nil
 	}

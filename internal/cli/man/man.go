@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Config holds the content that the commands do not provide.
+// Config holds the manual page content that cannot be derived from the cobra commands.
 type Config struct {
 	// Variable returns a flag's environment variable, or "". It may be nil.
 	Variable func(*pflag.Flag) string
-	// Sections follow the commands.
+	// Sections are printed after the COMMANDS section.
 	Sections []Section
 }
 
@@ -27,91 +27,91 @@ type Section struct {
 
 // Page returns the manual page of root and its subcommands.
 func Page(root *cobra.Command, cfg Config) string {
-	p := &page{variable: cfg.Variable}
-	p.macro("TH", strings.ToUpper(root.Name()), "1", "", root.Name())
-	p.macro("SH", "NAME")
-	p.line(escape(root.Name()) + ` \- ` + escape(summary(root.Short, root.Name())))
-	p.macro("SH", "SYNOPSIS")
-	p.synopsis(root)
-	p.macro("SH", "DESCRIPTION")
-	p.line(escape(cmp.Or(root.Long, root.Short)))
-	p.flags(root, nil)
-	p.macro("SH", "COMMANDS")
+	p := &pageWriter{envVarOf: cfg.Variable}
+	p.writeMacro("TH", strings.ToUpper(root.Name()), "1", "", root.Name())
+	p.writeMacro("SH", "NAME")
+	p.writeLine(escapeRoff(root.Name()) + ` \- ` + escapeRoff(trimSummary(root.Short, root.Name())))
+	p.writeMacro("SH", "SYNOPSIS")
+	p.writeSynopsis(root)
+	p.writeMacro("SH", "DESCRIPTION")
+	p.writeLine(escapeRoff(cmp.Or(root.Long, root.Short)))
+	p.writeFlags(root, nil)
+	p.writeMacro("SH", "COMMANDS")
 	for _, c := range root.Commands() {
-		p.macro("SS", c.Name())
-		p.line(escape(cmp.Or(c.Long, c.Short)))
-		p.flags(c, root)
+		p.writeMacro("SS", c.Name())
+		p.writeLine(escapeRoff(cmp.Or(c.Long, c.Short)))
+		p.writeFlags(c, root)
 	}
 	for _, s := range cfg.Sections {
-		p.macro("SH", s.Title)
+		p.writeMacro("SH", s.Title)
 		for i, paragraph := range s.Paragraphs {
 			if i > 0 {
-				p.macro("PP")
+				p.writeMacro("PP")
 			}
-			p.line(escape(paragraph))
+			p.writeLine(escapeRoff(paragraph))
 		}
 	}
 	return p.String()
 }
 
-type page struct {
+type pageWriter struct {
 	strings.Builder
 
-	variable func(*pflag.Flag) string
+	envVarOf func(*pflag.Flag) string
 }
 
-// macro writes a roff macro with quoted arguments.
-func (p *page) macro(name string, args ...string) {
+// writeMacro writes a roff macro with quoted arguments.
+func (p *pageWriter) writeMacro(name string, args ...string) {
 	p.WriteString("." + name)
 	for _, arg := range args {
-		p.WriteString(` "` + strings.ReplaceAll(escape(arg), `"`, `\(dq`) + `"`)
+		p.WriteString(` "` + strings.ReplaceAll(escapeRoff(arg), `"`, `\(dq`) + `"`)
 	}
 	p.WriteString("\n")
 }
 
-func (p *page) line(text string) { p.WriteString(text + "\n") }
+func (p *pageWriter) writeLine(text string) { p.WriteString(text + "\n") }
 
-func (p *page) synopsis(root *cobra.Command) {
+func (p *pageWriter) writeSynopsis(root *cobra.Command) {
 	for i, c := range append([]*cobra.Command{root}, root.Commands()...) {
 		if i > 0 {
-			p.macro("br")
+			p.writeMacro("br")
 		}
-		p.line(`\fB` + escape(c.CommandPath()) + `\fR` + escape(strings.TrimPrefix(c.UseLine(), c.CommandPath())))
+		p.writeLine(`\fB` + escapeRoff(c.CommandPath()) + `\fR` + escapeRoff(strings.TrimPrefix(c.UseLine(), c.CommandPath())))
 	}
 }
 
-// flags writes a command's flags, except those already documented for parent.
-func (p *page) flags(c, parent *cobra.Command) {
+// writeFlags writes a command's flags, except those already documented for parent.
+func (p *pageWriter) writeFlags(c, parent *cobra.Command) {
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Name == "help" || f.Hidden || parent != nil && hasSameFlag(parent, f) {
 			return
 		}
-		p.macro("TP")
-		p.line(flagHeading(f))
-		p.line(escape(p.usage(f)))
+		p.writeMacro("TP")
+		p.writeLine(flagHeading(f))
+		p.writeLine(escapeRoff(p.flagUsage(f)))
 	})
 }
 
 func flagHeading(f *pflag.Flag) string {
-	name := `\fB` + escape("--"+f.Name) + `\fR`
+	name := `\fB` + escapeRoff("--"+f.Name) + `\fR`
 	if len(f.Name) == 1 {
-		name = `\fB` + escape("-"+f.Name) + `\fR`
+		name = `\fB` + escapeRoff("-"+f.Name) + `\fR`
 	} else if f.Shorthand != "" {
-		name = `\fB` + escape("-"+f.Shorthand) + `\fR, ` + name
+		name = `\fB` + escapeRoff("-"+f.Shorthand) + `\fR, ` + name
 	}
 	if kind := f.Value.Type(); kind != "bool" && kind != "boolean" {
-		name += ` \fI` + escape(kind) + `\fR`
+		name += ` \fI` + escapeRoff(kind) + `\fR`
 	}
 	return name
 }
 
-func (p *page) usage(f *pflag.Flag) string {
+func (p *pageWriter) flagUsage(f *pflag.Flag) string {
 	usage := f.Usage
 	if f.DefValue != "" && !strings.Contains(usage, "(default") {
 		usage += " (default " + f.DefValue + ")"
 	}
-	if p.variable != nil {
-		if v := p.variable(f); v != "" {
+	if p.envVarOf != nil {
+		if v := p.envVarOf(f); v != "" {
 			usage += ". Variable: " + v
 		}
 	}
@@ -124,8 +124,8 @@ func hasSameFlag(parent *cobra.Command, f *pflag.Flag) bool {
 	return same != nil && same.Usage == f.Usage
 }
 
-// escape escapes backslashes, hyphens and leading control characters for roff.
-func escape(s string) string {
+// escapeRoff escapes backslashes, hyphens and leading control characters for roff.
+func escapeRoff(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 	lines := strings.Split(s, "\n")
 	for i, line := range lines {
@@ -136,7 +136,7 @@ func escape(s string) string {
 	return strings.Join(lines, "\n")
 }
 
-// summary strips the leading command name and the final period from a short description.
-func summary(short, name string) string {
+// trimSummary strips the leading command name and the final period from a short description.
+func trimSummary(short, name string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(short, name+" "), ".")
 }

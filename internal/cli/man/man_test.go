@@ -23,7 +23,7 @@ func mill() *cobra.Command {
 	return root
 }
 
-func page() string {
+func pageWriter() string {
 	return man.Page(mill(), man.Config{
 		Variable: func(f *pflag.Flag) string { return map[string]string{"stones": "STONES"}[f.Name] },
 		Sections: []man.Section{{"SEE ALSO", []string{"baker(1)", `a "miller"`}}},
@@ -58,7 +58,7 @@ baker(1)
 .PP
 a "miller"
 `
-	if got := page(); got != want {
+	if got := pageWriter(); got != want {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -67,7 +67,7 @@ a "miller"
 func TestTextIsEscaped(t *testing.T) {
 	ours := regexp.MustCompile(`^\.(TH|SH|SS|TP|PP|br)( ".*")?$`)
 	escape := regexp.MustCompile(`\\(f[BIR]|e|-|&|\(dq)`)
-	for line := range strings.Lines(page()) {
+	for line := range strings.Lines(pageWriter()) {
 		line = strings.TrimSuffix(line, "\n")
 		if strings.HasPrefix(line, ".") && !ours.MatchString(line) || strings.HasPrefix(line, "'") {
 			t.Errorf("is taken for a request: %s", line)

@@ -20,17 +20,17 @@ import (
 // Options describe the planned installation.
 type Options struct {
 	Namespace string
-	Resolvers []string // external resolvers
+	Resolvers []string // the names of resolvers that run outside Millrace
 }
 
 type checker struct {
 	Options
 
-	client         rest.Interface
-	report         Report
-	admission      validation.Options
-	gitConfig      map[string]string
-	nativeSidecars bool
+	client            rest.Interface
+	report            Report
+	admissionOptions  validation.Options
+	gitResolverConfig map[string]string
+	nativeSidecars    bool
 }
 
 // Check inspects a cluster. It returns an error if the API server is unreachable.
@@ -55,36 +55,36 @@ func Check(ctx context.Context, rc *rest.Config, options Options) (*Report, erro
 	return &c.report, nil
 }
 
-func (c *checker) get(path string) *rest.Request {
+func (c *checker) newGetRequest(path string) *rest.Request {
 	return c.client.Get().AbsPath(path).SetHeader("Accept", "application/json")
 }
 
-func decode(ctx context.Context, request *rest.Request, into any) error {
+func getJSON(ctx context.Context, request *rest.Request, into any) error {
 	result := request.Do(ctx)
 	raw, err := result.Raw()
 	if err != nil {
-		return result.Error() // includes the API server's message
+		return result.Error() // unlike err, this includes the API server's message
 	}
 	return json.Unmarshal(raw, into)
 }
 
-// read reports whether the request succeeded. An error other than NotFound is a blocker.
-func (c *checker) read(ctx context.Context, request *rest.Request, into any) bool {
-	err := decode(ctx, request, into)
+// tryRead decodes the response and reports success. An error other than NotFound adds a blocker.
+func (c *checker) tryRead(ctx context.Context, request *rest.Request, into any) bool {
+	err := getJSON(ctx, request, into)
 	if err != nil && !apierrors.IsNotFound(err) {
-		c.report.add(Blocker, request.URL().Path, "could not be checked: "+err.Error(), "run preflight again, as a user who can read this resource")
+		c.report.addFinding(Blocker, request.URL().Path, "could not be checked: "+err.Error(), "run preflight again, as a user who can read this resource")
 	}
 	return err == nil
 }
 
-// list visits the objects of a collection, one page in memory at a time.
-func list[T any](ctx context.Context, c *checker, path, selector string, visit func(*T)) {
+// forEachObject visits the objects of a collection, one page in memory at a time.
+func forEachObject[T any](ctx context.Context, c *checker, path, selector string, visit func(*T)) {
 	for next := ""; ; {
 		var page struct {
 			Metadata metav1.ListMeta
 			Items    []T
 		}
-		if !c.read(ctx, c.get(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page) {
+		if !c.tryRead(ctx, c.newGetRequest(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page) {
 			return
 		}
 		for i := range page.Items {

@@ -71,7 +71,7 @@ func TestVersionsMatchTheCRDs(t *testing.T) {
 	want := map[string][]string{}
 	for _, file := range files {
 		var crd struct {
-			definition
+			partialCRD
 			Metadata struct{ Name string }
 		}
 		readYAML(t, file, &crd)

@@ -32,12 +32,12 @@ type Finding struct {
 type Report struct {
 	Kubernetes string         `json:"kubernetes"`
 	Tekton     string         `json:"tekton,omitempty"`
-	Checked    map[string]int `json:"checked"` // objects by kind
+	Checked    map[string]int `json:"checked"` // the number of objects checked, by kind
 	Blockers   int            `json:"blockers"`
-	Findings   []*Finding     `json:"findings"` // blockers first
+	Findings   []*Finding     `json:"findings"` // sorted with blockers first
 }
 
-func (r *Report) add(severity Severity, object, problem, fix string) {
+func (r *Report) addFinding(severity Severity, object, problem, fix string) {
 	for _, f := range r.Findings {
 		if f.Severity == severity && f.Problem == problem {
 			f.Objects = append(f.Objects, object)

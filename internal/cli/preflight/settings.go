@@ -12,39 +12,39 @@ import (
 	"millrace/internal/settings"
 )
 
-func (c *checker) configMap(ctx context.Context, namespace, name string) map[string]string {
+func (c *checker) configMapData(ctx context.Context, namespace, name string) map[string]string {
 	var found corev1.ConfigMap
-	c.read(ctx, c.get("/api/v1/namespaces/"+namespace+"/configmaps/"+name), &found)
+	c.tryRead(ctx, c.newGetRequest("/api/v1/namespaces/"+namespace+"/configmaps/"+name), &found)
 	return found.Data
 }
 
-// checkSettings also loads the settings that checkObjects needs.
+// checkSettings reports problems in Tekton's ConfigMaps, and saves the settings for checkObjects.
 func (c *checker) checkSettings(ctx context.Context) {
 	s := settings.New(settings.Trace{})
 	for _, name := range settings.Names() {
-		s.Take(name, "", c.configMap(ctx, c.Namespace, name))
+		s.Take(name, "", c.configMapData(ctx, c.Namespace, name))
 	}
 	planned := config.Config{Namespace: c.Namespace, Resolvers: c.Resolvers}
-	c.admission = manager.AdmissionOptions(planned, s.Now())
+	c.admissionOptions = manager.AdmissionOptions(planned, s.Now())
 	c.nativeSidecars = s.Now().NativeSidecars
-	c.gitConfig = c.configMap(ctx, planned.ResolversNamespace(), "git-resolver-config")
+	c.gitResolverConfig = c.configMapData(ctx, planned.ResolversNamespace(), "git-resolver-config")
 
 	prefix := "ConfigMap " + c.Namespace + "/"
 	for _, complaint := range s.Complaints() {
 		object, setting := prefix+complaint.ConfigMap, fmt.Sprintf("%s: %.100q", complaint.Key, complaint.Value)
 		switch {
 		case complaint.Fault != settings.Invalid:
-			c.report.add(Warning, object, setting+" would have no effect", "check that nothing depends on the key, then remove it")
+			c.report.addFinding(Warning, object, setting+" would have no effect", "check that nothing depends on the key, then remove it")
 		case complaint.NeverGood:
-			c.report.add(Blocker, object, setting+" is invalid, so Millrace would not become ready", "correct the value: "+complaint.Wants)
+			c.report.addFinding(Blocker, object, setting+" is invalid, so Millrace would not become ready", "correct the value: "+complaint.Wants)
 		default:
-			c.report.add(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce), "correct the value: "+complaint.Wants)
+			c.report.addFinding(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce), "correct the value: "+complaint.Wants)
 		}
 	}
 	if s.Now().Nonfalsifiability == "spire" {
-		c.report.add(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail", "set enforce-nonfalsifiability to none")
+		c.report.addFinding(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail", "set enforce-nonfalsifiability to none")
 	}
-	if on, _ := strconv.ParseBool(c.configMap(ctx, c.Namespace, "config-tracing")["enabled"]); on {
-		c.report.add(Warning, prefix+"config-tracing", "tracing would stop because Millrace does not read this ConfigMap", "set the controller's --tracing-traces-endpoint")
+	if on, _ := strconv.ParseBool(c.configMapData(ctx, c.Namespace, "config-tracing")["enabled"]); on {
+		c.report.addFinding(Warning, prefix+"config-tracing", "tracing would stop because Millrace does not read this ConfigMap", "set the controller's --tracing-traces-endpoint")
 	}
 }

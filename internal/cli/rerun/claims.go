@@ -23,8 +23,8 @@ import (
 
 func hasVariables(s string) bool { return strings.Contains(s, "$(") }
 
-// claimNames returns the names that the PVC of a workspace may have.
-func claimNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
+// possiblePVCNames returns the names that the PVC behind a workspace binding can have.
+func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	switch {
 	case b.VolumeClaimTemplate != nil:
 		return []string{cmp.Or(source.Status.Annotations[rerun.AnnotationClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
@@ -38,10 +38,10 @@ func claimNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	return nil
 }
 
-// checkClaimsExist returns a rerun.UnavailableError if a PVC of the source is gone.
-func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
+// checkPVCsExist returns a rerun.UnavailableError if a PVC of the original run has been deleted.
+func (p *Preview) checkPVCsExist(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
 	for _, b := range source.Spec.Workspaces {
-		names := claimNames(source, b)
+		names := possiblePVCNames(source, b)
 		mayExist := func(name string) bool {
 			request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(name)
 			claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
@@ -58,7 +58,7 @@ func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, sour
 	return nil
 }
 
-// A listedRun is the part of a TaskRun or PipelineRun that shows when it used which PVCs.
+// A listedRun holds the fields of a TaskRun or PipelineRun that show which PVCs it used, and when.
 type listedRun struct {
 	Kind     string            `json:"-"`
 	Metadata metav1.ObjectMeta `json:"metadata"`
@@ -73,8 +73,8 @@ type listedRun struct {
 	} `json:"status"`
 }
 
-// claims returns the PVCs that the run has mounted by name.
-func (r *listedRun) claims() (names []string) {
+// mountedPVCs returns the PVCs that the run's workspaces name, or nil if the run has not started.
+func (r *listedRun) mountedPVCs() (names []string) {
 	if r.Status.StartTime == nil || r.Kind == crds.KindPipelineRun && len(r.Status.ChildReferences) == 0 {
 		return nil
 	}
@@ -90,8 +90,8 @@ func (r *listedRun) activeSince(t *metav1.Time) bool {
 	return r.Status.CompletionTime == nil || t.Before(r.Status.CompletionTime) || !r.Status.StartTime.Before(t)
 }
 
-// checkLaterRuns warns about other reruns of the source, and about runs that may have
-// overwritten what the reused tasks left in a PVC.
+// checkLaterRuns warns if the original run has already been rerun. It also warns if a later run
+// used one of its PVCs, and so may have overwritten the output of the reused tasks.
 func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source *crds.PipelineRun) {
 	runs, err := listRuns(ctx, api, source.Namespace, crds.KindPipelineRun, crds.ResourcePipelineRuns)
 	if err != nil {
@@ -118,18 +118,19 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	if err != nil {
 		p.warnf("cannot check whether a later TaskRun has used the same PVC: %v", err)
 	}
-	users := laterUsers(source, slices.Concat(runs, tasks), series, since)
+	users := laterPVCUsers(source, slices.Concat(runs, tasks), series, since)
 	for _, claim := range slices.Sorted(maps.Keys(users)) {
 		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, rerun.List(users[claim]))
 	}
 }
 
-// laterUsers returns, by PVC of the source, the runs outside its series of reruns that have
-// used the PVC since the series started. A child is reported as its top-level run.
-func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UID]bool, since *metav1.Time) map[string][]string {
+// laterPVCUsers maps each PVC of source to the unrelated runs that have used it since the given
+// time. series holds the related runs: the original and its reruns. A child run is reported under
+// the name of its top-level PipelineRun.
+func laterPVCUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UID]bool, since *metav1.Time) map[string][]string {
 	sourceClaims := map[string]bool{}
 	for _, b := range source.Spec.Workspaces {
-		for _, name := range claimNames(source, b) {
+		for _, name := range possiblePVCNames(source, b) {
 			sourceClaims[name] = true
 		}
 	}
@@ -140,10 +141,10 @@ func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UI
 	users := map[string][]string{}
 	for _, r := range runs {
 		top := topLevelRun(r, parents)
-		for _, claim := range r.claims() {
+		for _, claim := range r.mountedPVCs() {
 			switch user := top.Kind + " " + top.Name; {
 			case series[top.UID]:
-				sourceClaims[claim] = true // its name may have come from a result
+				sourceClaims[claim] = true // covers a PVC whose name came from a task result
 			case r.activeSince(since) && !slices.Contains(users[claim], user):
 				users[claim] = append(users[claim], user)
 			}
@@ -153,10 +154,10 @@ func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UI
 	return users
 }
 
-// topLevelRun returns the outermost PipelineRun around a run, or the run itself.
+// topLevelRun follows owner references up to the outermost PipelineRun, which may be r itself.
 func topLevelRun(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference {
 	top := metav1.OwnerReference{Kind: r.Kind, Name: r.Metadata.Name, UID: r.Metadata.UID}
-	for range len(parents) { // owner references can form a cycle
+	for range len(parents) { // bounded, because owner references can form a cycle
 		owner := metav1.GetControllerOfNoCopy(&r.Metadata)
 		if owner == nil || owner.Kind != crds.KindPipelineRun {
 			break

@@ -21,25 +21,25 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A Preview is what a rerun would do, and what its user should know first.
+// A Preview lists the tasks that a rerun would reuse or run, with warnings for the user.
 type Preview struct {
 	Steps    []rerun.Step
 	Warnings []string
-	// Err is why the rerun would fail to start, or why there are no Steps.
+	// Err is set if the rerun would fail to start, or if Steps could not be computed.
 	Err error
 }
 
-// NewPreview reads what it needs with the user's permissions. A check that it cannot make
-// becomes a warning.
+// NewPreview computes the preview of a rerun of source, using the user's credentials. A check that
+// cannot be completed adds a warning.
 func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) *Preview {
 	p := &Preview{}
 	if !failed {
-		p.listAll(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
+		p.listAllTasks(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
 		return p
 	}
-	plan, err := rerun.Decide(source, recordGetter(ctx, api, source.Namespace))
+	plan, err := rerun.Decide(source, childGetter(ctx, api, source.Namespace))
 	if err == nil {
-		err = p.checkClaimsExist(ctx, api, source)
+		err = p.checkPVCsExist(ctx, api, source)
 	}
 	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
@@ -53,11 +53,11 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 	return p
 }
 
-// Print writes the steps to list and the warnings to warnings.
+// Print writes the table of tasks to list, and the warnings to the second writer.
 func (p *Preview) Print(list, warnings io.Writer) error {
 	table := tabwriter.NewWriter(list, 0, 0, 2, ' ', 0)
 	if len(p.Steps) > 0 {
-		_, _ = fmt.Fprintln(table, "TASK\tACTION\tREASON") // Flush reports errors
+		_, _ = fmt.Fprintln(table, "TASK\tACTION\tREASON") // table.Flush below reports write errors
 	}
 	for _, s := range p.Steps {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", terminal.Plain(s.Task, ""), s.Action, terminal.Plain(s.Reason, ""))
@@ -70,8 +70,8 @@ func (p *Preview) Print(list, warnings io.Writer) error {
 	return err
 }
 
-// Announce prints the preview of a rerun that is about to be created. Err is only a warning,
-// because the controller has the last word and more permissions.
+// Announce prints the preview of a rerun that is about to be created. It prints Err as a warning,
+// because the controller makes the final decision and may have more permissions than the user.
 func (p *Preview) Announce(w io.Writer) error {
 	if p.Err != nil {
 		p.warnf("%v", p.Err)
@@ -83,8 +83,8 @@ func (p *Preview) warnf(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
-// listAll lists the tasks of a full rerun: those of the current Pipeline, if it is known.
-func (p *Preview) listAll(source *crds.PipelineRun, current *crds.Pipeline) {
+// listAllTasks marks every task to be run. It prefers the current Pipeline to the stored spec.
+func (p *Preview) listAllTasks(source *crds.PipelineRun, current *crds.Pipeline) {
 	spec := source.Status.PipelineSpec
 	if current != nil {
 		spec = &current.Spec
@@ -100,7 +100,7 @@ func (p *Preview) listAll(source *crds.PipelineRun, current *crds.Pipeline) {
 	}
 }
 
-// checkPipeline warns if the referenced Pipeline has changed, and returns it if it is readable.
+// checkPipeline warns if the referenced Pipeline has changed. It returns that Pipeline, or nil.
 func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source *crds.PipelineRun, consequence string) *crds.Pipeline {
 	ref := source.Spec.PipelineRef
 	if ref == nil {
@@ -123,14 +123,15 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 		p.warnf("cannot check whether Pipeline %q has changed: %v", key.Name, err)
 		return nil
 	}
-	if source.Status.PipelineSpec != nil && hasChanged(pipeline, source) {
+	if source.Status.PipelineSpec != nil && pipelineChangedSinceRun(pipeline, source) {
 		p.warnf("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, consequence)
 	}
 	return pipeline
 }
 
-func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
-	// Tekton and earlier releases substitute differently, so first rule out any edit.
+func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
+	// A Pipeline that predates the run and was never edited is unchanged. Check this first, because
+	// Tekton and older releases substitute variables differently, which would look like a change.
 	if pipeline.Generation == 1 && !rerun.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
 		return false
 	}
@@ -138,16 +139,17 @@ func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
 	return !call.Same(&pipeline.Spec, source.Status.PipelineSpec) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
-// recordGetter reads the children of the source. The decision needs only the names of results.
-func recordGetter(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
+// childGetter returns a Getter that reads child runs. Result values may be omitted, because
+// rerun.Decide needs only their names.
+func childGetter(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, err error) {
 		switch kind {
 		case crds.KindCustomRun:
-			record, err = customRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
+			record, err = getCustomRunRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
 		case crds.KindPipelineRun:
-			record, err = pipelineRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
+			record, err = getPipelineRunRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
 		default:
-			record, err = taskRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
+			record, err = getTaskRunRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
 		}
 		if apierrors.IsNotFound(err) {
 			err = nil
@@ -156,7 +158,7 @@ func recordGetter(ctx context.Context, api rest.Interface, namespace string) rer
 	}
 }
 
-func taskRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
+func getTaskRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.TaskRun](ctx, request, crds.KindTaskRun)
 	if err != nil {
 		return nil, err
@@ -165,7 +167,7 @@ func taskRecord(ctx context.Context, request *rest.Request) (*rerun.Record, erro
 	return &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled(), Results: run.Status.Results}, nil
 }
 
-func customRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
+func getCustomRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.CustomRun](ctx, request, crds.KindCustomRun)
 	if err != nil {
 		return nil, err
@@ -178,7 +180,7 @@ func customRecord(ctx context.Context, request *rest.Request) (*rerun.Record, er
 	return record, nil
 }
 
-func pipelineRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
+func getPipelineRunRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ import (
 
 var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
-// Source reads the run to copy. With failed, it must have completed.
+// Source gets the PipelineRun to rerun. If failed (--failed) is set, the run must have completed.
 func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (*crds.PipelineRun, error) {
 	source, err := getPipelineRun(ctx, api, key)
 	if err != nil {
@@ -41,25 +41,25 @@ func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, f
 	return source, nil
 }
 
-// Create creates the copy and returns its key. With failed, the copy reuses succeeded tasks.
+// Create creates a copy of source and returns its key. If failed is set, it reuses succeeded tasks.
 func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) (types.NamespacedName, error) {
 	key := types.NamespacedName{Namespace: source.Namespace, Name: source.Name}
-	body, err := json.Marshal(copyOf(source, failed))
+	body, err := json.Marshal(copyForRerun(source, failed))
 	if err != nil {
 		return key, err
 	}
-	created, err := call.Get[crds.PipelineRun](ctx, pipelineRuns(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
+	created, err := call.Get[crds.PipelineRun](ctx, pipelineRunsRequest(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
 	if err != nil {
 		return key, fmt.Errorf("create PipelineRun: %w", err)
 	}
 	return types.NamespacedName{Namespace: key.Namespace, Name: created.Name}, nil
 }
 
-func copyOf(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
+func copyForRerun(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
 	run := &crds.PipelineRun{TypeMeta: source.TypeMeta, Spec: source.Spec}
 	run.Spec.Status = ""
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
-	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // 63 with the generated suffix
+	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // at most 63 characters with the random suffix
 	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
 	if failed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
@@ -88,14 +88,14 @@ func Check(ctx context.Context, api rest.Interface, key types.NamespacedName) er
 }
 
 func getPipelineRun(ctx context.Context, api rest.Interface, key types.NamespacedName) (*crds.PipelineRun, error) {
-	run, err := call.Get[crds.PipelineRun](ctx, pipelineRuns(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
+	run, err := call.Get[crds.PipelineRun](ctx, pipelineRunsRequest(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
 	if err != nil {
 		return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 	}
 	return run, nil
 }
 
-func pipelineRuns(request *rest.Request, key types.NamespacedName) *rest.Request {
+func pipelineRunsRequest(request *rest.Request, key types.NamespacedName) *rest.Request {
 	return tektonRequest(request, key.Namespace, crds.ResourcePipelineRuns)
 }
 

@@ -19,13 +19,13 @@ func TestCopyDropsTheStateOfTheSource(t *testing.T) {
 		false: `build-r- "" [] map[team:a] map[millrace.dev/concurrency-group:prod]`,
 		true:  `build-r- "" [] map[team:a] map[millrace.dev/concurrency-group:prod millrace.dev/rerun-of:build-r-x7k2p]`,
 	} {
-		run := copyOf(source, failed)
+		run := copyForRerun(source, failed)
 		if got := fmt.Sprintf("%s %q %v %v %v", run.GenerateName, run.Spec.Status, run.Finalizers, run.Labels, run.Annotations); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 	source.Name = strings.Repeat("a", 54) + ".example"
-	if got := copyOf(source, false).GenerateName; got != strings.Repeat("a", 54)+"-r-" {
+	if got := copyForRerun(source, false).GenerateName; got != strings.Repeat("a", 54)+"-r-" {
 		t.Errorf("generateName of a long name: %s", got)
 	}
 }

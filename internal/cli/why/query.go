@@ -14,25 +14,26 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// A getter sends a GET request to one replica. It may return errUnknownKey.
-type getter func(ctx context.Context, path string, query url.Values) ([]byte, error)
+// A replicaGetter sends a GET request to one replica. It may return errUnknownKey.
+type replicaGetter func(ctx context.Context, path string, query url.Values) ([]byte, error)
 
 var errUnknownKey = errors.New("not known")
 
-// isUnknownKey reports whether an error response means that the replica lacks the key or the
-// controller. A shard without an assignment has no controllers.
+// isUnknownKey reports whether an error response means that the replica does not know the key. That
+// includes "no such controller", because a replica without a shard runs no controllers.
 func isUnknownKey(body []byte) bool {
 	return strings.Contains(string(body), "knows no such key") ||
 		strings.HasPrefix(string(body), "parameter controller=") && strings.Contains(string(body), "there is none of that name")
 }
 
-func isStandby(body []byte) bool { return standbyPattern().Match(body) }
+func isStandbyResponse(body []byte) bool { return standbyPattern().Match(body) }
 
 func standbyPattern() *regexp.Regexp { return regexp.MustCompile(`(?m)^replica +does not lead`) }
 
-// queryReplicas prints the response of the first active replica that knows the key, or else of a
-// standby. Forbidden ends the search, because it applies to all replicas.
-func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFor func(replica string) getter, out io.Writer) error {
+// queryReplicas prints the response of the first active replica that knows the key. If there is
+// none, it prints a standby replica's response. A Forbidden error ends the search, because all
+// replicas require the same permission.
+func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFor func(replica string) replicaGetter, out io.Writer) error {
 	var standbyBody []byte
 	var errs []error
 	for _, replica := range replicas {
@@ -43,7 +44,7 @@ func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFo
 			return err
 		case err != nil:
 			errs = append(errs, err)
-		case isStandby(body):
+		case isStandbyResponse(body):
 			standbyBody = body
 		default:
 			return printResponse(body, out)
@@ -59,7 +60,7 @@ func (q Question) queryReplicas(ctx context.Context, replicas []string, getterFo
 }
 
 // queryControllers queries each controller of one replica until one knows the key.
-func (q Question) queryControllers(ctx context.Context, get getter) ([]byte, error) {
+func (q Question) queryControllers(ctx context.Context, get replicaGetter) ([]byte, error) {
 	for _, controller := range q.Controllers {
 		body, err := get(ctx, "debug/key", url.Values{"controller": {controller}, "key": {q.Key.String()}})
 		if !errors.Is(err, errUnknownKey) {

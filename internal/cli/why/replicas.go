@@ -15,12 +15,13 @@ import (
 	"millrace/shard"
 )
 
-// claimAnnotation holds the shard assignment on a shard's Lease.
-const claimAnnotation = "millrace/claim"
+// assignmentAnnotation is the Lease annotation that holds a shard's range of namespaces.
+const assignmentAnnotation = "millrace/claim"
 
-// candidatePods returns at least one pod to query: the leader, then the namespace's shard, and then
-// all ready pods if the Leases are forbidden or name no pod. A leader and a shard coexist while an
-// install switches from sharding to a single leader.
+// candidatePods returns the pods to query, in order: the leader, then the shard that owns the
+// namespace. Both exist only during a switch from sharding to a single leader. If the Leases are
+// forbidden or name no pod, it adds all ready pods. It never returns an empty list without an
+// error.
 func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter, leases coordination.LeasesGetter, namespace string) (names []string, err error) {
 	pods, err := core.Pods(install.Namespace).List(ctx, metav1.ListOptions{LabelSelector: install.Labels})
 	if err != nil {
@@ -38,7 +39,7 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 	}
 	leaseClient, forbidden := leases.Leases(install.Namespace), false
 	for _, findHolders := range []func() (map[string]bool, error){
-		func() (map[string]bool, error) { return install.leader(ctx, leaseClient) },
+		func() (map[string]bool, error) { return install.leaderHolder(ctx, leaseClient) },
 		func() (map[string]bool, error) { return shardOwners(ctx, leaseClient, namespace) },
 	} {
 		holders, err := findHolders()
@@ -57,8 +58,8 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 	return names, nil
 }
 
-// leader returns the holder of the leader Lease.
-func (install Install) leader(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
+// leaderHolder returns the holder of the leader Lease.
+func (install Install) leaderHolder(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
 	lease, err := leases.Get(ctx, install.Lease, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
@@ -66,8 +67,8 @@ func (install Install) leader(ctx context.Context, leases coordination.LeaseInte
 	return map[string]bool{holderOf(lease): true}, nil
 }
 
-// shardOwners returns the replicas that are assigned the namespace. There are two only briefly,
-// until a conflicting assignment is withdrawn.
+// shardOwners returns the replicas whose shard contains the namespace. Normally there is one. Two
+// can overlap briefly, until one of them withdraws its assignment.
 func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namespace string) (map[string]bool, error) {
 	list, err := leases.List(ctx, metav1.ListOptions{LabelSelector: shard.Selector})
 	if err != nil {
@@ -75,7 +76,7 @@ func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namesp
 	}
 	holders := map[string]bool{}
 	for i := range list.Items {
-		claim, err := shard.ParseRange(list.Items[i].Annotations[claimAnnotation])
+		claim, err := shard.ParseRange(list.Items[i].Annotations[assignmentAnnotation])
 		if err == nil && claim.Holds(shard.Hash(namespace)) {
 			holders[holderOf(&list.Items[i])] = true
 		}

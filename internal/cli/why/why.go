@@ -34,7 +34,7 @@ import (
 	"millrace/internal/guard"
 )
 
-// Question identifies the key to explain.
+// A Question identifies the work queue key whose reconcile history is requested.
 type Question struct {
 	Key types.NamespacedName
 	// Controllers are queried in order until one knows the key.
@@ -43,8 +43,8 @@ type Question struct {
 
 // Install locates the controller in a cluster. All fields are required.
 type Install struct {
-	// Namespace contains the controller, Lease names the leader's Lease, and Labels selects the
-	// pods.
+	// Namespace is the controller's namespace, Lease is the name of the leader election Lease, and
+	// Labels is the label selector of the controller's pods.
 	Namespace, Lease, Labels string
 	// Port is where the pods serve /debug.
 	Port string
@@ -52,7 +52,7 @@ type Install struct {
 	ServiceAccount string
 }
 
-// In queries the replica that owns the key, and writes its response to out.
+// In finds the controller replica that owns q.Key in a cluster, and writes its response to out.
 func In(ctx context.Context, rc *rest.Config, install Install, q Question, out io.Writer) error {
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
@@ -66,15 +66,15 @@ func In(ctx context.Context, rc *rest.Config, install Install, q Question, out i
 	if err != nil {
 		return err
 	}
-	token, err := debugToken(ctx, core, install, pods[0])
+	token, err := requestDebugToken(ctx, core, install, pods[0])
 	if err != nil {
 		return err
 	}
-	return q.queryReplicas(ctx, pods, func(pod string) getter { return install.proxyGetter(core, pod, token) }, out)
+	return q.queryReplicas(ctx, pods, func(pod string) replicaGetter { return install.proxyGetter(core, pod, token) }, out)
 }
 
 // proxyGetter returns a getter that reaches a pod through the API server's proxy.
-func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token string) getter {
+func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token string) replicaGetter {
 	return func(ctx context.Context, path string, query url.Values) ([]byte, error) {
 		request := core.RESTClient().Get().Namespace(install.Namespace).Resource("pods").Name("http:"+pod+":"+install.Port).SubResource("proxy").Suffix(path).
 			SetHeader("Accept", "text/plain").SetHeader(guard.TokenHeader, token)
@@ -115,14 +115,14 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 		}
 		return body, nil
 	}
-	return q.queryReplicas(ctx, []string{server}, func(string) getter { return get }, out)
+	return q.queryReplicas(ctx, []string{server}, func(string) replicaGetter { return get }, out)
 }
 
-// maxResponseBytes limits the response from an arbitrary --server.
+// maxResponseBytes limits the size of a response, because --server can be any URL.
 const maxResponseBytes = 4 << 20
 
-// debugToken requests a token that is valid only for /debug.
-func debugToken(ctx context.Context, core typedcorev1.ServiceAccountsGetter, install Install, pod string) (string, error) {
+// requestDebugToken requests a token that is valid only for /debug.
+func requestDebugToken(ctx context.Context, core typedcorev1.ServiceAccountsGetter, install Install, pod string) (string, error) {
 	seconds := int64(600) // the shortest lifetime that the API server allows
 	request := &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{Audiences: []string{guard.Audience}, ExpirationSeconds: &seconds}}
 	issued, err := core.ServiceAccounts(install.Namespace).CreateToken(ctx, install.ServiceAccount, request, metav1.CreateOptions{})

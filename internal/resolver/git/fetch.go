@@ -28,27 +28,28 @@ import (
 type Remote interface {
 	// connect starts git-upload-pack. If tryV2 is set, it may request protocol version 2.
 	connect(ctx context.Context, tryV2 bool) (connection, error)
-	// secrets returns the strings to remove from the server's messages.
+	// secrets returns the credentials that must be redacted from the server's messages.
 	secrets() []string
 }
 
-// A connection first reads the server's advertisement, and after send the response.
+// A connection talks to git-upload-pack. Reads return the server's ref advertisement at first, and
+// the response to the request after send is called.
 type connection interface {
 	io.ReadCloser
 	send(ctx context.Context, request string) error
 }
 
-// A Session is a connection to a server that has advertised a revision.
+// A Session is an open connection to a git server, with one revision resolved to a hash.
 type Session struct {
 	remote       Remote
 	conn         connection
 	revision     string
-	want         plumbing.Hash
-	v2           bool
+	wantedHash   plumbing.Hash
+	protocolV2   bool
 	capabilities []string
 }
 
-// Open looks up a revision: a branch, tag, ref or full commit hash.
+// Open connects to remote and resolves a revision: a branch, tag, ref or full commit hash.
 func Open(ctx context.Context, remote Remote, revision string) (*Session, error) {
 	s := &Session{remote: remote, revision: revision}
 	if err := s.connect(ctx); err != nil {
@@ -59,7 +60,7 @@ func Open(ctx context.Context, remote Remote, revision string) (*Session, error)
 }
 
 // Hash returns the commit or annotated tag that the revision points to.
-func (s *Session) Hash() string { return s.want.String() }
+func (s *Session) Hash() string { return s.wantedHash.String() }
 
 // Close closes the connection.
 func (s *Session) Close() {
@@ -69,8 +70,8 @@ func (s *Session) Close() {
 	}
 }
 
-// connect reads the advertisement. Only a hash uses protocol version 2: a server may
-// reject a hash that is not the tip of a ref in version 0.
+// connect opens the connection and reads the advertised refs. It requests protocol version 2 only
+// for a commit hash, because in version 0 a server may reject a hash that no ref points to.
 func (s *Session) connect(ctx context.Context) error {
 	conn, err := s.remote.connect(ctx, plumbing.IsHash(s.revision))
 	if err != nil {
@@ -79,26 +80,26 @@ func (s *Session) connect(ctx context.Context) error {
 	s.conn = conn
 	want, err := s.findRef(egress.Limit(conn, maxRefsBytes, "list of refs"))
 	if err != nil {
-		return s.explain(err, "list of git refs")
+		return s.sanitizeError(err, "list of git refs")
 	}
-	s.want = cmp.Or(s.want, want) // after a reconnect, keep the commit from the first connection
+	s.wantedHash = cmp.Or(s.wantedHash, want) // after a reconnect, keep the commit from the first connection
 	return nil
 }
 
 func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
 	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // in git's order of precedence
 	found := make([]string, len(names))
-	lines := &packets{from: advertisement}
+	lines := &packetReader{reader: advertisement}
 	line, err := lines.nextLine()
-	if strings.HasPrefix(line, "# service=") { // HTTP adds this line and a flush packet
+	if strings.HasPrefix(line, "# service=") { // over HTTP, this line and a flush packet precede the refs
 		if _, err = lines.next(); err == nil {
 			line, err = lines.nextLine()
 		}
 	}
-	s.v2, s.capabilities = line == "version 2", nil
+	s.protocolV2, s.capabilities = line == "version 2", nil
 	for ; err == nil && line != ""; line, err = lines.nextLine() {
 		ref, capabilities, first := strings.Cut(line, "\x00")
-		if features, isFetch := strings.CutPrefix(line, "fetch="); s.v2 && isFetch {
+		if features, isFetch := strings.CutPrefix(line, "fetch="); s.protocolV2 && isFetch {
 			s.capabilities = strings.Fields(features)
 		} else if first {
 			s.capabilities = strings.Fields(capabilities)
@@ -107,7 +108,7 @@ func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
 			return plumbing.ZeroHash, egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
 		}
 		if _, stateless := s.conn.(*httpConnection); stateless && first && plumbing.IsHash(s.revision) {
-			break // the response to the request does not follow the remaining refs
+			break // skip the other refs: over HTTP, the pack arrives in a separate response
 		}
 		hash, name, _ := strings.Cut(ref, " ")
 		if i := slices.Index(names, name); i >= 0 {
@@ -129,7 +130,7 @@ func (s *Session) supports(capability string) bool {
 	return slices.Contains(s.capabilities, capability)
 }
 
-// A Spool stores a pack. The Pack that Fetch returns reads from it.
+// A Spool is temporary storage for a downloaded packfile. Fetch writes it and Pack reads it.
 type Spool interface {
 	io.Writer
 	io.ReaderAt
@@ -139,7 +140,8 @@ type Spool interface {
 func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
 	filter := s.supports("filter")
 	stream, err := s.requestPack(ctx, filter)
-	// A server cannot advertise which filters it allows, and each rejects one in its own way.
+	// If a filtered request fails, retry without the filter. Servers do not advertise which filters
+	// they allow, and there is no standard error for a rejected filter.
 	if failure, _ := errors.AsType[*egress.Error](err); err != nil && filter && ctx.Err() == nil && (failure == nil || failure.RetryAfter == 0) {
 		s.Close()
 		if err = s.connect(ctx); err == nil {
@@ -155,24 +157,24 @@ func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
 		err = verifyChecksum(spool, size)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("fetch revision %q: %w", s.revision, s.explain(err, "git pack"))
+		return nil, fmt.Errorf("fetch revision %q: %w", s.revision, s.sanitizeError(err, "git pack"))
 	}
-	return &Pack{data: spool, want: s.want, truncated: truncated}, nil
+	return &Pack{data: spool, wantedHash: s.wantedHash, truncated: truncated}, nil
 }
 
-// requestPack returns the pack once its first byte has arrived.
+// requestPack sends the fetch request, and returns a reader once the pack's first byte has arrived.
 func (s *Session) requestPack(ctx context.Context, filter bool) (io.Reader, error) {
-	if err := s.conn.send(ctx, s.request(filter)); err != nil {
+	if err := s.conn.send(ctx, s.encodeFetchRequest(filter)); err != nil {
 		return nil, err
 	}
-	stream, err := s.packStream(egress.Limit(s.conn, 2*maxPackBytes, "server's response"))
+	stream, err := s.openPackStream(egress.Limit(s.conn, 2*maxPackBytes, "server's response"))
 	if err != nil {
-		return nil, s.explain(err, "git pack")
+		return nil, s.sanitizeError(err, "git pack")
 	}
 	return stream, nil
 }
 
-func (s *Session) request(filter bool) string {
+func (s *Session) encodeFetchRequest(filter bool) string {
 	var options []string
 	if s.supports("shallow") {
 		options = append(options, "deepen 1")
@@ -180,18 +182,18 @@ func (s *Session) request(filter bool) string {
 	if filter {
 		options = append(options, fmt.Sprintf("filter blob:limit=%d", maxObjectBytes))
 	}
-	if s.v2 {
+	if s.protocolV2 {
 		const delimiter = "0001"
-		return encode("command=fetch") + delimiter + encode("ofs-delta", "no-progress", "want "+s.Hash()) + encode(options...) + encode("done", "")
+		return encodePackets("command=fetch") + delimiter + encodePackets("ofs-delta", "no-progress", "want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
 	}
 	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
 		func(c string) bool { return !s.supports(c) || c == "filter" && !filter })
-	return encode("want "+s.Hash()+" "+strings.Join(capabilities, " ")) + encode(options...) + encode("", "done")
+	return encodePackets("want "+s.Hash()+" "+strings.Join(capabilities, " ")) + encodePackets(options...) + encodePackets("", "done")
 }
 
-// packStream skips the negotiation that precedes the pack.
-func (s *Session) packStream(response io.Reader) (io.Reader, error) {
-	lines := &packets{from: response}
+// openPackStream skips the negotiation lines of a response and returns a reader of the pack data.
+func (s *Session) openPackStream(response io.Reader) (io.Reader, error) {
+	lines := &packetReader{reader: response}
 	for {
 		line, err := lines.nextLine()
 		if err != nil {
@@ -204,15 +206,15 @@ func (s *Session) packStream(response io.Reader) (io.Reader, error) {
 			return nil, serverError(message)
 		}
 	}
-	if s.v2 || s.supports("side-band-64k") {
-		response = &sideBand{packets: lines}
+	if s.protocolV2 || s.supports("side-band-64k") {
+		response = &sideBandReader{packets: lines}
 	}
 	stream := bufio.NewReader(response)
 	_, err := stream.Peek(1)
 	return stream, err
 }
 
-// verifyChecksum detects a download that ended early, so that it is retried and not reused.
+// verifyChecksum checks the pack's trailing SHA-1, so that a truncated download is not cached.
 func verifyChecksum(pack io.ReaderAt, size int64) error {
 	sum, trailer := sha1.New(), make([]byte, sha1.Size) //nolint:gosec // the pack format requires SHA-1
 	if size < sha1.Size {
@@ -229,9 +231,9 @@ func verifyChecksum(pack io.ReaderAt, size int64) error {
 
 var urlPattern = regexp.MustCompile(`\w+://\S+`)
 
-// explain quotes a message that the server sent in git's protocol, without credentials.
-// Any other error may hold an arbitrary response body and is replaced.
-func (s *Session) explain(err error, expected string) error {
+// sanitizeError makes err safe to show. It keeps a git protocol error message, with credentials
+// redacted. It replaces any other error, which could contain an arbitrary response body.
+func (s *Session) sanitizeError(err error, expected string) error {
 	reported, ok := errors.AsType[serverError](err)
 	if !ok {
 		return egress.Sanitize(err, expected)

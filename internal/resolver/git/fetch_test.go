@@ -34,7 +34,7 @@ func (s cannedServer) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func advertise(commit plumbing.Hash, capabilities string) string {
-	return encode("# service=git-upload-pack", "", commit.String()+" HEAD\x00side-band-64k "+capabilities, commit.String()+" refs/heads/main", "")
+	return encodePackets("# service=git-upload-pack", "", commit.String()+" HEAD\x00side-band-64k "+capabilities, commit.String()+" refs/heads/main", "")
 }
 
 func always(body string) func(string) (int, string) {
@@ -74,7 +74,7 @@ func TestDeltaMayPrecedeItsBase(t *testing.T) {
 		"delta that reproduces its base": {prefixDelta("task two", 8), prefixDelta("task two", 4), base},
 	} {
 		pack, commit := packOf(entries...)
-		if got, err := (cannedServer{advertise(commit, ""), always(encode("NAK") + band(pack))}).read(t); got != "task" {
+		if got, err := (cannedServer{advertise(commit, ""), always(encodePackets("NAK") + band(pack))}).read(t); got != "task" {
 			t.Errorf("%s: got %q, %v", name, got, err)
 		}
 	}
@@ -89,13 +89,13 @@ func TestRejectedFilterIsDropped(t *testing.T) {
 	for _, rejection := range []struct {
 		status int
 		body   string
-	}{{200, encode("ERR filter 'blob:limit' not supported")}, {200, encode("NAK", "\x03no filters")}, {200, ""}, {400, ""}, {500, ""}} {
+	}{{200, encodePackets("ERR filter 'blob:limit' not supported")}, {200, encodePackets("NAK", "\x03no filters")}, {200, ""}, {400, ""}, {500, ""}} {
 		var filtered []bool
 		got, err := cannedServer{advertise(commit, "filter"), func(request string) (int, string) {
 			if filtered = append(filtered, strings.Contains(request, "filter")); filtered[len(filtered)-1] {
 				return rejection.status, rejection.body
 			}
-			return http.StatusOK, encode("NAK") + band(pack)
+			return http.StatusOK, encodePackets("NAK") + band(pack)
 		}}.read(t)
 		if got != "task" || !slices.Equal(filtered, []bool{true, false}) {
 			t.Errorf("%+v: got %q, %v after requests with filter %v", rejection, got, err, filtered)
@@ -111,15 +111,15 @@ func TestServerErrorsAreReported(t *testing.T) {
 		want      string
 		transient bool
 	}{
-		{cannedServer{encode("ERR repository is disabled"), nil}, `the server reported "repository is disabled"`, false},
+		{cannedServer{encodePackets("ERR repository is disabled"), nil}, `the server reported "repository is disabled"`, false},
 		{cannedServer{"", nil}, "did not send a complete list of git refs", true},
 		{cannedServer{refs[:len(refs)-4], nil}, "did not send a complete list of git refs", true},
-		{cannedServer{encode("# service=git-upload-pack", "", ""), nil}, `revision "main" not found`, false},
-		{cannedServer{refs, always(encode("ERR quota exceeded"))}, `fetch revision "main": the server reported "quota exceeded"`, false},
-		{cannedServer{refs, always(encode("ERR bad token canary for https://me:pw@git.test/r"))}, `"bad token *** for https://git.test/r"`, false},
-		{cannedServer{refs, always(encode("NAK", "\x01PACK", "\x02fatal: out of memory", "\x03aborting"))}, `"fatal: out of memory aborting"`, false},
+		{cannedServer{encodePackets("# service=git-upload-pack", "", ""), nil}, `revision "main" not found`, false},
+		{cannedServer{refs, always(encodePackets("ERR quota exceeded"))}, `fetch revision "main": the server reported "quota exceeded"`, false},
+		{cannedServer{refs, always(encodePackets("ERR bad token canary for https://me:pw@git.test/r"))}, `"bad token *** for https://git.test/r"`, false},
+		{cannedServer{refs, always(encodePackets("NAK", "\x01PACK", "\x02fatal: out of memory", "\x03aborting"))}, `"fatal: out of memory aborting"`, false},
 		{cannedServer{refs, always("")}, "did not send a complete git pack", true},
-		{cannedServer{refs, always(encode("NAK") + band(pack[:len(pack)-30]))}, "did not send a complete git pack", true},
+		{cannedServer{refs, always(encodePackets("NAK") + band(pack[:len(pack)-30]))}, "did not send a complete git pack", true},
 		{cannedServer{refs, always("<html>canary")}, "did not send a valid git pack", false},
 	} {
 		_, err := c.server.read(t)
@@ -133,7 +133,7 @@ func TestTruncatedPackServesItsFirstFiles(t *testing.T) {
 	blob, filler := entry{plumbing.BlobObject, "", "task"}, entry{plumbing.BlobObject, "", "filler"}
 	for want, entries := range map[string][]entry{"task <nil>": {blob, filler}, " the repository exceeds the limit of 512 MiB": {filler, blob}} {
 		pack, commit := packOf(entries...)
-		data, _, err := (&Pack{data: bytes.NewReader(pack[:len(pack)-30]), want: commit, truncated: true}).ReadFile(t.Context(), "file")
+		data, _, err := (&Pack{data: bytes.NewReader(pack[:len(pack)-30]), wantedHash: commit, truncated: true}).ReadFile(t.Context(), "file")
 		if got := fmt.Sprintf("%s %v", data, err); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -54,7 +54,7 @@ func packOf(entries ...entry) (data []byte, commit plumbing.Hash) {
 }
 
 func readFromPack(ctx context.Context, data []byte, commit plumbing.Hash) (string, error) {
-	content, _, err := (&Pack{data: bytes.NewReader(data), want: commit}).ReadFile(ctx, "file")
+	content, _, err := (&Pack{data: bytes.NewReader(data), wantedHash: commit}).ReadFile(ctx, "file")
 	return string(content), err
 }
 
@@ -65,8 +65,8 @@ func FuzzServerResponse(f *testing.F) {
 	forward, _ := packOf(prefixDelta("tasks", 4), entry{plumbing.BlobObject, "", "tasks"})
 	for _, seed := range []string{
 		string(valid), string(forward), taskTree,
-		encode("# service=git-upload-pack", "", commit.String()+" HEAD\x00filter", ""), encode("version 2", "fetch=shallow filter", ""),
-		encode("NAK", "\x02counting") + band(valid), encode("shallow-info") + "0001" + encode("packfile", "\x03failed"), encode("ERR no"),
+		encodePackets("# service=git-upload-pack", "", commit.String()+" HEAD\x00filter", ""), encodePackets("version 2", "fetch=shallow filter", ""),
+		encodePackets("NAK", "\x02counting") + band(valid), encodePackets("shallow-info") + "0001" + encodePackets("packfile", "\x03failed"), encodePackets("ERR no"),
 	} {
 		f.Add([]byte(seed))
 	}
@@ -75,8 +75,8 @@ func FuzzServerResponse(f *testing.F) {
 		_, _ = s.findRef(bytes.NewReader(input))
 		findEntry(input, "file")
 		packs := [][]byte{input}
-		s.v2 = true
-		if stream, err := s.packStream(bytes.NewReader(input)); err == nil {
+		s.protocolV2 = true
+		if stream, err := s.openPackStream(bytes.NewReader(input)); err == nil {
 			data, _ := io.ReadAll(stream)
 			packs = append(packs, data)
 		}
@@ -95,14 +95,14 @@ func FuzzParseSSH(f *testing.F) {
 	}
 	oneWord := regexp.MustCompile(`^git-upload-pack '[^'-][^']*'(\\['!]'[^']*')*$|^git-upload-pack ''(\\['!]'[^']*')+$`)
 	f.Fuzz(func(t *testing.T, address string) {
-		if parsed, ok := ParseSSH(address); ok && !oneWord.MatchString(parsed.command()) {
-			t.Errorf("%q runs %s", address, parsed.command())
+		if parsed, ok := ParseSSH(address); ok && !oneWord.MatchString(parsed.uploadPackCommand()) {
+			t.Errorf("%q runs %s", address, parsed.uploadPackCommand())
 		}
 	})
 }
 
 func TestDeclaredSizesAreCheckedBeforeAllocation(t *testing.T) {
-	if _, err := patch([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errSkipped) {
+	if _, err := applyDelta([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errSkipped) {
 		t.Errorf("huge delta: %v", err)
 	}
 	huge := binary.AppendUvarint([]byte("PACK\x00\x00\x00\x02\x00\x00\x00\x01\xb0"), 1<<40)

@@ -14,15 +14,14 @@ import (
 	"millrace/internal/egress"
 )
 
-// hostKeyCheck returns a callback that accepts only the keys that knownHosts lists for
-// host, and the algorithms of those keys. Without the algorithms, a server with several
-// keys could present one that is not listed.
+// hostKeyCheck returns a callback that accepts only the keys that knownHosts lists for host. It
+// also returns those keys' algorithms, so that a server with several keys presents a listed one.
 func hostKeyCheck(knownHosts, host string) (ssh.HostKeyCallback, []string, error) {
 	check, err := parseKnownHosts(knownHosts)
 	if err != nil {
 		return nil, nil, err
 	}
-	// The error for a key that no host has lists the host's entries.
+	// To list the host's entries, check a dummy key: the resulting KeyError contains them.
 	noKey, _ := ssh.NewPublicKey(make(ed25519.PublicKey, ed25519.PublicKeySize))
 	entries, _ := errors.AsType[*knownhosts.KeyError](check(host, &net.TCPAddr{}, noKey))
 	if entries == nil || len(entries.Want) == 0 {
@@ -49,7 +48,7 @@ func hostKeyCheck(knownHosts, host string) (ssh.HostKeyCallback, []string, error
 	}, slices.Compact(algorithms), nil
 }
 
-// parseKnownHosts uses a temporary file because the library reads only files.
+// parseKnownHosts parses known_hosts text via a temporary file, since the library reads only files.
 func parseKnownHosts(knownHosts string) (ssh.HostKeyCallback, error) {
 	file, err := os.CreateTemp("", "millrace-known-hosts-")
 	if err == nil {
@@ -60,7 +59,7 @@ func parseKnownHosts(knownHosts string) (ssh.HostKeyCallback, error) {
 		return nil, egress.Errorf("the controller needs a writable temporary directory: %v", err)
 	}
 	check, err := knownhosts.New(file.Name())
-	if err != nil { // the library's message may quote the Secret
+	if err != nil { // discard err: it may quote the Secret's content
 		return nil, egress.Errorf("known_hosts has an invalid line: use the format that ssh-keyscan prints")
 	}
 	return check, nil

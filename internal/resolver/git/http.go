@@ -10,14 +10,14 @@ import (
 	"millrace/internal/egress"
 )
 
-// userAgent starts with "git/" because some hosts route by that prefix.
+// userAgent starts with "git/" because some git hosts route requests by that prefix.
 const userAgent = "git/millrace"
 
 // HTTP is a repository that is served over smart HTTP.
 type HTTP struct {
 	Transport http.RoundTripper
 	URL       *url.URL
-	Token     string // optional
+	Token     string // the access token, if any
 }
 
 func (h HTTP) client() egress.Client {
@@ -45,15 +45,15 @@ func (h HTTP) connect(ctx context.Context, _ bool) (connection, error) {
 	}
 	req.Header.Set("User-Agent", userAgent)
 	c := &httpConnection{client: h.client()}
-	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes the body
+	resp, err := c.client.Do(req) //nolint:bodyclose // closing the httpConnection closes the body
 	if err != nil {
 		return nil, err
 	}
 	c.ReadCloser = resp.Body
-	c.uploadPack = resp.Request.URL.JoinPath("../../git-upload-pack") // after redirects
-	c.uploadPack.RawQuery, c.uploadPack.User = "", h.URL.User
-	if !egress.SameOrigin(c.uploadPack, h.URL) {
-		c.client.Authorization, c.uploadPack.User = "", nil
+	c.uploadPackURL = resp.Request.URL.JoinPath("../../git-upload-pack") // resp.Request.URL is the URL after redirects
+	c.uploadPackURL.RawQuery, c.uploadPackURL.User = "", h.URL.User
+	if !egress.SameOrigin(c.uploadPackURL, h.URL) {
+		c.client.Authorization, c.uploadPackURL.User = "", nil
 	}
 	return c, nil
 }
@@ -61,20 +61,20 @@ func (h HTTP) connect(ctx context.Context, _ bool) (connection, error) {
 type httpConnection struct {
 	io.ReadCloser // the body of the last response
 
-	client     egress.Client
-	uploadPack *url.URL
+	client        egress.Client
+	uploadPackURL *url.URL
 }
 
 func (c *httpConnection) send(ctx context.Context, request string) error {
 	_ = c.Close()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.uploadPack.String(), strings.NewReader(request))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.uploadPackURL.String(), strings.NewReader(request))
 	if err != nil {
 		return egress.Sanitize(err, "URL")
 	}
 	req.Header.Set("User-Agent", userAgent)
 	req.Header.Set("Content-Type", "application/x-git-upload-pack-request")
 	req.Header.Set("Accept", "application/x-git-upload-pack-result")
-	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes the body
+	resp, err := c.client.Do(req) //nolint:bodyclose // closing the httpConnection closes the body
 	if err == nil {
 		c.ReadCloser = resp.Body
 	}

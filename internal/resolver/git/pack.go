@@ -23,43 +23,43 @@ const (
 	maxDeltaDepth    = 4095 // git's own maximum
 )
 
-// errSkipped marks an object that is too large, or is a delta of such an object.
+// errSkipped means that an object was not read because it or its delta base is too large.
 var errSkipped = errors.New("object skipped")
 
-// A missingBaseError names the base of a delta that has not been indexed yet.
+// A missingBaseError means that a delta's base object has not been indexed yet.
 type missingBaseError struct{ base plumbing.Hash }
 
 func (e missingBaseError) Error() string { return "missing delta base " + e.base.String() }
 
-// A Pack reads files from a downloaded commit. It indexes objects on demand, as far as
-// the files require. It is not safe for concurrent use.
+// A Pack reads files from the packfile of one commit. It indexes objects lazily, and stops once it
+// finds the object that it needs. It is not safe for concurrent use.
 type Pack struct {
-	data      io.ReaderAt
-	want      plumbing.Hash
-	truncated bool // data is the first maxPackBytes of a longer pack
-	index
+	data       io.ReaderAt
+	wantedHash plumbing.Hash
+	truncated  bool // data is the first maxPackBytes of a longer pack
+	objectIndex
 }
 
-// An index is the progress of one pass over a Pack.
-type index struct {
-	stream, spool *scanner // for sequential and for random access
-	unread        uint32
-	scanned       int
-	inflated      int64
-	offsets       map[plumbing.Hash]int64
-	deferred      map[plumbing.Hash][]int64 // offsets of deltas, by the base that they wait for
+// An objectIndex holds the offsets of the objects scanned so far, and the state of the scan.
+type objectIndex struct {
+	sequentialScanner, randomAccessScanner *packScanner
+	unreadObjects                          uint32
+	scannedObjects                         int
+	inflatedBytes                          int64
+	offsets                                map[plumbing.Hash]int64
+	deferredDeltas                         map[plumbing.Hash][]int64 // offsets of deltas whose base is not indexed yet, by base hash
 }
 
-type object struct {
+type gitObject struct {
 	kind plumbing.ObjectType
 	data []byte
 }
 
 // ReadFile returns a file and the hash of its commit.
 func (p *Pack) ReadFile(ctx context.Context, path string) (data []byte, commit string, err error) {
-	hash, root, err := p.commit(ctx, p.want)
+	hash, root, err := p.resolveCommit(ctx, p.wantedHash)
 	if err == nil {
-		data, err = p.file(ctx, root, path)
+		data, err = p.readPath(ctx, root, path)
 	}
 	if p.truncated && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
 		err = egress.TooLarge("repository", maxPackBytes)
@@ -71,81 +71,82 @@ func (p *Pack) ReadFile(ctx context.Context, path string) (data []byte, commit s
 }
 
 // Indexed returns the number of objects in the index, each of which takes memory.
-func (p *Pack) Indexed() int { return p.scanned }
+func (p *Pack) Indexed() int { return p.scannedObjects }
 
 // DropIndex frees the index. The next ReadFile builds it again.
-func (p *Pack) DropIndex() { p.index = index{} }
+func (p *Pack) DropIndex() { p.objectIndex = objectIndex{} }
 
-// get returns the object whose content has that hash.
-func (p *Pack) get(ctx context.Context, hash plumbing.Hash) (object, error) {
+// getObject returns the object with the given hash, indexing more of the pack if necessary.
+func (p *Pack) getObject(ctx context.Context, hash plumbing.Hash) (gitObject, error) {
 	for {
 		var err error
 		switch offset, found := p.offsets[hash]; {
 		case found:
-			return p.readAt(ctx, offset, 0)
-		case p.stream == nil:
-			p.index = index{stream: newScanner(p.data), spool: newScanner(p.data), offsets: map[plumbing.Hash]int64{}, deferred: map[plumbing.Hash][]int64{}}
-			p.unread, err = p.stream.count()
-		case p.unread == 0:
-			return object{}, egress.Errorf("git object %s is missing or exceeds the limit of %d MiB", hash, maxObjectBytes>>20)
+			return p.readObjectAt(ctx, offset, 0)
+		case p.sequentialScanner == nil:
+			p.objectIndex = objectIndex{sequentialScanner: newPackScanner(p.data), randomAccessScanner: newPackScanner(p.data), offsets: map[plumbing.Hash]int64{}, deferredDeltas: map[plumbing.Hash][]int64{}}
+			p.unreadObjects, err = p.sequentialScanner.readObjectCount()
+		case p.unreadObjects == 0:
+			return gitObject{}, egress.Errorf("git object %s is missing or exceeds the limit of %d MiB", hash, maxObjectBytes>>20)
 		default:
-			err = p.indexNext(ctx)
+			err = p.indexNextObject(ctx)
 		}
 		if err != nil {
-			p.DropIndex() // the scanner stopped inside an object
-			return object{}, err
+			p.DropIndex() // the scan cannot resume from the middle of an object
+			return gitObject{}, err
 		}
 	}
 }
 
-func (p *Pack) indexNext(ctx context.Context) error {
-	p.unread--
-	p.scanned++
-	header, err := p.stream.nextHeader()
+func (p *Pack) indexNextObject(ctx context.Context) error {
+	p.unreadObjects--
+	p.scannedObjects++
+	header, err := p.sequentialScanner.nextHeader()
 	switch {
 	case err != nil:
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case p.scanned > maxObjects:
+	case p.scannedObjects > maxObjects:
 		return egress.Errorf("the commit has more than %d objects: use the repo and org params", maxObjects)
-	case header.length > maxInflatedBytes-p.inflated:
+	case header.length > maxInflatedBytes-p.inflatedBytes:
 		return egress.TooLarge("decompressed repository", maxInflatedBytes)
 	}
-	p.inflated += header.length
+	p.inflatedBytes += header.length
 	if header.kind.IsDelta() || header.length > maxObjectBytes {
-		if err := p.stream.content(io.Discard, header); err != nil || !header.kind.IsDelta() {
+		if err := p.sequentialScanner.inflateTo(io.Discard, header); err != nil || !header.kind.IsDelta() {
 			return err
 		}
 		return p.indexDeltas(ctx, []int64{header.offset})
 	}
 	hasher := plumbing.NewHasher(header.kind, header.length)
-	if err := p.stream.content(hasher, header); err != nil {
+	if err := p.sequentialScanner.inflateTo(hasher, header); err != nil {
 		return err
 	}
-	return p.indexDeltas(ctx, p.add(hasher.Sum(), header.offset))
+	return p.indexDeltas(ctx, p.addToIndex(hasher.Sum(), header.offset))
 }
 
-// add records an object and returns the deltas that waited for it.
-func (p *Pack) add(hash plumbing.Hash, offset int64) []int64 {
-	if _, duplicate := p.offsets[hash]; !duplicate { // a second copy could be based on the first
+// addToIndex records an object's offset, and returns the offsets of deltas that were waiting for
+// it.
+func (p *Pack) addToIndex(hash plumbing.Hash, offset int64) []int64 {
+	if _, duplicate := p.offsets[hash]; !duplicate { // keep the first copy: a duplicate could be a delta based on it
 		p.offsets[hash] = offset
 	}
-	ready := p.deferred[hash]
-	delete(p.deferred, hash)
+	ready := p.deferredDeltas[hash]
+	delete(p.deferredDeltas, hash)
 	return ready
 }
 
-// indexDeltas indexes the deltas at these offsets, and then those that waited for them.
-// A delta may precede its base, so one whose base is unknown is deferred.
+// indexDeltas indexes the deltas at offsets, and then any deltas that are based on them. A delta
+// can precede its base in the pack, so it is deferred until its base is indexed.
 func (p *Pack) indexDeltas(ctx context.Context, offsets []int64) error {
 	for i := 0; i < len(offsets); i++ {
-		o, err := p.readAt(ctx, offsets[i], 0)
+		o, err := p.readObjectAt(ctx, offsets[i], 0)
 		switch missing, early := errors.AsType[missingBaseError](err); {
 		case early:
-			p.deferred[missing.base] = append(p.deferred[missing.base], offsets[i])
+			p.deferredDeltas[missing.base] = append(p.deferredDeltas[missing.base], offsets[i])
 		case err == nil:
-			offsets = append(offsets, p.add(plumbing.ComputeHash(o.kind, o.data), offsets[i])...)
+			offsets = append(offsets, p.addToIndex(plumbing.ComputeHash(o.kind, o.data), offsets[i])...)
 		case !errors.Is(err, errSkipped):
 			return err
 		}
@@ -153,51 +154,51 @@ func (p *Pack) indexDeltas(ctx context.Context, offsets []int64) error {
 	return nil
 }
 
-// readAt resolves a delta's base before it inflates the delta, so a chain of any length
-// holds at most three objects in memory.
-func (p *Pack) readAt(ctx context.Context, offset int64, depth int) (object, error) {
-	header, err := p.spool.headerAt(offset)
+// readObjectAt returns the object at offset, with deltas applied. It reads a delta's base before
+// the delta itself, so at most three objects are in memory for a delta chain of any length.
+func (p *Pack) readObjectAt(ctx context.Context, offset int64, depth int) (gitObject, error) {
+	header, err := p.randomAccessScanner.headerAt(offset)
 	if err != nil {
-		return object{}, err
+		return gitObject{}, err
 	}
 	if !header.kind.IsDelta() {
-		return inflate(p.spool, header)
+		return inflateObject(p.randomAccessScanner, header)
 	}
 	baseOffset := header.baseOffset
 	if header.kind == plumbing.REFDeltaObject {
 		if baseOffset = p.offsets[header.baseHash]; baseOffset == 0 {
-			return object{}, missingBaseError{header.baseHash}
+			return gitObject{}, missingBaseError{header.baseHash}
 		}
 	}
 	if depth > maxDeltaDepth {
-		return object{}, errSkipped
+		return gitObject{}, errSkipped
 	}
-	base, err := p.readAt(ctx, baseOffset, depth+1)
+	base, err := p.readObjectAt(ctx, baseOffset, depth+1)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
-		return object{}, err
+		return gitObject{}, err
 	}
-	if _, err := p.spool.headerAt(offset); err != nil {
-		return object{}, err
+	if _, err := p.randomAccessScanner.headerAt(offset); err != nil {
+		return gitObject{}, err
 	}
-	delta, err := inflate(p.spool, header)
+	delta, err := inflateObject(p.randomAccessScanner, header)
 	if err != nil {
-		return object{}, err
+		return gitObject{}, err
 	}
-	base.data, err = patch(base.data, delta.data)
+	base.data, err = applyDelta(base.data, delta.data)
 	return base, err
 }
 
-func inflate(s *scanner, h header) (object, error) {
+func inflateObject(s *packScanner, h objectHeader) (gitObject, error) {
 	if h.length > maxObjectBytes {
-		return object{}, errSkipped
+		return gitObject{}, errSkipped
 	}
-	data := bytes.NewBuffer(make([]byte, 0, h.length+bytes.MinRead)) // ReadFrom grows a buffer with less free space
-	err := s.content(data, h)
-	return object{h.kind, data.Bytes()}, err
+	data := bytes.NewBuffer(make([]byte, 0, h.length+bytes.MinRead)) // MinRead spare bytes keep ReadFrom from reallocating
+	err := s.inflateTo(data, h)
+	return gitObject{h.kind, data.Bytes()}, err
 }
 
-// patch applies a delta, which starts with the sizes of its base and its result.
-func patch(base, delta []byte) ([]byte, error) {
+// applyDelta applies a git delta to base. It first checks the result size in the delta's header.
+func applyDelta(base, delta []byte) ([]byte, error) {
 	_, n := binary.Uvarint(delta)
 	if size, m := binary.Uvarint(delta[max(n, 0):]); n <= 0 || m <= 0 || size > maxObjectBytes {
 		return nil, errSkipped

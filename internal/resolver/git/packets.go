@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The channels of a side-band stream.
+// The channel numbers of git's side-band protocol, which multiplexes data and messages.
 const (
 	bandData = 1 + iota
 	bandProgress
@@ -23,17 +23,17 @@ type serverError string
 
 func (e serverError) Error() string { return string(e) }
 
-// packets reads git's pkt-line format. go-git's scanner rejects protocol version 2.
-type packets struct {
-	from   io.Reader
+// packetReader reads git's pkt-line format. go-git's scanner cannot read protocol version 2.
+type packetReader struct {
+	reader io.Reader
 	buffer []byte
 }
 
 // next returns a packet that is valid until the next call. Flush and delimiter packets
 // are empty. An ERR packet becomes a serverError.
-func (p *packets) next() ([]byte, error) {
+func (p *packetReader) next() ([]byte, error) {
 	var prefix [4]byte
-	if _, err := io.ReadFull(p.from, prefix[:]); err != nil {
+	if _, err := io.ReadFull(p.reader, prefix[:]); err != nil {
 		return nil, err
 	}
 	length, err := strconv.ParseUint(string(prefix[:]), 16, 16)
@@ -45,7 +45,7 @@ func (p *packets) next() ([]byte, error) {
 		p.buffer = make([]byte, size)
 	}
 	packet := p.buffer[:size]
-	if _, err := io.ReadFull(p.from, packet); errors.Is(err, io.EOF) {
+	if _, err := io.ReadFull(p.reader, packet); errors.Is(err, io.EOF) {
 		return nil, io.ErrUnexpectedEOF
 	} else if err != nil {
 		return nil, err
@@ -56,13 +56,13 @@ func (p *packets) next() ([]byte, error) {
 	return packet, nil
 }
 
-func (p *packets) nextLine() (string, error) {
+func (p *packetReader) nextLine() (string, error) {
 	packet, err := p.next()
 	return strings.TrimSuffix(string(packet), "\n"), err
 }
 
-// encode returns lines as packets. An empty line becomes a flush packet.
-func encode(lines ...string) string {
+// encodePackets returns lines as packets. An empty line becomes a flush packet.
+func encodePackets(lines ...string) string {
 	var out strings.Builder
 	for _, line := range lines {
 		if line == "" {
@@ -74,31 +74,31 @@ func encode(lines ...string) string {
 	return out.String()
 }
 
-// sideBand reads the data channel of a side-band stream.
-type sideBand struct {
-	packets  *packets
-	pending  []byte
-	progress string // the last message, which often has the cause of the error that follows
+// sideBandReader reads the data channel of a side-band stream.
+type sideBandReader struct {
+	packets             *packetReader
+	unreadData          []byte
+	lastProgressMessage string // the last progress message, which often explains a following error
 }
 
-func (s *sideBand) Read(into []byte) (int, error) {
-	for len(s.pending) == 0 {
+func (s *sideBandReader) Read(into []byte) (int, error) {
+	for len(s.unreadData) == 0 {
 		switch packet, err := s.packets.next(); {
 		case err != nil:
 			return 0, err
 		case len(packet) == 0:
 			return 0, io.EOF
 		case packet[0] == bandData:
-			s.pending = packet[1:]
+			s.unreadData = packet[1:]
 		case packet[0] == bandProgress:
-			s.progress = string(packet[1:min(len(packet), maxMessageBytes/2)])
+			s.lastProgressMessage = string(packet[1:min(len(packet), maxMessageBytes/2)])
 		case packet[0] == bandError:
-			return 0, serverError(s.progress + " " + string(packet[1:]))
+			return 0, serverError(s.lastProgressMessage + " " + string(packet[1:]))
 		default:
 			return 0, errors.New("invalid side-band channel")
 		}
 	}
-	n := copy(into, s.pending)
-	s.pending = s.pending[n:]
+	n := copy(into, s.unreadData)
+	s.unreadData = s.unreadData[n:]
 	return n, nil
 }

@@ -14,29 +14,29 @@ import (
 
 var errMalformed = errors.New("malformed pack")
 
-// A scanner reads the objects of a pack. go-git's scanner is slower, because it also
-// passes each byte to two checksums.
-type scanner struct {
+// A packScanner reads the objects of a packfile. It replaces go-git's scanner, which is slower
+// because it computes two checksums over every byte.
+type packScanner struct {
 	file     *io.SectionReader
 	buffered *bufio.Reader
-	inflater io.ReadCloser // reused for each object
+	inflater io.ReadCloser // the zlib reader, reused for each object
 }
 
-// A header precedes the compressed content of an object.
-type header struct {
+// An objectHeader precedes the compressed content of an object.
+type objectHeader struct {
 	offset, length int64
 	kind           plumbing.ObjectType
 	baseOffset     int64         // set for an OFSDeltaObject
 	baseHash       plumbing.Hash // set for a REFDeltaObject
 }
 
-func newScanner(pack io.ReaderAt) *scanner {
+func newPackScanner(pack io.ReaderAt) *packScanner {
 	file := io.NewSectionReader(pack, 0, math.MaxInt64)
-	return &scanner{file: file, buffered: bufio.NewReaderSize(file, 16<<10)}
+	return &packScanner{file: file, buffered: bufio.NewReaderSize(file, 16<<10)}
 }
 
-// count reads the start of the pack and returns the number of objects.
-func (s *scanner) count() (uint32, error) {
+// readObjectCount reads the start of the pack and returns the number of objects.
+func (s *packScanner) readObjectCount() (uint32, error) {
 	var start [12]byte
 	if _, err := io.ReadFull(s.buffered, start[:]); err != nil {
 		return 0, err
@@ -47,18 +47,18 @@ func (s *scanner) count() (uint32, error) {
 	return binary.BigEndian.Uint32(start[8:]), nil
 }
 
-func (s *scanner) headerAt(offset int64) (header, error) {
+func (s *packScanner) headerAt(offset int64) (objectHeader, error) {
 	if _, err := s.file.Seek(offset, io.SeekStart); err != nil {
-		return header{}, err
+		return objectHeader{}, err
 	}
 	s.buffered.Reset(s.file)
 	return s.nextHeader()
 }
 
-func (s *scanner) nextHeader() (header, error) {
-	position, _ := s.file.Seek(0, io.SeekCurrent) // cannot fail
-	h := header{offset: position - int64(s.buffered.Buffered())}
-	first, err := s.buffered.ReadByte() // a continuation bit, the kind, and four bits of the length
+func (s *packScanner) nextHeader() (objectHeader, error) {
+	position, _ := s.file.Seek(0, io.SeekCurrent) // querying the current position cannot fail
+	h := objectHeader{offset: position - int64(s.buffered.Buffered())}
+	first, err := s.buffered.ReadByte() // the first byte holds a continuation bit, the object type and four length bits
 	var high uint64
 	if err == nil && first&0x80 != 0 {
 		high, err = binary.ReadUvarint(s.buffered)
@@ -82,8 +82,9 @@ func (s *scanner) nextHeader() (header, error) {
 	return h, err
 }
 
-// content inflates the object whose header was just read. It must have the declared length.
-func (s *scanner) content(into io.Writer, h header) (err error) {
+// inflateTo decompresses the object whose header was just read. It fails if the length is not
+// h.length.
+func (s *packScanner) inflateTo(into io.Writer, h objectHeader) (err error) {
 	if inflater, ok := s.inflater.(zlib.Resetter); ok {
 		err = inflater.Reset(s.buffered, nil)
 	} else {

@@ -23,34 +23,34 @@ type SSH struct {
 
 	Dial       func(ctx context.Context, network, address string) (net.Conn, error)
 	Keys       []string // private keys in PEM format
-	KnownHosts string   // in OpenSSH's format
+	KnownHosts string   // the content of an OpenSSH known_hosts file
 }
 
 // An SSHAddress is a parsed SSH URL.
 type SSHAddress struct {
 	User string
-	Host string // includes the port
+	Host string // host:port
 	Path string
 }
 
-var scpPattern = regexp.MustCompile(`^([^@/:]+)@(\[[0-9a-fA-F:.]+\]|[^@/:\[\]]+):(.+)$`)
+var scpStyleURLPattern = regexp.MustCompile(`^([^@/:]+)@(\[[0-9a-fA-F:.]+\]|[^@/:\[\]]+):(.+)$`)
 
 // ParseSSH accepts ssh://[user@]host[:port]/path and user@host:path.
 func ParseSSH(address string) (parsed SSHAddress, ok bool) {
-	if parts := scpPattern.FindStringSubmatch(address); parts != nil {
+	if parts := scpStyleURLPattern.FindStringSubmatch(address); parts != nil {
 		parsed = SSHAddress{parts[1], net.JoinHostPort(strings.ToLower(strings.Trim(parts[2], "[]")), "22"), parts[3]}
 	} else if u, err := url.Parse(address); err == nil && u.Scheme == "ssh" && u.Hostname() != "" {
 		parsed = SSHAddress{cmp.Or(u.User.Username(), "git"), net.JoinHostPort(strings.ToLower(u.Hostname()), cmp.Or(u.Port(), "22")), u.Path}
 	}
-	if strings.HasPrefix(parsed.Path, "/~") { // relative to a home directory
+	if strings.HasPrefix(parsed.Path, "/~") { // "/~user/repo" means "~user/repo", as in git
 		parsed.Path = parsed.Path[1:]
 	}
 	// git-upload-pack would take a path that starts with a dash as an option.
 	return parsed, parsed.Path != "" && parsed.Path[0] != '-' && !strings.ContainsAny(parsed.Path, "\x00\r\n")
 }
 
-// command quotes the path for the server's shell, as git does.
-func (a SSHAddress) command() string {
+// uploadPackCommand returns the remote command, with the path shell-quoted as git does.
+func (a SSHAddress) uploadPackCommand() string {
 	return "git-upload-pack '" + strings.NewReplacer(`'`, `'\''`, `!`, `'\!'`).Replace(a.Path) + "'"
 }
 
@@ -65,8 +65,8 @@ func (s SSH) connect(ctx context.Context, tryV2 bool) (connection, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, egress.Sanitize(err, "SSH handshake"))
 	}
-	// Closing the socket interrupts every call of the SSH library.
-	c := &sshConnection{conn: conn, stop: context.AfterFunc(ctx, func() { _ = conn.Close() })}
+	// The SSH library takes no context, so close the socket to interrupt it when ctx is canceled.
+	c := &sshConnection{conn: conn, stopCloseOnCancel: context.AfterFunc(ctx, func() { _ = conn.Close() })}
 	if err := c.start(s.SSHAddress, config, tryV2); err != nil {
 		_ = c.Close()
 		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, handshakeError(err, s.User))
@@ -102,11 +102,11 @@ func handshakeError(err error, user string) error {
 }
 
 type sshConnection struct {
-	conn   net.Conn
-	stop   func() bool
-	stdin  io.Writer
-	stdout io.Reader
-	stderr func() []byte // waits for the end of the stream
+	conn              net.Conn
+	stopCloseOnCancel func() bool
+	stdin             io.Writer
+	stdout            io.Reader
+	readStderr        func() []byte // blocks until the server closes stderr, then returns the text
 }
 
 func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV2 bool) error {
@@ -119,36 +119,36 @@ func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV
 		return err
 	}
 	if tryV2 {
-		_ = session.Setenv("GIT_PROTOCOL", "version=2") // a server that rejects the variable uses version 0
+		_ = session.Setenv("GIT_PROTOCOL", "version=2") // if the server rejects the variable, it uses protocol version 0
 	}
-	// The pipes fail only after Start.
+	// Creating these pipes can fail only after session.Start, so the errors are ignored.
 	c.stdin, _ = session.StdinPipe()
 	c.stdout, _ = session.StdoutPipe()
 	stderr, _ := session.StderrPipe()
-	c.stderr = sync.OnceValue(func() []byte {
+	c.readStderr = sync.OnceValue(func() []byte {
 		message, _ := io.ReadAll(io.LimitReader(stderr, maxMessageBytes))
 		_, _ = io.Copy(io.Discard, stderr)
 		return message
 	})
-	go c.stderr() // unread output would block stdout
-	return session.Start(address.command())
+	go c.readStderr() // drain stderr, or it could block stdout
+	return session.Start(address.uploadPackCommand())
 }
 
-// Read returns what the server wrote to stderr in place of the end of the stream.
+// Read reads the server's stdout. At EOF, it returns any text from stderr as a serverError.
 func (c *sshConnection) Read(into []byte) (int, error) {
 	n, err := c.stdout.Read(into)
-	if errors.Is(err, io.EOF) && len(c.stderr()) > 0 {
-		err = serverError(c.stderr())
+	if errors.Is(err, io.EOF) && len(c.readStderr()) > 0 {
+		err = serverError(c.readStderr())
 	}
 	return n, err
 }
 
 func (c *sshConnection) send(_ context.Context, request string) error {
-	_, _ = io.WriteString(c.stdin, request) // if the server has exited, Read reports why
+	_, _ = io.WriteString(c.stdin, request) // a write fails if the server has exited; the next Read reports why
 	return nil
 }
 
 func (c *sshConnection) Close() error {
-	c.stop()
+	c.stopCloseOnCancel()
 	return c.conn.Close()
 }

@@ -19,14 +19,14 @@ const (
 	maxLinkBytes = 4096
 )
 
-// commit follows annotated tags and returns a commit and its tree.
-func (p *Pack) commit(ctx context.Context, hash plumbing.Hash) (commit, tree plumbing.Hash, err error) {
+// resolveCommit follows annotated tags and returns the hashes of the commit and its root tree.
+func (p *Pack) resolveCommit(ctx context.Context, hash plumbing.Hash) (commit, tree plumbing.Hash, err error) {
 	for range maxLinks {
-		o, err := p.get(ctx, hash)
+		o, err := p.getObject(ctx, hash)
 		if err != nil {
 			return commit, tree, err
 		}
-		line, _, _ := bytes.Cut(o.data, []byte("\n")) // "tree HASH" or "object HASH"
+		line, _, _ := bytes.Cut(o.data, []byte("\n")) // the first line is "tree HASH" in a commit, "object HASH" in a tag
 		_, target, _ := strings.Cut(string(line), " ")
 		if o.kind == plumbing.CommitObject {
 			return hash, plumbing.NewHash(target), nil
@@ -39,8 +39,8 @@ func (p *Pack) commit(ctx context.Context, hash plumbing.Hash) (commit, tree plu
 	return commit, tree, egress.Errorf("the revision does not point to a commit")
 }
 
-// file walks a path from the root tree. It follows symbolic links inside the repository.
-func (p *Pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byte, error) {
+// readPath returns the content of the named file, following symbolic links within the repository.
+func (p *Pack) readPath(ctx context.Context, root plumbing.Hash, name string) ([]byte, error) {
 	parents, rest, links := []plumbing.Hash{root}, strings.Split(name, "/"), 0
 	for len(rest) > 0 {
 		part := rest[0]
@@ -52,7 +52,7 @@ func (p *Pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byt
 			parents = parents[:len(parents)-1]
 			continue
 		}
-		mode, hash, data, err := p.child(ctx, parents[len(parents)-1], part)
+		mode, hash, data, err := p.readTreeEntry(ctx, parents[len(parents)-1], part)
 		switch {
 		case err != nil:
 			return nil, err
@@ -74,20 +74,21 @@ func (p *Pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byt
 	return nil, egress.Errorf("pathInRepo %q is a directory: name a file", name)
 }
 
-// child returns an entry of a tree, with its content if it is a file or a link.
-func (p *Pack) child(ctx context.Context, tree plumbing.Hash, name string) (mode filemode.FileMode, hash plumbing.Hash, data []byte, err error) {
-	o, err := p.get(ctx, tree)
+// readTreeEntry returns an entry of a tree, with its content if it is a file or a link.
+func (p *Pack) readTreeEntry(ctx context.Context, tree plumbing.Hash, name string) (mode filemode.FileMode, hash plumbing.Hash, data []byte, err error) {
+	o, err := p.getObject(ctx, tree)
 	if err != nil {
 		return mode, hash, nil, err
 	}
 	if mode, hash = findEntry(o.data, name); !mode.IsFile() {
 		return mode, hash, nil, ctx.Err()
 	}
-	o, err = p.get(ctx, hash)
+	o, err = p.getObject(ctx, hash)
 	return mode, hash, o.data, err
 }
 
-// findEntry searches a sequence of "MODE NAME\x00HASH". It returns filemode.Empty for none.
+// findEntry returns the mode and hash of the named entry in a tree object, whose entries have the
+// form "MODE NAME\x00HASH". The mode is filemode.Empty if there is no such entry.
 func findEntry(tree []byte, name string) (filemode.FileMode, plumbing.Hash) {
 	const hashSize = len(plumbing.Hash{})
 	for {
@@ -96,7 +97,7 @@ func findEntry(tree []byte, name string) (filemode.FileMode, plumbing.Hash) {
 			return filemode.Empty, plumbing.ZeroHash
 		}
 		if octal, entryName, _ := bytes.Cut(entry, []byte(" ")); string(entryName) == name {
-			mode, _ := filemode.New(string(octal)) // Empty if malformed
+			mode, _ := filemode.New(string(octal)) // a malformed mode gives filemode.Empty
 			return mode, plumbing.Hash(rest)
 		}
 		tree = rest[hashSize:]
