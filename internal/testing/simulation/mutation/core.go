@@ -27,7 +27,7 @@ func Mutations() []Mutation {
 		return true, r.adopt(ctx, key, o, c, err)
 `,
 			New: `	case apierrors.IsAlreadyExists(err) && mutated("already-exists-fatal"):
-		o.reject(c.Name, err)
+		o.reject(c.Name, fmt.Errorf("%v", err)) // not wrapped: AlreadyExists would fail only the task
 		return true, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.adopt(ctx, key, o, c, err)
