@@ -16,15 +16,15 @@ func cleanupMutations() []Mutation {
 			Old: "			slices.SortFunc(runs, oldestFirst)\n",
 			New: "			slices.SortFunc(runs, oldestFirst)\nif mutated(\"prune-too-many\") { excess++ }\n",
 		},
-		retentionMutation("prune-exempt", "cleanup ignores a run's exemption", `if r.marks.exempt() {
+		retentionMutation("prune-exempt", "cleanup ignores a run's exemption", `if r.annotations.exemptFromCleanup() {
 			return nil, nil
-		}`, `if r.marks.exempt() { if %s { return []source{fallback}, nil }; return nil, nil }`),
+		}`, `if r.annotations.exemptFromCleanup() { if %s { return []limitSource{fallback}, nil }; return nil, nil }`),
 		retentionMutation("prune-typo", "cleanup ignores an unknown annotation", "range prunerKeys(annotations) {", "range prunerKeys(annotations) { if %s { break }"),
 		retentionMutation("prune-prefix", "cleanup ignores a misspelled annotation prefix", "key = strings.ToLower(key)", "if %s { return strings.HasPrefix(key, annotationPrefix) }; key = strings.ToLower(key)"),
 		retentionMutation("prune-label", "cleanup ignores a limit that is set as a label", "range prunerKeys(labels) {", "range prunerKeys(labels) { if %s { break }"),
 		retentionMutation("prune-empty", "cleanup ignores an empty annotation", "string(s)]\n\t\tif !ok {", `string(s)]; if !ok || text == "" && %s {`),
 		retentionMutation("prune-child-exempt", "cleanup deletes an exempt child with its parent", "== levelResource:\n\t\t\tkept[root] = true", "== levelResource: if !%s { kept[root] = true }"),
-		retentionMutation("prune-child-typo", "cleanup ignores a child's unknown annotation", `case c.marks.invalid != "":`, `case c.marks.invalid != "" && !%s:`),
+		retentionMutation("prune-child-typo", "cleanup ignores a child's unknown annotation", `case c.annotations.invalidMessage != "":`, `case c.annotations.invalidMessage != "" && !%s:`),
 		retentionMutation("prune-no-notice", "cleanup does not wait for the notice period after it reports an ignored setting", "time.Since(at) < noticePeriod", "time.Since(at) < noticePeriod && !%s"),
 		retentionMutation("prune-silent-annotation", "cleanup does not report an ignored annotation", "level != levelResource {", "level != levelResource && !%s {"),
 		retentionMutation("prune-silent-configmap", "cleanup does not report an ignored ConfigMap", "level != levelNamespace {", "level != levelNamespace { if %s { return }"),

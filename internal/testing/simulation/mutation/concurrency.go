@@ -10,7 +10,7 @@ func concurrencyMutations() []Mutation {
 		{
 			Name: "group-not-listed", Description: "a new leader admits runs without listing the group from the API server", CaughtBy: "I17",
 			Dir: "reconcile/concurrency", Plans: staleRestarts("concurrency group", "pipelineruns", 16),
-			Old: `case !g.synced[group].isDone() &&`, New: `case !mutated("group-not-listed") && !g.synced[group].isDone() &&`,
+			Old: `case !g.syncStates[group].isDone() &&`, New: `case !mutated("group-not-listed") && !g.syncStates[group].isDone() &&`,
 		},
 		{
 			Name: "newcomer-overtaken", Description: "a run does not wait for an older run that is still resolving", CaughtBy: "I17b",
@@ -20,12 +20,12 @@ func concurrencyMutations() []Mutation {
 		{
 			Name: "sibling-superseded", Description: "a task cancels another task of its PipelineRun", CaughtBy: "I17c",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: tasks of one run"),
-			Old: `&& m.root != newest.root {`, New: `&& (m.root != newest.root || mutated("sibling-superseded")) {`,
+			Old: `&& m.rootRunUID != newest.rootRunUID {`, New: `&& (m.rootRunUID != newest.rootRunUID || mutated("sibling-superseded")) {`,
 		},
 		{
 			Name: "head-not-enqueued", Description: "freeing a slot does not enqueue the next run", CaughtBy: "I18",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group"),
-			Old: `q.head(); head != nil`, New: `q.head(); head != nil && !mutated("head-not-enqueued")`,
+			Old: `q.oldestWaiting(); head != nil`, New: `q.oldestWaiting(); head != nil && !mutated("head-not-enqueued")`,
 		},
 	}
 }

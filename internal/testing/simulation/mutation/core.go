@@ -24,13 +24,13 @@ func Mutations() []Mutation {
 			Name: "already-exists-fatal", Description: "AlreadyExists for its own TaskRun fails the PipelineRun", CaughtBy: "I16",
 			Dir: "reconcile/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
 			Old: `	case apierrors.IsAlreadyExists(err):
-		return true, r.adopt(ctx, key, o, c, err)
+		return true, r.adoptExistingChild(ctx, key, o, c, err)
 `,
 			New: `	case apierrors.IsAlreadyExists(err) && mutated("already-exists-fatal"):
-		o.reject(c.Name, fmt.Errorf("%v", err)) // not wrapped: AlreadyExists would fail only the task
+		o.recordRejectedCreate(c.Name, fmt.Errorf("%v", err)) // not wrapped: AlreadyExists would fail only the task
 		return true, nil
 	case apierrors.IsAlreadyExists(err):
-		return true, r.adopt(ctx, key, o, c, err)
+		return true, r.adoptExistingChild(ctx, key, o, c, err)
 `,
 		},
 		{
@@ -91,9 +91,9 @@ func Mutations() []Mutation {
 		{
 			Name: "relist-forgets", Description: "a relist does not delete objects that are missing from the list", CaughtBy: "I7",
 			Dir: "fifo", Plans: workloadOnly("compaction while cut off"),
-			Old: `	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
+			Old: `	for _, key := range sortedKeys(maps.Keys(f.notYetListed)) {
 `,
-			New: `	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
+			New: `	for _, key := range sortedKeys(maps.Keys(f.notYetListed)) {
 		if mutated("relist-forgets") {
 			continue
 		}
@@ -132,8 +132,8 @@ func Mutations() []Mutation {
 		{
 			Name: "standby-hoards", Description: "a standby enqueues every key", CaughtBy: "I10",
 			Dir: "internal/runs", Plans: workloadOnly("two replicas"),
-			Old: `return s.tookOver.Load()`,
-			New: `return s.tookOver.Load() || mutated("standby-hoards")`,
+			Old: `return s.isLeader.Load()`,
+			New: `return s.isLeader.Load() || mutated("standby-hoards")`,
 		},
 		{
 			Name: "delete-whoever", Description: "a pod is deleted without a UID precondition", CaughtBy: "I8",
@@ -161,12 +161,12 @@ func Mutations() []Mutation {
 		{
 			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
-			Old: `	created, err := r.parts.Client.CreatePod(ctx, pod)
+			Old: `	created, err := r.deps.Client.CreatePod(ctx, pod)
 `,
 			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
 		pod.Name += fmt.Sprint("-", n)
 	}
-	created, err := r.parts.Client.CreatePod(ctx, pod)
+	created, err := r.deps.Client.CreatePod(ctx, pod)
 `,
 		},
 		{
@@ -219,7 +219,7 @@ func Mutations() []Mutation {
 `,
 			New: `	o.Run.Status = action.Status
 		if mutated("secret-in-event") {
-			r.runs.Event(o.Run, "Normal", "Results", fmt.Sprint(action.Status.Results))
+			r.runClient.Event(o.Run, "Normal", "Results", fmt.Sprint(action.Status.Results))
 			<-time.After(time.Millisecond) // events at the same virtual time would share a name
 		}
 `,
@@ -251,9 +251,9 @@ func Mutations() []Mutation {
 		{
 			Name: "fatal-410", Description: "410 Gone makes the controller exit and restart", CaughtBy: "I9b",
 			Dir: "reflector", Plans: workloadOnly("compaction while cut off"),
-			Old: `		m = r.step(ctx, m)
+			Old: `		m = r.runStep(ctx, m)
 `,
-			New: `		m = r.step(ctx, m)
+			New: `		m = r.runStep(ctx, m)
 		if mutated("fatal-410") && m.relistCause == CauseExpired {
 			return m.err
 		}
@@ -314,27 +314,27 @@ func Mutations() []Mutation {
 		{
 			Name: "written-again", Description: "a completed run gets a new completionTime", CaughtBy: "I5",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("burst of 50"),
-			Old: `		return pl.cleanUp()
+			Old: `		return pl.cleanUpCompletedRun()
 `,
 			New: `		if mutated("written-again") {
 			return pl.completeRun(run.Status, run.Succeeded())
 		}
-		return pl.cleanUp()
+		return pl.cleanUpCompletedRun()
 `,
 		},
 		{
 			Name: "resync-writes", Description: "a resync patches a run that completed long ago", CaughtBy: "I6",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
-			Old: `	uid, version, _ := r.parts.Caches.Known(key)
+			Old: `	uid, version, _ := r.deps.Caches.Known(key)
 `,
 			New: `	if mutated("resync-writes") && mutationCount() < 50 {
-		o, err := r.readState(ctx, key)
+		o, err := r.readClusterState(ctx, key)
 		if err == nil && o != nil && o.Run.IsDone() && time.Since(o.Run.Status.CompletionTime.Time) > 6*time.Minute {
-			_, err := r.parts.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
+			_, err := r.deps.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
 			return reconcile.Result{}, err
 		}
 	}
-	uid, version, _ := r.parts.Caches.Known(key)
+	uid, version, _ := r.deps.Caches.Known(key)
 `,
 		},
 		{
@@ -349,7 +349,7 @@ func Mutations() []Mutation {
 			Old: `		return pl.awaitQuota(runStatus, err)
 `,
 			New: `		if mutated("quota-is-fatal") {
-			return pl.fail(&failure.Error{Reason: crds.TaskRunReasonPodCreationFailed, Message: err.Error()})
+			return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodCreationFailed, Message: err.Error()})
 		}
 		return pl.awaitQuota(runStatus, err)
 `,
