@@ -45,8 +45,8 @@ func TestHotLoopStateIsBounded(t *testing.T) {
 		l.recordReconcile(key, true, now)
 		e.record(key, strconv.Itoa(i))
 	}
-	if len(l.streaks) > 2*minStreaksToPrune { // a thousand of them are of the last ten seconds
-		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minStreaksToPrune)
+	if len(l.streaks) > 2*minStreakPruneThreshold { // a thousand of them are of the last ten seconds
+		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minStreakPruneThreshold)
 	}
 	if len(e.versionsByKey) > maxRecentKeys || len(e.insertionOrder) > maxRecentKeys {
 		t.Errorf("writes of %d keys, want at most %d", len(e.versionsByKey), maxRecentKeys)

@@ -46,7 +46,7 @@ type Gate struct {
 // when it has no writes and the key is not InDoubt.
 type pendingWrites struct {
 	writes              []pendingWrite // the latest write for each cache
-	consecutiveTimeouts int            // consecutive waits that timed out
+	consecutiveTimeouts int
 	cacheUntrusted      bool
 }
 
@@ -115,7 +115,7 @@ func (g *Gate) Clear(key types.NamespacedName) {
 	defer g.mu.Unlock()
 	if pending := g.pendingByKey[key]; pending != nil {
 		pending.cacheUntrusted = false
-		g.cleanUpKeyLocked(key, pending)
+		g.pruneKeyStateLocked(key, pending)
 	}
 }
 
@@ -185,9 +185,9 @@ func (g *Gate) getOrCreatePendingLocked(key types.NamespacedName) *pendingWrites
 	return pending
 }
 
-// cleanUpKeyLocked resets the timeout count of a key that has no pending writes. It also deletes
-// the key's state, unless the key is InDoubt.
-func (g *Gate) cleanUpKeyLocked(key types.NamespacedName, pending *pendingWrites) {
+// pruneKeyStateLocked does nothing while key has pending writes. Otherwise it resets the timeout
+// count and deletes the key's state, unless the caches are untrusted for key.
+func (g *Gate) pruneKeyStateLocked(key types.NamespacedName, pending *pendingWrites) {
 	if len(pending.writes) > 0 {
 		return
 	}
@@ -216,7 +216,7 @@ func (g *Gate) removeWrite(key types.NamespacedName, w pendingWrite) {
 		return
 	}
 	pending.writes = slices.DeleteFunc(pending.writes, func(other pendingWrite) bool { return other == w })
-	g.cleanUpKeyLocked(key, pending)
+	g.pruneKeyStateLocked(key, pending)
 }
 
 // abandonWrite stops waiting for w and marks the caches as untrusted for key.

@@ -14,10 +14,11 @@ import (
 	"millrace/workqueue"
 )
 
-// A key is in a hot loop if it keeps triggering itself, through RequeueAfter or its own writes. The
-// rate limiter does not see this, because nothing fails. After hotLoopThreshold such reconciles,
-// less than hotLoopInterval apart on average, the pool throttles the key with an exponential delay.
-// hotLoopMaxDelay is short because the delay also holds back ordinary watch events.
+// A key is in a hot loop if its reconciles keep triggering each other, through RequeueAfter or
+// their own writes. They succeed, so the failure backoff does not slow them down. After
+// hotLoopThreshold such reconciles, less than hotLoopInterval apart on average, the pool delays the
+// key exponentially. hotLoopMaxDelay is short because real changes to the object wait for the delay
+// too.
 const (
 	hotLoopThreshold = 10
 	hotLoopInterval  = time.Second
@@ -60,10 +61,10 @@ type Alarm struct {
 
 // hotLoopDetector tracks the keys that trigger themselves or panic repeatedly.
 type hotLoopDetector struct {
-	mu            sync.Mutex
-	streaks       map[types.NamespacedName]*reconcileStreak
-	pruneAtSize   int // map size at which expired streaks are deleted
-	throttleCount uint64
+	mu                   sync.Mutex
+	streaks              map[types.NamespacedName]*reconcileStreak
+	streakPruneThreshold int // len(streaks) at which expired streaks are next deleted
+	throttleCount        uint64
 }
 
 // reconcileStreak counts the consecutive self-triggered or panicking reconciles of one key.
@@ -74,9 +75,9 @@ type reconcileStreak struct {
 	lastPanic                      error
 }
 
-// minStreaksToPrune is the smallest map size at which expired streaks are deleted. Most expired
-// streaks belong to deleted objects.
-const minStreaksToPrune = 1024
+// minStreakPruneThreshold is how large hotLoopDetector.streaks must grow before expired streaks are
+// deleted. Most expired streaks belong to deleted objects.
+const minStreakPruneThreshold = 1024
 
 func (l *hotLoopDetector) getOrCreateStreakLocked(key types.NamespacedName, now time.Time) *reconcileStreak {
 	s := l.streaks[key]
@@ -86,9 +87,9 @@ func (l *hotLoopDetector) getOrCreateStreakLocked(key types.NamespacedName, now 
 	if l.streaks == nil {
 		l.streaks = map[types.NamespacedName]*reconcileStreak{}
 	}
-	if len(l.streaks) >= max(l.pruneAtSize, minStreaksToPrune) {
+	if len(l.streaks) >= max(l.streakPruneThreshold, minStreakPruneThreshold) {
 		maps.DeleteFunc(l.streaks, func(_ types.NamespacedName, s *reconcileStreak) bool { return s.expired(now) })
-		l.pruneAtSize = 2 * len(l.streaks)
+		l.streakPruneThreshold = 2 * len(l.streaks)
 	}
 	s = &reconcileStreak{startedAt: now}
 	l.streaks[key] = s
@@ -198,7 +199,7 @@ func isOwnWrite(c workqueue.Cause, ownWrites []string) bool {
 func (p *Pool) throttleHotLoop(log klog.Logger, done Reconciled, selfTriggered bool) bool {
 	panicErr := (*PanicError)(nil)
 	switch {
-	case errors.As(done.Err, &panicErr): // Panics are throttled by retryAfterError instead.
+	case errors.As(done.Err, &panicErr): // retryAfterError applies a separate backoff to panics.
 		return false
 	case done.Outcome == RequeuedAfter, done.Outcome == Succeeded && p.cfg.Gate.hasRecentWrites(done.Key):
 	default:

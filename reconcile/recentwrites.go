@@ -11,7 +11,7 @@ import (
 // reached, the older half of the keys is dropped. At worst, a hot loop is then detected later.
 type recentWrites struct {
 	versionsByKey  map[types.NamespacedName][]string
-	insertionOrder []types.NamespacedName // insertion order; may contain removed or repeated keys
+	insertionOrder []types.NamespacedName // may contain removed or repeated keys
 }
 
 const (

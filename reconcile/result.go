@@ -51,8 +51,8 @@ func (e *terminalError) Unwrap() error { return e.err }
 // Outcome classifies a completed reconcile.
 type Outcome string
 
-// The values of Outcome are used as metric labels. All but FailedForGood match
-// controller-runtime's.
+// The values of Outcome are used as metric labels. They match controller-runtime's result labels,
+// except that FailedForGood is an addition.
 const (
 	// Succeeded means that the reconcile returned a zero Result and no error.
 	Succeeded Outcome = "success"

@@ -65,9 +65,9 @@ func (p *Pool) retryWithShortBackoff(key types.NamespacedName, event string) {
 	p.queue.AddRateLimitedWithin(key, p.exponentialDelay(key, conflictBaseDelay, conflictMaxDelay), conflictMaxDelay, p.newCause(event))
 }
 
-// endBackoffsIfServerResponded retries other failed keys early if err shows that the API server
-// responded. A nil err counts as a response, even though the reconcile may have sent no request. A
-// wrong guess costs only a few extra reconciles.
+// endBackoffsIfServerResponded retries other failed keys early if err shows that the API server is
+// reachable. It assumes so for a nil err too, although that reconcile may have sent no request. If
+// the server is in fact still down, the cost is a few extra failed reconciles.
 func (p *Pool) endBackoffsIfServerResponded(err error) {
 	var status apierrors.APIStatus
 	if err == nil || errors.As(err, &status) {

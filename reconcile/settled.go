@@ -15,13 +15,13 @@ type Settled struct {
 }
 
 type completedRun struct {
-	resourceVersion string
-	absentChildName string
-	ignoredChildUID types.UID
+	resourceVersion  string
+	absentChildName  string
+	childUIDToIgnore types.UID
 }
 
-// Is reports whether key was marked settled (needing no more work) at resourceVersion. It removes
-// the key if the version differs. Pass an empty version for a deleted object.
+// Is reports whether Add recorded the run at exactly this resourceVersion, meaning that the run
+// needs no more work. A record for another version is removed. Pass "" for a deleted run.
 func (s *Settled) Is(key types.NamespacedName, resourceVersion string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,13 +32,12 @@ func (s *Settled) Is(key types.NamespacedName, resourceVersion string) bool {
 	return ok && run.resourceVersion == resourceVersion
 }
 
-// Without returns the name of the missing child and the ignored UID that AddWithout recorded for
-// key. It returns empty values if there are none.
+// Without returns the child name and UID that were passed to AddWithout for key, or empty values.
 func (s *Settled) Without(key types.NamespacedName) (name string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	run := s.byKey[key]
-	return run.absentChildName, run.ignoredChildUID
+	return run.absentChildName, run.childUIDToIgnore
 }
 
 // Add records that the run needs no more work while it stays at resourceVersion.
@@ -46,9 +45,9 @@ func (s *Settled) Add(key types.NamespacedName, resourceVersion string) {
 	s.AddWithout(key, resourceVersion, "", "")
 }
 
-// AddWithout is like Add, for a run whose child absentChild is missing from the cache. A lagging
-// cache may still deliver that child. The run then needs work again, unless the child has
-// ignoredUID.
+// AddWithout is like Add, but also records that the run's child named absentChild was not in the
+// cache. If the cache was only lagging and that child appears later, the caller must reconcile the
+// run again, unless the child's UID is ignoredUID.
 func (s *Settled) AddWithout(key types.NamespacedName, resourceVersion, absentChild string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -16,7 +16,7 @@ func (q *Queue[K]) AddRateLimitedWithin(key K, atLeast, atMost time.Duration, c 
 	q.addWithBackoff(key, atLeast, atMost, false, &c)
 }
 
-func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, releasable bool, c *Cause) {
+func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, allowEarlyRetry bool, c *Cause) {
 	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -36,7 +36,7 @@ func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, releasab
 		activeFlags = e.activeReconcile.flags
 	}
 	request := schedule{state: BackingOff, dueAt: addSaturating(now, delay), flags: activeFlags & priorityFlags}
-	if releasable && activeFlags&flagBackoffShortened == 0 {
+	if allowEarlyRetry && activeFlags&flagBackoffShortened == 0 {
 		request.retryAfter = encodeRetryAfter(now, atLeast)
 	}
 	q.enqueueLocked(e, request, c, now)

@@ -53,19 +53,19 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
-		for i := range 3 * maxPromotionsPerLock {
+		for i := range 3 * maxDueKeysPerLock {
 			q.AddAfter(i, time.Second, Cause{})
 		}
 		q.delayTimer.stop()
 		time.Sleep(2 * time.Second)
 		q.mu.Lock()
-		q.promoteDueLocked()
+		q.makeDueKeysReadyLocked()
 		first := q.ready.len()
 		q.mu.Unlock()
 		time.Sleep(time.Second) // the alarm takes the rest
 		synctest.Wait()
-		if all := q.Len(); first != maxPromotionsPerLock || all != 3*maxPromotionsPerLock {
-			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, maxPromotionsPerLock, 3*maxPromotionsPerLock)
+		if all := q.Len(); first != maxDueKeysPerLock || all != 3*maxDueKeysPerLock {
+			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, maxDueKeysPerLock, 3*maxDueKeysPerLock)
 		}
 	})
 }

@@ -13,7 +13,7 @@ type Cause struct {
 	// Source is the resource ("pods") or stage ("reconcile") that enqueued the key.
 	Source string
 	// Event is the kind of trigger. Event handlers use create, update, delete, generic, initial or
-	// resync. Workers use retry, requeue or requeue-after.
+	// resync. Workers use values such as retry, requeue and requeue-after.
 	Event string
 	// Name names the changed object if it differs from the key's object, such as a TaskRun's pod.
 	Name string
@@ -23,7 +23,7 @@ type Cause struct {
 	// Count is the number of merged events. Zero means 1.
 	Count int
 	// First and Last are when the first and last merged event reached the queue, or when a delay
-	// expired. The queue sets both. If the caller sets First, only Trace.OnAsk sees that value.
+	// expired. The queue overwrites both, but first passes the caller's values to its Trace hooks.
 	First, Last time.Time
 	// Value is data that the Trace.OnCause hook attached, such as tracing links. Only the first
 	// cause of a reconcile has a Value. The queue ignores a Value set by the caller.

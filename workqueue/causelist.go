@@ -33,7 +33,7 @@ func (n *causeNode) matches(c *Cause) bool {
 	return n.eventType == c.Event && n.source == c.Source && n.objectName == c.Name
 }
 
-func (n *causeNode) countRepeat(c *Cause, now int64) {
+func (n *causeNode) addToEventCount(c *Cause, now int64) {
 	n.eventCount = int32(min(int64(n.eventCount)+int64(max(c.Count, 1)), math.MaxInt32))
 	n.lastSeenAt = now
 }
@@ -55,7 +55,7 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 // causePool builds the cause lists of one queue and recycles their nodes.
 type causePool struct {
 	maxCauses     int
-	onRelease     func(value any) // the Trace.OnRelease hook
+	onRelease     func(value any)
 	freeNodes     *causeNode
 	freeNodeCount int
 	internedNodes []*causeNode // nodes shared by all delayed keys that have the same cause
@@ -70,14 +70,14 @@ func (p *causePool) addToList(head **causeNode, c *Cause, now int64) {
 	length, link := 0, head
 	for n := *head; n != nil; n = n.next {
 		if n.matches(c) {
-			n.countRepeat(c, now)
+			n.addToEventCount(c, now)
 			if c.NewRV != "" {
 				n.newRV = c.NewRV
 			}
 			return
 		}
 		if length++; length == p.maxCauses {
-			n.countRepeat(c, now)
+			n.addToEventCount(c, now)
 			return
 		}
 		link = &n.next
@@ -89,13 +89,13 @@ func (p *causePool) addToList(head **causeNode, c *Cause, now int64) {
 	n.firstSeenAt, n.lastSeenAt, *link = now, now, n
 }
 
-// newDelayCause returns a node for the cause of a delay or backoff. If intern is true and c names
-// no object, equal causes share one node. This saves memory when many keys back off.
-func (p *causePool) newDelayCause(c *Cause, intern bool) *causeNode {
+// newDelayCause returns a node for the cause of a delay or backoff. To save memory when many keys
+// back off, they share one node if mayShareNode is true and c refers to no specific object.
+func (p *causePool) newDelayCause(c *Cause, mayShareNode bool) *causeNode {
 	if c.Event == "" && c.Source == "" {
 		return nil
 	}
-	if intern && c.Name == "" && c.OldRV == "" && c.NewRV == "" && c.Count <= 1 {
+	if mayShareNode && c.Name == "" && c.OldRV == "" && c.NewRV == "" && c.Count <= 1 {
 		for _, n := range p.internedNodes {
 			if n.matches(c) {
 				return n

@@ -7,9 +7,9 @@ import (
 )
 
 const (
-	// maxPromotionsPerLock limits how many delayed keys become ready per lock acquisition, so that
+	// maxDueKeysPerLock limits how many delayed keys become ready per lock acquisition, so that
 	// 100,000 keys that are due together do not block the workers.
-	maxPromotionsPerLock = 512
+	maxDueKeysPerLock = 512
 	// minHeapCapacityToShrink is the capacity above which a mostly empty delay heap is reallocated.
 	minHeapCapacityToShrink = 4096
 )
@@ -66,9 +66,10 @@ func (q *Queue[K]) removeDelayedLocked(e *keyEntry[K]) {
 	}
 }
 
-// recheckDelayLocked handles a delay that was requested during a reconcile. It makes the key ready
-// if the delay has already expired, and cancels the delay if the queue is shutting down.
-func (q *Queue[K]) recheckDelayLocked(e *keyEntry[K]) {
+// expireOrCancelDelayLocked is called by Done if the key was delayed during its reconcile. It
+// cancels the delay if the queue is shutting down, or else makes the key ready if the delay is
+// over.
+func (q *Queue[K]) expireOrCancelDelayLocked(e *keyEntry[K]) {
 	switch now := q.clock.nowLocked(); {
 	case q.shuttingDown:
 		q.cancelDelayLocked(e)
@@ -88,13 +89,13 @@ func (q *Queue[K]) onTimer() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.delayTimer.armed = false
-	q.promoteDueLocked()
+	q.makeDueKeysReadyLocked()
 }
 
-// promoteDueLocked makes a batch of keys with expired delays ready, then re-arms the timer.
-func (q *Queue[K]) promoteDueLocked() {
+// makeDueKeysReadyLocked makes a batch of keys with expired delays ready, then re-arms the timer.
+func (q *Queue[K]) makeDueKeysReadyLocked() {
 	now := q.clock.nowLocked()
-	for n := 0; n < maxPromotionsPerLock && len(q.delayed) > 0 && q.delayed[0].schedule.dueAt <= now; n++ {
+	for n := 0; n < maxDueKeysPerLock && len(q.delayed) > 0 && q.delayed[0].schedule.dueAt <= now; n++ {
 		q.makeReadyLocked(q.delayed[0], now)
 	}
 	if len(q.delayed) > 0 {

@@ -35,10 +35,10 @@ func (e *keyEntry[K]) state() State {
 // activeReconcile holds the state of a reconcile between Get and Done.
 type activeReconcile struct {
 	startedAt   int64
-	flags       scheduleFlags // flags of the schedule that started the reconcile
-	keyWasReset bool          // Reset was called after Get, so this reconcile is for a replaced object
+	flags       scheduleFlags // the key's schedule.flags when Get returned it
+	keyWasReset bool          // Reset was called after Get, because the object was recreated during this reconcile
 	causes      *causeNode    // why this reconcile was enqueued; read-only until Done
-	causeBuffer []Cause       // buffer for the causes that Get returns
+	causeBuffer []Cause
 }
 
 // exportCauses returns the reconcile's causes as a slice. It does not need the queue's lock.
@@ -51,8 +51,8 @@ func (r *activeReconcile) exportCauses(epoch time.Time) []Cause {
 // activeReconcile, so that later adds count toward the next reconcile.
 func (q *Queue[K]) startReconcileLocked(e *keyEntry[K], now int64) {
 	var active *activeReconcile
-	if last := len(q.reconcileFreeList) - 1; last >= 0 {
-		active, q.reconcileFreeList = q.reconcileFreeList[last], q.reconcileFreeList[:last]
+	if last := len(q.activeReconcileFreeList) - 1; last >= 0 {
+		active, q.activeReconcileFreeList = q.activeReconcileFreeList[last], q.activeReconcileFreeList[:last]
 	} else {
 		active = &activeReconcile{}
 	}
@@ -70,8 +70,8 @@ func (q *Queue[K]) finishReconcileLocked(e *keyEntry[K]) {
 		onDone(e.key, time.Duration(q.clock.nowLocked()-e.activeReconcile.startedAt))
 	}
 	q.causePool.releaseList(&e.activeReconcile.causes)
-	if len(q.reconcileFreeList) < maxFreeListSize {
-		q.reconcileFreeList = append(q.reconcileFreeList, e.activeReconcile)
+	if len(q.activeReconcileFreeList) < maxFreeListSize {
+		q.activeReconcileFreeList = append(q.activeReconcileFreeList, e.activeReconcile)
 	}
 	e.activeReconcile = nil
 }

@@ -58,8 +58,8 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 		t.Fatalf("%d keys stand in line, and %d are ready", lined, counts[Ready])
 	}
 	for tenant, n := range tenants {
-		if tenant.keyCount != n || q.ready.namespaces[tenant.name] != tenant {
-			t.Fatalf("tenant %q has %d keys, and says %d", tenant.name, n, tenant.keyCount)
+		if tenant.refCount != n || q.ready.namespaces[tenant.name] != tenant {
+			t.Fatalf("tenant %q has %d keys, and says %d", tenant.name, n, tenant.refCount)
 		}
 	}
 	if len(tenants) != len(q.ready.namespaces) {

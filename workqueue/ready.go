@@ -9,9 +9,9 @@ const (
 // readyQueue orders the ready keys. It picks a priority level, then the next namespace at that
 // level, then that namespace's oldest key, preferring urgent keys.
 type readyQueue[K comparable] struct {
-	byPriority       [2]priorityLevel[K]
-	namespaces       map[string]*namespaceQueues[K]
-	lowPriorityGuard starvationGuard
+	byPriority            [2]priorityLevel[K]
+	namespaces            map[string]*namespaceQueues[K]
+	lowPriorityStarvation starvationGuard
 }
 
 // priorityLevel holds the ready keys of one priority and serves their namespaces round-robin. So
@@ -25,15 +25,15 @@ type priorityLevel[K comparable] struct {
 // has no more entries in that namespace.
 type namespaceQueues[K comparable] struct {
 	name       string
-	keyCount   int // number of entries in this namespace, ready or not
+	refCount   int // number of keyEntry values that point to this struct, ready or not
 	byPriority [2]subqueue[K]
 }
 
-// subqueue holds the ready keys of one namespace at one priority level. A subqueue can become empty
-// when a key changes priority. It is then removed from the round-robin lazily.
+// subqueue holds the ready keys of one namespace at one priority level. If its last key moves to
+// another priority, the empty subqueue stays in the round-robin until it is popped.
 type subqueue[K comparable] struct {
 	urgentKeys, nonUrgentKeys entryList[K]
-	nonUrgentGuard            starvationGuard
+	nonUrgentStarvation       starvationGuard
 	inRoundRobin              bool
 	next                      *subqueue[K]
 }
@@ -42,13 +42,13 @@ type subqueue[K comparable] struct {
 // because after a restart all low-priority keys are old and would always go first.
 type starvationGuard struct{ timesSkipped int }
 
-// shouldServeLower reports whether a lower-priority key goes next. higher and lower are the numbers
-// of ready keys at each priority. While both are nonzero, one call in every period returns true.
-func (g *starvationGuard) shouldServeLower(higher, lower, period int) bool {
-	if lower == 0 {
+// isLowerPriorityTurn reports whether a lower-priority key goes next. While both priorities have
+// ready keys, it returns true once in every callsPerTurn calls.
+func (g *starvationGuard) isLowerPriorityTurn(higherPriorityKeys, lowerPriorityKeys, callsPerTurn int) bool {
+	if lowerPriorityKeys == 0 {
 		return false
 	}
-	if higher > 0 && g.timesSkipped < period-1 {
+	if higherPriorityKeys > 0 && g.timesSkipped < callsPerTurn-1 {
 		g.timesSkipped++
 		return false
 	}
@@ -60,8 +60,8 @@ func (r *readyQueue[K]) len() int {
 	return r.byPriority[normalPriority].keyCount + r.byPriority[lowPriority].keyCount
 }
 
-// listFor returns the priority level, subqueue and list in which e belongs.
-func (r *readyQueue[K]) listFor(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K], *entryList[K]) {
+// findListForEntry returns the priority level, subqueue and list in which e belongs.
+func (r *readyQueue[K]) findListForEntry(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K], *entryList[K]) {
 	i := normalPriority
 	if e.schedule.hasFlag(flagLowPriority) {
 		i = lowPriority
@@ -74,7 +74,7 @@ func (r *readyQueue[K]) listFor(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K]
 }
 
 func (r *readyQueue[K]) push(e *keyEntry[K]) {
-	level, sub, keys := r.listFor(e)
+	level, sub, keys := r.findListForEntry(e)
 	if !sub.inRoundRobin {
 		level.pushBack(sub)
 	}
@@ -83,21 +83,22 @@ func (r *readyQueue[K]) push(e *keyEntry[K]) {
 }
 
 func (r *readyQueue[K]) remove(e *keyEntry[K]) {
-	level, _, keys := r.listFor(e)
+	level, _, keys := r.findListForEntry(e)
 	keys.remove(e)
 	level.decrementKeyCount()
 }
 
-// pop removes and returns the next key, or nil if no key is ready.
-func (r *readyQueue[K]) pop(lowEvery, plainEvery int) *keyEntry[K] {
+// pop removes and returns the next key, or nil if no key is ready. The intervals are
+// Config.LowEvery and Config.PlainEvery.
+func (r *readyQueue[K]) pop(lowPriorityInterval, nonUrgentInterval int) *keyEntry[K] {
 	level := &r.byPriority[normalPriority]
-	if r.lowPriorityGuard.shouldServeLower(level.keyCount, r.byPriority[lowPriority].keyCount, lowEvery) {
+	if r.lowPriorityStarvation.isLowerPriorityTurn(level.keyCount, r.byPriority[lowPriority].keyCount, lowPriorityInterval) {
 		level = &r.byPriority[lowPriority]
 	}
 	for level.head != nil {
 		sub := level.popFront()
 		keys := &sub.urgentKeys
-		if sub.nonUrgentGuard.shouldServeLower(keys.size, sub.nonUrgentKeys.size, plainEvery) {
+		if sub.nonUrgentStarvation.isLowerPriorityTurn(keys.size, sub.nonUrgentKeys.size, nonUrgentInterval) {
 			keys = &sub.nonUrgentKeys
 		}
 		if e := keys.head; e != nil {
@@ -129,7 +130,8 @@ func (l *priorityLevel[K]) popFront() *subqueue[K] {
 	return sub
 }
 
-// decrementKeyCount counts a removed key. After the last key, it unlinks all remaining subqueues.
+// decrementKeyCount records that a key was removed. If no keys remain, it also removes the empty
+// subqueues from the round-robin.
 func (l *priorityLevel[K]) decrementKeyCount() {
 	l.keyCount--
 	for l.keyCount == 0 && l.head != nil {
@@ -143,12 +145,12 @@ func (r *readyQueue[K]) retainNamespace(name string) *namespaceQueues[K] {
 		ns = &namespaceQueues[K]{name: name}
 		r.namespaces[name] = ns
 	}
-	ns.keyCount++
+	ns.refCount++
 	return ns
 }
 
 func (r *readyQueue[K]) releaseNamespace(ns *namespaceQueues[K]) {
-	if ns.keyCount--; ns.keyCount == 0 {
+	if ns.refCount--; ns.refCount == 0 {
 		delete(r.namespaces, ns.name)
 	}
 }

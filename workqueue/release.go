@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// AddTroubled is like AddRateLimitedWithin, for a failure caused by an unhealthy API server.
-// Release may shorten the backoff, but not below atLeast (the server's Retry-After), rounded up to
-// a second. If Release already started the failed reconcile early, this backoff is not shortened.
+// AddTroubled is like AddRateLimitedWithin, for a failure caused by an unhealthy API server. When
+// the server recovers, Release may shorten the backoff, but not below atLeast (the server's
+// Retry-After), rounded up to a second. A key whose early retry fails must wait for its next
+// backoff in full.
 func (q *Queue[K]) AddTroubled(key K, atLeast, atMost time.Duration, c Cause) {
 	q.addWithBackoff(key, atLeast, atMost, true, &c)
 }
@@ -33,30 +34,30 @@ func (q *Queue[K]) Release(n int, gap time.Duration) int {
 	return count
 }
 
-func (q *Queue[K]) shortenBackoffLocked(e *keyEntry[K], gap time.Duration, now int64) bool {
+func (q *Queue[K]) shortenBackoffLocked(e *keyEntry[K], retrySpacing time.Duration, now int64) bool {
 	due := max(q.nextEarlyRetryAt, now)
 	if decodeRetryAfter(e.schedule.retryAfter) > now {
 		q.earlyRetryCandidates.remove(e)
 		q.earlyRetryCandidates.push(e)
 		return false
 	}
-	if due >= e.schedule.dueAt { // The backoff already ends before the next early retry could start.
+	if due >= e.schedule.dueAt { // Release cannot retry this key any sooner than its backoff ends.
 		q.earlyRetryCandidates.remove(e)
 		e.schedule.retryAfter = 0
 		return false
 	}
-	q.nextEarlyRetryAt = addSaturating(due, gap)
+	q.nextEarlyRetryAt = addSaturating(due, retrySpacing)
 	q.rescheduleLocked(e, schedule{state: BackingOff, dueAt: due, flags: e.schedule.flags | flagBackoffShortened}, now)
 	return true
 }
 
-// encodeRetryAfter packs the time now + pause into 32 bits. It rounds up to whole seconds
-// and adds one, so that the result is never zero. It saturates after 136 years.
-func encodeRetryAfter(now int64, pause time.Duration) uint32 {
-	if pause <= 0 {
+// encodeRetryAfter packs the time now + retryAfter into 32 bits. It rounds up to whole seconds and
+// adds one, so that the result is never zero. It saturates after 136 years.
+func encodeRetryAfter(now int64, retryAfter time.Duration) uint32 {
+	if retryAfter <= 0 {
 		return 1
 	}
-	return uint32(min((addSaturating(now, pause)-1)/int64(time.Second)+2, math.MaxUint32))
+	return uint32(min((addSaturating(now, retryAfter)-1)/int64(time.Second)+2, math.MaxUint32))
 }
 
 func decodeRetryAfter(encoded uint32) int64 { return int64(encoded-1) * int64(time.Second) }

@@ -24,7 +24,7 @@ func (s State) String() string {
 }
 
 // schedule describes when a key is reconciled next. For a key in flight, it takes effect at Done.
-// The booleans are packed into flags because Go keeps a struct in registers only up to four fields.
+// Keep it to four fields: the Go compiler does not hold larger structs in registers.
 type schedule struct {
 	dueAt      int64  // when the delay ends, or when the key became ready
 	retryAfter uint32 // earliest time to which Release may shorten the backoff (see encodeRetryAfter); 0 if it may not
@@ -66,13 +66,13 @@ func (q *Queue[K]) mergeScheduleLocked(e *keyEntry[K], request schedule, now int
 	return rescheduled
 }
 
-// merge combines a key's current schedule with a new request, following the state table in doc.go.
-// inFlight is true if a worker is reconciling the key and Reset has not been called since Get.
+// merge combines a key's pending schedule with a newly requested one, following the state table in
+// doc.go. inFlight is true if a worker is reconciling the key, unless Reset was called meanwhile.
 func merge(inFlight bool, current, request schedule) schedule {
 	if current.state == Idle {
 		return request
 	}
-	next := chooseSchedule(inFlight, current, request)
+	next := scheduleThatTakesPrecedence(inFlight, current, request)
 	next.flags &^= flagLowPriority
 	next.flags |= request.flags&current.flags&flagLowPriority | (request.flags|current.flags)&flagHighPriority
 	if next.state == Ready && current.state == Ready {
@@ -81,7 +81,7 @@ func merge(inFlight bool, current, request schedule) schedule {
 	return next
 }
 
-func chooseSchedule(inFlight bool, current, request schedule) schedule {
+func scheduleThatTakesPrecedence(inFlight bool, current, request schedule) schedule {
 	switch {
 	case request.hasFlag(flagUrgent):
 		return request
@@ -90,9 +90,9 @@ func chooseSchedule(inFlight bool, current, request schedule) schedule {
 	case current.state == BackingOff && request.state != BackingOff:
 		return current // An Add or AddAfter does not end a backoff.
 	case request.state == BackingOff && current.state == Ready && !inFlight:
-		return current // The key is already queued for a new reconcile, so an earlier failure does not delay it.
+		return current // The failure is from an earlier reconcile, so it must not delay a key that is already ready.
 	case request.state == BackingOff && current.state != BackingOff:
-		return request // The backoff wins, or a failing reconcile's own watch events would cause a hot loop.
+		return request // Back off even if an event arrived. Otherwise a failing reconcile's own writes would cause a hot loop.
 	case current.state == Ready:
 		return current
 	case request.state == Ready || request.dueAt < current.dueAt:

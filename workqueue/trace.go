@@ -59,8 +59,8 @@ type Asked struct {
 	Due time.Time
 }
 
-// traceEnqueueLocked calls the OnAsk and OnCause hooks for an enqueue. It skips OnCause for a delay
-// that did not change the key's schedule, because the queue does not record that cause.
+// traceEnqueueLocked calls the OnAsk and OnCause hooks for an enqueue. If the queue ignored a
+// requested delay because the key was already scheduled, only OnAsk is called.
 func (q *Queue[K]) traceEnqueueLocked(e *keyEntry[K], from State, request schedule, c *Cause, rescheduled bool) {
 	asked := Asked{Cause: *c, Urgent: request.hasFlag(flagUrgent), Low: request.hasFlag(flagLowPriority), From: from, To: e.state()}
 	if e.schedule.isDelayed() {

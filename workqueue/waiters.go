@@ -10,7 +10,7 @@ import (
 // waiter first, so that surplus workers stay asleep. The queue's lock guards it.
 type cancellableCond struct {
 	blockedWaiters []chan struct{} // one channel of capacity 1 per blocked Get
-	freeChannels   []chan struct{} // channels for reuse
+	freeChannels   []chan struct{}
 }
 
 // wait unlocks mu, blocks until it is signalled or ctx is done, and locks mu again.

@@ -35,9 +35,9 @@ type Queue[K comparable] struct {
 	earlyRetryCandidates entryList[K] // keys whose backoff Release may shorten, oldest first
 	nextEarlyRetryAt     int64        // earliest time at which Release may make another key ready
 
-	causePool         causePool
-	reconcileFreeList []*activeReconcile
-	stats             Stats // holds only the counters and BackingOff; the Stats method computes the other fields
+	causePool               causePool
+	activeReconcileFreeList []*activeReconcile
+	stats                   Stats // holds only the counters and BackingOff; the Stats method computes the other fields
 }
 
 // New returns an empty queue. It starts no goroutine.
@@ -77,7 +77,7 @@ func (q *Queue[K]) addWithFlags(key K, flags scheduleFlags, c *Cause) {
 	if q.shuttingDown {
 		return
 	}
-	now = q.clock.advanceTo(now)
+	now = q.clock.ensureMonotonic(now)
 	q.enqueueLocked(q.getOrCreateEntryLocked(key, hash), schedule{state: Ready, dueAt: now, flags: flags}, c, now)
 }
 
@@ -118,7 +118,7 @@ func (q *Queue[K]) waitForReadyKey(ctx context.Context) (key K, active *activeRe
 	for ctx.Err() == nil {
 		if e := q.ready.pop(q.cfg.LowEvery, q.cfg.PlainEvery); e != nil {
 			q.processing.push(e)
-			q.startReconcileLocked(e, q.clock.advanceTo(now))
+			q.startReconcileLocked(e, q.clock.ensureMonotonic(now))
 			return e.key, e.activeReconcile, nil
 		}
 		if q.shuttingDown {
@@ -128,7 +128,7 @@ func (q *Queue[K]) waitForReadyKey(ctx context.Context) (key K, active *activeRe
 		now = q.clock.elapsedNanos()
 	}
 	if q.ready.len() > 0 {
-		q.keyReadyCond.signal() // Wake another worker, because this cancelled call may have consumed its signal.
+		q.keyReadyCond.signal() // This call may have been woken for a ready key that it will not take, so wake another worker.
 	}
 	return key, nil, ctx.Err()
 }
@@ -146,7 +146,7 @@ func (q *Queue[K]) Done(key K) {
 		return
 	}
 	if e.schedule.isDelayed() {
-		q.recheckDelayLocked(e)
+		q.expireOrCancelDelayLocked(e)
 	}
 	q.processing.remove(e)
 	q.finishReconcileLocked(e)

@@ -69,8 +69,8 @@ func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	life(c, quiet, 1)
 	life(c, hot, 10_000)
 	h := c.histories[hot]
-	if h.accountedBytes > 16<<10 || h.enqueues.size != maxEnqueueRecords || h.reconciles.size != maxReconcileRecords || h.reconcileCount != 10_000 {
-		t.Errorf("%d bytes, %d asks, %d runs of %d", h.accountedBytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
+	if h.lastEstimatedBytes > 16<<10 || h.enqueues.size != maxEnqueueRecords || h.reconciles.size != maxReconcileRecords || h.reconcileCount != 10_000 {
+		t.Errorf("%d bytes, %d asks, %d runs of %d", h.lastEstimatedBytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
 	}
 	if c.histories[quiet] == nil {
 		t.Error("the quiet key is forgotten")

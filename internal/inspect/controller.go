@@ -29,7 +29,7 @@ type Controller struct {
 
 	mu        sync.Mutex
 	histories map[types.NamespacedName]*keyHistory
-	// newestHistory and oldest are the ends of an LRU list of all histories.
+	// These are the two ends of an LRU list of all histories.
 	newestHistory, oldestHistory *keyHistory
 	totalBytes                   int // total size of all histories
 	evictions                    uint64
@@ -217,13 +217,13 @@ func (c *Controller) removeFromLRULocked(h *keyHistory) {
 // histories until the total fits the memory limit.
 func (c *Controller) enforceMemoryLimitLocked(h *keyHistory) {
 	size := h.estimateBytes()
-	c.totalBytes += size - h.accountedBytes
-	h.accountedBytes = size
+	c.totalBytes += size - h.lastEstimatedBytes
+	h.lastEstimatedBytes = size
 	for c.totalBytes > c.memoryLimitBytes && c.oldestHistory != h {
 		evicted := c.oldestHistory
 		c.removeFromLRULocked(evicted)
 		delete(c.histories, evicted.key)
-		c.totalBytes -= evicted.accountedBytes
+		c.totalBytes -= evicted.lastEstimatedBytes
 		c.evictions++
 	}
 }

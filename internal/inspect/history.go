@@ -20,8 +20,8 @@ const (
 	maxResourceVersionBytes                = 23 // real resourceVersions have at most 20 digits
 )
 
-// enqueueRecord is one row of a key's history. It stands for consecutive identical events that
-// either enqueued the key or were filtered out. Cause.First is when the first was received, if
+// enqueueRecord is one row of a key's history: one or more consecutive identical events that
+// enqueued the key or were filtered out. Cause.First is when the first event was received, if
 // known.
 type enqueueRecord struct {
 	workqueue.Asked
@@ -58,7 +58,7 @@ type keyHistory struct {
 	reconcileRate  float64
 	rateUpdatedAt  int64 // when reconcileRate was last updated, in Unix nanoseconds
 
-	accountedBytes     int // size of this history as included in Controller.totalBytes
+	lastEstimatedBytes int // this history's share of Controller.totalBytes
 	lruNewer, lruOlder *keyHistory
 }
 
@@ -90,7 +90,7 @@ func (h *keyHistory) cloneCause(c workqueue.Cause) workqueue.Cause {
 	c.Count, c.Value = max(c.Count, 1), nil
 	c.OldRV, c.NewRV = strings.Clone(c.OldRV[:min(len(c.OldRV), maxResourceVersionBytes)]), strings.Clone(c.NewRV[:min(len(c.NewRV), maxResourceVersionBytes)])
 	for i := h.enqueues.size - 1; i >= 0; i-- {
-		if name := h.enqueues.at(i).Cause.Name; name == c.Name { // Share the string of an earlier record.
+		if name := h.enqueues.at(i).Cause.Name; name == c.Name { // Reuse an earlier record's copy of the name to save memory.
 			c.Name = name
 			return c
 		}
@@ -99,8 +99,8 @@ func (h *keyHistory) cloneCause(c workqueue.Cause) workqueue.Cause {
 	return c
 }
 
-func (h *keyHistory) startReconcile(now int64, waited time.Duration) {
-	h.reconciles.push(reconcileRecord{startedAt: now, queueLatency: waited}, maxReconcileRecords)
+func (h *keyHistory) startReconcile(now int64, queueLatency time.Duration) {
+	h.reconciles.push(reconcileRecord{startedAt: now, queueLatency: queueLatency}, maxReconcileRecords)
 	h.reconcileRate = h.reconcileRateAt(now) + 1
 	h.rateUpdatedAt = now
 	h.reconcileCount++
@@ -127,7 +127,7 @@ func (h *keyHistory) estimateBytes() int {
 	for i := range h.enqueues.items {
 		c := &h.enqueues.items[i].Cause
 		n += len(c.OldRV) + len(c.NewRV)
-		if c.Name != previousName { // Count a repeated name once. Names that alternate are overcounted.
+		if c.Name != previousName { // Consecutive records with the same name share one string, so count it once.
 			n += len(c.Name)
 			previousName = c.Name
 		}
@@ -165,7 +165,7 @@ func (r *ringBuffer[T]) last() *T {
 func (r *ringBuffer[T]) push(v T, limit int) {
 	if r.size == len(r.items) && r.size < limit {
 		items := make([]T, min(max(2*r.size, 2), limit))
-		copy(items, r.items) // The items are still in order, because the buffer wraps only at its limit.
+		copy(items, r.items) // A plain copy keeps the order, because head stays 0 until the buffer reaches its limit.
 		r.items = items
 	}
 	if r.size < len(r.items) {

@@ -32,8 +32,9 @@ func New(version string, leads func() bool) *Inspector {
 	return &Inspector{version: version, isLeader: leads}
 }
 
-// Shared makes snapshots report this replica's shard. share returns the fraction of the namespace
-// hash space that this replica owns, from 0 to 1. Call Shared before serving Handler.
+// Shared enables reporting of this replica's shard in snapshots. The share callback returns the
+// fraction of the namespace hash space that this replica owns, from 0 to 1. Call Shared before
+// serving Handler.
 func (i *Inspector) Shared(share func() float64) { i.ownedHashFraction = share }
 
 // Controller registers a controller whose keys refer to the given resource. It replaces any

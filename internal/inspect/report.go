@@ -27,7 +27,7 @@ type Report struct {
 	Runs uint64 `json:"runs"`
 	// PerMinute is the approximate recent reconcile rate.
 	PerMinute float64 `json:"perMinute"`
-	// Because lists why the last completed reconcile was enqueued.
+	// Because holds the causes (triggering events) of the last completed reconcile.
 	Because []Cause `json:"because,omitempty"`
 	// Events is the history in time order. Lost counts the earlier events that were discarded.
 	Events []Event `json:"events"`
@@ -68,7 +68,7 @@ type Standing struct {
 	Due             time.Time `json:"due,omitzero"`
 	ReadySince      time.Time `json:"readySince,omitzero"`
 	ProcessingSince time.Time `json:"processingSince,omitzero"`
-	// Next lists why the next reconcile is enqueued, and Running why the current one was.
+	// Next holds the causes of the key's next reconcile, and Running those of the current one.
 	Next    []Cause `json:"next,omitempty"`
 	Running []Cause `json:"running,omitempty"`
 }

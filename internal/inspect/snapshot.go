@@ -26,8 +26,8 @@ type Snapshot struct {
 type ResourceSnapshot struct {
 	Name string `json:"name"`
 
-	// These fields describe the reflector. Why is its current error. InState is the time since its
-	// last state change, and LastEvent is the time since its last watch event.
+	// These fields describe the reflector. The Why field holds its current error. InState is the
+	// time since its last state change, and LastEvent is the time since its last watch event.
 	State           string       `json:"state"`
 	InState         float64      `json:"inState"`
 	Why             string       `json:"why,omitempty"`
@@ -50,8 +50,8 @@ type ResourceSnapshot struct {
 	Backlog int     `json:"backlog"`
 	Oldest  float64 `json:"oldest"`
 
-	// These fields describe the store. Plain means uncompressed and packed means compressed.
-	// Unpacks counts decompressions for reads and for comparisons with an update.
+	// These fields describe the store. Plain means uncompressed and Packed means compressed. Packs
+	// and Unpacks count compressions and decompressions.
 	Synced          bool  `json:"synced"`
 	PlainObjects    int   `json:"plainObjects"`
 	PlainBytes      int64 `json:"plainBytes"`
@@ -70,8 +70,9 @@ type ControllerSnapshot struct {
 	Name     string `json:"name"`
 	Resource string `json:"resource"`
 
-	// Asked counts enqueues by source. Shared counts enqueues that did not change the key's state.
-	// Dropped counts the events that each predicate filtered out.
+	// Asked is the number of enqueues per source. Shared is the number of deduplicated enqueues,
+	// which did not change the key's state. Dropped is the number of events filtered out per
+	// predicate.
 	Asked   map[string]uint64 `json:"asked"`
 	Shared  uint64            `json:"shared"`
 	Dropped map[string]uint64 `json:"dropped"`
@@ -203,7 +204,7 @@ func ageSeconds(since, now time.Time) float64 {
 
 func (c *Controller) snapshot(now time.Time) ControllerSnapshot {
 	s := ControllerSnapshot{Name: c.name, Resource: c.resource}
-	keys := c.fillCounters(now, &s)
+	keys := c.fillCountersAndHotKeys(now, &s)
 	queue, pool := c.queueAndPool()
 	if queue != nil {
 		q := queue.Stats()
@@ -225,8 +226,9 @@ func (c *Controller) snapshot(now time.Time) ControllerSnapshot {
 	return s
 }
 
-// fillCounters copies the counters and the most reconciled keys into s, and returns those keys.
-func (c *Controller) fillCounters(now time.Time, s *ControllerSnapshot) (keys []types.NamespacedName) {
+// fillCountersAndHotKeys copies the counters and the most reconciled keys into s, and returns those
+// keys.
+func (c *Controller) fillCountersAndHotKeys(now time.Time, s *ControllerSnapshot) (keys []types.NamespacedName) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	counts := c.counters.clone()

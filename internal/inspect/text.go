@@ -119,15 +119,15 @@ func (s Standing) describe(now time.Time) string {
 func (e Event) summary() string {
 	switch e.Stage {
 	case stageWorker:
-		return e.workerText()
+		return e.describeReconcile()
 	case stagePredicate:
 		return fmt.Sprintf("%s: dropped by %s%s", e.Cause, e.Predicate, e.latencyText())
 	default:
-		return e.queueText()
+		return e.describeEnqueue()
 	}
 }
 
-func (e Event) workerText() string {
+func (e Event) describeReconcile() string {
 	words := []string{"taken after " + formatDuration(e.Waited), e.Outcome}
 	if !e.Ended.IsZero() && e.Took > 0 {
 		words[1] += " in " + formatDuration(e.Took)
@@ -141,7 +141,7 @@ func (e Event) workerText() string {
 	return strings.Join(words, ", ")
 }
 
-func (e Event) queueText() string {
+func (e Event) describeEnqueue() string {
 	text := e.Cause.String() + ": "
 	switch {
 	case e.From != e.To:

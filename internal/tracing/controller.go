@@ -27,7 +27,7 @@ type Controller struct {
 	tracer       *Tracer
 	name         string
 	getCachedRun func(types.NamespacedName) (indexer.Glance, bool)
-	// These facets (fields extracted when a run is cached) hold the run's parent span context.
+	// These two fields of a cached run may hold its parent span context.
 	spanAnnotationField, statusTraceparentField wire.Facet
 
 	mu               sync.Mutex
@@ -42,7 +42,7 @@ type reconcileTraceState struct {
 	dequeuedAt            time.Time
 	queueLatency          time.Duration // time spent ready in the queue
 	staleCacheWaits       int           // how often a stale cache postponed the reconcile
-	postponedByStaleCache bool          // true while a stale cache has sent the key back to the queue
+	postponedByStaleCache bool          // the key was requeued because a cache lagged behind its writes
 
 	runTrace      runTrace
 	reconcileSpan trace.Span     // nil unless a sampled reconcile has started
@@ -186,11 +186,11 @@ func (c *Controller) beginReconcile(ctx context.Context, key types.NamespacedNam
 	if !ok {
 		return ctx
 	}
-	ctx = withRunSpan(ctx, r.span)
+	ctx = withRunSpan(ctx, r.runSpanContext)
 	c.mu.Lock()
 	state := c.inFlightByKey[key]
 	c.mu.Unlock()
-	if !r.span.IsSampled() || state == nil {
+	if !r.runSpanContext.IsSampled() || state == nil {
 		return ctx
 	}
 	ctx, span := c.startSpans(ctx, key, r, state)
@@ -228,16 +228,17 @@ func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r
 	return c.tracer.otelTracer.Start(trace.ContextWithSpanContext(ctx, queue.SpanContext()), "reconcile "+c.name, attributes, trace.WithLinks(links...))
 }
 
-// spanLinks returns the links for a reconcile span, and the parent for the preceding queue span.
-// That parent is the first watch event span in the run's trace, or the run's span if there is none.
+// spanLinks converts a key's pending links into the links of its reconcile span. It also picks the
+// parent of the span that shows the key's time in the queue: the first watch event span in the
+// run's trace, or else the run's own span.
 func (c *Controller) spanLinks(r runTrace, pending []pendingLink) (links []trace.Link, parent trace.SpanContext) {
-	runCtx := trace.ContextWithRemoteSpanContext(context.Background(), r.span)
-	parent = r.span
+	runCtx := trace.ContextWithRemoteSpanContext(context.Background(), r.runSpanContext)
+	parent = r.runSpanContext
 	for _, p := range pending {
-		link := p.requeuedBy
+		link := p.requeuingReconcileLink
 		if p.watchEvent != nil {
 			link = newSpanLink(c.tracer.eventSpan(runCtx, p.watchEvent), p.watchEvent.cause)
-			if parent.Equal(r.span) && link.SpanContext.TraceID() == r.span.TraceID() {
+			if parent.Equal(r.runSpanContext) && link.SpanContext.TraceID() == r.runSpanContext.TraceID() {
 				parent = link.SpanContext
 			}
 		}
@@ -282,7 +283,7 @@ func (c *Controller) emitRunSpan(key types.NamespacedName, state *reconcileTrace
 		ctx = trace.ContextWithRemoteSpanContext(ctx, state.runTrace.parent)
 	}
 	now := time.Now()
-	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, state.runTrace.span), c.name, trace.WithTimestamp(now.Add(-state.completion.duration)), trace.WithAttributes(
+	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, state.runTrace.runSpanContext), c.name, trace.WithTimestamp(now.Add(-state.completion.duration)), trace.WithAttributes(
 		attribute.String("k8s.namespace.name", key.Namespace),
 		attribute.String("millrace.key", key.String()),
 		attribute.String("millrace.of", state.completion.taskOrPipelineName),

@@ -18,9 +18,9 @@ const maxLinksPerKey, maxPendingLinks = 32, 16384
 
 // pendingLink records one enqueue of a key. It becomes a link on the key's next reconcile span.
 type pendingLink struct {
-	enqueueOrder int         // sequence number, used to sort the links
-	watchEvent   *watchEvent // the watch event that enqueued the key, if any
-	requeuedBy   trace.Link  // the reconcile that requeued the key, if any
+	enqueueOrder           int         // sequence number, used to sort the links
+	watchEvent             *watchEvent // the watch event that enqueued the key, if any
+	requeuingReconcileLink trace.Link  // link to the span of the reconcile that requeued the key, if any
 }
 
 // pendingLinkList holds the span links for a key's next reconcile. The work queue carries it in
@@ -36,8 +36,9 @@ func newSpanLink(target trace.SpanContext, cause workqueue.Cause) trace.Link {
 	return trace.Link{SpanContext: target, Attributes: []attribute.KeyValue{label}}
 }
 
-// onCause adds a span link for an enqueue to the key's list, which is stored in *value. If the
-// cause is an expired delay, onCause moves the delay's links to that list instead.
+// onCause records an enqueue as a span link in *value, the pendingLinkList that the queue stores
+// for the key. A delayed enqueue has a separate list. When the delay expires, the queue passes that
+// list in cause.Value, and onCause merges it into *value.
 func (c *Controller) onCause(key types.NamespacedName, cause workqueue.Cause, value *any) {
 	event := c.tracer.latestEvents.getOrCreate(cause, key.Namespace, key.Name, time.Now())
 	c.mu.Lock()
@@ -55,12 +56,12 @@ func (c *Controller) onCause(key types.NamespacedName, cause workqueue.Cause, va
 	default:
 		link := pendingLink{enqueueOrder: c.nextLinkSequence, watchEvent: event}
 		if state := c.inFlightByKey[key]; state != nil && state.reconcileSpan != nil && cause.Source == c.name {
-			link.requeuedBy = newSpanLink(state.reconcileSpan.SpanContext(), cause)
+			link.requeuingReconcileLink = newSpanLink(state.reconcileSpan.SpanContext(), cause)
 		}
 		list.links = append(list.links, link)
 		c.nextLinkSequence, c.pendingLinkCount = c.nextLinkSequence+1, c.pendingLinkCount+1
 	}
-	if len(list.links) > 0 { // Do not store an empty list, so that memory stays bounded at maxPendingLinks.
+	if len(list.links) > 0 { // Empty lists do not count toward maxPendingLinks, so storing them would use unbounded memory.
 		*value = list
 	}
 }

@@ -16,10 +16,10 @@ import (
 
 // runTrace identifies the span that covers a whole TaskRun or PipelineRun.
 //
-// The IDs are a hash of the run's UID, so every replica computes the same trace without the status
-// write that Tekton needs. The UID is hashed because the sampler needs uniformly random bits.
+// The IDs derive from the run's UID, so every replica computes the same trace and, unlike Tekton,
+// need not store it in the run's status. The UID is hashed because the sampler needs random bits.
 type runTrace struct {
-	span trace.SpanContext
+	runSpanContext trace.SpanContext
 	// parent is the span context that the run's creator supplied, if any.
 	parent trace.SpanContext
 }

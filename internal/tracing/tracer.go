@@ -60,8 +60,8 @@ const (
 	Full Loss = "full"
 	// Undelivered means that all export attempts failed or that the process exited first.
 	Undelivered Loss = "undelivered"
-	// Rejected means that the collector received the spans but rejected them. Delivered counts them
-	// too.
+	// Rejected means that the collector received the spans but rejected them. These spans are also
+	// reported to Trace.Delivered.
 	Rejected Loss = "rejected"
 	// Forgotten means that a span link was discarded because too many links were pending.
 	Forgotten Loss = "forgotten"

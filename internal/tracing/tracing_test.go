@@ -83,10 +83,10 @@ func TestRunIsOneTrace(t *testing.T) {
 func TestTraceIDIsDerivedFromUID(t *testing.T) {
 	one, other := newRig(t).tracer, newRig(t).tracer
 	none := parseSpanAnnotation("")
-	if a, b := one.traceForRun("uid", none), other.traceForRun("uid", none); !a.span.Equal(b.span) || !a.span.IsSampled() {
-		t.Errorf("%v and %v", a.span, b.span)
+	if a, b := one.traceForRun("uid", none), other.traceForRun("uid", none); !a.runSpanContext.Equal(b.runSpanContext) || !a.runSpanContext.IsSampled() {
+		t.Errorf("%v and %v", a.runSpanContext, b.runSpanContext)
 	}
-	if a, b := one.traceForRun("uid", none), one.traceForRun("another", none); a.span.TraceID() == b.span.TraceID() {
+	if a, b := one.traceForRun("uid", none), one.traceForRun("another", none); a.runSpanContext.TraceID() == b.runSpanContext.TraceID() {
 		t.Error("two runs share a trace")
 	}
 }
@@ -97,7 +97,7 @@ func TestSamplingRateAppliesToRuns(t *testing.T) {
 	sampled := 0
 	for n := range 20_000 {
 		uid := fmt.Sprintf("%08x-0000-4000-8000-000000000000", n) // the variant's bits, as all have them
-		if tracer.traceForRun(types.UID(uid), parseSpanAnnotation("")).span.IsSampled() {
+		if tracer.traceForRun(types.UID(uid), parseSpanAnnotation("")).runSpanContext.IsSampled() {
 			sampled++
 		}
 	}
@@ -414,7 +414,7 @@ func TestChildRunsInheritTrace(t *testing.T) {
 			r.run(build, "")
 			r.next()
 		})
-		want := r.tracer.traceForRun("uid-of-build", parseSpanAnnotation("")).span
+		want := r.tracer.traceForRun("uid-of-build", parseSpanAnnotation("")).runSpanContext
 		for _, got := range []string{
 			made.taskRun.Annotations["tekton.dev/taskrunSpanContext"],
 			made.pipelineRun.Annotations["tekton.dev/pipelinerunSpanContext"],

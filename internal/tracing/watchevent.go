@@ -17,8 +17,8 @@ import (
 // may enqueue several keys, such as a TaskRun and its PipelineRun. It still gets one span, in the
 // trace of the key that is reconciled first.
 type watchEvent struct {
-	// cause is the queue's description of the event. Name is always set, First is when the
-	// event was received, and Last is when it first reached a queue.
+	// cause describes the event. cause.Name is always set, cause.First is when the event was
+	// received, and cause.Last is when it first reached a queue.
 	cause     workqueue.Cause
 	namespace string
 
@@ -41,11 +41,11 @@ type latestEventCache struct {
 }
 
 // getOrCreate returns the event for c, or nil if c did not come from a watch.
-func (s *latestEventCache) getOrCreate(c workqueue.Cause, namespace, key string, now time.Time) *watchEvent {
+func (s *latestEventCache) getOrCreate(c workqueue.Cause, namespace, keyName string, now time.Time) *watchEvent {
 	if c.First.IsZero() {
 		return nil
 	}
-	c.Name, c.Last = cmp.Or(c.Name, key), now
+	c.Name, c.Last = cmp.Or(c.Name, keyName), now
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if e := s.byResource[c.Source]; e.matches(c, namespace) {
