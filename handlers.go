@@ -17,7 +17,7 @@ import (
 )
 
 // enqueueParent returns a handler that enqueues a run's owning PipelineRun. It does so if the event
-// is relevant to the PipelineRun, or if the run was created after the PipelineRun completed.
+// affects the task graph, or if the run was created after the PipelineRun completed.
 func (a *app) enqueueParent(resource string, facets pipelinerun.Facets) func(indexer.Change) {
 	enqueue := func(q handler.Queue) func(indexer.Change) {
 		return handler.EnqueueOwner(resource, tektonKind(crds.KindPipelineRun), q, facets.IsNews)
@@ -26,16 +26,17 @@ func (a *app) enqueueParent(resource string, facets pipelinerun.Facets) func(ind
 		enqueue(a.pipelineRunController.queue), enqueue(a.pipelineRunController.hooks.Dropped("no relevant change in a child")))
 }
 
-func (a *app) batcher(succeeded wire.Facet) runs.Batcher {
+func (a *app) newPipelineRunBatcher(succeeded wire.Facet) runs.Batcher {
 	return runs.Batcher{
 		TaskRuns: a.taskRunController.queue, PipelineRuns: a.pipelineRunController.queue, Succeeded: succeeded,
 		Unfinished: func(run types.UID) []types.NamespacedName { return a.pipelineRunReconciler.UnfinishedTaskRuns(run) },
 	}
 }
 
-// completedBeforeChild is true when a PipelineRun completes while a child is still running. The
-// last reconcile may have missed that child, because it reached the cache later.
-func (a *app) completedBeforeChild(c indexer.Change) bool {
+// completedWithRunningChild matches the update in which a PipelineRun completes while a child is
+// still running. The PipelineRun needs another reconcile, because the last one may have read the
+// cache before that child was in it.
+func (a *app) completedWithRunningChild(c indexer.Change) bool {
 	return a.activePipelineRuns.Completed(c) && a.pipelineRunReconciler.HasUnended(c.New.UID())
 }
 
@@ -57,9 +58,9 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 	}
 }
 
-// recordChild notifies the PipelineRun reconciler that a child existed, even if the child is
-// deleted before the next reconcile.
-func (a *app) recordChild(kind string) func(indexer.Change) {
+// recordChildExists returns a handler that reports each child run's events to the PipelineRun
+// reconciler. An event proves that the child was created, even if it is deleted before a reconcile.
+func (a *app) recordChildExists(kind string) func(indexer.Change) {
 	return func(c indexer.Change) { a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old)) }
 }
 

@@ -63,14 +63,14 @@ func wiring(scope *manager.Scope) { newApp(scope) }
 type app struct {
 	*manager.Scope
 
-	taskRuns, pipelineRuns, customRuns, pods             *manager.Informer
-	pipelines, tasks, stepActions, accounts, limitRanges *manager.Informer
+	taskRuns, pipelineRuns, customRuns, pods                    *manager.Informer
+	pipelines, tasks, stepActions, serviceAccounts, limitRanges *manager.Informer
 
 	// Facets are fields that can be read without decoding the object.
 	taskRunFacets, pipelineRunFacets, customRunFacets pipelinerun.Facets
 	activeTaskRuns, activePipelineRuns                runs.Active
 
-	groups                                   concurrency.Groups
+	concurrencyGroups                        concurrency.Groups
 	taskRunController, pipelineRunController controller
 	taskRunReconciler                        *taskrun.Reconciler
 	pipelineRunReconciler                    *pipelinerun.Reconciler
@@ -78,11 +78,11 @@ type app struct {
 
 // newApp connects all stages. It starts none of them.
 func newApp(scope *manager.Scope) *app {
-	a := &app{Scope: scope, groups: concurrency.Groups{ManagedBy: scope.Config.ManagedBy}}
+	a := &app{Scope: scope, concurrencyGroups: concurrency.Groups{ManagedBy: scope.Config.ManagedBy}}
 	a.taskRunController = a.newController("taskrun", crds.ResourceTaskRuns)
 	a.pipelineRunController = a.newController("pipelinerun", crds.ResourcePipelineRuns)
 
-	// Watch owners first, because the informers of owned objects refer to their owners' caches.
+	// The order matters: a child's informer refers to the cache of its owner, which must exist.
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	a.watchPipelineRuns(succeeded)
 	a.watchTaskRuns(succeeded)
@@ -117,12 +117,12 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 	a.activePipelineRuns = runs.NewActive(a.pipelineRuns.Indexer, succeeded)
 	a.pipelineRuns.Live = a.runOrOwnerActive
 	a.pipelineRuns.Handlers = []func(indexer.Change){
-		a.recordChild(crds.KindPipelineRun),
-		handler.When(a.Leading, handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedBeforeChild),
+		a.recordChildExists(crds.KindPipelineRun),
+		handler.When(a.Leading, handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedWithRunningChild),
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
 			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed")))),
 		handler.When(a.Leading, a.enqueueParent(resource, a.pipelineRunFacets)),
-		handler.When(a.Leading, a.enqueueNextInGroup(a.pipelineRuns, a.pipelineRunController)),
+		handler.When(a.Leading, a.enqueueNextInConcurrencyGroup(a.pipelineRuns, a.pipelineRunController)),
 		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindPipelineRun)),
 	}
 }
@@ -137,11 +137,11 @@ func (a *app) watchTaskRuns(succeeded wire.Facet) {
 	a.activeTaskRuns = runs.NewActive(a.taskRuns.Indexer, succeeded)
 	a.taskRuns.Live = a.runOrOwnerActive
 	a.taskRuns.Handlers = []func(indexer.Change){
-		a.recordChild(crds.KindTaskRun),
+		a.recordChildExists(crds.KindTaskRun),
 		a.forgetCompletedTaskRun,
 		handler.When(a.Leading, runs.Enqueue(resource, a.activeTaskRuns, a.taskRunController.queue)),
-		handler.When(a.Leading, a.batcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets))),
-		handler.When(a.Leading, a.enqueueNextInGroup(a.taskRuns, a.taskRunController)),
+		handler.When(a.Leading, a.newPipelineRunBatcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets))),
+		handler.When(a.Leading, a.enqueueNextInConcurrencyGroup(a.taskRuns, a.taskRunController)),
 		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindTaskRun)),
 	}
 }
@@ -155,7 +155,7 @@ func (a *app) watchCustomRuns() {
 	})
 	a.customRuns.Live = a.activePipelineRuns.OwnerRunning
 	a.customRuns.Handlers = []func(indexer.Change){
-		a.recordChild(crds.KindCustomRun),
+		a.recordChildExists(crds.KindCustomRun),
 		handler.When(a.Leading, a.enqueueParent(resource, a.customRunFacets)),
 		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindCustomRun)),
 	}
@@ -172,7 +172,7 @@ func (a *app) watchPods() {
 	a.pods.Handlers = []func(indexer.Change){
 		handler.When(deleted, a.recordDeletedPod),
 		handler.When(a.Leading, handler.EnqueueOwner("pods", tektonKind(crds.KindTaskRun), a.taskRunController.queue, deleted, podCompleted(phase))),
-		handler.When(a.Leading, a.groups.WatchPods(a.pods.Indexer, a.API.Core, taskrun.PodSelector)),
+		handler.When(a.Leading, a.concurrencyGroups.WatchPods(a.pods.Indexer, a.API.Core, taskrun.PodSelector)),
 		handler.When(predicate.And(a.Leading, podLeftPending(phase)), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
 	}
 }
@@ -182,6 +182,6 @@ func (a *app) watchReferences() {
 	a.pipelines = a.newInformer(a.API.Tekton, crds.ResourcePipelines, reflector.Config{Kind: crds.KindPipeline, Format: wire.JSON})
 	a.tasks = a.newInformer(a.API.Tekton, crds.ResourceTasks, reflector.Config{Kind: crds.KindTask, Format: wire.JSON})
 	a.stepActions = a.newInformer(a.API.TektonBeta, crds.ResourceStepActions, reflector.Config{Kind: crds.KindStepAction, Format: wire.JSON})
-	a.accounts = a.newInformer(a.API.Core, "serviceaccounts", reflector.Config{Kind: "ServiceAccount", Format: wire.Protobuf})
+	a.serviceAccounts = a.newInformer(a.API.Core, "serviceaccounts", reflector.Config{Kind: "ServiceAccount", Format: wire.Protobuf})
 	a.limitRanges = a.newInformer(a.API.Core, "limitranges", reflector.Config{Kind: "LimitRange", Format: wire.Protobuf})
 }

@@ -436,11 +436,11 @@ func TestLateChildPredicates(t *testing.T) {
 	}
 	for name, amid := range map[string]bool{"ended": true, "alone": false, "with-what-ended": false} {
 		before, after := scan(name, "", "Unknown"), scan(name, "", "True")
-		if got := s.completedBeforeChild(indexer.Change{Old: before, New: after}); got != amid {
+		if got := s.completedWithRunningChild(indexer.Change{Old: before, New: after}); got != amid {
 			t.Errorf("%s: it ends amid its children: %t", name, got)
 		}
 		for _, c := range []indexer.Change{{Old: after, New: after}, {New: after}, {Old: after}} {
-			if s.completedBeforeChild(c) {
+			if s.completedWithRunningChild(c) {
 				t.Errorf("%s: that is no end: %+v", name, c)
 			}
 		}

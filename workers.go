@@ -57,10 +57,10 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	return hooks
 }
 
-// enqueueNextInGroup registers a cache of runs with the concurrency groups. It returns a handler
+// enqueueNextInConcurrencyGroup registers a cache of runs with the concurrency groups. It returns a handler
 // that enqueues a group's oldest waiting run when another run leaves the group.
-func (a *app) enqueueNextInGroup(cache *manager.Informer, c controller) func(indexer.Change) {
-	return a.groups.Watch(cache.Indexer, a.API.Tekton, func(key types.NamespacedName) {
+func (a *app) enqueueNextInConcurrencyGroup(cache *manager.Informer, c controller) func(indexer.Change) {
+	return a.concurrencyGroups.Watch(cache.Indexer, a.API.Tekton, func(key types.NamespacedName) {
 		c.queue.Add(key, workqueue.Cause{Source: "concurrency", Event: "generic"})
 	}, a.Metrics.Concurrency)
 }
@@ -89,7 +89,7 @@ func (a *app) addTaskRunWorkers() {
 			Known:          a.taskRuns.Known,
 			Task:           indexer.Read[crds.Task](a.tasks.Indexer).Get,
 			StepAction:     indexer.Read[crds.StepAction](a.stepActions.Indexer).Get,
-			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.accounts.Indexer).Get,
+			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.serviceAccounts.Indexer).Get,
 			LimitRanges:    indexer.Read[corev1.LimitRange](a.limitRanges.Indexer).List,
 			Pod:            indexer.Read[corev1.Pod](a.pods.Indexer).Get,
 			PreviousNode:   coschedule.PreviousNodes(a.pods.Indexer),
@@ -105,10 +105,10 @@ func (a *app) addTaskRunWorkers() {
 		Settings: func(cfg *taskrun.Config) { a.API.Settings.Now().TaskRuns(cfg) },
 
 		Resolution: a.resolutionHooks(c),
-		Groups:     &a.groups,
+		Groups:     &a.concurrencyGroups,
 	})
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
-		a.taskRuns, a.pods, a.tasks, a.stepActions, a.accounts, a.limitRanges)
+		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
 }
 
 // addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from
@@ -143,7 +143,7 @@ func (a *app) addPipelineRunWorkers() {
 		Settings: func(cfg *pipelinerun.Config) { a.API.Settings.Now().PipelineRuns(cfg) },
 
 		Resolution: a.resolutionHooks(c),
-		Groups:     &a.groups,
+		Groups:     &a.concurrencyGroups,
 		Objects:    client,
 		Pins:       client,
 	})

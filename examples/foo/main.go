@@ -48,7 +48,7 @@ func main() {
 	}
 }
 
-// A resource pairs a watched resource's cache, used for reads, with its client, used for writes.
+// A watchedResource pairs a resource's cache, used for reads, with its client, used for writes.
 type watchedResource struct {
 	client  rest.Interface
 	name    string

@@ -47,7 +47,7 @@ func main() {
 	}
 }
 
-// A player plays the tour in a terminal.
+// A terminalPlayer plays the tour in a terminal.
 type terminalPlayer struct {
 	out   io.Writer
 	style terminalStyle

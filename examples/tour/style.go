@@ -7,7 +7,7 @@ import (
 	"golang.org/x/term"
 )
 
-// A style maps each stage to a terminal colour. The zero value prints plain text.
+// A terminalStyle maps each pipeline stage to a colour. The zero value prints plain text.
 type terminalStyle struct{ colourByStage map[string]string }
 
 const resetColour = "\x1b[0m"

@@ -49,7 +49,6 @@ type progressJSON struct {
 	Played []sceneJSON `json:"played"`
 }
 
-// serveWeb serves the tour on listener until ctx is cancelled.
 func serveWeb(ctx context.Context, listener net.Listener, script string) error {
 	scenes, err := parseScript(script)
 	if err != nil {

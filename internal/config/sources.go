@@ -86,7 +86,7 @@ func Read(flags *pflag.FlagSet, getenv func(string) string) (Config, []Origin, e
 			return c, nil, err
 		}
 	}
-	clearIfOutranked(origins, "tracing-traces-endpoint", "tracing-endpoint")
+	clearIfOverridden(origins, "tracing-traces-endpoint", "tracing-endpoint")
 	return c, origins, c.validate()
 }
 
@@ -107,13 +107,13 @@ func applySources(origins []Origin, sources ...optionSource) error {
 	return nil
 }
 
-// clearIfOutranked clears flag if otherFlag came from a source with higher precedence. Without
-// this, flag would override otherFlag regardless of their sources.
-func clearIfOutranked(origins []Origin, flag, otherFlag string) {
+// clearIfOverridden clears specificFlag if generalFlag came from a source with higher precedence.
+// Otherwise specificFlag always wins, so a config file could override the command line.
+func clearIfOverridden(origins []Origin, specificFlag, generalFlag string) {
 	find := func(flag string) *Origin {
 		return &origins[slices.IndexFunc(origins, func(o Origin) bool { return o.Flag == flag })]
 	}
-	overriding, other := find(flag), find(otherFlag)
+	overriding, other := find(specificFlag), find(generalFlag)
 	if overriding.Value.String() != "" && overriding.precedence < other.precedence && overriding.Value.Set("") == nil {
 		overriding.From, overriding.precedence = other.From, other.precedence
 	}

@@ -56,7 +56,6 @@ func (c *Config) validateNames() error {
 
 type listenAddress struct{ flagName, hostPort, host, port string }
 
-// validateAddresses rejects malformed and conflicting listen addresses.
 func (c *Config) validateAddresses() error {
 	if c.Bind == "" {
 		return errors.New("--bind-address must not be empty: kubelet's probes go there")

@@ -23,21 +23,21 @@ const tektonVersion = "v1.15.0"
 // `tkn hub install` compares it with a Task's tekton.dev/pipelines.minVersion.
 func publishedVersion(version string) string { return tektonVersion + "-millrace." + version }
 
-// publishConfigMaps creates the settings ConfigMaps that are missing, so that users can
-// patch them, and records the version. Runs need neither, so errors are only logged.
+// publishConfigMaps creates any missing settings ConfigMap, so that users can patch it, and writes
+// the version to pipelines-info. Runs depend on neither, so errors are only logged.
 //
-// The manifests cannot contain the settings ConfigMaps: kubectl apply would delete
-// the keys of every earlier apply, whether that was Tekton's release or a user's file.
+// The install manifests omit the settings ConfigMaps. Otherwise, applying the manifests would
+// delete the keys that a user or Tekton's release had set with an earlier kubectl apply.
 func (p *process) publishConfigMaps(ctx context.Context) {
 	if p.cfg.WebhookBind == "" {
-		return // without a webhook, another installation may own these ConfigMaps
+		return // the installation that runs the webhook manages these ConfigMaps
 	}
 	log, client := klog.FromContext(ctx), p.clients.CoreV1.ConfigMaps(p.cfg.Namespace)
 	for _, name := range []string{settings.FeatureFlags, settings.ConfigDefaults} {
 		if p.clients.initialConfigMaps[name] != nil {
 			continue
 		}
-		// Without the annotation, a user's first kubectl apply prints a warning.
+		// kubectl apply warns about an existing object that lacks this annotation.
 		empty := metav1.ObjectMeta{Name: name, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}}
 		if _, err := client.Create(ctx, &corev1.ConfigMap{ObjectMeta: empty}, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 			log.Error(err, "Cannot create the ConfigMap; create it yourself to change a setting", "configMap", name)

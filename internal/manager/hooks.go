@@ -31,7 +31,7 @@ type InformerHooks struct {
 // InformerHooks returns the hooks for a resource. If the resource has a
 // controller, call [Scope.ControllerHooks] first.
 func (s *Scope) InformerHooks(resource string) InformerHooks {
-	return InformerHooks{s, resource, informerTrace(s.Metrics, s.process.inspector, s.Tracer, resource)}
+	return InformerHooks{s, resource, newInformerHooks(s.Metrics, s.process.inspector, s.Tracer, resource)}
 }
 
 // FIFO adds the hooks to a FIFO's configuration.
@@ -40,8 +40,8 @@ func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
 	return cfg
 }
 
-// Sink wraps the FIFO to drop objects outside the scope's namespaces. This is needed if the API
-// server cannot filter by shard and sends all objects.
+// Sink returns the reflector's output: the FIFO, wrapped to drop objects of other shards. The
+// reflector receives such objects if the API server does not support filtering by shard.
 func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
 	return shard.Over(deltas, h.scope.namespaceRange, h.stageHooks.Foreign)
 }

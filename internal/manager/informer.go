@@ -43,8 +43,8 @@ func newInformer(client rest.Interface, resource string, strip transform.Func, h
 	return c
 }
 
-// informerTrace connects an informer to metrics, the debug page and tracing.
-func informerTrace(registry *metrics.Registry, inspector *inspect.Inspector, tracer *tracing.Tracer, resource string) metrics.Chain {
+// newInformerHooks connects an informer to metrics, the debug page and tracing.
+func newInformerHooks(registry *metrics.Registry, inspector *inspect.Inspector, tracer *tracing.Tracer, resource string) metrics.Chain {
 	trace, debugHooks := registry.Chain(resource), inspector.Resource(resource)
 	watch := trace.Watch
 	trace.Source = tracer.Resource(resource).Source(debugHooks.Source(trace.Source))
@@ -74,15 +74,15 @@ func (c Informer) runWithCompression(ctx context.Context, group *errgroup.Group,
 		c.run(ctx, group)
 		return
 	}
-	trace := indexer.PackTrace{Swept: freeMemoryAfterSweeps()}
+	trace := indexer.PackTrace{Swept: freeOSMemoryAfterCompression()}
 	packer := indexer.NewPacker(c.Indexer, indexer.PackConfig{After: after, Live: c.Live, Trace: trace})
 	c.run(ctx, group, packer.Handle)
 	group.Go(func() error { return packer.Run(ctx) })
 }
 
-// freeMemoryAfterSweeps returns a hook that releases memory to the OS whenever compression has
-// freed 32 MiB. The runtime would otherwise keep the startup peak for a long time.
-func freeMemoryAfterSweeps() func(indexer.Sweep) {
+// freeOSMemoryAfterCompression returns a hook that releases memory to the OS each time cache
+// compression has freed 32 MiB. The Go runtime would otherwise keep that memory for a long time.
+func freeOSMemoryAfterCompression() func(indexer.Sweep) {
 	const threshold = 32 << 20
 	freed := int64(0)
 	return func(s indexer.Sweep) {

@@ -77,10 +77,10 @@ type process struct {
 	shardMember     *shard.Member         // nil unless sharding is on
 	unshardedLeader *shard.Leader         // detects sharded replicas; nil if sharding is on
 
-	electionStart   atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
-	wasReadyAsShard atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
+	electionStart    atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
+	shardBecameReady atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
 
-	blockedOnConversion sync.Map // set of informer names; see excludeBlockedOnConversion
+	informersBlockedOnConversion sync.Map // set of informer names; see excludeBlockedOnConversion
 }
 
 // A runMode runs the controller either sharded or unsharded. It starts the informers, which run
@@ -180,7 +180,7 @@ func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.Ca
 	}
 	return func(cacheCtx context.Context, group *errgroup.Group) func(context.Context) error {
 		s := newScope(leaseCtx, p, shard.Range{})
-		s.prependHandler(p.host.Handling)
+		s.prependEventHook(p.host.Handling)
 		p.currentScope.Store(s)
 		s.startInformers(cacheCtx, group)
 		return func(ctx context.Context) error {
@@ -245,7 +245,7 @@ func (p *process) reflectorConfig(resource, kind string, format wire.Format) ref
 func (p *process) watchConfigMap(name string) settingsInformer {
 	source := p.reflectorConfig("configmaps", "ConfigMap", wire.Protobuf)
 	source.Namespace, source.FieldSelector = p.cfg.Namespace, "metadata.name="+name
-	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(), informerTrace(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
+	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(), newInformerHooks(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
 	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.clients.initialConfigMaps[name])
 }
 
@@ -259,13 +259,13 @@ func (p *process) probes(ctx context.Context) *healthProbes {
 	}
 }
 
-// checkReady is the readiness check. With sharding it waits for this replica's first namespace
-// range to sync, which slows a rollout to a safe pace. It does not wait for later ranges. A
-// rebalance affects all replicas at once, so the webhook would lose all of its endpoints.
+// checkReady is the readiness check. With sharding, it waits until the caches of this replica's
+// first namespace range have synced, which paces a rolling update. It ignores later ranges: a
+// rebalance would otherwise make all replicas unready at once, leaving the webhook no endpoints.
 func (p *process) checkReady(ctx context.Context) error {
 	s := p.currentScope.Load()
 	informers, shardingErr := p.unshardedInformers(), error(nil)
-	if !p.wasReadyAsShard.Load() {
+	if !p.shardBecameReady.Load() {
 		if s != nil {
 			informers = append(p.excludeBlockedOnConversion(s.Informers()), informers...)
 		}
@@ -273,7 +273,7 @@ func (p *process) checkReady(ctx context.Context) error {
 	}
 	err := errors.Join(readinessCheck(ctx, informers...)(), shardingErr, invalidSettingError(p.clients.Settings), p.webhook.checkReady())
 	if err == nil && p.shardMember != nil && (s != nil || p.shardMember.Led()) {
-		p.wasReadyAsShard.Store(true)
+		p.shardBecameReady.Store(true)
 	}
 	return err
 }

@@ -89,11 +89,11 @@ func (s *Scope) workerPools() []*reconcile.Pool {
 	return all
 }
 
-// prependHandler makes handling the first handler of every informer that has handlers.
-func (s *Scope) prependHandler(handling func(resource string)) {
+// prependEventHook makes each informer that has handlers call hook before them. hook may be nil.
+func (s *Scope) prependEventHook(hook func(resource string)) {
 	for _, c := range s.informers {
-		if handling != nil && len(c.Handlers) > 0 {
-			c.Handlers = slices.Insert(c.Handlers, 0, func(indexer.Change) { handling(c.Name()) })
+		if hook != nil && len(c.Handlers) > 0 {
+			c.Handlers = slices.Insert(c.Handlers, 0, func(indexer.Change) { hook(c.Name()) })
 		}
 	}
 }

@@ -117,7 +117,7 @@ func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 		if err := ready(); err != nil {
 			t.Errorf("it has one: %v", err)
 		}
-		p.wasReadyAsShard.Store(false)
+		p.shardBecameReady.Store(false)
 		p.currentScope.Store(nil)
 		time.Sleep(time.Second)
 		if err := ready(); err != nil {

@@ -30,8 +30,8 @@ func (s *Scope) newCloudEventSender() *cloudevents.Sender {
 	})
 }
 
-// prunerFacets returns the fields that a cache must extract for the pruner, or nil if cleanup is
-// off. They cost memory: they include timestamps, so runs cannot share one copy of the values.
+// prunerFacets returns the fields that a cache must extract for the pruner. It returns nil if
+// cleanup is off, to save memory: the fields include timestamps, so each run needs its own copy.
 func (s *Scope) prunerFacets(resource string) []wire.Facet {
 	if s.Config.PruneInterval == 0 {
 		return nil

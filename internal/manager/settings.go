@@ -102,7 +102,6 @@ func awaitValidSettings(ctx context.Context, s *settings.Settings) bool {
 	}
 }
 
-// A settingsInformer watches one settings ConfigMap.
 type settingsInformer struct {
 	Informer
 

@@ -44,7 +44,7 @@ func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange sha
 	p.currentScope.Store(s)
 	defer func() {
 		p.currentScope.Store(nil)
-		p.registry.Part() // replacing the child registry drops this range's metrics
+		p.registry.Part() // Part discards the previous child registry, which holds this range's metrics
 	}()
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
@@ -63,7 +63,7 @@ func (p *process) runNamespaceRange(leaseCtx, ctx context.Context, hashRange sha
 var errNoShardAssignment = errors.New("waiting for a shard assignment")
 
 // checkShardingReady returns an error while this replica waits for a namespace range. A new replica
-// waits for up to one Lease duration, because it may inherit a range from a stopping replica.
+// stays unready for up to one Lease duration, in case a stopping replica releases a range to it.
 func (p *process) checkShardingReady() error {
 	if p.shardMember == nil {
 		return p.unshardedLeader.Ready()

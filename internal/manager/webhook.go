@@ -72,7 +72,8 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		return o
 	}, Trace: registry.Webhook()}
 
-	// Watch each object by name. Strip the CRD schemas, which are large, and the Secret's data.
+	// watchByName adds an informer for a single object. The callers strip the large CRD schemas and
+	// the Secret's data from the caches.
 	watchByName := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
 		source := reflectorConfig(resource, kind, wire.JSON)
 		source.Namespace, source.FieldSelector = namespace, "metadata.name="+name

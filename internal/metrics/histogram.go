@@ -55,8 +55,8 @@ func (l runLabels) withConfiguredLabels(cfg settings.Metrics) runLabels {
 	return l
 }
 
-// labelsOrOverflow returns l, or the labels of the overflow series if l would exceed the series
-// limit.
+// labelsOrOverflow returns l, unless a new series would exceed the limit. It then returns the
+// labels of a catch-all overflow series, which keeps only the status.
 func labelsOrOverflow[V any](l runLabels, existing map[runLabels]V, limit int) runLabels {
 	if _, ok := existing[l]; ok || len(existing) < limit {
 		return l
@@ -95,7 +95,6 @@ func (r *Registry) registerHistogram(f *runHistogram) *runHistogram {
 	return f
 }
 
-// resetIfSettingsChangedLocked discards all series if the settings have changed.
 func (f *runHistogram) resetIfSettingsChangedLocked() {
 	if cfg := f.currentSettings(); cfg != f.appliedSettings {
 		f.appliedSettings, f.series = cfg, map[runLabels]*histogramSeries{}

@@ -19,7 +19,7 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 		exportAsGauge: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
 	})
 	completed := r.newCounterVec(tektonMetricPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
-	initSeries(completed, "success", "failed", "cancelled")
+	initSeriesAtZero(completed, "success", "failed", "cancelled")
 	noop := r.noopReconcileCounter("pipelinerun")
 	r.registry.MustRegister(dynamicCollector(in.collectRunningPipelineRuns))
 	return pipelinerun.Trace{

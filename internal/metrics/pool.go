@@ -29,7 +29,7 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
 	triggers := r.newCounterVec("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
 	stale := r.newCounter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
-	initSeries(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
+	initSeriesAtZero(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },
 		OnReconcile: func(done reconcile.Reconciled) {

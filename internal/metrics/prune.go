@@ -10,7 +10,7 @@ import (
 // Pruner returns the hooks of the pruner.
 func (r *Registry) Pruner() prune.Trace {
 	deleted := r.newCounterVec("prune_deleted_runs_total", "Runs deleted by cleanup.", nil, "resource")
-	initSeries(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)
+	initSeriesAtZero(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)
 	invalid := r.factory.NewGauge(prometheus.GaugeOpts{Name: "prune_invalid_objects", Help: "ConfigMaps and runs with invalid cleanup settings."})
 	return prune.Trace{
 		Deleted: func(resource string) { deleted.WithLabelValues(resource).Inc() },

@@ -14,10 +14,10 @@ func (r *Registry) reflectorMetrics(resource string) (reflector.Trace, func(*ref
 	events := r.newCounterVec("informer_events_total", "Watch events passed to the FIFO, by type.", labels, "type")
 	relists := r.newCounterVec("informer_relists_total", "Completed lists, by cause. The initial list has the cause start.", labels, "cause")
 	failures := r.newCounterVec("informer_failures_total", "Failed list and watch requests, by reflector state.", labels, "state")
-	initSeries(events, wire.Added, wire.Modified, wire.Deleted, wire.Bookmark)
-	initSeries(relists, reflector.CauseStart, reflector.CauseExpired, reflector.CauseRewound, reflector.CauseSilent,
+	initSeriesAtZero(events, wire.Added, wire.Modified, wire.Deleted, wire.Bookmark)
+	initSeriesAtZero(relists, reflector.CauseStart, reflector.CauseExpired, reflector.CauseRewound, reflector.CauseSilent,
 		reflector.CauseGap, reflector.CauseStuck, reflector.CauseMissing, reflector.CauseRejected)
-	initSeries(failures, reflector.WatchListing.String(), reflector.Listing.String(), reflector.Watching.String(), reflector.Probing.String())
+	initSeriesAtZero(failures, reflector.WatchListing.String(), reflector.Listing.String(), reflector.Watching.String(), reflector.Probing.String())
 	rejected := r.newCounter("informer_refused_objects_total", "Objects rejected by the scanner or the transform.", labels)
 	trace := reflector.Trace{
 		Event:   func(t wire.EventType) { events.WithLabelValues(string(t)).Inc() },
@@ -40,14 +40,13 @@ func (r *Registry) reflectorMetrics(resource string) (reflector.Trace, func(*ref
 	}
 }
 
-// newCounterVec registers a CounterVec with constant labels and one variable label.
-func (r *Registry) newCounterVec(name, help string, labels prometheus.Labels, variable string) *prometheus.CounterVec {
-	return r.factory.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{variable})
+func (r *Registry) newCounterVec(name, help string, labels prometheus.Labels, variableLabel string) *prometheus.CounterVec {
+	return r.factory.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{variableLabel})
 }
 
-// initSeries creates each series at zero, so that rate() sees the first increment.
-func initSeries[V ~string](c *prometheus.CounterVec, values ...V) {
-	for _, v := range values {
+// initSeriesAtZero creates each series at zero, so that rate() sees the first increment.
+func initSeriesAtZero[V ~string](c *prometheus.CounterVec, labelValues ...V) {
+	for _, v := range labelValues {
 		c.WithLabelValues(string(v))
 	}
 }

@@ -23,7 +23,7 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 	standalone := duration("taskrun_duration_seconds", "How long TaskRuns took in seconds, from start to completion.")
 	children := duration("pipelinerun_taskrun_duration_seconds", "How long the TaskRuns of PipelineRuns took in seconds, from start to completion.")
 	completed := r.newCounterVec(tektonMetricPrefix+"taskrun_total", "TaskRuns that have completed.", nil, "status")
-	initSeries(completed, "success", "failed", "cancelled")
+	initSeriesAtZero(completed, "success", "failed", "cancelled")
 	noop := r.noopReconcileCounter("taskrun")
 	fellBack := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "taskrun_entrypoint_fallbacks_total",

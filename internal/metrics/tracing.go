@@ -16,7 +16,7 @@ func (r *Registry) Tracing() tracing.Trace {
 		Name: "tracing_spans_dropped_total",
 		Help: "Spans dropped, by reason: full (export queue), undelivered (after retries), rejected (by the collector) or forgotten (too many pending causes).",
 	}, []string{"reason"})
-	initSeries(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
+	initSeriesAtZero(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
 	return tracing.Trace{
 		Delivered: func(spans int) { delivered.Add(float64(spans)) },
 		Dropped:   func(reason tracing.Loss, spans int) { dropped.WithLabelValues(string(reason)).Add(float64(spans)) },

@@ -46,9 +46,10 @@ func (w Active) Running(o interface {
 	return status != "True" && status != "False"
 }
 
-// OwnerRunning reports whether a cached, unfinished run owns the object. The cache uses it to
-// decide what stays uncompressed. An uncached owner counts as finished, or else every pod listed
-// before its run would stay uncompressed. A wrongly compressed pod is restored on its third read.
+// OwnerRunning reports whether a cached, unfinished run owns the object. The cache does not
+// compress such objects. An owner that is not cached counts as finished; otherwise all pods listed
+// before their runs would stay uncompressed. A pod compressed too early is decompressed on its
+// third read.
 func (w Active) OwnerRunning(o *wire.Object) bool {
 	for run := range w.owningRuns(o) {
 		if w.Running(run) {

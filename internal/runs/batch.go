@@ -19,8 +19,8 @@ const (
 )
 
 // A Batcher delays a PipelineRun's reconcile while the controller is overloaded, so that one
-// reconcile handles several succeeded TaskRuns. This saves status writes, each of which can cost
-// more than a whole TaskRun. Little time is lost, because new tasks would only join the backlog.
+// reconcile handles several succeeded TaskRuns. This saves PipelineRun status writes, each of which
+// can cost more than a whole TaskRun. The delay costs little: new TaskRuns would wait in the queue.
 type Batcher struct {
 	TaskRuns, PipelineRuns *workqueue.Queue[types.NamespacedName]
 	// Succeeded is the status of a TaskRun's Succeeded condition.
@@ -53,7 +53,8 @@ func (b Batcher) delayPipelineRun(c indexer.Change) bool {
 	parent := types.NamespacedName{Namespace: c.Key.Namespace, Name: owner.Name}
 	x := b.PipelineRuns.Explain(parent)
 	delay := remainingDelay(x)
-	// Do not delay a PipelineRun that is in backoff, because AddAfter does not end a backoff.
+	// Skip batching if no delay is pending and no TaskRun is queued. Also skip it during a backoff:
+	// the TaskRun's success must end the backoff, which takes the normal handler's urgent add.
 	if x.State == workqueue.BackingOff || delay <= 0 && b.TaskRuns.Len() == 0 {
 		return false
 	}
@@ -72,11 +73,11 @@ func (b Batcher) delayPipelineRun(c indexer.Change) bool {
 	return true
 }
 
-// enqueueIfBackingOff runs when a PipelineRun's batching delay ends. A reconcile was in flight when
-// the delay began, and its failure replaces the delay with a backoff. So the PipelineRun is enqueued
-// again if it is in backoff, or if that reconcile is still running.
-func (b Batcher) enqueueIfBackingOff(parent types.NamespacedName, started time.Time, cause workqueue.Cause) {
-	if x := b.PipelineRuns.Explain(parent); x.State == workqueue.BackingOff || x.ProcessingSince.Equal(started) {
+// enqueueIfBackingOff runs when a batching delay ends, if the PipelineRun was being reconciled when
+// the delay began. If that reconcile fails, its backoff replaces the delay and can be much longer.
+// So enqueue the PipelineRun urgently if it is in backoff, or if that reconcile is still running.
+func (b Batcher) enqueueIfBackingOff(parent types.NamespacedName, reconcileStart time.Time, cause workqueue.Cause) {
+	if x := b.PipelineRuns.Explain(parent); x.State == workqueue.BackingOff || x.ProcessingSince.Equal(reconcileStart) {
 		b.PipelineRuns.AddUrgent(parent, cause)
 	}
 }

@@ -21,8 +21,8 @@ func (s *Standby) IsOver(indexer.Change) bool { return s.isLeader.Load() }
 // TakeOver enables the handlers and enqueues every cached run. Completed runs get low priority. No
 // key is missed, because the cache is updated before the handlers run.
 //
-// Keys are cloned because they point into the object's bytes, which compression would otherwise
-// free.
+// Each key is cloned because its strings point into the cached object's bytes. A queued key would
+// otherwise keep those bytes in memory after the cache has compressed the object.
 func (s *Standby) TakeOver(active Active, q handler.Queue) {
 	s.isLeader.Store(true)
 	for key := range active.runs.Keys() {

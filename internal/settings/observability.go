@@ -47,8 +47,8 @@ func (v *Values) observabilityKeys() []Key {
 		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "the same for running PipelineRuns, or cluster", caseInsensitiveChoice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
 		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.TaskRunDuration, "histogram", "lastvalue")},
 		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.PipelineRunDuration, "histogram", "lastvalue")},
-		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", trueUnlessFalse(&m.Reason)},
-		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", trueUnlessFalse(&m.ThrottleNamespace)},
+		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", lenientBoolOption(&m.Reason)},
+		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", lenientBoolOption(&m.ThrottleNamespace)},
 		{ConfigObservability, "metrics.max-series", AtOnce, "label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
 
 		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sinkURLOption(&e.sink)},
@@ -56,7 +56,8 @@ func (v *Values) observabilityKeys() []Key {
 	}
 }
 
-// initialLastValid makes the observability settings fall back to their defaults from the start.
+// initialLastValid records the default as the last valid value of each observability setting, so
+// that an invalid value never blocks startup.
 func initialLastValid() lastValidValues {
 	initial := lastValidValues{}
 	for _, k := range new(Values).observabilityKeys() {
@@ -65,8 +66,8 @@ func initialLastValid() lastValidValues {
 	return initial
 }
 
-// trueUnlessFalse binds a boolean for which any text but "false" is true, as in Tekton's metrics.
-func trueUnlessFalse(field *bool) option.Value {
+// lenientBoolOption binds a boolean for which any text but "false" is true, as in Tekton's metrics.
+func lenientBoolOption(field *bool) option.Value {
 	return option.Of(field, false, "boolean", func(text string) (bool, error) { return text != "false", nil }, strconv.FormatBool)
 }
 

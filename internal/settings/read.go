@@ -60,7 +60,7 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 		cm, loaded := configMaps[k.ConfigMap]
 		text := trimValue(k, cm.data[k.Name])
 		if err := setUnlessEmpty(k, text); err != nil {
-			lastValid.fallBackLikeTekton(k, text, err)
+			lastValid.recordFallbackIfTektonAccepts(k, text, err)
 			previous, hasValid := lastValid[id]
 			_ = setUnlessEmpty(k, previous) // cannot fail: this text has been parsed before
 			complaints = append(complaints, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: cm.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !hasValid})
@@ -87,9 +87,9 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 	return r
 }
 
-// fallBackLikeTekton keeps an invalid value from blocking startup if Tekton would accept it. It
-// records the partly applied text, or else the default, as the last valid value.
-func (lastValid lastValidValues) fallBackLikeTekton(k Key, text string, err error) {
+// recordFallbackIfTektonAccepts keeps an invalid value from blocking startup if Tekton would start
+// with it. As the last valid value, it records text if part of it was applied, or else the default.
+func (lastValid lastValidValues) recordFallbackIfTektonAccepts(k Key, text string, err error) {
 	id := settingID{k.ConfigMap, k.Name}
 	if errors.Is(err, errPartlyApplied) {
 		lastValid[id] = text
@@ -98,7 +98,6 @@ func (lastValid lastValidValues) fallBackLikeTekton(k Key, text string, err erro
 	}
 }
 
-// setUnlessEmpty parses text into the setting. Empty text leaves the default in place.
 func setUnlessEmpty(k Key, text string) error {
 	if text == "" {
 		return nil

@@ -122,7 +122,6 @@ func (s *Settings) reportChanges(before parseResult) {
 	}
 }
 
-// reportComplaintsExcept calls report for each complaint that is not in except.
 func reportComplaintsExcept(complaints, except []Complaint, report func(Complaint)) {
 	for _, c := range complaints {
 		if report != nil && !slices.Contains(except, c) {

@@ -2,8 +2,9 @@ package settings
 
 import "slices"
 
-// unsupportedKeys lists the Tekton keys that Millrace ignores. Each maps to the values that match
-// Millrace's behaviour and need no warning. A nil list accepts every value.
+// unsupportedKeys lists the Tekton keys that Millrace ignores, by ConfigMap and key. Each has a
+// list of values that need no warning, because Millrace already behaves that way. Nil means all
+// values.
 func unsupportedKeys() map[string]map[string][]string {
 	return map[string]map[string][]string{
 		FeatureFlags: {

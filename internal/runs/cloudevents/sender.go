@@ -158,7 +158,7 @@ func send(ctx context.Context, client *cehttp.Protocol, n *queuedEvent) error {
 	ctx, cancel := context.WithTimeout(ctx, eventTimeout)
 	defer cancel()
 	ctx = cecontext.WithRetriesExponentialBackoff(ctx, retryPeriod, maxRetries)
-	response, result := client.Request(ctx, binding.ToMessage(e)) // unlike Request, Send reads an error response without a size limit
+	response, result := client.Request(ctx, binding.ToMessage(e)) // not client.Send, which reads error responses without a size limit
 	if response != nil {
 		err = response.Finish(nil)
 	}

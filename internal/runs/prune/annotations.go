@@ -24,12 +24,12 @@ const (
 // runAnnotations holds the parsed annotations of a run that affect its cleanup.
 type runAnnotations struct {
 	limits limits
-	// nameLabel is a label key, taken from the annotation resourceNameLabelKey. That label holds
-	// the Pipeline or Task name, which is copied to nameLabelValue.
+	// nameLabel is the value of the resourceNameLabelKey annotation: the key of the label that
+	// holds the run's Pipeline or Task name. nameLabelValue is that label's value.
 	nameLabel, nameLabelValue string
 	// invalidMessage describes the first invalid pruner label or annotation, if any.
 	invalidMessage string
-	// pendingRerunOf names the PipelineRun that this run reruns, until it has read that original.
+	// pendingRerunOf names the original PipelineRun of a rerun that has not yet read the original.
 	pendingRerunOf string
 }
 
@@ -87,13 +87,13 @@ func supportedAnnotations() []string {
 }
 
 // checkPrunerKeys rejects a label or annotation that is meant for the pruner but has no effect.
-// names lists the supported annotations, without their prefix.
-func checkPrunerKeys(labels, annotations map[string]string, names []string) error {
+// supportedNames lists the valid annotations, without their prefix.
+func checkPrunerKeys(labels, annotations map[string]string, supportedNames []string) error {
 	for _, key := range prunerKeys(annotations) {
-		if name, ok := strings.CutPrefix(key, annotationPrefix); ok && slices.Contains(names, name) {
+		if name, ok := strings.CutPrefix(key, annotationPrefix); ok && slices.Contains(supportedNames, name) {
 			continue
 		}
-		if near := yamlread.Nearest(key[strings.LastIndex(key, "/")+1:], names); near != "" {
+		if near := yamlread.Nearest(key[strings.LastIndex(key, "/")+1:], supportedNames); near != "" {
 			return fmt.Errorf("annotation %s is unknown: did you mean %s%s?", key, annotationPrefix, near)
 		}
 		return fmt.Errorf("annotation %s is unknown: remove it; to keep a run, annotate the run with %s%s: \"-1\"", key, annotationPrefix, ttlAfterFinished)
@@ -138,7 +138,6 @@ func isMeantForPruner(key string) bool {
 	})
 }
 
-// withinEditDistance reports whether the edit distance between a and b is at most edits.
 func withinEditDistance(edits int, a, b string) bool {
 	return max(len(a)-len(b), len(b)-len(a)) <= edits && yamlread.Distance(a, b) <= edits
 }

@@ -96,10 +96,11 @@ func (c Cluster) addPageToPlanner(ctx context.Context, p *planner, resource, tok
 }
 
 // descendantsUpToDate reports whether cached has the current version of every descendant of a
-// PipelineRun. Descendants are deleted with it, but the delete's preconditions do not cover them.
+// PipelineRun. A descendant's new annotation can protect the PipelineRun from deletion, and the
+// DELETE's preconditions detect only changes to the PipelineRun itself.
 func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string, uid types.UID, cached annotationCache) (bool, error) {
 	if len(validation.IsValidLabelValue(name)) > 0 {
-		return true, nil // the name is not a valid label value, so no child is labelled with it
+		return true, nil // children are found by a label with this name, and such a label would be invalid
 	}
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
 		raw, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(namespace).Resource(resource).Param("labelSelector", labelPipelineRun+"="+name).

@@ -30,7 +30,7 @@ const (
 	historyLimit           limitName = "historyLimit"
 )
 
-// These cap a namespace's TTL and history limits if the global policy does not set that limit.
+// The highest TTL and history limit that a namespace may set, if the global policy has none.
 const (
 	maxTTLSeconds   = 30 * 24 * 60 * 60
 	maxHistoryLimit = 100
@@ -69,7 +69,6 @@ type runSelector struct {
 	MatchAnnotations map[string]string `json:"matchAnnotations"`
 }
 
-// valueOf returns the value of the named limit, or nil if it is not set.
 func (l *limits) valueOf(s limitName) *int32 {
 	switch s {
 	case ttlAfterFinished:
@@ -83,7 +82,8 @@ func (l *limits) valueOf(s limitName) *int32 {
 	}
 }
 
-// effectiveName returns s, or historyLimit if s is a history limit that l does not set.
+// effectiveName returns the name of the field that supplies a limit. If l does not set the
+// successful or failed history limit, the general historyLimit applies instead.
 func (l *limits) effectiveName(s limitName) limitName {
 	if s != ttlAfterFinished && l.valueOf(s) == nil {
 		return historyLimit
@@ -91,10 +91,10 @@ func (l *limits) effectiveName(s limitName) limitName {
 	return s
 }
 
-// differingFrom returns the TTL, successful and failed limits of l that differ from those of other.
-func (l *limits) differingFrom(other *limits) *limits {
+// withoutInherited returns l's TTL, successful and failed limits, except those equal to parent's.
+func (l *limits) withoutInherited(parent *limits) *limits {
 	own := func(s limitName) *int32 {
-		if a, b := l.valueOf(s), other.valueOf(s); a != nil && b != nil && *a == *b {
+		if a, b := l.valueOf(s), parent.valueOf(s); a != nil && b != nil && *a == *b {
 			return nil
 		}
 		return l.valueOf(s)
@@ -102,7 +102,7 @@ func (l *limits) differingFrom(other *limits) *limits {
 	return &limits{TTL: own(ttlAfterFinished), Successful: own(successfulHistoryLimit), Failed: own(failedHistoryLimit)}
 }
 
-func (l *limits) maxAllowed(s limitName) int32 {
+func (l *limits) maxForNamespaces(s limitName) int32 {
 	if n := l.valueOf(l.effectiveName(s)); n != nil {
 		return *n
 	}
@@ -124,8 +124,8 @@ func (l *limits) validate(path string, global *limits) error {
 		case n == nil:
 		case *n < 0:
 			return fmt.Errorf("%s.%s: %d is negative: use 0 or more, or remove the field", path, written, *n)
-		case global != nil && *n > global.maxAllowed(s):
-			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, written, *n, global.maxAllowed(s), globalConfigKey)
+		case global != nil && *n > global.maxForNamespaces(s):
+			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, written, *n, global.maxForNamespaces(s), globalConfigKey)
 		}
 	}
 	return nil
@@ -155,8 +155,8 @@ func validateGroups(path string, groups []runGroup, global *limits) error {
 			if n := g.valueOf(g.effectiveName(s)); n != nil && len(g.Selector) > 0 {
 				sums[s] += int64(*n)
 			}
-			if sums[s] > int64(global.maxAllowed(s)) {
-				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, g.effectiveName(s), sums[s], global.maxAllowed(s))
+			if sums[s] > int64(global.maxForNamespaces(s)) {
+				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, g.effectiveName(s), sums[s], global.maxForNamespaces(s))
 			}
 		}
 	}

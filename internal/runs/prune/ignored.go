@@ -13,39 +13,39 @@ import (
 // deletes runs that the setting might have protected.
 const noticePeriod = time.Hour
 
-// recordIgnored records that a setting in ConfigMap c has no effect on a namespace's runs.
-func (p *policy) recordIgnored(c *corev1.ConfigMap, namespace, message string) {
+// recordIgnoredSetting records that a setting in ConfigMap c has no effect on a namespace's runs.
+func (p *policy) recordIgnoredSetting(c *corev1.ConfigMap, namespace, message string) {
 	object := configMapReference(c)
-	object.ResourceVersion = c.ResourceVersion // editing the ConfigMap restarts the notice period
-	p.ignoredByNamespace[namespace] = append(p.ignoredByNamespace[namespace], Problem{object, message})
+	object.ResourceVersion = c.ResourceVersion // an edit makes this a new Problem, which restarts noticePeriod
+	p.ignoredSettingsByNamespace[namespace] = append(p.ignoredSettingsByNamespace[namespace], Problem{object, message})
 }
 
 func wrongLevelMessage(what, level, needed string) string {
 	return fmt.Sprintf("%s is ignored because enforcedConfigLevel is %s: set the level to %s, or remove the setting", what, level, needed)
 }
 
-// findIgnoredEntries records the namespace entries in global-config that enforcedConfigLevel
+// recordIgnoredNamespaceEntries records the namespace entries in global-config that enforcedConfigLevel
 // disables.
-func (p *policy) findIgnoredEntries(c *corev1.ConfigMap) {
+func (p *policy) recordIgnoredNamespaceEntries(c *corev1.ConfigMap) {
 	for _, namespace := range slices.Sorted(maps.Keys(p.global.Namespaces)) {
 		n, level, path := p.global.Namespaces[namespace], p.enforcedLevel(namespace), globalConfigKey+".namespaces."+namespace
 		hasGroups := len(n.PipelineRuns)+len(n.TaskRuns) > 0
 		switch {
 		case level == levelGlobal && (hasGroups || n.limits != limits{Level: levelGlobal}):
-			p.recordIgnored(c, namespace, wrongLevelMessage(path, level, levelResource))
+			p.recordIgnoredSetting(c, namespace, wrongLevelMessage(path, level, levelResource))
 		case level == levelNamespace && hasGroups:
-			p.recordIgnored(c, namespace, wrongLevelMessage("each group in "+path, level, levelResource))
+			p.recordIgnoredSetting(c, namespace, wrongLevelMessage("each group in "+path, level, levelResource))
 		default:
-			p.findIgnoredLevels(c, namespace, path, n)
+			p.recordIgnoredConfigLevels(c, namespace, path, n)
 		}
 	}
 }
 
-// findIgnoredLevels records each enforcedConfigLevel field that is set where it has no effect.
-func (p *policy) findIgnoredLevels(c *corev1.ConfigMap, namespace, path string, n *namespaceSpec) {
+// recordIgnoredConfigLevels records each enforcedConfigLevel field that is set where it has no effect.
+func (p *policy) recordIgnoredConfigLevels(c *corev1.ConfigMap, namespace, path string, n *namespaceSpec) {
 	check := func(path, level string) {
 		if level != "" && level != p.enforcedLevel(namespace) {
-			p.recordIgnored(c, namespace, fmt.Sprintf("%s.enforcedConfigLevel is ignored: set it in %s.namespaces.%s, or remove it", path, globalConfigKey, namespace))
+			p.recordIgnoredSetting(c, namespace, fmt.Sprintf("%s.enforcedConfigLevel is ignored: set it in %s.namespaces.%s, or remove it", path, globalConfigKey, namespace))
 		}
 	}
 	check(path, n.Level)
@@ -57,13 +57,14 @@ func (p *policy) findIgnoredLevels(c *corev1.ConfigMap, namespace, path string, 
 	}
 }
 
-// ignoredAnnotations lists a run's limit annotations, which the caller is ignoring in favour of
-// sources. mightKeep reports whether honouring them might keep the run longer.
-func ignoredAnnotations(annotated *limits, sources []limitSource) (names string, mightKeep bool) {
+// describeIgnoredAnnotations formats a run's limit annotations for a warning that they are ignored.
+// sources holds the limits that apply instead. mightProtectRun reports whether the annotations
+// might have kept the run longer.
+func describeIgnoredAnnotations(annotated *limits, sources []limitSource) (names string, mightProtectRun bool) {
 	for _, s := range []limitName{ttlAfterFinished, successfulHistoryLimit, failedHistoryLimit} {
 		n := annotated.valueOf(s)
 		enforced, limited := findLimitRule(sources, s)
-		// Skip a TTL that equals the policy's. Tekton's pruner copies that value to every run.
+		// Do not warn about a TTL equal to the policy's: Tekton's pruner adds it to every run.
 		if n == nil || s == ttlAfterFinished && limited && *n == enforced.value {
 			continue
 		}
@@ -71,7 +72,7 @@ func ignoredAnnotations(annotated *limits, sources []limitSource) (names string,
 			names += " and "
 		}
 		names += fmt.Sprintf("annotation %s%s: \"%d\"", annotationPrefix, s, *n)
-		mightKeep = mightKeep || s != ttlAfterFinished || *n == -1 || limited && *n > enforced.value
+		mightProtectRun = mightProtectRun || s != ttlAfterFinished || *n == -1 || limited && *n > enforced.value
 	}
-	return names, mightKeep
+	return names, mightProtectRun
 }

@@ -34,7 +34,8 @@ type Deletion struct {
 	ignoredSettings []Problem // ignored settings that might have protected the run
 }
 
-// oldestFirst orders runs by creation time. It breaks ties, because timestamps have whole seconds.
+// oldestFirst orders runs by creation time, then by completion time and name. Ties are common,
+// because timestamps have whole seconds.
 func oldestFirst(a, b *Deletion) int {
 	if c := cmp.Or(cmp.Compare(a.createdUnix, b.createdUnix), a.Completed.Compare(b.Completed)); c != 0 {
 		return c
@@ -42,8 +43,8 @@ func oldestFirst(a, b *Deletion) int {
 	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Resource, b.Resource))
 }
 
-// A historyKey identifies a set of runs that count toward the same history limit.
-type historyKey struct {
+// A historyGroupKey identifies a set of runs that count toward the same history limit.
+type historyGroupKey struct {
 	resource, namespace string
 	historyLimitName    limitName
 	rule                limitRule
@@ -60,11 +61,11 @@ type planner struct {
 	currentRun                candidateRun // the run being added; reused to avoid an allocation per run
 	emptyAnnotations          runAnnotations
 	expiredRuns               map[limitRule][]*Deletion
-	runsByHistoryKey          map[historyKey][]*Deletion
+	runsByHistoryKey          map[historyGroupKey][]*Deletion
 	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
 	children                  []childRun
 	neededByRerun             map[types.NamespacedName]bool // PipelineRuns that a rerun still has to read
-	ignoredByRun              map[types.UID][]Problem       // by run: ignored annotations that might protect it
+	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
 	problems, ignoredSettings []Problem
 }
 
@@ -78,10 +79,10 @@ type childRun struct {
 
 func newPlanner(p *policy, now time.Time) *planner {
 	return &planner{
-		policy: p, now: now, problems: slices.Clone(p.problems), ignoredSettings: slices.Concat(slices.Collect(maps.Values(p.ignoredByNamespace))...),
+		policy: p, now: now, problems: slices.Clone(p.problems), ignoredSettings: slices.Concat(slices.Collect(maps.Values(p.ignoredSettingsByNamespace))...),
 		facetsByResource: map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
-		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyKey][]*Deletion{},
-		parentByUID: map[types.UID]types.UID{}, neededByRerun: map[types.NamespacedName]bool{}, ignoredByRun: map[types.UID][]Problem{},
+		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyGroupKey][]*Deletion{},
+		parentByUID: map[types.UID]types.UID{}, neededByRerun: map[types.NamespacedName]bool{}, ignoredAnnotationsByRun: map[types.UID][]Problem{},
 	}
 }
 
@@ -132,17 +133,17 @@ func (p *planner) limitsForRun(r *candidateRun) []limitSource {
 		return nil
 	}
 	if level := p.policy.enforcedLevel(r.object.Key().Namespace); level != levelResource {
-		if names, mightKeep := ignoredAnnotations(&r.annotations.limits, sources); names != "" {
-			p.recordIgnored(Problem{r.reference(), wrongLevelMessage(names, level, levelResource)}, r.object.UID(), mightKeep)
+		if names, mightProtectRun := describeIgnoredAnnotations(&r.annotations.limits, sources); names != "" {
+			p.recordIgnoredSetting(Problem{r.reference(), wrongLevelMessage(names, level, levelResource)}, r.object.UID(), mightProtectRun)
 		}
 	}
 	return sources
 }
 
-func (p *planner) recordIgnored(problem Problem, affected types.UID, mightKeep bool) {
+func (p *planner) recordIgnoredSetting(problem Problem, affectedRun types.UID, mightProtectRun bool) {
 	p.ignoredSettings = append(p.ignoredSettings, problem)
-	if mightKeep {
-		p.ignoredByRun[affected] = append(p.ignoredByRun[affected], problem)
+	if mightProtectRun {
+		p.ignoredAnnotationsByRun[affectedRun] = append(p.ignoredAnnotationsByRun[affectedRun], problem)
 	}
 }
 
@@ -159,11 +160,11 @@ func (p *planner) addFinishedRun(r *candidateRun, sources []limitSource) {
 	if r.fieldValues[fieldSucceeded] == "True" {
 		historyName = successfulHistoryLimit
 	}
-	// A run past its TTL does not count toward a history limit, so deletion order does not matter.
+	// Expired runs do not count toward a history limit, because the TTL deletes them anyway.
 	if limit, ok := findLimitRule(sources, ttlAfterFinished); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
 		p.expiredRuns[limit] = append(p.expiredRuns[limit], new(d))
 	} else if limit, ok := findLimitRule(sources, historyName); ok {
-		in := historyKey{r.resource, key.Namespace, historyName, limit}
+		in := historyGroupKey{r.resource, key.Namespace, historyName, limit}
 		p.runsByHistoryKey[in] = append(p.runsByHistoryKey[in], new(d))
 	}
 }
@@ -180,14 +181,15 @@ func (p *planner) rootPipelineRun(uid types.UID) types.UID {
 	return uid
 }
 
-// checkChildren finds the outermost PipelineRuns that a descendant protects from deletion. The
-// descendant is exempt or has invalid annotations (kept), or is still running (busy).
-func (p *planner) checkChildren() (kept, busy map[types.UID]bool) {
-	kept, busy = map[types.UID]bool{}, map[types.UID]bool{}
+// findProtectedPipelineRuns finds the top-level PipelineRuns that must not be deleted because of a
+// descendant. The descendant is exempt from cleanup or has invalid annotations (kept), or is
+// still running (hasRunningChild).
+func (p *planner) findProtectedPipelineRuns() (kept, hasRunningChild map[types.UID]bool) {
+	kept, hasRunningChild = map[types.UID]bool{}, map[types.UID]bool{}
 	for _, c := range p.children {
 		root := p.rootPipelineRun(c.parentUID)
 		inherited := cmp.Or(p.annotationsByUID[root].annotations, &p.emptyAnnotations)
-		busy[root] = busy[root] || !c.finished
+		hasRunningChild[root] = hasRunningChild[root] || !c.finished
 		switch {
 		case c.annotations.invalidMessage != "":
 			if kept[root] = true; c.annotations.invalidMessage != inherited.invalidMessage {
@@ -196,24 +198,24 @@ func (p *planner) checkChildren() (kept, busy map[types.UID]bool) {
 		case c.annotations.exemptFromCleanup() && p.policy.enforcedLevel(c.object.Namespace) == levelResource:
 			kept[root] = true
 		default:
-			if names, _ := ignoredAnnotations(c.annotations.limits.differingFrom(&inherited.limits), nil); names != "" {
-				p.recordIgnored(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
+			if names, _ := describeIgnoredAnnotations(c.annotations.limits.withoutInherited(&inherited.limits), nil); names != "" {
+				p.recordIgnoredSetting(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
 			}
 		}
 	}
-	return kept, busy
+	return kept, hasRunningChild
 }
 
 func (p *planner) buildPlan() Plan {
-	kept, busy := p.checkChildren()
+	kept, hasRunningChild := p.findProtectedPipelineRuns()
 	isKept := func(d *Deletion) bool { return kept[d.uid] }
 	plan := Plan{Deletions: []*Deletion{}, Problems: sortProblems(p.problems), Ignored: sortProblems(p.ignoredSettings)}
 	remove := func(runs []*Deletion, reason string) {
 		for _, d := range runs {
-			if busy[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.neededByRerun[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
+			if hasRunningChild[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.neededByRerun[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
 				continue
 			}
-			d.Reason, d.ignoredSettings = reason, slices.Concat(p.policy.ignoredByNamespace[d.Namespace], p.ignoredByRun[d.uid])
+			d.Reason, d.ignoredSettings = reason, slices.Concat(p.policy.ignoredSettingsByNamespace[d.Namespace], p.ignoredAnnotationsByRun[d.uid])
 			if len(d.ignoredSettings) > 0 {
 				d.Reason += ", at least an hour after the IgnoredSetting Event"
 			}

@@ -32,32 +32,32 @@ func (p Problem) String() string {
 
 // A policy is a parsed snapshot of all of the pruner's ConfigMaps.
 type policy struct {
-	global             *globalSpec               // nil if the global ConfigMap is missing or invalid
-	namespaces         map[string]*namespaceSpec // a nil entry means that the namespace's ConfigMap is invalid
-	problems           []Problem
-	ignoredByNamespace map[string][]Problem // ignored settings, keyed by the namespace that they affect
+	global                     *globalSpec               // nil if the global ConfigMap is missing or invalid
+	namespaces                 map[string]*namespaceSpec // a nil entry means that the namespace's ConfigMap is invalid
+	problems                   []Problem
+	ignoredSettingsByNamespace map[string][]Problem // ignored settings, keyed by the namespace that they affect
 }
 
 func newPolicy(global *corev1.ConfigMap) *policy {
-	p := &policy{namespaces: map[string]*namespaceSpec{}, ignoredByNamespace: map[string][]Problem{}}
+	p := &policy{namespaces: map[string]*namespaceSpec{}, ignoredSettingsByNamespace: map[string][]Problem{}}
 	spec, err := parseGlobalSpec(global.Data)
 	if p.checkConfigMap(global, globalConfigKey, err) {
 		p.global = spec
-		p.findIgnoredEntries(global)
+		p.recordIgnoredNamespaceEntries(global)
 	}
 	return p
 }
 
 func (p *policy) addNamespaceConfigMap(c *corev1.ConfigMap) {
 	if level := p.enforcedLevel(c.Namespace); level != levelNamespace {
-		p.recordIgnored(c, c.Namespace, wrongLevelMessage(namespaceConfigKey, level, levelNamespace))
+		p.recordIgnoredSetting(c, c.Namespace, wrongLevelMessage(namespaceConfigKey, level, levelNamespace))
 		return
 	}
 	p.namespaces[c.Namespace] = nil
 	spec, err := parseNamespaceSpec(c.Data, &p.global.limits)
 	if p.checkConfigMap(c, namespaceConfigKey, err) {
 		p.namespaces[c.Namespace] = spec
-		p.findIgnoredLevels(c, c.Namespace, namespaceConfigKey, spec)
+		p.recordIgnoredConfigLevels(c, c.Namespace, namespaceConfigKey, spec)
 	}
 }
 

@@ -86,8 +86,8 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 	checked := time.Now()
 	plan := p.planFromCaches(policy, checked)
 	p.reportProblems(ctx, plan.Problems)
-	firstErr = p.warnAboutIgnored(ctx, limiter, plan.Ignored)
-	selected := p.deletableVersions(plan)
+	firstErr = p.warnAboutIgnoredSettings(ctx, limiter, plan.Ignored)
+	selected := p.deletableResourceVersions(plan)
 	for _, d := range plan.Deletions {
 		if selected[d.uid] != d.resourceVersion {
 			continue
@@ -100,7 +100,7 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 				return cmp.Or(firstErr, err)
 			}
 			// Plan again, because a new rerun or a child's new annotation may now protect a run.
-			selected = p.deletableVersions(p.planFromCaches(policy, time.Now()))
+			selected = p.deletableResourceVersions(p.planFromCaches(policy, time.Now()))
 			if checked = time.Now(); selected[d.uid] != d.resourceVersion {
 				continue
 			}
@@ -134,8 +134,8 @@ func (p *Pruner) deleteRun(ctx context.Context, d *Deletion) error {
 	return p.Cluster.deleteRun(ctx, d)
 }
 
-// deletableVersions returns the resourceVersion of each run in plan that is not in a notice period.
-func (p *Pruner) deletableVersions(plan Plan) map[types.UID]string {
+// deletableResourceVersions returns the resourceVersion of each run in plan that is not in a notice period.
+func (p *Pruner) deletableResourceVersions(plan Plan) map[types.UID]string {
 	versions := map[types.UID]string{}
 	for _, d := range plan.Deletions {
 		if !slices.ContainsFunc(d.ignoredSettings, p.inNoticePeriod) {
@@ -150,8 +150,8 @@ func (p *Pruner) inNoticePeriod(ignored Problem) bool {
 	return !ok || time.Since(at) < noticePeriod
 }
 
-// warnAboutIgnored creates one Event for each ignored setting. The next pass retries failed Events.
-func (p *Pruner) warnAboutIgnored(ctx context.Context, limiter *rate.Limiter, ignored []Problem) (firstErr error) {
+// warnAboutIgnoredSettings creates one Event for each ignored setting. The next pass retries failed Events.
+func (p *Pruner) warnAboutIgnoredSettings(ctx context.Context, limiter *rate.Limiter, ignored []Problem) (firstErr error) {
 	previous, left := p.warnedAt, maxWarningsPerPass
 	p.warnedAt = map[Problem]time.Time{}
 	for _, problem := range ignored {

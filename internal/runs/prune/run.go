@@ -76,7 +76,6 @@ func (r *candidateRun) fullObject() *wire.Object {
 	return r.cachedFullObject
 }
 
-// definitionName returns the name of the run's Pipeline or Task.
 func (r *candidateRun) definitionName() string {
 	if r.annotations.nameLabel != "" {
 		return r.annotations.nameLabelValue
