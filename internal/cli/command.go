@@ -126,7 +126,6 @@ func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 	return c
 }
 
-// runController sets up the process and runs the controller.
 func (a App) runController(ctx context.Context, cfg config.Config) error {
 	setUpLog(cfg)
 	defer klog.Flush()
@@ -143,9 +142,9 @@ func (a App) runController(ctx context.Context, cfg config.Config) error {
 	return nil
 }
 
-// signalContext returns a context that is canceled by the first SIGINT or SIGTERM. A second signal
-// exits the process with 128 plus the signal number. Go's default as PID 1 is exit code 2, which
-// this command reserves for usage errors. Call stop after shutdown.
+// signalContext returns a context that is canceled by the first SIGINT or SIGTERM. Call stop after
+// shutdown. A second signal exits the process with 128 plus the signal number. If left to the Go
+// runtime, PID 1 would exit with code 2, which this command reserves for usage errors.
 func signalContext(ctx context.Context) (signalCtx context.Context, stop func()) {
 	signalCtx, cancel := context.WithCancel(ctx)
 	signals, done := make(chan os.Signal, 2), make(chan struct{})

@@ -36,12 +36,12 @@ func configCommand(getenv func(string) string) *cobra.Command {
 			if err != nil {
 				return &usageError{err}
 			}
-			report := configReport{Options: optionReports(origins)}
+			report := configReport{Options: flagReports(origins)}
 			found, err := readConfigMaps(c.Context(), cfg)
 			if err != nil {
 				report.NoCluster = err.Error()
 			} else {
-				report.Settings = settingReports(cfg.Namespace, found)
+				report.Settings = configMapKeyReports(cfg.Namespace, found)
 			}
 			return report.print(c.OutOrStdout(), format)
 		},
@@ -53,13 +53,13 @@ func configCommand(getenv func(string) string) *cobra.Command {
 
 // A configReport is the output of millrace config.
 type configReport struct {
-	Options  []optionReport  `json:"options"`
-	Settings []settingReport `json:"settings,omitempty"`
+	Options  []flagReport         `json:"options"`
+	Settings []configMapKeyReport `json:"settings,omitempty"`
 	// NoCluster holds the error if the ConfigMaps could not be read from the cluster.
 	NoCluster string `json:"noCluster,omitempty"`
 }
 
-type optionReport struct {
+type flagReport struct {
 	Flag  string `json:"flag"`
 	Env   string `json:"env"`
 	Field string `json:"field,omitempty"` // the option's field name in the config file
@@ -69,7 +69,7 @@ type optionReport struct {
 	displayValue string
 }
 
-type settingReport struct {
+type configMapKeyReport struct {
 	ConfigMap string `json:"configMap"`
 	Key       string `json:"key"`
 	Value     string `json:"value"` // the effective value
@@ -77,10 +77,10 @@ type settingReport struct {
 	Problem   string `json:"problem,omitempty"`
 }
 
-func optionReports(origins []config.Origin) []optionReport {
-	all := make([]optionReport, 0, len(origins))
+func flagReports(origins []config.Origin) []flagReport {
+	all := make([]flagReport, 0, len(origins))
 	for _, o := range origins {
-		all = append(all, optionReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()})
+		all = append(all, flagReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()})
 	}
 	return all
 }
@@ -99,17 +99,17 @@ func readConfigMaps(ctx context.Context, cfg config.Config) (map[string]*corev1.
 	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
 }
 
-// settingReports returns a row for each supported ConfigMap key, then for each ignored key.
-func settingReports(namespace string, found map[string]*corev1.ConfigMap) []settingReport {
+// configMapKeyReports returns a row for each supported ConfigMap key, then for each ignored key.
+func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) []configMapKeyReport {
 	s := settings.New(settings.Trace{})
 	given := map[string]map[string]string{}
 	for name, configMap := range found {
 		s.Take(name, configMap.UID, configMap.Data)
 		given[name] = configMap.Data
 	}
-	all := make([]settingReport, 0, len(settings.Keys()))
+	all := make([]configMapKeyReport, 0, len(settings.Keys()))
 	for i, k := range settings.Keys() {
-		r := settingReport{ConfigMap: k.ConfigMap, Key: k.Name, Value: s.InForce()[i], From: config.ByDefault}
+		r := configMapKeyReport{ConfigMap: k.ConfigMap, Key: k.Name, Value: s.InForce()[i], From: config.ByDefault}
 		if strings.TrimSpace(given[k.ConfigMap][k.Name]) != "" {
 			r.From = "ConfigMap " + namespace + "/" + k.ConfigMap
 		}
@@ -117,13 +117,13 @@ func settingReports(namespace string, found map[string]*corev1.ConfigMap) []sett
 	}
 	for _, c := range s.Complaints() {
 		if c.Fault != settings.Invalid {
-			all = append(all, settingReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
+			all = append(all, configMapKeyReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
 			continue
 		}
 		for i := range all {
 			if r := &all[i]; r.ConfigMap == c.ConfigMap && r.Key == c.Key {
 				r.Problem = fmt.Sprintf("%q %s: %s", c.Value, c.Fault, c.Wants)
-				if r.Value == settings.Keys()[i].Text() { // an invalid value is not always replaced by the default
+				if r.Value == settings.Keys()[i].Text() { // after an invalid value, the effective value may or may not be the default
 					r.From = config.ByDefault
 				}
 			}
@@ -136,11 +136,10 @@ func (r configReport) print(out io.Writer, format string) error {
 	if format == "table" {
 		return r.printTable(out)
 	}
-	return printAs(out, format, r)
+	return printJSONOrYAML(out, format, r)
 }
 
-// printAs prints a report in json or yaml.
-func printAs(out io.Writer, format string, report any) error {
+func printJSONOrYAML(out io.Writer, format string, report any) error {
 	text, err := json.MarshalIndent(report, "", "  ")
 	if err == nil && format == "yaml" {
 		text, err = yaml.JSONToYAML(text)

@@ -36,7 +36,7 @@ func lintCommand() *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Strict = strict
-			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's GC percentage makes lint slow
+			defer debug.SetGCPercent(debug.SetGCPercent(75)) // main lowers GOGC to save memory in the controller, which would slow lint down
 			report, err := lint.Check(paths, c.InOrStdin(), cfg)
 			if err != nil {
 				return &usageError{err}
@@ -81,7 +81,7 @@ func lintConfig(assignments []string) (lint.Config, error) {
 
 func printFindings(out io.Writer, format string, report lint.Report) error {
 	if format != "text" {
-		return printAs(out, format, report)
+		return printJSONOrYAML(out, format, report)
 	}
 	for _, f := range report.Findings {
 		if f.Message = tableCell(f.Message); f.Field != "" {

@@ -21,7 +21,7 @@ func setUpLog(cfg config.Config) {
 	klog.InitFlags(flags)
 	flags.Set("v", strconv.Itoa(cfg.Verbosity)) //nolint:errcheck // cannot fail: the value is a number
 	if cfg.LogFormat == "json" {
-		// slog's levels are negated: klog's V(4) is -4.
+		// In slog, more verbose levels are negative: klog's V(4) is slog level -4.
 		level := slog.Level(-cfg.Verbosity)
 		klog.SetSlogLogger(slog.New(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level})))
 	}

@@ -30,7 +30,7 @@ func preflightCommand() *cobra.Command {
 			if format == "text" {
 				err = report.Print(c.OutOrStdout())
 			} else {
-				err = printAs(c.OutOrStdout(), format, report)
+				err = printJSONOrYAML(c.OutOrStdout(), format, report)
 			}
 			if err == nil && report.Blockers > 0 {
 				return errAlreadyReported

@@ -64,7 +64,7 @@ func pruneCommand() *cobra.Command {
 
 func printPrunePlan(out io.Writer, format string, plan prune.Plan) error {
 	if format != "table" {
-		return printAs(out, format, plan)
+		return printJSONOrYAML(out, format, plan)
 	}
 	if len(plan.Deletions) == 0 {
 		return writeColumns(out, []string{"No runs would be deleted."})

@@ -27,7 +27,7 @@ func versionCommand(version string) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			r := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
 			if format != "text" {
-				return printAs(c.OutOrStdout(), format, r)
+				return printJSONOrYAML(c.OutOrStdout(), format, r)
 			}
 			_, err := fmt.Fprintf(c.OutOrStdout(), "millrace %s (%s, %s)\n", r.Version, r.GoVersion, r.Platform)
 			return err

@@ -27,7 +27,8 @@ const (
 	// cacheTTL is how long a successful dry run is cached. A new policy can take this long to
 	// apply. Denials are not cached, so a corrected policy applies at once.
 	cacheTTL = 10 * time.Second
-	// These limits bound the cache at 16 MiB. An entry holds a spec only if a policy mutated it.
+	// These limits bound the cache at 16 MiB. An entry stores the Task, Pipeline or StepAction spec
+	// only if an admission policy mutated it.
 	maxCacheEntries    = 256
 	maxCachedSpecBytes = 64 << 10
 )
@@ -45,7 +46,7 @@ type dryRunKey struct {
 	digest [sha256.Size]byte
 }
 
-// New returns an Admitter. api is a client for any API group.
+// New returns an Admitter. Requests use absolute paths, so api can be any group's REST client.
 func New(api rest.Interface) *Admitter {
 	return &Admitter{api: api, acceptedSpecs: cache.NewLRUExpireCache(maxCacheEntries), failingSince: cache.NewExpiring()}
 }

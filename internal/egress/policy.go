@@ -68,8 +68,8 @@ func (p Policy) allowsProxied(host string) bool {
 }
 
 func isRestrictedAddress(addr netip.Addr) bool {
-	// These metadata addresses are not link-local, so they are listed: AWS and Google (IPv6),
-	// Alibaba.
+	// The cloud metadata addresses of AWS (IPv6), Google (IPv6) and Alibaba count as global
+	// unicast, so they must be listed explicitly.
 	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
 }
 

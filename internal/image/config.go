@@ -9,7 +9,6 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// buildConfig holds the inputs of an image build.
 type buildConfig struct {
 	outDir    string // the directory of the OCI layout
 	version   string

@@ -8,9 +8,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// clusterGracePeriod is how long reads of the cluster resolver's settings may fail before runs
-// fail. It is short because the work queue's backoff adds to the time until the final retry.
-const clusterGracePeriod = 15 * time.Second
+// clusterSettingsGracePeriod is how long the cluster resolver's ConfigMaps may be unreadable before
+// runs fail. It is short because a run fails only at its next reconcile, after the queue's backoff.
+const clusterSettingsGracePeriod = 15 * time.Second
 
 // errAPIServer wraps API server errors that are retried for a limited time before the run fails.
 var errAPIServer = errors.New("API request failed")
@@ -24,11 +24,11 @@ func apiError(kind, name string, err error) error {
 }
 
 // An outage records the times of the first and last of consecutive failed API requests.
-type outage struct{ firstFailure, lastFailure time.Time }
+type apiOutage struct{ firstFailure, lastFailure time.Time }
 
 // recordFailure records a failure and returns the length of the outage. A failure long after
 // the previous one starts a new outage.
-func (o *outage) recordFailure(now time.Time) time.Duration {
+func (o *apiOutage) recordFailure(now time.Time) time.Duration {
 	if now.Sub(o.lastFailure) > 10*time.Minute {
 		o.firstFailure = now
 	}

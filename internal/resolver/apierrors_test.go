@@ -57,7 +57,7 @@ func TestRunSurvivesShortAPIOutage(t *testing.T) {
 
 func TestUnreadableSettingsDisableTheClusterResolver(t *testing.T) {
 	for _, name := range []string{featureFlagsConfigMap, "cluster-resolver-config"} {
-		for code, want := range map[int]time.Duration{http.StatusForbidden: 0, http.StatusServiceUnavailable: clusterGracePeriod} {
+		for code, want := range map[int]time.Duration{http.StatusForbidden: 0, http.StatusServiceUnavailable: clusterSettingsGracePeriod} {
 			synctest.Test(t, func(t *testing.T) {
 				f := newFixture(t, nil)
 				for range 2 { // each outage has its own grace period

@@ -31,15 +31,16 @@ type checkout struct {
 	downloadErr error               // the download's error, saved so that the remaining files do not retry
 }
 
-// checkoutFor returns the run's checkout of a git revision, creating it if needed. A run can
-// join another run's checkout while the revision is still unresolved, or if caching is allowed.
-func (s *Service) checkoutFor(r *runState, namespace string, spec downloadSpec, p fetchPolicy, exclusive types.UID) *checkout {
+// checkoutFor returns the run's checkout of a git revision, creating it if needed. Runs share a
+// checkout until its revision is resolved to a commit, or for longer if caching is enabled. A
+// non-empty exclusiveRunUID prevents sharing.
+func (s *Service) checkoutFor(r *runState, namespace string, spec downloadSpec, p fetchPolicy, exclusiveRunUID types.UID) *checkout {
 	mayBeStale := p.cacheTTL > 0 && !spec.immutable
 	own := hashOf(spec.gitFile.repositoryURL, spec.gitFile.revision, spec.credentials, mayBeStale)
 	if c := r.checkouts[own]; c != nil {
 		return c
 	}
-	source := hashOf(namespace, spec.gitFile.repositoryURL, spec.credentials, exclusive)
+	source := hashOf(namespace, spec.gitFile.repositoryURL, spec.credentials, exclusiveRunUID)
 	shared := hashOf(source, spec.gitFile.revision, p.cacheTTL, p.fetchTimeout, p.resolutionTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -19,7 +19,7 @@ import (
 type hubPackage struct {
 	client                 egress.Client
 	pathPrefix, pathSuffix string // the parts of the URL before and after the version
-	versionPartCount       int
+	semverComponents       int
 }
 
 // A hubResponse has the response fields of both Artifact Hub and Tekton Hub.
@@ -50,7 +50,7 @@ func (r *request) hubDownloadSpec() (downloadSpec, error) {
 		err = errors.New("param kind must be task, pipeline or stepaction")
 	case hubType == "tekton":
 		catalog := r.paramOrSetting("catalog", "default-tekton-hub-catalog", "Tekton")
-		h.pathPrefix, h.pathSuffix, h.versionPartCount = "/v1/resource/"+url.PathEscape(catalog)+"/"+r.kind+"/"+url.PathEscape(name), "/yaml", 2
+		h.pathPrefix, h.pathSuffix, h.semverComponents = "/v1/resource/"+url.PathEscape(catalog)+"/"+r.kind+"/"+url.PathEscape(name), "/yaml", 2
 		servers, err = r.hubServers("tekton-hub-urls", r.config.TektonHub)
 	case hubType != "artifact":
 		err = errors.New("param type must be artifact or tekton")
@@ -58,7 +58,7 @@ func (r *request) hubDownloadSpec() (downloadSpec, error) {
 		err = r.requireParams("catalog")
 	default:
 		catalog := r.paramOrSetting("catalog", "default-artifact-hub-"+r.kind+"-catalog", "tekton-catalog-"+r.kind+"s")
-		h.pathPrefix, h.versionPartCount = "/api/v1/packages/tekton-"+r.kind+"/"+url.PathEscape(catalog)+"/"+url.PathEscape(name), 3
+		h.pathPrefix, h.semverComponents = "/api/v1/packages/tekton-"+r.kind+"/"+url.PathEscape(catalog)+"/"+url.PathEscape(name), 3
 		servers, err = r.hubServers("artifact-hub-urls", r.config.ArtifactHub)
 	}
 	if err != nil {
@@ -97,23 +97,23 @@ func (r *request) hubServers(key, fallback string) ([]string, error) {
 	return servers, nil
 }
 
-func (h hubPackage) download(ctx context.Context, address, wanted string) (fetchedDocument, error) {
-	if constraint, err := version.NewConstraint(wanted); err == nil { // if it is not a constraint, it is used as an exact version
-		if wanted, err = h.highestVersion(ctx, address, constraint); err != nil {
+func (h hubPackage) download(ctx context.Context, packageURL, wantedVersion string) (fetchedDocument, error) {
+	if constraint, err := version.NewConstraint(wantedVersion); err == nil { // a version that does not parse as a constraint is requested as written
+		if wantedVersion, err = h.highestVersion(ctx, packageURL, constraint); err != nil {
 			return fetchedDocument{}, err
 		}
 	}
-	address += "/" + url.PathEscape(wanted) + h.pathSuffix
+	packageURL += "/" + url.PathEscape(wantedVersion) + h.pathSuffix
 	var reply hubResponse
-	if err := h.client.GetJSON(ctx, address, maxAPIResponseBytes, &reply); err != nil {
+	if err := h.client.GetJSON(ctx, packageURL, maxAPIResponseBytes, &reply); err != nil {
 		return fetchedDocument{}, err
 	}
-	return documentFromURL(address, []byte(cmp.Or(reply.Data.ManifestRaw, reply.Data.YAML))), nil
+	return documentFromURL(packageURL, []byte(cmp.Or(reply.Data.ManifestRaw, reply.Data.YAML))), nil
 }
 
-func (h hubPackage) highestVersion(ctx context.Context, address string, constraint version.Constraints) (string, error) {
+func (h hubPackage) highestVersion(ctx context.Context, packageURL string, constraint version.Constraints) (string, error) {
 	var reply hubResponse
-	if err := h.client.GetJSON(ctx, address, maxAPIResponseBytes, &reply); err != nil {
+	if err := h.client.GetJSON(ctx, packageURL, maxAPIResponseBytes, &reply); err != nil {
 		return "", err
 	}
 	var best *version.Version
@@ -128,5 +128,5 @@ func (h hubPackage) highestVersion(ctx context.Context, address string, constrai
 	if best == nil {
 		return "", fmt.Errorf("no version found for constraint %s", constraint)
 	}
-	return strings.Join(strings.SplitN(best.String(), ".", 3)[:h.versionPartCount], "."), nil // best.String() always has at least three parts
+	return strings.Join(strings.SplitN(best.String(), ".", 3)[:h.semverComponents], "."), nil // best.String() always has at least three parts
 }

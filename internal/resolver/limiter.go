@@ -44,7 +44,6 @@ func packReadLimits(namespace string) []concurrencyLimit {
 	return []concurrencyLimit{{"read", namespace, "", maxPackReadsPerNamespace}, {"read", "", "", maxPackReads}}
 }
 
-// A limiter bounds concurrent operations.
 type limiter struct {
 	mu         sync.Mutex
 	semaphores map[concurrencyLimit]*sharedSemaphore
@@ -59,9 +58,9 @@ func newLimiter() *limiter { return &limiter{semaphores: map[concurrencyLimit]*s
 
 // runWithSlots acquires a slot of every limit, in order, and then calls f.
 func (l *limiter) runWithSlots(ctx context.Context, limits []concurrencyLimit, f func() error) error {
-	for _, each := range limits {
-		slots := l.adjustRefCount(each, 1)
-		defer l.adjustRefCount(each, -1)
+	for _, limit := range limits {
+		slots := l.adjustRefCount(limit, 1)
+		defer l.adjustRefCount(limit, -1)
 		if err := slots.Acquire(ctx, 1); err != nil {
 			return err
 		}
@@ -70,16 +69,16 @@ func (l *limiter) runWithSlots(ctx context.Context, limits []concurrencyLimit, f
 	return f()
 }
 
-func (l *limiter) adjustRefCount(of concurrencyLimit, n int) *semaphore.Weighted {
+func (l *limiter) adjustRefCount(limit concurrencyLimit, delta int) *semaphore.Weighted {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	q := l.semaphores[of]
+	q := l.semaphores[limit]
 	if q == nil {
-		q = &sharedSemaphore{slots: semaphore.NewWeighted(of.maxConcurrent)}
-		l.semaphores[of] = q
+		q = &sharedSemaphore{slots: semaphore.NewWeighted(limit.maxConcurrent)}
+		l.semaphores[limit] = q
 	}
-	if q.refCount += n; q.refCount == 0 {
-		delete(l.semaphores, of)
+	if q.refCount += delta; q.refCount == 0 {
+		delete(l.semaphores, limit)
 	}
 	return q.slots
 }

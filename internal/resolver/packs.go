@@ -16,8 +16,8 @@ import (
 const (
 	packRetention     = time.Minute // how long a pack is kept after its last use
 	maxIdlePacks      = 64
-	maxDiskBytes      = 8 << 30 // for all packs; one namespace may use half of it
-	maxIndexedObjects = 500_000 // the total over all packs that are not being read
+	maxDiskBytes      = 8 << 30 // the limit for all packs together; one namespace may use half of it
+	maxIndexedObjects = 500_000 // the limit on git objects in the in-memory indexes of all packs not being read
 )
 
 // A packStore keeps git packs in temporary files, so that one download serves many
@@ -130,7 +130,7 @@ func (s *packStore) reserveDiskSpace(p *storedPack, n int64) error {
 		} else if s.totalBytes+n <= s.maxBytes {
 			break
 		}
-		oldest, _ := s.oldestIdle(namespace)
+		oldest, _ := s.oldestIdlePack(namespace)
 		if oldest == nil {
 			return &egress.Error{Message: "concurrent git downloads exceed the controller's limit on disk space: retry later", Transient: true}
 		}
@@ -176,23 +176,23 @@ func (s *packStore) release(p *storedPack) {
 		})
 	}
 	p.expiryTimer.Reset(packRetention)
-	if oldest, idle := s.oldestIdle(""); idle > maxIdlePacks {
+	if oldest, idle := s.oldestIdlePack(""); idle > maxIdlePacks {
 		s.remove(oldest)
 	}
 }
 
-// oldestIdle returns the least recently used idle pack in a namespace, and the number of idle packs
-// there. An empty namespace means all namespaces.
-func (s *packStore) oldestIdle(namespace string) (oldest *storedPack, idle int) {
+// oldestIdlePack returns the least recently used idle pack in a namespace, and the number of idle
+// packs there. An empty namespace means all namespaces.
+func (s *packStore) oldestIdlePack(namespace string) (oldest *storedPack, idleCount int) {
 	for _, p := range s.packs {
 		if p.refCount > 0 || namespace != "" && p.namespace != namespace {
 			continue
 		}
-		if idle++; oldest == nil || p.lastUse.Before(oldest.lastUse) {
+		if idleCount++; oldest == nil || p.lastUse.Before(oldest.lastUse) {
 			oldest = p
 		}
 	}
-	return oldest, idle
+	return oldest, idleCount
 }
 
 // clear removes every pack. None may be in use.

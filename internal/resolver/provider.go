@@ -42,9 +42,9 @@ func (r *request) providerDownloadSpec(ctx context.Context, revision, path strin
 	}}, err
 }
 
-// providerToken returns the API token that the run specifies, or else the operator's token. The
-// operator's token is sent only to the configured server. The check compares the resolved API URLs,
-// because the scmType param alone can select another host.
+// providerToken returns the API token that the run specifies, or else the operator's token, which
+// is sent only to the server in the ConfigMap. It compares API base URLs rather than the serverURL
+// param, because a run can also select another host by setting only scmType.
 func (r *request) providerToken(ctx context.Context, server string) (string, error) {
 	s := r.settings
 	switch name := s.get("api-token-secret-name"); {

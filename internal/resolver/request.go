@@ -120,7 +120,7 @@ func hostOf(address string) string {
 	return strings.ToLower(u.Host)
 }
 
-// getObject reads an object whose name comes from a param.
+// getObject validates name, which may come from a user's param, and gets that Kubernetes object.
 func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // do not quote the value, which may be a token

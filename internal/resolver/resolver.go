@@ -64,7 +64,7 @@ type Service struct {
 	mu                    sync.Mutex
 	runs                  map[types.UID]*runState
 	lastCheckoutID        uint64
-	clusterSettingsOutage outage
+	clusterSettingsOutage apiOutage
 }
 
 // A downloadSpec is a validated reference, ready to download. Either download or gitFile is set.
@@ -128,43 +128,43 @@ func (s *Service) pollFetch(ctx context.Context, q resolution.Query, notify func
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	id := hashOf(q.Kind, q.Ref)
-	t := cmp.Or(r.references[id], &referenceState{})
-	r.references[id] = t
+	ref := cmp.Or(r.references[id], &referenceFetch{})
+	r.references[id] = ref
 	for {
-		if t.fetch != nil {
-			if current := s.fetches.subscribe(t.fetch, uid, func() { s.touchRun(uid, lifetime); notify() }); !current.evicted {
+		if ref.fetch != nil {
+			if current := s.fetches.subscribe(ref.fetch, uid, func() { s.touchRun(uid, lifetime); notify() }); !current.evicted {
 				return current, current.err
 			}
-			if t.refetchCount >= maxRefetches {
+			if ref.refetchCount >= maxRefetches {
 				return fetchState{}, fmt.Errorf("documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
 			}
-			t.fetch = nil
-			t.refetchCount++
+			ref.fetch = nil
+			ref.refetchCount++
 		}
 		now := time.Now()
-		if now.Before(r.retryAt) {
-			return fetchState{startTime: cmp.Or(t.failingSince, now)}, nil
+		if now.Before(r.apiRetryTime) {
+			return fetchState{startTime: cmp.Or(ref.failingSince, now)}, nil
 		}
 		var err error
-		if t.fetch, err = s.joinOrStartFetch(ctx, r, q); errors.Is(err, errAPIServer) {
-			return r.retryLater(t, now, q.Timeout, err, notify)
+		if ref.fetch, err = s.joinOrStartFetch(ctx, r, q); errors.Is(err, errAPIServer) {
+			return r.scheduleAPIRetry(ref, now, q.Timeout, err, notify)
 		} else if err != nil {
 			return fetchState{}, err
 		}
-		t.failingSince = time.Time{}
+		ref.failingSince = time.Time{}
 	}
 }
 
-// retryLater schedules a retry after a failed API request, or returns err once timeout is reached.
-// It uses a timer because the work queue's backoff can exceed the timeout.
-func (r *runState) retryLater(t *referenceState, attempted time.Time, timeout time.Duration, err error, notify func()) (fetchState, error) {
-	t.failingSince = cmp.Or(t.failingSince, attempted)
-	if time.Since(t.failingSince)+apiRetryDelay+time.Since(attempted) > timeout { // another attempt would not finish before the timeout
+// scheduleAPIRetry calls notify after apiRetryDelay, or returns err if API requests have failed for
+// too long. It uses a timer, because the work queue's backoff could delay the retry beyond timeout.
+func (r *runState) scheduleAPIRetry(ref *referenceFetch, attemptStart time.Time, timeout time.Duration, err error, notify func()) (fetchState, error) {
+	ref.failingSince = cmp.Or(ref.failingSince, attemptStart)
+	if time.Since(ref.failingSince)+apiRetryDelay+time.Since(attemptStart) > timeout { // another attempt would not finish before the timeout
 		return fetchState{}, err
 	}
-	r.retryAt = time.Now().Add(apiRetryDelay)
+	r.apiRetryTime = time.Now().Add(apiRetryDelay)
 	time.AfterFunc(apiRetryDelay, notify)
-	return fetchState{startTime: t.failingSince}, nil
+	return fetchState{startTime: ref.failingSince}, nil
 }
 
 // joinOrStartFetch returns a cached or running fetch for the query, or starts one.
@@ -187,14 +187,14 @@ func (s *Service) joinOrStartFetch(ctx context.Context, run *runState, q resolut
 	if err != nil {
 		return nil, err
 	}
-	var exclusive types.UID
+	var exclusiveRunUID types.UID
 	if p.unshared {
-		exclusive = q.Run.GetUID()
+		exclusiveRunUID = q.Run.GetUID()
 	}
-	id := hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, spec.credentials, exclusive)
+	id := hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, spec.credentials, exclusiveRunUID)
 	var c *checkout
 	if spec.gitFile != nil {
-		c = s.checkoutFor(run, r.namespace, spec, p, exclusive)
+		c = s.checkoutFor(run, r.namespace, spec, p, exclusiveRunUID)
 		id = hashOf(id, c.id)
 	}
 	f, created := s.fetches.getOrCreate(id)

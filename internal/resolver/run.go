@@ -9,16 +9,16 @@ import (
 
 // A runState tracks one TaskRun or PipelineRun while its references are being resolved.
 type runState struct {
-	mu          sync.Mutex
-	references  map[hashKey]*referenceState // keyed by the hash of the reference
-	checkouts   map[hashKey]*checkout       // keyed by repository, revision and credential
-	retryAt     time.Time                   // after a failed API request, no request is sent before this time
-	expiryTimer *time.Timer
+	mu           sync.Mutex
+	references   map[hashKey]*referenceFetch // keyed by the hash of the reference
+	checkouts    map[hashKey]*checkout       // keyed by repository, revision and credential
+	apiRetryTime time.Time                   // after a failed API request, no request is sent before this time
+	expiryTimer  *time.Timer
 }
 
-// A referenceState links one reference of a run to its fetch. Every reconcile gets the same result
-// until all of the run's references are resolved, even if the result is not cacheable.
-type referenceState struct {
+// A referenceFetch links one remote reference of a run, such as a taskRef, to its fetch. Later
+// reconciles of the run reuse that fetch, even if caching is disabled.
+type referenceFetch struct {
 	fetch        *fetch
 	refetchCount int
 	failingSince time.Time // when reads of the reference's settings and credentials started to fail
@@ -34,7 +34,7 @@ func (s *Service) touchRun(uid types.UID, lifetime time.Duration) *runState {
 	defer s.mu.Unlock()
 	r := s.runs[uid]
 	if r == nil {
-		r = &runState{references: map[hashKey]*referenceState{}, checkouts: map[hashKey]*checkout{}}
+		r = &runState{references: map[hashKey]*referenceFetch{}, checkouts: map[hashKey]*checkout{}}
 		r.expiryTimer = time.AfterFunc(lifetime, func() { s.expireRun(uid, r, lifetime) })
 		s.runs[uid] = r
 	}
@@ -49,8 +49,8 @@ func (s *Service) expireRun(uid types.UID, r *runState, lifetime time.Duration) 
 	defer r.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, t := range r.references {
-		if t.fetch != nil && s.fetches.isRunning(t.fetch) {
+	for _, ref := range r.references {
+		if ref.fetch != nil && s.fetches.isRunning(ref.fetch) {
 			r.expiryTimer.Reset(lifetime)
 			return
 		}

@@ -77,9 +77,9 @@ func checkEnabled(flags settings, resolver string) error {
 	return nil
 }
 
-// Checker returns a function that returns an error if a built-in resolver is disabled. The webhook
-// uses it for the warnings of one admission request. If the feature flags cannot be read, the
-// function returns nil.
+// Checker returns a function that fails for a built-in resolver whose feature flag is off. The
+// webhook calls Checker once per admission request, to produce warnings. If the feature flags
+// cannot be read, every resolver passes.
 func (s *Service) Checker(ctx context.Context, external func(resolver string) bool) func(resolver string) error {
 	flags := sync.OnceValue(func() settings {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
@@ -96,8 +96,8 @@ func (s *Service) Checker(ctx context.Context, external func(resolver string) bo
 }
 
 // clusterPolicy returns the cluster resolver's settings. If they cannot be read, it returns a
-// retryable error for up to clusterGracePeriod. After that it disables the resolver, which fails
-// the run.
+// retryable error for up to clusterSettingsGracePeriod. After that it disables the resolver, which
+// fails the run.
 func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, error) {
 	limited, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -106,9 +106,9 @@ func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, 
 	defer s.mu.Unlock()
 	switch {
 	case err == nil:
-		s.clusterSettingsOutage = outage{}
+		s.clusterSettingsOutage = apiOutage{}
 		return policy, nil
-	case ctx.Err() != nil, errors.Is(err, errAPIServer) && s.clusterSettingsOutage.recordFailure(time.Now()) < clusterGracePeriod:
+	case ctx.Err() != nil, errors.Is(err, errAPIServer) && s.clusterSettingsOutage.recordFailure(time.Now()) < clusterSettingsGracePeriod:
 		return resolution.ClusterPolicy{}, err
 	default:
 		return resolution.ClusterPolicy{Disabled: fmt.Errorf("cluster resolver: %w", err)}, nil

@@ -46,7 +46,8 @@ func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SS
 		if err != nil {
 			return remote, err
 		}
-		// Tekton ignores gitToken for SSH, so the Secret may hold an HTTP token instead.
+		// Tekton ignores the gitToken param for SSH URLs, so an existing run may name a Secret that
+		// holds an HTTP token. Use the value only if it is a private key.
 		if value := string(secret.Data[key]); strings.Contains(value, "PRIVATE KEY") {
 			remote.Keys, knownHosts = []string{value}, append(knownHosts, string(secret.Data["known_hosts"]))
 		}

@@ -32,7 +32,7 @@ type fetch struct {
 	cachedUntil   time.Time
 	lruElement    *list.Element
 	evictionTimer *time.Timer
-	lifetime      time.Duration // how long the result is kept after its last use
+	idleTTL       time.Duration // how long the result is kept after its last use
 }
 
 type fetchState struct {
@@ -69,7 +69,7 @@ func (s *fetchStore) subscribe(f *fetch, run types.UID, notify func()) fetchStat
 		f.waiters[run] = notify
 	} else if !f.evicted {
 		s.completed.MoveToBack(f.lruElement)
-		f.evictionTimer.Reset(f.lifetime)
+		f.evictionTimer.Reset(f.idleTTL)
 	}
 	return f.fetchState
 }
@@ -90,8 +90,8 @@ func (s *fetchStore) complete(f *fetch, doc fetchedDocument, err error, p fetchP
 	}
 	f.lruElement = s.completed.PushBack(f)
 	s.totalBytes += cap(f.data) + entryOverheadBytes
-	f.lifetime = p.cacheTTL + runStateLifetime(p.resolutionTimeout)
-	f.evictionTimer = time.AfterFunc(f.lifetime, func() {
+	f.idleTTL = p.cacheTTL + runStateLifetime(p.resolutionTimeout)
+	f.evictionTimer = time.AfterFunc(f.idleTTL, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.evict(f)

@@ -41,8 +41,8 @@ func normalizedChecksum[Spec any](raw []byte, normalize func(*Spec)) ([]byte, er
 		Metadata metav1.ObjectMeta `json:"metadata"`
 		Spec     Spec              `json:"spec"`
 	}
-	// Reject unknown fields. The checksum would not cover them, but a more lenient decoder could
-	// still apply them, for example "Script" next to "script".
+	// Reject unknown fields, because the checksum would not cover them. Otherwise an unsigned
+	// "Script" could be added next to "script", and a case-insensitive decoder would use it.
 	dropped, err := strictjson.UnmarshalStrict(raw, &object)
 	if err != nil {
 		return nil, err

@@ -41,7 +41,8 @@ func (v Verifier) listPolicies(ctx context.Context, namespace string) ([]crds.Ve
 	}
 	err := v.getJSON(ctx, policyAPIPath+"/namespaces/"+namespace+"/"+crds.ResourceVerificationPolicies, &list)
 	if apierrors.IsForbidden(err) {
-		// The API server returns Forbidden even if the CRD is not installed, so check discovery.
+		// Without RBAC permission, the API server returns Forbidden even if the CRD is not
+		// installed. Use API discovery to tell the two cases apart.
 		var served metav1.APIResourceList
 		err = v.getJSON(ctx, policyAPIPath, &served)
 		if apierrors.IsForbidden(err) || slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == crds.ResourceVerificationPolicies }) {

@@ -9,9 +9,9 @@ import (
 	"millrace/crds"
 )
 
-// A signature covers JSON bytes, so field order and omitempty are part of the format.
-// These types replace those of package crds that encode differently from Tekton's.
-// Each has the fields of both v1 and v1beta1.
+// A signature covers JSON bytes, so field order and omitempty must match Tekton's Go types. The
+// types below mirror Tekton's wherever package crds would encode differently. Each has the fields
+// of both v1 and v1beta1.
 
 type taskSpec struct {
 	Resources    *resourceLists              `json:"resources,omitempty"`

@@ -36,7 +36,7 @@ const (
 
 // A Verifier enforces VerificationPolicies. It is safe for concurrent use.
 type Verifier struct {
-	// API is a client for any API group.
+	// API can be any group's REST client, because requests use absolute paths.
 	API rest.Interface
 	// NoMatch returns the current value of trusted-resources-verification-no-match-policy.
 	NoMatch func() NoMatchPolicy
@@ -116,8 +116,8 @@ func (v Verifier) checkPolicy(ctx context.Context, authorities []crds.Authority,
 	if len(signature) == 0 {
 		return fmt.Errorf("annotation %s is missing: sign the %s", crds.AnnotationSignature, doc.Kind)
 	}
-	// Try both forms: tkn signs a document as written, but Tekton's controller applies defaults
-	// first.
+	// Check the signature without and with defaults: tkn signs a document as written, but Tekton's
+	// controller applies defaults before it verifies.
 	for _, withDefaults := range []bool{false, true} {
 		sum, err := checksum(doc.Raw, withDefaults)
 		if err != nil {

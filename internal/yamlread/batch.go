@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 )
 
-// aliasAllowance returns how many bytes YAML aliases may add to a document before they count toward
-// the Batch's limit. It lets any number of documents make ordinary use of aliases.
-func aliasAllowance(size int) int { return min(10*size, 16<<10) }
+// aliasAllowance returns how many bytes YAML aliases may add to a document without counting toward
+// the Batch's limit, so that many documents with a few aliases each do not reach that limit.
+func aliasAllowance(documentBytes int) int { return min(10*documentBytes, 16<<10) }
 
 // A Batch applies one alias expansion limit to a group of documents that stay in memory together.
 // Otherwise each of many small documents could expand to MaxBytes. The zero value is ready to use.

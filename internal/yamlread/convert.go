@@ -52,13 +52,13 @@ func (c *converter) convertValue(n *yaml.Node, t reflect.Type) (any, error) {
 	case t == nil:
 		return c.convertScalar(n)
 	default:
-		return c.convertLeaf(n, t)
+		return c.convertAndCheckType(n, t)
 	}
 }
 
-// convertChild converts n, with step (its map key or list index) appended to the current path.
-func (c *converter) convertChild(step any, n *yaml.Node, t reflect.Type) (any, error) {
-	c.path = append(c.path, step)
+// convertChild converts n, with keyOrIndex appended to the field path that errors report.
+func (c *converter) convertChild(keyOrIndex any, n *yaml.Node, t reflect.Type) (any, error) {
+	c.path = append(c.path, keyOrIndex)
 	defer func() { c.path = c.path[:len(c.path)-1] }()
 	return c.convertValue(n, t)
 }
@@ -162,12 +162,12 @@ func (c *converter) errorAt(n *yaml.Node, message string, key ...any) *Error {
 }
 
 // addWarning records a problem that does not stop the conversion. Aliases can revisit a node, so
-// each position is recorded only once. message is called only if the problem is recorded.
-func (c *converter) addWarning(n *yaml.Node, redacted string, message func() string, key ...any) {
+// each position is recorded only once. buildMessage is called only if the problem is recorded.
+func (c *converter) addWarning(n *yaml.Node, redactedMessage string, buildMessage func() string, key ...any) {
 	samePosition := func(e *Error) bool { return e.Line == n.Line && e.Column == n.Column }
 	if len(c.warnings) < maxWarnings && !slices.ContainsFunc(c.warnings, samePosition) {
-		e := c.errorAt(n, message(), key...)
-		e.redactedMessage = redacted
+		e := c.errorAt(n, buildMessage(), key...)
+		e.redactedMessage = redactedMessage
 		c.warnings = append(c.warnings, e)
 	}
 }

@@ -12,8 +12,8 @@ const MaxBytes = 4 << 20
 
 const (
 	maxDepth = 200
-	// maxIndicators limits the YAML syntax characters in a document (see Indicators). This bounds
-	// the parser's memory: an indicator starts at most two nodes, of 160 bytes each.
+	// maxIndicators limits the YAML syntax characters, such as ":" and "[", in a document. This
+	// bounds the parser's memory, because each one creates at most two nodes of 160 bytes.
 	maxIndicators = 100_000
 
 	// The bytes that a node adds to the expanded size, besides its text.
@@ -50,7 +50,7 @@ func Indicators(text []byte) (count int) {
 		case ',', ':', '?', '[', '{', '#':
 			count++
 		case '-':
-			if i+1 == len(text) || text[i+1] <= ' ' || text[i+1] > '~' { // a non-ASCII byte may start a Unicode line break
+			if i+1 == len(text) || text[i+1] <= ' ' || text[i+1] > '~' { // "-" starts a list item only before white space, which may be non-ASCII
 				count++
 			}
 		}
@@ -65,7 +65,7 @@ type expandedSize struct{ bytes, depth int }
 type sizeCounter struct {
 	anchorSizes map[*yaml.Node]expandedSize
 	totalBytes  int // the expanded size so far
-	aliasBytes  int // the part of total that aliases add
+	aliasBytes  int // the part of totalBytes that aliases add
 }
 
 // measure adds the expanded size of n to the total, and returns n's nesting depth.

@@ -58,7 +58,7 @@ func toUTF8(data []byte) ([]byte, error) {
 	return text, nil
 }
 
-func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
+func parseYAML(text []byte) (root *yaml.Node, trailingErr *Error, err error) {
 	if bytes.Contains(text, []byte("%TAG")) && tagDirective.Match(text) {
 		return nil, nil, &Error{Message: "the %TAG directive is not supported: remove it"}
 	}
@@ -70,11 +70,11 @@ func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
 	if first == nil {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: nullTag}, nil, nil
 	}
-	second, rest := nextDocument(decoder, text)
+	second, trailingErr := nextDocument(decoder, text)
 	if second != nil {
-		rest = &Error{Line: second.Line, Column: second.Column, Message: "a second YAML document starts here: remove it, or merge it into the first"}
+		trailingErr = &Error{Line: second.Line, Column: second.Column, Message: "a second YAML document starts here: remove it, or merge it into the first"}
 	}
-	return first.Content[0], rest, nil
+	return first.Content[0], trailingErr, nil
 }
 
 // nextDocument returns the next non-empty document, or nil at the end of the input.

@@ -59,37 +59,37 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 }
 
 // lookupField returns the name and type of the struct field or map entry that a key selects in t.
-func (c *converter) lookupField(key *yaml.Node, written string, t reflect.Type) (string, reflect.Type, error) {
+func (c *converter) lookupField(key *yaml.Node, keyText string, t reflect.Type) (string, reflect.Type, error) {
 	if t == nil {
-		return written, nil, nil
+		return keyText, nil, nil
 	}
 	if t.Kind() == reflect.Map {
-		return written, t.Elem(), nil
+		return keyText, t.Elem(), nil
 	}
 	fields := fieldsOf(t)
-	if field, ok := fields[written]; ok {
-		return written, field, nil
+	if field, ok := fields[keyText]; ok {
+		return keyText, field, nil
 	}
 	message := func() string {
-		if near := Nearest(written, slices.Sorted(maps.Keys(fields))); near != "" {
+		if near := Nearest(keyText, slices.Sorted(maps.Keys(fields))); near != "" {
 			return fmt.Sprintf("unknown field: did you mean %q?", near)
 		}
 		return "unknown field: remove it, or check its indentation"
 	}
 	if !c.lenient {
-		return "", nil, c.errorAt(key, message(), written)
+		return "", nil, c.errorAt(key, message(), keyText)
 	}
 	for name, field := range fields {
-		if strings.EqualFold(name, written) {
+		if strings.EqualFold(name, keyText) {
 			return name, field, nil
 		}
 	}
-	c.addWarning(key, "", message, written)
-	return written, nil, nil
+	c.addWarning(key, "", message, keyText)
+	return keyText, nil, nil
 }
 
-// convertLeaf converts n as a whole, and checks that the result can be unmarshaled into t.
-func (c *converter) convertLeaf(n *yaml.Node, t reflect.Type) (any, error) {
+// convertAndCheckType converts n without a target type, then checks that it unmarshals into t.
+func (c *converter) convertAndCheckType(n *yaml.Node, t reflect.Type) (any, error) {
 	value, err := c.convertValue(n, nil)
 	if err != nil || value == nil {
 		return nil, err

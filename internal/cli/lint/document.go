@@ -110,7 +110,7 @@ func (d *document) reportParseError(err error) {
 }
 
 // addObjects validates and records value if it is a Tekton object, or its items if it is a List.
-func (d *document) addObjects(value any, prefix string, cfg Config) {
+func (d *document) addObjects(value any, pathPrefix string, cfg Config) {
 	fields, _ := value.(map[string]any)
 	kind, _ := fields["kind"].(string)
 	apiVersion, _ := fields["apiVersion"].(string)
@@ -119,23 +119,22 @@ func (d *document) addObjects(value any, prefix string, cfg Config) {
 			if untyped, ok := item.(map[string]any); ok && untyped["kind"] == nil && untyped["apiVersion"] == nil {
 				untyped["kind"], untyped["apiVersion"] = strings.TrimSuffix(kind, "List"), apiVersion
 			}
-			d.addObjects(item, fmt.Sprintf("%sitems[%d].", prefix, i), cfg)
+			d.addObjects(item, fmt.Sprintf("%sitems[%d].", pathPrefix, i), cfg)
 		}
 		return
 	}
 	group, _, _ := strings.Cut(apiVersion, "/")
 	lacksGroup := !strings.Contains(apiVersion, "/") && newTypedObject(kind) != nil && fields["spec"] != nil
 	if group == crds.Group || group == crds.GroupResolution || lacksGroup {
-		o := &tektonObject{document: d, pathPrefix: prefix, kind: kind}
+		o := &tektonObject{document: d, pathPrefix: pathPrefix, kind: kind}
 		d.file.objects = append(d.file.objects, o)
 		o.admit(apiVersion, fields, cfg)
 	}
 }
 
-// reportField adds a finding at the field that path names. Findings beyond maxFindings are dropped.
-func (d *document) reportField(path string, severity Severity, field, message string) {
+func (d *document) addFindingAtPath(path string, severity Severity, displayedField, message string) {
 	if d.findingCounts[severity]++; d.findingCounts[severity] <= maxFindings {
-		d.addFinding(d.locate(path), severity, field, message)
+		d.addFinding(d.locate(path), severity, displayedField, message)
 	} else if d.findingCounts[severity] == maxFindings+1 {
 		d.addFinding(d.syntaxTree(), severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity))
 	}

@@ -65,7 +65,7 @@ func findFiles(paths []string) ([]*file, error) {
 // walkManifests calls found for each YAML or JSON file under dir. It includes hidden directories,
 // because Pipelines-as-Code keeps its files in .tekton.
 func walkManifests(dir string, found func(name string)) error {
-	// The separator makes WalkDir follow dir if it is a symbolic link.
+	// The trailing path separator makes WalkDir follow dir if it is a symbolic link.
 	return filepath.WalkDir(dir+string(filepath.Separator), func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

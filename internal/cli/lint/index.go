@@ -27,20 +27,20 @@ func newObjectIndex(files []*file) objectIndex {
 	return x
 }
 
-// findDefinition returns the decoded Task, Pipeline or StepAction that from refers to, or nil if it
+// findDefinition returns the decoded Task, Pipeline or StepAction that referrer names, or nil if it
 // is missing or ambiguous. An object without a namespace matches every namespace.
-func (x objectIndex) findDefinition(from *tektonObject, kind, name string, resolver crds.ResolverRef, at *field.Path) any {
+func (x objectIndex) findDefinition(referrer *tektonObject, kind, name string, resolver crds.ResolverRef, at *field.Path) any {
 	if name == "" || resolver.Resolver != "" || strings.Contains(name, "$(") || len(x[kind]) == 0 {
 		return nil
 	}
 	found := filterObjects(x[kind][name], func(o *tektonObject) bool {
-		return o.namespace == from.namespace || o.namespace == "" || from.namespace == ""
+		return o.namespace == referrer.namespace || o.namespace == "" || referrer.namespace == ""
 	})
 	for _, isCloser := range []func(*tektonObject) bool{
-		func(o *tektonObject) bool { return o.document.file == from.document.file },
-		func(o *tektonObject) bool { return o.namespace == from.namespace },
+		func(o *tektonObject) bool { return o.document.file == referrer.document.file },
+		func(o *tektonObject) bool { return o.namespace == referrer.namespace },
 		func(o *tektonObject) bool {
-			return filepath.Dir(o.document.file.name) == filepath.Dir(from.document.file.name)
+			return filepath.Dir(o.document.file.name) == filepath.Dir(referrer.document.file.name)
 		},
 	} {
 		if closer := filterObjects(found, isCloser); len(closer) > 0 {
@@ -51,9 +51,9 @@ func (x objectIndex) findDefinition(from *tektonObject, kind, name string, resol
 	case 1:
 		return found[0].typed
 	case 0:
-		from.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
+		referrer.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
 	default:
-		from.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
+		referrer.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
 			kind, name, found[0].document.file.name, found[1].document.file.name))
 	}
 	return nil

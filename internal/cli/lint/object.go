@@ -19,7 +19,6 @@ import (
 	"millrace/webhook"
 )
 
-// A tektonObject is a Tekton object in a document.
 type tektonObject struct {
 	document              *document
 	pathPrefix            string // the object's field path within a List, such as "items[0]."
@@ -68,7 +67,7 @@ func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Confi
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.kind)
 	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
 	for _, warning := range shape.Warnings {
-		o.reportText(Warning, warning)
+		o.reportFieldMessage(Warning, warning)
 	}
 	o.reportErrors(shape.Rejected...)
 	if len(shape.Mistyped) > 0 {
@@ -78,7 +77,7 @@ func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Confi
 	if beta {
 		converted, err := conversion.Convert(fields, conversion.V1)
 		if err != nil {
-			o.reportText(Error, err.Error())
+			o.reportFieldMessage(Error, err.Error())
 			return
 		}
 		apiVersion, fields = conversion.V1, converted
@@ -94,7 +93,7 @@ func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Confi
 		return slices.ContainsFunc(errs, func(other *field.Error) bool { return other.Field == e.Field })
 	})...)
 	for _, warning := range warnings {
-		o.reportText(Warning, warning)
+		o.reportFieldMessage(Warning, warning)
 	}
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
 		o.typed = value
@@ -119,8 +118,8 @@ func (o *tektonObject) reportErrors(errs ...*field.Error) {
 	}
 }
 
-// reportText reports a message of the form "FIELD: TEXT".
-func (o *tektonObject) reportText(severity Severity, text string) {
+// reportFieldMessage adds a finding for text of the form "FIELD: MESSAGE".
+func (o *tektonObject) reportFieldMessage(severity Severity, text string) {
 	path, message, ok := strings.Cut(text, ": ")
 	if !ok {
 		path, message = "", text
@@ -129,5 +128,5 @@ func (o *tektonObject) reportText(severity Severity, text string) {
 }
 
 func (o *tektonObject) addFinding(severity Severity, path, message string) {
-	o.document.reportField(o.pathPrefix+path, severity, path, message)
+	o.document.addFindingAtPath(o.pathPrefix+path, severity, path, message)
 }

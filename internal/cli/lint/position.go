@@ -53,8 +53,8 @@ func toV1Beta1Path(path string) string {
 	return path
 }
 
-// findChild returns the child of n that the start of path names, and the rest of the path. Every
-// path element ends with a dot. Keys can contain dots too, so the longest matching key wins.
+// findChild returns the child of n that the first element of path names, and the rest of path. Each
+// element ends with a dot. A key can contain dots too, so the longest matching key wins.
 func findChild(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 	if n = resolveAlias(n); n.Kind == yaml.SequenceNode {
 		index, rest, _ := strings.Cut(path, ".")

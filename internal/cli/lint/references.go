@@ -12,8 +12,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A referenceChecker checks an object against the definitions that it refers to by name. Admission
-// cannot do this; on a cluster, each of these errors fails a run.
+// A referenceChecker checks an object against the Tasks, Pipelines and StepActions that it names.
+// The admission webhook sees one object at a time, so a cluster finds these errors only in a run.
 type referenceChecker struct {
 	referrer            *tektonObject
 	index               objectIndex
@@ -40,7 +40,7 @@ func (r referenceChecker) check() {
 			bound := workspaceNames(v.Spec.Workspaces)
 			r.checkRequiredWorkspaces(task, bound, at)
 			for i, name := range bound {
-				r.checkBinding(task, name, false, at.Child("workspaces").Index(i))
+				r.checkWorkspaceBinding(task, name, false, at.Child("workspaces").Index(i))
 			}
 		}
 	case *crds.PipelineRun:
@@ -125,8 +125,8 @@ func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []st
 }
 
 // checkPipelineTask checks one pipeline task, and returns the Task that it refers to, or nil.
-func (r referenceChecker) checkPipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
-	bound := slices.Clone(propagated)
+func (r referenceChecker) checkPipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagatedWorkspaces []string, at *field.Path) *crds.Task {
+	bound := slices.Clone(propagatedWorkspaces)
 	for _, w := range t.Workspaces {
 		bound = append(bound, w.Name)
 	}
@@ -151,42 +151,41 @@ func (r referenceChecker) checkPipelineTask(spec *crds.PipelineSpec, t *crds.Pip
 	r.checkRequiredWorkspaces(task, bound, at)
 	for i, w := range t.Workspaces {
 		optional := slices.ContainsFunc(spec.Workspaces, func(d crds.PipelineWorkspaceDeclaration) bool { return d.Optional && d.Name == w.Workspace })
-		r.checkBinding(task, w.Name, optional, at.Child("workspaces").Index(i))
+		r.checkWorkspaceBinding(task, w.Name, optional, at.Child("workspaces").Index(i))
 	}
 	return task
 }
 
-// checkParams checks that every required param has a value of the declared type. Params in untyped,
-// such as matrix params, count as present and are not type-checked.
-func (r referenceChecker) checkParams(definition string, declared crds.ParamSpecs, given, untyped crds.Params, at *field.Path) {
+// checkParams checks that every required param has a value of the declared type. Params in
+// presenceOnly, such as matrix params, count as present and are not type-checked.
+func (r referenceChecker) checkParams(definitionName string, declared crds.ParamSpecs, given, presenceOnly crds.Params, at *field.Path) {
 	for _, spec := range declared {
 		named := func(p crds.Param) bool { return p.Name == spec.Name }
 		if i := slices.IndexFunc(given, named); i >= 0 {
 			if err := variables.Check(crds.ParamSpecs{spec}, given[i:i+1]); err != nil {
-				r.errorf(at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", definition, err)
+				r.errorf(at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", definitionName, err)
 			}
-		} else if spec.Default == nil && !slices.ContainsFunc(untyped, named) {
-			r.errorf(at.Child("params"), "%s requires the param %q: pass it, or give it a default", definition, spec.Name)
+		} else if spec.Default == nil && !slices.ContainsFunc(presenceOnly, named) {
+			r.errorf(at.Child("params"), "%s requires the param %q: pass it, or give it a default", definitionName, spec.Name)
 		}
 	}
 }
 
-func (r referenceChecker) checkRequiredWorkspaces(task *crds.Task, bound []string, at *field.Path) {
+func (r referenceChecker) checkRequiredWorkspaces(task *crds.Task, boundWorkspaces []string, at *field.Path) {
 	for _, w := range task.Spec.Workspaces {
-		if !w.Optional && !r.hasDefaultWorkspace && !slices.Contains(bound, w.Name) {
+		if !w.Optional && !r.hasDefaultWorkspace && !slices.Contains(boundWorkspaces, w.Name) {
 			r.errorf(at.Child("workspaces"), "Task %q requires the workspace %q: bind it", task.Name, w.Name)
 		}
 	}
 }
 
-// checkBinding checks one workspace binding. optional is set if the Pipeline's workspace is
-// optional.
-func (r referenceChecker) checkBinding(task *crds.Task, name string, optional bool, at *field.Path) {
-	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == name }); {
-	case i < 0 && !optional:
-		r.errorf(at, "Task %q has no workspace %q: remove the binding, or declare it there", task.Name, name)
-	case i >= 0 && optional && !task.Spec.Workspaces[i].Optional:
-		r.errorf(at, "Task %q requires the workspace %q, but the Pipeline's is optional: make both optional or both required", task.Name, name)
+// checkWorkspaceBinding checks a pipeline task's binding against the workspaces that task declares.
+func (r referenceChecker) checkWorkspaceBinding(task *crds.Task, workspace string, optionalInPipeline bool, at *field.Path) {
+	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == workspace }); {
+	case i < 0 && !optionalInPipeline:
+		r.errorf(at, "Task %q has no workspace %q: remove the binding, or declare it there", task.Name, workspace)
+	case i >= 0 && optionalInPipeline && !task.Spec.Workspaces[i].Optional:
+		r.errorf(at, "Task %q requires the workspace %q, but the Pipeline's is optional: make both optional or both required", task.Name, workspace)
 	}
 }
 

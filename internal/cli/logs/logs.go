@@ -82,7 +82,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, colour: cfg.Colour}, cancel: stop}
+	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, useColour: cfg.Colour}, cancel: stop}
 	if errTask == nil {
 		p.recordFailure(ctx, p.printTaskRun(ctx, key, ""))
 	} else {

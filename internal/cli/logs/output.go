@@ -10,7 +10,7 @@ import (
 
 // A lineWriter serializes writes, so that lines from concurrent goroutines are not mixed.
 type lineWriter struct {
-	colour bool
+	useColour bool
 
 	mu          sync.Mutex
 	out         io.Writer
@@ -24,7 +24,7 @@ func (p *lineWriter) writeLine(label, text string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before, after := "", ""
-	if p.colour {
+	if p.useColour {
 		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
 	}
 	_, err := fmt.Fprintf(p.out, "%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text)

@@ -22,14 +22,13 @@ import (
 // because stdout and stderr are stamped separately. So a logPosition keeps hashes of the last two
 // seconds of lines, which are skipped when the stream resumes.
 type logPosition struct {
-	lastSecond     time.Time      // the latest timestamp, in whole seconds; zero before the first line
-	printedCounts  map[lineID]int // how often each recent line was printed
-	hashSeed       maphash.Seed
-	kubeletMessage string // the last line without a timestamp, which comes from the kubelet
-	partialLine    string // a line whose newline has not arrived
+	latestTimestamp time.Time      // the latest timestamp, in whole seconds; zero before the first line
+	printedCounts   map[lineID]int // how often each recent line was printed
+	hashSeed        maphash.Seed
+	kubeletMessage  string // the last line without a timestamp, which comes from the kubelet
+	partialLine     string // a line whose newline has not arrived
 }
 
-// A lineID identifies a log line.
 type lineID struct {
 	second int64 // the line's timestamp in Unix seconds
 	hash   uint64
@@ -38,15 +37,14 @@ type lineID struct {
 // resumeTime returns the time from which to resume the stream. It is one second before the latest
 // timestamp, because lines can be that far out of order.
 func (p *logPosition) resumeTime() time.Time {
-	if p.lastSecond.IsZero() {
-		return p.lastSecond
+	if p.latestTimestamp.IsZero() {
+		return p.latestTimestamp
 	}
-	return p.lastSecond.Add(-time.Second)
+	return p.latestTimestamp.Add(-time.Second)
 }
 
-// hasOutput reports whether any output has been received.
 func (p *logPosition) hasOutput() bool {
-	return !p.lastSecond.IsZero() || p.kubeletMessage != "" || p.partialLine != ""
+	return !p.latestTimestamp.IsZero() || p.kubeletMessage != "" || p.partialLine != ""
 }
 
 // A deduplicator skips the lines that a resumed stream repeats.
@@ -84,8 +82,8 @@ func (r *deduplicator) accept(line string) (text string, isNew bool) {
 		return text, false
 	}
 	r.caughtUp, r.partialLine = true, ""
-	if second.After(r.lastSecond) {
-		r.lastSecond = second
+	if second.After(r.latestTimestamp) {
+		r.latestTimestamp = second
 		oldest := r.resumeTime().Unix()
 		maps.DeleteFunc(r.printedCounts, func(m lineID, _ int) bool { return m.second < oldest })
 	}
@@ -123,23 +121,23 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 	return timestamp, text
 }
 
-// streamLog prints a container's log starting at from, and advances from. progressed is true if
-// output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated last
-// line is saved instead of printed, because the next read returns the whole line.
-func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, from *logPosition, follow bool) (progressed bool, err error) {
+// streamLog prints a container's log starting at position, and advances position. progressed is
+// true if output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated
+// last line is saved instead of printed, because the next read returns the whole line.
+func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, position *logPosition, follow bool) (progressed bool, err error) {
 	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
 	}
-	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: from.resumeTime()})
+	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: position.resumeTime()})
 	if err != nil {
 		return false, err
 	}
 	defer log.Close()
-	start, oldPartial := time.Now(), from.partialLine
+	start, oldPartial := time.Now(), position.partialLine
 	defer func() {
-		progressed = progressed || from.partialLine != oldPartial || time.Since(start) >= maxRetryDelay
+		progressed = progressed || position.partialLine != oldPartial || time.Since(start) >= maxRetryDelay
 	}()
-	reader, dedup := bufio.NewReader(log), from.newDeduplicator()
+	reader, dedup := bufio.NewReader(log), position.newDeduplicator()
 	for {
 		line, err := reader.ReadString('\n')
 		eof := errors.Is(err, io.EOF)

@@ -63,10 +63,10 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 // kubelet keeps a running container's stream open, so a second EOF without output proves that the
 // log is complete. If neither read succeeds, the error says that output may be missing.
 func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
-	from, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
+	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete := false, false
 	label += c.logPrefix
-	defer p.flushPartialLine(label, &from)
+	defer p.flushPartialLine(label, &position)
 	for {
 		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt
 		finalRead := attemptDone || !p.Follow || c.terminated(run)
@@ -74,7 +74,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		if pod.Name == "" && attemptDone { // the attempt never had a pod
 			return run, nil
 		}
-		progressed, err := p.streamLog(ctx, pod, c.name, label, &from, !finalRead)
+		progressed, err := p.streamLog(ctx, pod, c.name, label, &position, !finalRead)
 		if progressed {
 			retry, pollDelay, complete = p.newRetrier(), 0, false
 		}
@@ -91,9 +91,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
-			return run, c.lostLogError(key, &from, fmt.Errorf("pod %s is gone", pod.Name))
-		case apierrors.IsBadRequest(err) && finalRead && from.hasOutput(): // the kubelet has lost the log
-			return run, c.lostLogError(key, &from, err)
+			return run, c.lostLogError(key, &position, fmt.Errorf("pod %s is gone", pod.Name))
+		case apierrors.IsBadRequest(err) && finalRead && position.hasOutput(): // the kubelet has lost the log
+			return run, c.lostLogError(key, &position, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
@@ -109,15 +109,15 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	}
 }
 
-func (p *logPrinter) flushPartialLine(label string, from *logPosition) {
-	if text := from.takePartial(); text != "" {
+func (p *logPrinter) flushPartialLine(label string, position *logPosition) {
+	if text := position.takePartial(); text != "" {
 		_ = p.printLine(label, text) // printLine handles a write error by canceling all streams
 	}
 }
 
 // lostLogError returns the error for a log that is no longer available.
-func (c container) lostLogError(key types.NamespacedName, from *logPosition, cause error) error {
-	if from.hasOutput() {
+func (c container) lostLogError(key types.NamespacedName, position *logPosition, cause error) error {
+	if position.hasOutput() {
 		return fmt.Errorf("log of %s of %s: there may have been more: %w", c, key, cause)
 	}
 	return fmt.Errorf("log of %s of %s: %w", c, key, cause)
@@ -141,7 +141,7 @@ func attemptStatus(run *crds.TaskRun, attempt int) crds.TaskRunStatus {
 	return run.Status
 }
 
-// A container is a step or a sidecar. Its label prefixes its log lines.
+// A container is the container of a step or a sidecar in a TaskRun's pod.
 type container struct{ kind, logPrefix, name string }
 
 func (c container) String() string { return c.kind + " " + c.logPrefix }
@@ -151,8 +151,8 @@ func (c container) terminated(run *crds.TaskRun) bool {
 	return slices.ContainsFunc(run.Status.Steps, func(s crds.StepState) bool { return s.Container == c.name && s.Terminated != nil })
 }
 
-// neverStarted reports whether the step was skipped, or the TaskRun was stopped during an earlier
-// step. That earlier step is recognized by having the same failure reason as the TaskRun.
+// neverStarted reports whether the step was skipped, or follows the step during which the TaskRun
+// failed. The failing step is the one whose termination reason equals the TaskRun's reason.
 func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 	finished := crds.TaskRun{Status: attemptStatus(run, attempt)}
 	reason, stopped := finished.Succeeded().Reason, false
@@ -171,7 +171,7 @@ func stepContainers(run *crds.TaskRun) (all []container) {
 		return nil
 	}
 	for i, step := range run.Status.TaskSpec.Steps {
-		name := nameOrIndex(step.Name, i)
+		name := nameOrUnnamed(step.Name, i)
 		all = append(all, container{"step", name, containerName("step-", name)})
 	}
 	return all
@@ -182,13 +182,13 @@ func sidecarContainers(run *crds.TaskRun) (all []container) {
 		return nil
 	}
 	for i, sidecar := range run.Status.TaskSpec.Sidecars {
-		name := containerName("sidecar-", nameOrIndex(sidecar.Name, i))
+		name := containerName("sidecar-", nameOrUnnamed(sidecar.Name, i))
 		all = append(all, container{"container", name, name})
 	}
 	return all
 }
 
-func nameOrIndex(name string, i int) string {
+func nameOrUnnamed(name string, i int) string {
 	if name == "" {
 		return fmt.Sprintf("unnamed-%d", i)
 	}

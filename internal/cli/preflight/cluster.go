@@ -90,7 +90,7 @@ func (c *checker) checkCRDs(ctx context.Context) {
 	const rewrite = "run kubectl get RESOURCE -A -o json | kubectl replace -f -, then remove the version from the CRD's status.storedVersions"
 	for name, supported := range crdVersions() {
 		var crd partialCRD
-		if !c.tryRead(ctx, c.newGetRequest("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+name), &crd) {
+		if !c.getOrAddBlocker(ctx, c.newGetRequest("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+name), &crd) {
 			continue
 		}
 		if !slices.Contains(crd.Spec.Versions, crdVersion{supported[0], true}) {

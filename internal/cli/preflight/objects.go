@@ -17,11 +17,11 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A checkedObject identifies the Tekton object that findings are reported against.
-type checkedObject struct {
+// A findingSubject is the Tekton object that a finding is about.
+type findingSubject struct {
 	name string
-	// severity is used for problems that would fail a run. It is only Warning for a completed run,
-	// where the problem matters only if the same spec is submitted again.
+	// severity applies to problems that would fail a run. It is Blocker, except for a completed
+	// run, where it is Warning: such a problem matters only if the same spec is submitted again.
 	severity Severity
 }
 
@@ -45,7 +45,7 @@ func checkObjectsOfKind[T any](ctx context.Context, c *checker, path string, set
 		if by, _, _ := unstructured.NestedString(object.Object, "spec", "managedBy"); by != "" && by != "tekton.dev/pipeline" {
 			return
 		}
-		s := c.checkDifferences(object)
+		subject := c.reportDifferencesFromTekton(object)
 		delete(object.Object, "status")
 		typed := new(T)
 		var unknown []error
@@ -54,42 +54,42 @@ func checkObjectsOfKind[T any](ctx context.Context, c *checker, path string, set
 			unknown, err = strictjson.UnmarshalStrict(raw, typed)
 		}
 		if err != nil {
-			c.report.addFinding(s.severity, s.name, "cannot be decoded: "+err.Error(), "correct the value")
+			c.report.addFinding(subject.severity, subject.name, "cannot be decoded: "+err.Error(), "correct the value")
 			return
 		}
 		for _, err := range unknown {
-			c.report.addFinding(s.severity, s.name, err.Error()+" would be dropped", "remove the field")
+			c.report.addFinding(subject.severity, subject.name, err.Error()+" would be dropped", "remove the field")
 		}
 		setDefaults(typed)
-		errs, _ := validate(typed, c.admissionOptions) // ignore warnings: they flag input that Tekton cannot run either
+		errs, _ := validate(typed, c.admissionOptions) // validation warnings are not reported: Tekton cannot run such input either
 		for _, err := range errs {
-			c.report.addFinding(s.severity, s.name, err.Error(), "change the field as the message describes, or delete the object if it is unused")
+			c.report.addFinding(subject.severity, subject.name, err.Error(), "change the field as the message describes, or delete the object if it is unused")
 		}
 	})
 }
 
-// checkDifferences reports valid input that Millrace handles differently from Tekton.
-func (c *checker) checkDifferences(object *unstructured.Unstructured) checkedObject {
+// reportDifferencesFromTekton reports valid input that Millrace handles differently from Tekton.
+func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured) findingSubject {
 	kind := object.GetKind()
 	c.report.Checked[kind]++
-	s := checkedObject{kind + " " + object.GetNamespace() + "/" + object.GetName(), Blocker}
+	subject := findingSubject{kind + " " + object.GetNamespace() + "/" + object.GetName(), Blocker}
 	if completed, _, _ := unstructured.NestedString(object.Object, "status", "completionTime"); completed != "" {
-		s = checkedObject{s.name + " (completed)", Warning}
+		subject = findingSubject{subject.name + " (completed)", Warning}
 	} else if kind == crds.KindTaskRun || kind == crds.KindPipelineRun {
-		c.report.addFinding(Warning, s.name, "runs in flight start no new tasks during the switch, and their timeouts keep counting", "let urgent runs complete first; Millrace resumes the others")
+		c.report.addFinding(Warning, subject.name, "runs in flight start no new tasks during the switch, and their timeouts keep counting", "let urgent runs complete first; Millrace resumes the others")
 	}
 	// Walk the status too, because it holds the specs of remotely resolved Tasks and Pipelines.
 	walkJSON("", object.Object, func(key string, fields map[string]any) {
 		switch key {
 		case "taskRef", "pipelineRef", "ref":
-			c.checkResolver(s, fields)
+			c.checkResolver(subject, fields)
 		case "sidecars":
 			if !c.nativeSidecars {
-				c.report.addFinding(Warning, s.name, "a pod with an injected sidecar, or a running sidecar that has a command or script, ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
+				c.report.addFinding(Warning, subject.name, "a pod with an injected sidecar, or a running sidecar that has a command or script, ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
 			}
 		}
 	})
-	return s
+	return subject
 }
 
 // walkJSON calls visit for each JSON object in value, with the name of the enclosing field.
@@ -107,13 +107,13 @@ func walkJSON(key string, value any, visit func(key string, fields map[string]an
 	}
 }
 
-func (c *checker) checkResolver(s checkedObject, ref map[string]any) {
+func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 	resolver, _ := ref["resolver"].(string)
 	if resolver == "" || resolver == resolution.ClusterResolver || slices.Contains(c.Resolvers, resolver) {
 		return
 	}
 	if !resolution.IsRemote(resolver) {
-		c.report.addFinding(Warning, s.name, fmt.Sprintf("resolver %q is not built in", resolver), "keep its controller running; to silence this warning, pass --resolvers="+resolver+" to Millrace and preflight")
+		c.report.addFinding(Warning, subject.name, fmt.Sprintf("resolver %q is not built in", resolver), "keep its controller running; to silence this warning, pass --resolvers="+resolver+" to Millrace and preflight")
 		return
 	}
 	params := map[string]string{}
@@ -122,10 +122,10 @@ func (c *checker) checkResolver(s checkedObject, ref map[string]any) {
 		params[name], _ = param["value"].(string)
 	})
 	url := cmp.Or(params["url"], c.gitResolverConfig[cmp.Or(params["configKey"], "default")+".default-url"], c.gitResolverConfig["default-url"])
-	if resolver == "git" && params["repo"] == "" && url != "" && !mayBeHTTP.MatchString(url) {
-		c.report.addFinding(s.severity, s.name, "the built-in git resolver clones only over HTTP(S)", "use an HTTPS URL, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
+	if resolver == "git" && params["repo"] == "" && url != "" && !httpOrVariableURL.MatchString(url) {
+		c.report.addFinding(subject.severity, subject.name, "the built-in git resolver clones only over HTTP(S)", "use an HTTPS URL, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
 	}
 }
 
-// mayBeHTTP matches an HTTP(S) URL, or a URL that starts with a $(variable).
-var mayBeHTTP = regexp.MustCompile(`(?i)^\s*(https?://|\$\()`)
+// httpOrVariableURL matches an HTTP(S) URL, or a URL that starts with a $(variable).
+var httpOrVariableURL = regexp.MustCompile(`(?i)^\s*(https?://|\$\()`)

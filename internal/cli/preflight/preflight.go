@@ -68,8 +68,8 @@ func getJSON(ctx context.Context, request *rest.Request, into any) error {
 	return json.Unmarshal(raw, into)
 }
 
-// tryRead decodes the response and reports success. An error other than NotFound adds a blocker.
-func (c *checker) tryRead(ctx context.Context, request *rest.Request, into any) bool {
+// getOrAddBlocker decodes the response and returns true on success. NotFound adds no blocker.
+func (c *checker) getOrAddBlocker(ctx context.Context, request *rest.Request, into any) bool {
 	err := getJSON(ctx, request, into)
 	if err != nil && !apierrors.IsNotFound(err) {
 		c.report.addFinding(Blocker, request.URL().Path, "could not be checked: "+err.Error(), "run preflight again, as a user who can read this resource")
@@ -84,7 +84,7 @@ func forEachObject[T any](ctx context.Context, c *checker, path, selector string
 			Metadata metav1.ListMeta
 			Items    []T
 		}
-		if !c.tryRead(ctx, c.newGetRequest(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page) {
+		if !c.getOrAddBlocker(ctx, c.newGetRequest(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page) {
 			return
 		}
 		for i := range page.Items {

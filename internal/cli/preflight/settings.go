@@ -14,7 +14,7 @@ import (
 
 func (c *checker) configMapData(ctx context.Context, namespace, name string) map[string]string {
 	var found corev1.ConfigMap
-	c.tryRead(ctx, c.newGetRequest("/api/v1/namespaces/"+namespace+"/configmaps/"+name), &found)
+	c.getOrAddBlocker(ctx, c.newGetRequest("/api/v1/namespaces/"+namespace+"/configmaps/"+name), &found)
 	return found.Data
 }
 

@@ -98,12 +98,12 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 		p.warnf("cannot check for later PipelineRuns: %v", err)
 	}
 	name, uid := rerun.Origin(source)
-	series, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
+	originalAndReruns, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
 	for _, r := range runs {
 		if r.Metadata.UID != uid && r.Status.Annotations[rerun.AnnotationOrigin] != name+"/"+string(uid) {
 			continue
 		}
-		series[r.Metadata.UID] = true
+		originalAndReruns[r.Metadata.UID] = true
 		if r.Status.StartTime.Before(since) {
 			since = r.Status.StartTime
 		}
@@ -118,33 +118,32 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	if err != nil {
 		p.warnf("cannot check whether a later TaskRun has used the same PVC: %v", err)
 	}
-	users := laterPVCUsers(source, slices.Concat(runs, tasks), series, since)
+	users := laterPVCUsers(source, slices.Concat(runs, tasks), originalAndReruns, since)
 	for _, claim := range slices.Sorted(maps.Keys(users)) {
 		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, rerun.List(users[claim]))
 	}
 }
 
-// laterPVCUsers maps each PVC of source to the unrelated runs that have used it since the given
-// time. series holds the related runs: the original and its reruns. A child run is reported under
-// the name of its top-level PipelineRun.
-func laterPVCUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UID]bool, since *metav1.Time) map[string][]string {
+// laterPVCUsers maps each PVC of source to the runs that have used it since the given time, except
+// for originalAndReruns. A child run is reported under the name of its top-level PipelineRun.
+func laterPVCUsers(source *crds.PipelineRun, runs []*listedRun, originalAndReruns map[types.UID]bool, since *metav1.Time) map[string][]string {
 	sourceClaims := map[string]bool{}
 	for _, b := range source.Spec.Workspaces {
 		for _, name := range possiblePVCNames(source, b) {
 			sourceClaims[name] = true
 		}
 	}
-	parents := map[types.UID]*listedRun{}
+	runsByUID := map[types.UID]*listedRun{}
 	for _, r := range runs {
-		parents[r.Metadata.UID] = r
+		runsByUID[r.Metadata.UID] = r
 	}
 	users := map[string][]string{}
 	for _, r := range runs {
-		top := topLevelRun(r, parents)
+		top := topLevelRun(r, runsByUID)
 		for _, claim := range r.mountedPVCs() {
 			switch user := top.Kind + " " + top.Name; {
-			case series[top.UID]:
-				sourceClaims[claim] = true // covers a PVC whose name came from a task result
+			case originalAndReruns[top.UID]:
+				sourceClaims[claim] = true // source's spec does not show a PVC name that came from a task result
 			case r.activeSince(since) && !slices.Contains(users[claim], user):
 				users[claim] = append(users[claim], user)
 			}
@@ -155,14 +154,14 @@ func laterPVCUsers(source *crds.PipelineRun, runs []*listedRun, series map[types
 }
 
 // topLevelRun follows owner references up to the outermost PipelineRun, which may be r itself.
-func topLevelRun(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference {
+func topLevelRun(r *listedRun, runsByUID map[types.UID]*listedRun) metav1.OwnerReference {
 	top := metav1.OwnerReference{Kind: r.Kind, Name: r.Metadata.Name, UID: r.Metadata.UID}
-	for range len(parents) { // bounded, because owner references can form a cycle
+	for range len(runsByUID) { // bounded, because owner references can form a cycle
 		owner := metav1.GetControllerOfNoCopy(&r.Metadata)
 		if owner == nil || owner.Kind != crds.KindPipelineRun {
 			break
 		}
-		if top, r = *owner, parents[owner.UID]; r == nil {
+		if top, r = *owner, runsByUID[owner.UID]; r == nil {
 			break
 		}
 	}

@@ -31,10 +31,10 @@ type Preview struct {
 
 // NewPreview computes the preview of a rerun of source, using the user's credentials. A check that
 // cannot be completed adds a warning.
-func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) *Preview {
+func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, onlyFailed bool) *Preview {
 	p := &Preview{}
-	if !failed {
-		p.listAllTasks(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
+	if !onlyFailed {
+		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, api, source, "the new run uses the current version"))
 		return p
 	}
 	plan, err := rerun.Decide(source, childGetter(ctx, api, source.Namespace))
@@ -48,14 +48,14 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.Err = fmt.Errorf("cannot list what a rerun reuses: %w", err)
 	}
 	p.Steps = plan.Steps
-	p.checkPipeline(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
+	p.warnIfPipelineChanged(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
 	p.checkLaterRuns(ctx, api, source)
 	return p
 }
 
-// Print writes the table of tasks to list, and the warnings to the second writer.
-func (p *Preview) Print(list, warnings io.Writer) error {
-	table := tabwriter.NewWriter(list, 0, 0, 2, ' ', 0)
+// Print writes the table of tasks to tableOut, and the warnings to warningsOut.
+func (p *Preview) Print(tableOut, warningsOut io.Writer) error {
+	table := tabwriter.NewWriter(tableOut, 0, 0, 2, ' ', 0)
 	if len(p.Steps) > 0 {
 		_, _ = fmt.Fprintln(table, "TASK\tACTION\tREASON") // table.Flush below reports write errors
 	}
@@ -64,7 +64,7 @@ func (p *Preview) Print(list, warnings io.Writer) error {
 	}
 	err := table.Flush()
 	for _, warning := range p.Warnings {
-		_, failed := fmt.Fprintln(warnings, "Warning:", terminal.Plain(warning, ""))
+		_, failed := fmt.Fprintln(warningsOut, "Warning:", terminal.Plain(warning, ""))
 		err = errors.Join(err, failed)
 	}
 	return err
@@ -83,8 +83,8 @@ func (p *Preview) warnf(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
-// listAllTasks marks every task to be run. It prefers the current Pipeline to the stored spec.
-func (p *Preview) listAllTasks(source *crds.PipelineRun, current *crds.Pipeline) {
+// markAllTasksToRun lists each task as one to run. It uses current, if not nil, or source's spec.
+func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipeline) {
 	spec := source.Status.PipelineSpec
 	if current != nil {
 		spec = &current.Spec
@@ -100,8 +100,8 @@ func (p *Preview) listAllTasks(source *crds.PipelineRun, current *crds.Pipeline)
 	}
 }
 
-// checkPipeline warns if the referenced Pipeline has changed. It returns that Pipeline, or nil.
-func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source *crds.PipelineRun, consequence string) *crds.Pipeline {
+// warnIfPipelineChanged returns the Pipeline that source refers to, or nil if it is unavailable.
+func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface, source *crds.PipelineRun, warningSuffix string) *crds.Pipeline {
 	ref := source.Spec.PipelineRef
 	if ref == nil {
 		return nil
@@ -110,7 +110,7 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 	if ref.Resolver != "" {
 		var err error
 		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
-			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, consequence)
+			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, warningSuffix)
 			return nil
 		}
 	}
@@ -124,14 +124,15 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 		return nil
 	}
 	if source.Status.PipelineSpec != nil && pipelineChangedSinceRun(pipeline, source) {
-		p.warnf("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, consequence)
+		p.warnf("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, warningSuffix)
 	}
 	return pipeline
 }
 
 func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
-	// A Pipeline that predates the run and was never edited is unchanged. Check this first, because
-	// Tekton and older releases substitute variables differently, which would look like a change.
+	// A Pipeline that predates the run and was never edited is unchanged. Skip the comparison
+	// below: if Tekton or an older Millrace stored the run's spec, its variables were substituted
+	// differently, which would look like a change.
 	if pipeline.Generation == 1 && !rerun.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
 		return false
 	}
@@ -139,8 +140,8 @@ func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) 
 	return !call.Same(&pipeline.Spec, source.Status.PipelineSpec) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
-// childGetter returns a Getter that reads child runs. Result values may be omitted, because
-// rerun.Decide needs only their names.
+// childGetter returns a Getter that reads child runs. For CustomRuns and PipelineRuns it copies
+// only the names of results, because rerun.Decide does not need the values.
 func childGetter(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, err error) {
 		switch kind {

@@ -26,8 +26,8 @@ import (
 
 var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
-// Source gets the PipelineRun to rerun. If failed (--failed) is set, the run must have completed.
-func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (*crds.PipelineRun, error) {
+// Source gets the PipelineRun to rerun. With onlyFailed (--failed), the run must have completed.
+func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, onlyFailed bool) (*crds.PipelineRun, error) {
 	source, err := getPipelineRun(ctx, api, key)
 	if err != nil {
 		return nil, err
@@ -35,16 +35,16 @@ func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, f
 	if parent := metav1.GetControllerOf(source); parent != nil && parent.Kind == crds.KindPipelineRun {
 		return nil, fmt.Errorf("PipelineRun %s is nested in %q; rerun that one", key, parent.Name)
 	}
-	if failed && !source.IsDone() {
+	if onlyFailed && !source.IsDone() {
 		return nil, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)
 	}
 	return source, nil
 }
 
-// Create creates a copy of source and returns its key. If failed is set, it reuses succeeded tasks.
-func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) (types.NamespacedName, error) {
+// Create creates a copy of source and returns its key. With onlyFailed, succeeded tasks are reused.
+func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, onlyFailed bool) (types.NamespacedName, error) {
 	key := types.NamespacedName{Namespace: source.Namespace, Name: source.Name}
-	body, err := json.Marshal(copyForRerun(source, failed))
+	body, err := json.Marshal(copyForRerun(source, onlyFailed))
 	if err != nil {
 		return key, err
 	}
@@ -55,13 +55,13 @@ func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, f
 	return types.NamespacedName{Namespace: key.Namespace, Name: created.Name}, nil
 }
 
-func copyForRerun(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
+func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	run := &crds.PipelineRun{TypeMeta: source.TypeMeta, Spec: source.Spec}
 	run.Spec.Status = ""
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // at most 63 characters with the random suffix
 	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
-	if failed {
+	if onlyFailed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}
 	return run

@@ -15,13 +15,13 @@ import (
 	"millrace/shard"
 )
 
-// assignmentAnnotation is the Lease annotation that holds a shard's range of namespaces.
-const assignmentAnnotation = "millrace/claim"
+// shardRangeAnnotation is the Lease annotation that holds a shard's range of namespaces.
+const shardRangeAnnotation = "millrace/claim"
 
-// candidatePods returns the pods to query, in order: the leader, then the shard that owns the
-// namespace. Both exist only during a switch from sharding to a single leader. If the Leases are
-// forbidden or name no pod, it adds all ready pods. It never returns an empty list without an
-// error.
+// candidatePods returns the pods to query, in order: the leader, then the replica whose shard
+// contains the namespace. A leader and shards coexist only while sharding is being turned off. If
+// reading Leases is forbidden or no Lease names a pod, all ready pods are added. The list is empty
+// only if there is an error.
 func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter, leases coordination.LeasesGetter, namespace string) (names []string, err error) {
 	pods, err := core.Pods(install.Namespace).List(ctx, metav1.ListOptions{LabelSelector: install.Labels})
 	if err != nil {
@@ -39,7 +39,7 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 	}
 	leaseClient, forbidden := leases.Leases(install.Namespace), false
 	for _, findHolders := range []func() (map[string]bool, error){
-		func() (map[string]bool, error) { return install.leaderHolder(ctx, leaseClient) },
+		func() (map[string]bool, error) { return install.leaderLeaseHolders(ctx, leaseClient) },
 		func() (map[string]bool, error) { return shardOwners(ctx, leaseClient, namespace) },
 	} {
 		holders, err := findHolders()
@@ -58,8 +58,8 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 	return names, nil
 }
 
-// leaderHolder returns the holder of the leader Lease.
-func (install Install) leaderHolder(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
+// leaderLeaseHolders returns a set that contains only the holder of the leader election Lease.
+func (install Install) leaderLeaseHolders(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
 	lease, err := leases.Get(ctx, install.Lease, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (install Install) leaderHolder(ctx context.Context, leases coordination.Lea
 }
 
 // shardOwners returns the replicas whose shard contains the namespace. Normally there is one. Two
-// can overlap briefly, until one of them withdraws its assignment.
+// shards can overlap briefly, until one of the replicas gives up its namespace range.
 func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namespace string) (map[string]bool, error) {
 	list, err := leases.List(ctx, metav1.ListOptions{LabelSelector: shard.Selector})
 	if err != nil {
@@ -76,7 +76,7 @@ func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namesp
 	}
 	holders := map[string]bool{}
 	for i := range list.Items {
-		claim, err := shard.ParseRange(list.Items[i].Annotations[assignmentAnnotation])
+		claim, err := shard.ParseRange(list.Items[i].Annotations[shardRangeAnnotation])
 		if err == nil && claim.Holds(shard.Hash(namespace)) {
 			holders[holderOf(&list.Items[i])] = true
 		}
@@ -84,7 +84,6 @@ func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namesp
 	return holders, nil
 }
 
-// holderOf returns a Lease's holder, or "".
 func holderOf(lease *coordinationv1.Lease) string {
 	if lease.Spec.HolderIdentity == nil {
 		return ""

@@ -57,7 +57,7 @@ func (c *cluster) claims(lease, holder, claim string) {
 		panic(err)
 	}
 	c.leases[lease] = &coordination.Lease{
-		ObjectMeta: metav1.ObjectMeta{Name: lease, Labels: shards, Annotations: map[string]string{assignmentAnnotation: claim}},
+		ObjectMeta: metav1.ObjectMeta{Name: lease, Labels: shards, Annotations: map[string]string{shardRangeAnnotation: claim}},
 		Spec:       coordination.LeaseSpec{HolderIdentity: &holder},
 	}
 }

@@ -108,7 +108,7 @@ func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
 			return plumbing.ZeroHash, egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
 		}
 		if _, stateless := s.conn.(*httpConnection); stateless && first && plumbing.IsHash(s.revision) {
-			break // skip the other refs: over HTTP, the pack arrives in a separate response
+			break // the hash is already known; only an SSH stream must be read to the end of the refs
 		}
 		hash, name, _ := strings.Cut(ref, " ")
 		if i := slices.Index(names, name); i >= 0 {
@@ -140,8 +140,9 @@ type Spool interface {
 func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
 	filter := s.supports("filter")
 	stream, err := s.requestPack(ctx, filter)
-	// If a filtered request fails, retry without the filter. Servers do not advertise which filters
-	// they allow, and there is no standard error for a rejected filter.
+	// The filter asks the server to omit large files. If the request fails, retry without it:
+	// servers do not advertise which filters they allow, and there is no standard error for a
+	// rejected filter.
 	if failure, _ := errors.AsType[*egress.Error](err); err != nil && filter && ctx.Err() == nil && (failure == nil || failure.RetryAfter == 0) {
 		s.Close()
 		if err = s.connect(ctx); err == nil {
@@ -163,8 +164,8 @@ func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
 }
 
 // requestPack sends the fetch request, and returns a reader once the pack's first byte has arrived.
-func (s *Session) requestPack(ctx context.Context, filter bool) (io.Reader, error) {
-	if err := s.conn.send(ctx, s.encodeFetchRequest(filter)); err != nil {
+func (s *Session) requestPack(ctx context.Context, omitLargeBlobs bool) (io.Reader, error) {
+	if err := s.conn.send(ctx, s.encodeFetchRequest(omitLargeBlobs)); err != nil {
 		return nil, err
 	}
 	stream, err := s.openPackStream(egress.Limit(s.conn, 2*maxPackBytes, "server's response"))
@@ -174,12 +175,12 @@ func (s *Session) requestPack(ctx context.Context, filter bool) (io.Reader, erro
 	return stream, nil
 }
 
-func (s *Session) encodeFetchRequest(filter bool) string {
+func (s *Session) encodeFetchRequest(omitLargeBlobs bool) string {
 	var options []string
 	if s.supports("shallow") {
 		options = append(options, "deepen 1")
 	}
-	if filter {
+	if omitLargeBlobs {
 		options = append(options, fmt.Sprintf("filter blob:limit=%d", maxObjectBytes))
 	}
 	if s.protocolV2 {
@@ -187,7 +188,7 @@ func (s *Session) encodeFetchRequest(filter bool) string {
 		return encodePackets("command=fetch") + delimiter + encodePackets("ofs-delta", "no-progress", "want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
 	}
 	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
-		func(c string) bool { return !s.supports(c) || c == "filter" && !filter })
+		func(c string) bool { return !s.supports(c) || c == "filter" && !omitLargeBlobs })
 	return encodePackets("want "+s.Hash()+" "+strings.Join(capabilities, " ")) + encodePackets(options...) + encodePackets("", "done")
 }
 
@@ -233,10 +234,10 @@ var urlPattern = regexp.MustCompile(`\w+://\S+`)
 
 // sanitizeError makes err safe to show. It keeps a git protocol error message, with credentials
 // redacted. It replaces any other error, which could contain an arbitrary response body.
-func (s *Session) sanitizeError(err error, expected string) error {
+func (s *Session) sanitizeError(err error, expectedResponse string) error {
 	reported, ok := errors.AsType[serverError](err)
 	if !ok {
-		return egress.Sanitize(err, expected)
+		return egress.Sanitize(err, expectedResponse)
 	}
 	message := urlPattern.ReplaceAllStringFunc(string(reported), egress.WithoutCredentials)
 	for _, secret := range s.remote.secrets() {

@@ -102,7 +102,7 @@ func FuzzParseSSH(f *testing.F) {
 }
 
 func TestDeclaredSizesAreCheckedBeforeAllocation(t *testing.T) {
-	if _, err := applyDelta([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errSkipped) {
+	if _, err := applyDelta([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errObjectOverLimit) {
 		t.Errorf("huge delta: %v", err)
 	}
 	huge := binary.AppendUvarint([]byte("PACK\x00\x00\x00\x02\x00\x00\x00\x01\xb0"), 1<<40)

@@ -31,7 +31,7 @@ func (h HTTP) client() egress.Client {
 func (h HTTP) secrets() []string {
 	password, set := h.URL.User.Password()
 	if !set {
-		password = h.URL.User.Username() // a token can take the place of the user name
+		password = h.URL.User.Username() // in https://TOKEN@host, the user name is the secret
 	}
 	return []string{strings.TrimPrefix(h.client().Authorization, "Basic "), h.Token, password}
 }

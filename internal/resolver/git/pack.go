@@ -23,8 +23,8 @@ const (
 	maxDeltaDepth    = 4095 // git's own maximum
 )
 
-// errSkipped means that an object was not read because it or its delta base is too large.
-var errSkipped = errors.New("object skipped")
+// errObjectOverLimit means that an object or its base is too large, or its delta chain too long.
+var errObjectOverLimit = errors.New("object skipped")
 
 // A missingBaseError means that a delta's base object has not been indexed yet.
 type missingBaseError struct{ base plumbing.Hash }
@@ -129,7 +129,7 @@ func (p *Pack) indexNextObject(ctx context.Context) error {
 // addToIndex records an object's offset, and returns the offsets of deltas that were waiting for
 // it.
 func (p *Pack) addToIndex(hash plumbing.Hash, offset int64) []int64 {
-	if _, duplicate := p.offsets[hash]; !duplicate { // keep the first copy: a duplicate could be a delta based on it
+	if _, duplicate := p.offsets[hash]; !duplicate { // keep the first offset: a later copy may be a delta against this same hash, which would form a cycle
 		p.offsets[hash] = offset
 	}
 	ready := p.deferredDeltas[hash]
@@ -147,7 +147,7 @@ func (p *Pack) indexDeltas(ctx context.Context, offsets []int64) error {
 			p.deferredDeltas[missing.base] = append(p.deferredDeltas[missing.base], offsets[i])
 		case err == nil:
 			offsets = append(offsets, p.addToIndex(plumbing.ComputeHash(o.kind, o.data), offsets[i])...)
-		case !errors.Is(err, errSkipped):
+		case !errors.Is(err, errObjectOverLimit):
 			return err
 		}
 	}
@@ -171,7 +171,7 @@ func (p *Pack) readObjectAt(ctx context.Context, offset int64, depth int) (gitOb
 		}
 	}
 	if depth > maxDeltaDepth {
-		return gitObject{}, errSkipped
+		return gitObject{}, errObjectOverLimit
 	}
 	base, err := p.readObjectAt(ctx, baseOffset, depth+1)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
@@ -190,7 +190,7 @@ func (p *Pack) readObjectAt(ctx context.Context, offset int64, depth int) (gitOb
 
 func inflateObject(s *packScanner, h objectHeader) (gitObject, error) {
 	if h.length > maxObjectBytes {
-		return gitObject{}, errSkipped
+		return gitObject{}, errObjectOverLimit
 	}
 	data := bytes.NewBuffer(make([]byte, 0, h.length+bytes.MinRead)) // MinRead spare bytes keep ReadFrom from reallocating
 	err := s.inflateTo(data, h)
@@ -201,7 +201,7 @@ func inflateObject(s *packScanner, h objectHeader) (gitObject, error) {
 func applyDelta(base, delta []byte) ([]byte, error) {
 	_, n := binary.Uvarint(delta)
 	if size, m := binary.Uvarint(delta[max(n, 0):]); n <= 0 || m <= 0 || size > maxObjectBytes {
-		return nil, errSkipped
+		return nil, errObjectOverLimit
 	}
 	return packfile.PatchDelta(base, delta)
 }
