@@ -9,9 +9,9 @@ import (
 )
 
 // runWithBreakpoints runs the command. In debug mode it pauses before it or after a failure.
-func (s step) runWithBreakpoints(signals <-chan os.Signal) stepExit {
+func (s stepRunner) runWithBreakpoints(signals <-chan os.Signal) stepExit {
 	if s.pauseBeforeStep {
-		if exit, resumed := s.pause("before the step", "debug-beforestep", ".beforestepexit", signals); !resumed {
+		if exit, resumed := s.pauseAtBreakpoint("before the step", "debug-beforestep", ".beforestepexit", signals); !resumed {
 			return exit
 		}
 	}
@@ -22,24 +22,25 @@ func (s step) runWithBreakpoints(signals <-chan os.Signal) stepExit {
 		exit = exitWithoutCommand(exitFailed, "")
 	}
 	if s.debugDir != "" && exit.exitCode != 0 && exit.reason == "" && !exit.signalled {
-		exit, _ = s.pause("after a failure", "debug", ".breakpointexit", signals)
+		exit, _ = s.pauseAtBreakpoint("after a failure", "debug", ".breakpointexit", signals)
 		exit.commandRan = !exit.signalled // report the results, which the user may have corrected
 	}
 	exit.startedAt = started
 	return exit
 }
 
-// pause waits at a breakpoint until the user runs the continue or the fail-continue script. Both
-// scripts create a file next to the post file. The name of the fail-continue file ends in ".err".
-func (s step) pause(position, script, suffix string, signals <-chan os.Signal) (exit stepExit, resumed bool) {
+// pauseAtBreakpoint waits at a breakpoint until the user runs the continue or the fail-continue
+// script. Both scripts create a file next to the post file. The name of the fail-continue file ends
+// in ".err".
+func (s stepRunner) pauseAtBreakpoint(breakpointName, script, suffix string, signals <-chan os.Signal) (exit stepExit, resumed bool) {
 	marker, script := s.postFile+suffix, filepath.Join(s.debugDir, "scripts", script)
 	err := errors.Join(
 		makeDir(filepath.Join(s.debugDir, "info", filepath.Base(filepath.Dir(s.postFile)))),
 		writeNewFile(script+"-continue", "#!/bin/sh\necho 0 >'"+marker+"'\n", 0o755),
 		writeNewFile(script+"-fail-continue", "#!/bin/sh\necho 1 >'"+marker+".err'\n", 0o755))
 	if err == nil {
-		logf("paused %s; in this container, run %s-continue or %[2]s-fail-continue", position, script)
-		decision := step{waitFiles: []string{marker}}
+		logf("paused %s; in this container, run %s-continue or %[2]s-fail-continue", breakpointName, script)
+		decision := stepRunner{waitFiles: []string{marker}}
 		err = waitForFiles(decision.waitFiles, decision.waitFilesReady, signals)
 	}
 	var code []byte
@@ -57,8 +58,8 @@ func (s step) pause(position, script, suffix string, signals <-chan os.Signal) (
 	return exit, false
 }
 
-// debugRunsNextStep reports whether debug mode lets the next step run after this step failed. As in
-// Tekton, it does unless this step was skipped or received a signal.
-func (s step) debugRunsNextStep(exit stepExit) bool {
+// continuesAfterFailureInDebug reports whether debug mode lets the next step run after this step
+// failed. As in Tekton, it does unless this step was skipped or received a signal.
+func (s stepRunner) continuesAfterFailureInDebug(exit stepExit) bool {
 	return s.debugDir != "" && !exit.signalled && exit.reason != reasonSkipped
 }

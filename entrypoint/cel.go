@@ -19,7 +19,7 @@ func evaluateCEL(parts []string) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("when.cel: starting %s: %w", program, err)
 	}
-	switch reap(pid).ExitStatus() {
+	switch waitAndReapOrphans(pid).ExitStatus() {
 	case 0:
 		return true, nil
 	case exitCELFalse:

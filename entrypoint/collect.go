@@ -20,7 +20,7 @@ type resultCollector struct {
 	waitFiles        []string // the file that each step writes when it finishes
 	resultsDir       string
 	stepsDir         string
-	resultNames      []string // task result names
+	resultNames      []string
 	stepResults      []stepResultRef
 	maxResultBytes   int64 // size limit of one result, in bytes
 	artifactsEnabled bool
@@ -130,7 +130,7 @@ func (c resultCollector) printResult(out *json.Encoder, dir, step, name string) 
 	}
 	value := line.Value
 	for {
-		line.Value = firstChunk(value)
+		line.Value = truncateToChunkSize(value)
 		value = value[len(line.Value):]
 		if err := out.Encode(line); err != nil {
 			return err
@@ -141,8 +141,8 @@ func (c resultCollector) printResult(out *json.Encoder, dir, step, name string) 
 	}
 }
 
-// firstChunk returns up to maxChunkBytes bytes of text without splitting a character.
-func firstChunk(text string) string {
+// truncateToChunkSize returns up to maxChunkBytes bytes of text without splitting a character.
+func truncateToChunkSize(text string) string {
 	if len(text) <= maxChunkBytes {
 		return text
 	}
@@ -156,11 +156,11 @@ func firstChunk(text string) string {
 func (c resultCollector) readResult(dir, step, name string) (resultLine, bool) {
 	line := resultLine{Step: step, Name: name}
 	file := filepath.Join(dir, name)
-	untrustedDepth := 1
+	symlinkCheckDepth := 1
 	if step != "" {
-		untrustedDepth = 2 // the step's directory is not a mount point, so it could be a symlink
+		symlinkCheckDepth = 2 // also check the step's directory, which a step could replace with a symlink
 	}
-	content, size, err := readFileWithSize(file, untrustedDepth, c.maxResultBytes)
+	content, size, err := readFileWithSize(file, symlinkCheckDepth, c.maxResultBytes)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return line, false

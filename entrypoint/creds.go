@@ -18,19 +18,19 @@ type credentialConfig struct {
 	outputDir  string // output directory; the files are also copied to HOME
 	secretsDir string // contains one mounted directory per Secret
 
-	basicGitSecrets, sshGitSecrets, basicDockerSecrets []secretURL
+	basicGitSecrets, sshGitSecrets, basicDockerSecrets []secretForURL
 	dockerConfigSecrets, legacyDockerCfgSecrets        []string
 }
 
-type secretURL struct{ secret, url string }
+type secretForURL struct{ secret, url string }
 
-func secretURLFlag(dst *[]secretURL) func(string) error {
+func secretURLFlag(dst *[]secretForURL) func(string) error {
 	return func(text string) error {
 		secret, url, ok := strings.Cut(text, "=")
 		if !ok || url == "" || validateSecretName(secret) != nil {
 			return errors.New("want secret=url")
 		}
-		*dst = append(*dst, secretURL{secret, url})
+		*dst = append(*dst, secretForURL{secret, url})
 		return nil
 	}
 }

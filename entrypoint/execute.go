@@ -9,7 +9,7 @@ import (
 
 // execute runs the command to completion in a new process group. It avoids os/exec, whose Wait
 // would race with PID 1's reaping of orphans.
-func (s step) execute(path string, signals <-chan os.Signal) (stepExit, error) {
+func (s stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, error) {
 	if s.replaceProcess {
 		return stepExit{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
 	}
@@ -26,16 +26,16 @@ func (s step) execute(path string, signals <-chan os.Signal) (stepExit, error) {
 	if exit.commandExited() && !exit.signalled {
 		exit.signalled = out.awaitClosed(s.outputGracePeriod, signals)
 	}
-	if err := out.finish(); err != nil {
+	if err := out.finishCopy(); err != nil {
 		return stepExit{}, err
 	}
 	return exit, nil
 }
 
 // waitForCommand forwards signals and enforces the timeout until the command exits.
-func (s step) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
+func (s stepRunner) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
 	exited := make(chan syscall.WaitStatus, 1)
-	go func() { exited <- reap(pid) }()
+	go func() { exited <- waitAndReapOrphans(pid) }()
 
 	var timeout <-chan time.Time
 	if s.timeout > 0 {
@@ -63,8 +63,8 @@ func (s step) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
 	}
 }
 
-// reap waits for pid to exit, and reaps any orphans that exit first.
-func reap(pid int) syscall.WaitStatus {
+// waitAndReapOrphans waits for pid to exit, and reaps any orphans that exit first.
+func waitAndReapOrphans(pid int) syscall.WaitStatus {
 	for {
 		var status syscall.WaitStatus
 		exitedPID, err := syscall.Wait4(-1, &status, 0, nil)

@@ -23,13 +23,13 @@ func makeDir(dir string) error {
 	return root.Close()
 }
 
-// openDir opens dir, and rejects a symlink in the last untrustedDepth components of its path. The
+// openDir opens dir, and rejects a symlink in the last symlinkCheckDepth components of its path. The
 // earlier components are mount points, which no step can replace.
-func openDir(dir string, untrustedDepth int, create bool) (*os.Root, error) {
+func openDir(dir string, symlinkCheckDepth int, create bool) (*os.Root, error) {
 	dir = filepath.Clean(dir)
-	base, names := dir, make([]string, untrustedDepth)
-	for i := range untrustedDepth {
-		names[untrustedDepth-1-i], base = filepath.Base(base), filepath.Dir(base)
+	base, names := dir, make([]string, symlinkCheckDepth)
+	for i := range symlinkCheckDepth {
+		names[symlinkCheckDepth-1-i], base = filepath.Base(base), filepath.Dir(base)
 	}
 	if create {
 		if err := os.MkdirAll(base, 0o755); err != nil {
@@ -37,7 +37,7 @@ func openDir(dir string, untrustedDepth int, create bool) (*os.Root, error) {
 		}
 	}
 	root, err := os.OpenRoot(base)
-	for i := 0; i < untrustedDepth && err == nil; i++ {
+	for i := 0; i < symlinkCheckDepth && err == nil; i++ {
 		parent := root
 		root, err = openSubdir(parent, names[i], create)
 		err = errors.Join(err, parent.Close())
@@ -80,7 +80,6 @@ func writeNewFile(file, content string, mode os.FileMode) error {
 	return writeRegularFile(file, content, os.O_EXCL, mode)
 }
 
-// overwriteFile creates a file, or truncates and rewrites it in place.
 func overwriteFile(file, content string) error {
 	return writeRegularFile(file, content, 0, 0o644)
 }
@@ -138,9 +137,9 @@ func readRegularFile(file string, limit int64) ([]byte, error) {
 }
 
 // readFileWithSize is like readRegularFile, and also returns the file's size. See openDir for
-// untrustedDepth.
-func readFileWithSize(file string, untrustedDepth int, limit int64) (content []byte, size int64, err error) {
-	dir, err := openDir(filepath.Dir(file), untrustedDepth, false)
+// symlinkCheckDepth.
+func readFileWithSize(file string, symlinkCheckDepth int, limit int64) (content []byte, size int64, err error) {
+	dir, err := openDir(filepath.Dir(file), symlinkCheckDepth, false)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// A step holds the parsed flags of one step.
-type step struct {
+// A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
+type stepRunner struct {
 	podLayout
 	linksDir string // writable mount of this container's /tekton/steps
 
@@ -37,7 +37,7 @@ type step struct {
 	stderrPath         string
 	outputGracePeriod  time.Duration // how long to wait for output from background processes
 
-	argTemplates    map[int]template // command arguments that use step results, by index in command
+	argTemplates    map[int]resultTemplate // command arguments that use step results, by index in command
 	envTemplates    []envVar
 	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
 
@@ -46,18 +46,18 @@ type step struct {
 	debugDir         string // directory for debug scripts; empty disables breakpoints
 	pauseBeforeStep  bool
 
-	credentials    credentialConfig
-	stayAlive      bool // for a native sidecar: keep running after success until a signal arrives
-	replaceProcess bool // regular sidecar: replace this process with the command
+	credentials           credentialConfig
+	keepAliveAfterSuccess bool // for a native sidecar: keep running after success until a signal arrives
+	replaceProcess        bool // regular sidecar: replace this process with the command
 
-	script     template // written to scriptFile just before the command runs
+	script     resultTemplate // written to scriptFile just before the command runs
 	scriptFile string
 	command    []string // the executable and its arguments; never empty
 }
 
 // parseStepFlags parses the flags. On error it also returns the fields parsed so far.
-func parseStepFlags(args []string) (step, error) {
-	var s step
+func parseStepFlags(args []string) (stepRunner, error) {
+	var s stepRunner
 	var entrypoint, onError string
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
@@ -94,7 +94,7 @@ func parseStepFlags(args []string) (step, error) {
 	f.BoolVar(&s.hermetic, "hermetic", false, "run the command without a network")
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
-	f.BoolVar(&s.stayAlive, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
+	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
 	c := &s.credentials
 	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")
@@ -134,7 +134,7 @@ func parseStepFlags(args []string) (step, error) {
 	return s, s.validate(onError)
 }
 
-func (s step) validate(onError string) error {
+func (s stepRunner) validate(onError string) error {
 	switch {
 	case s.command[0] == "":
 		return errors.New("-entrypoint is missing: specify the command to run")

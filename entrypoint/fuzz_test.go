@@ -48,7 +48,7 @@ func FuzzConditions(f *testing.F) {
 		}
 		want := true
 		for _, c := range conditions {
-			words := func(t template) (text string, pure bool) {
+			words := func(t resultTemplate) (text string, pure bool) {
 				for _, p := range t {
 					if p.Ref != "" {
 						return "", false
@@ -68,7 +68,7 @@ func FuzzConditions(f *testing.F) {
 			}
 			want = want && slices.Contains(values, input) == (c.Operator == "in")
 		}
-		if holds, err := (&substitution{step: &step{whenExpressions: conditions}}).evaluateAllWhen(); err != nil || holds != want {
+		if holds, err := (&resultSubstituter{step: &stepRunner{whenExpressions: conditions}}).evaluateAllWhen(); err != nil || holds != want {
 			t.Errorf("%s: %t, %v; want %t", raw, holds, err, want)
 		}
 	})
@@ -84,7 +84,7 @@ func FuzzPart(f *testing.F) {
 	if err := os.MkdirAll(filepath.Join(dir, "step-a", "results"), 0o755); err != nil {
 		f.Fatal(err)
 	}
-	s := step{metadataDir: filepath.Join(dir, "step-b")}
+	s := stepRunner{metadataDir: filepath.Join(dir, "step-b")}
 	f.Fuzz(func(t *testing.T, raw, key string) {
 		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessageBytes {
 			return
@@ -92,7 +92,7 @@ func FuzzPart(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got, err := (&substitution{step: &s}).resolveRef("step-a/r[" + key + "]")
+		got, err := (&resultSubstituter{step: &s}).resolveRef("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string
 		isArray, isObject := json.Unmarshal([]byte(raw), &array) == nil, json.Unmarshal([]byte(raw), &object) == nil

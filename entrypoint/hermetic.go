@@ -10,11 +10,11 @@ import (
 
 // spawn starts the command in its own process group. A hermetic command gets an empty network
 // namespace. That is created inside a user namespace, so no capability is needed.
-func (s step) spawn(path string, files []uintptr) (int, error) {
+func (s stepRunner) spawn(path string, files []uintptr) (int, error) {
 	sys := &syscall.SysProcAttr{Setpgid: true}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
 	// As in Tekton, a step can also enable hermetic mode by setting TEKTON_HERMETIC=1.
-	if !s.hermetic && (s.stayAlive || os.Getenv("TEKTON_HERMETIC") != "1") {
+	if !s.hermetic && (s.keepAliveAfterSuccess || os.Getenv("TEKTON_HERMETIC") != "1") {
 		pid, err := syscall.ForkExec(path, s.command, attr)
 		if err != nil {
 			return 0, explainExecError(path, err)

@@ -49,7 +49,7 @@ func (l podLayout) startedFiles() []string {
 }
 
 // markContainerStarted creates the paths that other steps expect, then marks this container as started.
-func (s step) markContainerStarted() error {
+func (s stepRunner) markContainerStarted() error {
 	if len(s.stepContainers) == 0 {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (s step) markContainerStarted() error {
 
 // createStepSymlinks fills this container's private /tekton/steps with a link to each
 // step's status directory, by name and by index.
-func (s step) createStepSymlinks() error {
+func (s stepRunner) createStepSymlinks() error {
 	if s.linksDir == "" {
 		return nil
 	}
@@ -74,4 +74,6 @@ func (s step) createStepSymlinks() error {
 	return nil
 }
 
-func (s step) runDirPath(name string) string { return filepath.Join(filepath.Dir(s.postFile), name) }
+func (s stepRunner) runDirPath(name string) string {
+	return filepath.Join(filepath.Dir(s.postFile), name)
+}

@@ -55,7 +55,7 @@ func (e *messageTooLargeError) Error() string {
 
 // writeMessage writes the termination message. If results are unreadable or too large, it writes an
 // error entry instead of them.
-func (s step) writeMessage(exit stepExit) error {
+func (s stepRunner) writeMessage(exit stepExit) error {
 	status := exit.statusEntries(s.continueOnError)
 	if !exit.commandRan {
 		return s.writeEntries(status)
@@ -69,28 +69,28 @@ func (s step) writeMessage(exit stepExit) error {
 
 // withErrorEntry appends an entry that explains why results are missing. It truncates the text to
 // fit.
-func (s step) withErrorEntry(status []messageEntry, err error) []messageEntry {
+func (s stepRunner) withErrorEntry(statusEntries []messageEntry, err error) []messageEntry {
 	key, text := "ResultError", err.Error()
 	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
 		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.resultSizes, ", "), large.limit)
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {
-		if all := append(slices.Clip(status), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessageBytes {
+		if all := append(slices.Clip(statusEntries), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessageBytes {
 			return all
 		}
 	}
-	return status
+	return statusEntries
 }
 
-func (s step) withResultEntries(status []messageEntry) ([]messageEntry, error) {
+func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEntry, error) {
 	if s.resultsInSidecar {
-		return status, s.copyLinkedResults()
+		return statusEntries, s.copyLinkedResults()
 	}
 	results, err := s.readResults()
 	if err != nil {
 		return nil, err
 	}
-	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, status))
+	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, statusEntries))
 	if len(s.encodeMessage(all)) > s.maxMessageBytes {
 		return nil, s.tooLargeError(all)
 	}
@@ -98,7 +98,7 @@ func (s step) withResultEntries(status []messageEntry) ([]messageEntry, error) {
 }
 
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
-func (s step) encodeMessage(entries []messageEntry) []byte {
+func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
 	if s.compressionEnabled && len(plain) > s.maxMessageBytes && len(plain) <= maxUncompressedSize {
 		return compressMessage(plain)
@@ -106,7 +106,7 @@ func (s step) encodeMessage(entries []messageEntry) []byte {
 	return plain
 }
 
-func (s step) writeEntries(entries []messageEntry) error {
+func (s stepRunner) writeEntries(entries []messageEntry) error {
 	if s.terminationPath == "" {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (s step) writeEntries(entries []messageEntry) error {
 
 // entriesWrittenByCommand returns the declared results that the command wrote to the termination
 // message. It drops anything else with a warning.
-func (s step) entriesWrittenByCommand() []messageEntry {
+func (s stepRunner) entriesWrittenByCommand() []messageEntry {
 	content, err := readRegularFile(s.terminationPath, maxCommandMessageBytes)
 	if len(content) == 0 {
 		return nil
@@ -132,7 +132,7 @@ func (s step) entriesWrittenByCommand() []messageEntry {
 
 // filterDeclaredResults returns the declared results in an untrusted message, and whether it kept
 // everything.
-func (s step) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
+func (s stepRunner) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
 	var elements []json.RawMessage
 	if json.Unmarshal(message, &elements) != nil {
 		return nil, false
@@ -149,7 +149,7 @@ func (s step) filterDeclaredResults(message []byte) (entries []messageEntry, kep
 	return entries, keptAll
 }
 
-func (s step) isDeclaredResult(e messageEntry) bool {
+func (s stepRunner) isDeclaredResult(e messageEntry) bool {
 	switch e.Type {
 	case taskResultEntry:
 		return slices.Contains(s.resultNames, e.Key)
@@ -196,11 +196,11 @@ func dedupEntries(entries []messageEntry) []messageEntry {
 	return kept
 }
 
-func (s step) tooLargeError(entries []messageEntry) error {
+func (s stepRunner) tooLargeError(entries []messageEntry) error {
 	var sizes []string
 	for _, e := range entries {
 		if e.Type != internalEntry {
-			sizes = append(sizes, describeSize(e.Key, int64(len(e.Value))))
+			sizes = append(sizes, describeResultSize(e.Key, int64(len(e.Value))))
 		}
 	}
 	return &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: sizes}
@@ -216,7 +216,7 @@ func encodeJSON(entries []messageEntry) []byte {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
-// compressedPrefix is Tekton's marker for a compressed termination message.
+// compressedPrefix starts a compressed termination message, as in Tekton.
 const compressedPrefix = "tknz:"
 
 func compressMessage(message []byte) []byte {

@@ -20,7 +20,7 @@ func FuzzDeclared(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	s := step{resultNames: []string{"r"}, stepResultNames: []string{"s"}}
+	s := stepRunner{resultNames: []string{"r"}, stepResultNames: []string{"s"}}
 	f.Fuzz(func(t *testing.T, message []byte) {
 		kept, _ := s.filterDeclaredResults(message)
 		for _, e := range kept {

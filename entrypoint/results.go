@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// maxObjectSize is the size limit of a Kubernetes object, and so of any result.
-const maxObjectSize = 3 << 19
+// maxKubernetesObjectBytes is the size limit of a Kubernetes object, and so of any result.
+const maxKubernetesObjectBytes = 3 << 19
 
 func isSymlink(file string) bool {
 	info, err := os.Lstat(file)
@@ -22,7 +22,7 @@ func isSymlink(file string) bool {
 
 // resolveLink follows file if it is a symlink. The target must be in a workspace or be another
 // result.
-func (s step) resolveLink(file string) (string, error) {
+func (s stepRunner) resolveLink(file string) (string, error) {
 	if !isSymlink(file) {
 		return file, nil
 	}
@@ -42,21 +42,21 @@ func (s step) resolveLink(file string) (string, error) {
 }
 
 // readResultFile reads a result, which may be a symlink into a workspace.
-func (s step) readResultFile(file string, untrustedDepth int) ([]byte, int64, error) {
+func (s stepRunner) readResultFile(file string, symlinkCheckDepth int) ([]byte, int64, error) {
 	target, err := s.resolveLink(file)
 	if err != nil {
 		return nil, 0, err
 	}
-	return readFileWithSize(target, untrustedDepth, maxObjectSize)
+	return readFileWithSize(target, symlinkCheckDepth, maxKubernetesObjectBytes)
 }
 
 // readInheritedResults returns the task results that earlier steps reported. This step reports only
 // results that differ, so that later termination messages do not repeat earlier results.
-func (s step) readInheritedResults() map[string]string {
+func (s stepRunner) readInheritedResults() map[string]string {
 	reported := map[string]string{}
 	for i := range s.stepContainers {
 		var entries []messageEntry
-		if raw, err := readRegularFile(s.stepPath(i, reportedResultsFile), maxObjectSize); err != nil || json.Unmarshal(raw, &entries) != nil {
+		if raw, err := readRegularFile(s.stepPath(i, reportedResultsFile), maxKubernetesObjectBytes); err != nil || json.Unmarshal(raw, &entries) != nil {
 			continue // the step has not run, or reported nothing
 		}
 		for _, e := range entries {
@@ -66,9 +66,10 @@ func (s step) readInheritedResults() map[string]string {
 	return reported
 }
 
-// readLinkedResults reads the task results that are symlinks, before the command runs. The values
-// are used to detect a symlink by which another step tries to publish this step's private files.
-func (s step) readLinkedResults() map[string]string {
+// readLinkedResults reads the task results that are already symlinks before the command runs.
+// Another container made these links, possibly to expose this step's private files, so
+// readResultIfChanged rejects a link whose content the command did not change.
+func (s stepRunner) readLinkedResults() map[string]string {
 	values := map[string]string{}
 	for _, file := range s.resultFiles() {
 		if file.kind.isTaskLevel() && isSymlink(file.path) {
@@ -90,7 +91,7 @@ func asUTF8(content []byte) string {
 }
 
 // saveReportedResults records this step's task results in a file, which later steps read.
-func (s step) saveReportedResults(entries []messageEntry) error {
+func (s stepRunner) saveReportedResults(entries []messageEntry) error {
 	entries = slices.DeleteFunc(slices.Clone(entries), func(e messageEntry) bool { return !e.Type.isTaskLevel() })
 	if len(s.stepContainers) == 0 || len(entries) == 0 {
 		return nil
@@ -99,13 +100,13 @@ func (s step) saveReportedResults(entries []messageEntry) error {
 }
 
 type resultFile struct {
-	name           string
-	path           string
-	untrustedDepth int // how many parent directories to check for symlinks
-	kind           entryType
+	name              string
+	path              string
+	symlinkCheckDepth int // how many parent directories of path must not be symlinks
+	kind              entryType
 }
 
-func (s step) resultFiles() []resultFile {
+func (s stepRunner) resultFiles() []resultFile {
 	files := make([]resultFile, 0, len(s.resultNames)+len(s.stepResultNames))
 	for _, name := range s.resultNames {
 		files = append(files, resultFile{name, filepath.Join(s.resultsDir, name), 1, taskResultEntry})
@@ -118,15 +119,15 @@ func (s step) resultFiles() []resultFile {
 
 // readResultIfChanged reads a result. changed is false if the result is absent, or if an earlier
 // step has reported the same value.
-func (s step) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
+func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
 	old, inherited := s.inheritedResultValues[file.name]
 	inherited = inherited && file.kind.isTaskLevel()
-	content, size, err := s.readResultFile(file.path, file.untrustedDepth)
+	content, size, err := s.readResultFile(file.path, file.symlinkCheckDepth)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission):
 		return "", false, nil
 	case errors.Is(err, errTooLarge):
-		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeSize(file.name, size)}}
+		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeResultSize(file.name, size)}}
 	case err != nil:
 		return "", false, fmt.Errorf("result %q cannot be read: %w", file.name, err)
 	}
@@ -142,9 +143,11 @@ func (s step) readResultIfChanged(file resultFile) (value string, changed bool, 
 	return value, true, nil
 }
 
-func describeSize(name string, size int64) string { return fmt.Sprintf("%q has %d bytes", name, size) }
+func describeResultSize(name string, size int64) string {
+	return fmt.Sprintf("%q has %d bytes", name, size)
+}
 
-func (s step) readResults() ([]messageEntry, error) {
+func (s stepRunner) readResults() ([]messageEntry, error) {
 	var entries []messageEntry
 	for _, file := range s.resultFiles() {
 		value, changed, err := s.readResultIfChanged(file)
@@ -160,7 +163,7 @@ func (s step) readResults() ([]messageEntry, error) {
 
 // copyLinkedResults replaces symlinked results with copies. The results sidecar mounts no
 // workspace, so it could not follow the links.
-func (s step) copyLinkedResults() error {
+func (s stepRunner) copyLinkedResults() error {
 	for _, file := range s.resultFiles() {
 		if !isSymlink(file.path) {
 			continue

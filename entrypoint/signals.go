@@ -21,7 +21,6 @@ func notifySignals() <-chan os.Signal {
 	return in
 }
 
-// isTerminatingSignal reports whether the signal's default action terminates a process.
 func isTerminatingSignal(sig syscall.Signal) bool {
 	return sig != syscall.SIGWINCH && sig != syscall.SIGCONT
 }

@@ -36,14 +36,14 @@ func exitWithoutCommand(code int, reason string) stepExit {
 
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
-func (s step) run(signals <-chan os.Signal) int {
+func (s stepRunner) run(signals <-chan os.Signal) int {
 	if err := errors.Join(s.credentials.writeFiles(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(exitForWaitError(err))
 	}
 	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
 	status := s.recordExit(s.runWithBreakpoints(signals))
-	if s.stayAlive && status == 0 {
+	if s.keepAliveAfterSuccess && status == 0 {
 		waitForTermination(signals)
 	}
 	return status
@@ -59,7 +59,7 @@ func waitForTermination(signals <-chan os.Signal) {
 	}
 }
 
-func (s step) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
+func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
 	switch shouldRun, err := s.substituteResults(); {
 	case err != nil:
 		return stepExit{}, err
@@ -79,7 +79,7 @@ func (s step) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
 
 // createStepFiles creates the step's directories and script. It runs after the earlier steps have
 // finished, so they cannot tamper with these paths.
-func (s step) createStepFiles() error {
+func (s stepRunner) createStepFiles() error {
 	if s.metadataDir != "" {
 		if err := makeDir(s.metadataDir); err != nil {
 			return err
@@ -96,7 +96,7 @@ func (s step) createStepFiles() error {
 	if s.scriptFile == "" {
 		return nil
 	}
-	if s.stayAlive || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
+	if s.keepAliveAfterSuccess || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
 		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -106,7 +106,7 @@ func (s step) createStepFiles() error {
 
 // recordExit writes the termination message, the exit code and, last, the post file that starts the
 // next step. It returns the container's exit code.
-func (s step) recordExit(exit stepExit) int {
+func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
 	// As in Tekton, oversized results fail this step but do not skip the next one.
@@ -116,10 +116,10 @@ func (s step) recordExit(exit stepExit) int {
 		codeErr := overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
 		recorded, err = codeErr == nil, errors.Join(err, codeErr)
 	}
-	if postErr := s.writePostFile(runNext && recorded || s.debugRunsNextStep(exit)); postErr != nil {
+	if postErr := s.writePostFile(runNext && recorded || s.continuesAfterFailureInDebug(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
-		// Try the ".err" file instead. If that fails too, the next step would wait forever, so
-		// report a reason that makes the controller stop the pod.
+		// Try to write the post file with the ".err" suffix. If that fails too, the next step would
+		// wait forever, so report a reason that makes the controller stop the pod.
 		if s.writePostFile(false) != nil {
 			exit.reason = reasonPostFileFailed
 			err = errors.Join(err, s.writeMessage(exit))
@@ -137,7 +137,7 @@ func (s step) recordExit(exit stepExit) int {
 }
 
 // writePostFile writes the file that the next step waits for. A ".err" suffix makes it skip.
-func (s step) writePostFile(runNext bool) error {
+func (s stepRunner) writePostFile(runNext bool) error {
 	switch {
 	case s.postFile == "":
 		return nil

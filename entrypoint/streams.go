@@ -11,10 +11,10 @@ import (
 )
 
 type outputStreams struct {
-	stdout, stderr *tee // nil if the stream is not copied to a file
+	stdout, stderr *outputTee // nil if the stream is not copied to a file
 }
 
-func (s step) openStreams() (out outputStreams, err error) {
+func (s stepRunner) openStreams() (out outputStreams, err error) {
 	if s.stdoutPath != "" {
 		if out.stdout, err = s.openTee(os.Stdout, s.stdoutPath); err != nil {
 			return out, fmt.Errorf("standard output to %s: %w", s.stdoutPath, err)
@@ -32,13 +32,13 @@ func (s step) openStreams() (out outputStreams, err error) {
 // never closes them, so the wait also ends after the grace period or on a signal.
 func (s outputStreams) awaitClosed(grace time.Duration, signals <-chan os.Signal) (signalled bool) {
 	deadline := time.After(grace)
-	for _, t := range []*tee{s.stdout, s.stderr} {
+	for _, t := range []*outputTee{s.stdout, s.stderr} {
 		if t == nil {
 			continue
 		}
 		select {
 		case err := <-t.copyErr:
-			t.copyErr <- err // put the error back for finish to receive
+			t.copyErr <- err // put the error back for finishCopy to receive
 		case <-signals:
 			return true
 		case <-deadline:
@@ -66,14 +66,14 @@ func (s outputStreams) closeWriteEnds() {
 	s.stderr.closeWriteEnd()
 }
 
-// finish waits until the command's output has been copied.
-func (s outputStreams) finish() error {
-	return errors.Join(s.stdout.finish(), s.stderr.finish())
+// finishCopy waits until the command's output has been copied.
+func (s outputStreams) finishCopy() error {
+	return errors.Join(s.stdout.finishCopy(), s.stderr.finishCopy())
 }
 
-// A tee copies one stream to the log and a file, in a goroutine that runs from openTee to finish. A
-// nil tee does nothing.
-type tee struct {
+// An outputTee copies stdout or stderr to the log and a file, in a goroutine that runs from openTee
+// to finishCopy. A nil outputTee does nothing.
+type outputTee struct {
 	path     string
 	readEnd  *os.File
 	writeEnd *os.File
@@ -81,7 +81,7 @@ type tee struct {
 	copyErr  chan error
 }
 
-func (s step) openTee(log *os.File, path string) (*tee, error) {
+func (s stepRunner) openTee(log *os.File, path string) (*outputTee, error) {
 	path, err := s.resolveLink(path)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (s step) openTee(log *os.File, path string) (*tee, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tee{path: path, copyErr: make(chan error, 1)}
+	t := &outputTee{path: path, copyErr: make(chan error, 1)}
 	if t.readEnd, t.writeEnd, err = os.Pipe(); err != nil {
 		return nil, err
 	}
@@ -105,15 +105,15 @@ func (s step) openTee(log *os.File, path string) (*tee, error) {
 }
 
 // closeWriteEnd closes this process's copy of the pipe's write end, so the reader can reach EOF.
-func (t *tee) closeWriteEnd() {
+func (t *outputTee) closeWriteEnd() {
 	if t != nil {
 		_ = t.writeEnd.Close() // ignore the error, because this process never writes to the pipe
 	}
 }
 
-// finish copies the output left in the pipe and stops the tee. It does not wait for EOF, because a
+// finishCopy copies the output left in the pipe and stops the tee. It does not wait for EOF, because a
 // background process may keep the pipe open.
-func (t *tee) finish() error {
+func (t *outputTee) finishCopy() error {
 	if t == nil {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (t *tee) finish() error {
 
 // copy copies the pipe to the log and the file. It continues after a file error, so that the log is
 // complete and the command never blocks.
-func (t *tee) copy(log io.Writer, file *os.File) error {
+func (t *outputTee) copy(log io.Writer, file *os.File) error {
 	defer t.readEnd.Close()
 	var writeErr error
 	emit := func(p []byte) {

@@ -15,8 +15,8 @@ import (
 
 // substituteResults substitutes results of earlier steps into the environment, the when expressions
 // and the command, in that order. It reports whether the step should run.
-func (s *step) substituteResults() (shouldRun bool, err error) {
-	sub := substitution{step: s}
+func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
+	sub := resultSubstituter{step: s}
 	for _, v := range s.envTemplates {
 		value, err := sub.expandString(v.value)
 		if err == nil {
@@ -33,33 +33,33 @@ func (s *step) substituteResults() (shouldRun bool, err error) {
 	if shouldRun, err := sub.evaluateAllWhen(); err != nil || !shouldRun {
 		return false, err
 	}
-	command := make([]template, len(s.command))
+	command := make([]resultTemplate, len(s.command))
 	for i, argument := range s.command {
 		if command[i] = s.argTemplates[i]; command[i] == nil {
-			command[i] = template{{Text: argument}}
+			command[i] = resultTemplate{{Text: argument}}
 		}
 	}
 	s.command, err = sub.expandList(command)
 	return true, err
 }
 
-// A substitution replaces references to step results. As in Tekton, it stops at the first field
-// that refers to a result that was never written, for example by a skipped step. That field and all
-// later ones keep their references as text.
-type substitution struct {
-	step    *step
-	stopped bool
+// A resultSubstituter replaces references to step results. As in Tekton, it stops at the first
+// field that refers to a result that was never written, for example by a skipped step. That field
+// and all later ones keep their references as text.
+type resultSubstituter struct {
+	step             *stepRunner
+	hitMissingResult bool
 }
 
 // stopIfResultMissing stops the substitution if a field refers to a result that was never written.
-func (sub *substitution) stopIfResultMissing(field ...template) {
+func (sub *resultSubstituter) stopIfResultMissing(field ...resultTemplate) {
 	for _, p := range slices.Concat(field...) {
-		if p.Ref == "" || sub.stopped {
+		if p.Ref == "" || sub.hitMissingResult {
 			continue
 		}
 		if _, err := sub.readResult(p.Ref); errors.Is(err, fs.ErrNotExist) {
 			logf("%s was not written, so it and the remaining references to step results are not replaced", formatAsVariable(p.Ref))
-			sub.stopped = true
+			sub.hitMissingResult = true
 		}
 	}
 }
@@ -78,7 +78,7 @@ func splitResultKey(ref string) (whole, key string) {
 	return whole, strings.TrimSuffix(key, "]")
 }
 
-func (sub *substitution) evaluateAllWhen() (bool, error) {
+func (sub *resultSubstituter) evaluateAllWhen() (bool, error) {
 	for _, c := range sub.step.whenExpressions {
 		if holds, err := sub.evaluateWhen(c); err != nil || !holds {
 			return false, err
@@ -87,9 +87,9 @@ func (sub *substitution) evaluateAllWhen() (bool, error) {
 	return true, nil
 }
 
-func (sub *substitution) evaluateWhen(c whenExpression) (bool, error) {
+func (sub *resultSubstituter) evaluateWhen(c whenExpression) (bool, error) {
 	if len(c.CEL) > 0 {
-		parts, err := sub.expandParts(c.CEL)
+		parts, err := sub.splitTextAndValues(c.CEL)
 		if err != nil {
 			return false, err
 		}
@@ -104,7 +104,7 @@ func (sub *substitution) evaluateWhen(c whenExpression) (bool, error) {
 }
 
 // expandList substitutes results into each element. A reference to a whole array expands in place.
-func (sub *substitution) expandList(field []template) ([]string, error) {
+func (sub *resultSubstituter) expandList(field []resultTemplate) ([]string, error) {
 	sub.stopIfResultMissing(field...)
 	var out []string
 	for _, t := range field {
@@ -120,8 +120,8 @@ func (sub *substitution) expandList(field []template) ([]string, error) {
 	return out, nil
 }
 
-func (sub *substitution) expandElement(t template) ([]string, error) {
-	if sub.stopped || len(t) != 1 || !strings.HasSuffix(t[0].Ref, "[*]") {
+func (sub *resultSubstituter) expandElement(t resultTemplate) ([]string, error) {
+	if sub.hitMissingResult || len(t) != 1 || !strings.HasSuffix(t[0].Ref, "[*]") {
 		text, err := sub.expandString(t)
 		return []string{text}, err
 	}
@@ -132,13 +132,13 @@ func (sub *substitution) expandElement(t template) ([]string, error) {
 	return parseArray(t[0].Ref, raw)
 }
 
-func (sub *substitution) expandString(t template) (string, error) {
-	parts, err := sub.expandParts(t)
+func (sub *resultSubstituter) expandString(t resultTemplate) (string, error) {
+	parts, err := sub.splitTextAndValues(t)
 	return strings.Join(parts, ""), err
 }
 
-// expandParts returns a template as alternating literal text and result values, text first.
-func (sub *substitution) expandParts(t template) ([]string, error) {
+// splitTextAndValues returns a template as alternating literal text and result values, text first.
+func (sub *resultSubstituter) splitTextAndValues(t resultTemplate) ([]string, error) {
 	sub.stopIfResultMissing(t)
 	parts := []string{""}
 	for _, p := range t {
@@ -156,8 +156,8 @@ func (sub *substitution) expandParts(t template) ([]string, error) {
 }
 
 // resolveRef returns the result that ref names, or the array element or object key that it selects.
-func (sub *substitution) resolveRef(ref string) (string, error) {
-	if sub.stopped {
+func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
+	if sub.hitMissingResult {
 		return formatAsVariable(ref), nil
 	}
 	raw, err := sub.readResult(ref)
@@ -205,7 +205,7 @@ func parseArray(ref string, raw []byte) ([]string, error) {
 	return array, nil
 }
 
-func (sub *substitution) readResult(ref string) ([]byte, error) {
+func (sub *resultSubstituter) readResult(ref string) ([]byte, error) {
 	s := sub.step
 	whole, _ := splitResultKey(ref)
 	container, name, _ := strings.Cut(whole, "/")

@@ -80,7 +80,7 @@ func (s sidecarSupervisor) start() (int, error) {
 // wait forwards signals until the command exits. stopped is true if the steps finished first.
 func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped bool) {
 	exited := make(chan syscall.WaitStatus, 1)
-	go func() { exited <- reap(pid) }()
+	go func() { exited <- waitAndReapOrphans(pid) }()
 	finished := make(chan error, 1)
 	go func() {
 		steps := resultCollector{waitFiles: []string{s.lastPostFile}}
@@ -114,7 +114,7 @@ func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, st
 // controller parses that line.
 func (s sidecarSupervisor) reportExitCode(code int) error {
 	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
-	message, _ := readRegularFile(s.terminationPath, maxObjectSize)    // most commands write no message
-	message = message[max(0, len(message)+len(line)-maxMessageBytes):] // the kubelet keeps only the end of a longer file
+	message, _ := readRegularFile(s.terminationPath, maxKubernetesObjectBytes) // most commands write no message
+	message = message[max(0, len(message)+len(line)-maxMessageBytes):]         // the kubelet keeps only the end of a longer file
 	return os.WriteFile(s.terminationPath, append([]byte(line), message...), 0o666)
 }

@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// A template is a sequence of literal text and references to results of earlier steps. Each segment
-// is a separate flag, so literal text is never parsed as a reference.
-type template []templateSegment
+// A resultTemplate is a sequence of literal text and references to results of earlier steps. Each
+// segment is a separate flag, so literal text is never parsed as a reference.
+type resultTemplate []templateSegment
 
 type templateSegment struct {
 	Text string `json:"text,omitempty"`
@@ -22,14 +22,14 @@ type templateSegment struct {
 
 type envVar struct {
 	name  string
-	value template
+	value resultTemplate
 }
 
 type whenExpression struct {
-	Input    template   `json:"input"`
-	Operator string     `json:"operator"`
-	Values   []template `json:"values"`
-	CEL      template   `json:"cel"` // if set, the other fields are ignored
+	Input    resultTemplate   `json:"input"`
+	Operator string           `json:"operator"`
+	Values   []resultTemplate `json:"values"`
+	CEL      resultTemplate   `json:"cel"` // if set, the other fields are ignored
 }
 
 // validateResultRef rejects a result reference that could escape the step directories.
@@ -45,7 +45,7 @@ func validateResultRef(ref string) error {
 // templateParser builds templates from flags. -arg and -env start a template, and -text and -ref
 // append to it.
 type templateParser struct {
-	step          *step
+	step          *stepRunner
 	appendSegment func(templateSegment)
 }
 
@@ -55,9 +55,9 @@ func (t *templateParser) startArg(index string) error {
 		return errors.New("want the number of an argument")
 	}
 	if t.step.argTemplates == nil {
-		t.step.argTemplates = map[int]template{}
+		t.step.argTemplates = map[int]resultTemplate{}
 	}
-	t.step.argTemplates[i] = template{}
+	t.step.argTemplates[i] = resultTemplate{}
 	t.appendSegment = func(p templateSegment) { t.step.argTemplates[i] = append(t.step.argTemplates[i], p) }
 	return nil
 }
@@ -80,11 +80,11 @@ func (t *templateParser) addRef(ref string) error {
 	return t.add(templateSegment{Ref: ref})
 }
 
-func (t *templateParser) add(p templateSegment) error {
+func (t *templateParser) add(segment templateSegment) error {
 	if t.appendSegment == nil {
 		return errors.New("comes after -arg or -env")
 	}
-	t.appendSegment(p)
+	t.appendSegment(segment)
 	return nil
 }
 

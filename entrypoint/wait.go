@@ -18,11 +18,11 @@ type waitInterruptedError struct{ signal syscall.Signal }
 func (e waitInterruptedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
 // waitUntilRunnable blocks until the step's wait files exist and all step containers have started.
-func (s step) waitUntilRunnable(signals <-chan os.Signal) error {
+func (s stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
 	if err := waitForFiles(s.waitFiles, s.waitFilesReady, signals); err != nil {
 		return err
 	}
-	allStarted := step{waitFiles: s.startedFiles()}
+	allStarted := stepRunner{waitFiles: s.startedFiles()}
 	return waitForFiles(allStarted.waitFiles, allStarted.waitFilesReady, signals)
 }
 
@@ -32,7 +32,7 @@ func waitForFiles(files []string, ready func() (bool, error), signals <-chan os.
 	if ready, err := ready(); ready || err != nil {
 		return err // no need to start a watcher; this is usual for the first step
 	}
-	w := newWatcher()
+	w := newFileWatcher()
 	defer w.Close()
 	for {
 		// Watch before checking, so that no change is missed in between.
@@ -55,7 +55,7 @@ func waitForFiles(files []string, ready func() (bool, error), signals <-chan os.
 
 // waitFilesReady reports whether all wait files exist. It returns errEarlierStepFailed if one
 // exists with ".err" appended.
-func (s step) waitFilesReady() (bool, error) {
+func (s stepRunner) waitFilesReady() (bool, error) {
 	allReady := true
 	for _, file := range s.waitFiles {
 		exists, err := s.waitFileReady(file)
@@ -67,7 +67,7 @@ func (s step) waitFilesReady() (bool, error) {
 	return allReady, nil
 }
 
-func (s step) waitFileReady(file string) (bool, error) {
+func (s stepRunner) waitFileReady(file string) (bool, error) {
 	info, err := os.Stat(file) // follows symlinks, which downward API volumes use
 	switch {
 	case err == nil && (!s.waitForContent || info.Size() > 0):

@@ -20,8 +20,8 @@ const (
 // watchMask includes IN_MOVED_TO because the downward API renames a symlink into place.
 const watchMask = syscall.IN_CREATE | syscall.IN_MOVED_TO | syscall.IN_MODIFY | syscall.IN_ONLYDIR
 
-// A watcher signals that watched files may have changed. Its goroutine runs until Close.
-type watcher struct {
+// A fileWatcher signals that watched files may have changed. Its goroutine runs until Close.
+type fileWatcher struct {
 	fd       int      // the inotify file descriptor, saved because calling File.Fd would make it blocking
 	inotify  *os.File // owns fd; nil if inotify is unavailable
 	mustPoll bool     // a watch could not be added, so changes may be missed
@@ -29,8 +29,8 @@ type watcher struct {
 	done     chan struct{}
 }
 
-func newWatcher() *watcher {
-	w := &watcher{changed: make(chan struct{}, 1), done: make(chan struct{})}
+func newFileWatcher() *fileWatcher {
+	w := &fileWatcher{changed: make(chan struct{}, 1), done: make(chan struct{})}
 	fd, err := syscall.InotifyInit1(syscall.IN_CLOEXEC | syscall.IN_NONBLOCK)
 	if err != nil {
 		w.mustPoll = true
@@ -43,10 +43,10 @@ func newWatcher() *watcher {
 }
 
 // Changed receives a value after one or more inotify events.
-func (w *watcher) Changed() <-chan struct{} { return w.changed }
+func (w *fileWatcher) Changed() <-chan struct{} { return w.changed }
 
 // PollInterval returns how long to wait for an event before checking the files anyway.
-func (w *watcher) PollInterval() time.Duration {
+func (w *fileWatcher) PollInterval() time.Duration {
 	if w.mustPoll {
 		return pollInterval
 	}
@@ -54,7 +54,7 @@ func (w *watcher) PollInterval() time.Duration {
 }
 
 // Watch watches the nearest existing parent directory of file. It is idempotent.
-func (w *watcher) Watch(file string) {
+func (w *fileWatcher) Watch(file string) {
 	for !w.mustPoll {
 		missing := w.watchNearestDir(filepath.Dir(file))
 		if missing == "" {
@@ -68,7 +68,7 @@ func (w *watcher) Watch(file string) {
 }
 
 // watchNearestDir watches dir or its nearest existing parent, and returns the first missing directory.
-func (w *watcher) watchNearestDir(dir string) (missing string) {
+func (w *fileWatcher) watchNearestDir(dir string) (missing string) {
 	for {
 		_, err := syscall.InotifyAddWatch(w.fd, dir, watchMask)
 		switch {
@@ -84,14 +84,14 @@ func (w *watcher) watchNearestDir(dir string) (missing string) {
 }
 
 // Close stops the watcher and waits for its goroutine.
-func (w *watcher) Close() {
+func (w *fileWatcher) Close() {
 	if w.inotify != nil {
 		_ = w.inotify.Close() // unblocks the reader
 	}
 	<-w.done
 }
 
-func (w *watcher) readEvents() {
+func (w *fileWatcher) readEvents() {
 	defer close(w.done)
 	events := make([]byte, 4096)
 	for {

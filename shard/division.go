@@ -121,11 +121,11 @@ func Divide(old Division, shards []int, buckets []Cell) Division {
 }
 
 // insertShard inserts a new shard into the order, at the position that reassigns the fewest bytes.
-func insertShard(old Division, order []int, shard int, buckets []Cell) []int {
+func insertShard(old Division, shardOrder []int, shard int, buckets []Cell) []int {
 	var best []int
 	leastMoved := math.Inf(1)
-	for pos := range len(order) + 1 {
-		candidate := slices.Insert(slices.Clone(order), pos, shard)
+	for pos := range len(shardOrder) + 1 {
+		candidate := slices.Insert(slices.Clone(shardOrder), pos, shard)
 		if m := movedWeight(old, splitEvenly(candidate, buckets), buckets); m <= leastMoved {
 			best, leastMoved = candidate, m
 		}
@@ -134,16 +134,16 @@ func insertShard(old Division, order []int, shard int, buckets []Cell) []int {
 }
 
 // splitEvenly splits the hash buckets into ranges of equal weight, one for each shard in order.
-func splitEvenly(order []int, buckets []Cell) (d Division) {
+func splitEvenly(shardOrder []int, buckets []Cell) (d Division) {
 	total := 0.0
 	for i := range buckets {
 		total += bucketWeight(buckets, i)
 	}
 	bucket, weightBefore := 0, 0.0 // index of the next hash bucket, and the total weight of the buckets before it
-	for n, shard := range order {
+	for n, shard := range shardOrder {
 		// Start this shard at the bucket nearest its target weight. Leave a bucket for each later
 		// shard.
-		target, last := total*float64(n)/float64(len(order)), len(buckets)-(len(order)-n)
+		target, last := total*float64(n)/float64(len(shardOrder)), len(buckets)-(len(shardOrder)-n)
 		for n > 0 && bucket < last && weightBefore+bucketWeight(buckets, bucket)/2 <= target {
 			weightBefore += bucketWeight(buckets, bucket)
 			bucket++
@@ -182,10 +182,10 @@ const (
 	imbalanceBytes = 32 << 20 // uncompressed bytes; the compressed cache uses about a tenth of this
 )
 
-// worthRebalancing reports whether d has an overloaded shard, and candidate reduces the heaviest
-// shard's weight by more than 10%.
-func worthRebalancing(d, candidate Division, buckets []Cell) bool {
-	weights := d.shardWeights(buckets)
+// rebalanceRelievesOverload reports whether current has an overloaded shard, and candidate reduces
+// the heaviest shard's weight by more than 10%.
+func rebalanceRelievesOverload(current, candidate Division, buckets []Cell) bool {
+	weights := current.shardWeights(buckets)
 	mean := 0.0
 	for _, w := range weights {
 		mean += w / float64(len(weights))

@@ -83,7 +83,7 @@ func (w *world) cells() []Cell {
 	if len(w.d.Shares) == 0 {
 		told = w.weights.Summarize()
 	}
-	return withSegmentBuckets(told)
+	return coverHashSpace(told)
 }
 
 // change lets a replica come or go.
@@ -224,13 +224,13 @@ func TestGrownShardIsRebalanced(t *testing.T) {
 		for i := range uint64(8) {
 			w[i<<61] = story.bytes[i/4] / 4
 		}
-		buckets := withSegmentBuckets(w.Summarize())
-		if got := worthRebalancing(even, Divide(even, []int{0, 1}, buckets), buckets); got != story.want {
+		buckets := coverHashSpace(w.Summarize())
+		if got := rebalanceRelievesOverload(even, Divide(even, []int{0, 1}, buckets), buckets); got != story.want {
 			t.Errorf("%s: %v, want %v", story.what, got, story.want)
 		}
 	}
-	one := withSegmentBuckets([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
-	if worthRebalancing(even, Divide(even, []int{0, 1}, one), one) {
+	one := coverHashSpace([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
+	if rebalanceRelievesOverload(even, Divide(even, []int{0, 1}, one), one) {
 		t.Error("one namespace is heavy, and everything is divided anew for it")
 	}
 }

@@ -34,16 +34,16 @@ func (f *Filter) acceptKey(key types.NamespacedName) bool {
 	return false
 }
 
-func (f *Filter) forward(o *wire.Object, deliver func(*wire.Object) error) error {
+func (f *Filter) forwardIfInRange(o *wire.Object, deliver func(*wire.Object) error) error {
 	if !f.acceptKey(o.Key()) {
 		return nil
 	}
 	return deliver(o)
 }
 
-// forwardEvent delivers a watch event for an object in the range. For any other object it sends a
+// forwardOrBookmark delivers a watch event for an object in the range. For any other object it sends a
 // bookmark, so that the resourceVersion still advances.
-func (f *Filter) forwardEvent(o *wire.Object, deliver func(*wire.Object) error) error {
+func (f *Filter) forwardOrBookmark(o *wire.Object, deliver func(*wire.Object) error) error {
 	if !f.acceptKey(o.Key()) {
 		f.Bookmark(o.ResourceVersion())
 		return nil
@@ -52,17 +52,17 @@ func (f *Filter) forwardEvent(o *wire.Object, deliver func(*wire.Object) error) 
 }
 
 // Item implements reflector.Sink.
-func (f *Filter) Item(o *wire.Object) error { return f.forward(o, f.Sink.Item) }
+func (f *Filter) Item(o *wire.Object) error { return f.forwardIfInRange(o, f.Sink.Item) }
 
 // Add implements reflector.Sink.
-func (f *Filter) Add(o *wire.Object) error { return f.forwardEvent(o, f.Sink.Add) }
+func (f *Filter) Add(o *wire.Object) error { return f.forwardOrBookmark(o, f.Sink.Add) }
 
 // Update implements reflector.Sink.
-func (f *Filter) Update(o *wire.Object) error { return f.forwardEvent(o, f.Sink.Update) }
+func (f *Filter) Update(o *wire.Object) error { return f.forwardOrBookmark(o, f.Sink.Update) }
 
 // Delete implements reflector.Sink. It sends no bookmark for a dropped object, because a delete can
 // arrive during a streaming list, where only Commit may advance the resourceVersion.
-func (f *Filter) Delete(o *wire.Object) error { return f.forward(o, f.Sink.Delete) }
+func (f *Filter) Delete(o *wire.Object) error { return f.forwardIfInRange(o, f.Sink.Delete) }
 
 // Found implements reflector.Sink.
-func (f *Filter) Found(o *wire.Object) error { return f.forward(o, f.Sink.Found) }
+func (f *Filter) Found(o *wire.Object) error { return f.forwardIfInRange(o, f.Sink.Found) }

@@ -14,7 +14,8 @@ import (
 )
 
 // leaderConflict describes the unsharded replica that holds the leader Lease, or returns "" if none
-// does. To rule out a race, call it after a list has shown this replica's range claim.
+// does. Call it after a list has shown this replica's range claim. A leader that acquires its Lease
+// after the call then sees the claim and waits.
 func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error) {
 	if l.cfg.Leader == "" {
 		return "", nil

@@ -116,7 +116,7 @@ func TestLeaderWaitsForOtherReplicasClaims(t *testing.T) {
 // It will get one, and an update has to wait for that.
 func TestMemberWithoutRangeIsNotReady(t *testing.T) {
 	s, _, m := pair(t)
-	s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
+	s.stands(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
 	if _, ok := m.begins(t, 2); ok || m.Ready() == nil {
 		t.Errorf("begins: %v, ready: %v", ok, m.Ready())
 	}

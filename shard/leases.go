@@ -45,8 +45,8 @@ type Leases struct {
 
 	mu                sync.Mutex                  // guards the fields below; never held during a request
 	leaseObservations map[string]leaseObservation // keyed by Lease name
-	holdStates        map[int]leaseHoldState      // keyed by shard number
-	ownShard          int                         // the shard held or being acquired, or -1
+	heldOrFreeByShard map[int]heldOrFreeState
+	ownShard          int // the shard held or being acquired, or -1
 	ownLease          *coordinationv1.Lease
 	holdsLease        bool
 	claimedRange      *Range // the hash range to claim in the next write to ownLease
@@ -60,7 +60,7 @@ type leaseObservation struct {
 	parseErrorLogs  map[string]*logDedup // keyed by annotation name
 }
 
-type leaseHoldState struct {
+type heldOrFreeState struct {
 	held  bool
 	since time.Time
 }
@@ -70,7 +70,7 @@ func NewLeases(client coordination.LeaseInterface, cfg Config) *Leases {
 	if cfg.Timeout <= 0 {
 		cfg.Timeout = cfg.LeaseDuration / 3
 	}
-	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), leaseObservations: map[string]leaseObservation{}, holdStates: map[int]leaseHoldState{}, ownShard: -1}
+	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), leaseObservations: map[string]leaseObservation{}, heldOrFreeByShard: map[int]heldOrFreeState{}, ownShard: -1}
 }
 
 var _ resourcelock.Interface = (*Leases)(nil)
@@ -88,7 +88,7 @@ func (l *Leases) listLeases(ctx context.Context) (leaseSnapshot, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	v := leaseSnapshot{shards: make([]shardState, Most)}           // room for all shards, because other replicas may be configured with more
-	now, exists := time.Now(), map[string]bool{l.cfg.Leader: true} // keep the leader Lease's observation, although this list never includes it
+	now, exists := time.Now(), map[string]bool{l.cfg.Leader: true} // the list omits the leader Lease, so mark it as existing to keep its leaseObservation
 	for i := range list.Items {
 		lease := &list.Items[i]
 		exists[lease.Name] = true
@@ -96,14 +96,14 @@ func (l *Leases) listLeases(ctx context.Context) (leaseSnapshot, error) {
 		if shard, ok := parseLeaseName(lease.Name); ok {
 			v.shards[shard] = l.parseShardLeaseLocked(ctx, lease, requestedAt)
 		} else if lease.Name == DivisionLease {
-			v.divisionLease = lease
-			v.division, err = ParseDivision(lease.Annotations[divisionAnnotation])
-			l.logParseErrorLocked(ctx, lease, divisionAnnotation, err, "Cannot parse the shard assignments; rebalancing all namespaces")
+			v.assignmentsLease = lease
+			v.assignments, err = ParseDivision(lease.Annotations[assignmentsAnnotation])
+			l.logParseErrorLocked(ctx, lease, assignmentsAnnotation, err, "Cannot parse the shard assignments; rebalancing all namespaces")
 		}
 	}
 	maps.DeleteFunc(l.leaseObservations, func(name string, _ leaseObservation) bool { return !exists[name] })
 	for i := range v.shards {
-		v.shards[i].heldOrFreeSince = l.trackHoldStateLocked(i, v.shards[i].holder != "", now)
+		v.shards[i].heldOrFreeSince = l.heldOrFreeSinceLocked(i, v.shards[i].holder != "", now)
 	}
 	return v, nil
 }
@@ -111,7 +111,7 @@ func (l *Leases) listLeases(ctx context.Context) (leaseSnapshot, error) {
 func (l *Leases) observeLeaseLocked(lease *coordinationv1.Lease, now time.Time) {
 	last := l.leaseObservations[lease.Name]
 	if last.parseErrorLogs == nil {
-		last.parseErrorLogs = map[string]*logDedup{divisionAnnotation: {}, weightsAnnotation: {}, rangeClaimAnnotation: {}}
+		last.parseErrorLogs = map[string]*logDedup{assignmentsAnnotation: {}, weightsAnnotation: {}, rangeClaimAnnotation: {}}
 	}
 	if last.resourceVersion != lease.ResourceVersion {
 		last.resourceVersion, last.changedAt = lease.ResourceVersion, now
@@ -134,11 +134,11 @@ func (l *Leases) expiredLocked(lease *coordinationv1.Lease, requestedAt time.Tim
 	return requestedAt.Sub(l.leaseObservations[lease.Name].changedAt) >= l.leaseDuration(lease)
 }
 
-func (l *Leases) trackHoldStateLocked(shard int, held bool, now time.Time) time.Time {
-	if previous, known := l.holdStates[shard]; !known || previous.held != held {
-		l.holdStates[shard] = leaseHoldState{held, now}
+func (l *Leases) heldOrFreeSinceLocked(shard int, held bool, now time.Time) time.Time {
+	if previous, known := l.heldOrFreeByShard[shard]; !known || previous.held != held {
+		l.heldOrFreeByShard[shard] = heldOrFreeState{held, now}
 	}
-	return l.holdStates[shard].since
+	return l.heldOrFreeByShard[shard].since
 }
 
 // parseShardLeaseLocked parses one shard's Lease. Call observeLeaseLocked for the Lease first.
@@ -155,7 +155,7 @@ func (l *Leases) parseShardLeaseLocked(ctx context.Context, lease *coordinationv
 		s.holder, s.expired = "", true
 	}
 	if text := lease.Annotations[rangeClaimAnnotation]; text != "" && s.holder != "" {
-		claim, err := ParseRange(text) // an unparsable range claim blocks all hashes, to be safe
+		claim, err := ParseRange(text) // on error, claim covers all hashes, so no other shard can start work
 		l.logParseErrorLocked(ctx, lease, rangeClaimAnnotation, err, "Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
 		s.claimedRange = &claim
 	}
@@ -181,20 +181,20 @@ func (l *Leases) leaseDuration(lease *coordinationv1.Lease) time.Duration {
 func (l *Leases) writeRangeClaim(ctx context.Context, claim *Range) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Timeout)
 	defer cancel()
-	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
+	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease, held := l.cachedLease()
 		if !held {
 			return nil, errors.New("claim a range: no Lease is held")
 		}
 		l.setClaimedRange(claim)
-		l.annotate(lease)
+		l.setClaimAndWeightAnnotations(lease)
 		return l.client.Update(ctx, lease, metav1.UpdateOptions{})
 	})
 }
 
-// writeSerially calls write under writeLock and caches the returned Lease. If the response is lost,
-// leader election refreshes the cached Lease with its next read.
-func (l *Leases) writeSerially(ctx context.Context, write func() (*coordinationv1.Lease, error)) error {
+// writeOwnLeaseSerially calls write under writeLock and caches the returned Lease. If the response
+// is lost, leader election refreshes the cached Lease with its next read.
+func (l *Leases) writeOwnLeaseSerially(ctx context.Context, write func() (*coordinationv1.Lease, error)) error {
 	select {
 	case l.writeLock <- struct{}{}:
 		defer func() { <-l.writeLock }()
@@ -224,8 +224,8 @@ func (l *Leases) setClaimedRange(claim *Range) {
 	l.claimedRange = claim
 }
 
-// wantsRangeClaim reports whether the next Lease renewal will still claim the hash range r.
-func (l *Leases) wantsRangeClaim(r Range) bool {
+// nextRenewalClaims reports whether the next Lease renewal will still claim the hash range r.
+func (l *Leases) nextRenewalClaims(r Range) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.claimedRange != nil && *l.claimedRange == r
@@ -238,20 +238,20 @@ func (l *Leases) setWeights(r Range, w Weights) {
 	l.encodedWeights = r.String() + " " + formatBuckets(w.Summarize())
 }
 
-// writeDivision stores new shard assignments. It fails if their Lease has changed since snapshot v.
-func (l *Leases) writeDivision(ctx context.Context, v leaseSnapshot, next Division) error {
+// writeAssignments stores new shard assignments. It fails if their Lease has changed since snapshot v.
+func (l *Leases) writeAssignments(ctx context.Context, v leaseSnapshot, next Division) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Timeout)
 	defer cancel()
 	now := metav1.NowMicro()
 	lease := &coordinationv1.Lease{}
-	if v.divisionLease != nil {
-		lease = v.divisionLease.DeepCopy()
+	if v.assignmentsLease != nil {
+		lease = v.assignmentsLease.DeepCopy()
 	}
 	lease.Name, lease.Labels = DivisionLease, leaseLabels()
 	lease.Spec.HolderIdentity, lease.Spec.RenewTime = &l.cfg.Identity, &now
-	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, divisionAnnotation, next.String())
+	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, assignmentsAnnotation, next.String())
 	var err error
-	if v.divisionLease == nil {
+	if v.assignmentsLease == nil {
 		_, err = l.client.Create(ctx, lease, metav1.CreateOptions{})
 	} else {
 		_, err = l.client.Update(ctx, lease, metav1.UpdateOptions{})
@@ -262,9 +262,9 @@ func (l *Leases) writeDivision(ctx context.Context, v leaseSnapshot, next Divisi
 	return nil
 }
 
-// annotate sets the range claim and weights annotations on lease. It returns the Lease name of this
-// replica's shard, or "" if no shard is chosen.
-func (l *Leases) annotate(lease *coordinationv1.Lease) (name string) {
+// setClaimAndWeightAnnotations sets the range claim and weights annotations on lease. It returns
+// the Lease name of this replica's shard, or "" if no shard is chosen.
+func (l *Leases) setClaimAndWeightAnnotations(lease *coordinationv1.Lease) (ownLeaseName string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.claimedRange != nil {

@@ -75,7 +75,7 @@ func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
 	says("another's", 1, 0, 0, on(0, "??", ""))
 	says("both are well", 0, 0, 0, on(1, good, good))
 	says("spoiled as before", 1, 1, 0, on(1, "??", "?"))
-	says("the division", 0, 0, 1, func() { s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: "?"}) })
+	says("the division", 0, 0, 1, func() { s.stands(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: "?"}) })
 	says("it is gone", 0, 0, 0, func() { delete(s.leases, leaseName(1)) })
 	says("and there again", 1, 1, 0, on(1, "??", "?"))
 }
@@ -91,7 +91,7 @@ func TestEveryRequestHasATimeout(t *testing.T) {
 		for what, ask := range map[string]func(context.Context) error{
 			"list":   func(ctx context.Context) error { _, err := l.listLeases(ctx); return err },
 			"claim":  func(ctx context.Context) error { return l.writeRangeClaim(ctx, &Range{}) },
-			"divide": func(ctx context.Context) error { return l.writeDivision(ctx, leaseSnapshot{}, Division{}) },
+			"divide": func(ctx context.Context) error { return l.writeAssignments(ctx, leaseSnapshot{}, Division{}) },
 		} {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)

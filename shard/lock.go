@@ -40,8 +40,8 @@ func (l *Leases) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, [
 	l.ownShard, l.ownLease = l.chooseShardLocked(v), nil
 	switch {
 	case l.ownShard < 0:
-		// All shards are taken, so report a lock that is held by others. The raw record changes
-		// with each call, or leader election would consider the lock expired.
+		// All shards are taken, so report a lock that is held by others. Leader election treats a
+		// lock whose raw record stops changing as expired, so the record is the time.
 		others := &resourcelock.LeaderElectionRecord{HolderIdentity: "others", LeaseDurationSeconds: int(l.cfg.LeaseDuration / time.Second)}
 		return others, fmt.Append(nil, time.Now()), nil
 	case v.shards[l.ownShard].lease == nil:
@@ -63,7 +63,7 @@ func electionRecord(lease *coordinationv1.Lease, holder string) (*resourcelock.L
 // searching at different offsets to avoid contention.
 func (l *Leases) chooseShardLocked(v leaseSnapshot) int {
 	heldBySelf := func(i int) bool { return v.shards[i].holder == l.cfg.Identity }
-	orphaned := func(i int) bool { _, has := v.division.Of(i); return has && v.shards[i].holder == "" }
+	orphaned := func(i int) bool { _, has := v.assignments.Of(i); return has && v.shards[i].holder == "" }
 	free := func(i int) bool { return v.shards[i].holder == "" }
 	identityHash := fnv.New32a()
 	_, _ = identityHash.Write([]byte(l.cfg.Identity)) // hash writes never fail
@@ -79,9 +79,9 @@ func (l *Leases) chooseShardLocked(v leaseSnapshot) int {
 
 // Create implements resourcelock.Interface.
 func (l *Leases) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
+	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease := &coordinationv1.Lease{Spec: resourcelock.LeaderElectionRecordToLeaseSpec(&record)}
-		if lease.Name = l.annotate(lease); lease.Name == "" {
+		if lease.Name = l.setClaimAndWeightAnnotations(lease); lease.Name == "" {
 			return nil, errors.New("create a Lease: no shard is free")
 		}
 		lease.Labels = leaseLabels()
@@ -91,7 +91,7 @@ func (l *Leases) Create(ctx context.Context, record resourcelock.LeaderElectionR
 
 // Update implements resourcelock.Interface.
 func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
+	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease, held := l.cachedLease()
 		if lease == nil {
 			return nil, errors.New("update a Lease: none was read")
@@ -103,7 +103,7 @@ func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionR
 			l.setClaimedRange(nil)
 		}
 		lease.Spec = resourcelock.LeaderElectionRecordToLeaseSpec(&record)
-		l.annotate(lease)
+		l.setClaimAndWeightAnnotations(lease)
 		return l.client.Update(ctx, lease, metav1.UpdateOptions{})
 	})
 }

@@ -31,7 +31,7 @@ type Member struct {
 // NewMember returns a Member. Call Run to start it.
 func NewMember(leases *Leases, cfg MemberConfig) *Member { return &Member{leases: leases, cfg: cfg} }
 
-const pollsPerWeightUpdate = 10
+const leasePollsPerNamespaceSizeUpdate = 10
 
 // Run calls work with the range that this replica has exclusively claimed. When the assignment
 // changes, Run cancels work, waits for it, and calls it again with the new range. Run returns nil
@@ -122,7 +122,7 @@ func (m *Member) tryClaimRange(ctx context.Context) (r Range, ok, retryNow bool,
 
 // tryClaimAssignedRange continues tryClaimRange once it is known that no unsharded leader is active.
 func (m *Member) tryClaimAssignedRange(ctx context.Context, v leaseSnapshot, shard int, claimed *Range) (r Range, ok, retryNow bool, err error) {
-	assigned, isAssigned := v.division.Of(shard)
+	assigned, isAssigned := v.assignments.Of(shard)
 	if !isAssigned {
 		m.setWaiting(ctx, waitReason{message: "waiting for rebalancing"}, false)
 		return Range{}, false, false, m.releaseRangeClaim(ctx, claimed)
@@ -134,7 +134,7 @@ func (m *Member) tryClaimAssignedRange(ctx context.Context, v leaseSnapshot, sha
 	}
 	m.setWaiting(ctx, waitReason{message: reason}, conflict != "")
 	switch {
-	case claimed != nil && *claimed == assigned && m.leases.wantsRangeClaim(assigned):
+	case claimed != nil && *claimed == assigned && m.leases.nextRenewalClaims(assigned):
 		return assigned, conflict == "", false, nil
 	case conflict != "":
 		return Range{}, false, false, m.releaseRangeClaim(ctx, claimed)
@@ -155,7 +155,7 @@ func (m *Member) releaseRangeClaim(ctx context.Context, claimed *Range) error {
 func (m *Member) monitorRange(ctx context.Context, r Range) {
 	var errLog logDedup
 	for n := 0; ctx.Err() == nil; n++ {
-		if n%pollsPerWeightUpdate == 0 {
+		if n%leasePollsPerNamespaceSizeUpdate == 0 {
 			w, ok := m.cfg.Weigh()
 			if ok {
 				m.leases.setWeights(r, w)
@@ -165,7 +165,7 @@ func (m *Member) monitorRange(ctx context.Context, r Range) {
 		}
 		v, err := m.pollLeases(ctx)
 		if err == nil {
-			if m.mustStop(v, r) {
+			if m.mustStopWork(v, r) {
 				return
 			}
 			var yield bool
@@ -178,9 +178,10 @@ func (m *Member) monitorRange(ctx context.Context, r Range) {
 	}
 }
 
-// shouldYieldToLeader reports whether this replica must stop for a waiting unsharded leader. It
-// must if some range is unclaimed, because the leader's Lease keeps every replica from claiming
-// that range. If all ranges are claimed, work continues, since the leader may be a bad rollout.
+// shouldYieldToLeader reports whether this replica must stop so that an unsharded leader can take
+// over. No replica can claim a range while the leader Lease is held, so an unclaimed range would
+// stay unprocessed. If all ranges are claimed, work continues, in case the unsharded replica was
+// deployed by mistake.
 func (m *Member) shouldYieldToLeader(ctx context.Context, v leaseSnapshot) (bool, error) {
 	if v.allRangesClaimed() {
 		return false, nil
@@ -189,14 +190,14 @@ func (m *Member) shouldYieldToLeader(ctx context.Context, v leaseSnapshot) (bool
 	return leader != "", err
 }
 
-// mustStop reports whether work on range r must stop. It must if this replica's claim is gone, or
-// if part of r was reassigned. It also stops to restart with a larger range, once that is free.
-func (m *Member) mustStop(v leaseSnapshot, r Range) bool {
+// mustStopWork reports whether work on range r must stop: this replica's claim is gone, part of r
+// was reassigned, or this shard was assigned a larger range that no other shard claims.
+func (m *Member) mustStopWork(v leaseSnapshot, r Range) bool {
 	shard, own := m.leases.ownShardState(v)
 	if own == nil || own.claimedRange == nil || *own.claimedRange != r {
 		return true
 	}
-	assigned, isAssigned := v.division.Of(shard)
+	assigned, isAssigned := v.assignments.Of(shard)
 	switch {
 	case isAssigned && assigned == r:
 		return false
@@ -215,8 +216,8 @@ func (m *Member) pollLeases(ctx context.Context) (leaseSnapshot, error) {
 	}
 	members := v.heldShards()
 	if shard, ok := m.leases.heldShard(); ok && len(members) > 0 && members[0] == shard {
-		if next, due := v.nextDivision(m.cfg.Settle); due {
-			if err := m.leases.writeDivision(ctx, v, next); err != nil {
+		if next, due := v.nextAssignments(m.cfg.Settle); due {
+			if err := m.leases.writeAssignments(ctx, v, next); err != nil {
 				return leaseSnapshot{}, err
 			}
 			klog.FromContext(ctx).Info("Rebalanced the namespaces", "shards", next.shards(), "version", next.Version)
@@ -226,7 +227,7 @@ func (m *Member) pollLeases(ctx context.Context) (leaseSnapshot, error) {
 		}
 	}
 	if m.cfg.Trace.Looked != nil {
-		m.cfg.Trace.Looked(len(members), v.division.Version)
+		m.cfg.Trace.Looked(len(members), v.assignments.Version)
 	}
 	return v, nil
 }

@@ -13,7 +13,7 @@ func pair(t *testing.T) (*shelf, *Leases, *Member) {
 	t.Helper()
 	s := newShelf()
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
-	s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: even.String()})
+	s.stands(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: even.String()})
 	s.stands(t, leaseName(1), "b", map[string]string{rangeClaimAnnotation: Range{From: 1 << 63}.String()})
 	l := NewLeases(s, Config{Shards: 1, Identity: "a", LeaseDuration: 15 * time.Second})
 	hold(t, l)
@@ -101,7 +101,7 @@ func TestWorkStopsWhenClaimDisappears(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				return m.mustStop(v, half)
+				return m.mustStopWork(v, half)
 			}
 			if ends() {
 				t.Error("ends, and nothing has happened")

@@ -16,9 +16,9 @@ const (
 	DivisionLease = "millrace-shards"
 	leasePrefix   = "millrace-shard-" // followed by the shard number
 
-	divisionAnnotation   = "millrace/division"
-	rangeClaimAnnotation = "millrace/claim"   // the range that the holder may be working on
-	weightsAnnotation    = "millrace/weights" // a hash range, followed by the bytes in each of its hash buckets
+	assignmentsAnnotation = "millrace/division"
+	rangeClaimAnnotation  = "millrace/claim"   // the range that the holder may be working on
+	weightsAnnotation     = "millrace/weights" // a hash range, followed by the bytes in each of its hash buckets
 
 	// Selector is the label selector for the shard Leases and the Lease with the shard assignments.
 	Selector = "app.kubernetes.io/component=sharding,app.kubernetes.io/part-of=millrace"
@@ -37,12 +37,11 @@ func parseLeaseName(name string) (shard int, ok bool) {
 
 // A leaseSnapshot is the parsed result of one list of the Leases.
 type leaseSnapshot struct {
-	division      Division
-	divisionLease *coordinationv1.Lease // nil until the shard assignments are first written
-	shards        []shardState          // indexed by shard number
+	assignments      Division
+	assignmentsLease *coordinationv1.Lease // nil until the shard assignments are first written
+	shards           []shardState          // indexed by shard number
 }
 
-// A shardState is the parsed state of one shard's Lease.
 type shardState struct {
 	lease           *coordinationv1.Lease // nil if the Lease does not exist
 	holder          string                // empty if the Lease is free or expired
@@ -54,7 +53,6 @@ type shardState struct {
 	hasWeights      bool
 }
 
-// heldShards returns the numbers of the shards whose Lease has a holder.
 func (v leaseSnapshot) heldShards() (all []int) {
 	for i, s := range v.shards {
 		if s.holder != "" {
@@ -79,7 +77,7 @@ func (v leaseSnapshot) noRangeClaimed() bool { return v.conflictingClaim(-1, Ran
 // allRangesClaimed reports whether each shard claims exactly the range that is assigned to it.
 func (v leaseSnapshot) allRangesClaimed() bool {
 	for i, s := range v.shards {
-		assigned, isAssigned := v.division.Of(i)
+		assigned, isAssigned := v.assignments.Of(i)
 		if isAssigned != (s.claimedRange != nil) || isAssigned && *s.claimedRange != assigned {
 			return false
 		}
@@ -87,9 +85,9 @@ func (v leaseSnapshot) allRangesClaimed() bool {
 	return true
 }
 
-// isStable reports whether every range is claimed and has current weights. Rebalancing must wait
-// for that, or it would miss the weight of a range that is changing shards and undo the move.
-func (v leaseSnapshot) isStable() bool {
+// hasAllClaimsAndWeights reports whether every range is claimed and has current weights. Until
+// then, a range that is moving between shards may look empty, and rebalancing could move it back.
+func (v leaseSnapshot) hasAllClaimsAndWeights() bool {
 	return v.allRangesClaimed() && !slices.ContainsFunc(v.shards, func(s shardState) bool { return s.claimedRange != nil && !s.hasCurrentWeights() })
 }
 
@@ -116,28 +114,28 @@ func (v leaseSnapshot) mergedBuckets() []Cell {
 			}
 		}
 	}
-	return withSegmentBuckets(published)
+	return coverHashSpace(published)
 }
 
-// nextDivision returns new shard assignments, and whether to apply them because a replica joined or
+// nextAssignments returns new shard assignments, and whether to apply them because a replica joined or
 // left, or because the load is imbalanced.
-func (v leaseSnapshot) nextDivision(settleTime time.Duration) (Division, bool) {
+func (v leaseSnapshot) nextAssignments(settleTime time.Duration) (Division, bool) {
 	members := v.heldShards()
-	next := Divide(v.division, members, v.mergedBuckets())
+	next := Divide(v.assignments, members, v.mergedBuckets())
 	switch {
 	case len(members) == 0:
 		return Division{}, false
-	case len(v.division.Shares) == 0:
+	case len(v.assignments.Shares) == 0:
 		return next, true
 	}
 	memberLeft, memberJoined := false, false
 	for i, s := range v.shards {
-		_, isAssigned := v.division.Of(i)
+		_, isAssigned := v.assignments.Of(i)
 		if isAssigned == (s.holder != "") {
 			continue
 		}
-		// An expired Lease counts at once, because its holder has been silent for a whole lease
-		// duration.
+		// Do not wait settleTime for an expired Lease, because its holder has already been gone for
+		// a whole lease duration.
 		memberLeft = memberLeft || isAssigned && (s.expired || time.Since(s.heldOrFreeSince) >= settleTime)
 		memberJoined = memberJoined || !isAssigned && time.Since(s.heldOrFreeSince) >= settleTime
 	}
@@ -147,8 +145,8 @@ func (v leaseSnapshot) nextDivision(settleTime time.Duration) (Division, bool) {
 	if v.noRangeClaimed() {
 		return next, memberJoined // no replica is working, so rebalancing costs nothing
 	}
-	if !v.isStable() {
+	if !v.hasAllClaimsAndWeights() {
 		return Division{}, false
 	}
-	return next, memberJoined || len(members) == len(v.division.Shares) && worthRebalancing(v.division, next, v.mergedBuckets())
+	return next, memberJoined || len(members) == len(v.assignments.Shares) && rebalanceRelievesOverload(v.assignments, next, v.mergedBuckets())
 }

@@ -22,7 +22,7 @@ func TestEmptyRangeCountsAsWeighed(t *testing.T) {
 	}
 	l.claimedRange = &half
 	l.setWeights(half, Weights{})
-	l.annotate(lease)
+	l.setClaimAndWeightAnnotations(lease)
 	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); !s.hasCurrentWeights() || len(s.hashBuckets) > 0 {
 		t.Errorf("it was weighed: %+v", s)
 	}

@@ -15,7 +15,6 @@ type Trace struct {
 	Began, Ended func(Range)
 }
 
-// A waitReason explains why a sharded replica has not started work.
 type waitReason struct {
 	message         string
 	blockedByLeader bool // the replica is waiting for an unsharded leader to release its Lease

@@ -21,8 +21,8 @@ type Cell struct {
 }
 
 const (
-	// hashSegments is the number of equal segments of the hash space. No hash bucket spans two
-	// segments, so there are always enough buckets for all shards.
+	// hashSegments is the number of equal parts into which the hash space is cut. Each part starts
+	// a new hash bucket, so there are at least as many buckets as shards.
 	hashSegments = Most
 	// maxBuckets is the target number of hash buckets per shard. 128 buckets need a 4 KB
 	// annotation, and let rebalancing place a boundary within 0.4% of a shard's weight.
@@ -38,7 +38,7 @@ func (w Weights) Summarize() (buckets []Cell) {
 	targetBytes := total / maxBuckets
 	for _, hash := range slices.Sorted(maps.Keys(w)) {
 		last := len(buckets) - 1
-		if last >= 0 && buckets[last].Bytes+w[hash]/2 <= targetBytes && hashSegmentOf(buckets[last].From) == hashSegmentOf(hash) {
+		if last >= 0 && buckets[last].Bytes+w[hash]/2 <= targetBytes && hashSegmentIndex(buckets[last].From) == hashSegmentIndex(hash) {
 			buckets[last].Bytes += w[hash]
 			continue
 		}
@@ -47,13 +47,13 @@ func (w Weights) Summarize() (buckets []Cell) {
 	return buckets
 }
 
-func hashSegmentOf(hash uint64) uint64 { return hash / (math.MaxUint64/hashSegments + 1) }
+func hashSegmentIndex(hash uint64) uint64 { return hash / (math.MaxUint64/hashSegments + 1) }
 
-// withSegmentBuckets adds an empty bucket at the start of each hash segment, to cover all hashes.
-func withSegmentBuckets(published []Cell) []Cell {
+// coverHashSpace returns the published buckets plus one at the start of each hash segment.
+func coverHashSpace(published []Cell) []Cell {
 	bytes := Weights{}
-	for line := range uint64(hashSegments) {
-		bytes[line*(math.MaxUint64/hashSegments+1)] = 0
+	for segment := range uint64(hashSegments) {
+		bytes[segment*(math.MaxUint64/hashSegments+1)] = 0
 	}
 	for _, c := range published {
 		bytes[c.From] += c.Bytes

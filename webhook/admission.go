@@ -51,8 +51,8 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult)
 	return review, nil
 }
 
-// parseRequest extracts an admissionRequest. needsDecision is false for deletes and subresources.
-func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsDecision bool) {
+// parseRequest extracts an admissionRequest. needsAdmission is false for deletes and subresources.
+func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsAdmission bool) {
 	req = admissionRequest{
 		kind: schema.GroupVersionKind(r.Kind), name: r.Name, isUpdate: r.Operation == admissionv1.Update,
 		object: r.Object.Raw, oldObject: r.OldObject.Raw,
@@ -90,7 +90,6 @@ func truncateWarning(warning string) string {
 	return string([]rune(warning)[:maxRunes-1]) + "…"
 }
 
-// rejectBadRequest rejects a request that cannot be validated.
 func rejectBadRequest(message string) admissionResult {
 	return admissionResult{failureStatus: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
 }
@@ -103,10 +102,10 @@ type partialObject struct {
 	Spec json.RawMessage `json:"spec"`
 }
 
-// canSkip reports whether an update needs no checks, because the object is terminating or its spec
-// is unchanged. A create is never skipped, because a client can send a deletionTimestamp that the
-// API server clears only after admission.
-func (req admissionRequest) canSkip() bool {
+// canSkipChecks reports whether an update needs no checks, because the object is terminating or its
+// spec is unchanged. A create is never skipped, because a client can send a deletionTimestamp that
+// the API server clears only after admission.
+func (req admissionRequest) canSkipChecks() bool {
 	if !req.isUpdate {
 		return false
 	}

@@ -36,9 +36,9 @@ type conversionResponse struct {
 	Result           metav1.Status     `json:"result"`
 }
 
-// handleConversion responds to a ConversionReview. limit bounds the converted objects' total bytes,
-// because compressed annotations can expand greatly. Any error is an *httpError.
-func handleConversion(body []byte, limit int64) (any, error) {
+// handleConversion responds to a ConversionReview. maxOutputBytes bounds the converted objects'
+// total bytes, because compressed annotations can expand greatly. Any error is an *httpError.
+func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 	var review conversionReview
 	if err := decodeReview(body, conversionAPIVersion, "ConversionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func handleConversion(body []byte, limit int64) (any, error) {
 	for i, raw := range request.Objects {
 		request.Objects[i] = nil // frees the input early, since lists are large
 		converted, err := convertObject(raw, request.DesiredAPIVersion)
-		if limit -= int64(len(converted)); err == nil && limit < 0 {
+		if maxOutputBytes -= int64(len(converted)); err == nil && maxOutputBytes < 0 {
 			err = errors.New("the converted objects are too large: request fewer at once")
 		}
 		if err != nil {
@@ -66,12 +66,12 @@ func handleConversion(body []byte, limit int64) (any, error) {
 }
 
 // convertObject converts one object. A conversion error names the object.
-func convertObject(raw []byte, to string) ([]byte, error) {
+func convertObject(raw []byte, toVersion string) ([]byte, error) {
 	var object map[string]any
 	if err := apijson.Unmarshal(raw, &object); err != nil {
 		return nil, fmt.Errorf("invalid JSON object: %w", err)
 	}
-	converted, err := conversion.Convert(object, to)
+	converted, err := conversion.Convert(object, toVersion)
 	if err != nil {
 		metadata, _ := object["metadata"].(map[string]any)
 		return nil, fmt.Errorf("%v %v/%v: %w", object["kind"], metadata["namespace"], metadata["name"], err)

@@ -77,7 +77,7 @@ func NewHandler(cfg Config) http.Handler {
 	small, large, conversions := make(chan struct{}, cfg.AtOnce), make(chan struct{}, maxLarge), make(chan struct{}, maxLarge)
 	mux := http.NewServeMux()
 	add := func(path string, limit int64, small, large chan struct{}, handle func([]byte) (any, error)) {
-		mux.Handle(path, &endpoint{path: path, maxBytes: limit, smallRequestSlots: small, largeRequestSlots: large, trace: cfg.Trace, handle: handle})
+		mux.Handle(path, &reviewHandler{path: path, maxBytes: limit, smallRequestSlots: small, largeRequestSlots: large, trace: cfg.Trace, handle: handle})
 	}
 	add(PathDefault, cfg.Limit, small, large, func(body []byte) (any, error) {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
@@ -89,8 +89,8 @@ func NewHandler(cfg Config) http.Handler {
 	return mux
 }
 
-// An endpoint serves one path, with size limits, concurrency limits and panic recovery.
-type endpoint struct {
+// A reviewHandler serves one path, with size limits, concurrency limits and panic recovery.
+type reviewHandler struct {
 	path              string
 	maxBytes          int64
 	smallRequestSlots chan struct{} // semaphore for small requests
@@ -99,11 +99,11 @@ type endpoint struct {
 	handle            func(body []byte) (any, error) // any error is an *httpError
 }
 
-// smallRequestBytes is how much of a body is read before the request counts against the concurrency
-// limit. This keeps slow clients from blocking others.
+// smallRequestBytes is the body size from which a request counts as large. This much is read before
+// a concurrency slot is taken, so a slow client cannot hold a slot for small requests.
 const smallRequestBytes = 32 << 10
 
-func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (e *reviewHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	code, body := e.respond(w, r)
 	w.Header().Set("Content-Type", "application/json")
@@ -118,7 +118,7 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // respond builds the response. A panic fails only this request.
-func (e *endpoint) respond(w http.ResponseWriter, r *http.Request) (code int, body []byte) {
+func (e *reviewHandler) respond(w http.ResponseWriter, r *http.Request) (code int, body []byte) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			klog.FromContext(r.Context()).Error(fmt.Errorf("panic: %v", cause), "Webhook request failed", "path", e.path, "stack", string(debug.Stack()))
@@ -160,7 +160,6 @@ func acquireSlot(ctx context.Context, slots chan<- struct{}) error {
 	}
 }
 
-// statusResponse encodes a failure as a metav1.Status.
 func statusResponse(code int, reason metav1.StatusReason, message string) (int, []byte) {
 	return code, mustMarshal(metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},

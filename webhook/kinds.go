@@ -131,7 +131,7 @@ func buildKindHandler[T any](
 			}
 			d := admissionResult{patch: append(rewrites, defaults...), warnings: current.Warnings}
 			if req.isUpdate && validateUpdate != nil { // only runs have rules for updates
-				d.patch = append(d.patch, restoreEquivalentSpec[T](defaulted, before)...)
+				d.patch = append(d.patch, patchToKeepOldSpec[T](defaulted, before)...)
 			}
 			return d
 		},
@@ -156,7 +156,7 @@ func buildKindHandler[T any](
 			}
 			if len(d.errs) > 0 {
 				errs, _ := validate(old, o)
-				d.demoteExistingErrors(append(errs, conversion.Removed(req.oldObject)...))
+				d.existingErrorsToWarnings(append(errs, conversion.Removed(req.oldObject)...))
 			}
 			if validateUpdate != nil {
 				d.errs = append(d.errs, validateUpdate(object, old, o)...)
@@ -174,9 +174,10 @@ func decodeObject[T any](raw []byte) (*T, error) {
 	return object, kjson.Unmarshal(raw, object)
 }
 
-// restoreEquivalentSpec returns a patch that restores the old spec's JSON if the new spec decodes
-// to the same value. Go clients add empty fields to the spec even if they only change a label.
-func restoreEquivalentSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
+// patchToKeepOldSpec returns a patch that restores the old spec's JSON if the new spec decodes to
+// the same value. Without it, a Go client that only changes a label would also change the spec,
+// because encoding the Go type adds empty fields.
+func patchToKeepOldSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
 	object, err := decodeObject[T](old.raw)
 	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(mustMarshal(object)), specOf(encoded)) {
 		return nil
@@ -205,10 +206,10 @@ func countJSONValues(raw []byte) int {
 	return n
 }
 
-// demoteExistingErrors turns errors that predate an update into warnings.
-func (d *admissionResult) demoteExistingErrors(before field.ErrorList) {
+// existingErrorsToWarnings turns errors that predate an update into warnings.
+func (d *admissionResult) existingErrorsToWarnings(oldObjectErrs field.ErrorList) {
 	existing := map[string]bool{}
-	for _, e := range before {
+	for _, e := range oldObjectErrs {
 		existing[e.Error()] = true
 	}
 	d.errs = slices.DeleteFunc(d.errs, func(e *field.Error) bool {
@@ -234,7 +235,7 @@ func (t kindTable) applyDefaults(req admissionRequest, o validation.Options) adm
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
-	if req.canSkip() {
+	if req.canSkipChecks() {
 		return admissionResult{}
 	}
 	return k.applyDefaults(req, o)
@@ -245,13 +246,12 @@ func (t kindTable) validate(req admissionRequest, o validation.Options) admissio
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
-	if req.canSkip() {
+	if req.canSkipChecks() {
 		return admissionResult{}
 	}
 	return k.validate(req, o)
 }
 
-// toFieldError converts a decoding error to a field error.
 func toFieldError(err error) *field.Error {
 	if typeErr := (*json.UnmarshalTypeError)(nil); errors.As(err, &typeErr) && typeErr.Field != "" {
 		parts := strings.Split(typeErr.Field, ".")

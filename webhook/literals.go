@@ -13,18 +13,18 @@ import (
 
 func validateTaskRun(run *crds.TaskRun, o validation.Options) (field.ErrorList, []string) {
 	copied := *run
-	return validateIgnoringLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.TaskRun(&copied, o) })
+	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.TaskRun(&copied, o) })
 }
 
 func validatePipelineRun(run *crds.PipelineRun, o validation.Options) (field.ErrorList, []string) {
 	copied := *run
-	return validateIgnoringLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.PipelineRun(&copied, o) })
+	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.PipelineRun(&copied, o) })
 }
 
-// validateIgnoringLiterals validates a run whose spec may contain task result values. It drops the
-// errors that arise only because such a value looks like a variable. It modifies *spec and calls
-// validate again, so validate must read *spec.
-func validateIgnoringLiterals[S any](meta *metav1.ObjectMeta, spec *S, validate func() (field.ErrorList, []string)) (field.ErrorList, []string) {
+// validateIgnoringResultText validates a run whose spec may contain text from task results. Such
+// text is never expanded, so errors about a "$(...)" inside it are dropped. To find them, it marks
+// the text in *spec and calls validate again, so validate must read *spec.
+func validateIgnoringResultText[S any](meta *metav1.ObjectMeta, spec *S, validate func() (field.ErrorList, []string)) (field.ErrorList, []string) {
 	errs, warnings := validate()
 	if len(errs) == 0 || meta.Annotations[variables.LiteralsAnnotation] == "" {
 		return errs, warnings

@@ -24,7 +24,7 @@ func normalizeRequest[T any](req admissionRequest) (current, old normalizedObjec
 		old = normalize[T](req.oldObject, o)
 		o.ExistingRemoved = old.Removed
 		if o.Existing = old.Unknown; len(old.Unknown) > 0 {
-			old = normalize[T](req.oldObject, o) // normalize again, so that the old object keeps its unknown fields too
+			old = normalize[T](req.oldObject, o) // the first pass removed the unknown fields; with o.Existing set, they are kept
 		}
 	}
 	return normalize[T](req.object, o), old

@@ -18,9 +18,9 @@ type patchOperation struct {
 	Value any    `json:"value,omitempty"`
 }
 
-// createPatch returns a JSON patch for original that makes the changes from before to after. before
-// and after are encoded from the Go type, so the patch leaves alone any field that the type drops
-// or reformats.
+// createPatch returns a JSON patch that applies the difference between before and after to
+// original, the JSON that the client sent. before and after are encoded from the Go type, so fields
+// that the type drops or reformats do not appear in the patch.
 func createPatch(original, before, after []byte) ([]patchOperation, error) {
 	if bytes.Equal(before, after) {
 		return nil, nil
@@ -47,15 +47,14 @@ func (p *patchBuilder) addOperation(op string, value any) {
 	p.operations = append(p.operations, patchOperation{op, "/" + strings.Join(p.path, "/"), value})
 }
 
-// withPathSegment appends name to the path while f runs.
 func (p *patchBuilder) withPathSegment(name string, f func()) {
 	p.path = append(p.path, escapePointer(name))
 	f()
 	p.path = p.path[:len(p.path)-1]
 }
 
-// diff adds the patch operations that turn before into after at the current path. original is never
-// nil, because diffObjects handles missing fields.
+// diff adds the patch operations that turn before into after at the current path. original is the
+// client's value at that path.
 func (p *patchBuilder) diff(original, before, after any) {
 	switch after := after.(type) {
 	case map[string]any:

@@ -12,8 +12,8 @@ const (
 	V1      = crds.APIVersion
 )
 
-// annotationsLimit is the API server's limit on the total bytes of an object's annotations.
-const annotationsLimit = 256 << 10
+// maxAnnotationsBytes is the API server's limit on the total bytes of an object's annotations.
+const maxAnnotationsBytes = 256 << 10
 
 // Convert returns a copy of object in the version V1Beta1 or V1. The object is a JSON tree as
 // decoded by k8s.io/apimachinery/pkg/util/json. Empty annotations are dropped. An error starts with
@@ -30,8 +30,8 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if size := annotationsSize(converted); size > annotationsLimit {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, over the limit of %d: remove deprecated fields or annotations", size, to, annotationsLimit)
+	if size := annotationsSize(converted); size > maxAnnotationsBytes {
+		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
 	}
 	return converted, nil
 }
@@ -39,7 +39,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 // convert returns a new object in the target version. It also modifies its argument.
 func (conv converter) convert(object map[string]any) (map[string]any, error) {
 	dropEmptyAnnotations(object)
-	preserved := takePreservedFields(object, conv.sourceAnnotation())
+	preserved := takePreservedFields(object, conv.inputPreservedAnnotation())
 	converted := conv.applyRules(cloneMap(object))
 	restorePreserved(converted, preserved)
 	return converted, conv.preserveLostFields(converted, object)
@@ -56,8 +56,8 @@ func (conv converter) applyRules(object map[string]any) map[string]any {
 	if !conv.toV1 {
 		moveFromAnnotations(object)
 	}
-	takePreservedFields(object, conv.sourceAnnotation())
-	takePreservedFields(object, conv.targetAnnotation())
+	takePreservedFields(object, conv.inputPreservedAnnotation())
+	takePreservedFields(object, conv.outputPreservedAnnotation())
 	return object
 }
 

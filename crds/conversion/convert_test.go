@@ -117,7 +117,7 @@ func TestRoundTripIsLossless(t *testing.T) {
 			if diff := cmp.Diff(object, back); diff != "" {
 				t.Fatalf("%s of %s, by way of\n%v\n(-was +is):\n%s", name, version, converted, diff)
 			}
-			if _, ok := getAnnotation(converted, (converter{toV1: version == V1Beta1}).targetAnnotation()); ok {
+			if _, ok := getAnnotation(converted, (converter{toV1: version == V1Beta1}).outputPreservedAnnotation()); ok {
 				there++
 			}
 		}
@@ -342,7 +342,7 @@ func TestErrorsNameTheField(t *testing.T) {
 		t.Errorf("another version: %v", err)
 	}
 	large := read(t, "{apiVersion: tekton.dev/v1beta1, kind: Task, metadata: {}, spec: {stepTemplate: {}}}")
-	large["spec"].(map[string]any)["stepTemplate"].(map[string]any)["name"] = strings.Repeat("x", annotationsLimit)
+	large["spec"].(map[string]any)["stepTemplate"].(map[string]any)["name"] = strings.Repeat("x", maxAnnotationsBytes)
 	if _, err := Convert(large, V1); err == nil || !strings.HasPrefix(err.Error(), "metadata.annotations: ") {
 		t.Errorf("too much to keep: %v", err)
 	}
@@ -409,7 +409,7 @@ func FuzzConversion(f *testing.F) {
 			return
 		}
 		back := convert(t, stored(t, converted), from)
-		if _, ok := getAnnotation(object, (converter{toV1: from != V1}).sourceAnnotation()); ok {
+		if _, ok := getAnnotation(object, (converter{toV1: from != V1}).inputPreservedAnnotation()); ok {
 			return // what was kept of an earlier version may be out of date, and goes
 		}
 		dropEmptyAnnotations(object)

@@ -6,7 +6,7 @@ import "testing"
 func TestKeepsMatchesConversionAnnotations(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {
-		for _, f := range annotatedFields(kind) {
+		for _, f := range fieldsInAnnotations(kind) {
 			annotations = append(annotations, f.annotation)
 		}
 	}

@@ -17,11 +17,11 @@ const (
 	AnnotationKeptV1 = "tekton.dev/v1Kept"
 )
 
-// sourceAnnotation returns the name of the annotation with the input object's preserved fields.
-func (conv converter) sourceAnnotation() string {
-	return converter{toV1: !conv.toV1}.targetAnnotation()
+// inputPreservedAnnotation names the annotation that holds the input object's preserved fields.
+func (conv converter) inputPreservedAnnotation() string {
+	return converter{toV1: !conv.toV1}.outputPreservedAnnotation()
 }
-func (conv converter) targetAnnotation() string {
+func (conv converter) outputPreservedAnnotation() string {
 	if conv.toV1 {
 		return AnnotationKept
 	}
@@ -159,7 +159,7 @@ func unionKeys(a, b map[string]any) []string {
 func restorePreserved(object map[string]any, diffs []fieldDiff) {
 	resolver := pathResolver{}
 	for _, c := range diffs {
-		if target, ok := resolver.resolve(object, c.Path).(map[string]any); ok && c.isSafeToRestore() && c.appliesTo(target) {
+		if target, ok := resolver.resolve(object, c.Path).(map[string]any); ok && c.isSafeToRestore() && c.isUneditedIn(target) {
 			for name := range c.RoundTripped {
 				delete(target, name)
 			}
@@ -208,8 +208,8 @@ func hasOnlyKeys(m map[string]any, fields ...string) bool {
 	return true
 }
 
-// appliesTo reports whether target's fields still match RoundTripped, meaning they were not edited.
-func (c fieldDiff) appliesTo(target map[string]any) bool {
+// isUneditedIn reports whether target's fields still match RoundTripped, meaning they were not edited.
+func (c fieldDiff) isUneditedIn(target map[string]any) bool {
 	for _, name := range unionKeys(c.RoundTripped, c.Original) {
 		current, present := target[name]
 		expected, wasPresent := c.RoundTripped[name]
@@ -269,16 +269,16 @@ func (conv converter) preserveLostFields(converted, original map[string]any) err
 	if len(diffs) == 0 {
 		return nil
 	}
-	if _, taken := getAnnotation(converted, conv.targetAnnotation()); taken {
-		deleteAnnotation(converted, conv.targetAnnotation()) // the annotation's old value becomes one of the diffs
+	if _, taken := getAnnotation(converted, conv.outputPreservedAnnotation()); taken {
+		deleteAnnotation(converted, conv.outputPreservedAnnotation()) // the annotation is about to be overwritten, so diff again to preserve its old value
 		diffs = conv.roundTripDiffs(converted, original)
 	}
 	kind, _ := original["kind"].(string)
 	text, err := json.Marshal(preservedFields{kind, diffs})
 	if err != nil {
-		return fmt.Errorf("metadata.annotations[%s]: %w", conv.targetAnnotation(), err)
+		return fmt.Errorf("metadata.annotations[%s]: %w", conv.outputPreservedAnnotation(), err)
 	}
-	setAnnotation(converted, conv.targetAnnotation(), string(text))
+	setAnnotation(converted, conv.outputPreservedAnnotation(), string(text))
 	return nil
 }
 
@@ -286,9 +286,9 @@ func (conv converter) preserveLostFields(converted, original map[string]any) err
 // the annotation that the reverse conversion adds.
 func (conv converter) roundTripDiffs(converted, original map[string]any) []fieldDiff {
 	back := converter{toV1: !conv.toV1}.applyRules(cloneMap(converted))
-	deleteAnnotation(back, conv.sourceAnnotation())
-	if text, ok := getAnnotation(original, conv.sourceAnnotation()); ok {
-		setAnnotation(back, conv.sourceAnnotation(), text)
+	deleteAnnotation(back, conv.inputPreservedAnnotation())
+	if text, ok := getAnnotation(original, conv.inputPreservedAnnotation()); ok {
+		setAnnotation(back, conv.inputPreservedAnnotation(), text)
 	}
 	return diffObjects(back, original)
 }

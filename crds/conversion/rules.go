@@ -5,10 +5,10 @@ import "millrace/crds"
 // A converter rewrites fields between versions. One set of rules serves both directions.
 type converter struct{ toV1 bool }
 
-func (conv converter) renameField(m map[string]any, beta, v1 string) {
-	from, to := beta, v1
+func (conv converter) renameField(m map[string]any, v1beta1Name, v1Name string) {
+	from, to := v1beta1Name, v1Name
 	if !conv.toV1 {
-		from, to = v1, beta
+		from, to = v1Name, v1beta1Name
 	}
 	if value, ok := m[from]; ok {
 		m[to] = value
@@ -16,10 +16,10 @@ func (conv converter) renameField(m map[string]any, beta, v1 string) {
 	}
 }
 
-// dropBetaFields removes the fields that v1 lacks.
-func (conv converter) dropBetaFields(m map[string]any, beta ...string) {
+// dropV1Beta1Fields removes the fields that v1 lacks.
+func (conv converter) dropV1Beta1Fields(m map[string]any, names ...string) {
 	if conv.toV1 {
-		for _, name := range beta {
+		for _, name := range names {
 			delete(m, name)
 		}
 	}
@@ -41,7 +41,7 @@ func (conv converter) convertObject(object map[string]any) {
 }
 
 func (conv converter) convertTaskSpec(spec map[string]any) {
-	conv.dropBetaFields(spec, "resources") // PipelineResources do not exist in v1
+	conv.dropV1Beta1Fields(spec, "resources") // PipelineResources do not exist in v1
 	visitList(spec, "steps", conv.convertStep)
 	visitObject(spec, "stepTemplate", conv.convertStepTemplate)
 	visitList(spec, "sidecars", conv.convertComputeResources)
@@ -51,13 +51,13 @@ func (conv converter) convertTaskSpec(spec map[string]any) {
 func (conv converter) convertStep(step map[string]any) {
 	conv.convertComputeResources(step)
 	visitObject(step, "ref", conv.convertResolverRef)
-	conv.dropBetaFields(step, "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
+	conv.dropV1Beta1Fields(step, "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
 		"terminationMessagePath", "terminationMessagePolicy", "stdin", "stdinOnce", "tty")
 }
 
 func (conv converter) convertStepTemplate(template map[string]any) {
 	conv.convertStep(template)
-	conv.dropBetaFields(template, "name")
+	conv.dropV1Beta1Fields(template, "name")
 }
 
 func (conv converter) convertComputeResources(container map[string]any) {
@@ -65,8 +65,8 @@ func (conv converter) convertComputeResources(container map[string]any) {
 }
 
 func (conv converter) convertTaskRunSpec(spec map[string]any) {
-	conv.dropBetaFields(spec, "resources")
-	visitObject(spec, "debug", func(debug map[string]any) { conv.dropBetaFields(debug, "breakpoint") })
+	conv.dropV1Beta1Fields(spec, "resources")
+	visitObject(spec, "debug", func(debug map[string]any) { conv.dropV1Beta1Fields(debug, "breakpoint") })
 	visitObject(spec, "taskRef", conv.convertTaskRef)
 	visitObject(spec, "taskSpec", conv.convertTaskSpec)
 	conv.convertStepAndSidecarOverrides(spec)
@@ -83,7 +83,7 @@ func (conv converter) convertStepAndSidecarOverrides(m map[string]any) {
 }
 
 func (conv converter) convertTaskRunStatus(status map[string]any) {
-	conv.dropBetaFields(status, "cloudEvents", "resourcesResult")
+	conv.dropV1Beta1Fields(status, "cloudEvents", "resourcesResult")
 	conv.renameField(status, "taskResults", "results")
 	visitObject(status, "taskSpec", conv.convertTaskSpec)
 	visitObject(status, "provenance", conv.convertProvenance)
@@ -93,17 +93,17 @@ func (conv converter) convertTaskRunStatus(status map[string]any) {
 
 // convertProvenance drops configSource, the v1beta1 name of refSource.
 func (conv converter) convertProvenance(provenance map[string]any) {
-	conv.dropBetaFields(provenance, "configSource")
+	conv.dropV1Beta1Fields(provenance, "configSource")
 }
 
 func (conv converter) convertPipelineSpec(spec map[string]any) {
-	conv.dropBetaFields(spec, "resources")
+	conv.dropV1Beta1Fields(spec, "resources")
 	visitList(spec, "tasks", conv.convertPipelineTask)
 	visitList(spec, "finally", conv.convertPipelineTask)
 }
 
 func (conv converter) convertPipelineTask(task map[string]any) {
-	conv.dropBetaFields(task, "resources", "conditions")
+	conv.dropV1Beta1Fields(task, "resources", "conditions")
 	visitObject(task, "taskRef", conv.convertTaskRef)
 	visitObject(task, "taskSpec", conv.convertTaskSpec)
 	visitObject(task, "pipelineRef", conv.convertPipelineRef)
@@ -111,7 +111,7 @@ func (conv converter) convertPipelineTask(task map[string]any) {
 }
 
 func (conv converter) convertPipelineRunSpec(spec map[string]any) {
-	conv.dropBetaFields(spec, "resources", "serviceAccountNames")
+	conv.dropV1Beta1Fields(spec, "resources", "serviceAccountNames")
 	visitObject(spec, "pipelineRef", conv.convertPipelineRef)
 	visitObject(spec, "pipelineSpec", conv.convertPipelineSpec)
 	visitList(spec, "taskRunSpecs", conv.convertPipelineTaskRunSpec)
@@ -126,7 +126,7 @@ func (conv converter) convertPipelineTaskRunSpec(spec map[string]any) {
 }
 
 // convertTaskRunTemplate moves serviceAccountName and podTemplate between spec (v1beta1) and
-// spec.convertTaskRunTemplate (v1). It never creates an empty template.
+// spec.taskRunTemplate (v1). It never creates an empty template.
 func (conv converter) convertTaskRunTemplate(spec map[string]any) {
 	template, ok := spec["taskRunTemplate"].(map[string]any)
 	if !ok {
@@ -163,7 +163,7 @@ func (conv converter) convertTimeout(spec map[string]any) {
 }
 
 func (conv converter) convertPipelineRunStatus(status map[string]any) {
-	conv.dropBetaFields(status, "taskRuns", "runs")
+	conv.dropV1Beta1Fields(status, "taskRuns", "runs")
 	conv.renameField(status, "pipelineResults", "results")
 	visitObject(status, "pipelineSpec", conv.convertPipelineSpec)
 	visitObject(status, "provenance", conv.convertProvenance)

@@ -11,21 +11,21 @@ import (
 	"millrace/crds"
 )
 
-// An annotatedField is a v1beta1 field that v1 stores in a dedicated annotation. The format
+// A fieldInAnnotation is a v1beta1 field that v1 stores in a dedicated annotation. The format
 // matches Tekton's, so a cluster can migrate in either direction.
-type annotatedField struct{ parentField, field, annotation string }
+type fieldInAnnotation struct{ parentField, field, annotation string }
 
-func annotatedFields(kind any) []annotatedField {
-	resources := annotatedField{"spec", "resources", "tekton.dev/v1beta1Resources"}
+func fieldsInAnnotations(kind any) []fieldInAnnotation {
+	resources := fieldInAnnotation{"spec", "resources", "tekton.dev/v1beta1Resources"}
 	switch kind {
 	case crds.KindTask, crds.KindPipeline:
-		return []annotatedField{resources}
+		return []fieldInAnnotation{resources}
 	case crds.KindTaskRun:
-		return []annotatedField{resources,
+		return []fieldInAnnotation{resources,
 			{"status", "cloudEvents", "tekton.dev/v1beta1CloudEvents"},
 			{"status", "resourcesResult", "tekton.dev/v1beta1ResourcesResult"}}
 	case crds.KindPipelineRun:
-		return []annotatedField{resources,
+		return []fieldInAnnotation{resources,
 			{"status", "taskRuns", "tekton.dev/v1beta1TaskRuns"},
 			{"status", "runs", "tekton.dev/v1beta1Runs"}}
 	default:
@@ -33,10 +33,10 @@ func annotatedFields(kind any) []annotatedField {
 	}
 }
 
-// moveToAnnotations moves each annotatedField into its annotation. A field that cannot be encoded
+// moveToAnnotations moves each fieldInAnnotation into its annotation. A field that cannot be encoded
 // is left in place, and is later preserved as a fieldDiff.
 func moveToAnnotations(object map[string]any) {
-	for _, f := range annotatedFields(object["kind"]) {
+	for _, f := range fieldsInAnnotations(object["kind"]) {
 		parent, _ := object[f.parentField].(map[string]any)
 		value, ok := parent[f.field]
 		if !ok {
@@ -51,7 +51,7 @@ func moveToAnnotations(object map[string]any) {
 
 // moveFromAnnotations reverses moveToAnnotations and leaves unreadable annotations in place.
 func moveFromAnnotations(object map[string]any) {
-	for _, f := range annotatedFields(object["kind"]) {
+	for _, f := range fieldsInAnnotations(object["kind"]) {
 		text, ok := getAnnotation(object, f.annotation)
 		if !ok {
 			continue

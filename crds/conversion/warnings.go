@@ -20,7 +20,7 @@ func WithoutEffect(raw []byte) (warnings []string) {
 	if !bytes.Contains(raw, []byte("tekton.dev/v1beta1")) || json.Unmarshal(raw, &object) != nil {
 		return nil // most objects have no such annotation
 	}
-	for _, f := range annotatedFields(object["kind"]) {
+	for _, f := range fieldsInAnnotations(object["kind"]) {
 		if _, ok := getAnnotation(object, f.annotation); ok && f.parentField == "spec" {
 			warnings = append(warnings, noEffectWarning(f.parentField, f.field))
 		}
@@ -53,8 +53,8 @@ func Removed(raw []byte) field.ErrorList {
 				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
 			}
 		}
-		// Detect a run that set both timeout and timeouts. A round trip always produces timeouts,
-		// so the diff omits that field only if the original had it too.
+		// Detect a run that set both timeout and timeouts. Converting timeout to v1 and back adds
+		// timeouts, which the diff records as added unless the original already had it.
 		if _, added := c.RoundTripped["timeouts"]; object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec" && c.Original["timeout"] != nil && !added {
 			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
 		}

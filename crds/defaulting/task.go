@@ -13,7 +13,8 @@ func (d Defaults) TaskSpec(spec *crds.TaskSpec) {
 		if step.Ref != nil {
 			d.defaultResolver(step.Ref.Name, &step.Ref.ResolverRef)
 		}
-		// An inline step's results get no default type, because untyped results are parsed as JSON.
+		// Do not default the type of a step's results, because a result without a type is parsed as
+		// JSON.
 	}
 	for i := range spec.Results {
 		result := &spec.Results[i]

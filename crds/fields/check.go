@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// maxFindings is the default of Options.Limit.
-const maxFindings = 50
+// defaultReportLimit is the default of Options.Limit.
+const defaultReportLimit = 50
 
 // Options describe the request that contains an object.
 type Options struct {
@@ -79,7 +79,7 @@ func (c *fieldChecker) checkValue(value any, t reflect.Type, fldPath *field.Path
 		}
 	case t == reflect.TypeFor[resource.Quantity]():
 		return c.checkQuantity(value, fldPath)
-	case c.isOpaque(t):
+	case c.hasCustomJSON(t):
 	case t.Kind() == reflect.Struct:
 		if members, ok := value.(map[string]any); c.expectType(ok, fldPath, "a mapping of fields: check the indentation") {
 			c.checkStruct(members, t, fldPath, policy)
@@ -98,9 +98,10 @@ func (c *fieldChecker) checkValue(value any, t reflect.Type, fldPath *field.Path
 // its fields can still be checked.
 const workspaceUsageType = "WorkspaceUsage"
 
-// isOpaque reports whether a type has a custom JSON format, so that its fields are not checked. A
-// stored WorkspaceUsage is not checked either, because earlier releases admitted any field in it.
-func (c *fieldChecker) isOpaque(t reflect.Type) bool {
+// hasCustomJSON reports whether t implements json.Unmarshaler, in which case its fields are not
+// checked. WorkspaceUsage is checked anyway, except in stored objects, because earlier releases
+// admitted any field in it.
+func (c *fieldChecker) hasCustomJSON(t reflect.Type) bool {
 	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) && (c.isStoredObject || t.Name() != workspaceUsageType)
 }
 
@@ -213,13 +214,13 @@ func (c *fieldChecker) addMalformed(fldPath *field.Path, value any, detail strin
 }
 
 func (c *fieldChecker) warn(fldPath *field.Path, text string) {
-	if len(c.Warnings) < cmp.Or(c.Limit, maxFindings) {
+	if len(c.Warnings) < cmp.Or(c.Limit, defaultReportLimit) {
 		c.Warnings = append(c.Warnings, fldPath.String()+": "+text)
 	}
 }
 
 func (c *fieldChecker) addError(list *field.ErrorList, err *field.Error) {
-	if len(*list) < cmp.Or(c.Limit, maxFindings) {
+	if len(*list) < cmp.Or(c.Limit, defaultReportLimit) {
 		*list = append(*list, err)
 	}
 }

@@ -46,7 +46,6 @@ func isRequired(field, tagOptions string) bool {
 	}
 }
 
-// A jsonField describes one JSON field of a struct.
 type jsonField struct {
 	goType         reflect.Type
 	unknownPolicy  unknownFieldPolicy
@@ -57,7 +56,7 @@ type jsonField struct {
 // A structInfo lists the JSON fields of a struct, including inlined fields.
 type structInfo struct {
 	jsonFields  map[string]jsonField
-	sortedNames []string // sorted keys of members
+	sortedNames []string // sorted keys of jsonFields
 }
 
 type structInfoKey struct {
@@ -67,8 +66,8 @@ type structInfoKey struct {
 
 var structInfoCache sync.Map //nolint:gochecknoglobals // caches a structInfo per structInfoKey
 
-func structInfoFor(t reflect.Type, beta bool) structInfo {
-	cached, _ := structInfoCache.Load(structInfoKey{t, beta})
+func structInfoFor(t reflect.Type, isV1Beta1 bool) structInfo {
+	cached, _ := structInfoCache.Load(structInfoKey{t, isV1Beta1})
 	if s, ok := cached.(structInfo); ok {
 		return s
 	}
@@ -77,13 +76,13 @@ func structInfoFor(t reflect.Type, beta bool) structInfo {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
 			members[name] = jsonField{goType: f.Type, unknownPolicy: unknownFieldPolicyOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
 		} else if f.Anonymous {
-			maps.Copy(members, structInfoFor(f.Type, beta).jsonFields)
+			maps.Copy(members, structInfoFor(f.Type, isV1Beta1).jsonFields)
 		}
 	}
-	if beta {
-		toV1Beta1(t.Name(), members)
+	if isV1Beta1 {
+		adjustFieldsForV1Beta1(t.Name(), members)
 	}
 	s := structInfo{members, slices.Sorted(maps.Keys(members))}
-	structInfoCache.Store(structInfoKey{t, beta}, s)
+	structInfoCache.Store(structInfoKey{t, isV1Beta1}, s)
 	return s
 }

@@ -14,7 +14,7 @@ const maxUnknownFields = 1000
 // handleUnknownField drops, rejects or keeps a field that the struct type t does not have.
 func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	if SignedByTkn(t.Name(), name, members[name]) {
-		return // keep the field, because the object's signature covers it
+		return // tkn signed the object with this field, so removing it would break the signature
 	}
 	if len(c.Unknown) == maxUnknownFields {
 		c.addError(&c.Rejected, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknownFields)))

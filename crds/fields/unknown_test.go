@@ -24,13 +24,13 @@ func TestFindingsAreLimited(t *testing.T) {
 	type Task struct {
 		Spec struct{} `json:"spec"`
 	}
-	for n, wantRejected := range map[int]int{maxUnknownFields: 0, 2 * maxUnknownFields: maxFindings} {
+	for n, wantRejected := range map[int]int{maxUnknownFields: 0, 2 * maxUnknownFields: defaultReportLimit} {
 		spec := map[string]any{}
 		for i := range n {
 			spec[fmt.Sprint("stray", i)] = 1
 		}
 		r := Check(map[string]any{"spec": spec}, reflect.TypeFor[Task](), Options{})
-		if len(r.Warnings) != maxFindings || len(r.Rejected) != wantRejected || wantRejected > 0 && !strings.Contains(r.Rejected[0].Detail, "more than 1000") {
+		if len(r.Warnings) != defaultReportLimit || len(r.Rejected) != wantRejected || wantRejected > 0 && !strings.Contains(r.Rejected[0].Detail, "more than 1000") {
 			t.Errorf("%d fields: %d warnings, errors %v", n, len(r.Warnings), r.Rejected)
 		}
 	}

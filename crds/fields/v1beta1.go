@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// toV1Beta1 changes the field list of a v1 type into that of its v1beta1 form. It mirrors the rules
-// in package conversion.
-func toV1Beta1(typeName string, members map[string]jsonField) {
+// adjustFieldsForV1Beta1 changes the field list of a v1 type into that of its v1beta1 form. It
+// mirrors the rules in package conversion.
+func adjustFieldsForV1Beta1(typeName string, members map[string]jsonField) {
 	rename := func(v1, beta string) {
 		members[beta] = members[v1]
 		delete(members, v1)

@@ -47,7 +47,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationConcurrencyPolicy:
 		if known := []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}; !slices.Contains(known, value) {
-			addUnsupported(r, fldPath, value, known)
+			addUnsupportedValue(r, fldPath, value, known)
 		}
 	case crds.AnnotationRerunOf:
 		if kind != crds.KindPipelineRun {

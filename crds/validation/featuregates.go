@@ -11,24 +11,24 @@ import (
 
 const artifactsDisabledMessage = `artifacts are not enabled: set enable-artifacts to "true" in the feature-flags ConfigMap`
 
-// validateInlineSpec rejects an embedded spec if the flag disable-inline-spec lists kind.
-func (r *validationReport) validateInlineSpec(used bool, kind string, fldPath *field.Path, name string) {
-	if used && slices.Contains(r.DisableInlineSpec, kind) {
-		r.addForbidden(fldPath.Child(name+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, name)
+// rejectDisabledInlineSpec rejects an embedded spec if the flag disable-inline-spec lists kind.
+func (r *validationReport) rejectDisabledInlineSpec(isSet bool, kind string, fldPath *field.Path, fieldPrefix string) {
+	if isSet && slices.Contains(r.DisableInlineSpec, kind) {
+		r.addForbidden(fldPath.Child(fieldPrefix+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, fieldPrefix)
 	}
 }
 
-// validateBetaField rejects a beta field if the flag enable-api-fields is "stable".
-func (r *validationReport) validateBetaField(used bool, fldPath *field.Path, name string) {
-	if used && r.Stable {
+// rejectBetaFieldIfStable rejects a beta field if the flag enable-api-fields is "stable".
+func (r *validationReport) rejectBetaFieldIfStable(isSet bool, fldPath *field.Path, name string) {
+	if isSet && r.Stable {
 		r.addForbidden(fldPath.Child(name), `this is a beta field: set enable-api-fields to "beta" in the feature-flags ConfigMap, or remove it`)
 	}
 }
 
-func (r *validationReport) validateBetaOverrides(steps, sidecars int, computeResources bool, fldPath *field.Path) {
-	r.validateBetaField(steps > 0, fldPath, "stepSpecs")
-	r.validateBetaField(sidecars > 0, fldPath, "sidecarSpecs")
-	r.validateBetaField(computeResources, fldPath, "computeResources")
+func (r *validationReport) validateBetaOverrides(numStepSpecs, numSidecarSpecs int, hasComputeResources bool, fldPath *field.Path) {
+	r.rejectBetaFieldIfStable(numStepSpecs > 0, fldPath, "stepSpecs")
+	r.rejectBetaFieldIfStable(numSidecarSpecs > 0, fldPath, "sidecarSpecs")
+	r.rejectBetaFieldIfStable(hasComputeResources, fldPath, "computeResources")
 }
 
 func (r *validationReport) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *field.Path) {
@@ -36,10 +36,10 @@ func (r *validationReport) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *
 		return
 	}
 	for i := range spec.Steps {
-		r.validateBetaField(len(spec.Steps[i].Workspaces) > 0, fldPath.Child("steps").Index(i), "workspaces")
+		r.rejectBetaFieldIfStable(len(spec.Steps[i].Workspaces) > 0, fldPath.Child("steps").Index(i), "workspaces")
 	}
 	for i := range spec.Sidecars {
-		r.validateBetaField(len(spec.Sidecars[i].Workspaces) > 0, fldPath.Child("sidecars").Index(i), "workspaces")
+		r.rejectBetaFieldIfStable(len(spec.Sidecars[i].Workspaces) > 0, fldPath.Child("sidecars").Index(i), "workspaces")
 	}
 }
 

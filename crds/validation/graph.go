@@ -16,9 +16,9 @@ func (r *validationReport) validateGraph(spec *crds.PipelineSpec, fldPath *field
 	g, faults := graph.Draw(spec, fldPath)
 	for _, f := range faults {
 		switch {
-		case f.Kind == graph.Cycle: // bypass r.invalid, which would omit the long value that lists the cycle's tasks
+		case f.Kind == graph.Cycle: // addInvalid would omit a long value, but this one lists the cycle's tasks
 			r.addError(field.Invalid(f.At, f.Value, f.Detail))
-		case tektonChecksTaskRefs(f.Final, f.Place):
+		case tektonValidatesTaskRefsIn(f.Final, f.Place):
 			r.addInvalid(f.At, f.Value, "%s", f.Detail)
 		default:
 			r.warnRunWillFail(f.At, f.Value, "%s", f.Detail)
@@ -33,9 +33,9 @@ func (r *validationReport) validateGraph(spec *crds.PipelineSpec, fldPath *field
 	}
 }
 
-// tektonChecksTaskRefs reports whether Tekton's admission checks task references in this field.
-func tektonChecksTaskRefs(final bool, place graph.Place) bool {
-	if final {
+// tektonValidatesTaskRefsIn reports whether Tekton's admission checks task references in this field.
+func tektonValidatesTaskRefsIn(isFinallyTask bool, place graph.Place) bool {
+	if isFinallyTask {
 		return place == graph.Params || place == graph.When
 	}
 	return place != graph.Spec
@@ -51,7 +51,6 @@ type taskRefChecker struct {
 
 type resultKey struct{ task, result string }
 
-// declaredResultTypes indexes the types of the results that embedded tasks declare.
 func declaredResultTypes(g *graph.Graph) map[resultKey]crds.ParamType {
 	types := map[resultKey]crds.ParamType{}
 	for _, node := range g.Nodes {
@@ -80,27 +79,28 @@ func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
 	})
 }
 
-// addProblem reports a bad reference as an error if reject is true, and otherwise with warnRunWillFail.
-func (t taskRefChecker) addProblem(reject bool, text graph.Text, ref reference.Task, message string) {
+// reportInvalidRef adds an error if asError is true, and otherwise calls warnRunWillFail.
+func (t taskRefChecker) reportInvalidRef(asError bool, text graph.Text, ref reference.Task, message string) {
 	detail := "$(" + ref.Name + "): " + message
-	if reject {
+	if asError {
 		t.addInvalid(text.At, field.OmitValueType{}, "%s", detail)
 		return
 	}
 	t.warnRunWillFail(text.At, field.OmitValueType{}, "%s", detail)
 }
 
-// addMisplacedStatus reports a bad $(tasks.NAME.status): an error if reject is true, or a warning.
-func (t taskRefChecker) addMisplacedStatus(reject bool, text graph.Text, ref reference.Task, message string) {
-	if reject {
-		t.addProblem(true, text, ref, message)
+// reportInvalidStatusRef adds an error, or else a warning, for an invalid $(tasks.NAME.status).
+func (t taskRefChecker) reportInvalidStatusRef(asError bool, text graph.Text, ref reference.Task, message string) {
+	if asError {
+		t.reportInvalidRef(true, text, ref, message)
 		return
 	}
 	t.warn(text.At, "$(%s): %s", ref.Name, message)
 }
 
 // checkReference checks one reference to another task. hasResultRef means that the same string also
-// refers to a result. Tekton then accepts a bad status reference, so it is only a warning.
+// refers to a result. Tekton accepts an invalid $(tasks.NAME.status) in such a string, so it causes
+// only a warning.
 func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasResultRef bool) {
 	var source *graph.Node
 	if i, exists := t.graph.Find(ref.Task); exists {
@@ -109,14 +109,14 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 	tektonChecks := text.Place == graph.Params || text.Place == graph.When
 	switch {
 	case ref.Kind == reference.State && !t.currentTask.Final:
-		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, "task status is available only in finally tasks: move the task to finally, or use a result")
+		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref, "task status is available only in finally tasks: move the task to finally, or use a result")
 	case ref.Kind == reference.State && ref.Task != "" && (source == nil || source.Final):
-		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
+		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
 	case ref.Kind == reference.Output && !t.Artifacts:
-		t.addProblem(text.Place == graph.Params, text, ref, artifactsDisabledMessage)
-	case source == nil || ref.Kind == reference.State: // already reported by graph.Draw
+		t.reportInvalidRef(text.Place == graph.Params, text, ref, artifactsDisabledMessage)
+	case source == nil || ref.Kind == reference.State: // graph.Draw reports unknown tasks, and the cases above cover invalid status references
 	case (ref.Kind == reference.MatrixLength || ref.Kind == reference.ResultLength) && source.Matrix == nil:
-		t.addProblem(false, text, ref, fmt.Sprintf("task %q has no matrix: remove the reference", ref.Task))
+		t.reportInvalidRef(false, text, ref, fmt.Sprintf("task %q has no matrix: remove the reference", ref.Task))
 	case ref.Kind == reference.Result:
 		t.checkResultRef(ref, text, source)
 	}
@@ -127,7 +127,7 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, source *graph.Node) {
 	tektonChecks := text.Place == graph.Params && !t.currentTask.Final
 	if source.Matrix != nil && !ref.Whole {
-		t.addProblem(tektonChecks, text, ref, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
+		t.reportInvalidRef(tektonChecks, text, ref, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
 		return
 	}
 	if source.TaskSpec == nil || source.TaskSpec.IsCustom() {
@@ -135,7 +135,7 @@ func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, sour
 	}
 	if kind, declared := t.resultTypes[resultKey{ref.Task, ref.Result}]; declared {
 		if source.Matrix != nil && kind != crds.ParamTypeString {
-			t.addProblem(tektonChecks, text, ref, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
+			t.reportInvalidRef(tektonChecks, text, ref, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
 		}
 		return
 	}

@@ -80,14 +80,14 @@ func minCombinations(m *crds.Matrix, limit int) int {
 		values[param.Name] = valueSet
 	}
 	for _, include := range m.Include {
-		if includeAddsCombination(include, values) {
+		if matrixIncludeAddsCombination(include, values) {
 			total++
 		}
 	}
 	return total
 }
 
-func includeAddsCombination(include crds.MatrixInclude, values map[string]map[string]bool) bool {
+func matrixIncludeAddsCombination(include crds.MatrixInclude, values map[string]map[string]bool) bool {
 	for _, param := range include.Params {
 		if valueSet, exists := values[param.Name]; exists && !valueSet[param.Value.StringVal] {
 			return true

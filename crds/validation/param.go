@@ -80,14 +80,14 @@ func (r *validationReport) validateParamType(kind crds.ParamType, fldPath *field
 	if slices.Contains(types, kind) {
 		return true
 	}
-	addUnsupported(r, fldPath, kind, types)
+	addUnsupportedValue(r, fldPath, kind, types)
 	return false
 }
 
 func (r *validationReport) validateProperties(properties map[string]crds.PropertySpec, fldPath *field.Path) {
 	for _, key := range slices.Sorted(maps.Keys(properties)) {
 		if kind := properties[key].Type; kind != "" && kind != crds.ParamTypeString {
-			addUnsupported(r, fldPath.Key(key).Child("type"), kind, []crds.ParamType{crds.ParamTypeString})
+			addUnsupportedValue(r, fldPath.Key(key).Child("type"), kind, []crds.ParamType{crds.ParamTypeString})
 		}
 	}
 }

@@ -32,11 +32,11 @@ func (r *validationReport) validateContextVariables(tasks []crds.PipelineTask, f
 	}
 }
 
-func (r *validationReport) addUnknownContextVariable(tektonChecks bool, scope, name string, names []string, fldPath *field.Path) {
+func (r *validationReport) addUnknownContextVariable(asError bool, scope, name string, validNames []string, fldPath *field.Path) {
 	const format = "unknown variable $(%s), %s has only %s: correct the name"
-	if tektonChecks {
-		r.addInvalid(fldPath, "$("+name+")", format, name, scope, strings.Join(names, ", "))
+	if asError {
+		r.addInvalid(fldPath, "$("+name+")", format, name, scope, strings.Join(validNames, ", "))
 		return
 	}
-	r.warn(fldPath, format, name, scope, strings.Join(names, ", "))
+	r.warn(fldPath, format, name, scope, strings.Join(validNames, ", "))
 }

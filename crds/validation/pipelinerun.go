@@ -20,7 +20,7 @@ func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnin
 		fldPath := field.NewPath("spec", "pipelineSpec")
 		r.validatePipelineSpec(spec, fldPath)
 		r.validateInlineVariables(run, fldPath)
-		r.validateRunInputs(run, fldPath)
+		r.validateRunParamsAndWorkspaces(run, fldPath)
 	}
 	return r.errorsAndWarnings()
 }
@@ -39,7 +39,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
 	r.validatePipelineRefOrSpec(spec, fldPath)
-	r.validateInlineSpec(spec.PipelineSpec != nil, "pipelinerun", fldPath, "pipeline")
+	r.rejectDisabledInlineSpec(spec.PipelineSpec != nil, "pipelinerun", fldPath, "pipeline")
 	r.validateParams(spec.Params, fldPath.Child("params"))
 	for i, param := range spec.Params {
 		r.rejectResultRefs(param, fldPath.Child("params").Index(i).Child("value"))
@@ -113,8 +113,9 @@ func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldP
 	}
 }
 
-// validateRunInputs warns of missing params and workspaces, and of overrides for unknown tasks.
-func (r *validationReport) validateRunInputs(run *crds.PipelineRun, fldPath *field.Path) {
+// validateRunParamsAndWorkspaces warns of missing params and workspaces, and of overrides for
+// unknown tasks.
+func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	r.validateSuppliedParams(run.Spec.Params, spec.Params, fldPath.Child("params"))
 	bound := map[string]bool{}
@@ -137,9 +138,9 @@ func (r *validationReport) validateRunInputs(run *crds.PipelineRun, fldPath *fie
 	}
 }
 
-// validateInlineVariables checks the variables of a run's embedded pipeline. As in Tekton, every
-// task may use a param that is passed to any task, and undeclared params in finally tasks are not
-// errors.
+// validateInlineVariables checks the variables of a run's embedded pipeline. Two rules match
+// Tekton's: a param passed to one task counts as declared in all tasks, and finally tasks may use
+// undeclared params.
 func (r *validationReport) validateInlineVariables(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	known := embeddedPipelineScope(run)
@@ -166,7 +167,7 @@ func (r *validationReport) validateInlineVariables(run *crds.PipelineRun, fldPat
 }
 
 // validateInlineParamNames checks the syntax of all param names in a run and its embedded pipeline.
-// Tekton does this only if a task embeds steps.
+// Tekton checks them only if a task has inline steps, so call it only then.
 func (r *validationReport) validateInlineParamNames(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	declared := indexParams(spec.Params)

@@ -20,8 +20,8 @@ func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[
 	}
 	names[t.Name] = true
 	r.validateTaskRefOrEmbedded(t, fldPath)
-	r.validateBetaField(t.OnError != "", fldPath, "onError")
-	r.validateBetaField(t.Matrix != nil && len(t.Matrix.Params)+len(t.Matrix.Include) > 0, fldPath, "matrix")
+	r.rejectBetaFieldIfStable(t.OnError != "", fldPath, "onError")
+	r.rejectBetaFieldIfStable(t.Matrix != nil && len(t.Matrix.Params)+len(t.Matrix.Include) > 0, fldPath, "matrix")
 	r.validateTaskOnError(t, fldPath)
 	r.validateWhen(t.When, fldPath.Child("when"))
 	r.validateTaskParams(t.Params, fldPath.Child("params"))
@@ -36,8 +36,8 @@ func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[
 
 func (r *validationReport) validateTaskRefOrEmbedded(t *crds.PipelineTask, fldPath *field.Path) {
 	r.validateNestedPipelineEnabled(t, fldPath)
-	r.validateInlineSpec(t.TaskSpec != nil, "pipeline", fldPath, "task")
-	r.validateInlineSpec(t.PipelineSpec != nil, "pipeline", fldPath, "pipeline")
+	r.rejectDisabledInlineSpec(t.TaskSpec != nil, "pipeline", fldPath, "task")
+	r.rejectDisabledInlineSpec(t.PipelineSpec != nil, "pipeline", fldPath, "pipeline")
 	switch given := taskSourceFields(t); len(given) {
 	case 0:
 		r.addRequired(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
@@ -109,7 +109,8 @@ func (r *validationReport) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *f
 		r.validateCustomTaskKind(t.APIVersion, t.Kind, fldPath)
 		return
 	}
-	// Do not fail the whole PipelineRun for an embedded task. Its TaskRun validates it again.
+	// Turn off Strict, so that a problem in an embedded task fails only its TaskRun, which
+	// validates the task again, and not the whole PipelineRun.
 	defer func(strict bool) { r.Strict = strict }(r.Strict)
 	r.Strict = false
 	r.validateTaskSpec(&t.TaskSpec, fldPath)

@@ -26,13 +26,13 @@ func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipel
 	}
 }
 
-type valuePosition int
+type paramRefPosition int
 
 const (
-	stringOnly           valuePosition = iota // only a string param is allowed
-	arrayElement                              // a list element; an array param is allowed, with or without [*]
-	wildcardArrayElement                      // a list element; an array param is allowed only with [*]
-	wholeValue                                // an entire value; an array or object param is allowed with [*]
+	stringOnly           paramRefPosition = iota // only a string param is allowed
+	arrayElement                                 // a list element; an array param is allowed, with or without [*]
+	wildcardArrayElement                         // a list element; an array param is allowed only with [*]
+	wholeValue                                   // an entire value; an array or object param is allowed with [*]
 )
 
 func (r *validationReport) validateTaskParamRefs(t *crds.PipelineTask, known *variableScope, fldPath *field.Path) {
@@ -58,7 +58,7 @@ func (r *validationReport) validateTaskParamRefs(t *crds.PipelineTask, known *va
 	}
 }
 
-func (r *validationReport) validateValueParamRefs(value crds.ParamValue, known *variableScope, position valuePosition, fldPath *field.Path) {
+func (r *validationReport) validateValueParamRefs(value crds.ParamValue, known *variableScope, position paramRefPosition, fldPath *field.Path) {
 	r.validateParamRefs(value.StringVal, known, position, fldPath)
 	for i, element := range value.ArrayVal {
 		r.validateParamRefs(element, known, arrayElement, fldPath.Index(i))
@@ -70,7 +70,7 @@ func (r *validationReport) validateValueParamRefs(value crds.ParamValue, known *
 
 // validateParamRefs reports one invalid param reference in a string: the first error, or else the
 // first warning.
-func (r *validationReport) validateParamRefs(text string, known *variableScope, position valuePosition, fldPath *field.Path) {
+func (r *validationReport) validateParamRefs(text string, known *variableScope, position paramRefPosition, fldPath *field.Path) {
 	if !strings.Contains(text, "$(params") {
 		return
 	}
@@ -87,7 +87,7 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	v, _ := reference.Of("params", name)
 	switch {
 	case first == nil:
-	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // only a warning, because the run's param values decide whether it is valid
+	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // the param exists, and the run may pass a value whose type fits the reference
 		r.warn(fldPath, "$(%s): %s", name, first.message)
 	case first.isError && !known.allowsUndeclared:
 		r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
@@ -96,7 +96,7 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	}
 }
 
-func (s *variableScope) checkPipelineParam(name, text string, position valuePosition) *refProblem {
+func (s *variableScope) checkPipelineParam(name, text string, position paramRefPosition) *refProblem {
 	v, ok := reference.Of("params", name)
 	_, isolated := reference.Whole(text)
 	info, declared := s.lookupParam(v.Name)

@@ -31,7 +31,7 @@ func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPa
 			r.warn(fldPath.Child("resolver"), "the run will fail: %v", err)
 		}
 	}
-	r.validateBetaField(from.Resolver != "", fldPath, "resolver")
+	r.rejectBetaFieldIfStable(from.Resolver != "", fldPath, "resolver")
 	r.validateParams(from.Params, fldPath.Child("params"))
 }
 

@@ -14,7 +14,6 @@ const (
 	maxWarnings = 20
 )
 
-// A validationReport accumulates errors and warnings.
 type validationReport struct {
 	Options
 
@@ -53,8 +52,8 @@ func (r *validationReport) addForbidden(fldPath *field.Path, format string, args
 	}
 }
 
-func addUnsupported[T ~string](r *validationReport, fldPath *field.Path, value T, known []T) {
-	r.addError(field.NotSupported(fldPath, T(truncate(string(value))), known))
+func addUnsupportedValue[T ~string](r *validationReport, fldPath *field.Path, value T, supported []T) {
+	r.addError(field.NotSupported(fldPath, T(truncate(string(value))), supported))
 }
 
 func (r *validationReport) warn(fldPath *field.Path, format string, args ...any) {

@@ -107,7 +107,7 @@ func (r *validationReport) validateStepOnError(onError crds.OnErrorType, fldPath
 	if onError == "" || slices.Contains(known, onError) || strings.HasPrefix(string(onError), "$(params") && !r.variablesSubstituted {
 		return
 	}
-	addUnsupported(r, fldPath, onError, known)
+	addUnsupportedValue(r, fldPath, onError, known)
 }
 
 // validateResourceRequests reports a request that exceeds its limit, which would fail pod creation.
@@ -134,8 +134,8 @@ func sortedResources(list corev1.ResourceList) []corev1.ResourceName {
 }
 
 func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
-	text := fieldRules{tektonChecksAllRefs: true, stepIndex: i}
-	script := fieldRules{tektonChecksAllRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
+	text := fieldRules{rejectsInvalidRefs: true, stepIndex: i}
+	script := fieldRules{rejectsInvalidRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
 	for _, item := range []struct {
 		field, validateStringVariables string
 		rules                          fieldRules
@@ -147,12 +147,12 @@ func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath
 			r.validateStringVariables(fldPath.Child(item.field), item.validateStringVariables, s, item.rules)
 		}
 	}
-	element := fieldRules{tektonChecksAllRefs: true, stepIndex: i, allowsArrayElement: true, allowsStepResults: true}
+	element := fieldRules{rejectsInvalidRefs: true, stepIndex: i, allowsArrayElement: true, allowsStepResults: true}
 	r.validateListVariables(fldPath.Child("command"), step.Command, s, element)
 	r.validateListVariables(fldPath.Child("args"), step.Args, s, element)
-	r.validateEnvVariables(fldPath.Child("env"), step.Env, s, fieldRules{tektonChecksAllRefs: true, stepIndex: i, allowsStepResults: true})
+	r.validateEnvVariables(fldPath.Child("env"), step.Env, s, fieldRules{rejectsInvalidRefs: true, stepIndex: i, allowsStepResults: true})
 	r.validateMountVariables(fldPath.Child("volumeMounts"), step.VolumeMounts, s, text)
-	r.validateOtherStepVariables(step, i, fldPath, s)
+	r.validateRemainingStepFieldVariables(step, i, fldPath, s)
 }
 
 func (r *validationReport) validateListVariables(fldPath *field.Path, list []string, s *variableScope, rules fieldRules) {
@@ -187,9 +187,9 @@ func stepResultNames(results []crds.StepResult) map[string]bool {
 	return names
 }
 
-// validateOtherStepVariables checks the variables in a step's remaining fields, such as params and
-// when. Tekton checks most of these fields only at run time.
-func (r *validationReport) validateOtherStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
+// validateRemainingStepFieldVariables checks the variables in a step's remaining fields, such as
+// params and when. Tekton checks most of these fields only at run time.
+func (r *validationReport) validateRemainingStepFieldVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
 	given := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true}
 	inlined := given
 	inlined.isStepActionParam = true
@@ -200,7 +200,7 @@ func (r *validationReport) validateOtherStepVariables(step *crds.Step, i int, fl
 	})
 	container := crds.Step{EnvFrom: step.EnvFrom, VolumeDevices: step.VolumeDevices, ImagePullPolicy: step.ImagePullPolicy}
 	walkStrings(container, fldPath, func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, tektonChecksStepRefs: true})
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, rejectsMisplacedStepRefs: true})
 	})
 	rest := crds.Step{
 		ComputeResources: step.ComputeResources, SecurityContext: step.SecurityContext, Workspaces: step.Workspaces,

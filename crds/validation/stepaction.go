@@ -51,7 +51,7 @@ func (r *validationReport) validateActionMounts(spec *crds.StepActionSpec, fldPa
 
 func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fldPath *field.Path) {
 	s := &variableScope{params: indexParams(spec.Params), isStepAction: true}
-	text := fieldRules{tektonChecksAllRefs: true, stepIndex: -1}
+	text := fieldRules{rejectsInvalidRefs: true, stepIndex: -1}
 	inScript := false
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
@@ -61,14 +61,14 @@ func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fl
 		inScript = inScript || isParam
 	})
 	if !inScript {
-		r.validateStringVariables(fldPath.Child("script"), spec.Script, s, fieldRules{tektonChecksAllRefs: true, stepIndex: -1, declaredStepResults: stepResultNames(spec.Results)})
+		r.validateStringVariables(fldPath.Child("script"), spec.Script, s, fieldRules{rejectsInvalidRefs: true, stepIndex: -1, declaredStepResults: stepResultNames(spec.Results)})
 	}
 	r.validateStringVariables(fldPath.Child("image"), spec.Image, s, text)
 	r.validateStringVariables(fldPath.Child("workingDir"), spec.WorkingDir, s, fieldRules{stepIndex: -1})
-	element := fieldRules{tektonChecksAllRefs: true, stepIndex: -1, allowsArrayElement: true, allowsStepResults: true}
+	element := fieldRules{rejectsInvalidRefs: true, stepIndex: -1, allowsArrayElement: true, allowsStepResults: true}
 	r.validateListVariables(fldPath.Child("command"), spec.Command, s, element)
 	r.validateListVariables(fldPath.Child("args"), spec.Args, s, element)
-	r.validateEnvVariables(fldPath.Child("env"), spec.Env, s, fieldRules{tektonChecksAllRefs: true, stepIndex: -1, allowsStepResults: true})
+	r.validateEnvVariables(fldPath.Child("env"), spec.Env, s, fieldRules{rejectsInvalidRefs: true, stepIndex: -1, allowsStepResults: true})
 	for i, mount := range spec.VolumeMounts {
 		r.validateStringVariables(fldPath.Child("volumeMounts").Index(i).Child("name"), mount.Name, s, text)
 	}

@@ -47,11 +47,12 @@ func (s stepsByName) lookup(step string) (indexedStep, bool) {
 	return n, ok
 }
 
-// earlierStepDeclares reports whether the named step comes before the given index and declares the
-// result. result may end in an index or key. A step with a StepAction may declare any result.
-func (s stepsByName) earlierStepDeclares(step, result string, before int) bool {
+// earlierStepDeclaresResult reports whether the named step comes before the given index and
+// declares the result. result may end in an index or key. A step with a StepAction may declare any
+// result.
+func (s stepsByName) earlierStepDeclaresResult(step, result string, beforeIndex int) bool {
 	n, ok := s.lookup(step)
-	if !ok || n.index >= before {
+	if !ok || n.index >= beforeIndex {
 		return false
 	}
 	for end := len(result); end > 0; end = max(strings.LastIndexByte(result[:end], '['), strings.LastIndexByte(result[:end], '.')) {

@@ -32,12 +32,13 @@ func ResolvedTask(spec *crds.TaskSpec, fldPath *field.Path, o Options) field.Err
 func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, fldPath *field.Path) field.ErrorList {
 	r := &validationReport{Options: Options{Strict: true, Artifacts: true}} // enable-artifacts is enforced later, during substitution
 	s := taskScope(spec)
-	s.runSuppliedRefs = map[string]bool{}
+	s.alwaysValidRefs = map[string]bool{}
 	for name, value := range values {
 		p := paramInfo{paramType: defaulting.ValueType(value), objectKeys: objectKeys(value)}
 		s.params[name] = p
-		// Accept $(params.a.b) for a string param named "a.b". Only admission requires brackets.
-		s.runSuppliedRefs["params."+name] = p.paramType == crds.ParamTypeString
+		// Accept $(params.a.b) for a string param named "a.b". Only admission requires the form
+		// $(params["a.b"]).
+		s.alwaysValidRefs["params."+name] = p.paramType == crds.ParamTypeString
 	}
 	r.validateTaskVariables(spec, fldPath, s)
 	return r.errs
@@ -107,7 +108,7 @@ func (r *validationReport) validateTemplateVariables(spec *crds.TaskSpec, fldPat
 	}
 	withStepResults.Image, withStepResults.WorkingDir, withStepResults.ImagePullPolicy = "", "", ""
 	withStepResults.EnvFrom, withStepResults.VolumeMounts, withStepResults.VolumeDevices = nil, nil, nil
-	rules := fieldRules{stepIndex: len(spec.Steps), allowsArrayElement: true, tektonChecksStepRefs: true}
+	rules := fieldRules{stepIndex: len(spec.Steps), allowsArrayElement: true, rejectsMisplacedStepRefs: true}
 	walkStrings(withoutStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
 	rules.allowsStepResults = true
 	walkStrings(withStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })

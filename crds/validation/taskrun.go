@@ -25,7 +25,7 @@ func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []str
 		s := taskScope(task)
 		r.validateSuppliedParamNames(run.Spec.Params, s.params, field.NewPath("spec", "params"))
 		s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
-		s.restoreArrayTypes(task.Params)
+		s.keepDeclaredArrayTypes(task.Params)
 		r.validateTaskSpec(task, fldPath)
 		r.requireObjectProperties(task.Params, fldPath.Child("params"))
 		r.validateTaskVariables(task, fldPath, s)
@@ -46,7 +46,7 @@ func RunningTaskRun(run *crds.TaskRun, o Options) field.ErrorList {
 
 func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	r.validateTaskRefOrSpec(spec, fldPath)
-	r.validateInlineSpec(spec.TaskSpec != nil, "taskrun", fldPath, "task")
+	r.rejectDisabledInlineSpec(spec.TaskSpec != nil, "taskrun", fldPath, "task")
 	r.validateBetaOverrides(len(spec.StepSpecs), len(spec.SidecarSpecs), spec.ComputeResources != nil, fldPath)
 	r.validateParams(spec.Params, fldPath.Child("params"))
 	r.validateWorkspaceBindings(spec.Workspaces, fldPath.Child("workspaces"))
@@ -91,7 +91,7 @@ func (r *validationReport) validateTaskKindAndName(ref *crds.TaskRef, fldPath *f
 func (r *validationReport) validateTaskRunStatus(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	known := []crds.TaskRunSpecStatus{crds.TaskRunSpecStatusCancelled, crds.TaskRunSpecStatusPending}
 	if spec.Status != "" && !slices.Contains(known, spec.Status) {
-		addUnsupported(r, fldPath.Child("status"), spec.Status, known)
+		addUnsupportedValue(r, fldPath.Child("status"), spec.Status, known)
 	}
 }
 
@@ -117,14 +117,14 @@ func (r *validationReport) validateSidecarSpecs(specs []crds.TaskRunSidecarSpec,
 	r.validateOverrideNames(len(specs), func(i int) string { return specs[i].Name }, "sidecar", fldPath)
 }
 
-func (r *validationReport) validateOverrideNames(n int, name func(int) string, containerKind string, fldPath *field.Path) {
-	seen := make(map[string]bool, n)
-	for i := range n {
-		switch lower := strings.ToLower(name(i)); {
+func (r *validationReport) validateOverrideNames(count int, nameAt func(int) string, containerKind string, fldPath *field.Path) {
+	seen := make(map[string]bool, count)
+	for i := range count {
+		switch lower := strings.ToLower(nameAt(i)); {
 		case lower == "":
 			r.addRequired(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
 		case seen[lower]:
-			r.addInvalid(fldPath.Index(i).Child("name"), name(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
+			r.addInvalid(fldPath.Index(i).Child("name"), nameAt(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
 		default:
 			seen[lower] = true
 		}
@@ -148,13 +148,13 @@ func (r *validationReport) validatePodTemplate(template *crds.PodTemplate, fldPa
 		return
 	}
 	for i, env := range template.Env {
-		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.isInDefaultPodTemplate(env) {
+		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.defaultPodTemplateHasEnv(env) {
 			r.addForbidden(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
 		}
 	}
 }
 
-func (r *validationReport) isInDefaultPodTemplate(env corev1.EnvVar) bool {
+func (r *validationReport) defaultPodTemplateHasEnv(env corev1.EnvVar) bool {
 	template := r.Defaults.PodTemplate
 	return template != nil && slices.ContainsFunc(template.Env, func(e corev1.EnvVar) bool { return equality.Semantic.DeepEqual(e, env) })
 }

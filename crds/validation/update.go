@@ -65,7 +65,6 @@ func diffFields[S any](updated, old S) []string {
 	return names
 }
 
-// defaultedCopy returns a copy of the object with defaults applied.
 func defaultedCopy[T any](object *T, applyDefaults func(*T)) *T {
 	var out T
 	raw, err := json.Marshal(object)

@@ -17,14 +17,14 @@ import (
 type variableScope struct {
 	params           map[string]paramInfo
 	pipelineScope    *variableScope  // the enclosing pipeline's scope, or nil
-	runSuppliedRefs  map[string]bool // variables that are valid because the run supplies their values
+	alwaysValidRefs  map[string]bool // variables that are valid because the run supplies their values
 	passedParams     map[string]bool // undeclared params that the pipeline task passes
 	results          map[string]bool
 	workspaces       map[string]bool
 	steps            stepsByName
 	allowsUndeclared bool // an enclosing pipeline may supply more params and workspaces
 	isStepAction     bool // the scope is a StepAction's, so the task's workspaces and results are unknown
-	isPipeline       bool // the scope is a Pipeline's; misusing its array params in an embedded task is only a warning
+	isPipeline       bool // the scope belongs to a Pipeline rather than a task
 }
 
 type paramInfo struct {
@@ -81,9 +81,9 @@ func (s *variableScope) addRunInputs(params crds.Params, workspaces []crds.Works
 	}
 }
 
-// restoreArrayTypes resets params declared as arrays to type array, whatever value the run passes.
+// keepDeclaredArrayTypes resets params declared as arrays to type array, whatever value the run passes.
 // Tekton validates them by their declared type.
-func (s *variableScope) restoreArrayTypes(specs crds.ParamSpecs) {
+func (s *variableScope) keepDeclaredArrayTypes(specs crds.ParamSpecs) {
 	for _, spec := range specs {
 		if p := s.params[spec.Name]; defaulting.ParamType(spec) == crds.ParamTypeArray {
 			p.paramType = crds.ParamTypeArray
@@ -105,22 +105,21 @@ func objectKeys(value crds.ParamValue) map[string]crds.PropertySpec {
 
 // A fieldRules value specifies which variables a string field accepts.
 type fieldRules struct {
-	tektonChecksAllRefs  bool            // Tekton's admission checks all variables in this field
-	allowsArrayElement   bool            // an array param may be a whole list element, as in command and args
-	allowsWholeValue     bool            // an array or object param may be the field's entire value
-	tektonChecksStepRefs bool            // Tekton's admission checks step results and artifacts in this field
-	allowsStepResults    bool            // results of earlier steps are available
-	isStepActionParam    bool            // the field is a param passed to a StepAction, which Tekton checks only at run time
-	isScript             bool            // the field is a script
-	stepIndex            int             // the step's index, or -1 outside steps
-	declaredStepResults  map[string]bool // the results that this step declares; set only for the script field
+	rejectsInvalidRefs       bool // Tekton's admission checks all variables in this field
+	allowsArrayElement       bool // an array param may be a whole list element, as in command and args
+	allowsWholeValue         bool // an array or object param may be the field's entire value
+	rejectsMisplacedStepRefs bool // Tekton's admission checks step results and artifacts in this field
+	allowsStepResults        bool // results of earlier steps are available
+	isStepActionParam        bool // the field is a param passed to a StepAction, which Tekton checks only at run time
+	isScript                 bool
+	stepIndex                int             // the step's index, or -1 outside steps
+	declaredStepResults      map[string]bool // the results that this step declares; set only for the script field
 }
 
-// A refProblem explains why a variable reference is invalid.
 type refProblem struct {
 	isError          bool // the problem is an error in fields that Tekton checks, and a warning in others
 	failsRun         bool // the run fails even if admission accepts the reference
-	misplacedStepRef bool // a step result or artifact is not allowed here; see fieldRules.tektonChecksStepRefs
+	misplacedStepRef bool // a step result or artifact is not allowed here; see fieldRules.rejectsMisplacedStepRefs
 	message          string
 }
 
@@ -143,8 +142,8 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 			f = checkArtifactPlacement(name, rules)
 		}
 		switch {
-		case f == nil || rejected || s.runSuppliedRefs[name]:
-		case f.isError && rules.tektonChecksAllRefs, f.misplacedStepRef && rules.tektonChecksStepRefs:
+		case f == nil || rejected || s.alwaysValidRefs[name]:
+		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
 			r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		case s.isPassedParam(name):
@@ -229,7 +228,7 @@ func (s *variableScope) checkParam(name, text string, rules fieldRules) *refProb
 	case known.paramType == crds.ParamTypeArray:
 		f := checkArrayParam(v, known, text, rules)
 		if _, isLocal := s.params[v.Name]; f != nil && !isLocal && s.pipelineScope.isPipeline {
-			f.isError, f.failsRun = false, rules.tektonChecksAllRefs
+			f.isError, f.failsRun = false, rules.rejectsInvalidRefs
 		}
 		return f
 	case known.paramType == crds.ParamTypeObject:
@@ -347,7 +346,7 @@ func checkCurrentStepResult(name string, rules fieldRules) *refProblem {
 	switch {
 	case ok && rules.declaredStepResults[v.Name] && !hasTooManyDots(v):
 		return nil
-	case len(rules.declaredStepResults) == 0 && rules.stepIndex >= 0: // only a warning: Tekton skips steps that declare no results
+	case len(rules.declaredStepResults) == 0 && rules.stepIndex >= 0: // only a warning, because Tekton does not check a step that declares no results
 		return &refProblem{message: "undeclared step result, so the reference is not replaced: add it to the step's results"}
 	}
 	return refError("undeclared step result: add it to the step's results, or correct the name")
@@ -358,7 +357,7 @@ func (s *variableScope) checkStepResult(name string, rules fieldRules) *refProbl
 	switch {
 	case !rules.allowsStepResults:
 		return &refProblem{isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step results are available only in env, command, args and when of later steps: pass it in env"}
-	case rules.stepIndex >= 0 && !s.steps.earlierStepDeclares(step, rest, rules.stepIndex):
+	case rules.stepIndex >= 0 && !s.steps.earlierStepDeclaresResult(step, rest, rules.stepIndex):
 		return refWarning("no earlier step declares this result: add it to that step's results, or correct the name")
 	default:
 		return nil

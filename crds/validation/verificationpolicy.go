@@ -30,7 +30,7 @@ func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.
 		r.validatePublicKey(authority.Key, fldPath.Child("authorities").Index(i).Child("key"))
 	}
 	if modes := []crds.VerificationMode{crds.VerificationEnforce, crds.VerificationWarn}; spec.Mode != "" && !slices.Contains(modes, spec.Mode) {
-		addUnsupported(r, fldPath.Child("mode"), spec.Mode, modes)
+		addUnsupportedValue(r, fldPath.Child("mode"), spec.Mode, modes)
 	}
 	return r.errorsAndWarnings()
 }
@@ -48,6 +48,6 @@ func (r *validationReport) validatePublicKey(key *crds.KeyRef, fldPath *field.Pa
 		r.warn(fldPath.Child("kms"), "KMS keys are not supported, so verification will fail: export the public key to data or secretRef")
 	}
 	if hashes := []string{"sha224", "sha256", "sha384", "sha512"}; key.HashAlgorithm != "" && !slices.Contains(hashes, strings.ToLower(key.HashAlgorithm)) {
-		addUnsupported(r, fldPath.Child("hashAlgorithm"), key.HashAlgorithm, hashes)
+		addUnsupportedValue(r, fldPath.Child("hashAlgorithm"), key.HashAlgorithm, hashes)
 	}
 }

@@ -25,7 +25,7 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 			continue
 		}
 		if w.Operator != crds.WhenIn && w.Operator != crds.WhenNotIn {
-			addUnsupported(r, fldPath.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
+			addUnsupportedValue(r, fldPath.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
 		}
 		if len(w.Values) == 0 {
 			r.addRequired(fldPath.Index(i).Child("values"), "specify the values to compare the input with")

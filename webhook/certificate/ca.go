@@ -11,7 +11,6 @@ import (
 	"time"
 )
 
-// A keyPair is a certificate and its private key.
 type keyPair struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey

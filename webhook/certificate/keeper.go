@@ -54,16 +54,16 @@ type Keeper struct {
 	secrets       Secrets
 	bundleHolders Holders
 
-	mu              sync.RWMutex
-	certsInUse      certState        // the certificates that this replica serves; empty at first
-	servingCert     *tls.Certificate // certsInUse.serving in TLS form
-	caEverPublished bool             // every caBundle has been up to date at least once since startup
+	mu                  sync.RWMutex
+	certsInUse          certState        // the certificates that this replica serves; empty at first
+	servingCert         *tls.Certificate // certsInUse.servingCert as a tls.Certificate
+	caBundlesSyncedOnce bool             // every caBundle has been up to date at least once since startup
 
 	now func() time.Time // time.Now, replaced in clock skew tests
 
 	// Only Reconcile uses these fields, so mu does not guard them.
-	lastPublishedAt time.Time // the Secret's ca-published-at annotation at the last read
-	publishedSeenAt time.Time // when this replica first read the current lastPublishedAt
+	lastPublishedAt      time.Time // the Secret's ca-published-at annotation at the last read
+	publishedAtFirstSeen time.Time // when this replica first read the current lastPublishedAt
 }
 
 // New returns a Keeper. It does no I/O.
@@ -92,14 +92,14 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 		return 0, fmt.Errorf("read Secret %s: %w", k.cfg.SecretName, err)
 	}
 	now := k.now()
-	s := k.observeState(parseSecret(secret), holders, now)
-	p := planFor(s, now, k.cfg)
+	s := k.currentRotationState(parseSecret(secret), holders, now)
+	p := planRotation(s, now, k.cfg)
 	klog.FromContext(ctx).V(4).Info("certificate", "plan", p.String(), "until", p.requeueAt)
-	if p.adoptServingCert {
+	if p.useCertFromSecret {
 		k.startServing(s.certState)
 	}
-	if len(s.staleBundleHolders) == 0 && s.hasUsableServingCert(now, k.cfg) {
-		k.markCAPublished()
+	if len(s.objectsWithStaleCABundle) == 0 && s.hasUsableServingCert(now, k.cfg) {
+		k.markCABundlesSynced()
 	}
 	if p.changesSecret() {
 		changed, err := k.applyPlan(ctx, s, p, now)
@@ -108,7 +108,7 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 		}
 		return requeueAfterWrite, k.writeSecret(ctx, secret, changed)
 	}
-	if len(p.holdersToUpdate) == 0 {
+	if len(p.caBundleObjectsToUpdate) == 0 {
 		return p.requeueAt.Sub(now), nil
 	}
 	if err := k.publishBundles(ctx, s, holders); err != nil {
@@ -121,26 +121,26 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	return requeueAfterWrite, nil
 }
 
-func (k *Keeper) observeState(c certState, holders []Holder, now time.Time) observedState {
-	if k.publishedSeenAt.IsZero() || !c.publishedAt.Equal(k.lastPublishedAt) {
-		k.lastPublishedAt, k.publishedSeenAt = c.publishedAt, now
+func (k *Keeper) currentRotationState(c certState, holders []Holder, now time.Time) rotationState {
+	if k.publishedAtFirstSeen.IsZero() || !c.publishedAt.Equal(k.lastPublishedAt) {
+		k.lastPublishedAt, k.publishedAtFirstSeen = c.publishedAt, now
 	}
 	k.mu.RLock()
 	defer k.mu.RUnlock()
-	s := observedState{certState: c, certsInUse: k.certsInUse, publishedSeenAt: k.publishedSeenAt}
+	s := rotationState{certState: c, certsInUse: k.certsInUse, publishedAtFirstSeen: k.publishedAtFirstSeen}
 	for _, h := range holders {
 		stale, missingCA := compareBundles(h, c.trustedCAs)
 		if stale {
-			s.staleBundleHolders = append(s.staleBundleHolders, h.String())
+			s.objectsWithStaleCABundle = append(s.objectsWithStaleCABundle, h.String())
 		}
 		s.bundleMissingCA = s.bundleMissingCA || missingCA
-		s.publishedCAs = mergeCAs(s.publishedCAs, k.cfg.managedCAs(h, now))
+		s.publishedCAs = mergeCAs(s.publishedCAs, k.cfg.ownCAsInBundles(h, now))
 	}
 	return s
 }
 
-// managedCAs returns the unexpired CAs in h's caBundles that this package could have created.
-func (c Config) managedCAs(h Holder, now time.Time) (certs []*x509.Certificate) {
+// ownCAsInBundles returns the unexpired CAs in h's caBundles that this package could have created.
+func (c Config) ownCAsInBundles(h Holder, now time.Time) (certs []*x509.Certificate) {
 	for _, b := range h.Bundles {
 		certs = mergeCAs(certs, slices.DeleteFunc(parseCAs(b.PEM), func(cert *x509.Certificate) bool {
 			return cert.Subject.CommonName != caCommonName || isExpired(cert, now, c) || cert.NotAfter.After(now.Add(c.AuthorityLifetime+c.Skew))
@@ -165,7 +165,7 @@ func compareBundles(h Holder, trusted []*x509.Certificate) (stale, missingCA boo
 }
 
 // applyPlan returns the state to write to the Secret.
-func (k *Keeper) applyPlan(ctx context.Context, s observedState, p rotationPlan, now time.Time) (c certState, err error) {
+func (k *Keeper) applyPlan(ctx context.Context, s rotationState, p rotationPlan, now time.Time) (c certState, err error) {
 	c = s.certState
 	if len(c.trustedCAs) == 0 { // recover the CAs from the caBundles, because other replicas may still depend on them
 		c.trustedCAs = s.publishedCAs
@@ -228,10 +228,10 @@ func (k *Keeper) writeSecret(ctx context.Context, secret *corev1.Secret, c certS
 }
 
 // publishBundles updates every outdated caBundle, continuing after errors.
-func (k *Keeper) publishBundles(ctx context.Context, s observedState, holders []Holder) error {
+func (k *Keeper) publishBundles(ctx context.Context, s rotationState, holders []Holder) error {
 	var failed []error
 	for _, h := range holders {
-		if !slices.Contains(s.staleBundleHolders, h.String()) {
+		if !slices.Contains(s.objectsWithStaleCABundle, h.String()) {
 			continue
 		}
 		if err := k.bundleHolders.Publish(ctx, h, encodeBundle(s.trustedCAs)); err != nil {
@@ -251,10 +251,10 @@ func (k *Keeper) startServing(c certState) {
 	k.certsInUse = c
 }
 
-func (k *Keeper) markCAPublished() {
+func (k *Keeper) markCABundlesSynced() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.caEverPublished = true
+	k.caBundlesSyncedOnce = true
 }
 
 // Certificate returns the serving certificate. Use it as tls.Config.GetCertificate.
@@ -287,7 +287,7 @@ func (k *Keeper) Ready() error {
 		return errors.New("the webhook has no certificate yet")
 	case k.now().After(expires.Add(-k.cfg.Skew)):
 		return fmt.Errorf("the webhook's certificate expires at %s", expires)
-	case !k.caEverPublished:
+	case !k.caBundlesSyncedOnce:
 		return errors.New("the webhook's caBundle is not published everywhere yet")
 	default:
 		return nil

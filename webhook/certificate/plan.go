@@ -7,14 +7,15 @@ import (
 	"time"
 )
 
-// observedState is the current state of the Secret and the caBundles, from which a plan is made.
-type observedState struct {
+// rotationState is the current state of the Secret and the caBundles, and the input to
+// planRotation.
+type rotationState struct {
 	certState
 
-	certsInUse         certState // the certificates that this replica serves; may be empty
-	publishedSeenAt    time.Time // when this replica first saw publishedAt; local time avoids clock skew
-	staleBundleHolders []string  // webhook configurations and CRDs whose caBundle differs from ca.crt
-	bundleMissingCA    bool      // some caBundle lacks a trusted CA
+	certsInUse               certState // the certificates that this replica serves; may be empty
+	publishedAtFirstSeen     time.Time // when this replica first saw publishedAt; local time avoids clock skew
+	objectsWithStaleCABundle []string  // webhook configurations and CRDs whose caBundle differs from ca.crt
+	bundleMissingCA          bool      // some caBundle lacks a trusted CA
 
 	publishedCAs []*x509.Certificate // this package's CAs that were found in the caBundles
 }
@@ -29,11 +30,11 @@ type rotationPlan struct {
 	pruneExpiredCAs    bool // remove expired CAs
 	setPublishedAt     bool // record in the Secret that every caBundle has all CAs
 
-	holdersToUpdate  []string
-	clearPublishedAt bool // clear the publication time after publishing, because a CA was missing
+	caBundleObjectsToUpdate []string
+	clearPublishedAt        bool // reset publishedAt, because a caBundle lacked a CA and API servers need time to reload it
 
-	adoptServingCert bool      // start serving the Secret's certificate
-	requeueAt        time.Time // when to reconcile again without a watch event
+	useCertFromSecret bool      // start serving the Secret's certificate
+	requeueAt         time.Time // when to reconcile again without a watch event
 }
 
 // changesSecret reports whether the plan writes the Secret, which must precede any caBundle update.
@@ -47,14 +48,14 @@ func (p rotationPlan) String() string {
 		enabled     bool
 		description string
 	}{
-		{p.adoptServingCert, "serve the certificate from the Secret"},
+		{p.useCertFromSecret, "serve the certificate from the Secret"},
 		{p.restoreCAs, "restore the CA of the certificate in use"},
 		{p.restoreServingCert, "restore the certificate in use"},
 		{p.addCA, "add a new CA"},
 		{p.issueServingCert, "create a serving certificate"},
 		{p.pruneExpiredCAs, "expired authorities leave"},
 		{p.setPublishedAt, "published from now on"},
-		{len(p.holdersToUpdate) > 0, "publish to " + strings.Join(p.holdersToUpdate, ", ")},
+		{len(p.caBundleObjectsToUpdate) > 0, "publish to " + strings.Join(p.caBundleObjectsToUpdate, ", ")},
 		{p.clearPublishedAt, "published no more"},
 	} {
 		if part.enabled {
@@ -67,27 +68,27 @@ func (p rotationPlan) String() string {
 	return strings.Join(actions, "; ")
 }
 
-// planFor decides the next rotation step. It is a pure function.
-func planFor(s observedState, now time.Time, c Config) (p rotationPlan) {
+// planRotation decides the next rotation step. It is a pure function.
+func planRotation(s rotationState, now time.Time, c Config) (p rotationPlan) {
 	inUseUsable := s.certsInUse.hasUsableServingCert(now, c)
 	secretUsable, propagated := s.hasUsableServingCert(now, c), s.casPropagated(now, c)
 	canSign := s.canSign(now, c)
 
-	p.adoptServingCert = secretUsable && !s.sameCerts(s.certsInUse) && (!inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert))
-	p.restoreCAs = inUseUsable && !p.adoptServingCert && !certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}.hasUsableServingCert(now, c)
+	p.useCertFromSecret = secretUsable && !s.sameCerts(s.certsInUse) && (!inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert))
+	p.restoreCAs = inUseUsable && !p.useCertFromSecret && !certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}.hasUsableServingCert(now, c)
 	p.restoreServingCert = inUseUsable && !secretUsable && !(canSign && propagated)
 	p.addCA = !canSign
 	p.pruneExpiredCAs = slices.ContainsFunc(s.trustedCAs, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })
 	switch {
-	case p.restoreServingCert: // keep the certificate in use until the new CA is published
+	case p.restoreServingCert: // do not issue a certificate yet, because API servers may not trust its CA
 	case !secretUsable: // there is no usable certificate, so do not wait for propagation
 		p.issueServingCert = true
 	case canSign && propagated && s.needsRenewal(now, c):
 		p.issueServingCert = true
 	}
-	p.setPublishedAt = !p.changesSecret() && len(s.staleBundleHolders) == 0 && s.publishedAt.IsZero()
+	p.setPublishedAt = !p.changesSecret() && len(s.objectsWithStaleCABundle) == 0 && s.publishedAt.IsZero()
 	if !p.changesSecret() {
-		p.holdersToUpdate = s.staleBundleHolders
+		p.caBundleObjectsToUpdate = s.objectsWithStaleCABundle
 		p.clearPublishedAt = s.bundleMissingCA && !s.publishedAt.IsZero()
 	}
 	p.requeueAt = s.nextDeadline(now, c)
@@ -117,8 +118,8 @@ func (c certState) needsRenewal(now time.Time, cfg Config) bool {
 }
 
 // casPropagated reports whether every API server has had time to load all CAs.
-func (s observedState) casPropagated(now time.Time, c Config) bool {
-	return !s.bundleMissingCA && !s.publishedAt.IsZero() && now.Sub(s.publishedSeenAt) >= c.Propagation
+func (s rotationState) casPropagated(now time.Time, c Config) bool {
+	return !s.bundleMissingCA && !s.publishedAt.IsZero() && now.Sub(s.publishedAtFirstSeen) >= c.Propagation
 }
 
 // isExpired reports whether a CA has expired, allowing for Config.Skew.
@@ -127,7 +128,7 @@ func isExpired(cert *x509.Certificate, now time.Time, c Config) bool {
 }
 
 // nextDeadline returns the earliest time at which the same state could yield a different plan.
-func (s observedState) nextDeadline(now time.Time, c Config) time.Time {
+func (s rotationState) nextDeadline(now time.Time, c Config) time.Time {
 	deadlines := []time.Time{now.Add(c.LookAgain)}
 	if s.signingCA != nil {
 		deadlines = append(deadlines, s.signingCA.cert.NotAfter.Add(-c.caRenewBefore()))
@@ -136,7 +137,7 @@ func (s observedState) nextDeadline(now time.Time, c Config) time.Time {
 		deadlines = append(deadlines, s.servingCert.cert.NotAfter.Add(-c.servingRenewBefore()), s.servingCert.cert.NotAfter)
 	}
 	if !s.publishedAt.IsZero() {
-		deadlines = append(deadlines, s.publishedSeenAt.Add(c.Propagation))
+		deadlines = append(deadlines, s.publishedAtFirstSeen.Add(c.Propagation))
 	}
 	for _, cert := range s.trustedCAs {
 		deadlines = append(deadlines, cert.NotAfter.Add(c.Skew))

@@ -17,7 +17,7 @@ type times struct {
 }
 
 // made makes contents, as they would be now. Nothing at all is nil.
-func made(t *testing.T, now time.Time, cfg Config, m *times) (s observedState) {
+func made(t *testing.T, now time.Time, cfg Config, m *times) (s rotationState) {
 	t.Helper()
 	if m == nil {
 		return s
@@ -34,7 +34,7 @@ func made(t *testing.T, now time.Time, cfg Config, m *times) (s observedState) {
 	s.servingCert, err = issueServingCert(pairs[m.by], now.Add(-m.serving), cfg)
 	must(t, err)
 	if m.published > 0 {
-		s.publishedAt, s.publishedSeenAt = now.Add(-m.published), now.Add(-m.published)
+		s.publishedAt, s.publishedAtFirstSeen = now.Add(-m.published), now.Add(-m.published)
 	}
 	return s
 }
@@ -48,7 +48,7 @@ func TestPlans(t *testing.T) {
 		secret *times
 		memory *times
 		same   bool // this replica serves with what the Secret has
-		change func(*observedState)
+		change func(*rotationState)
 		want   string
 	}{
 		{name: "nothing yet", want: "add a new CA; create a serving certificate"},
@@ -65,10 +65,10 @@ func TestPlans(t *testing.T) {
 		{name: "an old one has expired", secret: &times{authorities: []time.Duration{29 * day, 14*day - time.Hour}, serving: day, by: 1, published: 10 * day}, same: true, want: "expired authorities leave"},
 		{name: "and left", secret: steady, same: true, change: behind(false), want: "publish to crd"},
 		{name: "the Secret is gone", memory: steady, want: "restore the CA of the certificate in use; restore the certificate in use; add a new CA"},
-		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *observedState) { s.signingCA = nil }, want: "add a new CA"},
-		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *observedState) { s.servingCert = nil }, want: "create a serving certificate"},
-		{name: "and there is no other", secret: steady, change: func(s *observedState) { s.servingCert = nil }, want: "create a serving certificate"},
-		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *observedState) { s.publishedAt = time.Time{} }, want: "restore the CA of the certificate in use"},
+		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *rotationState) { s.signingCA = nil }, want: "add a new CA"},
+		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *rotationState) { s.servingCert = nil }, want: "create a serving certificate"},
+		{name: "and there is no other", secret: steady, change: func(s *rotationState) { s.servingCert = nil }, want: "create a serving certificate"},
+		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *rotationState) { s.publishedAt = time.Time{} }, want: "restore the CA of the certificate in use"},
 		{name: "nobody was here for a year", secret: &times{authorities: []time.Duration{365 * day}, serving: 365 * day, published: 365 * day}, want: "add a new CA; create a serving certificate; expired authorities leave"},
 		{name: "made by a clock that is a day ahead", secret: &times{authorities: []time.Duration{-day}, serving: -day, published: time.Hour}, want: "add a new CA; create a serving certificate"},
 		{name: "made by a clock that is a little ahead", secret: &times{authorities: []time.Duration{-90 * time.Minute}, serving: -90 * time.Minute, published: time.Hour}, want: "serve the certificate from the Secret"},
@@ -83,7 +83,7 @@ func TestPlans(t *testing.T) {
 		if c.change != nil {
 			c.change(&s)
 		}
-		p := planFor(s, now, cfg)
+		p := planRotation(s, now, cfg)
 		if p.String() != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, p, c.want)
 		}
@@ -93,8 +93,8 @@ func TestPlans(t *testing.T) {
 	}
 }
 
-func behind(lacking bool) func(*observedState) {
-	return func(s *observedState) { s.staleBundleHolders, s.bundleMissingCA = []string{"crd"}, lacking }
+func behind(lacking bool) func(*rotationState) {
+	return func(s *rotationState) { s.objectsWithStaleCABundle, s.bundleMissingCA = []string{"crd"}, lacking }
 }
 
 func TestServingCertDoesNotOutliveCA(t *testing.T) {
