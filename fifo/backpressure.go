@@ -10,7 +10,7 @@ import "context"
 // size. A list can safely wait: if the server drops it, the retry skips the objects already
 // received. A watch must not wait, because the server closes slow watches, which forces a relist.
 func (f *FIFO) Room(ctx context.Context) {
-	for f.initialBacklogFull() {
+	for f.initialListFillsQueue() {
 		select {
 		case <-f.wakeProducer:
 		case <-ctx.Done():
@@ -19,7 +19,7 @@ func (f *FIFO) Room(ctx context.Context) {
 	}
 }
 
-func (f *FIFO) initialBacklogFull() bool {
+func (f *FIFO) initialListFillsQueue() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.initialListPending && f.notYetListed != nil && !f.closed && len(f.entriesByKey) >= f.cfg.Crowd

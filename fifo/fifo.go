@@ -50,11 +50,11 @@ type FIFO struct {
 	// in the cache yet, so lookups must check it too.
 	inFlightEntry *queueNode
 
-	// notYetListed holds the keys that were known at Begin and that the current list has not
-	// returned yet. It is nil between lists. Tracking these keys, rather than the listed ones,
-	// costs no memory during the initial list.
+	// notYetListed holds the known keys that the current list has not returned yet; Commit deletes
+	// them. It is nil between lists. During the initial list it is empty and so uses no memory,
+	// unlike a set of the listed keys.
 	notYetListed map[types.NamespacedName]struct{}
-	listedCount  int // number of objects in the latest list, used to presize notYetListed
+	lastListSize int // number of objects in the latest list, used to presize notYetListed
 
 	// receivedRV is the resourceVersion of the latest event, bookmark or committed list.
 	receivedRV   string
@@ -94,8 +94,8 @@ func (f *FIFO) Add(o *wire.Object) error { return f.upsert(o, o.ResourceVersion(
 // Update queues the object of a MODIFIED event. See Add.
 func (f *FIFO) Update(o *wire.Object) error { return f.upsert(o, o.ResourceVersion()) }
 
-// upsert transforms an object and merges it into the entry for its key. streamRV is the
-// resourceVersion that the stream has reached with this object, or empty.
+// upsert transforms an object and merges it into the entry for its key. streamRV is the watch's new
+// resourceVersion, or empty for a refetched object, which does not advance the watch.
 func (f *FIFO) upsert(o *wire.Object, streamRV string) error {
 	if f.skipIfUnchanged(o, streamRV) {
 		return nil
@@ -187,13 +187,13 @@ func mergeUpdate(deltas []Delta, d Delta) []Delta {
 	}
 }
 
-// mergeDelete collapses the pending deltas of an existing object into a single Deleted. If they
-// already start with a Deleted, that delta is kept, because it names the UID that the consumer
-// knows.
+// mergeDelete collapses the pending deltas of an existing object into a single Deleted. If the
+// object was deleted, recreated and deleted again, it keeps the first Deleted, because that delta
+// has the UID in the consumer's cache.
 func mergeDelete(deltas []Delta, prev objectState, change incomingChange) []Delta {
 	d := Delta{Type: Deleted, Object: change.object, UID: prev.uid, Received: change.receivedAt}
 	if change.object == nil || change.object.UID() != prev.uid {
-		d.FinalStateUnknown = true // No DELETED event arrived for prev.uid.
+		d.FinalStateUnknown = true // The deletion of prev.uid was inferred, not observed in a DELETED event.
 		d.Object = newestObject(deltas)
 	}
 	priorDelete, superseded := deltas[:0], deltas
@@ -288,8 +288,8 @@ func (f *FIFO) Close() {
 func (f *FIFO) Begin() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.notYetListed = make(map[types.NamespacedName]struct{}, f.listedCount)
-	f.listedCount = 0
+	f.notYetListed = make(map[types.NamespacedName]struct{}, f.lastListSize)
+	f.lastListSize = 0
 	for key := range f.consumerCache.Keys() {
 		f.notYetListed[key] = struct{}{}
 	}
@@ -307,7 +307,7 @@ func (f *FIFO) Item(o *wire.Object) error { return f.upsert(o, o.ResourceVersion
 func (f *FIFO) markListedLocked(key types.NamespacedName) {
 	if f.notYetListed != nil {
 		delete(f.notYetListed, key)
-		f.listedCount++
+		f.lastListSize++
 	}
 }
 

@@ -42,7 +42,7 @@ func (f *FIFO) dequeueLocked() *queueNode {
 		f.tail = nil
 	}
 	e.next, f.inFlightEntry = nil, e
-	e.ResourceVersion = f.publishVersionLocked()
+	e.ResourceVersion = f.updatePoppedVersionLocked()
 	f.deleteFromKeyMapLocked(e.Key)
 	signalNonBlocking(f.wakeProducer)
 	return e
@@ -65,6 +65,6 @@ func (f *FIFO) notifyConsumer() { signalNonBlocking(f.wakeConsumer) }
 func signalNonBlocking(ch chan struct{}) {
 	select {
 	case ch <- struct{}{}:
-	default: // A signal is already pending.
+	default:
 	}
 }

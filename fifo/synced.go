@@ -4,8 +4,8 @@ package fifo
 // processed. It is the equivalent of client-go's HasSynced.
 func (f *FIFO) Synced() <-chan struct{} { return f.synced }
 
-// endInitialListLocked records the last entry that must be processed before Synced is closed. If
-// the queue is empty, it queues a Bookmark to serve as that entry.
+// endInitialListLocked records the last queued entry, so that Synced is closed once that entry has
+// been processed. If the queue is empty, it first queues a Bookmark.
 func (f *FIFO) endInitialListLocked() {
 	if f.head == nil {
 		f.queueBookmarkLocked()

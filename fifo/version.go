@@ -39,10 +39,10 @@ func (f *FIFO) queueBookmarkLocked() {
 	e.Deltas = append(e.Deltas, Delta{Type: Bookmark, Received: time.Now()})
 }
 
-// publishVersionLocked returns the resourceVersion for the entry that was just dequeued. It is the
-// newest version for which no change is still queued: the last one received before the new head was
-// queued, or the latest one if the queue is empty.
-func (f *FIFO) publishVersionLocked() string {
+// updatePoppedVersionLocked returns the Entry.ResourceVersion of the entry that was just dequeued.
+// Every change up to that version must have left the queue. It is therefore the version received
+// just before the next entry was queued, or the latest version if the queue is empty.
+func (f *FIFO) updatePoppedVersionLocked() string {
 	f.lastPoppedRV = f.receivedRV
 	if f.head != nil {
 		f.lastPoppedRV = f.head.rvWhenQueued

@@ -16,7 +16,7 @@ type Queue interface {
 	AddUrgent(types.NamespacedName, workqueue.Cause)
 	// AddLow enqueues a key at low priority.
 	AddLow(types.NamespacedName, workqueue.Cause)
-	// Reset clears a key's failure count, including a failure of the reconcile now in flight.
+	// Reset clears a key's failure count. If a reconcile is in flight, its failure is not counted.
 	Reset(types.NamespacedName)
 }
 
@@ -25,7 +25,7 @@ type Queue interface {
 // deletionTimestamp, changes the generation or passes one of the urgent predicates. A creation is
 // not urgent by default, because a new object has no backoff or running work.
 func Enqueue(source string, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	e := enqueuer{source, q, predicate.Or(append(urgent, mayFixFailingKey)...)}
+	e := changeEnqueuer{source, q, predicate.Or(append(urgent, isDeleteOrGenerationChange)...)}
 	return func(c indexer.Change) {
 		if c.Type == indexer.Created && !c.Initial {
 			q.Reset(c.Key)
@@ -37,7 +37,7 @@ func Enqueue(source string, q Queue, urgent ...predicate.Func) func(indexer.Chan
 // EnqueueMapped returns a handler that enqueues the keys from keysOf. An update can change the
 // mapping, so keysOf should check both Old and New. Either may be nil.
 func EnqueueMapped(source string, q Queue, keysOf func(indexer.Change) []types.NamespacedName, urgent ...predicate.Func) func(indexer.Change) {
-	e := enqueuer{source, q, predicate.Or(urgent...)}
+	e := changeEnqueuer{source, q, predicate.Or(urgent...)}
 	return func(c indexer.Change) {
 		for _, key := range keysOf(c) {
 			e.enqueue(key, c.Key.Name, c)
@@ -54,8 +54,8 @@ func When(p predicate.Func, handle func(indexer.Change)) func(indexer.Change) {
 	}
 }
 
-// WhenElse calls handle for the changes that pass p, and calls otherwise for all other changes. To
-// record which keys p filtered out, let otherwise be the same handler with a recording Queue.
+// WhenElse calls handle for the changes that pass p, and calls otherwise for all other changes. For
+// example, otherwise can record the keys that p filtered out.
 func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(indexer.Change) {
 	return func(c indexer.Change) {
 		if p(c) {
@@ -66,9 +66,9 @@ func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(ind
 	}
 }
 
-// mayFixFailingKey reports whether a change may make a failing reconcile succeed. The key's own
-// reconcile cannot have caused such a change, because reconcilers do not write the spec.
-func mayFixFailingKey(c indexer.Change) bool {
+// isDeleteOrGenerationChange selects the changes that may make a failing reconcile succeed. Ending
+// a backoff for them cannot cause a hot loop, because reconcilers do not write the spec.
+func isDeleteOrGenerationChange(c indexer.Change) bool {
 	switch c.Type {
 	case indexer.Deleted:
 		return true
@@ -79,17 +79,17 @@ func mayFixFailingKey(c indexer.Change) bool {
 	return false
 }
 
-type enqueuer struct {
+type changeEnqueuer struct {
 	sourceResource string
 	queue          Queue
 	isUrgent       predicate.Func
 }
 
-// enqueue adds key to the queue at the priority of change c. child is the name of the changed
-// object, or empty if key itself changed.
-func (t enqueuer) enqueue(key types.NamespacedName, child string, c indexer.Change) {
+// enqueue adds key to the queue at the priority of change c. changedName is the name of the changed
+// object if it was mapped to key, as a Pod is to its owner, and is otherwise empty.
+func (t changeEnqueuer) enqueue(key types.NamespacedName, changedName string, c indexer.Change) {
 	cause := causeOf(c)
-	cause.Source, cause.Name = t.sourceResource, child
+	cause.Source, cause.Name = t.sourceResource, changedName
 	switch {
 	case c.Initial, c.Resync:
 		t.queue.AddLow(key, cause)

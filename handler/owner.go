@@ -14,7 +14,7 @@ import (
 // EnqueueOwner returns a handler that enqueues the object's current and previous owners of the
 // given kind, in the object's namespace. A change is urgent only if it passes an urgent predicate.
 func EnqueueOwner(source string, kind schema.GroupKind, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	e := enqueuer{source, q, predicate.Or(urgent...)}
+	e := changeEnqueuer{source, q, predicate.Or(urgent...)}
 	return func(c indexer.Change) {
 		after, before := ownersOf(c.New), ownersOf(c.Old)
 		for i, o := range after {

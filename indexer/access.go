@@ -6,17 +6,17 @@ import (
 	"millrace/wire"
 )
 
-// accessClock measures how long objects have been idle. It ticks once per Packer sweep, so reads
-// and writes need not call time.Now. Without a Packer it never ticks.
+// accessClock measures how long objects have been idle. It ticks once per call of Packer.Sweep, so
+// reads and writes need not call time.Now. Without a Packer it never ticks.
 type accessClock struct {
 	ticks              atomic.Uint32
 	idleThresholdTicks atomic.Uint32 // PackConfig.After in ticks; 0 without a Packer
 }
 
 // An access time is a clock tick, counted from firstTick, or one of the special values neverRead
-// and readOnce. Both special values count as idle. Objects from the initial list start as
-// neverRead, because most have been idle for days. Their first read changes this only to readOnce,
-// because a starting controller reads every object once.
+// and readOnce, which both count as idle. Objects from the initial list start as neverRead, because
+// most have been idle for days. A starting controller reads every object once, so the first read
+// only sets readOnce and the object stays idle.
 const (
 	neverRead uint32 = iota
 	readOnce
@@ -33,13 +33,13 @@ func (c *accessClock) recordRead(lastAccess *atomic.Uint32) uint32 {
 		now = readOnce
 	}
 	if previous != now {
-		lastAccess.Store(now) // Storing once per tick avoids cache-line contention between readers.
+		lastAccess.Store(now) // Skipping redundant stores avoids cache-line contention between readers.
 	}
 	return previous
 }
 
-func (c *accessClock) recordWrite(lastAccess *atomic.Uint32, initial bool) {
-	if initial {
+func (c *accessClock) recordWrite(lastAccess *atomic.Uint32, fromInitialList bool) {
+	if fromInitialList {
 		lastAccess.Store(neverRead)
 		return
 	}

@@ -12,8 +12,8 @@ import (
 const maxDictionarySamples = 256
 
 // ensureDictionary trains a compression dictionary if there is none and enough objects are idle. It
-// measures baselineRatio on a separate test set, because the dictionary contains its training
-// objects verbatim.
+// measures the compression ratio on a separate test set, because the dictionary contains its
+// training objects verbatim.
 func (p *Packer) ensureDictionary(idle []objectRef, s *Sweep) error {
 	if p.dictionary != nil || len(idle) < minDictionarySamples {
 		return nil
@@ -23,15 +23,15 @@ func (p *Packer) ensureDictionary(idle []objectRef, s *Sweep) error {
 	if err != nil {
 		return fmt.Errorf("make a dictionary: %w", err)
 	}
-	if p.baselineRatio, err = measureCompressionRatio(d, test); err != nil {
+	if p.trainedCompressionRatio, err = measureCompressionRatio(d, test); err != nil {
 		return err
 	}
-	p.dictionary, p.wastedBytes, s.Dictionary = d, 0, true
+	p.dictionary, p.excessCompressedBytes, s.Dictionary = d, 0, true
 	return nil
 }
 
 // splitSamples picks a training set and a test set, each spread evenly over the object sizes.
-// Objects of similar size usually come from the same Task.
+// Objects of one Task have similar sizes, so this tends to include objects of every Task.
 func splitSamples(idle []objectRef) (training, test []*wire.Object) {
 	bySize := make([]*wire.Object, len(idle))
 	for i, ref := range idle {
@@ -81,12 +81,12 @@ func (s *sizeTotals) compressionRatio() float64 {
 	return s.compressedBytes / s.uncompressedBytes
 }
 
-// dropDictionaryIfStale drops a dictionary that no longer compresses well, so that a later sweep
-// trains a new one. It waits until the poor compression has wasted more memory than a dictionary
-// takes. A replacement therefore never costs more memory than it saves.
+// dropDictionaryIfStale drops a dictionary that no longer compresses well, so that a later pass
+// trains a new one. Existing objects keep the old dictionary in memory, so it is replaced only once
+// poor compression has wasted more memory than a second dictionary would take.
 func (p *Packer) dropDictionaryIfStale(s sizeTotals) {
-	p.wastedBytes = max(0, p.wastedBytes+s.compressedBytes-ratioTolerance*p.baselineRatio*s.uncompressedBytes)
-	if p.wastedBytes > float64(dictionaryCostFactor*p.dictionary.Size()) {
+	p.excessCompressedBytes = max(0, p.excessCompressedBytes+s.compressedBytes-compressionRatioTolerance*p.trainedCompressionRatio*s.uncompressedBytes)
+	if p.excessCompressedBytes > float64(dictionaryCostFactor*p.dictionary.Size()) {
 		p.dictionary = nil
 	}
 }

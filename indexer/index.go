@@ -24,9 +24,9 @@ type Index[V comparable] struct {
 	errorsByID map[objectID]error
 
 	// oldValues and newValues are reusable buffers, so that an update with unchanged values does
-	// not allocate. appendValue is the callback passed to indexFunc. It appends to activeBuffer.
+	// not allocate. appendValue is the callback passed to indexFunc. It appends to appendTarget.
 	oldValues, newValues []V
-	activeBuffer         *[]V
+	appendTarget         *[]V
 	appendValue          func(V)
 }
 
@@ -39,7 +39,7 @@ type Index[V comparable] struct {
 // that is part of a large buffer. If values panics, see IndexFailure.
 func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object, add func(V))) *Index[V] {
 	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, errorsByID: map[objectID]error{}}
-	i.appendValue = func(v V) { *i.activeBuffer = append(*i.activeBuffer, v) }
+	i.appendValue = func(v V) { *i.appendTarget = append(*i.appendTarget, v) }
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.failureStateByIndex[name] != nil {
@@ -107,9 +107,10 @@ func (i *Index[V]) Values() int {
 	return len(i.buckets)
 }
 
-// anyIndex is an Index of any value type. Its methods are called with Indexer.mu held. The object
-// must be in the objectTable during add and remove, because buckets read their keys from there.
-type anyIndex interface {
+// untypedIndex is an Index[V] without its type parameter. Its methods need Indexer.mu held. The
+// object must be in the objectTable during add and remove, because buckets read their keys from
+// there.
+type untypedIndex interface {
 	add(id objectID, o *wire.Object)
 	remove(id objectID, o *wire.Object)
 	update(id objectID, old, updated *wire.Object)
@@ -129,14 +130,14 @@ func (i *Index[V]) add(id objectID, o *wire.Object) {
 }
 
 func (i *Index[V]) remove(id objectID, o *wire.Object) {
-	for _, v := range i.indexedValues(id, o) {
+	for _, v := range i.previouslyIndexedValues(id, o) {
 		i.removeFromBucket(v, id)
 	}
 	delete(i.errorsByID, id)
 }
 
 func (i *Index[V]) update(id objectID, old, updated *wire.Object) {
-	before := i.indexedValues(id, old)
+	before := i.previouslyIndexedValues(id, old)
 	after, err := i.computeValues(updated, &i.newValues)
 	if err == nil && i.errorsByID[id] == nil && slices.Equal(before, after) {
 		return
@@ -163,14 +164,14 @@ func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err erro
 			values, err = nil, fmt.Errorf("panic: %v", r)
 		}
 	}()
-	i.activeBuffer = buf
+	i.appendTarget = buf
 	i.indexFunc(o, i.appendValue)
 	return *buf, nil
 }
 
-// indexedValues recomputes the values that o was indexed under. An impure index function may panic
+// previouslyIndexedValues recomputes the values that o was indexed under. An impure index function may panic
 // now although it did not before. The values are then unknown, so o is removed from every bucket.
-func (i *Index[V]) indexedValues(id objectID, o *wire.Object) []V {
+func (i *Index[V]) previouslyIndexedValues(id objectID, o *wire.Object) []V {
 	if i.errorsByID[id] != nil {
 		return nil
 	}

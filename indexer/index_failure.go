@@ -33,7 +33,7 @@ func (x *Indexer) recordIndexFailureLocked(f IndexFailure) {
 	x.indexFailureCount.Add(1)
 	if state := x.failureStateByIndex[f.Index]; !state.hasFailed {
 		state.hasFailed = true
-		x.unloggedFailures = append(x.unloggedFailures, f)
+		x.unloggedIndexFailures = append(x.unloggedIndexFailures, f)
 	}
 }
 
@@ -45,8 +45,8 @@ func (x *Indexer) logIndexFailures(ctx context.Context, lastCount int64) int64 {
 		return count
 	}
 	x.mu.Lock()
-	unlogged := x.unloggedFailures
-	x.unloggedFailures = nil
+	unlogged := x.unloggedIndexFailures
+	x.unloggedIndexFailures = nil
 	x.mu.Unlock()
 	for _, f := range unlogged {
 		klog.FromContext(ctx).Error(f.Err, "Index function panicked; the object is left out of the index",

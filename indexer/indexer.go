@@ -19,15 +19,16 @@ type Indexer struct {
 	name string
 
 	// mu guards the fields down to strippedBytes, and is held only briefly. It is not an RWMutex,
-	// because the writer would then wait for each of many readers to be scheduled.
+	// because a writer would have to wait until the scheduler had run every reader holding the
+	// lock.
 	mu        sync.Mutex
 	table     objectTable
 	idsByKey  keyTable
 	sortedIDs sortedSet // all objects in key order, so each namespace is a contiguous range
 
-	indexes             []anyIndex
-	failureStateByIndex map[string]*indexFailureState
-	unloggedFailures    []IndexFailure // the first failure of each index, until it is logged
+	indexes               []untypedIndex
+	failureStateByIndex   map[string]*indexFailureState
+	unloggedIndexFailures []IndexFailure // the first failure of each index, until it is logged
 
 	// resourceVersion is the version that the cache is up to date with.
 	resourceVersion      string
@@ -86,7 +87,7 @@ func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change
 	}
 	for {
 		err := f.Pop(ctx, process)
-		x.propagateSynced(f)
+		x.markSyncedIfFIFOSynced(f)
 		if errors.Is(err, fifo.ErrClosed) || ctx.Err() != nil {
 			return nil
 		}
@@ -119,8 +120,8 @@ func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
 	return changes
 }
 
-// currentObject returns the cached object for a key, or nil. It decompresses without the lock. The
-// result cannot become stale, because only the calling goroutine changes an object's content.
+// currentObject returns the cached object for a key, or nil. It decompresses without the lock. This
+// is safe because the caller is the only goroutine that applies changes to the cache.
 func (x *Indexer) currentObject(key types.NamespacedName) *wire.Object {
 	ref, ok := x.lookup(key)
 	if !ok {
@@ -171,15 +172,15 @@ func (x *Indexer) applyDeltaLocked(changes []Change, key types.NamespacedName, c
 }
 
 // putLocked stores an object and updates every index. old is the version it replaces, or nil.
-func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, initial bool) {
+func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, fromInitialList bool) {
 	if id, ok := x.idsByKey.get(key, &x.table); ok {
 		for _, index := range x.indexes {
 			index.update(id, old, o)
 		}
-		x.overwriteLocked(id, o, initial)
+		x.overwriteLocked(id, o, fromInitialList)
 		return
 	}
-	id := x.insertLocked(key, o, initial)
+	id := x.insertLocked(key, o, fromInitialList)
 	for _, index := range x.indexes {
 		index.add(id, o)
 	}
@@ -194,7 +195,7 @@ func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
 	for _, index := range x.indexes {
 		index.remove(id, old)
 	}
-	x.eraseLocked(key, id)
+	x.removeFromStorageLocked(key, id)
 }
 
 // Object returns the cached version of one object, without decoding it.

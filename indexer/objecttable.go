@@ -47,9 +47,8 @@ const (
 // tableChunk is a fixed-size block of the objectTable, and the unit of copy-on-write.
 type tableChunk struct {
 	objects *[chunkSize]storedObject
-	// copiedAtSnapshot is the snapshot count when objects was allocated. A later snapshot may share
-	// that array.
-	copiedAtSnapshot uint64
+	// snapshotCountAtLastCopy is objectTable.snapshotCount when objects was allocated or copied.
+	snapshotCountAtLastCopy uint64
 	// lastAccess holds each object's access time (see accessClock). All copies of a chunk share it.
 	lastAccess *[chunkSize]atomic.Uint32
 }
@@ -73,27 +72,27 @@ func (v *tableView) capacity() int { return len(v.chunks) << chunkSizeLog2 }
 // objectTable stores the cached objects by ID. It is guarded by Indexer.mu.
 type objectTable struct {
 	tableView
-	copiedAtSnapshot uint64 // snapshot count when the chunks slice was last copied
-	unusedIDs        []objectID
-	// snapshotCount counts the snapshots ever taken. Memory whose copiedAtSnapshot is lower may be
-	// shared with a snapshot, and must be copied before it is written.
+	snapshotCountAtLastCopy uint64 // snapshotCount when the chunks slice was last copied
+	unusedIDs               []objectID
+	// snapshotCount counts the snapshots ever taken. If a chunk or slice has a lower
+	// snapshotCountAtLastCopy, a snapshot may share it, so it must be copied before a write.
 	snapshotCount uint64
 }
 
 // copyIfShared copies the chunks slice if a snapshot may share it.
 func (s *objectTable) copyIfShared() {
-	if s.copiedAtSnapshot < s.snapshotCount {
-		s.chunks, s.copiedAtSnapshot = slices.Clone(s.chunks), s.snapshotCount
+	if s.snapshotCountAtLastCopy < s.snapshotCount {
+		s.chunks, s.snapshotCountAtLastCopy = slices.Clone(s.chunks), s.snapshotCount
 	}
 }
 
 // set stores an object under id. It first copies the chunk if a snapshot may share it.
 func (s *objectTable) set(id objectID, c storedObject) {
 	i := id >> chunkSizeLog2
-	if s.chunks[i].copiedAtSnapshot < s.snapshotCount {
+	if s.chunks[i].snapshotCountAtLastCopy < s.snapshotCount {
 		s.copyIfShared()
 		copied := *s.chunks[i].objects
-		s.chunks[i].objects, s.chunks[i].copiedAtSnapshot = &copied, s.snapshotCount
+		s.chunks[i].objects, s.chunks[i].snapshotCountAtLastCopy = &copied, s.snapshotCount
 	}
 	s.chunks[i].objects[id%chunkSize] = c
 }
@@ -111,7 +110,7 @@ func (s *objectTable) allocateID() objectID {
 func (s *objectTable) grow() {
 	first := objectID(s.capacity())
 	s.copyIfShared()
-	s.chunks = append(s.chunks, tableChunk{objects: new([chunkSize]storedObject), lastAccess: new([chunkSize]atomic.Uint32), copiedAtSnapshot: s.snapshotCount})
+	s.chunks = append(s.chunks, tableChunk{objects: new([chunkSize]storedObject), lastAccess: new([chunkSize]atomic.Uint32), snapshotCountAtLastCopy: s.snapshotCount})
 	for i := range objectID(chunkSize) {
 		s.unusedIDs = append(s.unusedIDs, first+chunkSize-1-i)
 	}

@@ -18,8 +18,8 @@ type PackConfig struct {
 	// from the start.
 	After time.Duration
 
-	// Every is the interval between sweeps, which compress idle objects. The default is one minute,
-	// or After if that is shorter. An idle object is compressed at most two sweeps late.
+	// Every is the interval between passes over the cache that compress idle objects. The default
+	// is one minute, or After if that is shorter. Compression can lag After by up to two intervals.
 	Every time.Duration
 
 	// Live, if set, reports whether an object is in use, for example by a running owner. Such an
@@ -27,8 +27,8 @@ type PackConfig struct {
 	Live func(*wire.Object) bool
 
 	// Crowd is how many objects of the initial list Packer.Handle collects before it compresses
-	// any. The default is 1024 and the minimum is 64. A higher value lets a small list sync without
-	// compression, and gives the first dictionary more samples.
+	// any. The default is 1024 and the minimum is 64. Handle does not compress a shorter list. A
+	// higher value gives the first dictionary more samples.
 	Crowd int
 
 	Trace PackTrace
@@ -61,22 +61,22 @@ type Packer struct {
 	cfg     PackConfig
 	running atomic.Bool
 
-	mu          sync.Mutex // held while a sweep or Handle compresses objects
-	initialList initialListState
+	mu          sync.Mutex // held while Sweep or Handle compresses objects
+	initialList initialListCompression
 
 	// dictionary is the current compression dictionary, or nil until enough objects are idle.
 	dictionary *wire.Dictionary
-	// baselineRatio is the dictionary's compression ratio when it was trained. wastedBytes is the
-	// extra memory used since then by objects that compressed worse than baselineRatio.
-	baselineRatio, wastedBytes float64
+	// trainedCompressionRatio is the ratio that the dictionary achieved when it was trained.
+	// excessCompressedBytes is the extra memory used since then by objects that compressed worse.
+	trainedCompressionRatio, excessCompressedBytes float64
 }
 
 const (
 	// minDictionarySamples is the number of idle objects needed to train a dictionary.
 	minDictionarySamples = 64
-	// ratioTolerance is the factor by which a sweep's compression ratio may exceed baselineRatio
-	// before the excess counts toward wastedBytes.
-	ratioTolerance = 1.25
+	// compressionRatioTolerance is the factor by which compression may be worse than
+	// trainedCompressionRatio before it adds to excessCompressedBytes.
+	compressionRatioTolerance = 1.25
 	// dictionaryCostFactor converts a dictionary's size to its total memory use, which includes its
 	// decoder and interned strings.
 	dictionaryCostFactor = 2
@@ -187,7 +187,7 @@ func (p *Packer) compressIdle(ctx context.Context, idle []objectRef, s *Sweep) (
 		if len(part.refs) == 0 {
 			continue
 		}
-		codec, err := part.packer() // A compressor takes several megabytes, so each sweep creates a new one.
+		codec, err := part.packer() // A compressor takes several megabytes, so it is not kept between passes.
 		if err != nil {
 			return totals, err
 		}
@@ -215,7 +215,7 @@ func (p *Packer) compressAndStore(ctx context.Context, codec *wire.Packer, idle 
 		ref := idle[i]
 		packed := codec.Pack(ref.stored.uncompressed)
 		if packed == nil {
-			p.indexer.clock.recordWrite(ref.lastAccess, false) // Reset the idle time, so that the next sweep does not retry.
+			p.indexer.clock.recordWrite(ref.lastAccess, false) // The object cannot be compressed. Reset its idle time to delay the next attempt.
 			continue
 		}
 		if batch = append(batch, compressedReplacement{ref, packed}); len(batch) == storeBatchSize {

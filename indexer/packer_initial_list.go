@@ -8,20 +8,20 @@ import (
 	"millrace/wire"
 )
 
-// initialListState tracks the compression that Packer.Handle does during the initial list.
-type initialListState struct {
+// initialListCompression tracks the compression that Packer.Handle does during the initial list.
+type initialListCompression struct {
 	pendingKeys []types.NamespacedName // keys not yet considered for compression
 	compressor  *wire.Packer           // created on first use
-	dictionary  *wire.Dictionary       // the dictionary that packer uses
+	dictionary  *wire.Dictionary       // the dictionary that compressor uses
 	stats       Sweep                  // Ratio, Freed and Took are not set
 	totals      sizeTotals
 	err         error
 }
 
-// Handle is an event handler that compresses the initial list as it arrives, so that startup does
-// not need memory for every object uncompressed. It ignores all other changes. It runs on the
-// indexer's goroutine, so the list cannot outrun it, and it waits for any running sweep. Register
-// it last, so that the other handlers have already updated the state that PackConfig.Live reads.
+// Handle is an event handler that compresses the initial list as it arrives, which lowers peak
+// memory at startup. It ignores all other changes. It blocks the indexer while it compresses or
+// waits for Sweep, so uncompressed objects cannot pile up. Register it last, so that the other
+// handlers have already updated the state that PackConfig.Live reads.
 func (p *Packer) Handle(c Change) {
 	if !c.Initial || c.New == nil {
 		return
@@ -31,7 +31,7 @@ func (p *Packer) Handle(c Change) {
 	p.initialList.pendingKeys = append(p.initialList.pendingKeys, c.Key)
 	if keys := p.initialList.pendingKeys; len(keys) >= p.initialBatchSize() {
 		p.compressInitialBatch(keys)
-		clear(keys) // A stale key would keep its whole object in memory.
+		clear(keys) // A key's name shares memory with its object, so do not retain the keys.
 		p.initialList.pendingKeys = keys[:0]
 	}
 }
@@ -44,7 +44,7 @@ func (p *Packer) initialBatchSize() int {
 	return storeBatchSize
 }
 
-// compressInitialBatch compresses the idle objects among keys. Later sweeps handle the rest.
+// compressInitialBatch compresses the idle objects among keys, and leaves the rest to Sweep.
 func (p *Packer) compressInitialBatch(keys []types.NamespacedName) {
 	if p.initialList.err != nil {
 		return
@@ -87,9 +87,9 @@ func (p *Packer) initialListCompressor() (*wire.Packer, error) {
 // cache has synced, it also frees the initial list's compressor.
 func (p *Packer) takeInitialListStats() (Sweep, sizeTotals, error) {
 	state := p.initialList
-	p.initialList = initialListState{pendingKeys: state.pendingKeys, compressor: state.compressor, dictionary: state.dictionary}
+	p.initialList = initialListCompression{pendingKeys: state.pendingKeys, compressor: state.compressor, dictionary: state.dictionary}
 	if p.indexer.isSynced() {
-		p.initialList = initialListState{}
+		p.initialList = initialListCompression{}
 	}
 	return state.stats, state.totals, state.err
 }

@@ -9,20 +9,20 @@ import (
 	"millrace/wire"
 )
 
-// maxInlineRefs is the size up to which a snapshot copies a set instead of sharing it. The writer
-// then needs no copy-on-write. Most owners have fewer children than this.
+// maxInlineRefs is the largest set that a snapshot copies instead of sharing, which spares the
+// writer a copy-on-write. Most lookups by owner return fewer objects than this.
 const maxInlineRefs = 16
 
 // snapshot is an immutable, sorted view of a set of objects, and is read without a lock. Taking a
-// snapshot copies only two slice headers. The writer then copies any chunk or segment before
-// modifying it. Copying a large set under the lock would instead block the writer whenever a reader
-// was descheduled while holding the lock, which is common if there are many readers.
+// snapshot copies only two slice headers; the writer copies a chunk or segment before modifying it.
+// Readers thus hold the lock only briefly, and are unlikely to be descheduled while they block the
+// writer.
 type snapshot struct {
 	tableView
-	segments   []segment
-	from, to   segmentPosition
-	inlineRefs [maxInlineRefs]objectRef // used instead of the fields above for a small set
-	inlineLen  int
+	segments       []segment
+	from, to       segmentPosition
+	inlineRefs     [maxInlineRefs]objectRef // used instead of the fields above for a small set
+	inlineRefCount int
 }
 
 // objectRef is a storedObject together with its ID and a pointer to its access time.
@@ -47,22 +47,22 @@ func (s *objectTable) snapshotLocked(set *sortedSet) snapshot {
 }
 
 func (snap *snapshot) addInlineRef(s *objectTable, id objectID) {
-	snap.inlineRefs[snap.inlineLen] = objectRef{id, s.objectAt(id), s.lastAccess(id)}
-	snap.inlineLen++
+	snap.inlineRefs[snap.inlineRefCount] = objectRef{id, s.objectAt(id), s.lastAccess(id)}
+	snap.inlineRefCount++
 }
 
-// restrictToRange restricts the snapshot to the keys in [from, to).
+// restrictToRange keeps only the keys in [from, to).
 func (snap *snapshot) restrictToRange(from, to types.NamespacedName) {
-	remaining := slices.DeleteFunc(snap.inlineRefs[:snap.inlineLen], func(ref objectRef) bool {
+	remaining := slices.DeleteFunc(snap.inlineRefs[:snap.inlineRefCount], func(ref objectRef) bool {
 		return compareKeys(ref.stored.key(), from) < 0 || compareKeys(ref.stored.key(), to) >= 0
 	})
-	snap.inlineLen = len(remaining)
+	snap.inlineRefCount = len(remaining)
 	snap.from, _ = searchSegments(snap.segments, from, &snap.tableView)
 	snap.to, _ = searchSegments(snap.segments, to, &snap.tableView)
 }
 
 func (snap *snapshot) iterate(yield func(objectRef) bool) {
-	for _, ref := range snap.inlineRefs[:snap.inlineLen] {
+	for _, ref := range snap.inlineRefs[:snap.inlineRefCount] {
 		if !yield(ref) {
 			return
 		}
@@ -89,7 +89,7 @@ func (snap *snapshot) idsInRange(seg int) []objectID {
 }
 
 func (snap *snapshot) size() int {
-	n := snap.inlineLen
+	n := snap.inlineRefCount
 	for i := snap.from.segment; i <= snap.to.segment && i < len(snap.segments); i++ {
 		n += len(snap.idsInRange(i))
 	}

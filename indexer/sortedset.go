@@ -13,16 +13,16 @@ const segmentSize = 256
 // segment is a contiguous part of a sortedSet. It must be copied before a write if a snapshot was
 // taken since its last copy.
 type segment struct {
-	ids              []objectID // never empty
-	copiedAtSnapshot uint64
+	ids                     []objectID // never empty
+	snapshotCountAtLastCopy uint64
 }
 
 // sortedSet is a set of object IDs in key order, split into segments. It reads the keys from the
 // objectTable.
 type sortedSet struct {
-	segments         []segment
-	count            int
-	copiedAtSnapshot uint64 // snapshot count when the segments slice was last copied
+	segments                []segment
+	count                   int
+	snapshotCountAtLastCopy uint64 // objectTable.snapshotCount when the segments slice was last copied
 }
 
 func compareKeys(a, b types.NamespacedName) int {
@@ -52,14 +52,14 @@ func searchSegments(segments []segment, key types.NamespacedName, v *tableView) 
 
 // copyIfShared copies the segments slice, and segment i, if a snapshot may share them.
 func (set *sortedSet) copyIfShared(snapshotCount uint64, i int) {
-	if set.copiedAtSnapshot < snapshotCount {
-		set.segments, set.copiedAtSnapshot = slices.Clone(set.segments), snapshotCount
+	if set.snapshotCountAtLastCopy < snapshotCount {
+		set.segments, set.snapshotCountAtLastCopy = slices.Clone(set.segments), snapshotCount
 	}
 	if i == len(set.segments) {
 		return
 	}
-	if seg := &set.segments[i]; seg.copiedAtSnapshot < snapshotCount {
-		seg.ids, seg.copiedAtSnapshot = slices.Clone(seg.ids), snapshotCount
+	if seg := &set.segments[i]; seg.snapshotCountAtLastCopy < snapshotCount {
+		seg.ids, seg.snapshotCountAtLastCopy = slices.Clone(seg.ids), snapshotCount
 	}
 }
 
@@ -75,7 +75,7 @@ func (set *sortedSet) add(id objectID, table *objectTable) {
 		pos = set.splitSegment(pos)
 	}
 	if pos.segment == len(set.segments) {
-		set.segments = append(set.segments, segment{ids: []objectID{id}, copiedAtSnapshot: table.snapshotCount})
+		set.segments = append(set.segments, segment{ids: []objectID{id}, snapshotCountAtLastCopy: table.snapshotCount})
 		return
 	}
 	seg := &set.segments[pos.segment]
@@ -83,15 +83,15 @@ func (set *sortedSet) add(id objectID, table *objectTable) {
 }
 
 // splitSegment halves a full segment and returns the adjusted insert position. An insert at the
-// very end starts a new segment instead, so that sorted input, such as a list, leaves full
-// segments.
+// very end starts a new segment instead, so that inserting keys in order does not leave segments
+// half empty.
 func (set *sortedSet) splitSegment(pos segmentPosition) segmentPosition {
 	if pos.segment == len(set.segments)-1 && pos.offset == segmentSize {
 		return segmentPosition{segment: len(set.segments)}
 	}
 	seg := set.segments[pos.segment]
 	const half = segmentSize / 2
-	set.segments = slices.Insert(set.segments, pos.segment+1, segment{ids: slices.Clone(seg.ids[half:]), copiedAtSnapshot: seg.copiedAtSnapshot})
+	set.segments = slices.Insert(set.segments, pos.segment+1, segment{ids: slices.Clone(seg.ids[half:]), snapshotCountAtLastCopy: seg.snapshotCountAtLastCopy})
 	set.segments[pos.segment].ids = slices.Clone(seg.ids[:half])
 	if pos.offset > half {
 		return segmentPosition{pos.segment + 1, pos.offset - half}
@@ -125,7 +125,7 @@ func (set *sortedSet) mergeSmallSegments(i int, snapshotCount uint64) {
 	if i+1 == len(set.segments) || len(set.segments[i].ids)+len(set.segments[i+1].ids) > segmentSize/2 {
 		return
 	}
-	set.segments[i] = segment{ids: slices.Concat(set.segments[i].ids, set.segments[i+1].ids), copiedAtSnapshot: snapshotCount}
+	set.segments[i] = segment{ids: slices.Concat(set.segments[i].ids, set.segments[i+1].ids), snapshotCountAtLastCopy: snapshotCount}
 	set.segments = slices.Delete(set.segments, i+1, i+2)
 }
 

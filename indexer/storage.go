@@ -17,31 +17,31 @@ func (x *Indexer) lookup(key types.NamespacedName) (objectRef, bool) {
 }
 
 // insertLocked stores an object under a new key and returns its ID.
-func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, initial bool) objectID {
+func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, fromInitialList bool) objectID {
 	id := x.table.allocateID()
-	x.storeUncompressedLocked(id, o, initial)
+	x.storeUncompressedLocked(id, o, fromInitialList)
 	x.idsByKey.add(key, id)
 	x.sortedIDs.add(id, &x.table)
 	return id
 }
 
 // overwriteLocked replaces the object that is stored under id.
-func (x *Indexer) overwriteLocked(id objectID, o *wire.Object, initial bool) {
+func (x *Indexer) overwriteLocked(id objectID, o *wire.Object, fromInitialList bool) {
 	x.removeFromStatsLocked(x.table.objectAt(id))
-	x.storeUncompressedLocked(id, o, initial)
+	x.storeUncompressedLocked(id, o, fromInitialList)
 }
 
 // storeUncompressedLocked stores o under id, and updates the statistics and the access time.
-func (x *Indexer) storeUncompressedLocked(id objectID, o *wire.Object, initial bool) {
+func (x *Indexer) storeUncompressedLocked(id objectID, o *wire.Object, fromInitialList bool) {
 	c := storedObject{uncompressed: o}
 	x.table.set(id, c)
 	x.addToStatsLocked(c)
 	x.strippedBytes += int64(o.Saved())
-	x.clock.recordWrite(x.table.lastAccess(id), initial)
+	x.clock.recordWrite(x.table.lastAccess(id), fromInitialList)
 }
 
-// eraseLocked removes an object from storage, and compacts the storage if it is mostly empty.
-func (x *Indexer) eraseLocked(key types.NamespacedName, id objectID) {
+// removeFromStorageLocked removes an object from storage, and compacts the storage if it is mostly empty.
+func (x *Indexer) removeFromStorageLocked(key types.NamespacedName, id objectID) {
 	x.sortedIDs.remove(id, &x.table)
 	x.idsByKey.remove(key, &x.table)
 	x.removeFromStatsLocked(x.table.objectAt(id))
@@ -75,5 +75,5 @@ func (x *Indexer) compactLocked() {
 }
 
 // shouldShrink reports whether a large structure has dropped below a quarter of its peak size and
-// should be reallocated. The wide margin amortizes the cost of reallocating.
+// should be reallocated. Waiting that long keeps reallocations rare.
 func shouldShrink(size, peak int) bool { return peak > 4096 && size < peak/4 }

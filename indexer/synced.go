@@ -15,8 +15,8 @@ func (x *Indexer) isSynced() bool {
 	}
 }
 
-// propagateSynced closes x.synced once the FIFO has synced. Only Run calls it.
-func (x *Indexer) propagateSynced(f *fifo.FIFO) {
+// markSyncedIfFIFOSynced closes x.synced once the FIFO has synced. Only Run calls it.
+func (x *Indexer) markSyncedIfFIFOSynced(f *fifo.FIFO) {
 	if x.isSynced() {
 		return
 	}

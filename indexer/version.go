@@ -65,7 +65,8 @@ func (w *versionWaiters) failAll(err error) {
 }
 
 // RewoundError means that the API server's resourceVersions went backward, as after a restore from
-// backup. The awaited write may be lost, and its version may not be reached again for days.
+// backup. The write that WaitFor was waiting for may be lost, and the server may take days to reach
+// its version again.
 type RewoundError struct {
 	Name   string // the indexer's name
 	Before string // the cache's previous resourceVersion
@@ -85,8 +86,8 @@ func (x *Indexer) Rewinds() int {
 }
 
 // ResourceVersion returns the version that the cache is up to date with. It is empty until the
-// initial list is cached, and goes backward if the server does. Individual objects may be newer.
-// Quarantined objects may be older, so that one bad object does not block every waiter.
+// initial list is cached, and goes backward if the server does. Individual objects may be newer. It
+// also advances past an object that the reflector quarantined, so that WaitFor is not blocked.
 func (x *Indexer) ResourceVersion() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()

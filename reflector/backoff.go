@@ -50,7 +50,7 @@ func (b Backoff) baseDelay(failures int) time.Duration {
 }
 
 // backOff waits out the delay of the BackingOff and Suspended states.
-func (r *Reflector) backOff(ctx context.Context, m loopState) stepResult {
+func (r *Reflector) backOff(ctx context.Context, m loopState) requestResult {
 	delay := r.cfg.Backoff.delay(m.consecutiveFailures, m.retryAfter, r.random)
 	r.cfg.Trace.onFailure(Failure{In: m.failedInState, Err: m.err, Failures: m.consecutiveFailures, Wait: delay})
 	klog.FromContext(ctx).Info("List or watch failed; retrying",

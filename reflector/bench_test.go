@@ -47,7 +47,7 @@ func BenchmarkEvent(b *testing.B) {
 	b.ReportAllocs()
 	b.SetBytes(int64(len(stream) / benchEvents))
 	for i := 0; i < b.N; i += benchEvents {
-		o := stepResult{rv: "9"}
+		o := requestResult{rv: "9"}
 		if err := r.readEvents(r.scanner.Events(wire.JSON, bytes.NewReader(stream)), &o, &relistTimer{}); !isEOF(err) {
 			b.Fatal(err)
 		}

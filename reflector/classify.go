@@ -21,7 +21,7 @@ type endReason uint8
 const (
 	endComplete        endReason = iota // the list or the backoff finished
 	endStopped                          // the context is done
-	endClosed                           // the stream ended between events, as it does every few minutes
+	endClosed                           // the server closed the stream cleanly, as in a routine watch timeout
 	endUnreachable                      // the connection failed or was dropped
 	endIdleTimeout                      // no data arrived in time
 	endMalformed                        // the stream cannot be split into events
@@ -78,7 +78,7 @@ func classifyStatusCode(code int32) endReason {
 	case code >= 400:
 		return endRejected
 	}
-	// Assume that a failure without a code is temporary.
+	// The Status has no HTTP error code, so assume that the failure is temporary.
 	return endUnavailable
 }
 
@@ -139,9 +139,9 @@ func retryAfter(err error) time.Duration {
 	return min(max(requested, 0), maxRetryAfter)
 }
 
-// finishResult classifies the error that ended a request and records it in result. Errors are
-// ignored once ctx is done, because the server did not cause them.
-func (r *Reflector) finishResult(ctx context.Context, result stepResult, operation string, err error) stepResult {
+// withRequestError returns result updated with the error that ended the request, which may be nil.
+// Errors are ignored once ctx is done, because the server did not cause them.
+func (r *Reflector) withRequestError(ctx context.Context, result requestResult, operation string, err error) requestResult {
 	result.endedAt = time.Now()
 	if ctx.Err() != nil {
 		result.reason = endStopped
@@ -157,14 +157,14 @@ func (r *Reflector) finishResult(ctx context.Context, result stepResult, operati
 	return result
 }
 
-// finishStreamResult is finishResult for a stream that the server accepted. eofErr is the error to
-// report if the server closed the stream cleanly.
-func (r *Reflector) finishStreamResult(ctx context.Context, s *responseStream, result stepResult, operation string, err, eofErr error) stepResult {
+// withStreamError is like withRequestError, for a stream that the server accepted. eofErr is the
+// error to report if the server closed the stream cleanly.
+func (r *Reflector) withStreamError(ctx context.Context, s *responseStream, result requestResult, operation string, err, eofErr error) requestResult {
 	err = s.cancelCauseOr(err)
 	if isEOF(err) {
-		result = r.finishResult(ctx, result, operation, eofErr)
+		result = r.withRequestError(ctx, result, operation, eofErr)
 	} else {
-		result = r.finishResult(ctx, result, operation, err)
+		result = r.withRequestError(ctx, result, operation, err)
 	}
 	switch {
 	case result.reason != endUnreachable:

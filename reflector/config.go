@@ -20,9 +20,9 @@ type Config struct {
 	// probes for support once (see Status.Sharded), and receives all objects if there is none. API
 	// server replicas can differ, for example during an upgrade, so filter on the client as well.
 	ShardSelector string
-	// ShardFiltered declares that the sink drops objects outside the shard. The reflector then
-	// sends ShardSelector even if the server does not confirm support, unless the server rejects
-	// it. Kubernetes 1.37 applies the selector to custom resources without confirming it.
+	// ShardFiltered declares that the sink itself drops objects outside the shard. The reflector
+	// then sends ShardSelector to any server that accepts it, even if list responses lack
+	// shardInfo. Kubernetes 1.37 applies the selector to custom resources but omits shardInfo.
 	ShardFiltered bool
 	// Format is the preferred wire format. The default is wire.JSON. JSON is also used if the
 	// server has no protobuf for the resource, or if one of the Facets requires JSON.

@@ -12,13 +12,13 @@ import (
 
 // listProgress tracks one paged or streaming list while it is delivered to the sink.
 type listProgress struct {
-	reflector            *Reflector
-	startTime            time.Time
-	beginCalled          bool // true once Sink.Begin has been called
-	itemCount            int
-	needsRelist          bool
-	format               wire.Format
-	quarantineSeqAtStart uint64 // the quarantine's sequence number when the list began
+	reflector           *Reflector
+	startTime           time.Time
+	beginCalled         bool // true once Sink.Begin has been called
+	itemCount           int
+	needsRelist         bool
+	format              wire.Format
+	rejectionSeqAtStart uint64 // quarantine.lastRejectionSeq when the list began
 
 	deadlineTimer *time.Timer // cancels a streaming list; nil for a paged list
 	deadline      time.Time   // when deadlineTimer fires
@@ -40,7 +40,7 @@ func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts
 func (l *listProgress) begin() {
 	if !l.beginCalled {
 		l.reflector.sink.Begin()
-		l.beginCalled, l.quarantineSeqAtStart = true, l.reflector.lastRejectionSeq()
+		l.beginCalled, l.rejectionSeqAtStart = true, l.reflector.lastRejectionSeq()
 	}
 }
 
@@ -87,14 +87,14 @@ func (l *listProgress) skipItem(err error) {
 func (l *listProgress) commit(resourceVersion string, summary List) {
 	l.begin() // An empty list may not have called Sink.Begin yet.
 	if l.itemCount == 0 && l.format == wire.Protobuf {
-		l.reflector.checkSinkWithSample()
+		l.reflector.checkSinkWithSamplePod()
 	}
 	if l.reflector.fatalErr.Load() != nil {
 		l.abort()
 		return
 	}
 	l.reflector.sink.Commit(resourceVersion)
-	l.reflector.releaseRejectedUpTo(l.quarantineSeqAtStart)
+	l.reflector.releaseRejectedUpTo(l.rejectionSeqAtStart)
 	summary.Items, summary.Took = l.itemCount, time.Since(l.startTime)
 	l.reflector.cfg.Trace.onListed(summary)
 }

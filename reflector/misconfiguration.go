@@ -11,8 +11,9 @@ import (
 // objectChecker is an optional interface of a Sink. Check validates an object without storing it.
 type objectChecker interface{ Check(o *wire.Object) error }
 
-// samplePod returns an empty Pod in protobuf, to test the sink's transform. One kind is enough: a
-// path that is unsupported for a protobuf Pod is unsupported for every kind.
+// samplePod returns an empty Pod in protobuf, to test the sink's transform. It works for any
+// resource, because a field path that wire cannot strip from a Pod cannot be stripped from any
+// kind.
 func samplePod() (*wire.Object, error) {
 	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: []byte{}}
 	raw, err := envelope.Marshal()
@@ -22,9 +23,9 @@ func samplePod() (*wire.Object, error) {
 	return wire.Scan(wire.Protobuf, append([]byte("k8s\x00"), raw...))
 }
 
-// checkSinkWithSample tests the sink with a sample object, because an empty protobuf list would not
-// reveal a misconfigured transform.
-func (r *Reflector) checkSinkWithSample() {
+// checkSinkWithSamplePod runs the sink's transform on a sample Pod. If a protobuf list is empty, no
+// real object would show that the transform cannot handle protobuf.
+func (r *Reflector) checkSinkWithSamplePod() {
 	if sink, ok := r.sink.(objectChecker); ok {
 		if o, err := samplePod(); err == nil {
 			r.stopIfMisconfigured(sink.Check(o))

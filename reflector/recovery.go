@@ -40,26 +40,26 @@ func (p *Pulse) recoverySignal() <-chan struct{} {
 }
 
 // sleep waits for the delay, or until the Pulse signals that the server has recovered.
-func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration) stepResult {
+func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration) requestResult {
 	timer := time.NewTimer(delay)
 	defer timer.Stop()
 	var recovered <-chan struct{}
-	if m.canWakeEarly(time.Now(), r.cfg.Backoff.Max) {
+	if m.canInterruptBackoff(time.Now(), r.cfg.Backoff.Max) {
 		recovered = r.cfg.Pulse.recoverySignal()
 	}
 	select {
 	case <-timer.C:
-		return stepResult{reason: endComplete}
+		return requestResult{reason: endComplete}
 	case <-recovered:
-		return stepResult{reason: endComplete, earlyWakeAt: time.Now()}
+		return requestResult{reason: endComplete, backoffInterruptedAt: time.Now()}
 	case <-ctx.Done():
-		return stepResult{reason: endStopped}
+		return requestResult{reason: endStopped}
 	}
 }
 
-// canWakeEarly reports whether another client's success may end this backoff. That is allowed only
-// during an outage, and only once per maxBackoff. The limit lets delays keep growing if the server
-// fails only for this resource.
-func (m loopState) canWakeEarly(now time.Time, maxBackoff time.Duration) bool {
-	return m.inOutage && now.Sub(m.lastEarlyWake) >= maxBackoff
+// canInterruptBackoff reports whether Config.Pulse may end this backoff early. It may do so only
+// during an outage, and at most once per maxBackoff. Otherwise, if only this resource were failing,
+// successful requests for other resources would keep ending its backoff.
+func (m loopState) canInterruptBackoff(now time.Time, maxBackoff time.Duration) bool {
+	return m.inOutage && now.Sub(m.lastBackoffInterruptedAt) >= maxBackoff
 }

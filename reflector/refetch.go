@@ -77,7 +77,7 @@ func (r *Reflector) refetch(ctx context.Context, m loopState, entry quarantineEn
 	o, err := r.fetchAtVersion(ctx, m, entry.Key, rv)
 	switch {
 	case ctx.Err() != nil:
-		return // The refetch is retried during the next watch.
+		return // The watch has ended. The key stays quarantined, so the next watch retries it.
 	case err == nil && o == nil:
 		r.deliverNotFound(entry)
 		return
@@ -90,9 +90,9 @@ func (r *Reflector) refetch(ctx context.Context, m loopState, entry quarantineEn
 }
 
 // fetchAtVersion returns an object as of resourceVersion rv, or nil if it did not exist. It uses a
-// list rather than a GET: the reflector already has that permission, the selectors apply as they do
-// in the watch, and only a list can request an exact version. A server may ignore rv, so the
-// response's version is checked. That check comes last, because the version may follow the items.
+// list rather than a GET, because only a list can request an exact version and apply the watch's
+// selectors, and the reflector may lack the get permission. A server may ignore rv, so the
+// response's resourceVersion is checked after the whole body has been read.
 func (r *Reflector) fetchAtVersion(ctx context.Context, m loopState, key types.NamespacedName, rv string) (found *wire.Object, err error) {
 	opts := r.selectorOptions(m)
 	opts.FieldSelector = andSelectors(opts.FieldSelector, fields.OneTermEqualSelector("metadata.name", key.Name).String())

@@ -39,7 +39,7 @@ type Reflector struct {
 	fatalErr atomic.Pointer[error]
 
 	createdAt    time.Time
-	lastProgress atomic.Int64 // uptime at the last state machine step or network read; see Stuck
+	lastProgress atomic.Int64 // r.uptime() at the last loop iteration or network read; see Stuck
 
 	mu         sync.Mutex // guards the fields below; not held while calling hooks or the sink
 	status     Status
@@ -92,42 +92,42 @@ func (r *Reflector) Run(ctx context.Context) error {
 	return r.finishRun(m)
 }
 
-// runStep lists, watches or waits, depending on the state, and returns the next state. A complete
-// list leads to Watching, and afterWatch below handles the end of a watch.
+// runStep runs one iteration of Run's loop: it lists, watches or waits, and returns the next state.
+// A complete list leads to Watching, and afterWatch below handles the end of a watch.
 func (r *Reflector) runStep(ctx context.Context, m loopState) loopState {
 	switch m.state {
 	case Probing:
-		return m.afterStep(r.probeSharding(ctx, m))
+		return m.nextState(r.checkShardSupport(ctx, m))
 	case WatchListing:
-		return m.afterStep(r.watchList(ctx, m))
+		return m.nextState(r.watchList(ctx, m))
 	case Listing:
-		return m.afterStep(r.list(ctx, m))
+		return m.nextState(r.list(ctx, m))
 	case Watching:
 		result := r.watch(ctx, m)
 		m.stream = nil // r.watch has already closed the stream.
-		return m.afterStep(result)
+		return m.nextState(result)
 	default: // BackingOff, Suspended
-		return m.afterStep(r.backOff(ctx, m))
+		return m.nextState(r.backOff(ctx, m))
 	}
 }
 
 // list reads the resource page by page. It passes each object to the sink on arrival, so not even
 // one page is held in memory.
-func (r *Reflector) list(ctx context.Context, m loopState) stepResult {
+func (r *Reflector) list(ctx context.Context, m loopState) requestResult {
 	l := listProgress{reflector: r, startTime: time.Now()}
 	opts := r.firstPageOptions(m)
 	for pages := 1; ; pages++ {
-		meta, err := l.readPage(ctx, r.nextRequest(m), opts)
+		meta, err := l.readPage(ctx, r.newListOrWatchRequest(m), opts)
 		if err == nil && meta.ResourceVersion == "" {
 			err = errNoResourceVersion
 		}
 		if err != nil {
 			l.abort()
-			return r.finishResult(ctx, stepResult{pagesRead: pages - 1}, "list", err)
+			return r.withRequestError(ctx, requestResult{pagesRead: pages - 1}, "list", err)
 		}
 		if meta.Continue == "" {
 			l.commit(meta.ResourceVersion, List{Cause: m.relistCause, Pages: pages})
-			return stepResult{reason: endComplete, endedAt: time.Now(), rv: meta.ResourceVersion, needsRelist: l.needsRelist}
+			return requestResult{reason: endComplete, endedAt: time.Now(), rv: meta.ResourceVersion, needsRelist: l.needsRelist}
 		}
 		opts = r.nextPageOptions(m, meta.Continue)
 	}
@@ -135,13 +135,13 @@ func (r *Reflector) list(ctx context.Context, m loopState) stepResult {
 
 // watch delivers the changes after m.rv until the stream ends. It continues the stream of a
 // streaming list if there is one, and otherwise opens a new watch.
-func (r *Reflector) watch(ctx context.Context, m loopState) stepResult {
-	result := stepResult{rv: m.rv}
+func (r *Reflector) watch(ctx context.Context, m loopState) requestResult {
+	result := requestResult{rv: m.rv}
 	s := m.stream
 	if s == nil {
 		var err error
-		if s, err = r.openStream(ctx, r.nextRequest(m), r.watchOptions(m, m.rv)); err != nil {
-			return r.finishResult(ctx, result, "watch", err)
+		if s, err = r.openStream(ctx, r.newListOrWatchRequest(m), r.watchOptions(m, m.rv)); err != nil {
+			return r.withRequestError(ctx, result, "watch", err)
 		}
 	}
 	defer s.close()
@@ -152,11 +152,11 @@ func (r *Reflector) watch(ctx context.Context, m loopState) stepResult {
 	err := r.consumeWatch(ctx, m, s, &result, relist)
 	result.needsRelist = result.needsRelist || r.quarantineNeedsRelist()
 	result.watchWasHealthy = time.Since(s.openedAt) >= r.cfg.HealthyAfter
-	return r.finishStreamResult(ctx, s, result, "watch", err, errWatchClosedEarly)
+	return r.withStreamError(ctx, s, result, "watch", err, errWatchClosedEarly)
 }
 
 // consumeWatch reads a watch stream while the refetcher retries quarantined objects.
-func (r *Reflector) consumeWatch(ctx context.Context, m loopState, s *responseStream, result *stepResult, relist *relistTimer) error {
+func (r *Reflector) consumeWatch(ctx context.Context, m loopState, s *responseStream, result *requestResult, relist *relistTimer) error {
 	refetcher := r.startRefetcher(ctx, m)
 	defer refetcher.stop()
 	if err := r.initEventReader(s); err != nil {
@@ -167,7 +167,7 @@ func (r *Reflector) consumeWatch(ctx context.Context, m loopState, s *responseSt
 
 // readEvents delivers events to the sink, and returns the error that ends the stream. It skips
 // events that cannot be parsed.
-func (r *Reflector) readEvents(events *wire.EventReader, result *stepResult, relist *relistTimer) error {
+func (r *Reflector) readEvents(events *wire.EventReader, result *requestResult, relist *relistTimer) error {
 	for {
 		event, err := events.Next()
 		switch {
@@ -191,7 +191,7 @@ func (r *Reflector) readEvents(events *wire.EventReader, result *stepResult, rel
 }
 
 // handleEvent delivers one event and advances the resourceVersion.
-func (r *Reflector) handleEvent(event wire.Event, result *stepResult) {
+func (r *Reflector) handleEvent(event wire.Event, result *requestResult) {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
 	result.sawEvent = true
@@ -203,7 +203,7 @@ func (r *Reflector) handleEvent(event wire.Event, result *stepResult) {
 }
 
 // deliverToSink calls the sink method for the event's type. A rejected object does not end the watch.
-func (r *Reflector) deliverToSink(event wire.Event, result *stepResult) {
+func (r *Reflector) deliverToSink(event wire.Event, result *requestResult) {
 	var err error
 	switch event.Type {
 	case wire.Added:
@@ -223,8 +223,8 @@ func (r *Reflector) deliverToSink(event wire.Event, result *stepResult) {
 }
 
 // afterWatch decides whether to resume the watch, back off or relist.
-func (m loopState) afterWatch(o stepResult) loopState {
-	m = m.recordWatch(o)
+func (m loopState) afterWatch(o requestResult) loopState {
+	m = m.withWatchProgress(o)
 	switch o.reason {
 	case endStopped:
 		return m
@@ -249,9 +249,9 @@ func (m loopState) afterWatch(o stepResult) loopState {
 }
 
 // afterExpiry handles 410 Gone: the server has compacted the history that the watch needs, so the
-// reflector must relist. If the last list's version expired before a watch could even start, that
-// list was too slow. The next list then reads the latest state without paging.
-func (m loopState) afterExpiry(result stepResult) loopState {
+// reflector must relist. If the previous list took so long that its resourceVersion expired before
+// a watch could start, the relist reads the latest state in one request, without paging.
+func (m loopState) afterExpiry(result requestResult) loopState {
 	minRV := m.rv
 	if m.noHealthyWatchSinceList && !result.gotHTTPSuccess {
 		m.disablePaging, minRV = true, ""
@@ -260,9 +260,9 @@ func (m loopState) afterExpiry(result stepResult) loopState {
 }
 
 // relist schedules a list. To avoid a hot loop, it backs off first if no watch has been healthy
-// since the last list. It also backs off if recent requests failed, except when the server itself
-// demands the relist, as it does after a long outage.
-func (m loopState) relist(cause RelistCause, minRV string, result stepResult) loopState {
+// since the last list. It also backs off after recent failures, unless the server reported that the
+// watch's resourceVersion is no longer valid, which is normal after a long outage.
+func (m loopState) relist(cause RelistCause, minRV string, result requestResult) loopState {
 	m.relistCause, m.minListRV, m.failedWatches, m.silentWatches = cause, minRV, 0, 0
 	serverRequiresRelist := result.reason == endExpired || result.reason == endVersionTooLarge || result.reason == endRewound
 	if !m.noHealthyWatchSinceList && (m.consecutiveFailures == 0 || serverRequiresRelist) {

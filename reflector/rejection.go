@@ -24,7 +24,7 @@ func (r *Reflector) updateQuarantine(event wire.EventType, o *wire.Object, err e
 
 // skipEvent quarantines the key of an event that could not be parsed. It returns true if the key or
 // the resourceVersion is unknown, because the object then cannot be refetched.
-func (r *Reflector) skipEvent(refusal Refusal, result *stepResult) (unidentified bool) {
+func (r *Reflector) skipEvent(refusal Refusal, result *requestResult) (unidentified bool) {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
 	result.sawEvent = true
@@ -89,8 +89,8 @@ func (r *Reflector) lastRejectionSeq() uint64 {
 	return r.quarantine.lastRejectionSeq
 }
 
-// releaseRejectedUpTo removes from quarantine the keys last rejected at or before seq. It runs
-// after a complete list. The list did not contain these objects, so they no longer exist.
+// releaseRejectedUpTo runs after a complete list that began at sequence number seq. It removes from
+// quarantine the keys last rejected before that list, which the list showed to be deleted.
 func (r *Reflector) releaseRejectedUpTo(seq uint64) {
 	r.mu.Lock()
 	keys := r.quarantine.keysRejectedUpTo(seq)

@@ -7,11 +7,12 @@ import (
 )
 
 const (
-	// relistDelay is how long a watch continues after skipping an event that cannot be refetched.
-	// Waiting lets one relist recover several bad events.
+	// relistDelay is how long to postpone the relist that recovers a skipped event. The watch
+	// continues meanwhile, so that one relist can recover several skipped events.
 	relistDelay = 10 * time.Second
-	// maxRelistDoublings limits how often relistDelay doubles when relists do not help. After six
-	// doublings, the delay exceeds the default watch timeout.
+	// maxRelistDoublings caps the growth of relistDelay, which doubles after each relist that does
+	// not fix the skipped objects. After six doublings, the delay exceeds the default watch
+	// timeout.
 	maxRelistDoublings = 6
 )
 
@@ -46,5 +47,5 @@ func (t *relistTimer) stop() {
 }
 
 func (m loopState) relistTimeout() time.Duration {
-	return relistDelay << min(m.skippedObjectRelists, maxRelistDoublings)
+	return relistDelay << min(m.relistsForSkippedObjects, maxRelistDoublings)
 }

@@ -13,10 +13,10 @@ func (r *Reflector) newRequest(namespace, accept string) *rest.Request {
 		MaxRetries(0)
 }
 
-// nextRequest builds the next list or watch request. Over HTTP/2, canceling a request leaves its
+// newListOrWatchRequest builds the next list or watch request. Over HTTP/2, canceling a request leaves its
 // connection in the pool, even if that connection is dead. After a timeout, the next request
 // therefore sets "Connection: close", so that later requests dial a new connection.
-func (r *Reflector) nextRequest(m loopState) *rest.Request {
+func (r *Reflector) newListOrWatchRequest(m loopState) *rest.Request {
 	request := r.newRequest(r.cfg.Namespace, r.acceptHeader(m))
 	if m.connMayBeDead {
 		request.SetHeader("Connection", "close")

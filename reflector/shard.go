@@ -13,24 +13,24 @@ import (
 	"millrace/wire"
 )
 
-// probeSharding lists one object to find out whether the server supports the shard selector. A
-// server without the ShardedListAndWatch feature silently ignores the selector, and only the
+// checkShardSupport lists one object to find out whether the server supports Config.ShardSelector.
+// A server without the ShardedListAndWatch feature silently ignores the selector, and only the
 // shardInfo in a list's metadata shows support. A malformed selector causes a 500, which is retried
 // forever and shows in LastError.
-func (r *Reflector) probeSharding(ctx context.Context, m loopState) stepResult {
+func (r *Reflector) checkShardSupport(ctx context.Context, m loopState) requestResult {
 	opts := r.selectorOptions(m)
 	opts.ShardSelector, opts.Limit = r.cfg.ShardSelector, 1
 	sharded, err := r.listHasShardInfo(ctx, m, opts)
-	result := r.finishResult(ctx, stepResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "ask for one shard of", err)
+	result := r.withRequestError(ctx, requestResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "ask for one shard of", err)
 	if result.reason == endComplete || result.reason == endRejected {
-		r.reportSharding(ctx, sharded)
+		r.reportShardSupport(ctx, sharded)
 	}
 	return result
 }
 
 // listHasShardInfo makes a list request and reports whether the response has a shardInfo.
 func (r *Reflector) listHasShardInfo(ctx context.Context, m loopState, opts metav1.ListOptions) (bool, error) {
-	s, err := r.openStream(ctx, r.nextRequest(m).SetHeader("Accept", mediaTypeJSON), opts)
+	s, err := r.openStream(ctx, r.newListOrWatchRequest(m).SetHeader("Accept", mediaTypeJSON), opts)
 	if err != nil {
 		return false, err
 	}
@@ -43,7 +43,7 @@ func (r *Reflector) listHasShardInfo(ctx context.Context, m loopState, opts meta
 	return meta.ShardInfo != nil, nil
 }
 
-func (r *Reflector) reportSharding(ctx context.Context, sharded bool) {
+func (r *Reflector) reportShardSupport(ctx context.Context, sharded bool) {
 	r.mu.Lock()
 	r.status.Sharded = sharded
 	r.mu.Unlock()

@@ -66,7 +66,8 @@ const (
 )
 
 // loopState is the state that Run's loop carries from one request to the next. It is passed by
-// value. Its after methods compute the next loopState from a stepResult, without I/O or a clock.
+// value. Methods such as afterList and afterWatch compute the next loopState, without I/O or a
+// clock.
 type loopState struct {
 	state State
 	// resumeState is the state to enter after BackingOff or Suspended.
@@ -85,18 +86,18 @@ type loopState struct {
 	// pagedListOnly disables streaming lists permanently, and pagedListUntil disables them temporarily.
 	pagedListOnly  bool
 	pagedListUntil time.Time
-	// needsShardProbe is true until the server's support for Config.ShardSelector has been checked.
-	// useShardSelector is the result of that check.
-	needsShardProbe, useShardSelector bool
+	// needsShardSupportCheck is true until the reflector has tested whether the server supports
+	// Config.ShardSelector. useShardSelector is the result of that test.
+	needsShardSupportCheck, useShardSelector bool
 	// acceptHeadersLeft is the number of Accept headers left to try after a 406.
 	acceptHeadersLeft int
 	// connMayBeDead is true if the last request timed out.
 	connMayBeDead bool
 	sawBookmark   bool
-	// needsRelist means that the sink lacks an object that only a list can recover.
-	// skippedObjectRelists counts the consecutive relists for that reason.
-	needsRelist          bool
-	skippedObjectRelists int
+	// needsRelist means that an event or list item was skipped and cannot be refetched by key.
+	// relistsForSkippedObjects counts the consecutive relists for that reason.
+	needsRelist              bool
+	relistsForSkippedObjects int
 	// noHealthyWatchSinceList is true from the end of a list until a watch has been healthy.
 	noHealthyWatchSinceList bool
 
@@ -106,10 +107,10 @@ type loopState struct {
 	// that started and then delivered nothing.
 	failedWatches, silentWatches int
 	retryAfter                   time.Duration
-	// inOutage means that the server was unavailable and sent no Retry-After. lastEarlyWake is when
-	// Config.Pulse last ended a backoff early.
-	inOutage      bool
-	lastEarlyWake time.Time
+	// inOutage means that the server was unavailable and sent no Retry-After.
+	// lastBackoffInterruptedAt is when Config.Pulse last ended a backoff early.
+	inOutage                 bool
+	lastBackoffInterruptedAt time.Time
 	// err is the current error, if any, and failedInState is the state in which it occurred.
 	err           error
 	failedInState State
@@ -119,8 +120,8 @@ type loopState struct {
 	stream *responseStream
 }
 
-// stepResult is the result of one request or backoff.
-type stepResult struct {
+// requestResult describes how a list or watch request ended. A backoff also returns one.
+type requestResult struct {
 	reason     endReason
 	err        error
 	retryAfter time.Duration
@@ -142,8 +143,8 @@ type stepResult struct {
 	needsRelist bool
 	// pagesRead is the number of pages that a list read before it failed.
 	pagesRead int
-	// earlyWakeAt is when Config.Pulse ended the backoff early, or zero.
-	earlyWakeAt time.Time
+	// backoffInterruptedAt is when Config.Pulse ended the backoff early, or zero.
+	backoffInterruptedAt time.Time
 	// stream is the response that a completed streaming list leaves open.
 	stream *responseStream
 }

@@ -12,7 +12,7 @@ type Status struct {
 	Since time.Time
 	// ResourceVersion is the last version delivered to the sink. It is empty before the first list.
 	ResourceVersion string
-	// LastEvent is when the last watch event or bookmark arrived. It should be under 90 s ago.
+	// LastEvent is when the last event or bookmark arrived; in a healthy watch, less than 90 s ago.
 	LastEvent time.Time
 	// Sharded is true once the server has confirmed that it applies Config.ShardSelector.
 	Sharded bool

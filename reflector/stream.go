@@ -95,7 +95,7 @@ func (s *responseStream) readFailed() bool { return s.readErr != nil }
 func (s *responseStream) close() {
 	s.idleTimer.Stop()
 	s.cancel(nil)
-	// The connection is being discarded, so the error is irrelevant.
+	// The request is over, so an error from Close does not matter.
 	_ = s.body.Close()
 }
 

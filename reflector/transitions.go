@@ -9,9 +9,9 @@ const (
 	maxFailedWatches = 5
 
 	// maxSilentWatches is how many consecutive watches may deliver nothing before the reflector
-	// relists. It applies to servers that have never sent a bookmark; for others, one silent watch
-	// is enough. Silence can mean that the server was restored from a backup: it then accepts a
-	// watch from a future resourceVersion and sends nothing until it catches up.
+	// relists. If the server is known to send bookmarks, the first such watch causes a relist. A
+	// server that was restored from a backup behaves this way: it accepts a watch from a
+	// resourceVersion that it has not reached, and sends nothing until it does.
 	maxSilentWatches = 3
 
 	// watchListRetryInterval is how long paged lists are used after a streaming list fails. The
@@ -23,14 +23,14 @@ const (
 // resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
 // this controller acted on before a restart.
 func newLoopState(c Config) loopState {
-	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, needsShardProbe: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
+	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, needsShardSupportCheck: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
 	return m.withState(m.nextListState(time.Time{}))
 }
 
 // nextListState returns the state in which the next list starts.
 func (m loopState) nextListState(now time.Time) State {
 	switch {
-	case m.needsShardProbe:
+	case m.needsShardSupportCheck:
 		return Probing
 	case m.pagedListOnly, now.Before(m.pagedListUntil):
 		return Listing
@@ -38,12 +38,12 @@ func (m loopState) nextListState(now time.Time) State {
 	return WatchListing
 }
 
-// afterStep is the state machine's transition function. It returns the state that follows result.
-func (m loopState) afterStep(result stepResult) loopState {
+// nextState is the state machine's transition function. It returns the state that follows result.
+func (m loopState) nextState(result requestResult) loopState {
 	backingOff := m.state == BackingOff || m.state == Suspended
 	m.connMayBeDead = result.reason == endIdleTimeout || m.connMayBeDead && backingOff
 	if result.reason == endNotAcceptable {
-		if m.acceptHeadersLeft > 0 && !result.gotHTTPSuccess { // No data arrived, so retry with the next Accept header.
+		if m.acceptHeadersLeft > 0 && !result.gotHTTPSuccess { // The server responded 406, so retry with the next Accept header.
 			m.acceptHeadersLeft--
 			m.err = result.err
 			return m.withState(m.state)
@@ -52,7 +52,7 @@ func (m loopState) afterStep(result stepResult) loopState {
 	}
 	switch m.state {
 	case Probing:
-		return m.afterShardProbe(result)
+		return m.afterShardSupportCheck(result)
 	case WatchListing:
 		return m.afterWatchList(result)
 	case Listing:
@@ -64,17 +64,17 @@ func (m loopState) afterStep(result stepResult) loopState {
 	}
 }
 
-// afterShardProbe records whether the server supports the shard selector. A server that rejects the
-// probe request does not.
-func (m loopState) afterShardProbe(result stepResult) loopState {
+// afterShardSupportCheck records whether the server supports Config.ShardSelector. If the server
+// rejected the test request, the selector counts as unsupported.
+func (m loopState) afterShardSupportCheck(result requestResult) loopState {
 	if result.reason != endComplete && result.reason != endRejected {
 		return m.afterFailedList(result)
 	}
-	m.needsShardProbe, m.useShardSelector = false, result.useShardSelector
+	m.needsShardSupportCheck, m.useShardSelector = false, result.useShardSelector
 	return m.withState(m.nextListState(result.endedAt))
 }
 
-func (m loopState) afterList(result stepResult) loopState {
+func (m loopState) afterList(result requestResult) loopState {
 	switch {
 	case result.reason == endComplete:
 		return m.afterListCommit(result)
@@ -86,15 +86,15 @@ func (m loopState) afterList(result stepResult) loopState {
 	return m.afterFailedList(result)
 }
 
-func (m loopState) afterWatchList(result stepResult) loopState {
+func (m loopState) afterWatchList(result requestResult) loopState {
 	switch result.reason {
 	case endComplete:
 		return m.afterListCommit(result)
 	case endRejected:
 		return m.fallBackToPaging(result.endedAt).withState(Listing)
 	case endClosed, endIdleTimeout, endMalformed:
-		// The final bookmark never came, so fall back to a paged list at once. Count a failure, so
-		// that the backoff applies if the following watch also closes early.
+		// The bookmark that ends the streaming list did not arrive, so use a paged list at once.
+		// Count a failure, so that the reflector backs off if the next watch also closes early.
 		m.consecutiveFailures++
 		m.err = result.err
 		return m.fallBackToPaging(result.endedAt).withState(Listing)
@@ -109,7 +109,7 @@ func (m loopState) afterWatchList(result stepResult) loopState {
 }
 
 // afterFailedList handles the failures common to paged and streaming lists.
-func (m loopState) afterFailedList(result stepResult) loopState {
+func (m loopState) afterFailedList(result requestResult) loopState {
 	listState := m.nextListState(result.endedAt)
 	switch {
 	case result.reason == endStopped:
@@ -125,13 +125,13 @@ func (m loopState) afterFailedList(result stepResult) loopState {
 	}
 }
 
-// recordWatch returns m updated with the progress of a finished watch. A watch that was healthy or
+// withWatchProgress returns m updated with the progress of a finished watch. A watch that was healthy or
 // delivered a change resets the backoff.
-func (m loopState) recordWatch(result stepResult) loopState {
+func (m loopState) withWatchProgress(result requestResult) loopState {
 	m.rv = result.rv
 	m.needsRelist = m.needsRelist || result.needsRelist
 	if !m.needsRelist {
-		m.skippedObjectRelists = 0
+		m.relistsForSkippedObjects = 0
 	}
 	m.sawBookmark = m.sawBookmark || result.sawBookmark
 	m.noHealthyWatchSinceList = m.noHealthyWatchSinceList && !result.watchWasHealthy
@@ -146,10 +146,10 @@ func (m loopState) recordWatch(result stepResult) loopState {
 
 // afterDisconnect resumes the watch from the last resourceVersion. After a healthy watch it skips
 // the backoff, so that the server's routine timeout every few minutes delays no events.
-func (m loopState) afterDisconnect(result stepResult) loopState {
+func (m loopState) afterDisconnect(result requestResult) loopState {
 	switch {
 	case m.needsRelist && result.gotHTTPSuccess:
-		m.skippedObjectRelists++
+		m.relistsForSkippedObjects++
 		return m.relist(CauseGap, m.rv, result)
 	case result.watchWasHealthy:
 		m.err = nil
@@ -158,9 +158,9 @@ func (m loopState) afterDisconnect(result stepResult) loopState {
 	return m.backOff(Watching, result)
 }
 
-// afterSilence handles a watch that timed out waiting for data. It reconnects if the connection
-// may have died, and relists if the watch seems unable to deliver any event.
-func (m loopState) afterSilence(result stepResult) loopState {
+// afterSilence handles a watch that hit the idle timeout. It normally reconnects. If the server
+// accepted the watch but sent nothing at all, it may relist instead (see maxSilentWatches).
+func (m loopState) afterSilence(result requestResult) loopState {
 	if !result.gotHTTPSuccess || result.sawEvent {
 		return m.afterDisconnect(result)
 	}
@@ -172,7 +172,7 @@ func (m loopState) afterSilence(result stepResult) loopState {
 }
 
 // afterWatchError retries the watch, and relists after maxFailedWatches attempts.
-func (m loopState) afterWatchError(result stepResult) loopState {
+func (m loopState) afterWatchError(result requestResult) loopState {
 	if result.gotHTTPSuccess {
 		m.failedWatches++
 	}
@@ -182,19 +182,19 @@ func (m loopState) afterWatchError(result stepResult) loopState {
 	return m.backOff(Watching, result)
 }
 
-func (m loopState) afterBackoff(result stepResult) loopState {
+func (m loopState) afterBackoff(result requestResult) loopState {
 	if result.reason == endStopped {
 		return m
 	}
-	if !result.earlyWakeAt.IsZero() {
-		m.lastEarlyWake = result.earlyWakeAt
+	if !result.backoffInterruptedAt.IsZero() {
+		m.lastBackoffInterruptedAt = result.backoffInterruptedAt
 	}
 	return m.withState(m.resumeState)
 }
 
 // afterListCommit starts watching from the list's resourceVersion. It does not reset the backoff.
 // Otherwise a server whose lists succeed but whose watches fail would cause a hot loop.
-func (m loopState) afterListCommit(result stepResult) loopState {
+func (m loopState) afterListCommit(result requestResult) loopState {
 	m.rv, m.minListRV, m.disablePaging, m.relistCause = result.rv, "", false, ""
 	m.needsRelist, m.noHealthyWatchSinceList, m.failedWatches, m.err = result.needsRelist, true, 0, nil
 	m.sawBookmark = m.sawBookmark || result.sawBookmark
@@ -202,15 +202,15 @@ func (m loopState) afterListCommit(result stepResult) loopState {
 	return m.withState(Watching)
 }
 
-func (m loopState) backOff(resume State, result stepResult) loopState {
+func (m loopState) backOff(resume State, result requestResult) loopState {
 	return m.enterBackoff(BackingOff, resume, result)
 }
 
-func (m loopState) suspend(result stepResult) loopState {
+func (m loopState) suspend(result requestResult) loopState {
 	return m.enterBackoff(Suspended, m.nextListState(result.endedAt), result)
 }
 
-func (m loopState) enterBackoff(state, resume State, result stepResult) loopState {
+func (m loopState) enterBackoff(state, resume State, result requestResult) loopState {
 	m.consecutiveFailures++
 	m.failedInState = m.state
 	m.resumeState, m.retryAfter, m.err = resume, result.retryAfter, result.err

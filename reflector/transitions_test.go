@@ -109,7 +109,7 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 		{Watching, endRejected, "fresh", "backing-off, then watch-listing: rejected"},
 	} {
 		p, o := arrange(c.in, c.end, c.how, noon)
-		if got := p.afterStep(o); describePosition(got) != c.want {
+		if got := p.nextState(o); describePosition(got) != c.want {
 			t.Errorf("%v, %d %q: got %q, want %q", c.in, c.end, c.how, describePosition(got), c.want)
 		}
 	}
@@ -130,22 +130,22 @@ func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
 				for i := range 300 {
 					if p.state == BackingOff || p.state == Suspended {
 						atOnce = 0
-						p = p.afterStep(stepResult{reason: endComplete})
+						p = p.nextState(requestResult{reason: endComplete})
 						continue
 					}
 					if atOnce++; atOnce > 12 {
 						t.Fatalf("endings %v: %d exchanges without a pause", script, atOnce)
 					}
-					o := stepResult{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), gotHTTPSuccess: script[i%3] != endNotAcceptable, sawEvent: true, versionAdvanced: i%2 == 0}
-					p = p.afterStep(o)
+					o := requestResult{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), gotHTTPSuccess: script[i%3] != endNotAcceptable, sawEvent: true, versionAdvanced: i%2 == 0}
+					p = p.nextState(o)
 				}
 			}
 		}
 	}
 }
 
-func arrange(in State, end endReason, how string, now time.Time) (loopState, stepResult) {
-	p, o := loopState{state: in, rv: "10", needsShardProbe: in == Probing}, stepResult{reason: end, rv: "10", endedAt: now}
+func arrange(in State, end endReason, how string, now time.Time) (loopState, requestResult) {
+	p, o := loopState{state: in, rv: "10", needsShardSupportCheck: in == Probing}, requestResult{reason: end, rv: "10", endedAt: now}
 	for word := range strings.FieldsSeq(how) {
 		switch word {
 		case "opened":
@@ -203,7 +203,7 @@ func describePosition(p loopState) string {
 func TestMinimumVersionOfRelist(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
-		if got := p.afterStep(o).minListRV; got != want {
+		if got := p.nextState(o).minListRV; got != want {
 			t.Errorf("after ending %d the floor is %q, want %q", end, got, want)
 		}
 	}
@@ -212,11 +212,11 @@ func TestMinimumVersionOfRelist(t *testing.T) {
 // Three mute watches in a row lead to a list where bookmarks are unheard of;
 // one word between them, and the count begins anew.
 func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
-	mute := stepResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true, watchWasHealthy: true}
+	mute := requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true, watchWasHealthy: true}
 	word := mute
 	word.sawEvent = true
 	p := loopState{state: Watching, rv: "10"}
-	for i, o := range []stepResult{mute, mute, word, mute, mute} {
+	for i, o := range []requestResult{mute, mute, word, mute, mute} {
 		if p = p.afterWatch(o); p.state != Watching {
 			t.Fatalf("after watch %d the state is %v", i, p.state)
 		}
@@ -230,7 +230,7 @@ func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 // would take turns without pause.
 func TestCommitDoesNotResetBackoff(t *testing.T) {
 	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2, disablePaging: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
-	got := p.afterList(stepResult{reason: endComplete, rv: "10"})
+	got := p.afterList(requestResult{reason: endComplete, rv: "10"})
 	want := loopState{state: Watching, consecutiveFailures: 3, noHealthyWatchSinceList: true, rv: "10"}
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(loopState{})); diff != "" {
 		t.Error(diff)
@@ -240,14 +240,14 @@ func TestCommitDoesNotResetBackoff(t *testing.T) {
 // A connection that was silent is left by the next request, with a pause before
 // it or without, and by no other.
 func TestRequestAfterIdleTimeoutClosesConnection(t *testing.T) {
-	p := loopState{state: Watching, rv: "10"}.afterStep(stepResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
+	p := loopState{state: Watching, rv: "10"}.nextState(requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
 	if p.state != BackingOff || !p.connMayBeDead {
 		t.Fatalf("after silence: %v, suspect is %v", p.state, p.connMayBeDead)
 	}
-	if p = p.afterStep(stepResult{reason: endComplete}); p.state != Watching || !p.connMayBeDead {
+	if p = p.nextState(requestResult{reason: endComplete}); p.state != Watching || !p.connMayBeDead {
 		t.Fatalf("after the pause: %v, suspect is %v", p.state, p.connMayBeDead)
 	}
-	if p = p.afterStep(stepResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.connMayBeDead {
+	if p = p.nextState(requestResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.connMayBeDead {
 		t.Error("suspect for ever")
 	}
 }

@@ -8,23 +8,23 @@ import (
 )
 
 const (
-	// watchListIdleTimeout is how long a streaming list may receive no data. It can be short,
-	// because the API server streams from memory after a freshness check of at most 3 s. It is
-	// needed because a proxy or aggregated API may never send the final bookmark.
+	// watchListIdleTimeout is how long a streaming list may receive no data. A proxy or aggregated
+	// API may never send the bookmark that ends the list. The timeout can be short, because the API
+	// server waits at most 3 s for its watch cache to catch up, and then streams from memory.
 	watchListIdleTimeout = 10 * time.Second
-	// watchListDeadline limits the duration of a streaming list, excluding backpressure. It detects
-	// a missing final bookmark when other events keep arriving. A list that takes longer falls back
-	// to paging, which has no deadline.
+	// watchListDeadline limits the duration of a streaming list, excluding backpressure. Without
+	// it, a server that keeps sending events but never the end-of-list bookmark would block the
+	// sync forever. After the deadline the reflector uses a paged list, which has no deadline.
 	watchListDeadline = 2 * time.Minute
 )
 
 // watchList performs a streaming list (KEP-3157): one watch request returns the existing objects, a
 // bookmark, and then all later changes. It returns at the bookmark and leaves the stream open.
-func (r *Reflector) watchList(ctx context.Context, m loopState) stepResult {
+func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 	l := listProgress{reflector: r, startTime: time.Now()}
-	s, err := r.openStream(ctx, r.nextRequest(m), r.watchListOptions(m))
+	s, err := r.openStream(ctx, r.newListOrWatchRequest(m), r.watchListOptions(m))
 	if err != nil {
-		return r.finishResult(ctx, stepResult{}, "watch-list", err)
+		return r.withRequestError(ctx, requestResult{}, "watch-list", err)
 	}
 	l.deadline = s.openedAt.Add(watchListDeadline)
 	l.deadlineTimer = time.AfterFunc(watchListDeadline, func() { s.cancel(errWatchListDeadline) })
@@ -35,12 +35,12 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) stepResult {
 	if err != nil {
 		l.abort()
 		s.close()
-		return r.finishStreamResult(ctx, s, stepResult{gotHTTPSuccess: true}, "watch-list", err, errWatchListClosed)
+		return r.withStreamError(ctx, s, requestResult{gotHTTPSuccess: true}, "watch-list", err, errWatchListClosed)
 	}
 	s.idleTimeout = r.cfg.SilenceTimeout
 	l.format = s.detectedFormat
 	l.commit(resourceVersion, List{Cause: m.relistCause, Streamed: true, Pages: 1})
-	return stepResult{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
+	return requestResult{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
 }
 
 // readInitialEvents reads up to the bookmark that ends the list, and returns its resourceVersion.

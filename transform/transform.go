@@ -11,7 +11,8 @@ import (
 // concurrent use, and must not change the key, UID or resourceVersion. If it returns an error, that
 // version of the object is not cached.
 //
-// The argument points into the read buffer, so call Own to retain it. The result may do so too.
+// The argument points into the read buffer, so call Own to retain it. A Func may return the
+// argument itself without calling Own.
 type Func func(*wire.Object) (*wire.Object, error)
 
 // Cut returns a Func that strips the fields at paths without decoding.

@@ -21,16 +21,16 @@ type objectBuffer struct {
 	object  Object
 	scanner *Scanner // interns the strings of owned copies; may be nil
 
-	// prefix holds the bytes to prepend to object.raw. In JSON, these are any missing kind and
+	// rawPrefix holds the bytes to prepend to object.raw. In JSON, these are any missing kind and
 	// apiVersion. In protobuf, they are the envelope.
-	prefix []byte
+	rawPrefix []byte
 	// apiVersion and kind come from the protobuf envelope.
 	apiVersion, kind []byte
 	// managedFields locates metadata.managedFields in object.raw, so that Cut need not rescan it.
 	managedFields input.Range
 
-	encodedFields    string // the extracted field values, stored in encodedFieldsBuf; empty if unknown
-	encodedFieldsBuf []byte
+	encodedFacets    string // the encoded facet values; points into encodedFacetsBuf, and is empty if unknown
+	encodedFacetsBuf []byte
 
 	jsonCutter     jsonscan.Cutter
 	protobufCutter protoscan.Cutter
@@ -45,26 +45,27 @@ func (b *objectBuffer) borrowJSON(in *input.Buffer, m *metadata.Fields, object i
 		return nil, err
 	}
 	raw := in.Data[object.From:object.To:object.To]
-	b.prefix = t.AppendPrefix(b.prefix[:0], m, raw)
-	if len(b.prefix) > 0 {
-		raw = raw[1:] // The opening brace is in the prefix.
+	b.rawPrefix = t.AppendPrefix(b.rawPrefix[:0], m, raw)
+	if len(b.rawPrefix) > 0 {
+		raw = raw[1:] // b.rawPrefix already starts with the object's opening brace.
 	}
 	start := object.To - len(raw)
 	b.managedFields = input.Range{From: m.ManagedFields.From - start, To: m.ManagedFields.To - start}
 	o := b.buildObject(in, m, JSON, raw)
-	if shift := len(b.prefix) - start; m.To > 0 && m.To+shift <= math.MaxUint32 {
-		o.metadataFrom, o.metadataTo = uint32(m.From+shift), uint32(m.To+shift)
+	if shift := len(b.rawPrefix) - start; m.To > 0 && m.To+shift <= math.MaxUint32 {
+		o.metadataStart, o.metadataEnd = uint32(m.From+shift), uint32(m.To+shift)
 	}
 	return o, nil
 }
 
-// borrowProtobuf returns the scanned protobuf as a borrowed Object, in a canonical envelope.
+// borrowProtobuf returns the scanned protobuf as a borrowed Object. It encodes a new
+// runtime.Unknown envelope, because list items arrive without one.
 func (b *objectBuffer) borrowProtobuf(in *input.Buffer, m *metadata.Fields, apiVersion, kind, body []byte) (*Object, error) {
 	if err := b.scanner.validate(in, m, kind); err != nil {
 		return nil, err
 	}
 	b.apiVersion, b.kind = apiVersion, kind
-	b.prefix = protoscan.AppendEnvelope(b.prefix[:0], apiVersion, kind, len(body))
+	b.rawPrefix = protoscan.AppendEnvelope(b.rawPrefix[:0], apiVersion, kind, len(body))
 	return b.buildObject(in, m, Protobuf, slices.Clip(body)), nil
 }
 
@@ -73,13 +74,13 @@ func (b *objectBuffer) buildObject(in *input.Buffer, m *metadata.Fields, f Forma
 	o := &b.object
 	labels, owners := input.Reuse(o.labels), input.Reuse(o.owners)
 	b.unescapedStrings = input.Reuse(b.unescapedStrings)
-	b.encodedFieldsBuf = input.Reuse(b.encodedFieldsBuf)
+	b.encodedFacetsBuf = input.Reuse(b.encodedFacetsBuf)
 	if f == JSON || m.Facets.Tree.HasProtobufFacets() {
-		b.encodedFieldsBuf = m.Facets.Encode(b.encodedFieldsBuf, in)
+		b.encodedFacetsBuf = m.Facets.Encode(b.encodedFacetsBuf, in)
 	}
-	b.encodedFields = unsafeString(b.encodedFieldsBuf)
+	b.encodedFacets = unsafeString(b.encodedFacetsBuf)
 	*o = Object{borrowedFrom: b, raw: raw, format: f, generation: m.Generation, deleting: m.Deleting}
-	o.setIdentity(in, m)
+	o.setNameUIDAndVersion(in, m)
 	o.key.Namespace = b.scanner.intern(unsafeString(in.Text(m.Namespace)))
 	o.labels = b.appendLabels(labels, in, m.Labels)
 	for _, ref := range m.Owners {
@@ -95,8 +96,8 @@ func (b *objectBuffer) buildObject(in *input.Buffer, m *metadata.Fields, f Forma
 	return o
 }
 
-// setIdentity copies the name, UID and resourceVersion in a single allocation.
-func (o *Object) setIdentity(in *input.Buffer, m *metadata.Fields) {
+// setNameUIDAndVersion copies the name, UID and resourceVersion in a single allocation.
+func (o *Object) setNameUIDAndVersion(in *input.Buffer, m *metadata.Fields) {
 	var buf [384]byte
 	b := append(buf[:0], in.Text(m.Name)...)
 	nameEnd := len(b)
@@ -158,13 +159,14 @@ func labelIndex(labels []label, key string, index map[string]int) int {
 	return len(labels)
 }
 
-// invalidate overwrites the borrowed Object in race builds, to expose callers that retain it.
+// invalidate overwrites the borrowed Object in -race builds, so that tests catch code that retains
+// it.
 func (b *objectBuffer) invalidate() {
 	if !poisonBorrowed || b.object.borrowedFrom == nil {
 		return
 	}
 	o := &b.object
-	for _, used := range [][]byte{o.raw, b.unescapedStrings, b.encodedFieldsBuf} {
+	for _, used := range [][]byte{o.raw, b.unescapedStrings, b.encodedFacetsBuf} {
 		for i := range used {
 			used[i] = '#'
 		}
@@ -174,15 +176,15 @@ func (b *objectBuffer) invalidate() {
 	*o = Object{labels: o.labels[:0], owners: o.owners[:0], key: types.NamespacedName{Name: "an object that was not its holder's any more"}}
 }
 
-func (o *Object) borrowedPrefix() []byte {
+func (o *Object) borrowedRawPrefix() []byte {
 	if o.borrowedFrom == nil {
 		return nil
 	}
-	return o.borrowedFrom.prefix
+	return o.borrowedFrom.rawPrefix
 }
 
 // encodedLength returns len(o.Bytes()) without allocating.
-func (o *Object) encodedLength() int { return len(o.borrowedPrefix()) + len(o.raw) }
+func (o *Object) encodedLength() int { return len(o.borrowedRawPrefix()) + len(o.raw) }
 
 // cloneMetadata returns an owned copy of o without its bytes. It always copies the owner
 // references, because they may share an allocation with o and would then keep o's bytes in memory.
@@ -196,14 +198,14 @@ func (o *Object) cloneMetadata() *Object {
 	}
 	n.labels = append([]label(nil), o.labels...)
 	o.borrowedFrom.scanner.internMetadata(n)
-	n.extracted = o.borrowedFrom.scanner.internExtractedFields(o.borrowedFrom.encodedFields)
+	n.facetValues = o.borrowedFrom.scanner.internFacetValues(o.borrowedFrom.encodedFacets)
 	return n
 }
 
 // allocObject allocates an Object and its owner references. A single owner shares the Object's
 // allocation.
-func allocObject(owners int) (*Object, []Owner) {
-	switch owners {
+func allocObject(ownerCount int) (*Object, []Owner) {
+	switch ownerCount {
 	case 0:
 		return new(Object), nil
 	case 1:
@@ -213,7 +215,7 @@ func allocObject(owners int) (*Object, []Owner) {
 		})
 		return &combined.Object, combined.owner[:]
 	default:
-		return new(Object), make([]Owner, owners)
+		return new(Object), make([]Owner, ownerCount)
 	}
 }
 

@@ -41,10 +41,10 @@ func (o *Object) Cut(paths ...Path) (*Object, error) {
 
 func (o *Object) stripJSON(paths []Path) (*Object, error) {
 	metadataAt := 0
-	if o.metadataTo > 0 && allUnderMetadata(paths) {
-		metadataAt = int(o.metadataFrom) - len(o.borrowedPrefix())
-	} else if len(o.borrowedPrefix()) > 0 {
-		o = o.Own() // A path may name kind or apiVersion, which Own copies into raw.
+	if o.metadataEnd > 0 && allUnderMetadata(paths) {
+		metadataAt = int(o.metadataStart) - len(o.borrowedRawPrefix())
+	} else if len(o.borrowedRawPrefix()) > 0 {
+		o = o.Own() // A path may name kind or apiVersion, which are missing from raw until Own adds them.
 	}
 	var cutter *jsonscan.Cutter
 	var managedFields input.Range
@@ -55,15 +55,15 @@ func (o *Object) stripJSON(paths []Path) (*Object, error) {
 	}
 	removed, err := cutter.Find(o.raw, toFieldPaths(paths), metadataAt, managedFields)
 	if err != nil {
-		return nil, fmt.Errorf("cut %s: %w", o.key, publicError(err))
+		return nil, fmt.Errorf("cut %s: %w", o.key, toExportedError(err))
 	}
 	if len(removed) == 0 {
 		return o, nil
 	}
-	stripped := o.withStrippedBytes(jsonscan.CopyWithout(o.borrowedPrefix(), o.raw, removed))
-	stripped.metadataFrom, stripped.metadataTo = o.offsetAfterRemoval(o.metadataFrom, removed), o.offsetAfterRemoval(o.metadataTo, removed)
-	if stripped.metadataFrom == 0 || stripped.metadataTo == 0 {
-		stripped.metadataFrom, stripped.metadataTo = 0, 0
+	stripped := o.copyWithRaw(jsonscan.CopyWithout(o.borrowedRawPrefix(), o.raw, removed))
+	stripped.metadataStart, stripped.metadataEnd = o.offsetAfterRemoval(o.metadataStart, removed), o.offsetAfterRemoval(o.metadataEnd, removed)
+	if stripped.metadataStart == 0 || stripped.metadataEnd == 0 {
+		stripped.metadataStart, stripped.metadataEnd = 0, 0
 	}
 	return stripped, nil
 }
@@ -80,13 +80,13 @@ func (o *Object) stripProtobuf(paths []Path) (*Object, error) {
 		cutter = &o.borrowedFrom.protobufCutter
 	}
 	if raw := cutter.Cut(apiVersion, kind, body, toFieldPaths(paths)); raw != nil {
-		return o.withStrippedBytes(raw), nil
+		return o.copyWithRaw(raw), nil
 	}
 	return o, nil
 }
 
-// withStrippedBytes returns an owned copy of o that holds the stripped bytes raw.
-func (o *Object) withStrippedBytes(raw []byte) *Object {
+// copyWithRaw returns an owned copy of o whose bytes are raw, the encoding left after stripping.
+func (o *Object) copyWithRaw(raw []byte) *Object {
 	stripped := o.cloneMetadata()
 	stripped.raw = raw
 	stripped.strippedBytes += uint32(o.encodedLength() - len(raw))
@@ -105,7 +105,7 @@ func allUnderMetadata(paths []Path) bool {
 // offsetAfterRemoval returns where the byte at pos ends up once the ranges are removed, or 0 if
 // that byte is removed too.
 func (o *Object) offsetAfterRemoval(pos uint32, removed []input.Range) uint32 {
-	rawPos := int(pos) - len(o.borrowedPrefix())
+	rawPos := int(pos) - len(o.borrowedRawPrefix())
 	shift := 0
 	for _, r := range removed {
 		if r.From < rawPos && rawPos < r.To {

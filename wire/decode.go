@@ -13,8 +13,8 @@ import (
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
 
-// unmarshalProtobuf decodes o into the variable that into points to. value is that same variable.
-// If the variable is itself a pointer, its target is allocated first.
+// unmarshalProtobuf decodes o into *into, whose reflect.Value is value. If *into is itself a
+// pointer, a new object is allocated for it.
 func (o *Object) unmarshalProtobuf(into any, value reflect.Value) error {
 	if value.Kind() == reflect.Pointer {
 		value.Set(reflect.New(value.Type().Elem()))
@@ -25,7 +25,7 @@ func (o *Object) unmarshalProtobuf(into any, value reflect.Value) error {
 		return ErrNoUnmarshal
 	}
 	apiVersion, kind, body := o.protobufParts()
-	// Generated Unmarshal methods do not retain body.
+	// body needs no copy, because generated Unmarshal methods do not retain their input.
 	if err := t.Unmarshal(body); err != nil {
 		return fmt.Errorf("unmarshal: %w", err)
 	}

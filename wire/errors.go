@@ -20,9 +20,9 @@ var (
 	// standard decoder would accept.
 	ErrManyOwners = metadata.ErrManyOwners
 
-	// ErrMapEntry rejects a protobuf label or annotation whose key or value is not a string or
-	// overruns the entry. No encoder writes such an entry. The standard decoder accepts it by
-	// reading into the next field, so stripping that field with Cut could change the entry's value.
+	// ErrMapEntry rejects a malformed protobuf label or annotation: its key or value is not a
+	// string, or extends past the end of the map entry. No encoder writes such an entry. The
+	// standard decoder accepts it by reading into the next field, so Cut could change its value.
 	ErrMapEntry = errors.New("a map entry that is not made of two strings")
 
 	errMissingName            = errors.New("no name in its metadata")
@@ -52,8 +52,8 @@ func newScanError(in *input.Buffer, m *metadata.Fields) *ScanError {
 	if in.Err != nil {
 		err = input.UnexpectedEOF(in.Err)
 	}
-	e := &ScanError{Err: publicError(err)}
-	// Text reuses its buffer, so copy each string in a separate statement.
+	e := &ScanError{Err: toExportedError(err)}
+	// in.Text may overwrite its previous result, so copy each string before the next call.
 	e.Key.Namespace = string(in.Text(m.Namespace))
 	e.Key.Name = string(in.Text(m.Name))
 	e.ResourceVersion = string(in.Text(m.ResourceVersion))
@@ -75,10 +75,10 @@ func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("not %s at byte %d: %s", name, e.Offset, e.What)
 }
 
-// publicError converts a scanner's error to the type that this package documents.
-func publicError(err error) error {
+// toExportedError converts a scanner's error to the type that this package documents.
+func toExportedError(err error) error {
 	if e, ok := errors.AsType[*protoscan.MapEntryError](err); ok {
-		return errors.Join(ErrMapEntry, publicError(e.Err))
+		return errors.Join(ErrMapEntry, toExportedError(e.Err))
 	}
 	e, ok := errors.AsType[*input.SyntaxError](err)
 	if !ok {

@@ -127,8 +127,8 @@ func (e *EventReader) handleJSONError() error {
 	in := &e.lexer.Buffer
 	if _, ok := errors.AsType[*input.SyntaxError](in.Err); ok {
 		err := newScanError(in, &e.scanResult)
-		// Look for the next line from the start of this event. If the event was truncated, the
-		// lexer may already have read into the next one.
+		// Rewind to the start of the malformed event before searching for its closing newline. If
+		// the event was truncated, the lexer may already have read past that newline.
 		in.Err, in.Pos, e.skipToNextLine = nil, 0, true
 		return err
 	}
@@ -163,8 +163,8 @@ func (e *EventReader) nextProtobuf() (Event, error) {
 	return newEvent(t, o, err)
 }
 
-// validateEvent checks the event's type and required fields. A bad event must be reported, because
-// the resourceVersion advances past it and its change would otherwise be lost silently.
+// validateEvent checks the event's type and required fields. An invalid event is an error rather
+// than being ignored, because the watch would otherwise move on and silently lose the change.
 func (e *EventReader) validateEvent(t EventType) error {
 	switch t {
 	case Added, Modified, Deleted:

@@ -55,7 +55,7 @@ func (f Facet) String() string {
 	return f.def.Path
 }
 
-func newExtractionTree(facets []Facet) *facet.Tree {
+func newFacetPathTree(facets []Facet) *facet.Tree {
 	if len(facets) == 0 {
 		return nil
 	}
@@ -73,73 +73,73 @@ func newExtractionTree(facets []Facet) *facet.Tree {
 // An object's facets share 1 KiB, assigned in the Scanner's order; a facet that does not fit is
 // unknown. With more than 1024 values, all facets are unknown.
 func (o *Object) Facet(f Facet) (value string, known bool) {
-	return facet.FirstValue(o.findExtractedField(f))
+	return facet.FirstValue(o.findFacet(f))
 }
 
 // Facets reads several extracted fields in one pass. It sets values[i] to the value of list[i], and
 // reports whether all values are known.
 func (o *Object) Facets(list []Facet, values []string) (known bool) {
 	if o.borrowedFrom != nil {
-		return readFirstValues(o.borrowedFrom.extractionTree(), o.borrowedFrom.encodedFields, list, values, o.format)
+		return readFirstValues(o.borrowedFrom.facetPathTree(), o.borrowedFrom.encodedFacets, list, values, o.format)
 	}
-	return o.extracted.readFirstValues(list, values, o.format)
+	return o.facetValues.readFirstValues(list, values, o.format)
 }
 
 // FacetValues is like Facet, but returns every value of a path that contains [], in list order.
 func (o *Object) FacetValues(f Facet) (values []string, known bool) {
-	return facet.AllValues(o.findExtractedField(f))
+	return facet.AllValues(o.findFacet(f))
 }
 
-// WithFacetsOf returns a copy of o that has the extracted fields of the object from. A transform
+// WithFacetsOf returns a copy of o with its facet values taken from another object. A transform
 // that re-encodes an object uses it to keep the values that the API server sent.
 func (o *Object) WithFacetsOf(from *Object) *Object {
 	n := *o.Own()
-	n.extracted = from.extracted
+	n.facetValues = from.facetValues
 	if from.borrowedFrom != nil {
-		n.extracted = from.borrowedFrom.scanner.internExtractedFields(from.borrowedFrom.encodedFields)
+		n.facetValues = from.borrowedFrom.scanner.internFacetValues(from.borrowedFrom.encodedFacets)
 	}
 	if from.format == Protobuf {
-		n.extracted = n.extracted.keepProtobufFields()
+		n.facetValues = n.facetValues.withoutJSONOnlyFacets()
 	}
 	return &n
 }
 
-func (o *Object) findExtractedField(f Facet) (values string, known bool) {
+func (o *Object) findFacet(f Facet) (values string, known bool) {
 	if o.borrowedFrom != nil {
-		return o.borrowedFrom.extractionTree().Find(o.borrowedFrom.encodedFields, f.def, o.format == Protobuf)
+		return o.borrowedFrom.facetPathTree().Find(o.borrowedFrom.encodedFacets, f.def, o.format == Protobuf)
 	}
-	return o.extracted.find(f, o.format)
+	return o.facetValues.find(f, o.format)
 }
 
-// extractedFields holds an object's facet values. Objects with equal values share one instance.
-type extractedFields struct {
+// facetValues holds an object's facet values. Objects with equal values share one instance.
+type facetValues struct {
 	tree *facet.Tree
 	// encoded is the output of facet.Collector.Encode.
 	encoded string
 }
 
-func (v *extractedFields) find(f Facet, format Format) (values string, known bool) {
+func (v *facetValues) find(f Facet, format Format) (values string, known bool) {
 	if v == nil {
 		return "", false
 	}
 	return v.tree.Find(v.encoded, f.def, format == Protobuf)
 }
 
-func (v *extractedFields) readFirstValues(list []Facet, values []string, format Format) (known bool) {
+func (v *facetValues) readFirstValues(list []Facet, values []string, format Format) (known bool) {
 	if v == nil {
 		return false
 	}
 	return readFirstValues(v.tree, v.encoded, list, values, format)
 }
 
-func (o *Object) extractedFieldsSize() int {
+func (o *Object) facetValuesSize() int {
 	if o.borrowedFrom != nil {
-		return (&extractedFields{encoded: o.borrowedFrom.encodedFields}).size()
+		return (&facetValues{encoded: o.borrowedFrom.encodedFacets}).size()
 	}
-	return o.extracted.size()
+	return o.facetValues.size()
 }
 
-func (v *extractedFields) size() int {
+func (v *facetValues) size() int {
 	if v == nil || v.encoded == "" {
 		return 0
 	}
@@ -165,18 +165,18 @@ func readFirstValues(t *facet.Tree, encoded string, list []Facet, values []strin
 	return found == len(list)
 }
 
-// keepProtobufFields returns v with every field that a protobuf scan cannot extract set to unknown.
-// Otherwise those fields would read as empty once the values are attached to a JSON object.
-func (v *extractedFields) keepProtobufFields() *extractedFields {
+// withoutJSONOnlyFacets returns v with the facets that require JSON marked as unknown. A protobuf
+// scan leaves those facets empty, and a JSON object would report that as their real value.
+func (v *facetValues) withoutJSONOnlyFacets() *facetValues {
 	if v == nil || !slices.Contains(v.tree.InProtobuf, false) {
 		return v
 	}
-	return &extractedFields{v.tree, v.tree.OnlyProtobuf(v.encoded)}
+	return &facetValues{v.tree, v.tree.OnlyProtobuf(v.encoded)}
 }
 
-func (b *objectBuffer) extractionTree() *facet.Tree {
+func (b *objectBuffer) facetPathTree() *facet.Tree {
 	if b.scanner == nil {
 		return nil
 	}
-	return b.scanner.extractionTree
+	return b.scanner.facetPathTree
 }

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// These limit the length and the number of interned strings. Repeated strings are short. A workload
-// has only hundreds of label keys, which leaves room for the label values of each run.
+// Limits on interned strings. Long strings rarely repeat, so they are not interned. A workload has
+// only hundreds of label keys, so most of the capacity is left for label values.
 const (
 	maxInternedLength  = 128
 	maxInternedStrings = 4096
@@ -42,7 +42,7 @@ func (in *interner) put(s string) {
 		in.current, in.previous = map[string]string{}, in.current
 	case len(in.current) >= maxInternedStrings:
 		in.current, in.previous = in.previous, in.current
-		clear(in.current) // Reuse the map's storage.
+		clear(in.current)
 	}
 	in.current[s] = s
 }
@@ -57,23 +57,23 @@ func (s *Scanner) intern(text string) string {
 	return s.interner.get(text)
 }
 
-// maxInternedFieldSets is the size at which Scanner.internedFields is cleared.
-const maxInternedFieldSets = 1024
+// maxInternedFacetValues is the size at which Scanner.internedFacetValues is cleared.
+const maxInternedFacetValues = 1024
 
-func (s *Scanner) internExtractedFields(encoded string) *extractedFields {
+func (s *Scanner) internFacetValues(encoded string) *facetValues {
 	if encoded == "" {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if shared := s.internedFields[encoded]; shared != nil {
+	if shared := s.internedFacetValues[encoded]; shared != nil {
 		return shared
 	}
-	if s.internedFields == nil || len(s.internedFields) >= maxInternedFieldSets {
-		s.internedFields = map[string]*extractedFields{}
+	if s.internedFacetValues == nil || len(s.internedFacetValues) >= maxInternedFacetValues {
+		s.internedFacetValues = map[string]*facetValues{}
 	}
-	f := &extractedFields{tree: s.extractionTree, encoded: strings.Clone(encoded)}
-	s.internedFields[f.encoded] = f
+	f := &facetValues{tree: s.facetPathTree, encoded: strings.Clone(encoded)}
+	s.internedFacetValues[f.encoded] = f
 	return f
 }
 

@@ -42,9 +42,9 @@ func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (
 	case p.stoppedByCallback:
 		return ListMeta{}, in.Err
 	case in.Err != nil:
-		return ListMeta{}, fmt.Errorf("read list: %w", publicError(input.UnexpectedEOF(in.Err)))
+		return ListMeta{}, fmt.Errorf("read list: %w", toExportedError(input.UnexpectedEOF(in.Err)))
 	case in.Invalid != nil:
-		return ListMeta{}, fmt.Errorf("read list: %w", publicError(in.Invalid))
+		return ListMeta{}, fmt.Errorf("read list: %w", toExportedError(in.Invalid))
 	case !list.HasItems:
 		return ListMeta{}, fmt.Errorf("read list of kind %q: %w", list.Kind, metadata.ErrNotList)
 	}

@@ -17,28 +17,29 @@ import (
 // one goroutine, until the next read. So are their labels, owners and facets. Call Own to keep one.
 // The key, UID and resourceVersion are always safe to keep.
 type Object struct {
-	// raw is the encoded object. In a borrowed Object, it lacks the leading borrowedFrom.prefix.
+	// raw is the encoded object. If the Object is borrowed, the full encoding is
+	// borrowedFrom.rawPrefix followed by raw.
 	raw []byte
 
 	key             types.NamespacedName
 	uid             types.UID
 	resourceVersion string // shares one allocation with key.Name and uid
 
-	generation int64
-	labels     []label // in the order received, with unique keys
-	owners     []Owner
-	extracted  *extractedFields // the facet values; nil if unknown
+	generation  int64
+	labels      []label // in the order received, with unique keys
+	owners      []Owner
+	facetValues *facetValues // the facet values; nil if unknown
 
 	// borrowedFrom is the reusable buffer that holds this object, or nil if the object owns its
 	// memory.
 	borrowedFrom *objectBuffer
 
-	// metadataFrom and metadataTo locate the "metadata" value in Bytes, to speed up Cut. They are 0
+	// metadataStart and metadataEnd locate the "metadata" value in Bytes, to speed up Cut. They are 0
 	// in protobuf, and if metadata is missing or duplicated.
-	metadataFrom, metadataTo uint32
-	strippedBytes            uint32 // total bytes stripped by Cut
-	format                   Format
-	deleting                 bool
+	metadataStart, metadataEnd uint32
+	strippedBytes              uint32 // total bytes stripped by Cut
+	format                     Format
+	deleting                   bool
 }
 
 type label struct{ key, value string }
@@ -108,7 +109,7 @@ func (o *Object) Format() Format { return o.format }
 
 // Bytes returns the encoded object in a form that Scan accepts. The caller must not modify it.
 func (o *Object) Bytes() []byte {
-	if prefix := o.borrowedPrefix(); len(prefix) > 0 {
+	if prefix := o.borrowedRawPrefix(); len(prefix) > 0 {
 		return concat(prefix, o.raw)
 	}
 	return o.raw
@@ -124,15 +125,15 @@ func (o *Object) Size() int {
 		owner := &o.owners[i]
 		n += int(unsafe.Sizeof(*owner)) + len(owner.APIVersion) + len(owner.Kind) + len(owner.Name) + len(owner.UID)
 	}
-	return n + o.extractedFieldsSize()
+	return n + o.facetValuesSize()
 }
 
 // Saved returns the number of bytes that Cut has stripped since the scan.
 func (o *Object) Saved() int { return int(o.strippedBytes) }
 
-// Annotation returns the value of an annotation and whether it is set. It reads the
-// object's bytes on each call, so it has no size limit and does not see an annotation
-// that a transform has stripped.
+// Annotation returns the value of an annotation and whether it is set. It parses the object's bytes
+// on each call, so it does not find an annotation that a transform has stripped. Unlike a Facet,
+// the value may have any size.
 func (o *Object) Annotation(key string) (string, bool) {
 	if o.format == Protobuf {
 		_, _, body := o.protobufParts()

@@ -34,12 +34,12 @@ func (d *Dictionary) newPacker(level compress.Level) (*Packer, error) {
 }
 
 // Pack returns a compressed copy of o and does not retain o. It returns nil if compression saves no
-// space. It also returns nil if the copy would not decompress to an identical object, as happens
-// when scanned metadata such as labels was stripped.
+// space, or if decompression would not restore an identical object. For example, labels that Cut
+// stripped from the bytes are still readable on o, but would be lost.
 func (p *Packer) Pack(o *Object) *Packed {
 	o = o.Own()
 	blob := p.encoder.Compress(o.raw)
-	if len(blob) >= len(o.raw) || !identityFitsLengthFields(o) {
+	if len(blob) >= len(o.raw) || !keyUIDAndVersionFitPacked(o) {
 		return nil
 	}
 	packed := p.newPacked(o, blob)
@@ -55,7 +55,7 @@ func (p *Packer) roundTrips(packed *Packed, o *Object) (same bool) {
 		p.verifyBuffer.scanner = &p.dictionary.scanner
 		unpacked, err := p.verifyBuffer.scan(packed.format, raw)
 		if err == nil {
-			packed.restoreUnscannedFields(unpacked)
+			packed.restoreFacetsAndStrippedCount(unpacked)
 			same = objectsIdentical(o, unpacked)
 		}
 		return err
@@ -63,9 +63,9 @@ func (p *Packer) roundTrips(packed *Packed, o *Object) (same bool) {
 	return err == nil && same
 }
 
-// identityFitsLengthFields reports whether the key, UID and resourceVersion of o are short enough
+// keyUIDAndVersionFitPacked reports whether the key, UID and resourceVersion of o are short enough
 // for the length fields of Packed. This is true of every valid object.
-func identityFitsLengthFields(o *Object) bool {
+func keyUIDAndVersionFitPacked(o *Object) bool {
 	return len(o.key.Namespace) <= math.MaxUint8 && len(o.key.Name) <= math.MaxUint16 &&
 		len(o.uid) <= math.MaxUint8 && len(o.resourceVersion) <= math.MaxUint8
 }
@@ -81,7 +81,7 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 	return &Packed{
 		data:             b.String(),
 		dictionary:       p.dictionary,
-		extracted:        o.extracted,
+		facetValues:      o.facetValues,
 		strippedBytes:    o.strippedBytes,
 		uncompressedSize: uint32(min(o.Size(), math.MaxUint32)),
 		format:           o.format,
@@ -96,11 +96,11 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 func objectsIdentical(a, b *Object) bool {
 	return a.key == b.key && a.uid == b.uid && a.resourceVersion == b.resourceVersion &&
 		a.generation == b.generation && a.deleting == b.deleting && a.format == b.format &&
-		a.strippedBytes == b.strippedBytes && a.metadataFrom == b.metadataFrom && a.metadataTo == b.metadataTo && a.extracted == b.extracted &&
-		slices.Equal(a.labels, b.labels) && slices.Equal(a.owners, b.owners) && sameBytes(a.raw, b)
+		a.strippedBytes == b.strippedBytes && a.metadataStart == b.metadataStart && a.metadataEnd == b.metadataEnd && a.facetValues == b.facetValues &&
+		slices.Equal(a.labels, b.labels) && slices.Equal(a.owners, b.owners) && encodingEquals(a.raw, b)
 }
 
-func sameBytes(raw []byte, o *Object) bool {
-	rest, ok := bytes.CutPrefix(raw, o.borrowedPrefix())
+func encodingEquals(raw []byte, o *Object) bool {
+	rest, ok := bytes.CutPrefix(raw, o.borrowedRawPrefix())
 	return ok && bytes.Equal(rest, o.raw)
 }

@@ -16,7 +16,7 @@ type Packed struct {
 	// data concatenates the namespace, name, UID, resourceVersion and compressed bytes.
 	data             string
 	dictionary       *Dictionary
-	extracted        *extractedFields
+	facetValues      *facetValues
 	strippedBytes    uint32
 	uncompressedSize uint32
 
@@ -44,24 +44,24 @@ func (p *Packed) ResourceVersion() string { return p.data[p.uidEnd():p.versionEn
 
 // Facet returns an extracted field without decompressing. See Object.Facet.
 func (p *Packed) Facet(f Facet) (value string, known bool) {
-	return facet.FirstValue(p.extracted.find(f, p.format))
+	return facet.FirstValue(p.facetValues.find(f, p.format))
 }
 
 // Facets reads several extracted fields without decompressing. See Object.Facets.
 func (p *Packed) Facets(list []Facet, values []string) (known bool) {
-	return p.extracted.readFirstValues(list, values, p.format)
+	return p.facetValues.readFirstValues(list, values, p.format)
 }
 
 // FacetValues returns all values of an extracted field. See Object.FacetValues.
 func (p *Packed) FacetValues(f Facet) (values []string, known bool) {
-	return facet.AllValues(p.extracted.find(f, p.format))
+	return facet.AllValues(p.facetValues.find(f, p.format))
 }
 
 // Dictionary returns the dictionary that the object was compressed with.
 func (p *Packed) Dictionary() *Dictionary { return p.dictionary }
 
 // Size returns the memory that p uses in bytes, including extracted fields but not the dictionary.
-func (p *Packed) Size() int { return int(unsafe.Sizeof(*p)) + len(p.data) + p.extracted.size() }
+func (p *Packed) Size() int { return int(unsafe.Sizeof(*p)) + len(p.data) + p.facetValues.size() }
 
 // PlainSize returns the Size of the uncompressed Object.
 func (p *Packed) PlainSize() int { return int(p.uncompressedSize) }
@@ -81,13 +81,12 @@ func (p *Packed) Object() (*Object, error) {
 	if err != nil {
 		return nil, &DecodeError{Key: p.Key(), Type: "*wire.Object", Err: err}
 	}
-	p.restoreUnscannedFields(o)
+	p.restoreFacetsAndStrippedCount(o)
 	return o, nil
 }
 
 func (p *Packed) compressedBytes() string { return p.data[p.versionEnd():] }
 
-// restoreUnscannedFields sets the fields of o that a scan of its bytes cannot recover.
-func (p *Packed) restoreUnscannedFields(o *Object) {
-	o.strippedBytes, o.extracted = p.strippedBytes, p.extracted
+func (p *Packed) restoreFacetsAndStrippedCount(o *Object) {
+	o.strippedBytes, o.facetValues = p.strippedBytes, p.facetValues
 }

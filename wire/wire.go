@@ -18,19 +18,19 @@ import (
 // repeated strings. The zero value is valid and extracts only metadata. It is safe for concurrent
 // use.
 type Scanner struct {
-	extractionTree *facet.Tree // paths of the extra fields to extract, or nil
-	requiredKind   string      // required kind; empty accepts any kind
+	facetPathTree *facet.Tree // paths of the extra fields to extract, or nil
+	requiredKind  string      // required kind; empty accepts any kind
 
-	mu             sync.Mutex // guards the fields below
-	interner       interner
-	internedFields map[string]*extractedFields // keyed by extractedFields.encoded
+	mu                  sync.Mutex // guards the fields below
+	interner            interner
+	internedFacetValues map[string]*facetValues // keyed by facetValues.encoded
 }
 
 // NewScanner returns a Scanner that extracts the given fields from each object, besides metadata.
-func NewScanner(facets ...Facet) *Scanner { return &Scanner{extractionTree: newExtractionTree(facets)} }
+func NewScanner(facets ...Facet) *Scanner { return &Scanner{facetPathTree: newFacetPathTree(facets)} }
 
 // Only restricts the Scanner to one kind, such as "Pod", and must be called before first use. An
-// object of another kind then causes a *ScanError. Otherwise it could decode as an empty Pod.
+// object of another kind then causes a *ScanError, instead of possibly decoding as an empty Pod.
 func (s *Scanner) Only(kind string) { s.requiredKind = kind }
 
 // Scan reads one object in a single pass and does not retain raw. Protobuf must include the magic
@@ -69,12 +69,12 @@ func (b *objectBuffer) scan(f Format, raw []byte) (*Object, error) {
 	}
 }
 
-// newScanResult returns an empty result that is set up to collect the facets of s. s may be nil.
+// newScanResult returns an empty metadata.Fields that collects the facets of s. s may be nil.
 func (s *Scanner) newScanResult() metadata.Fields {
 	if s == nil {
 		return metadata.Fields{}
 	}
-	return metadata.Fields{Facets: facet.Collector{Tree: s.extractionTree}}
+	return metadata.Fields{Facets: facet.Collector{Tree: s.facetPathTree}}
 }
 
 // validate returns a *ScanError if the scan failed or found an object of the wrong kind.
@@ -94,7 +94,7 @@ func (o *Object) Own() *Object {
 		return o
 	}
 	owned := o.cloneMetadata()
-	owned.raw = concat(o.borrowedFrom.prefix, o.raw)
+	owned.raw = concat(o.borrowedFrom.rawPrefix, o.raw)
 	return owned
 }
 

@@ -83,7 +83,7 @@ func (d *Dictionary) NewEncoder(level Level) (Encoder, error) {
 	e, err := zstd.NewWriter(nil,
 		zstd.WithEncoderDictRaw(0, d.content),
 		zstd.WithEncoderLevel(zstd.EncoderLevel(level)),
-		zstd.WithAllLitEntropyCompression(true), // Compress text that has no match in the dictionary too.
+		zstd.WithAllLitEntropyCompression(true), // Also entropy-code the bytes that match nothing in the dictionary.
 		zstd.WithEncoderConcurrency(1),
 		zstd.WithLowerEncoderMem(true),
 		zstd.WithWindowSize(windowSize),

@@ -29,39 +29,39 @@ const (
 	// ngramSize is the length of the substrings (n-grams) by which samples are compared. A shorter
 	// match would save little.
 	ngramSize = 8
-	// ngramSampleRate limits the comparison to one n-gram in eight. The choice is by hash, so every
-	// sample keeps the same n-grams.
+	// ngramSampleRate means that only one n-gram in eight is counted. N-grams are selected by their
+	// hash, so a given n-gram is counted either in all samples or in none.
 	ngramSampleRate = 8
 )
 
-// selectSamples returns the indexes of the most useful samples, best first. Each round picks the
-// sample with the most n-grams per byte that occur in other samples but in none picked so far.
-// Compared with evenly spaced samples, this makes compressed pods 20% smaller and TaskRuns 10%.
-func selectSamples(samples [][]byte, size int) []int {
-	grams, count := countNgrams(samples)
+// selectSamples returns the indexes of the samples that make the best dictionary, best first. It
+// greedily picks the sample that adds the most common substrings (n-grams) per byte. Compared with
+// evenly spaced samples, this makes compressed pods 20% smaller and TaskRuns 10% smaller.
+func selectSamples(samples [][]byte, maxBytes int) []int {
+	ngramIDs, samplesPerNgram := countNgrams(samples)
 	var chosen []int
-	for size > 0 {
+	for maxBytes > 0 {
 		best, bestScore := -1, 0.0
-		for i := range grams {
-			if score := sharedNgramScore(grams[i], count) / float64(len(samples[i])); score > bestScore {
+		for i := range ngramIDs {
+			if score := sharedNgramScore(ngramIDs[i], samplesPerNgram) / float64(len(samples[i])); score > bestScore {
 				best, bestScore = i, score
 			}
 		}
 		if best < 0 {
 			return chosen
 		}
-		for _, g := range grams[best] {
-			count[g] = 0
+		for _, g := range ngramIDs[best] {
+			samplesPerNgram[g] = 0
 		}
-		chosen, size = append(chosen, best), size-len(samples[best])
+		chosen, maxBytes = append(chosen, best), maxBytes-len(samples[best])
 	}
 	return chosen
 }
 
-func sharedNgramScore(grams []int32, count []int32) float64 {
+func sharedNgramScore(ngramIDs []int32, samplesPerNgram []int32) float64 {
 	var score int64
-	for _, g := range grams {
-		if n := count[g]; n > 1 {
+	for _, g := range ngramIDs {
+		if n := samplesPerNgram[g]; n > 1 {
 			score += int64(n)
 		}
 	}
@@ -69,9 +69,9 @@ func sharedNgramScore(grams []int32, count []int32) float64 {
 }
 
 // countNgrams returns each sample's n-gram IDs, and how many samples contain each n-gram.
-func countNgrams(samples [][]byte) (grams [][]int32, count []int32) {
+func countNgrams(samples [][]byte) (ngramIDs [][]int32, samplesPerNgram []int32) {
 	idByHash := map[uint64]int32{}
-	grams = make([][]int32, len(samples))
+	ngramIDs = make([][]int32, len(samples))
 	var lastSample []int32 // for each n-gram, 1 + the index of the last sample that contained it
 	for i, b := range samples {
 		for ; len(b) >= ngramSize; b = b[1:] {
@@ -81,16 +81,16 @@ func countNgrams(samples [][]byte) (grams [][]int32, count []int32) {
 			}
 			n, known := idByHash[hash]
 			if !known {
-				n = int32(len(count))
+				n = int32(len(samplesPerNgram))
 				idByHash[hash] = n
-				count, lastSample = append(count, 0), append(lastSample, 0)
+				samplesPerNgram, lastSample = append(samplesPerNgram, 0), append(lastSample, 0)
 			}
 			if lastSample[n] != int32(i+1) {
 				lastSample[n] = int32(i + 1)
-				count[n]++
-				grams[i] = append(grams[i], n)
+				samplesPerNgram[n]++
+				ngramIDs[i] = append(ngramIDs[i], n)
 			}
 		}
 	}
-	return grams, count
+	return ngramIDs, samplesPerNgram
 }

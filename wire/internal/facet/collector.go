@@ -21,7 +21,7 @@ type Value struct {
 	Number    int64
 }
 
-// maxValuesPerObject is the most values that can fit, since each takes at least one encoded byte.
+// maxValuesPerObject is the most values that fit in maxEncodedSize bytes, at one byte each.
 const maxValuesPerObject = maxEncodedSize
 
 // Reset prepares the Collector for the next object.
@@ -42,11 +42,11 @@ func (c *Collector) Add(facets []int, value Value) {
 	}
 }
 
-// Discard drops the values of the fields at or below n, so that a duplicate key can replace them.
-// It keeps the first scopeStart values, which were collected outside the current object.
-func (c *Collector) Discard(n *Node, scopeStart int) {
-	remaining := c.values[:scopeStart]
-	for _, collected := range c.values[scopeStart:] {
+// Discard drops the values collected at or below n, because the last of duplicate keys wins. The
+// first outerValueCount values came from outside the current object, and are always kept.
+func (c *Collector) Discard(n *Node, outerValueCount int) {
+	remaining := c.values[:outerValueCount]
+	for _, collected := range c.values[outerValueCount:] {
 		if !slices.Contains(n.subtreePathIndexes, collected.pathIndex) {
 			remaining = append(remaining, collected)
 		}

@@ -10,8 +10,8 @@ import (
 // maxEncodedSize limits an object's extracted values, so that a huge field cannot bloat the cache.
 const maxEncodedSize = 1 << 10
 
-// omittedMarker is written in place of a field's value count if its values are too large to store.
-const omittedMarker = 1<<14 - 1
+// omittedFieldCount is the reserved value count that marks a field as omitted, and so unknown.
+const omittedFieldCount = 1<<14 - 1
 
 // Encode appends the collected values to dst. For each field in Tree.Paths, it writes a count and
 // then the length-prefixed values. It omits a field that does not fit, and appends nothing if c is
@@ -24,8 +24,8 @@ func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 	for i := range c.Tree.Paths {
 		start := len(dst)
 		if dst = c.encodeField(dst, i, in); len(dst) > limit {
-			dst = binary.AppendUvarint(dst[:start], omittedMarker)
-			limit += len(dst) - start // The marker does not count toward the limit.
+			dst = binary.AppendUvarint(dst[:start], omittedFieldCount)
+			limit += len(dst) - start // An omitted field does not count toward the limit.
 		}
 	}
 	return dst
@@ -39,7 +39,7 @@ func (c *Collector) encodeField(dst []byte, i int, in *input.Buffer) []byte {
 		}
 	}
 	if n == 0 && c.Tree.isCountPath[i] {
-		return append(dst, 1, 1, '0') // A missing list has zero items.
+		return append(dst, 1, 1, '0') // The list is missing, so encode its length as the single value "0".
 	}
 	dst = binary.AppendUvarint(dst, uint64(n))
 	for _, collected := range c.values {
@@ -62,8 +62,8 @@ func (v *Value) appendTo(dst []byte, in *input.Buffer) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(encoded))), encoded...)
 }
 
-// Find returns the suffix of encoded that starts at the values of def. known is false if that field
-// was not extracted.
+// Find locates the field def in the output of Collector.Encode. Pass the result to FirstValue or
+// AllValues. known is false if the field was not extracted.
 func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values string, known bool) {
 	if t == nil || def == nil || encoded == "" {
 		return "", false
@@ -76,10 +76,10 @@ func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values stri
 		_, _, encoded = CutFacet(encoded)
 	}
 	n, _ := cutVarint(encoded)
-	return encoded, n != omittedMarker
+	return encoded, n != omittedFieldCount
 }
 
-// OnlyProtobuf returns encoded with every field that a protobuf scan cannot extract set to unknown.
+// OnlyProtobuf returns a copy of encoded in which the fields that require JSON are marked unknown.
 func (t *Tree) OnlyProtobuf(encoded string) string {
 	var result []byte
 	for _, supported := range t.InProtobuf {
@@ -87,7 +87,7 @@ func (t *Tree) OnlyProtobuf(encoded string) string {
 		if supported {
 			result = append(result, encoded[:len(encoded)-len(rest)]...)
 		} else {
-			result = binary.AppendUvarint(result, omittedMarker)
+			result = binary.AppendUvarint(result, omittedFieldCount)
 		}
 		encoded = rest
 	}
@@ -100,7 +100,7 @@ func FirstValue(values string, known bool) (string, bool) {
 	if n == 0 || !known {
 		return "", known
 	}
-	value, _ := cutValue(rest)
+	value, _ := cutLengthPrefixedValue(rest)
 	return value, known
 }
 
@@ -112,7 +112,7 @@ func AllValues(values string, known bool) ([]string, bool) {
 	}
 	list := make([]string, n)
 	for i := range list {
-		list[i], rest = cutValue(rest)
+		list[i], rest = cutLengthPrefixedValue(rest)
 	}
 	return list, known
 }
@@ -120,19 +120,19 @@ func AllValues(values string, known bool) ([]string, bool) {
 // CutFacet splits off the first field in encoded. It returns that field's first value and the rest.
 func CutFacet(encoded string) (first string, known bool, rest string) {
 	n, rest := cutVarint(encoded)
-	if n == omittedMarker {
+	if n == omittedFieldCount {
 		return "", false, rest
 	}
 	for k := range n {
 		var value string
-		if value, rest = cutValue(rest); k == 0 {
+		if value, rest = cutLengthPrefixedValue(rest); k == 0 {
 			first = value
 		}
 	}
 	return first, true, rest
 }
 
-func cutValue(encoded string) (value, rest string) {
+func cutLengthPrefixedValue(encoded string) (value, rest string) {
 	n, rest := cutVarint(encoded)
 	return rest[:n], rest[n:]
 }

@@ -45,7 +45,7 @@ func Parse(path string) (*Definition, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A path under metadata works in protobuf for every built-in kind, so resolve it now.
+	// ObjectMeta has the same protobuf field numbers in every built-in kind, so look them up now.
 	resolved := &Definition{Path: path, steps: slices.Clone(steps)}
 	if resolved.ResolveProtobuf(reflect.TypeFor[metav1.PartialObjectMetadata]()) == nil {
 		return resolved, nil

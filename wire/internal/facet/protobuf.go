@@ -16,7 +16,8 @@ const (
 	TypeInt64  ValueType = 1
 	TypeInt32  ValueType = 2
 	TypeBool   ValueType = 3
-	// OmitEmpty is a flag for fields whose zero value appears in protobuf but not in JSON.
+	// OmitEmpty flags a field tagged omitempty. Its zero value is treated as absent, as it is in
+	// JSON.
 	OmitEmpty ValueType = 4
 )
 

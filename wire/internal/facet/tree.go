@@ -71,7 +71,6 @@ func (t *Tree) add(def *Definition) {
 	t.anyPathInProtobuf = t.anyPathInProtobuf || def.InProtobuf
 }
 
-// getOrAddChild returns the child for step s, creating it if needed.
 func (n *Node) getOrAddChild(s Step) *Node {
 	edges := &n.Members
 	switch s.kind {

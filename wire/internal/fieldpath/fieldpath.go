@@ -21,16 +21,16 @@ const MaxPaths = 64
 // FirstN returns the Set of the first n paths.
 func FirstN(n int) Set { return 1<<n - 1 }
 
-// Descend matches the field name against the element at index level of each active path. It returns
-// the matching paths that go deeper, and whether any path ends at this field.
-func (list List) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
-	for ; active != 0; active &= active - 1 {
-		i := bits.TrailingZeros64(uint64(active))
+// Descend narrows activePaths to those whose element at index pathDepth is name. It returns the
+// paths that continue below that field, and whether any path ends at it.
+func (list List) Descend(activePaths Set, pathDepth int, name []byte) (rest Set, ends bool) {
+	for ; activePaths != 0; activePaths &= activePaths - 1 {
+		i := bits.TrailingZeros64(uint64(activePaths))
 		p := list[i]
-		if len(p) <= level || p[level] != string(name) {
+		if len(p) <= pathDepth || p[pathDepth] != string(name) {
 			continue
 		}
-		if len(p) == level+1 {
+		if len(p) == pathDepth+1 {
 			return 0, true
 		}
 		rest |= 1 << i
@@ -66,14 +66,15 @@ func (extra Ignored) All() (Set, bool) {
 }
 
 // Descend is like List.Descend, for the paths in alwaysIgnored followed by those in extra.
-func (extra Ignored) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
+func (extra Ignored) Descend(activePaths Set, pathDepth int, name []byte) (rest Set, ends bool) {
 	const n = len(alwaysIgnored)
-	rest, ends = List(alwaysIgnored[:]).Descend(active&FirstN(n), level, name)
-	extraRest, extraEnds := List(extra).Descend(active>>n, level, name)
+	rest, ends = List(alwaysIgnored[:]).Descend(activePaths&FirstN(n), pathDepth, name)
+	extraRest, extraEnds := List(extra).Descend(activePaths>>n, pathDepth, name)
 	return rest | extraRest<<n, ends || extraEnds
 }
 
-// Paths returns all ignored paths. It clones them so that the caller's do not escape to the heap.
+// Paths returns all ignored paths. It clones extra so that escape analysis keeps extra on the
+// stack.
 func (extra Ignored) Paths() []Path {
 	all := alwaysIgnored[:]
 	for _, p := range extra {

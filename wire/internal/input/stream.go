@@ -12,8 +12,8 @@ const (
 	MaxFrame = 16 << 20
 	// minReadSize is the least free space to read into. A small read costs as much as a large one.
 	minReadSize = 4 << 10
-	// shrinkThreshold is the size up to which a read buffer never shrinks. About one pod in 100
-	// exceeds InitialSize, and shrinking after each of those would allocate 35 MB per 50,000 pods.
+	// shrinkThreshold is the size above which a read buffer may shrink. It exceeds InitialSize
+	// because 1% of pods do, and shrinking after each of them would allocate 35 MB per 50,000 pods.
 	shrinkThreshold = 128 << 10
 	// smallValuesBeforeShrink is the number of consecutive small values after which a large buffer
 	// shrinks. The delay keeps a stream of large objects from allocating for each one.
@@ -31,7 +31,8 @@ type bufferedReader struct {
 }
 
 // readMore reads once from src and returns data with the new bytes appended, possibly reallocated.
-// If src returns both bytes and an error, readMore ignores the error and expects src to repeat it.
+// If src returns both bytes and an error, the error is dropped; the next read should return it
+// again.
 func (s *bufferedReader) readMore(data []byte) ([]byte, error) {
 	if len(data) >= MaxFrame {
 		return data, ErrTooLarge

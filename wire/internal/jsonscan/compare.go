@@ -50,7 +50,7 @@ func elementsDiffer(a, b [][]byte, ignored []fieldpath.Path, depth int) bool {
 // membersDiffer compares two member lists that are sorted by name.
 func membersDiffer(a, b []objectMember, ignored []fieldpath.Path, depth int) bool {
 	for len(a) > 0 || len(b) > 0 {
-		order := compareFirstNames(a, b)
+		order := compareFirstMemberNames(a, b)
 		var memberA, memberB objectMember
 		if order <= 0 {
 			memberA, a = a[0], a[1:]
@@ -65,8 +65,8 @@ func membersDiffer(a, b []objectMember, ignored []fieldpath.Path, depth int) boo
 	return false
 }
 
-// compareFirstNames compares the names of the first members of a and b. An empty list sorts last.
-func compareFirstNames(a, b []objectMember) int {
+// compareFirstMemberNames compares the names of the first members of a and b. An empty list sorts last.
+func compareFirstMemberNames(a, b []objectMember) int {
 	switch {
 	case len(a) == 0:
 		return 1

@@ -35,7 +35,7 @@ const (
 
 // compareValues compares the next value in a and b. It consumes both unless the result is
 // undecided.
-func (w *inOrderComparer) compareValues(active fieldpath.Set, level, depth int) compareResult {
+func (w *inOrderComparer) compareValues(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
 	first, other := w.a.peek(), w.b.peek()
 	switch {
 	case w.skipIfEqual():
@@ -43,9 +43,9 @@ func (w *inOrderComparer) compareValues(active fieldpath.Set, level, depth int) 
 	case depth > maxCompareDepth:
 		return resultUndecided
 	case first == '{' && other == '{':
-		return w.compareObjects(active, level, depth+1)
+		return w.compareObjects(activePaths, pathDepth, depth+1)
 	case first == '[' && other == '[':
-		return w.compareArrays(active, level, depth+1)
+		return w.compareArrays(activePaths, pathDepth, depth+1)
 	}
 	a, b := w.a.readRawValue(), w.b.readRawValue()
 	if first == '"' && other == '"' && (needsUnescaping(a) || needsUnescaping(b)) {
@@ -54,8 +54,8 @@ func (w *inOrderComparer) compareValues(active fieldpath.Set, level, depth int) 
 	return resultDifferent
 }
 
-// skipIfEqual consumes the next value in a and b if their bytes are equal. It only checks that b
-// starts with the value from a. A number must also end there, because 1 is a prefix of 12.
+// skipIfEqual consumes the next value in a and b if the bytes of the value in a are a prefix of b.
+// For a number, it also checks that the number in b ends there, so that 1 does not match 12.
 func (w *inOrderComparer) skipIfEqual() bool {
 	from := w.a.pos
 	value := w.a.readRawValue()
@@ -75,11 +75,11 @@ func isNumberByte(c byte) bool {
 // needsUnescaping reports whether a quoted string has escapes or non-ASCII bytes.
 func needsUnescaping(value []byte) bool { return indexQuoteOrEscape(value, 1) < len(value)-1 }
 
-func (w *inOrderComparer) compareArrays(active fieldpath.Set, level, depth int) compareResult {
+func (w *inOrderComparer) compareArrays(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
 	result := resultSame
 	a, b := w.a.enterContainer(), w.b.enterContainer()
 	for a && b && result == resultSame {
-		if result = w.compareValues(active, level, depth); result != resultUndecided {
+		if result = w.compareValues(activePaths, pathDepth, depth); result != resultUndecided {
 			a, b = w.a.nextElement(), w.b.nextElement()
 		}
 	}
@@ -92,13 +92,13 @@ func (w *inOrderComparer) compareArrays(active fieldpath.Set, level, depth int) 
 }
 
 // compareObjects compares two JSON objects member by member. It keeps reading after a difference,
-// because a later member with the same name would override the differing one.
-func (w *inOrderComparer) compareObjects(active fieldpath.Set, level, depth int) compareResult {
+// because a key may be duplicated, and then only its last value counts.
+func (w *inOrderComparer) compareObjects(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
 	var differing []byte // name of the first member that differs
 	a, b := w.a.enterContainer(), w.b.enterContainer()
 	for {
-		name, rest, isPlain := w.nextComparedName(&w.a, a, active, level)
-		other, _, otherIsPlain := w.nextComparedName(&w.b, b, active, level)
+		name, rest, isPlain := w.nextUnignoredName(&w.a, a, activePaths, pathDepth)
+		other, _, otherIsPlain := w.nextUnignoredName(&w.b, b, activePaths, pathDepth)
 		switch {
 		case !isPlain || !otherIsPlain || (name == nil) != (other == nil) || !bytes.Equal(name, other):
 			return resultUndecided
@@ -107,7 +107,7 @@ func (w *inOrderComparer) compareObjects(active fieldpath.Set, level, depth int)
 		case name == nil:
 			return resultDifferent
 		case differing == nil:
-			switch w.compareValues(rest, level+1, depth) {
+			switch w.compareValues(rest, pathDepth+1, depth) {
 			case resultUndecided:
 				return resultUndecided
 			case resultDifferent:
@@ -124,15 +124,15 @@ func (w *inOrderComparer) compareObjects(active fieldpath.Set, level, depth int)
 	}
 }
 
-// nextComparedName skips ignored members and returns the next name, or nil at the end. isPlain is
-// false if a name has escapes or non-ASCII bytes, and so cannot be compared directly.
-func (w *inOrderComparer) nextComparedName(c *cursor, more bool, active fieldpath.Set, level int) (name []byte, rest fieldpath.Set, isPlain bool) {
+// nextUnignoredName skips ignored members and returns the next member's name, or nil at the end.
+// isPlain is false if a name has escapes or non-ASCII bytes, and so cannot be compared directly.
+func (w *inOrderComparer) nextUnignoredName(c *cursor, more bool, activePaths fieldpath.Set, pathDepth int) (name []byte, rest fieldpath.Set, isPlain bool) {
 	for ; more; more = c.nextElement() {
 		name, isPlain = c.readName()
 		if !isPlain {
 			return nil, 0, false
 		}
-		rest, ends := w.ignoredPaths.Descend(active, level, name)
+		rest, ends := w.ignoredPaths.Descend(activePaths, pathDepth, name)
 		if !ends {
 			return name, rest, true
 		}

@@ -1,6 +1,7 @@
 package jsonscan
 
-// cursor reads JSON that has already been validated. It skips error checks, so it outruns a Lexer.
+// cursor reads JSON that has already been validated. It omits error checks, so it is faster than
+// Lexer.
 type cursor struct {
 	data []byte
 	pos  int
@@ -31,7 +32,7 @@ func (c *cursor) nextElement() bool {
 	return !last
 }
 
-// skipElements skips the rest of an array, if more is true.
+// skipElements skips an array's remaining elements. more is false if the array has already ended.
 func (c *cursor) skipElements(more bool) {
 	for more {
 		c.readRawValue()
@@ -60,7 +61,7 @@ func (c *cursor) readRawValue() []byte {
 	case first == '"':
 		c.pos = endOfString(c.data, from+1)
 	case isOpenBracket(first):
-		c.pos = endOfBrackets(c.data, from)
+		c.pos = endOfContainer(c.data, from)
 	default:
 		for c.pos < len(c.data) && !isScalarEnd(c.data[c.pos]) {
 			c.pos++
@@ -84,8 +85,8 @@ func endOfString(data []byte, i int) int {
 	}
 }
 
-// endOfBrackets returns the offset after the bracket that closes the one at i.
-func endOfBrackets(data []byte, i int) int {
+// endOfContainer returns the offset after the bracket that closes the one at i.
+func endOfContainer(data []byte, i int) int {
 	for open := 0; ; {
 		c := data[i]
 		i++

@@ -21,36 +21,36 @@ type Cutter struct {
 // metadata.managedFields, if known, which avoids scanning it again.
 func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) ([]input.Range, error) {
 	*c = Cutter{Lexer: NewLexer(data), paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
-	level := 0
+	pathDepth := 0
 	if metadataAt > 0 {
-		c.Pos, level = metadataAt, 1
+		c.Pos, pathDepth = metadataAt, 1
 	}
-	c.walkValue(fieldpath.FirstN(len(paths)), level)
+	c.findRemovalsInValue(fieldpath.FirstN(len(paths)), pathDepth)
 	return c.removedRanges, c.Err
 }
 
-func (c *Cutter) walkValue(active fieldpath.Set, level int) {
+func (c *Cutter) findRemovalsInValue(activePaths fieldpath.Set, pathDepth int) {
 	switch c.peek() {
 	case '{':
-		c.walkObject(active, level)
+		c.findRemovalsInObject(activePaths, pathDepth)
 	case '[':
 		for more := c.enterContainer('['); more; more = c.nextElement('[') {
-			c.walkValue(active, level)
+			c.findRemovalsInValue(activePaths, pathDepth)
 		}
 	default:
 		c.skipValue()
 	}
 }
 
-// walkObject records the ranges of the members to remove. Each range includes one comma: the
+// findRemovalsInObject records the ranges of the members to remove. Each range includes one comma: the
 // preceding comma if an earlier member is kept, and otherwise the following comma.
-func (c *Cutter) walkObject(active fieldpath.Set, level int) {
+func (c *Cutter) findRemovalsInObject(activePaths fieldpath.Set, pathDepth int) {
 	keptEarlier := false
 	comma := 0 // offset of the comma before the current member
 	for more := c.enterContainer('{'); more; {
 		c.peek()
 		from := c.Pos
-		remove := c.walkMember(active, level)
+		remove := c.findRemovalsInMember(activePaths, pathDepth)
 		to, nextComma := c.Pos, 0
 		if more = c.nextElement('{'); more {
 			nextComma = c.Pos - 1
@@ -70,12 +70,12 @@ func (c *Cutter) walkObject(active fieldpath.Set, level int) {
 	}
 }
 
-// walkMember consumes one member and reports whether to remove it.
-func (c *Cutter) walkMember(active fieldpath.Set, level int) bool {
-	rest, remove := c.paths.Descend(active, level, c.Text(c.readKey()))
+// findRemovalsInMember consumes one member and reports whether to remove it.
+func (c *Cutter) findRemovalsInMember(activePaths fieldpath.Set, pathDepth int) bool {
+	rest, remove := c.paths.Descend(activePaths, pathDepth, c.Text(c.readKey()))
 	switch {
 	case !remove && rest != 0:
-		c.walkValue(rest, level+1)
+		c.findRemovalsInValue(rest, pathDepth+1)
 	case c.peek() != 0 && c.Pos == c.managedFieldsRange.From:
 		c.Pos = c.managedFieldsRange.To
 	default:

@@ -25,24 +25,24 @@ func (l *Lexer) extractFromValue(facets *facet.Collector, n *facet.Node) {
 }
 
 func (l *Lexer) extractFromObject(facets *facet.Collector, n *facet.Node) {
-	scopeStart := facets.Len()
+	outerValueCount := facets.Len()
 	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		l.extractFromMember(facets, n.Member(l.Text(l.readKey())), scopeStart)
+		l.extractFromMember(facets, n.Member(l.Text(l.readKey())), outerValueCount)
 	}
 }
 
-// extractFromMember extracts fields from a member's value. They replace any that were extracted
-// from an earlier member with the same name.
-func (l *Lexer) extractFromMember(facets *facet.Collector, n *facet.Node, scopeStart int) {
+// extractFromMember extracts facets from the value of an object member. If the member's key is a
+// duplicate, they replace the facets from its earlier value.
+func (l *Lexer) extractFromMember(facets *facet.Collector, n *facet.Node, outerValueCount int) {
 	if n == nil {
 		l.skipValue()
 		return
 	}
-	facets.Discard(n, scopeStart)
+	facets.Discard(n, outerValueCount)
 	l.extractFromValue(facets, n)
 }
 
-// rescanToExtract extracts fields from a member that scanObject has just consumed.
+// rescanToExtract rereads the value between offset from and l.Pos, to extract the facets under n.
 func (l *Lexer) rescanToExtract(facets *facet.Collector, n *facet.Node, from int) {
 	if n == nil || l.Err != nil {
 		return
@@ -69,16 +69,16 @@ func (l *Lexer) extractFromArray(facets *facet.Collector, n *facet.Node) {
 	facets.Add(n.CountFacets, facet.Value{Type: facet.TypeInt64, Number: int64(items)})
 }
 
-// extractFromItem extracts fields from a list item. It scans the item twice, because the field that
-// a [name=value] step tests may come last.
-func (l *Lexer) extractFromItem(facets *facet.Collector, n *facet.Node, matched []bool) {
+// extractFromItem extracts facets from a list item. It first scans the whole item to evaluate the
+// [name=value] selectors, because the selector's field may come after the field to extract.
+func (l *Lexer) extractFromItem(facets *facet.Collector, n *facet.Node, selectorMatched []bool) {
 	l.peek()
 	from := l.Pos
 	l.skipValue()
 	to := l.Pos
 	for i, e := range n.Items {
-		if l.Err == nil && !matched[i] && hasMemberWithValue(l.Data[from:to], e.Name, e.Value) {
-			matched[i] = true
+		if l.Err == nil && !selectorMatched[i] && hasMemberWithValue(l.Data[from:to], e.Name, e.Value) {
+			selectorMatched[i] = true
 			l.Pos = from
 			l.extractFromValue(facets, e.Child)
 		}

@@ -15,16 +15,16 @@ type Lexer struct {
 
 	depth           int      // number of open objects and arrays
 	openBrackets    []byte   // stack of open brackets in skipValue
-	openBracketsBuf [24]byte // initial storage for brackets
+	openBracketsBuf [24]byte // initial storage for openBrackets
 }
 
 // NewLexer returns a Lexer for input that is completely in memory.
 func NewLexer(data []byte) Lexer { return Lexer{Buffer: input.Buffer{Data: data}} }
 
 // rejectWrongType skips a value of the wrong type and marks the current object invalid.
-func (l *Lexer) rejectWrongType(want string) {
+func (l *Lexer) rejectWrongType(expectedType string) {
 	if l.Invalid == nil { // Only the first error is kept, so do not format later ones.
-		l.Invalid = fmt.Errorf("byte %d: want %s", l.Pos, want)
+		l.Invalid = fmt.Errorf("byte %d: want %s", l.Pos, expectedType)
 	}
 	l.skipValue()
 }
@@ -170,15 +170,15 @@ func (l *Lexer) skipScalar() {
 	}
 }
 
-func (l *Lexer) skipLiteral(w string) {
-	if !l.Ensure(l.Pos + len(w)) {
+func (l *Lexer) skipLiteral(literal string) {
+	if !l.Ensure(l.Pos + len(literal)) {
 		return
 	}
-	if string(l.Data[l.Pos:l.Pos+len(w)]) != w {
-		l.FailJSON("want " + w)
+	if string(l.Data[l.Pos:l.Pos+len(literal)]) != literal {
+		l.FailJSON("want " + literal)
 		return
 	}
-	l.Pos += len(w)
+	l.Pos += len(literal)
 }
 
 // readNumber consumes a number in the grammar of RFC 8259.
@@ -199,7 +199,6 @@ func (l *Lexer) readNumber() input.Span {
 	return s
 }
 
-// consumeEitherByte consumes the next byte if it is a or b.
 func (l *Lexer) consumeEitherByte(a, b byte) bool {
 	if !l.Ensure(l.Pos + 1) {
 		return false
@@ -223,7 +222,6 @@ func (l *Lexer) skipDigits() {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// readRawValue consumes one value and returns its bytes.
 func (l *Lexer) readRawValue() []byte {
 	l.peek()
 	from := l.Pos

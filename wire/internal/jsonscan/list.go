@@ -62,7 +62,7 @@ func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(i
 	if l.consumeIfNull() || !l.expectBracket('[', "a list for items") {
 		return
 	}
-	listInvalid := l.Invalid // An invalid item must not invalidate the list.
+	listInvalid := l.Invalid // Restored below, so that an invalid item does not invalidate the list.
 	t := itemTypeMeta(list.Kind, list.APIVersion)
 	for more := l.enterContainer('['); more; more = l.nextElement('[') {
 		l.Release()

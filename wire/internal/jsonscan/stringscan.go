@@ -22,7 +22,7 @@ func indexQuoteOrEscape(data []byte, i int) int {
 const (
 	lowBitOfEachByte   = 0x0101010101010101
 	highBitOfEachByte  = 0x80 * lowBitOfEachByte
-	spacesInUpperBytes = ' ' * lowBitOfEachByte &^ 0xff // spaces in all but the lowest byte
+	spacesInUpperBytes = ' ' * lowBitOfEachByte &^ 0xff // 0x20 in each of the upper seven bytes
 )
 
 // quoteOrEscapeMask sets the high bit of each byte of x that is a quote, backslash, control

@@ -17,11 +17,11 @@ func (l *Lexer) consumeIfNull() bool {
 
 // expectBracket reports whether bracket comes next. If not, it skips the value and marks the
 // current object invalid.
-func (l *Lexer) expectBracket(bracket byte, want string) bool {
+func (l *Lexer) expectBracket(bracket byte, expectedType string) bool {
 	if l.peek() == bracket {
 		return true
 	}
-	l.rejectWrongType(want)
+	l.rejectWrongType(expectedType)
 	return false
 }
 
@@ -70,9 +70,9 @@ func (l *Lexer) readBoolField(dst *bool) {
 }
 
 // readTimeField validates a timestamp and records in dst whether it is non-null.
-func (l *Lexer) readTimeField(dst *bool) {
+func (l *Lexer) readTimeField(isSet *bool) {
 	if l.consumeIfNull() {
-		*dst = false
+		*isSet = false
 		return
 	}
 	if l.peek() != '"' {
@@ -86,5 +86,5 @@ func (l *Lexer) readTimeField(dst *bool) {
 	if _, err := time.Parse(time.RFC3339, string(l.Text(s))); err != nil && l.Invalid == nil {
 		l.Invalid = err
 	}
-	*dst = true
+	*isSet = true
 }

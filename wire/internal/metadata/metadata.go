@@ -62,8 +62,9 @@ func (m *Fields) ClearOwners() {
 	m.Owners = m.Owners[:0]
 }
 
-// GrowOwners extends Owners by one element. It does not zero a reused element, so that duplicate
-// ownerReferences keys merge as they do in the standard decoder.
+// GrowOwners extends Owners by one element, which may keep earlier contents. If the JSON has the
+// ownerReferences key twice, the two lists thus merge element by element, as in the standard
+// decoder.
 func (m *Fields) GrowOwners() {
 	if n := len(m.Owners); n < cap(m.Owners) {
 		m.Owners = m.Owners[:n+1]

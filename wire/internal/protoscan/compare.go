@@ -27,17 +27,17 @@ type comparedField struct {
 	nestedMessage   messageReader // the nested message; set only if ignoredSubpaths is not empty
 }
 
-func (w *messageComparer) messagesDiffer(a, b messageReader, s messageType, active fieldpath.Set, level int) bool {
+func (w *messageComparer) messagesDiffer(a, b messageReader, s messageType, activePaths fieldpath.Set, pathDepth int) bool {
 	for {
-		x, more := w.nextFieldToCompare(&a, s, active, level)
-		y, other := w.nextFieldToCompare(&b, s, active, level)
+		x, more := w.nextFieldToCompare(&a, s, activePaths, pathDepth)
+		y, other := w.nextFieldToCompare(&b, s, activePaths, pathDepth)
 		switch {
 		case !more && !other:
 			return false
-		case x.number != y.number: // An exhausted message yields field number 0.
+		case x.number != y.number: // The number is 0 if a message has no fields left.
 			return true
 		case bytes.Equal(x.raw, y.raw):
-		case x.ignoredSubpaths == 0 || w.messagesDiffer(x.nestedMessage, y.nestedMessage, x.messageType, x.ignoredSubpaths, level+1):
+		case x.ignoredSubpaths == 0 || w.messagesDiffer(x.nestedMessage, y.nestedMessage, x.messageType, x.ignoredSubpaths, pathDepth+1):
 			return true
 		}
 	}
@@ -45,12 +45,12 @@ func (w *messageComparer) messagesDiffer(a, b messageReader, s messageType, acti
 
 // nextFieldToCompare returns the next field that is not ignored. It also skips an ObjectMeta that
 // has only ignored fields.
-func (w *messageComparer) nextFieldToCompare(m *messageReader, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
+func (w *messageComparer) nextFieldToCompare(m *messageReader, s messageType, activePaths fieldpath.Set, pathDepth int) (comparedField, bool) {
 	for {
-		c, ok := w.nextUnignoredField(m, s, active, level)
+		c, ok := w.nextUnignoredField(m, s, activePaths, pathDepth)
 		if ok && c.messageType == objectMetaMessage && c.ignoredSubpaths != 0 {
 			inner := c.nestedMessage
-			if _, more := w.nextUnignoredField(&inner, objectMetaMessage, c.ignoredSubpaths, level+1); !more {
+			if _, more := w.nextUnignoredField(&inner, objectMetaMessage, c.ignoredSubpaths, pathDepth+1); !more {
 				continue
 			}
 		}
@@ -59,7 +59,7 @@ func (w *messageComparer) nextFieldToCompare(m *messageReader, s messageType, ac
 }
 
 // nextUnignoredField returns the next field or map entry that is not ignored.
-func (w *messageComparer) nextUnignoredField(m *messageReader, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
+func (w *messageComparer) nextUnignoredField(m *messageReader, s messageType, activePaths fieldpath.Set, pathDepth int) (comparedField, bool) {
 	for {
 		from := m.pos
 		n, k, ok := m.nextField()
@@ -70,12 +70,12 @@ func (w *messageComparer) nextUnignoredField(m *messageReader, s messageType, ac
 		c := comparedField{number: n, messageType: f.messageType}
 		ignored := false
 		if f.name != "" {
-			c.ignoredSubpaths, ignored = w.ignoredPaths.Descend(active, level, []byte(f.name))
+			c.ignoredSubpaths, ignored = w.ignoredPaths.Descend(activePaths, pathDepth, []byte(f.name))
 		}
 		switch {
 		case f.messageType == mapEntryMessage && c.ignoredSubpaths != 0:
 			e := m.readMapEntry(k)
-			_, ignored = w.ignoredPaths.Descend(c.ignoredSubpaths, level+1, m.data[e.Key.From:e.Key.To])
+			_, ignored = w.ignoredPaths.Descend(c.ignoredSubpaths, pathDepth+1, m.data[e.Key.From:e.Key.To])
 			c.ignoredSubpaths = 0
 		case f.messageType.hasNamedFields() && c.ignoredSubpaths != 0:
 			c.nestedMessage = m.readMessageField(k)

@@ -9,7 +9,7 @@ import (
 
 // CanResolve reports whether the field numbers along a path are known for this kind.
 func CanResolve(apiVersion, kind []byte, p fieldpath.Path) bool {
-	return messageTypeForKind(apiVersion, kind).canResolve(p)
+	return messageTypeForKind(apiVersion, kind).canResolvePath(p)
 }
 
 // Cutter strips fields and corrects the lengths of the enclosing messages. It can be reused.
@@ -29,14 +29,14 @@ type byteEdit struct {
 // It returns nil if the object has none of those fields.
 func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte {
 	c.data, c.paths, c.edits = body, paths, input.Reuse(c.edits)
-	saved := c.walkFields(input.Span{To: len(body)}, messageTypeForKind(apiVersion, kind), fieldpath.FirstN(len(paths)), 0)
-	if saved == 0 {
+	bytesSaved := c.collectFieldEdits(input.Span{To: len(body)}, messageTypeForKind(apiVersion, kind), fieldpath.FirstN(len(paths)), 0)
+	if bytesSaved == 0 {
 		return nil
 	}
 	var buf [64]byte
-	envelope := AppendEnvelope(buf[:0], apiVersion, kind, len(body)-saved)
+	envelope := AppendEnvelope(buf[:0], apiVersion, kind, len(body)-bytesSaved)
 	var b strings.Builder
-	b.Grow(len(envelope) + len(body) - saved)
+	b.Grow(len(envelope) + len(body) - bytesSaved)
 	b.Write(envelope)
 	pos := 0
 	for _, e := range c.edits {
@@ -50,46 +50,46 @@ func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte
 	return input.BuilderBytes(&b)
 }
 
-// walkNestedMessage records the edits for the length-prefixed message in [from, to), and returns the
+// collectNestedMessageEdits records the edits for the length-prefixed message in [from, to), and returns the
 // number of bytes saved, including in the length prefix.
-func (c *Cutter) walkNestedMessage(from, to int, s messageType, active fieldpath.Set, level int) (saved int) {
+func (c *Cutter) collectNestedMessageEdits(from, to int, s messageType, activePaths fieldpath.Set, pathDepth int) (bytesSaved int) {
 	w := messageReader{data: c.data, pos: from, end: to}
 	body := w.readBytes()
 	editIndex := len(c.edits)
 	c.edits = append(c.edits, byteEdit{Range: input.Range{From: from, To: body.From}})
-	saved = c.walkFields(body, s, active, level)
-	if saved == 0 {
+	bytesSaved = c.collectFieldEdits(body, s, activePaths, pathDepth)
+	if bytesSaved == 0 {
 		c.edits = c.edits[:editIndex]
 		return 0
 	}
-	length := body.To - body.From - saved
+	length := body.To - body.From - bytesSaved
 	c.edits[editIndex].newLength = length
-	return saved + body.From - from - sizeOfVarint(uint64(length))
+	return bytesSaved + body.From - from - sizeOfVarint(uint64(length))
 }
 
-func (c *Cutter) walkFields(body input.Span, s messageType, active fieldpath.Set, level int) (saved int) {
+func (c *Cutter) collectFieldEdits(body input.Span, s messageType, activePaths fieldpath.Set, pathDepth int) (bytesSaved int) {
 	w := messageReader{data: c.data, pos: body.From, end: body.To}
 	for from := w.pos; ; from = w.pos {
 		n, k, ok := w.nextField()
 		if !ok {
-			return saved
+			return bytesSaved
 		}
 		value := w.pos
 		f := s.fieldByNumber(n)
-		rest, remove := c.paths.Descend(active, level, []byte(f.name))
+		rest, remove := c.paths.Descend(activePaths, pathDepth, []byte(f.name))
 		switch {
 		case f.messageType == mapEntryMessage && rest != 0:
 			e := w.readMapEntry(k)
-			_, remove = c.paths.Descend(rest, level+1, c.data[e.Key.From:e.Key.To])
+			_, remove = c.paths.Descend(rest, pathDepth+1, c.data[e.Key.From:e.Key.To])
 		default:
 			w.skipField(k)
 		}
 		switch {
 		case remove && f.name != "":
 			c.edits = append(c.edits, byteEdit{input.Range{From: from, To: w.pos}, -1})
-			saved += w.pos - from
+			bytesSaved += w.pos - from
 		case rest != 0 && f.messageType.hasNamedFields():
-			saved += c.walkNestedMessage(value, w.pos, f.messageType, rest, level+1)
+			bytesSaved += c.collectNestedMessageEdits(value, w.pos, f.messageType, rest, pathDepth+1)
 		}
 	}
 }

@@ -63,8 +63,8 @@ func (e *Envelope) scanTypeMeta(w *messageReader) {
 	}
 }
 
-// AppendEnvelope appends the bytes that precede a body. The encoding is canonical, so an object has
-// the same bytes whether it came from a list or a watch.
+// AppendEnvelope appends the magic number and the runtime.Unknown fields that precede an object's
+// body. Objects from lists and from watches both get this envelope, so that their bytes are equal.
 func AppendEnvelope(b, apiVersion, kind []byte, bodySize int) []byte {
 	typeMetaSize := 2 + sizeOfVarint(uint64(len(apiVersion))) + len(apiVersion) + sizeOfVarint(uint64(len(kind))) + len(kind)
 	b = append(b, magicPrefix...)

@@ -18,9 +18,9 @@ func extractFields(facets *facet.Collector, body messageReader) {
 
 // repeatedField tracks a list, whose items may be interleaved with other fields.
 type repeatedField struct {
-	node        *facet.Node
-	itemCount   int
-	stepMatched []bool // for each step in node.Items, whether an item has matched it
+	node            *facet.Node
+	itemCount       int
+	selectorMatched []bool // for each [name=value] selector in node.Items, whether an item has matched
 }
 
 // addListCounts records the item count of each list, for the paths that end in [#].
@@ -30,37 +30,36 @@ func addListCounts(facets *facet.Collector, lists []repeatedField) {
 	}
 }
 
-// extractFromMessage extracts the fields whose paths pass through n. Protobuf merges repeated
-// occurrences of a message, so all occurrences share lists and scopeStart, which belong to the
-// enclosing object or list item. A duplicate field replaces only the values collected from index
-// scopeStart onward.
-func extractFromMessage(facets *facet.Collector, w *messageReader, n *facet.Node, scopeStart int, lists *[]repeatedField) {
+// extractFromMessage extracts the facets under n. If a message field occurs twice, protobuf merges
+// the two, so the caller passes the same lists to both. The first outerValueCount collected values
+// came from outside the current list item, and a duplicate field never replaces them.
+func extractFromMessage(facets *facet.Collector, w *messageReader, n *facet.Node, outerValueCount int, lists *[]repeatedField) {
 	for number, k, ok := w.nextField(); ok; number, k, ok = w.nextField() {
 		child := n.Field(number)
 		switch {
 		case child == nil:
 			w.skipField(k)
 		case child.IsMap:
-			extractFromMapEntry(facets, w, k, child, scopeStart)
+			extractFromMapEntry(facets, w, k, child, outerValueCount)
 		case child.IsList():
 			i := slices.IndexFunc(*lists, func(l repeatedField) bool { return l.node == child })
 			if i < 0 {
 				i = len(*lists)
-				*lists = append(*lists, repeatedField{node: child, stepMatched: make([]bool, len(child.Items))})
+				*lists = append(*lists, repeatedField{node: child, selectorMatched: make([]bool, len(child.Items))})
 			}
 			extractFromListItem(facets, w, k, &(*lists)[i])
 		default:
-			extractFromField(facets, w, k, child, scopeStart, lists)
+			extractFromField(facets, w, k, child, outerValueCount, lists)
 		}
 	}
 }
 
 // extractFromMapEntry reads one entry of a map of strings. For a repeated key the last entry wins.
-func extractFromMapEntry(facets *facet.Collector, w *messageReader, k wireType, n *facet.Node, scopeStart int) {
+func extractFromMapEntry(facets *facet.Collector, w *messageReader, k wireType, n *facet.Node, outerValueCount int) {
 	e := w.readMapEntry(k)
 	for _, member := range n.Members {
 		if w.err == nil && member.Name == string(w.data[e.Key.From:e.Key.To]) {
-			facets.Discard(member.Child, scopeStart)
+			facets.Discard(member.Child, outerValueCount)
 			facets.Add(member.Child.ValueFacets, facet.Value{Text: e.Value})
 		}
 	}
@@ -70,12 +69,12 @@ func extractFromListItem(facets *facet.Collector, w *messageReader, k wireType, 
 	l.itemCount++
 	itemStart := *w
 	for i, e := range l.node.Items {
-		if l.stepMatched[i] || w.err != nil {
+		if l.selectorMatched[i] || w.err != nil {
 			continue
 		}
 		rescan := itemStart
 		inner := rescan.readMessageField(k)
-		if l.stepMatched[i] = inner.stringFieldEquals(e.FieldNumber, e.Value); l.stepMatched[i] {
+		if l.selectorMatched[i] = inner.stringFieldEquals(e.FieldNumber, e.Value); l.selectorMatched[i] {
 			rescan = itemStart
 			extractFromItemValue(facets, &rescan, k, e.Child)
 		}
@@ -90,15 +89,13 @@ func extractFromListItem(facets *facet.Collector, w *messageReader, k wireType, 
 	}
 }
 
-// extractFromItemValue extracts fields from one list item. Items do not merge with each other, so
-// each starts a new scope.
+// extractFromItemValue extracts facets from one list item. It never replaces earlier items' values.
 func extractFromItemValue(facets *facet.Collector, w *messageReader, k wireType, n *facet.Node) {
 	var lists []repeatedField
 	extractFromField(facets, w, k, n, facets.Len(), &lists)
 	addListCounts(facets, lists)
 }
 
-// stringFieldEquals reports whether the string field with the given number equals value.
 func (w *messageReader) stringFieldEquals(number int32, value string) bool {
 	found := false
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
@@ -112,10 +109,10 @@ func (w *messageReader) stringFieldEquals(number int32, value string) bool {
 	return found && w.err == nil
 }
 
-func extractFromField(facets *facet.Collector, w *messageReader, k wireType, n *facet.Node, scopeStart int, lists *[]repeatedField) {
+func extractFromField(facets *facet.Collector, w *messageReader, k wireType, n *facet.Node, outerValueCount int, lists *[]repeatedField) {
 	if len(n.ValueFacets) == 0 {
 		inner := w.readMessageField(k)
-		extractFromMessage(facets, &inner, n, scopeStart, lists)
+		extractFromMessage(facets, &inner, n, outerValueCount, lists)
 		w.err = inner.err
 		return
 	}
@@ -131,7 +128,7 @@ func extractFromField(facets *facet.Collector, w *messageReader, k wireType, n *
 		}
 		isZero = value.Number == 0
 	}
-	facets.Discard(n, scopeStart)
+	facets.Discard(n, outerValueCount)
 	if !isZero || n.Type&facet.OmitEmpty == 0 {
 		facets.Add(n.ValueFacets, value)
 	}

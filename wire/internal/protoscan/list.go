@@ -28,7 +28,7 @@ func ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem 
 	for r.hasNextField() {
 		switch number, k := r.readTag(); {
 		case number == rawFieldNumber && k == wireBytes:
-			r.scanBody(m, onItem)
+			r.scanListMessage(m, onItem)
 		case number == typeMetaFieldNumber && k == wireBytes:
 			r.scanTypeMeta()
 		default:
@@ -66,8 +66,8 @@ func (r *listReader) scanTypeMeta() {
 	}
 }
 
-// scanBody scans the list message: ListMeta in field 1, and items in field 2.
-func (r *listReader) scanBody(m *metadata.Fields, onItem ItemFunc) {
+// scanListMessage scans the list message: ListMeta in field 1, and items in field 2.
+func (r *listReader) scanListMessage(m *metadata.Fields, onItem ItemFunc) {
 	in := r.buffer
 	length := r.readVarint()
 	itemKind, ok := strings.CutSuffix(r.listMeta.Kind, "List")

@@ -137,7 +137,7 @@ func (w *messageReader) checkField(k wireType, f fieldSchema) {
 	}
 }
 
-// checkMessage validates a nested message. The schema bounds the recursion depth.
+// checkMessage validates a nested message. No known schema is recursive, so the depth is bounded.
 func (w *messageReader) checkMessage(k wireType, s messageType) {
 	inner := w.readMessageField(k)
 	for n, k, ok := inner.nextField(); ok; n, k, ok = inner.nextField() {

@@ -163,8 +163,9 @@ func timestampFieldSchema(n int32) fieldSchema {
 	}
 }
 
-// canResolve reports whether the known schema is enough to locate path p, or to rule it out.
-func (s messageType) canResolve(p fieldpath.Path) bool {
+// canResolvePath reports whether the field numbers in this file suffice to find the field at path p. It
+// is also true if they show that no such field exists.
+func (s messageType) canResolvePath(p fieldpath.Path) bool {
 	for _, name := range p {
 		switch s {
 		case mapEntryMessage, scalarValue, timestampMessage:
