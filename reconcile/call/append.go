@@ -15,7 +15,7 @@ type patchOperation struct {
 // StatusAppend returns a JSON patch (RFC 6902) that sends only the elements appended to a status
 // list, so its size does not grow with the list. A list counts as appended to only if it shares its
 // backing array with the old list. The patch is nil if no list grew, or if another change needs a
-// merge.
+// merge patch.
 //
 // If resourceVersion is stale, the API server rejects the patch as Invalid, not as a Conflict.
 // After an Invalid error, retry with [StatusPatch] to find the real cause.
@@ -32,9 +32,9 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 				operations = append(operations, patchOperation{"add", path + "/-", updated.Index(j).Interface()})
 			}
 		case equalFields(old, updated):
-		case isEmpty(updated):
+		case isZeroOrEmpty(updated):
 			operations = append(operations, patchOperation{Op: "remove", Path: path})
-		case updated.Kind() == reflect.Slice || isEmpty(old):
+		case updated.Kind() == reflect.Slice || isZeroOrEmpty(old):
 			operations = append(operations, patchOperation{"add", path, updated.Interface()})
 		default:
 			return nil, nil // a nested object changed; replacing it whole could drop its unknown fields

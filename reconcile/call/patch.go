@@ -59,11 +59,11 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	switch {
 	case equalFields(oldField, newField):
 		return nil, nil
-	case isEmpty(newField):
+	case isZeroOrEmpty(newField):
 		return []byte("null"), nil
 	}
 	after, err := json.Marshal(newField.Interface())
-	if err != nil || newField.Kind() == reflect.Slice || isEmpty(oldField) {
+	if err != nil || newField.Kind() == reflect.Slice || isZeroOrEmpty(oldField) {
 		return after, err
 	}
 	before, err := json.Marshal(oldField.Interface())
@@ -75,13 +75,13 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 
 // equalFields reports whether two field values are deeply equal. Empty and nil count as equal.
 func equalFields(a, b reflect.Value) bool {
-	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isEmpty(a) && isEmpty(b) {
+	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isZeroOrEmpty(a) && isZeroOrEmpty(b) {
 		return true
 	}
 	return equality.Semantic.DeepEqual(a.Interface(), b.Interface())
 }
 
-func isEmpty(v reflect.Value) bool {
+func isZeroOrEmpty(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.Slice, reflect.Map:
 		return v.Len() == 0

@@ -44,8 +44,8 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 	}
 	s.setDefaults(definition)
 
-	// A definition that no resolver delivered needs no checks. It passed admission when it was
-	// created, and has no source that a VerificationPolicy could match.
+	// Skip the checks if the definition did not come from a resolver. It passed admission when it
+	// was created, and has no source that a VerificationPolicy could match.
 	if out.Document == nil {
 		return definition, out, nil
 	}

@@ -93,7 +93,8 @@ func Requests(pending []Outcome) []*crds.ResolutionRequest {
 	return requests
 }
 
-// QuietAll returns the shortest of the [Outcome.Quiet] delays of the pending lookups.
+// QuietAll returns how long the run can wait before its status must report any of the pending
+// lookups.
 func QuietAll(pending []Outcome, now time.Time) time.Duration {
 	var shortest time.Duration
 	for i, out := range pending {

@@ -18,14 +18,15 @@ import (
 	"millrace/crds"
 )
 
-// A PipelineRun pins the version of a resolved document by storing a copy in a ResolutionRequest,
-// which is called a pin. Its children and reruns read the copy, so they use the same version after
-// the source has changed or the controller has restarted.
+// A PipelineRun stores a copy of each document that it resolves in a ResolutionRequest. Its child
+// runs and reruns read that copy, so they use the same version even after the source has changed or
+// the controller has restarted. Exported names call the stored copy a "pin".
 //
 // The document and its source are in the status, which users cannot write. Otherwise a user could
 // forge provenance, or choose which VerificationPolicy applies.
 
-// storedCopyResolver is the resolver label of stored copies. No resolver controller selects it.
+// storedCopyResolver is the resolver label on a ResolutionRequest that only stores a copy of a
+// document. No resolver has this name, so none processes the request.
 const storedCopyResolver = "millrace-pin"
 
 // storedCopyName returns the name of the ResolutionRequest that holds a run's copy of a document.
@@ -46,14 +47,14 @@ func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now
 	_, _ = w.Write(doc.Raw) // writing to a buffer cannot fail
 	_ = w.Close()
 
-	pin := Request(doc.Namespace, owner.Name, owner, ref)
-	pin.Name, pin.Labels[crds.LabelResolver] = storedCopyName(owner.UID, doc.Kind, ref), storedCopyResolver
-	pin.Status = crds.ResolutionRequestStatus{
+	request := Request(doc.Namespace, owner.Name, owner, ref)
+	request.Name, request.Labels[crds.LabelResolver] = storedCopyName(owner.UID, doc.Kind, ref), storedCopyResolver
+	request.Status = crds.ResolutionRequestStatus{
 		Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
 		Data:       base64.StdEncoding.EncodeToString(compressed.Bytes()),
 		RefSource:  doc.Source,
 	}
-	return pin
+	return request
 }
 
 // ReadPin returns a PipelineRun's stored copy of the document for ref, and whether it exists.
@@ -67,22 +68,22 @@ func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, 
 	if run == "" {
 		return nil, Outcome{}, nil
 	}
-	pin, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
+	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {
-	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // no copy exists, or its status has not been written yet
+	case apierrors.IsNotFound(err), err == nil && request.Status.Data == "": // no copy exists, or its status has not been written yet
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	out := Outcome{Pinned: true, Source: pin.Status.RefSource}
-	data, err := decompress(pin.Status.Data)
+	out := Outcome{Pinned: true, Source: request.Status.RefSource}
+	data, err := decompressStoredCopy(request.Status.Data)
 	if err != nil {
-		out.Err = fmt.Errorf("status.data of ResolutionRequest %s was modified: %w; create the run again", pin.Name, err)
+		out.Err = fmt.Errorf("status.data of ResolutionRequest %s was modified: %w; create the run again", request.Name, err)
 	}
 	return data, out, nil
 }
 
-func decompress(encoded string) ([]byte, error) {
+func decompressStoredCopy(encoded string) ([]byte, error) {
 	r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewBufferString(encoded)))
 	if err != nil {
 		return nil, err

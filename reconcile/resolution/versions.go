@@ -25,16 +25,16 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 		return nil, err
 	}
 	var rejected error
-	visitSpec(tree["spec"], field.NewPath("spec"), func(p specPart) {
-		if rejected = cmp.Or(rejected, checkWorkspaces(p)); version != crds.Version {
-			rejected = cmp.Or(rejected, checkConvertible(p))
+	visitSpec(tree["spec"], field.NewPath("spec"), func(p specObject) {
+		if rejected = cmp.Or(rejected, checkWorkspaceUsageFields(p)); version != crds.Version {
+			rejected = cmp.Or(rejected, checkV1beta1Convertible(p))
 		}
 	})
 	if rejected != nil {
 		return nil, rejected
 	}
 	if version == crds.Version {
-		visitSpec(tree["spec"], field.NewPath("spec"), func(p specPart) {
+		visitSpec(tree["spec"], field.NewPath("spec"), func(p specObject) {
 			maps.DeleteFunc(p.fields, func(name string, value any) bool { return fields.SignedByTkn(p.containerKind, name, value) })
 		})
 		return json.Marshal(tree)
@@ -49,9 +49,9 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 	return json.Marshal(converted)
 }
 
-// checkWorkspaces rejects unknown fields in a container's workspaces. The strict decoder misses
+// checkWorkspaceUsageFields rejects unknown fields in a container's workspaces. The strict decoder misses
 // them, because crds.WorkspaceUsage has a custom JSON decoder.
-func checkWorkspaces(p specPart) error {
+func checkWorkspaceUsageFields(p specObject) error {
 	if p.containerKind == "" {
 		return nil
 	}
@@ -67,8 +67,8 @@ func checkWorkspaces(p specPart) error {
 	return nil
 }
 
-// checkConvertible rejects invalid v1beta1 fields that the conversion to v1 could silently drop.
-func checkConvertible(p specPart) error {
+// checkV1beta1Convertible rejects invalid v1beta1 fields that the conversion to v1 could silently drop.
+func checkV1beta1Convertible(p specObject) error {
 	list, isList := p.fields["resources"].([]any)
 	switch {
 	case p.containerKind != "" && p.fields["computeResources"] != nil:
@@ -84,30 +84,30 @@ func checkConvertible(p specPart) error {
 	return nil
 }
 
-// A specPart is one JSON object in a spec: the spec, a pipeline task, step, sidecar or
-// stepTemplate.
-type specPart struct {
+// A specObject is one JSON object in a Task or Pipeline: the spec itself, a pipeline task, a step,
+// a sidecar or the stepTemplate.
+type specObject struct {
 	fields        map[string]any
 	path          *field.Path
 	containerKind string // "Step", "Sidecar" or "StepTemplate"; empty if the object is not a container
 }
 
 // visitSpec calls visit for a Task's or Pipeline's spec, and for each task and container in it.
-func visitSpec(value any, path *field.Path, visit func(specPart)) {
+func visitSpec(value any, path *field.Path, visit func(specObject)) {
 	spec, ok := value.(map[string]any)
 	if !ok {
 		return
 	}
-	visit(specPart{spec, path, ""})
+	visit(specObject{spec, path, ""})
 	if template, ok := spec["stepTemplate"].(map[string]any); ok {
-		visit(specPart{template, path.Child("stepTemplate"), "StepTemplate"})
+		visit(specObject{template, path.Child("stepTemplate"), "StepTemplate"})
 	}
 	for _, list := range []string{"steps", "sidecars", "tasks", "finally"} {
 		items, _ := spec[list].([]any)
 		for i, item := range items {
 			members, _ := item.(map[string]any)
 			itemPath := path.Child(list).Index(i)
-			visit(specPart{members, itemPath, map[string]string{"steps": "Step", "sidecars": "Sidecar"}[list]})
+			visit(specObject{members, itemPath, map[string]string{"steps": "Step", "sidecars": "Sidecar"}[list]})
 			visitSpec(members["taskSpec"], itemPath.Child("taskSpec"), visit)
 			visitSpec(members["pipelineSpec"], itemPath.Child("pipelineSpec"), visit)
 		}

@@ -181,8 +181,8 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 }
 
 // createPod creates the pod, and records any rejection for the next plan. After a rejection it
-// checks whether the pod already exists, because admission errors take precedence over
-// AlreadyExists.
+// checks whether the pod already exists, because the API server runs admission before it detects a
+// duplicate name.
 func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (replan bool, err error) {
 	// Do not run the steps twice: a pod may have started and been deleted during this reconcile.
 	if r.runStates.syncObservation(key, o); o.StartObserved {
@@ -220,8 +220,8 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 }
 
 // createClaim creates a PVC. An existing PVC counts as success, because the name derives from the
-// run's UID. After a rejection it checks whether the PVC already exists, because quota errors take
-// precedence over AlreadyExists.
+// run's UID. After a rejection it checks whether the PVC already exists, because the API server
+// checks quota before it detects a duplicate name.
 func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
 	err = r.deps.Client.CreateClaim(ctx, claim)
 	switch {
@@ -271,7 +271,7 @@ func (r *Reconciler) fallBackToInitContainer(ctx context.Context, key types.Name
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
 		"because", a.Because, "for", initContainerFallbackPeriod)
 	namespace := key.Namespace
-	if status.UsesImageVolume(o.Pod) { // the pod was admitted, so a node lacks image volumes: fall back in all namespaces
+	if status.UsesImageVolume(o.Pod) { // admission accepted the image volume, so the node lacks support; that affects all namespaces
 		namespace = metav1.NamespaceAll
 	}
 	r.modeSelector.recordImageVolumeFailure(namespace, time.Now())

@@ -222,8 +222,8 @@ func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, 
 	})
 }
 
-func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, change map[string]any) (string, error) {
-	patch, err := json.Marshal(change)
+func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, mergePatch map[string]any) (string, error) {
+	patch, err := json.Marshal(mergePatch)
 	if err != nil {
 		return "", fmt.Errorf("encode patch: %w", err)
 	}

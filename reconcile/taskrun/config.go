@@ -44,8 +44,9 @@ type Config struct {
 	ImagePullBackOffTimeout time.Duration
 	// CreateContainerErrorTimeout is how long a run tolerates CreateContainerError. Default: zero.
 	CreateContainerErrorTimeout time.Duration
-	// ExplainPendingAfter is how long a pod may be pending before the run's status shows its name
-	// and the reason. Errors are shown at once. Default: 5 s, because tkn waits 10 s for the name.
+	// ExplainPendingAfter is how long a pod may be pending before the run's status shows the pod's
+	// name and why it is pending. Errors are shown at once. Default: 5 s, because the tkn CLI waits
+	// only 10 s for the pod's name.
 	ExplainPendingAfter time.Duration
 	// ResultsFrom selects how results reach the controller. Default: ResultsFromMessages.
 	ResultsFrom ResultsFrom
@@ -59,12 +60,13 @@ type Config struct {
 	KeepPodOnCancel bool
 	// SkipSidecarReadiness starts the first step without waiting for sidecars.
 	SkipSidecarReadiness bool
-	// NoInjectedSidecars declares that no webhook injects sidecars, which can save a pod patch.
+	// NoInjectedSidecars declares that no webhook injects sidecars. The pod of a task without
+	// sidecars then does not wait for the tekton.dev/ready annotation.
 	NoInjectedSidecars bool
 	// NativeSidecars runs sidecars as restartable init containers.
 	NativeSidecars bool
-	// noReadyMarker is true if the Client cannot set a pod's ready annotation.
-	noReadyMarker bool
+	// cannotMarkPodReady is true if the Client cannot set a pod's tekton.dev/ready annotation.
+	cannotMarkPodReady bool
 	// PodTemplate supplies the fields that a run's pod template omits.
 	PodTemplate *crds.PodTemplate
 	// ContainerResources sets default resources for containers that specify none. A key is a
@@ -140,7 +142,7 @@ func (r *Reconciler) currentConfig() Config {
 		r.deps.Settings(&c)
 	}
 	if _, ok := r.deps.Client.(ReadyMarker); !ok {
-		c.noReadyMarker, c.NativeSidecars = true, true
+		c.cannotMarkPodReady, c.NativeSidecars = true, true
 	}
 	return c
 }
@@ -160,7 +162,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 			ResultsFromLogs: c.ResultsFrom == ResultsFromLogs, CompressMessages: c.CompressMessages,
 			Artifacts: c.Artifacts, MaxResultSize: cmp.Or(c.MaxResultSize, 4096),
 			SkipSidecarReadiness: c.SkipSidecarReadiness, NoInjectedSidecars: c.NoInjectedSidecars,
-			NativeSidecars: c.NativeSidecars, NoReadyMarker: c.noReadyMarker,
+			NativeSidecars: c.NativeSidecars, CannotMarkPodReady: c.cannotMarkPodReady,
 			DisableCredentials: c.DisableCredentials, RequireKnownHosts: c.RequireKnownHosts,
 			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext,
 		},
@@ -173,13 +175,13 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 	}
 }
 
-func (c Config) workspaceConfig(run *crds.TaskRun, tektonClaims bool) workspace.Config {
+func (c Config) workspaceConfig(run *crds.TaskRun, useTektonPVCNames bool) workspace.Config {
 	w := workspace.Config{
 		DefaultBinding: c.WorkspaceBinding,
 		SinglePVC:      c.SinglePVC && run.Annotations[coschedule.AnnotationSeveralPVCs] == "",
 		ClaimName:      coschedule.ClaimName,
 	}
-	if tektonClaims {
+	if useTektonPVCNames {
 		w.ClaimName = coschedule.TektonClaimName
 	}
 	return w

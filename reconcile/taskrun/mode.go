@@ -17,7 +17,8 @@ const initContainerFallbackPeriod = 10 * time.Minute
 type modeSelector struct {
 	mu sync.Mutex
 	// fallbackUntil holds, per namespace, the time until which pods use an init container. The key
-	// NamespaceAll applies to all namespaces, and is set when a node lacks image volumes.
+	// NamespaceAll applies to all namespaces, and is set when a node does not support image
+	// volumes.
 	fallbackUntil map[string]time.Time
 }
 

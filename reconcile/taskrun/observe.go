@@ -23,7 +23,7 @@ type observation struct {
 	plan.Observation
 
 	config             Config // a snapshot of the settings, used for the whole reconcile
-	queuePosition      string // the run's queue position if it joins a concurrency group
+	queuePosition      string // the run's position in the queue of its concurrency group
 	previousNode       string // the node that the run's coscheduling group used last
 	usesTektonPVCNames bool   // Tekton created the run's PVCs, so they follow Tekton's naming scheme
 	imageVolumeErr     error  // the error with which the API server rejected a pod that had an image volume
@@ -98,7 +98,6 @@ func (r *Reconciler) observePodInputs(ctx context.Context, key types.NamespacedN
 	return r.secretReader().observeCredentials(ctx, o)
 }
 
-// isMissingPod reports whether a started, unfinished run has no pod.
 func isMissingPod(o *observation) bool {
 	return o.Pod == nil && o.Run.Status.TaskSpec != nil && !o.Run.IsDone() && o.Run.DeletionTimestamp == nil
 }
@@ -143,12 +142,13 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 		if !ok && (!status.StepsStarted(o.Run.Status.Steps) || o.Run.IsDone()) {
 			return nil
 		}
-		// A cached pod without containers is corrupt: a protobuf list held an object of another
-		// kind. Read the pod from the API server, because no watch event may come to correct the
+		// A cached pod without containers is corrupt: an object of another kind was decoded as a
+		// pod. Read the pod from the API server, because no watch event may come to correct the
 		// cache.
 	}
 	if bypassCache {
-		// Record whether the cached pod started, in case the API server has already deleted it.
+		// The pod may be gone from the API server, so record now whether its cached copy had
+		// started.
 		if pod, ok, err := r.deps.Caches.Pod(key); ok && err == nil {
 			r.PodGone(&pod, true)
 		}

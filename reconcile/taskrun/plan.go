@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// makePlan calls the planner, after computing the inputs that need packages it must not import.
+// makePlan fills in plan.Derived and calls the planner.
 func makePlan(o observation, now time.Time, c Config) plan.Plan {
 	o.Derived = plan.Derived{
 		PodBlocked:         o.Pod != nil && coschedule.Blocked(o.Pod, status.UnschedulableMessage(o.Pod)),

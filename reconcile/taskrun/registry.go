@@ -87,24 +87,27 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if r.mirror == nil { // pull secrets are not meant for the mirror
 		logins = registry.Logins(secrets, ref.Context())
 	}
-	accessKey := v1.Hash{Algorithm: "access", Hex: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", image, logins)))}
-	if cached, ok := r.cachedImage(accessKey); ok {
+	imageAndCredentialsHash := v1.Hash{Algorithm: "access", Hex: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", image, logins)))}
+	if cached, ok := r.cachedImage(imageAndCredentialsHash); ok {
 		return cached, nil
 	}
-	return r.slowLookups.startOrAwait(ctx, accessKey.Hex, func(ctx context.Context) (Image, error) { return r.lookUpImage(ctx, ref, logins, accessKey) })
+	return r.slowLookups.startOrAwait(ctx, imageAndCredentialsHash.Hex, func(ctx context.Context) (Image, error) {
+		return r.lookUpImage(ctx, ref, logins, imageAndCredentialsHash)
+	})
 }
 
-func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, accessKey v1.Hash) (Image, error) {
+func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, imageAndCredentialsHash v1.Hash) (Image, error) {
 	found, digest, err := r.fetchImageConfig(ctx, r.mirrorReference(ref), logins)
 	if err != nil {
 		return Image{}, classifyLookupError(err)
 	}
-	// Use the digest only without a mirror. The node's registry may lack the mirror's digest.
+	// Return a reference by digest only if no mirror is used. Nodes pull from the original
+	// registry, which may not have the digest that the mirror reported.
 	if r.mirror == nil {
 		found.Pinned = ref.Context().Digest(digest.String()).String()
 	}
 	if _, pinned := ref.(name.Digest); pinned {
-		r.cacheImage(accessKey, found)
+		r.cacheImage(imageAndCredentialsHash, found)
 	}
 	return found, nil
 }

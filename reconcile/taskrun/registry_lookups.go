@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// maxLookupWait is how long a reconcile waits for one image lookup. A worker therefore has at
-	// most lookupTimeout/maxLookupWait lookups in flight.
+	// maxLookupWait is how long a reconcile waits for one image lookup before it lets the lookup
+	// continue in the background. This limits each worker to lookupTimeout/maxLookupWait lookups.
 	maxLookupWait = 5 * time.Second
 	lookupTimeout = time.Minute
 	// lookupRetention is how long the result of a slow lookup is kept for the run's next
@@ -33,7 +33,7 @@ type slowLookups struct {
 
 type lookupKey struct {
 	runUID                  types.UID
-	imageAndCredentialsHash string // hash of the image and the credentials
+	imageAndCredentialsHash string
 }
 
 type slowLookup struct {
@@ -45,9 +45,9 @@ type slowLookup struct {
 
 // startOrAwait runs find in the background, unless the run has already started this lookup, and
 // waits for the result. It returns errLookupPending after maxLookupWait.
-func (s *slowLookups) startOrAwait(ctx context.Context, accessKey string, find func(context.Context) (Image, error)) (Image, error) {
+func (s *slowLookups) startOrAwait(ctx context.Context, imageAndCredentialsHash string, find func(context.Context) (Image, error)) (Image, error) {
 	run, _ := ctx.Value(runUIDContextKey{}).(types.UID)
-	key := lookupKey{run, accessKey}
+	key := lookupKey{run, imageAndCredentialsHash}
 	s.mu.Lock()
 	l, resumed := s.lookups[key]
 	s.mu.Unlock()

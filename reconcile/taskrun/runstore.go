@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// credentialsTTL is how long the Secret lookups for a run are cached until its pod exists.
+	// credentialsTTL is how long a run's Secret lookups are cached while it waits for a pod.
 	credentialsTTL = time.Minute
 	// maxUncachedRuns limits the records of runs that are not in the cache. They take about 2 MB.
 	maxUncachedRuns    = 4096
@@ -45,7 +45,7 @@ type runRecord struct {
 
 // activeRun holds the memory-only state of a TaskRun that has not completed.
 type activeRun struct {
-	isUncached bool
+	missingFromRunCache bool
 	// startedAttempts lists the attempts whose pod was seen running. It keeps steps from running
 	// twice if a pod is deleted before the run's status shows the start. It is a list because pod
 	// events for earlier attempts, or for earlier runs with this name, can arrive late.
@@ -77,7 +77,7 @@ type attemptID struct {
 
 func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, layout.PodName(run)} }
 
-// cachedSecrets caches how steps use a ServiceAccount's Secrets. It holds no Secret data.
+// cachedSecrets holds the credentials found in a ServiceAccount's Secrets, without the Secret data.
 type cachedSecrets struct {
 	attempt     attemptID
 	secretNames []string
@@ -127,8 +127,8 @@ func (m *runStore) freeActiveState(key types.NamespacedName, uid types.UID) {
 	}
 }
 
-// markUncached deletes the record of a run that is not cached, except for its started attempts.
-func (m *runStore) markUncached(key types.NamespacedName) {
+// markRunUncached drops the state of a run that the informer cache lacks, except startedAttempts.
+func (m *runStore) markRunUncached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.putLocked(key, runRecord{active: m.records[key].active})
@@ -141,30 +141,30 @@ func (m *runStore) keepOnlyStartedAttemptsLocked(key types.NamespacedName) {
 		m.putLocked(key, runRecord{finished: m.records[key].finished})
 		return
 	}
-	if active.isUncached {
+	if active.missingFromRunCache {
 		return
 	}
-	*active = activeRun{isUncached: true, startedAttempts: active.startedAttempts}
+	*active = activeRun{missingFromRunCache: true, startedAttempts: active.startedAttempts}
 	m.uncachedRuns = append(slices.DeleteFunc(m.uncachedRuns, func(k types.NamespacedName) bool { return k == key }), key)
 	if len(m.uncachedRuns) > maxUncachedRuns {
-		if oldest := m.records[m.uncachedRuns[0]].active; oldest != nil && oldest.isUncached {
+		if oldest := m.records[m.uncachedRuns[0]].active; oldest != nil && oldest.missingFromRunCache {
 			delete(m.records, m.uncachedRuns[0])
 		}
 		m.uncachedRuns = slices.Delete(m.uncachedRuns, 0, 1)
 	}
 }
 
-// syncObservation records whether the observed pod has started, and copies the recorded pod start
-// and pod events into o. A nil o means that the run does not exist.
+// syncObservation records whether the observed pod has started. It then sets o.StartObserved and
+// o.Events from the stored state. A nil o means that the run does not exist.
 func (m *runStore) syncObservation(key types.NamespacedName, o *observation) {
 	switch {
 	case o == nil:
-		m.markUncached(key)
+		m.markRunUncached(key)
 	case o.Run.IsDone():
 		m.freeActiveState(key, o.Run.UID)
 	default:
 		m.updateActiveState(key, func(a *activeRun) {
-			a.isUncached = false
+			a.missingFromRunCache = false
 			attempt := currentAttempt(o.Run)
 			if o.Pod != nil {
 				a.retryCreateAt, a.secrets = time.Time{}, cachedSecrets{}
@@ -203,7 +203,7 @@ func (m *runStore) cacheCredentials(run *crds.TaskRun, names []string, credentia
 }
 
 func (m *runStore) markFinished(key types.NamespacedName, o *observation) {
-	missing, foreign := o.missingPod()
+	missing, foreign := o.missingPodName()
 	m.freeActiveState(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -234,7 +234,7 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	}
 	r.runStates.updateActiveState(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
 	if !known {
-		r.runStates.markUncached(key)
+		r.runStates.markRunUncached(key)
 	}
 }
 
@@ -275,9 +275,9 @@ func (o *observation) isFinalPlan(p plan.Plan) bool {
 	return !o.OwnsPod() || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
 }
 
-// missingPod returns the name of the run's pod if that pod is deleted or not cached yet. If another
+// missingPodName returns the name of the run's pod if that pod is deleted or not cached yet. If another
 // owner's pod has that name, foreignUID is its UID.
-func (o *observation) missingPod() (name string, foreignUID types.UID) {
+func (o *observation) missingPodName() (name string, foreignUID types.UID) {
 	if o.OwnsPod() {
 		return "", ""
 	}

@@ -121,8 +121,8 @@ func New(config Config, parts Parts) *Reconciler {
 	return r
 }
 
-// maxPlansPerReconcile limits how often one reconcile plans. Six plans cover the image lookups, the
-// responses to two create requests, a read of the pod, and the final status write.
+// maxPlansPerReconcile limits how often one reconcile calls the planner. It plans again after each
+// new response: six plans cover the image lookups, two creates, a pod read and the final write.
 const maxPlansPerReconcile = 6
 
 // Reconcile advances one run as far as possible. It is safe for concurrent use with different keys.

@@ -12,9 +12,9 @@ import (
 // MaxDepth limits the length of a chain of param defaults in which each refers to the next.
 const MaxDepth = 1000
 
-// Resolve returns the param values, like [Values], and also expands param references in the
-// defaults. It does not expand given values or other references, and keeps the markers of
-// [Literal]. A cycle among the defaults is an error that names the params involved.
+// Resolve returns the param values, like [Values], and also expands the $(params.*) references in
+// the defaults. It leaves given values, other references and text protected by [Literal] as is. A
+// cycle among the defaults is an error that names the params involved.
 func Resolve(specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[string]crds.ParamValue, error) {
 	names := make([]string, len(specs))
 	for i, spec := range specs {
@@ -40,11 +40,11 @@ func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Bud
 type defaultsResolver struct {
 	expandedParams      Set // the expanded values of the params that defaults have referred to so far
 	values, givenValues map[string]crds.ParamValue
-	resolved            map[string]bool
+	isParamExpanded     map[string]bool
 }
 
 func newDefaultsResolver(specs crds.ParamSpecs, given crds.Params, budget *Budget) defaultsResolver {
-	r := defaultsResolver{expandedParams: New().Marked(), values: Values(specs, given), givenValues: Values(nil, given), resolved: map[string]bool{}}
+	r := defaultsResolver{expandedParams: New().Marked(), values: Values(specs, given), givenValues: Values(nil, given), isParamExpanded: map[string]bool{}}
 	r.expandedParams.Budget = budget
 	return r
 }
@@ -58,22 +58,22 @@ func (r defaultsResolver) expandDefaults(names []string) (map[string]crds.ParamV
 	return r.values, r.expandedParams.Overspent()
 }
 
-// expandDefault expands one param's default. chain is the stack of params being expanded.
-func (r defaultsResolver) expandDefault(name string, chain []string) error {
-	if r.resolved[name] {
+// expandDefault expands one param's default. stack lists the params in progress, to detect cycles.
+func (r defaultsResolver) expandDefault(name string, stack []string) error {
+	if r.isParamExpanded[name] {
 		return nil
 	}
-	if i := slices.Index(chain, name); i >= 0 {
-		return fmt.Errorf("circular dependency detected in param defaults: %s -> %s; remove one of these references", strings.Join(chain[i:], " -> "), name)
+	if i := slices.Index(stack, name); i >= 0 {
+		return fmt.Errorf("circular dependency detected in param defaults: %s -> %s; remove one of these references", strings.Join(stack[i:], " -> "), name)
 	}
-	if len(chain) > MaxDepth {
-		return fmt.Errorf("the default of param %q depends on a chain of more than %d other defaults; shorten the chain", chain[0], MaxDepth)
+	if len(stack) > MaxDepth {
+		return fmt.Errorf("the default of param %q depends on a chain of more than %d other defaults; shorten the chain", stack[0], MaxDepth)
 	}
 	value := r.valueFromDefault(name)
 	dependencies := r.dependencies(value)
-	chain = append(chain, name)
+	stack = append(stack, name)
 	for _, dependency := range dependencies {
-		if err := r.expandDefault(dependency, chain); err != nil {
+		if err := r.expandDefault(dependency, stack); err != nil {
 			return err
 		}
 		if !r.expandedParams.Known("params['" + dependency + "']") {
@@ -83,7 +83,7 @@ func (r defaultsResolver) expandDefault(name string, chain []string) error {
 	if len(dependencies) > 0 {
 		r.values[name] = mergeParamValue(r.values[name], r.expandedParams.Param(value))
 	}
-	r.resolved[name] = true
+	r.isParamExpanded[name] = true
 	return nil
 }
 

@@ -26,7 +26,7 @@ type Piece struct {
 	Ref  string
 }
 
-// A Draft is a string builder that records which $(...) in its text are real deferred references.
+// A Draft is a string builder that remembers which $(...) in it are references to substitute later.
 type Draft struct {
 	strings.Builder
 	refOffsets []int // the offset of the "(" of each deferred reference, in ascending order
@@ -44,8 +44,8 @@ func (d *Draft) Refer(name string) {
 	d.WriteString("(" + name + ")")
 }
 
-// Settle returns the built string. It encodes the dollar signs before the given prefixes, so that
-// [Split] can tell real references from text that only looks like one.
+// Settle returns the built string. It escapes the dollar signs in front of the given prefixes, so
+// that [Split] can tell a deferred reference from ordinary text that looks like one.
 func (d *Draft) Settle(prefixes []string) string {
 	text := d.String()
 	var out strings.Builder
@@ -66,7 +66,8 @@ func (d *Draft) Settle(prefixes []string) string {
 	return out.String()
 }
 
-// forEachDeferredPrefix visits every "(" that follows a "$" and starts one of the prefixes.
+// forEachDeferredPrefix calls visit for each prefix in text that follows one or more "$". It passes
+// the offset of the prefix and the number of dollar signs.
 func forEachDeferredPrefix(text string, prefixes []string, visit func(offset, dollars int)) {
 	for offset := 0; len(prefixes) > 0; offset++ {
 		next := strings.IndexByte(text[offset:], '(')

@@ -15,7 +15,7 @@ func (v Set) Expression(s string) (string, error) {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(v.stripMarkersUnlessKept(before))
+		out.WriteString(v.stripNoExpandMarkersUnlessKept(before))
 		place = place.After(Plain(before))
 		if !more {
 			break
@@ -34,19 +34,19 @@ func (v Set) writeCELValue(out *Draft, name string, place expression.Place) erro
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
 		return nil
-	case reference.IsStepResult(name) && !hasLiteralMarker(name):
+	case reference.IsStepResult(name) && !hasNoExpandMarker(name):
 		out.Refer(name)
 		return nil
 	case !known:
 		v.recordInvalidReference(name)
-		out.WriteString("$(" + v.stripMarkersUnlessKept(name) + ")")
+		out.WriteString("$(" + v.stripNoExpandMarkersUnlessKept(name) + ")")
 		return nil
 	}
 	literal, err := place.Literal(Plain(value))
 	if err != nil {
 		return fmt.Errorf("when.cel: $(%s) %w", name, err)
 	}
-	if v.keepLiteralMarkers && hasLiteralMarker(value) {
+	if v.keepNoExpandMarkers && hasNoExpandMarker(value) {
 		literal = Literal(literal)
 	}
 	if v.Budget.Afford(len(literal)) {

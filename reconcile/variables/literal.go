@@ -6,27 +6,27 @@ import (
 	"millrace/crds"
 )
 
-// literalMarker is inserted into text to prevent substitution: "$" + literalMarker + "(x)" is not a
-// reference, and a name that contains it matches no variable. It consists of two Unicode
-// noncharacters and exists only in memory. Seal removes it before a write.
+// noExpandMarker is inserted into text to prevent variable substitution: "$" + noExpandMarker +
+// "(x)" is not a reference, and a name that contains it matches no variable. It consists of two
+// Unicode noncharacters and exists only in memory. [Seal] removes it before a spec is stored.
 const (
-	literalMarkerStart = "\uFDD0"
-	literalMarker      = literalMarkerStart + "\uFDD1"
+	noExpandMarkerStart = "\uFDD0"
+	noExpandMarker      = noExpandMarkerStart + "\uFDD1"
 )
 
-// Literal protects a string, such as a step's result, from substitution by inserting markers. No
-// part of the string is expanded, whatever it is concatenated with.
+// Literal protects a string, such as a step's result, from variable substitution by inserting
+// no-expand markers. No part of the string is expanded, whatever it is concatenated with.
 func Literal(s string) string {
-	s = strings.ReplaceAll(s, literalMarkerStart, literalMarkerStart+literalMarker) // escape marker characters in the input, so that Plain restores them
-	s = literalMarker + strings.ReplaceAll(s, "$(", "$"+literalMarker+"(")
+	s = strings.ReplaceAll(s, noExpandMarkerStart, noExpandMarkerStart+noExpandMarker) // the input may itself contain the marker's characters; escape them so that Plain keeps them
+	s = noExpandMarker + strings.ReplaceAll(s, "$(", "$"+noExpandMarker+"(")
 	if strings.HasSuffix(s, "$") {
-		s += literalMarker
+		s += noExpandMarker
 	}
 	return s
 }
 
-// Plain removes the markers that [Literal] inserted to prevent substitution.
-func Plain(s string) string { return strings.ReplaceAll(s, literalMarker, "") }
+// Plain undoes [Literal]: it removes the no-expand markers and returns the original text.
+func Plain(s string) string { return strings.ReplaceAll(s, noExpandMarker, "") }
 
 // LiteralValue applies Literal to every string of a value.
 func LiteralValue(value crds.ParamValue) crds.ParamValue { return mapParamStrings(value, Literal) }
@@ -34,21 +34,21 @@ func LiteralValue(value crds.ParamValue) crds.ParamValue { return mapParamString
 // PlainValue applies Plain to every string of a value.
 func PlainValue(value crds.ParamValue) crds.ParamValue { return mapParamStrings(value, Plain) }
 
-// Marked returns a Set whose output keeps the markers that [Literal] inserted. Use it for output
-// that is substituted again or passed to Seal. Any other Set removes the markers.
+// Marked returns a Set whose output keeps the no-expand markers (see [Literal]), which a Set
+// otherwise removes. Use it if the output is substituted again or passed to [Seal].
 func (v Set) Marked() Set {
-	v.keepLiteralMarkers = true
+	v.keepNoExpandMarkers = true
 	return v
 }
 
-func (v Set) stripMarkersUnlessKept(s string) string {
-	if v.keepLiteralMarkers {
+func (v Set) stripNoExpandMarkersUnlessKept(s string) string {
+	if v.keepNoExpandMarkers {
 		return s
 	}
 	return Plain(s)
 }
 
-func hasLiteralMarker(s string) bool { return strings.Contains(s, literalMarker) }
+func hasNoExpandMarker(s string) bool { return strings.Contains(s, noExpandMarker) }
 
 func mapParamStrings(value crds.ParamValue, f func(string) string) crds.ParamValue {
 	switch value.Type {

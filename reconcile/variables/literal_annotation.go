@@ -24,19 +24,20 @@ const LiteralsAnnotation = "millrace.dev/literals"
 // maxLiteralsAnnotationBytes is half of the size that Kubernetes allows for all annotations.
 const maxLiteralsAnnotationBytes = 128 << 10
 
-// markerPositions maps a string's JSON path to the lengths of the pieces between its markers.
-type markerPositions map[string][]int
+// noExpandPositions records where the no-expand markers were in a spec. It maps each string's JSON
+// path to the lengths of the text segments between the markers.
+type noExpandPositions map[string][]int
 
-// Seal prepares a child run's spec for storage. It removes the markers that [Literal] inserted, and
-// records their positions in an annotation on meta so that Unseal can restore them.
+// Seal prepares a child run's spec for storage. It removes the no-expand markers (see [Literal]),
+// and records their positions in an annotation on meta so that [Unseal] can restore them.
 func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	delete(meta.Annotations, LiteralsAnnotation)
-	positions, paramReferences := markerPositions{}, false
+	positions, paramReferences := noExpandPositions{}, false
 	spec, err := rewriteStrings(spec, func(path, s string) string {
 		paramReferences = paramReferences || isParamPath(path) && strings.Contains(s, "$")
-		if hasLiteralMarker(s) {
+		if hasNoExpandMarker(s) {
 			var lengths []int
-			for piece := range strings.SplitSeq(s, literalMarker) {
+			for piece := range strings.SplitSeq(s, noExpandMarker) {
 				lengths = append(lengths, len(piece))
 			}
 			positions[path] = lengths
@@ -57,16 +58,16 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	return spec, nil
 }
 
-// Unseal returns a run's spec with the [Literal] markers that Seal removed. It does not modify its
-// arguments.
+// Unseal returns a run's spec with the no-expand markers that [Seal] removed. It does not modify
+// its arguments.
 //
-// If a PipelineRun's child has no valid annotation, all of its params are treated as literal. An
-// older release may have created that child, and any param may hold a result.
+// Older releases did not write the annotation. If a PipelineRun's child has no valid one, any param
+// may hold an untrusted result, so Unseal protects all params from substitution.
 func Unseal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	raw, annotated := meta.Annotations[LiteralsAnnotation]
-	var positions markerPositions
+	var positions noExpandPositions
 	if annotated && json.Unmarshal([]byte(raw), &positions) == nil {
-		return rewriteStrings(spec, func(path, s string) string { return restoreMarkers(s, positions[path]) })
+		return rewriteStrings(spec, func(path, s string) string { return restoreNoExpandMarkers(s, positions[path]) })
 	}
 	child := slices.ContainsFunc(meta.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
 	if !annotated && !child {
@@ -82,9 +83,9 @@ func Unseal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 
 func isParamPath(path string) bool { return strings.HasPrefix(path, "/params/") }
 
-// restoreMarkers splits s into pieces of the given lengths and joins them with literalMarker. If
-// the lengths do not add up, s was edited after Seal, and all of it is treated as literal.
-func restoreMarkers(s string, lengths []int) string {
+// restoreNoExpandMarkers splits s into segments of the given lengths and puts a marker between
+// them. If the lengths do not add up, s was edited after Seal, so all of s is protected.
+func restoreNoExpandMarkers(s string, lengths []int) string {
 	if len(lengths) == 0 {
 		return s
 	}
@@ -98,7 +99,7 @@ func restoreMarkers(s string, lengths []int) string {
 	if rest != "" {
 		return Literal(s)
 	}
-	return strings.Join(pieces, literalMarker)
+	return strings.Join(pieces, noExpandMarker)
 }
 
 // rewriteStrings applies f to every string in value. If any string changes, it returns a copy.

@@ -27,7 +27,7 @@ func specWithParam(value string) crds.TaskRunSpec {
 
 // A result reaches a child's step unchanged, while the author's variable next to it is expanded.
 func FuzzLiteral(f *testing.F) {
-	for _, result := range []string{"", "path", "$(path)", "$", "(path)", "$(", "$$(path)", "$" + literalMarker + "(path)", literalMarkerStart} {
+	for _, result := range []string{"", "path", "$(path)", "$", "(path)", "$(", "$$(path)", "$" + noExpandMarker + "(path)", noExpandMarkerStart} {
 		f.Add(result)
 	}
 	f.Fuzz(func(t *testing.T, result string) {

@@ -27,12 +27,12 @@ func (p Passes) Expression(s string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return p.Others.forField("when").Expression(s)
+	return p.Others.withRulesForField("when").Expression(s)
 }
 
 // In returns the Replacer to use inside the named JSON field.
 func (p Passes) In(field string) Replacer {
-	p.Others = p.Others.forField(field)
+	p.Others = p.Others.withRulesForField(field)
 	return p
 }
 

@@ -35,14 +35,14 @@ type Set struct {
 	Faults  *Faults                      // collects invalid references; may be nil
 	Budget  *Budget                      // limits the substituted bytes; never nil
 
-	Encoded      bool // the values come from Draft.Settle, so they may contain deferred references
+	Encoded      bool // the values may hold references to substitute later, escaped by Draft.Settle
 	AttemptLater bool // leave $(context.task.retry-count) unsubstituted until each attempt's pod is built
 	TakesResults bool // the field being substituted may refer to step results
 	OfSteps      bool // steps are being substituted, so command, args, env and when may refer to step results
 	Artifacts    bool // steps may refer to the artifacts of earlier steps
 
-	keepLiteralMarkers bool // the output keeps the markers that Literal inserted
-	inScript           bool // the field being substituted is a step's script
+	keepNoExpandMarkers bool // do not undo Literal in the output, so protected text stays protected
+	inScript            bool // the field being substituted is a step's script
 }
 
 // Faults lists invalid references in order of appearance, without duplicates.
@@ -95,7 +95,7 @@ func (v Set) Text(s string) string {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(v.stripMarkersUnlessKept(before))
+		out.WriteString(v.stripNoExpandMarkersUnlessKept(before))
 		if more {
 			v.writeReference(&out, name)
 		}
@@ -112,13 +112,13 @@ func (v Set) writeReference(out *Draft, name string) {
 		out.Refer(name)
 	case known:
 		v.writeValue(out, value)
-	case v.Artifacts && reference.IsStepArtifact(name) && !hasLiteralMarker(name):
+	case v.Artifacts && reference.IsStepArtifact(name) && !hasNoExpandMarker(name):
 		out.Refer(name)
-	case isResult && !hasLiteralMarker(name):
+	case isResult && !hasNoExpandMarker(name):
 		v.deferStepResult(out, result)
 	default:
 		v.recordInvalidReference(name)
-		out.WriteString("$(" + v.stripMarkersUnlessKept(name) + ")")
+		out.WriteString("$(" + v.stripNoExpandMarkersUnlessKept(name) + ")")
 	}
 }
 
@@ -129,11 +129,11 @@ func (v Set) writeValue(out *Draft, value string) {
 		return
 	}
 	if !v.Encoded {
-		out.WriteString(v.stripMarkersUnlessKept(value))
+		out.WriteString(v.stripNoExpandMarkersUnlessKept(value))
 		return
 	}
 	for _, p := range Split(value, []string{LaterResult, LaterAttempt}) {
-		out.WriteString(v.stripMarkersUnlessKept(p.Text))
+		out.WriteString(v.stripNoExpandMarkersUnlessKept(p.Text))
 		switch {
 		case p.Ref == "":
 		case "("+p.Ref+")" == LaterAttempt:
@@ -185,7 +185,8 @@ func (v Set) Elements(s string) []string {
 	return elements
 }
 
-// Param substitutes a param value. A string that refers to a whole array or object becomes one.
+// Param substitutes variables in a param value. If the value is a string that refers to a whole
+// array or object, Param returns that array or object.
 func (v Set) Param(value crds.ParamValue) crds.ParamValue {
 	switch value.Type {
 	case crds.ParamTypeArray:
@@ -269,7 +270,7 @@ func (v Set) parseArrayIndex(name string) (array []string, index int, ok bool) {
 
 // recordInvalidReference adds a reference that has no value to the matching list in Faults.
 func (v Set) recordInvalidReference(name string) {
-	if v.Faults == nil || hasLiteralMarker(name) {
+	if v.Faults == nil || hasNoExpandMarker(name) {
 		return
 	}
 	written := "$(" + name + ")"
@@ -316,9 +317,9 @@ type Replacer interface {
 func (v Set) Overspent() error { return v.Budget.Overspent() }
 
 // In returns the Replacer to use inside the named field. Only some fields allow step results.
-func (v Set) In(field string) Replacer { return v.forField(field) }
+func (v Set) In(field string) Replacer { return v.withRulesForField(field) }
 
-func (v Set) forField(field string) Set {
+func (v Set) withRulesForField(field string) Set {
 	switch field {
 	case "command", "args", "env", "when":
 		v.TakesResults = v.TakesResults || v.OfSteps
@@ -372,13 +373,14 @@ func substituteTree(r Replacer, tree any) any {
 	}
 }
 
-// substituteLabelKeys substitutes references in label keys. It leaves a key unchanged if the result
-// would contain [Literal] text, because Seal can protect such text only in values.
+// substituteLabelKeys substitutes references in label keys. It leaves a key unchanged if the new
+// key would contain text protected by [Literal], because [Seal] cannot store that protection for
+// keys.
 func substituteLabelKeys(r Replacer, labels map[string]any) map[string]any {
 	out := make(map[string]any, len(labels))
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		replaced := r.Text(key)
-		if hasLiteralMarker(replaced) {
+		if hasNoExpandMarker(replaced) {
 			replaced = key
 		}
 		out[replaced] = labels[key]

@@ -17,7 +17,8 @@ import (
 // MaxName is the maximum length of a label value. It also limits names that are used in labels.
 const MaxName = 63
 
-// MaxSkew is how far the API server's clock may be ahead before StartTime ignores it.
+// MaxSkew is the largest clock skew between the API server and this process that StartTime
+// corrects.
 const MaxSkew = time.Minute
 
 // ChildName returns parent+suffix, shortened with a checksum if it exceeds MaxName. It follows
@@ -61,7 +62,7 @@ func CompletionTime(now time.Time, started metav1.Time) *metav1.Time {
 	return &end
 }
 
-// Pause returns the delay before a retry. It equals waited, clamped to between 1 and 30 seconds.
+// Pause returns a retry backoff equal to the time already waited, but between 1 and 30 seconds.
 func Pause(waited time.Duration) time.Duration {
 	return min(max(waited.Round(time.Second), time.Second), 30*time.Second)
 }

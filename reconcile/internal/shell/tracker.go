@@ -30,8 +30,8 @@ func (t *Tracker) DeferIfDeleted(key types.NamespacedName, uid types.UID) time.D
 	return wait
 }
 
-// NotObserved returns the result of a reconcile that could not read its run. A run that is
-// deleted but still cached is checked again later.
+// NotObserved returns the result of a reconcile that could not read its run. It requeues a run that
+// is deleted on the API server but still cached.
 func (t *Tracker) NotObserved(key types.NamespacedName, uid types.UID) reconcile.Result {
 	wait, _ := t.deletedRuns.Look(key, uid, time.Now())
 	return reconcile.Result{RequeueAfter: wait}

@@ -53,7 +53,8 @@ const StopDeadline = 1
 // Attempt returns the number of the run's current attempt, starting at 0.
 func Attempt(run *crds.TaskRun) int { return len(run.Status.RetriesStatus) }
 
-// PodName returns the attempt's deterministic pod name, so the API server rejects a duplicate pod.
+// PodName returns the name of the current attempt's pod. It is deterministic, to prevent
+// duplicates.
 func PodName(run *crds.TaskRun) string {
 	suffix := "-pod"
 	if n := Attempt(run); n > 0 {
@@ -100,8 +101,8 @@ func SidecarContainer(sidecar crds.Sidecar, i int) string {
 	return truncateName(SidecarPrefix, sidecar.Name)
 }
 
-// truncateName returns prefix+name, with name shortened to fit a container name. If that leaves
-// only the prefix, validation rejects the name.
+// truncateName returns prefix+name, with name shortened to fit the length limit of a container
+// name.
 func truncateName(prefix, name string) string {
 	if limit := pure.MaxName - len(prefix); len(name) > limit {
 		name = strings.TrimRight(name[:limit], "-")

@@ -36,8 +36,8 @@ func parentPipelineClaims(run *crds.TaskRun) []string {
 	return strings.FieldsFunc(run.Annotations[annotationPipelineClaims], func(r rune) bool { return r == ',' })
 }
 
-// withClaimsInUse returns the run's status annotations, updated to record that its PVCs were used.
-func withClaimsInUse(run *crds.TaskRun, c workspace.Config) map[string]string {
+// annotationsWithPVCsInUse returns the run's status annotations, with its PVCs marked as used.
+func annotationsWithPVCsInUse(run *crds.TaskRun, c workspace.Config) map[string]string {
 	if len(taskspec.Claims(run, c)) == 0 {
 		return run.Status.Annotations
 	}
@@ -59,7 +59,8 @@ func ensureClaims(run *crds.TaskRun, claims []*corev1.PersistentVolumeClaim) []A
 	return actions
 }
 
-// mountedClaims returns the claims that the pod mounts. A nested pipeline passes unused ones too.
+// mountedClaims filters claims to the PVCs that the pod mounts. In a nested pipeline, the parent
+// also lists PVCs that this run does not use.
 func mountedClaims(pod *corev1.Pod, claims []string) []string {
 	return slices.DeleteFunc(claims, func(name string) bool {
 		return !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
@@ -83,13 +84,13 @@ func (pl planner) checkPendingPodClaims(runStatus crds.TaskRunStatus, p Plan) Pl
 	return p
 }
 
-// possiblyLostClaims returns the PVCs that the scheduler's message mentions. If the pod is
-// unscheduled for too long, it returns all PVCs, because the scheduler can miss a deletion for
-// minutes.
+// possiblyLostClaims returns the PVCs that may have been deleted: those that the scheduler's
+// message names. If the pod has waited too long for a volume, it returns all of them, because the
+// scheduler can take minutes to notice a deleted PVC.
 func possiblyLostClaims(pod *corev1.Pod, clock runClock, claims []string) []string {
 	message := status.UnschedulableMessage(pod)
 	awaitsVolume := pod.Spec.NodeName == "" && (message == "" || strings.Contains(message, "unbound immediate PersistentVolumeClaims"))
-	if awaitsVolume && !clock.now.Before(clock.explainPendingAt(pod)) {
+	if awaitsVolume && !clock.now.Before(clock.pendingReportTime(pod)) {
 		return claims
 	}
 	return slices.DeleteFunc(claims, func(name string) bool {

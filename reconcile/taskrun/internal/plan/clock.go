@@ -15,14 +15,14 @@ import (
 
 // runClock computes a run's start time, deadline and delays for a fixed current time.
 type runClock struct {
-	run                 *crds.TaskRun
-	now                 time.Time
-	timeout             time.Duration // the timeout of one attempt; zero means no timeout
-	explainPendingAfter time.Duration
+	run                *crds.TaskRun
+	now                time.Time
+	timeout            time.Duration // the timeout of one attempt; zero means no timeout
+	pendingReportDelay time.Duration
 }
 
 func newRunClock(run *crds.TaskRun, now time.Time, c Config) runClock {
-	return runClock{run: run, now: now, timeout: attemptTimeout(run, c), explainPendingAfter: c.ExplainPendingAfter}
+	return runClock{run: run, now: now, timeout: attemptTimeout(run, c), pendingReportDelay: c.ExplainPendingAfter}
 }
 
 func attemptTimeout(run *crds.TaskRun, c Config) time.Duration {
@@ -37,7 +37,8 @@ func (c runClock) startTime() *metav1.Time {
 }
 
 // podCreationTime returns the pod's creation time, corrected for clock skew so that the run does
-// not time out early. It is never in the future, nor before the run's last transition or attempt.
+// not time out early. The result is not in the future, and otherwise not before the run's last
+// condition change or the end of its previous attempt.
 func (c runClock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	created := pod.CreationTimestamp
 	if condition, ok := c.run.Status.Conditions.Get(crds.ConditionSucceeded); ok && created.Before(&condition.LastTransitionTime) {
@@ -85,8 +86,8 @@ func (c runClock) timedOut(pod *corev1.Pod) bool {
 	return finished.IsZero() || !finished.Before(deadline)
 }
 
-// exceededPodDeadline reports whether the kubelet enforced the pod's original deadline. That
-// deadline is later than the run's, so the run has timed out whatever the node's clock shows.
+// exceededPodDeadline reports whether the kubelet killed the pod at its original
+// activeDeadlineSeconds. That is longer than the run's timeout, so the run has timed out too.
 func exceededPodDeadline(pod *corev1.Pod, limit time.Duration) bool {
 	deadline := pod.Spec.ActiveDeadlineSeconds
 	return pod.Status.Reason == "DeadlineExceeded" && deadline != nil && *deadline == layout.ActiveDeadline(limit) && status.PodFailed(pod)
@@ -116,12 +117,12 @@ func (c runClock) inRejectionGracePeriod(runStatus crds.TaskRunStatus) bool {
 	return runStatus.StartTime != nil && c.now.Sub(runStatus.StartTime.Time) < rejectionGracePeriod
 }
 
-// explainPendingAt returns when the run starts to report why its pod is pending. The delay saves
+// pendingReportTime returns when the run starts to report why its pod is pending. The delay saves
 // status writes for pods that start quickly. It ignores a pod creation time that is in the future.
-func (c runClock) explainPendingAt(pod *corev1.Pod) time.Time {
+func (c runClock) pendingReportTime(pod *corev1.Pod) time.Time {
 	created := pod.CreationTimestamp.Time
 	if started := c.run.Status.StartTime; started != nil && created.After(c.now) {
 		created = started.Time
 	}
-	return created.Add(c.explainPendingAfter)
+	return created.Add(c.pendingReportDelay)
 }

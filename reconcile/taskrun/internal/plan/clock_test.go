@@ -65,7 +65,7 @@ func TestPendingExplanationUsesLocalClock(t *testing.T) {
 	} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(made)}}
 		d := newPlanner(Observation{Run: run, Pod: pod}, now)
-		if got := d.clock.explainPendingAt(d.Pod); !got.Equal(want) {
+		if got := d.clock.pendingReportTime(d.Pod); !got.Equal(want) {
 			t.Errorf("made at %s: told at %s, want %s", made, got, want)
 		}
 	}

@@ -65,9 +65,9 @@ func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.C
 }
 
 // completeAttempt retries or completes the run. stop is an optional action that stops or deletes
-// the pod. It normally follows the status write, so that a crash in between does not recreate the
-// pod. For a retry or an uncached pod it comes first, because no later reconcile would see that
-// pod.
+// the pod. Normally the status is written first; otherwise, after a crash in between, the run would
+// get a new pod. For a retry or an uncached pod, stop comes first, because no later reconcile would
+// see that pod.
 func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	var p Plan
@@ -86,7 +86,7 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	return p
 }
 
-// maxSpecCopyBytes limits the size of the task copies in the status, to fit etcd's 1.5 MiB limit.
+// maxSpecCopyBytes limits the size of the taskSpec copies in a status, to fit etcd's 1.5 MiB limit.
 const maxSpecCopyBytes = 512 << 10
 
 // retryAttempt moves the attempt's status to retriesStatus and resets the status for the next attempt. It
@@ -103,13 +103,13 @@ func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Cond
 	failedAttempt.ObservedGeneration = pl.Run.Generation
 	runStatus.RetriesStatus = append(slices.Clip(runStatus.RetriesStatus), failedAttempt)
 	if status.StepsStarted(failedAttempt.Steps) || pl.attemptStarted() {
-		runStatus.Annotations = withClaimsInUse(pl.Run, pl.config.Task.Workspaces)
+		runStatus.Annotations = annotationsWithPVCsInUse(pl.Run, pl.config.Task.Workspaces)
 	}
 	runStatus.StartTime, runStatus.CompletionTime, runStatus.PodName = nil, nil, ""
 	if pl.Run.Status.TaskSpec == nil && pl.Pod == nil {
 		runStatus.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
 	}
-	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = onlyProvenance(runStatus.Steps), nil, nil, nil
+	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = stepStatesForRetry(runStatus.Steps), nil, nil, nil
 	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonToBeRetried, condition.Message)))
 	p.Requeue = time.Millisecond
 	return p

@@ -43,7 +43,7 @@ func (pl planner) failWithTaskMetadata(failed *failure.Error) Plan {
 	return pl.failAfterActions(preceding, runStatus, failed)
 }
 
-// runProvenance returns status.provenance: the controller's settings, and a resolved Task's source.
+// runProvenance returns status.provenance: the configured value, plus a resolver Task's source.
 func runProvenance(o *Observation, c Config) *crds.Provenance {
 	ref := o.Run.Spec.TaskRef
 	if ref == nil || ref.Resolver == "" || o.Task == nil || c.OmitRefSource {
@@ -52,8 +52,7 @@ func runProvenance(o *Observation, c Config) *crds.Provenance {
 	return resolution.Provenance(c.Provenance, o.TaskLookup.Source, crds.KindTask, o.Task, o.Task.Spec)
 }
 
-// onlyProvenance returns the step states with only their names and provenance, for a retry.
-func onlyProvenance(states []crds.StepState) []crds.StepState {
+func stepStatesForRetry(states []crds.StepState) []crds.StepState {
 	var trimmed []crds.StepState
 	for _, state := range states {
 		if state.Provenance != nil {

@@ -51,7 +51,8 @@ type Observation struct {
 	Derived
 }
 
-// Derived holds planner inputs that the caller computes, because they need packages with clients.
+// Derived holds planner inputs that the caller computes, so that this package imports no API
+// client.
 type Derived struct {
 	OtherManager string // the run's spec.managedBy if another controller manages it; otherwise empty
 	PodBlocked   bool   // Pod cannot be scheduled on the node of its coscheduling group
@@ -59,7 +60,8 @@ type Derived struct {
 	CreateErrRetriable bool // the request that failed with CreateErr may succeed later, for example once quota is free
 	WebhookUnavailable bool // CreateErr came from an unreachable admission webhook
 
-	// ArrivalAnnotations record the run's position in its concurrency queue during resolution.
+	// ArrivalAnnotations keep the run's place in its concurrency queue while it waits for a
+	// resolver.
 	ArrivalAnnotations map[string]string
 	// JoinGroup returns the labels and annotations that add a run to its concurrency group, if any.
 	JoinGroup func(run *crds.TaskRun, vars func() variables.Set) (labels, annotations map[string]string, err error)
@@ -90,10 +92,10 @@ func (o *Observation) attemptStarted() bool {
 	return o.StartObserved || status.StepsStarted(o.Run.Status.Steps)
 }
 
-type ownership int
+type podOwnershipState int
 
 const (
-	noPod ownership = iota
+	noPod podOwnershipState = iota
 	ownedByRun
 	awaitingDeletion // the pod belongs to another owner and will soon be deleted
 	ownedByOther
@@ -101,7 +103,7 @@ const (
 
 // podOwnership classifies the pod by its controller's UID. The pod of an earlier run with the same
 // name counts as awaitingDeletion, because the garbage collector will remove it.
-func podOwnership(pod *corev1.Pod, run *crds.TaskRun) ownership {
+func podOwnership(pod *corev1.Pod, run *crds.TaskRun) podOwnershipState {
 	if pod == nil {
 		return noPod
 	}
@@ -130,7 +132,8 @@ type EventCheck struct {
 	recheckDelay time.Duration
 }
 
-// Next returns the record of a new read. For the same pod, it doubles the delay between reads.
+// Next records a new read of the pod's events. For the same pod, it doubles the delay between
+// reads.
 func (e EventCheck) Next(pod types.UID, now time.Time, warning string) EventCheck {
 	if e.podUID != pod {
 		return EventCheck{pod, now, warning, firstEventCheckDelay}

@@ -24,7 +24,7 @@ type Plan struct {
 	Requeue time.Duration // delay until the next reconcile; 0 means wait for a watch event
 }
 
-// String formats the plan with one line for the reason and one for each step.
+// String formats the plan with one line for Why and one for each action, read and requeue.
 func (p Plan) String() string {
 	var out strings.Builder
 	out.WriteString(p.Why)
@@ -102,8 +102,8 @@ func (pl planner) planByPodOwnership() Plan {
 	case awaitingDeletion:
 		return pl.awaitForeignPodDeletion()
 	default:
-		// Do not retry. The pod may be this run's with its owner reference removed, and a retry
-		// would run the steps a second time.
+		// The pod has another owner, or none. Do not retry: it may be this run's pod with the owner
+		// reference removed, and a retry would run the steps a second time.
 		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonPodCreationFailed,
 			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", pl.Run.Name, pl.Pod.Name))
 	}
@@ -125,7 +125,7 @@ func (pl planner) awaitForeignPodDeletion() Plan {
 func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
 	runStatus.Conditions = slices.Clone(runStatus.Conditions)
 	runStatus.Conditions.Set(condition, pl.clock.now)
-	if verified := pl.TaskLookup.Condition; verified != nil { // add the verification condition after Succeeded, because tkn reads only the first
+	if verified := pl.TaskLookup.Condition; verified != nil { // keep Succeeded first in the list, because the tkn CLI reads only the first condition
 		runStatus.Conditions.Set(*verified, pl.clock.now)
 	}
 	return runStatus
@@ -141,8 +141,8 @@ func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
 	return Plan{Why: why, Actions: []Action{PatchStatus{runStatus}}}
 }
 
-// withUncachedPodPolling limits the requeue delay to 10 s for an uncached pod, which gets no watch events.
-func (pl planner) withUncachedPodPolling(wait time.Duration) time.Duration {
+// capDelayIfPodUncached limits the requeue delay to 10 s for an uncached pod, which gets no watch events.
+func (pl planner) capDelayIfPodUncached(wait time.Duration) time.Duration {
 	if pl.PodUncached {
 		return pure.Soonest(wait, 10*time.Second)
 	}

@@ -30,7 +30,7 @@ func (pl planner) planWithoutPod() Plan {
 		}
 		runStatus := pl.Run.Status
 		if !pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) {
-			runStatus = pl.startedStatus(runStatus) // a retry starts its timeout now; a run that waits for quota does not
+			runStatus = pl.startedStatus(runStatus) // start the new attempt's timeout; the reason check excludes a run that waits for quota
 		}
 		return pl.createPod("the run has no pod", nil, runStatus)
 	}
@@ -78,8 +78,8 @@ func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 	return pl.createPod("the run has not begun", preceding, pl.startedStatus(runStatus))
 }
 
-// withTaskAndTimeout stores the task and default timeout in the status, so edits cannot affect
-// them.
+// withTaskAndTimeout copies the task and the default timeout into the status, so that later edits
+// to the Task or to config-defaults do not affect the run.
 func withTaskAndTimeout(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
 	runStatus.TaskSpec = spec
 	if run.Spec.Timeout == nil {
@@ -108,14 +108,14 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 		return pl.failAfterActions(preceding, runStatus, failure.PodCreation(pl.Run, pl.SecretErr))
 	}
 	if pl.SecretErr != nil {
-		return pl.retryOrFail(why, preceding, runStatus, pl.SecretErr)
+		return pl.requeueOrFailAttempt(why, preceding, runStatus, pl.SecretErr)
 	}
 	built, err := pod.Build(pod.Input{
 		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
 		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
 	})
 	if err != nil {
-		return pl.retryOrFail(why, preceding, runStatus, err)
+		return pl.requeueOrFailAttempt(why, preceding, runStatus, err)
 	}
 	p := pl.patchStatus(why, runStatus)
 	p.Actions = append(preceding, p.Actions...)
@@ -133,8 +133,8 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 // pod that is created and deleted while the watch is disconnected produces no event.
 const firstPodEventTimeout = 10 * time.Second
 
-// retryOrFail fails the attempt if err is a *failure.Error, and otherwise requeues the run.
-func (pl planner) retryOrFail(why string, preceding []Action, runStatus crds.TaskRunStatus, err error) Plan {
+// requeueOrFailAttempt fails the attempt if err is a *failure.Error, and otherwise requeues the run.
+func (pl planner) requeueOrFailAttempt(why string, preceding []Action, runStatus crds.TaskRunStatus, err error) Plan {
 	if failed := new(failure.Error); errors.As(err, &failed) {
 		return pl.failAfterActions(preceding, runStatus, failed)
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 // stopAttempt ends a cancelled or timed-out attempt. Only a timeout may be retried. It removes the
-// pod before it writes the status; after a crash in between, the run is still cancelled or overdue.
+// pod before it writes the status. A crash in between is safe, because the next reconcile finds the
+// run still cancelled or timed out.
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	message += previousStatusSuffix(pl.Run.Succeeded())
 	finish := pl.completeRun
@@ -31,7 +32,8 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	return p
 }
 
-// previousStatusSuffix returns Tekton's "Previous status" text for a run that was stopped waiting.
+// previousStatusSuffix returns Tekton's "Previous status" text, which shows what a cancelled or
+// timed-out run was waiting for.
 func previousStatusSuffix(c crds.Condition) string {
 	reason := crds.TaskRunReason(c.Reason)
 	if c.Message == "" || reason == crds.TaskRunReasonRunning || reason == crds.TaskRunReasonSpecPending {

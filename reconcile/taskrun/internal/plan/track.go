@@ -13,7 +13,6 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// updateStatusFromPod updates the run's status from its pod.
 func (pl planner) updateStatusFromPod() Plan {
 	pod := pl.Pod
 	if cause := status.ImageVolumeFailure(pod, pl.Events.warningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
@@ -23,14 +22,14 @@ func (pl planner) updateStatusFromPod() Plan {
 	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
 	switch {
 	case pod.DeletionTimestamp != nil && notStarted:
-		return Plan{Why: "the pod is being deleted", Requeue: pl.withUncachedPodPolling(pl.clock.untilTimeout(runStatus))}
+		return Plan{Why: "the pod is being deleted", Requeue: pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))}
 	case status.IsComplete(pod):
 		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
-			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.withUncachedPodPolling(wait)}
+			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
 		}
 		return pl.reportCompleted(runStatus)
 	case pod.DeletionTimestamp != nil:
-		// Record in the status that the steps started, or the deleted pod would be recreated.
+		// Write the step states. If the status shows no started step, the deleted pod is recreated.
 		return pl.reportRunning("the pod is being deleted", runStatus)
 	}
 	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
@@ -42,7 +41,7 @@ func (pl planner) updateStatusFromPod() Plan {
 	}
 	var p Plan
 	if status.IsPending(pod) && !status.PodStarted(pod) {
-		p = pl.checkPendingPodClaims(runStatus, pl.withUnblockAction(pl.awaitPodStart(runStatus, failAt)))
+		p = pl.checkPendingPodClaims(runStatus, pl.withUnblockPodAction(pl.awaitPodStart(runStatus, failAt)))
 	} else if p = pl.reportRunning("steps are running", runStatus); !failAt.IsZero() {
 		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
 	}
@@ -68,12 +67,12 @@ func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan 
 func (pl planner) reportRunning(why string, runStatus crds.TaskRunStatus) Plan {
 	runStatus = pl.withCondition(status.Running(runStatus, pl.Pod))
 	p := pl.patchStatus(why, runStatus)
-	p.Requeue = pl.withUncachedPodPolling(pl.clock.untilTimeout(runStatus))
+	p.Requeue = pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))
 	return p
 }
 
-// statusForPod returns the run's status with the pod's name set. It also restores the start time,
-// which a wait for quota clears, and the task, which a user may have erased.
+// statusForPod returns the run's status with podName set. It also fills in startTime and taskSpec
+// if they are missing: waiting for quota clears startTime, and a user may have erased taskSpec.
 func (pl planner) statusForPod() crds.TaskRunStatus {
 	runStatus := pl.Run.Status
 	runStatus.PodName = pl.Pod.Name
@@ -114,10 +113,10 @@ func (pl planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *failu
 // awaitPodStart reports why the pod is pending, unless the pod is still starting normally.
 func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) Plan {
 	condition, abnormal := status.PendingCondition(pl.Pod)
-	explainAt := pl.clock.explainPendingAt(pl.Pod)
+	explainAt := pl.clock.pendingReportTime(pl.Pod)
 	if !abnormal && pl.clock.now.Before(explainAt) {
 		if pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonStarted) {
-			return Plan{Why: "the pod is starting", Requeue: pl.withUncachedPodPolling(explainAt.Sub(pl.clock.now))}
+			return Plan{Why: "the pod is starting", Requeue: pl.capDelayIfPodUncached(explainAt.Sub(pl.clock.now))}
 		}
 		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
 	}
@@ -139,16 +138,16 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	if pl.clock.now.Before(explainAt) {
 		p.Requeue = pure.Soonest(p.Requeue, explainAt.Sub(pl.clock.now))
 	}
-	p.Requeue = pl.withUncachedPodPolling(p.Requeue)
+	p.Requeue = pl.capDelayIfPodUncached(p.Requeue)
 	return p
 }
 
-// withUnblockAction adds UnblockPod if the pod cannot be scheduled on its group's node.
-func (pl planner) withUnblockAction(p Plan) Plan {
+// withUnblockPodAction adds UnblockPod if the pod cannot run on its coscheduling group's node.
+func (pl planner) withUnblockPodAction(p Plan) Plan {
 	if NeedsRead(p) || !pl.PodBlocked {
 		return p
 	}
-	if !pl.clock.now.Before(pl.clock.explainPendingAt(pl.Pod)) {
+	if !pl.clock.now.Before(pl.clock.pendingReportTime(pl.Pod)) {
 		p.Actions = append(p.Actions, UnblockPod{deleteIfUnchanged(pl.Pod)})
 	}
 	p.Requeue = pure.Soonest(p.Requeue, 10*time.Second)

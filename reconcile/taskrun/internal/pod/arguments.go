@@ -33,7 +33,7 @@ func needsCELEvaluator(spec *crds.TaskSpec) bool {
 }
 
 // stepPathFlags returns the entrypoint flags for step i's wait file, post file and directories.
-func (b podBuilder) stepPathFlags(parts podParts, i int) []string {
+func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
 	var args []string
 	if i > 0 {
 		args = append(args, "-wait_file", stepRunDir(i-1)+"/out")
@@ -44,10 +44,10 @@ func (b podBuilder) stepPathFlags(parts podParts, i int) []string {
 		"-post_file", stepRunDir(i)+"/out",
 		"-termination_path", crds.PathTermination,
 		"-step_metadata_dir", stepRunDir(i)+"/status",
-		"-steps", b.stepsFlagValue(),
+		"-steps", b.joinedStepContainerNames(),
 		"-links_dir", stepLinksDir,
 		"-workspace", crds.PathWorkspaces)
-	for _, mount := range parts.workspaces.Mounts(b.Spec, parts.steps[i].Workspaces) {
+	for _, mount := range inputs.workspaces.Mounts(b.Spec, inputs.steps[i].Workspaces) {
 		if dir := validation.InContainer(mount.MountPath); !isBelowWorkspaceDir(dir) {
 			args = append(args, "-workspace", escapeDollars(dir))
 		}
@@ -55,7 +55,7 @@ func (b podBuilder) stepPathFlags(parts podParts, i int) []string {
 	return args
 }
 
-// entrypointArgs returns the entrypoint flags that stepPathFlags omits, then the step's command.
+// entrypointArgs returns step i's entrypoint flags (except stepPathFlags), followed by its command.
 func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMessageSize int) []string {
 	args := resultNameFlags(b.Spec, step.Step)
 	if b.needsResultsSidecar() {
@@ -91,9 +91,9 @@ func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxM
 		args = append(args, scriptFlags(step.Script, writableScriptDir+file, variables.LaterArtifact)...)
 		command = []string{crds.PathScripts + file}
 	}
-	withResults := envUsingResults(env)
-	args = append(args, envResultFlags(earlierSteps, env, withResults)...)
-	resultFlags, command := extractResultArgs(earlierSteps, slices.Concat(command, step.container.Args), withResults)
+	envWithResultRefs := envUsingResults(env)
+	args = append(args, envResultFlags(earlierSteps, env, envWithResultRefs)...)
+	resultFlags, command := extractResultArgs(earlierSteps, slices.Concat(command, step.container.Args), envWithResultRefs)
 	args = append(args, resultFlags...)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)
@@ -151,11 +151,11 @@ func scriptFlags(script, file string, prefixes ...string) []string {
 }
 
 // extractResultArgs moves each argument that refers to a step result into entrypoint flags.
-func extractResultArgs(earlierSteps []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
+func extractResultArgs(earlierSteps []crds.Step, command []string, envWithResultRefs map[string]string) (args, rest []string) {
 	rest = slices.Clone(command)
 	for i, argument := range command {
-		if argument = expandEnv(argument, withResults); variables.RefersLater(argument) {
-			args = append(append(args, "-arg", strconv.Itoa(i)), textAndReferenceFlags(earlierSteps, argument)...)
+		if argument = expandEnv(argument, envWithResultRefs); variables.RefersLater(argument) {
+			args = append(append(args, "-arg", strconv.Itoa(i)), flagsForTextWithResultRefs(earlierSteps, argument)...)
 			rest[i] = "-" // the entrypoint replaces this placeholder
 		}
 	}
@@ -177,9 +177,9 @@ func envUsingResults(env []corev1.EnvVar) map[string]string {
 
 var envReferencePattern = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
 
-// expandEnv expands $(NAME) for the given variables, as the kubelet would. This lets the entrypoint
-// substitute the step results in their values. It inserts at most maxEnvExpansion bytes, and leaves
-// further references to the kubelet.
+// expandEnv expands $(NAME) for the given env variables, as the kubelet would. Their values refer
+// to step results, which the entrypoint can substitute only if it sees them. It inserts at most
+// maxEnvExpansion bytes, and leaves further references to the kubelet.
 func expandEnv(text string, values map[string]string) string {
 	const maxEnvExpansion = 4 << 10
 	inserted := 0
@@ -193,13 +193,13 @@ func expandEnv(text string, values map[string]string) string {
 }
 
 // envResultFlags returns the entrypoint flags for the env variables that refer to step results.
-func envResultFlags(earlierSteps []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
+func envResultFlags(earlierSteps []crds.Step, env []corev1.EnvVar, envWithResultRefs map[string]string) []string {
 	var args []string
 	added := map[string]bool{}
 	for _, variable := range env {
-		if value, ok := withResults[variable.Name]; ok && !added[variable.Name] {
+		if value, ok := envWithResultRefs[variable.Name]; ok && !added[variable.Name] {
 			added[variable.Name] = true
-			args = append(append(args, "-env", variable.Name), textAndReferenceFlags(earlierSteps, value)...)
+			args = append(append(args, "-env", variable.Name), flagsForTextWithResultRefs(earlierSteps, value)...)
 		}
 	}
 	return args
@@ -217,7 +217,7 @@ func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Pie
 	return variables.Piece{Text: "$(" + p.Ref + ")"}
 }
 
-func textAndReferenceFlags(earlierSteps []crds.Step, text string) []string {
+func flagsForTextWithResultRefs(earlierSteps []crds.Step, text string) []string {
 	var args []string
 	for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
 		if reference.IsStepArtifact(p.Ref) {
@@ -268,7 +268,7 @@ func encodeWhenExpressions(earlierSteps []crds.Step, when crds.WhenExpressions) 
 	return string(raw)
 }
 
-func (b podBuilder) stepsFlagValue() string {
+func (b podBuilder) joinedStepContainerNames() string {
 	names := make([]string, len(b.Spec.Steps))
 	for i, step := range b.Spec.Steps {
 		names[i] = layout.StepContainer(step, i)

@@ -38,7 +38,7 @@ type Config struct {
 	MaxResultSize                                int
 
 	SkipSidecarReadiness, NoInjectedSidecars, NativeSidecars bool
-	NoReadyMarker                                            bool // the controller cannot set the ready annotation
+	CannotMarkPodReady                                       bool // the controller cannot set the ready annotation
 
 	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
 }
@@ -69,86 +69,86 @@ func Build(in Input) (Output, error) {
 	if failed := b.checkSecuritySettings(); failed != nil {
 		return Output{}, failed
 	}
-	parts, failed := b.resolvePodParts()
+	inputs, failed := b.resolvePodInputs()
 	if failed != nil {
 		return Output{}, failed
 	}
-	if images := b.imagesToLookUp(parts.steps); len(images) > 0 {
+	if images := b.imagesToLookUp(inputs.steps); len(images) > 0 {
 		return Output{MissingImages: images}, nil
 	}
-	if err := b.resolveCommands(parts.steps); err != nil {
+	if err := b.resolveCommands(inputs.steps); err != nil {
 		return Output{}, err
 	}
-	pod, failed := b.assemblePod(parts)
+	pod, failed := b.assemblePod(inputs)
 	if failed != nil {
 		return Output{}, failed
 	}
-	return Output{Pod: pod, Claims: parts.workspaces.Claims(b.Run)}, nil
+	return Output{Pod: pod, Claims: inputs.workspaces.Claims(b.Run)}, nil
 }
 
 type podBuilder Input
 
 const entrypointPathInImage = "/entrypoint"
 
-// podParts holds the parts of a pod that can be computed before its images are looked up.
-type podParts struct {
+// resolvedPodInputs holds the pod template, workspaces and steps after substitution and merging.
+type resolvedPodInputs struct {
 	template   crds.PodTemplate
 	workspaces workspace.Set
 	steps      []mergedStep
 }
 
-func (b *podBuilder) resolvePodParts() (podParts, *failure.Error) {
-	var parts podParts
+func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
+	var inputs resolvedPodInputs
 	var err error
 	var failed *failure.Error
 	if b.Spec, failed = taskspec.ForAttempt(b.Run, b.Spec); failed != nil {
-		return parts, failed
+		return inputs, failed
 	}
 	v := taskspec.RunVariables(b.Run, b.Spec)
-	if parts.workspaces, err = workspace.Bind(b.Run, b.Spec.Workspaces, taskspec.WithContext(b.Run, v), b.Config.Workspaces); err != nil {
-		return parts, failure.Invalid("%v", err)
+	if inputs.workspaces, err = workspace.Bind(b.Run, b.Spec.Workspaces, taskspec.WithContext(b.Run, v), b.Config.Workspaces); err != nil {
+		return inputs, failure.Invalid("%v", err)
 	}
-	if parts.template, err = variables.Apply(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
-		return parts, failure.Invalid("spec.podTemplate %v", err)
+	if inputs.template, err = variables.Apply(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
+		return inputs, failure.Invalid("spec.podTemplate %v", err)
 	}
-	if failed := checkRepeatedFieldsSize(b.Spec, parts.template); failed != nil {
-		return parts, failed
+	if failed := checkPerStepCopiesSize(b.Spec, inputs.template); failed != nil {
+		return inputs, failed
 	}
-	if parts.steps, err = mergeStepTemplate(b.Spec, parts.workspaces); err != nil {
-		return parts, failure.Invalid("stepTemplate: %v", err)
+	if inputs.steps, err = mergeStepTemplate(b.Spec, inputs.workspaces); err != nil {
+		return inputs, failure.Invalid("stepTemplate: %v", err)
 	}
-	applyStepResources(b.Run, parts.steps)
-	for i, step := range parts.steps {
-		parts.steps[i].container.Resources = b.Config.resourcesFor(layout.StepContainer(step.Step, i), step.container.Resources)
+	applyStepResources(b.Run, inputs.steps)
+	for i, step := range inputs.steps {
+		inputs.steps[i].container.Resources = b.Config.resourcesFor(layout.StepContainer(step.Step, i), step.container.Resources)
 	}
-	splitDefaultRequests(parts.steps, b.LimitRanges)
-	return parts, nil
+	splitDefaultRequests(inputs.steps, b.LimitRanges)
+	return inputs, nil
 }
 
 // assemblePod builds the pod from its parts. Every step must already have a command or a script.
-func (b podBuilder) assemblePod(parts podParts) (*corev1.Pod, *failure.Error) {
+func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure.Error) {
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: b.objectMeta(),
-		Spec:       b.podSpec(parts.template),
+		Spec:       b.podSpec(inputs.template),
 	}
-	native, regular := b.sidecarContainers(parts.workspaces)
-	pod.Spec.InitContainers = slices.Concat(b.entrypointInitContainer(parts.template), b.workingDirInitializer(parts.steps, parts.template), native)
+	native, regular := b.sidecarContainers(inputs.workspaces)
+	pod.Spec.InitContainers = slices.Concat(b.entrypointInitContainer(inputs.template), b.workingDirInitializer(inputs.steps, inputs.template), native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
 	for i, c := range regular {
 		regular[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
-	containerCount := len(pod.Spec.InitContainers) + len(parts.steps) + len(regular)
+	containerCount := len(pod.Spec.InitContainers) + len(inputs.steps) + len(regular)
 	if b.needsResultsSidecar() {
 		containerCount++
 	}
-	pod.Spec.Containers = append(b.stepContainers(parts, terminationMessageLimit(containerCount)), regular...)
+	pod.Spec.Containers = append(b.stepContainers(inputs, terminationMessageLimit(containerCount)), regular...)
 	if b.needsResultsSidecar() {
-		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(parts.template))
+		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs.template))
 	}
-	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, parts.workspaces.Volumes(), parts.template.Volumes)
+	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
@@ -223,16 +223,16 @@ func (b podBuilder) entrypointInitContainer(template crds.PodTemplate) []corev1.
 	}}
 }
 
-func (b podBuilder) stepContainers(parts podParts, maxMessageSize int) []corev1.Container {
-	containers := make([]corev1.Container, 0, len(parts.steps))
-	for i, step := range parts.steps {
+func (b podBuilder) stepContainers(inputs resolvedPodInputs, maxMessageSize int) []corev1.Container {
+	containers := make([]corev1.Container, 0, len(inputs.steps))
+	for i, step := range inputs.steps {
 		c := step.container
 		c.Name = layout.StepContainer(step.Step, i)
-		c.Env = append(slices.Clip(c.Env), b.allowedEnv(parts.template.Env)...)
-		c.Args = append(b.stepPathFlags(parts, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
+		c.Env = append(slices.Clip(c.Env), b.allowedEnv(inputs.template.Env)...)
+		c.Args = append(b.stepPathFlags(inputs, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
 		c.Command = []string{layout.Entrypoint}
 		c.TerminationMessagePath = crds.PathTermination
-		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
+		c.VolumeMounts = appendMissingMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)
 	}
 	return containers
@@ -290,9 +290,9 @@ func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
 // maxRequestBytes is the API server's request size limit.
 const maxRequestBytes = 3 << 20
 
-// checkRepeatedFieldsSize rejects a task if the fields copied into every step exceed
-// maxRequestBytes.
-func checkRepeatedFieldsSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
+// checkPerStepCopiesSize rejects a task if the fields that are copied into every step's container
+// together exceed maxRequestBytes.
+func checkPerStepCopiesSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
 	if len(spec.Steps) < 2 {
 		return nil
 	}

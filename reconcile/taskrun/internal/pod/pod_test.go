@@ -229,7 +229,7 @@ taskSpec:
 	}
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 2)
 	b := podBuilder{Run: run, Spec: spec}
-	if _, refused := b.resolvePodParts(); refused != nil {
+	if _, refused := b.resolvePodInputs(); refused != nil {
 		t.Fatal(refused)
 	}
 	const literal = "$(context.task.retry-count)"
@@ -249,7 +249,7 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
-	if _, refused := b.resolvePodParts(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
+	if _, refused := b.resolvePodInputs(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
 		t.Errorf("%.200v", refused)
 	}
 }
@@ -258,7 +258,7 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 func TestRepeatedStepFieldsAreLimited(t *testing.T) {
 	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a", 40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
-	if _, refused := b.resolvePodParts(); refused == nil || !strings.Contains(refused.Message, "too large") {
+	if _, refused := b.resolvePodInputs(); refused == nil || !strings.Contains(refused.Message, "too large") {
 		t.Errorf("%.200v", refused)
 	}
 	run.Spec.TaskSpec.Steps = append(run.Spec.TaskSpec.Steps, run.Spec.TaskSpec.Steps[0])

@@ -30,7 +30,7 @@ func hasResults(spec *crds.TaskSpec) bool {
 
 func (b podBuilder) resultsSidecar(template crds.PodTemplate) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
-	args := []string{"results", "-steps", b.stepsFlagValue()}
+	args := []string{"results", "-steps", b.joinedStepContainerNames()}
 	for i, step := range b.Spec.Steps {
 		wait = append(wait, stepRunDir(i)+"/out")
 		for _, name := range stepResultNames(step) {

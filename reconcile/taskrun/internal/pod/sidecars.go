@@ -20,14 +20,14 @@ func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1
 	for i, sidecar := range b.Spec.Sidecars {
 		c := sidecarContainer(sidecar, i)
 		c.Resources = sidecarResources(b.Run, sidecar)
-		c.VolumeMounts = withMounts(sidecar.VolumeMounts, w.Mounts(b.Spec, sidecar.Workspaces))
+		c.VolumeMounts = appendMissingMounts(sidecar.VolumeMounts, w.Mounts(b.Spec, sidecar.Workspaces))
 		if sidecar.Script != "" {
 			b.wrapSidecarScript(&c, sidecar, i)
 		}
 		if b.canSuperviseSidecar(sidecar) {
 			b.superviseSidecar(&c)
 		}
-		if b.Config.NoReadyMarker {
+		if b.Config.CannotMarkPodReady {
 			c.StartupProbe = startupProbe(sidecar)
 		}
 		if b.Config.NativeSidecars { // as in Tekton, a sidecar's own restartPolicy does not make it a native sidecar
@@ -95,7 +95,7 @@ func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int
 	args := append([]string{mode, "-termination_path", ""}, scriptFlags(s.Script, file)...)
 	args = append(args, "-entrypoint", file, "--")
 	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
-	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{
+	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{
 		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
 		{Name: sidecarScriptsVolume, MountPath: crds.PathScripts},
 	})
@@ -137,14 +137,14 @@ func (b podBuilder) superviseSidecar(c *corev1.Container) {
 		flags = append(flags, "-termination_path", escapeDollars(c.TerminationMessagePath))
 	}
 	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
-	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
+	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
 	if lookup.Image.Pinned != "" {
 		c.Image = lookup.Image.Pinned
 	}
 }
 
 // sidecarCommand returns the command line that Kubernetes runs for a container without a command.
-// It escapes the image's command, because the kubelet would expand variables only in args.
+// The result goes into args, where the kubelet expands $(NAME), so the image's part is escaped.
 func sidecarCommand(image Image, args []string) []string {
 	command := slices.Clone(image.Entrypoint)
 	if len(args) == 0 {
@@ -165,7 +165,7 @@ const (
 // waitsForReadyAnnotation reports whether the first step waits for the tekton.dev/ready annotation.
 func (b podBuilder) waitsForReadyAnnotation() bool {
 	c := b.Config
-	return !c.NoReadyMarker && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
+	return !c.CannotMarkPodReady && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
 }
 
 func readyAnnotationVolume() corev1.Volume {

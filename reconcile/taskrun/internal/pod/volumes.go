@@ -14,8 +14,9 @@ import (
 )
 
 // Each step has up to three volumes that no other container can write. The "run" volume holds the
-// step's completion file, exit code and results. The "steps" volume holds its copy of the
-// /tekton/steps symlinks, which saves an init container. The "script" volume holds only its script.
+// step's completion file, exit code and results. The "steps" volume holds the /tekton/steps
+// symlinks; each step creates its own, so no init container is needed. The "script" volume holds
+// the step's script.
 
 // stepLinksDir is a second, writable mount of the volume that a step sees at /tekton/steps.
 const stepLinksDir = "/tekton/links"
@@ -105,8 +106,8 @@ func findDuplicateVolumeName(volumes []corev1.Volume) string {
 	return ""
 }
 
-// withMounts appends each extra mount, unless one of mounts already has its path.
-func withMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
+// appendMissingMounts appends each extra mount, unless one of mounts already has its path.
+func appendMissingMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
 	taken := map[string]bool{}
 	for _, mount := range mounts {
 		taken[validation.InContainer(mount.MountPath)] = true

@@ -127,13 +127,13 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if message := deletionMessage(pod); message != "" {
 		return crds.TaskRunReasonPodDeleted, message
 	}
-	if reason, message, ok := firstFailure(initContainerStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
+	if reason, message, ok := describeFirstFailedContainer(initContainerStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
 		return reason, "init container failed, " + message
 	}
 	if r := resultReportingFailure(pod); r != nil {
 		return r.Reason, r.Message
 	}
-	if reason, message, ok := firstFailure(stepStatuses(pod), crds.TaskRunReasonStepOOM, crds.TaskRunReasonStepFailed); ok {
+	if reason, message, ok := describeFirstFailedContainer(stepStatuses(pod), crds.TaskRunReasonStepOOM, crds.TaskRunReasonStepFailed); ok {
 		if sidecarReason, detail, ok := sidecarFailure(pod); ok && (reason != crds.TaskRunReasonStepOOM || sidecarReason == crds.TaskRunReasonSidecarOOM) {
 			return sidecarReason, detail + "; " + message
 		}
@@ -160,16 +160,16 @@ func initContainerStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return statuses
 }
 
-// firstFailure describes the first OOM-killed container, or else the first failed container.
-func firstFailure(statuses []corev1.ContainerStatus, oom, failed crds.TaskRunReason) (crds.TaskRunReason, string, bool) {
+// describeFirstFailedContainer describes the first OOM-killed container, or else the first failed container.
+func describeFirstFailedContainer(statuses []corev1.ContainerStatus, oomReason, failedReason crds.TaskRunReason) (crds.TaskRunReason, string, bool) {
 	for _, status := range statuses {
 		if t := status.State.Terminated; t != nil && t.Reason == reasonOOMKilled {
-			return oom, exitMessage(status), true
+			return oomReason, exitMessage(status), true
 		}
 	}
 	for _, status := range statuses {
 		if stepFailed(status.State.Terminated) {
-			return failed, exitMessage(status), true
+			return failedReason, exitMessage(status), true
 		}
 	}
 	return "", "", false

@@ -65,7 +65,7 @@ func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container str
 		names = append(names, layout.ArtifactsFile)
 	}
 	for _, result := range spec.Results {
-		if _, reported := raw.taskValues[result.Name]; result.Value == nil && (!reported || mentioned[result.Name]) {
+		if _, reported := raw.taskResultValues[result.Name]; result.Value == nil && (!reported || mentioned[result.Name]) {
 			names = append(names, result.Name)
 		} else {
 			others = append(others, result.Name)

@@ -30,15 +30,15 @@ const (
 
 // A messageEntry is an element of the JSON array in a step's termination message.
 type messageEntry struct {
-	Key   string    `json:"key"`
-	Value string    `json:"value"`
-	Type  entryType `json:"type"`
+	Key   string           `json:"key"`
+	Value string           `json:"value"`
+	Type  messageEntryType `json:"type"`
 }
 
-// entryType is the type of a messageEntry. It decodes from a number, or from an older Tekton name.
-type entryType int
+// messageEntryType is a messageEntry's type. It is a number; older Tekton releases wrote a name.
+type messageEntryType int
 
-func (t *entryType) UnmarshalJSON(raw []byte) error {
+func (t *messageEntryType) UnmarshalJSON(raw []byte) error {
 	switch text := strings.Trim(string(raw), `"`); text {
 	case "TaskRunResult":
 		*t = entryTypeTaskResult
@@ -52,7 +52,7 @@ func (t *entryType) UnmarshalJSON(raw []byte) error {
 		if err != nil {
 			n = 0
 		}
-		*t = entryType(n)
+		*t = messageEntryType(n)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func parseTerminationMessage(message string) ([]messageEntry, error) {
 	}
 	type id struct {
 		key  string
-		kind entryType
+		kind messageEntryType
 	}
 	index := make(map[id]int, len(decoded))
 	var entries []messageEntry

@@ -17,8 +17,8 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// taskResults holds a task's valid results, and descriptions of its invalid ones.
-type taskResults struct {
+// parsedTaskResults holds a task's valid results, and descriptions of its invalid ones.
+type parsedTaskResults struct {
 	results          []crds.TaskRunResult
 	validationErrors []string // descriptions of the results that differ from their declarations
 	missingKeys      map[string][]string
@@ -27,13 +27,13 @@ type taskResults struct {
 
 // parseTaskResults checks the raw results against their declarations. For duplicates, the last
 // wins.
-func parseTaskResults(spec *crds.TaskSpec, raw rawResults) taskResults {
+func parseTaskResults(spec *crds.TaskSpec, raw rawResults) parsedTaskResults {
 	written := map[string]reportedResult{}
 	for _, declared := range spec.Results {
-		value, ok := raw.taskValues[declared.Name]
+		value, ok := raw.taskResultValues[declared.Name]
 		result := reportedResult{declaration: declared, value: value, stepIndex: raw.firstReportingStep[declared.Name]}
 		if from, fromStep := sourceStepResult(spec, declared); fromStep {
-			value, ok = raw.stepValues[from.Container][from.Name]
+			value, ok = raw.stepResultValues[from.Container][from.Name]
 			result.value = unquoteUntypedResult(spec, from, value)
 			result.stepIndex, result.stepResultName = slices.Index(raw.stepContainers, from.Container), from.Name
 		}
@@ -41,7 +41,7 @@ func parseTaskResults(spec *crds.TaskSpec, raw rawResults) taskResults {
 			written[declared.Name] = result
 		}
 	}
-	t := taskResults{missingKeys: map[string][]string{}, oversizedResults: raw.oversizedResults, validationErrors: slices.Clone(raw.readErrors)}
+	t := parsedTaskResults{missingKeys: map[string][]string{}, oversizedResults: raw.oversizedResults, validationErrors: slices.Clone(raw.readErrors)}
 	for _, result := range slices.SortedFunc(maps.Values(written), compareResults) {
 		t.addResult(result.declaration, result.value)
 	}
@@ -73,7 +73,7 @@ func unquoteUntypedResult(spec *crds.TaskSpec, from layout.StepResult, text stri
 	return text
 }
 
-func (t *taskResults) addResult(declared crds.TaskResult, text string) {
+func (t *parsedTaskResults) addResult(declared crds.TaskResult, text string) {
 	want := resultType(declared.Type, declared.Properties)
 	value := parseResultValue(want, text)
 	if value.Type != want {
@@ -89,7 +89,7 @@ func (t *taskResults) addResult(declared crds.TaskResult, text string) {
 }
 
 // asFailure returns why the results fail the run, or nil. limit is the result size limit in bytes.
-func (t taskResults) asFailure(limit string) *failure.Error {
+func (t parsedTaskResults) asFailure(limit string) *failure.Error {
 	switch {
 	case len(t.oversizedResults) > 0:
 		return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(t.oversizedResults, ", "), limit)
@@ -142,8 +142,8 @@ func sourceStepResult(spec *crds.TaskSpec, result crds.TaskResult) (from layout.
 
 // rawResults holds the results that steps wrote, before they are checked against declarations.
 type rawResults struct {
-	taskValues       map[string]string
-	stepValues       map[string]map[string]string // step result values, by container name and then by result name
+	taskResultValues map[string]string
+	stepResultValues map[string]map[string]string // step result values, by container name and then by result name
 	oversizedResults []string                     // descriptions of the results that exceed the size limit
 
 	stepContainers     []string       // step container names, in order
@@ -157,7 +157,7 @@ type rawResults struct {
 
 // readResults parses the termination messages and the results sidecar's log. It skips bad lines.
 func readResults(pod *corev1.Pod, log []byte) rawResults {
-	raw := rawResults{taskValues: map[string]string{}, stepValues: map[string]map[string]string{}, firstReportingStep: map[string]int{}}
+	raw := rawResults{taskResultValues: map[string]string{}, stepResultValues: map[string]map[string]string{}, firstReportingStep: map[string]int{}}
 	reports := map[string]stepReport{}
 	for i, status := range stepStatuses(pod) {
 		raw.stepContainers = append(raw.stepContainers, status.Name)
@@ -167,10 +167,10 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		report := parseStepReport(status.State.Terminated.Message)
 		reports[status.Name] = report
 		for _, result := range report.taskResults {
-			if _, seen := raw.taskValues[result.Key]; !seen {
+			if _, seen := raw.taskResultValues[result.Key]; !seen {
 				raw.firstReportingStep[result.Key] = i
 			}
-			raw.taskValues[result.Key] = result.Value
+			raw.taskResultValues[result.Key] = result.Value
 		}
 		for _, result := range report.stepResults {
 			raw.setStepResult(status.Name, result.Key, result.Value)
@@ -191,9 +191,9 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		case line.Size > 0:
 			raw.oversizedResults = append(raw.oversizedResults, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
 		case line.Step == "":
-			raw.taskValues[line.Name] += line.Value // append, because a long value is split across several log lines
+			raw.taskResultValues[line.Name] += line.Value // append, because a long value is split across several log lines
 		default:
-			raw.setStepResult(line.Step, line.Name, raw.stepValues[line.Step][line.Name]+line.Value)
+			raw.setStepResult(line.Step, line.Name, raw.stepResultValues[line.Step][line.Name]+line.Value)
 		}
 	}
 	raw.readArtifacts(stepStatuses(pod), reports)
@@ -201,10 +201,10 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 }
 
 func (raw rawResults) setStepResult(container, name, value string) {
-	if raw.stepValues[container] == nil {
-		raw.stepValues[container] = map[string]string{}
+	if raw.stepResultValues[container] == nil {
+		raw.stepResultValues[container] = map[string]string{}
 	}
-	raw.stepValues[container][name] = value
+	raw.stepResultValues[container][name] = value
 }
 
 // addToStepStates adds results and artifacts to the step states. A state keeps its results if the pod
@@ -214,7 +214,7 @@ func (raw rawResults) addToStepStates(spec *crds.TaskSpec, states []crds.StepSta
 		if a, ok := raw.stepArtifacts[states[i].Container]; ok {
 			states[i].Inputs, states[i].Outputs = a.Inputs, a.Outputs
 		}
-		values, reported := raw.stepValues[states[i].Container]
+		values, reported := raw.stepResultValues[states[i].Container]
 		if !reported {
 			continue
 		}
@@ -249,11 +249,11 @@ func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map
 		parsed = append(parsed, a)
 		return a
 	}
-	parse(raw.taskValues[layout.ArtifactsFile], "the task")
+	parse(raw.taskResultValues[layout.ArtifactsFile], "the task")
 	raw.stepArtifacts = map[string]crds.Artifacts{}
 	for _, step := range steps {
 		parse(reports[step.Name].taskArtifacts, "the task")
-		if text := reports[step.Name].stepArtifacts + raw.stepValues[step.Name][layout.ArtifactsFile]; text != "" { // one operand is empty: artifacts come from termination messages or from the log, never both
+		if text := reports[step.Name].stepArtifacts + raw.stepResultValues[step.Name][layout.ArtifactsFile]; text != "" { // one operand is empty: artifacts come from termination messages or from the log, never both
 			raw.stepArtifacts[step.Name] = parse(text, step.Name)
 		}
 	}

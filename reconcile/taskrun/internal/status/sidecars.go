@@ -110,7 +110,7 @@ func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
 		t := s.State.Terminated
 		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil || t.FinishedAt.After(last) || isPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
 	})
-	return firstFailure(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
+	return describeFirstFailedContainer(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }
 
 func hasReadyAnnotation(pod *corev1.Pod) bool { return pod.Annotations[layout.AnnotationReady] != "" }
@@ -127,7 +127,7 @@ func NeedsReadyAnnotation(pod *corev1.Pod) bool {
 			return false
 		}
 	}
-	// Check native sidecars too, because the kubelet starts the steps before those are ready.
+	// Check native sidecars too: the kubelet starts the steps without waiting for their readiness.
 	for _, c := range pod.Spec.InitContainers {
 		status, _ := findContainerStatus(pod.Status.InitContainerStatuses, c.Name)
 		finished := lastTermination(status) != nil && lastTermination(status).ExitCode == 0

@@ -27,11 +27,11 @@ const (
 
 // A stuckContainer describes a waiting container that cannot start.
 type stuckContainer struct {
-	kind    string // "step", "sidecar" or "init container"
-	name    string // the container's name without the step- or sidecar- prefix
-	image   string
-	reason  string
-	message string
+	containerKind string // "step", "sidecar" or "init container"
+	name          string // the container's name without the step- or sidecar- prefix
+	image         string
+	reason        string
+	message       string
 }
 
 // stuckContainers returns the containers whose waiting reason indicates a problem, steps first.
@@ -103,13 +103,13 @@ func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	switch {
 	case w.isPullError():
 		return failure.Newf(crds.TaskRunReasonImagePullFailed,
-			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, w.kind, w.name, run.Name, w.image, w.message)
+			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, w.containerKind, w.name, run.Name, w.image, w.message)
 	case w.reason == reasonConfigError:
 		return failure.Newf(crds.TaskRunReasonCreateContainerConfigError,
-			"Failed to create pod due to config error: %s %q: %s", w.kind, w.name, w.message)
+			"Failed to create pod due to config error: %s %q: %s", w.containerKind, w.name, w.message)
 	default:
 		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
-			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, w.kind, w.name, run.Name, w.message)
+			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, w.containerKind, w.name, run.Name, w.message)
 	}
 }
 
@@ -176,7 +176,7 @@ func waitingMessage(pod *corev1.Pod) string {
 }
 
 func (w stuckContainer) containerName() string {
-	switch w.kind {
+	switch w.containerKind {
 	case "step":
 		return layout.StepPrefix + w.name
 	case "sidecar":

@@ -33,7 +33,8 @@ func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failur
 	return &out, nil
 }
 
-// evaluateWhenCEL replaces each CEL expression with an equivalent constant when expression.
+// evaluateWhenCEL evaluates the CEL expressions that use no step result, and replaces each with an
+// input/operator/values expression that has the same outcome.
 func evaluateWhenCEL(when crds.WhenExpressions) (crds.WhenExpressions, error) {
 	evaluated := slices.Clone(when)
 	for i, w := range when {

@@ -63,7 +63,7 @@ func paramReferences(s string) []string {
 func RunVariables(run *crds.TaskRun, spec *crds.TaskSpec) variables.Set {
 	v := variables.New()
 	values, err := paramValues(spec, run.Spec.Params, variables.NewBudget())
-	if err != nil { // use unexpanded defaults; Resolve has rejected such a run, unless an older release started it
+	if err != nil { // the defaults cannot be expanded, so use them as written; only older releases started such runs
 		values = variables.Values(spec.Params, run.Spec.Params)
 	}
 	v.SetParams(values)

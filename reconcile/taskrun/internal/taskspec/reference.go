@@ -68,7 +68,8 @@ func Name(run *crds.TaskRun) string {
 	return run.Name
 }
 
-// Reference returns where to load a run's Task from. A child run prefers its parent's stored copy.
+// Reference returns where to load a run's Task from. If the parent PipelineRun stored a copy of a
+// remote Task, that copy takes precedence.
 func Reference(run *crds.TaskRun) resolution.Reference[crds.Task] {
 	if run.Spec.TaskRef == nil {
 		return resolution.Reference[crds.Task]{Embedded: &crds.Task{Spec: *run.Spec.TaskSpec}}
@@ -90,7 +91,7 @@ func resolverRef(run *crds.TaskRun) crds.ResolverRef {
 	}
 	v := contextVariables(run, "")
 	v.SetParams(variables.Values(nil, run.Spec.Params))
-	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // values over the size limit are dropped, so keep the unsubstituted params in that case
+	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // substitution drops values once it exceeds its size limit, so use the result only if it fit
 		ref.Params = params
 	}
 	return ref
@@ -127,8 +128,8 @@ func UsesResolver(step crds.Step) bool {
 	return step.Ref != nil && step.Ref.Name == "" && step.Ref.Resolver != ""
 }
 
-// NeedsResolvers reports whether a step uses a resolver. It is false for a task that exceeds the
-// size limits, which Resolve rejects anyway.
+// NeedsResolvers reports whether a step gets its StepAction from a resolver. It returns false for a
+// task that exceeds the size limits, because that task will fail validation anyway.
 func NeedsResolvers(run *crds.TaskRun, spec *crds.TaskSpec) bool {
 	return slices.ContainsFunc(spec.Steps, UsesResolver) && len(validation.TooMany(spec, specFieldPath(run))) == 0
 }

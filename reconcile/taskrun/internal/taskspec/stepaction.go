@@ -85,7 +85,7 @@ func ActionNames(spec *crds.TaskSpec) []string {
 	return names
 }
 
-// An stepActionError is an invalid use of a StepAction, with Tekton's failure reason.
+// A stepActionError is an invalid use of a StepAction, with Tekton's failure reason.
 type stepActionError struct {
 	error
 
@@ -192,7 +192,7 @@ func (s taskSubstituter) stepActionParams(action crds.StepActionSpec, passed crd
 	for _, spec := range action.Params {
 		if !setStepActionParam(v, spec, declared[spec.Name]) {
 			mistyped = append(mistyped, spec.Name)
-			if spec.Default != nil { // Tekton reports a different reason if the value's type differs from the default's
+			if spec.Default != nil { // Tekton reports a wrong type as a resolution failure if the param has a default
 				reason = crds.TaskRunReasonFailedResolution
 			}
 		}

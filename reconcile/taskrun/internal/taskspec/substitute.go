@@ -44,7 +44,7 @@ func substituteTask(run *crds.TaskRun, task *crds.Task, actions Actions, c Confi
 	}
 	s.Others.AttemptLater = run.Spec.Retries > 0
 	s.Others.Artifacts = c.Artifacts
-	out := *Written(run, task) // copy the original, because spec contains the in-memory markers of variables.Literal
+	out := *Written(run, task) // start from the original task: spec contains no-expand markers (see variables.Literal), which must not be stored
 	out.Workspaces = w.Declared
 	if failed := s.substituteSpec(spec, &out); failed != nil {
 		return nil, failed
@@ -131,7 +131,7 @@ func (s taskSubstituter) substituteStep(step crds.Step, i int) (crds.Step, error
 		s.Others = s.Others.With(artifactPathVariables(container))
 	}
 	passed, when := step.Params, step.When
-	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // displayName does not allow variables
+	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // variables are not allowed in displayName, so protect it from substitution
 	step.Params, step.When = nil, withoutCEL(when)
 	out, err := variables.Apply(s.Passes, step)
 	for j := range out.When {

@@ -38,7 +38,7 @@ type Set struct {
 // Resolve binds and validates a task's workspaces, and adds the $(workspaces.*) variables to p. An
 // embedded task need not declare the workspaces that its run binds.
 func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, bindingVars variables.Set, c Config) (Set, error) {
-	declared, err := variables.Apply(variables.New(), spec.Workspaces) // an empty Set only copies the value and removes the markers of variables.Literal
+	declared, err := variables.Apply(variables.New(), spec.Workspaces) // with no variables, Apply only copies the workspaces and undoes variables.Literal
 	if err != nil {
 		return Set{}, err
 	}
