@@ -19,8 +19,8 @@ type blockedHolder struct {
 }
 
 // deadlockMessageLocked returns a message if the group is deadlocked: its slot holders wait for
-// other groups in a cycle. It enqueues the other runs of the cycle, so that they report it too.
-// Every cycle includes a queued descendant, so callers need to check only for such runs.
+// other groups in a cycle. It enqueues the other runs of the cycle, so that they report it too. A
+// cycle always includes a queued child run, so callers can skip top-level runs.
 func (g *Groups) deadlockMessageLocked(group groupKey) string {
 	queues, stuck := map[groupKey]queue{}, map[groupKey][]blockedHolder{}
 	for todo := []groupKey{group}; len(todo) > 0; todo = todo[1:] {
@@ -53,7 +53,7 @@ func (g *Groups) deadlockMessageLocked(group groupKey) string {
 			}
 		}
 	}
-	return deadlockMessagePrefix + "concurrency groups wait for each other in a cycle: " + joinSorted(waits) +
+	return deadlockMessagePrefix + "concurrency groups wait for each other in a cycle: " + joinFirstFewSorted(waits) +
 		". Cancel one of these runs, and make all pipelines take the groups in the same order"
 }
 
@@ -81,7 +81,8 @@ func (g *Groups) blockedHoldersLocked(group groupKey, queues map[groupKey]queue)
 	return all
 }
 
-// blockedHoldersFillGroup reports whether the blocked runs alone take every slot that head could use.
+// blockedHoldersFillGroup reports whether the blocked runs alone keep the queue's head from
+// starting.
 func blockedHoldersFillGroup(blocked []blockedHolder, head *member) bool {
 	if head == nil {
 		return false

@@ -21,10 +21,11 @@ import (
 )
 
 const (
-	// unjoinedMessageDelay is how long a run waits for an older unjoined run before its condition
-	// reports the wait. Most runs join a group or start within milliseconds.
+	// unjoinedMessageDelay is how long a run silently waits for an older run that may still join
+	// its group. Most runs join a group or start within milliseconds.
 	unjoinedMessageDelay = time.Second
-	// maxSyncedGroups limits the size of Groups.syncStates. An evicted group must be listed again.
+	// maxSyncedGroups limits the size of Groups.syncStates. An evicted entry costs one more list
+	// request.
 	maxSyncedGroups = 4096
 )
 
@@ -38,12 +39,12 @@ type Groups struct {
 
 	runKinds          []*runKind
 	descendantIndexes []*descendantIndex
-	podClient         *resourceClient
+	podClient         *cacheAndClient
 	podSelector       string
 
 	mu         sync.Mutex // lock mu before the locks of the indexers and work queues
 	members    map[groupKey]map[types.UID]*member
-	syncStates map[groupKey]*cacheSyncState
+	syncStates map[groupKey]*groupCacheSync
 
 	unjoinedRuns unjoinedRuns
 }
@@ -61,13 +62,13 @@ type Metrics func(resource string, queued func() int) (waited func(time.Duration
 // the Succeeded condition's status and reason. Call Watch before any other method.
 func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(types.NamespacedName), metrics Metrics) func(indexer.Change) {
 	s := &runKind{
-		resourceClient: resourceClient{cache, api}, enqueueRun: enqueue,
+		cacheAndClient: cacheAndClient{cache, api}, enqueueRun: enqueue,
 		statusField: wire.NewFacet("status.conditions[type=Succeeded].status"), reasonField: wire.NewFacet("status.conditions[type=Succeeded].reason"),
 	}
-	s.byGroup = indexer.AddIndex(cache, "concurrency", s.indexKeys)
+	s.byGroup = indexer.AddIndex(cache, "concurrency", s.addGroupIndexKeys)
 	s.observeWaitTime = metrics(cache.Name(), func() int { return s.byGroup.Len(groupKey{}) })
 	g.runKinds = append(g.runKinds, s)
-	g.members, g.syncStates = map[groupKey]map[types.UID]*member{}, map[groupKey]*cacheSyncState{}
+	g.members, g.syncStates = map[groupKey]map[types.UID]*member{}, map[groupKey]*groupCacheSync{}
 	g.unjoinedRuns.byUID = map[types.UID]*unjoinedRun{}
 	s.descendants = g.addDescendantIndex(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
 	return func(c indexer.Change) {
@@ -93,7 +94,7 @@ func groupOfRemovedLabel(c indexer.Change) (group groupKey, lost bool) {
 func (g *Groups) handleMemberChange(s *runKind, c indexer.Change) {
 	oldGroup, ok := s.groupOf(c.Old)
 	if !ok {
-		oldGroup, ok = groupOfRemovedLabel(c) // removing the group label frees the slot even if the run has completed
+		oldGroup, ok = groupOfRemovedLabel(c) // a completed run holds its slot while its pods run, unless its group label is removed
 	}
 	if !ok {
 		return
@@ -119,7 +120,7 @@ func enqueueNextRun(q queue) {
 // readQueueLocked reads a group's members from the caches. It decodes only changed runs.
 func (g *Groups) readQueueLocked(group groupKey) queue {
 	before := g.members[group]
-	defer g.invalidateSyncLocked(group, slotHolders(before))
+	defer g.requireRelistIfHolderFailedLocked(group, slotHolders(before))
 	current, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
 	for _, s := range g.runKinds {
 		for _, cached := range s.byGroup.Glances(group) {
@@ -197,7 +198,8 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 	var older string
 	free := g.hasFreeSlotLocked(group, q, m)
 	if free {
-		// Read the queue again, because an older run may have joined since the first read.
+		// Read the queue again after olderUnjoinedRun, because an older run may have just joined
+		// it.
 		older = g.olderUnjoinedRun(group, m)
 		q = g.readQueueLocked(group)
 		free = g.hasFreeSlotLocked(group, q, m)
@@ -237,7 +239,7 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 func (g *Groups) hasFreeSlotLocked(group groupKey, q queue, m *member) bool {
 	ahead, limit := q.positionAndLimit(m)
 	if ahead >= limit {
-		return false // the group is full, so skip the scan for active descendants
+		return false // the group is already full, so there is no need to count completed runs whose pods still run
 	}
 	for uid, holder := range g.formerSlotHoldersLocked(group) {
 		if uid != m.UID {
@@ -247,20 +249,20 @@ func (g *Groups) hasFreeSlotLocked(group groupKey, q queue, m *member) bool {
 	return ahead < limit
 }
 
-// A cacheSyncState records that the caches have caught up with a list of one group. Invalidation
-// removes it from Groups.synced, so a list that began before the invalidation does not count.
-type cacheSyncState struct{ done bool }
+// A groupCacheSync records that the caches contain everything that an API server list of one group
+// returned. Invalidation deletes it from Groups.syncStates, so a list in flight has no effect.
+type groupCacheSync struct{ done bool }
 
-func (s *cacheSyncState) isDone() bool { return s != nil && s.done }
+func (s *groupCacheSync) isDone() bool { return s != nil && s.done }
 
-func (g *Groups) beginCacheSync(group groupKey) *cacheSyncState {
+func (g *Groups) beginCacheSync(group groupKey) *groupCacheSync {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.syncStates[group] == nil {
 		if len(g.syncStates) >= maxSyncedGroups {
 			clear(g.syncStates)
 		}
-		g.syncStates[group] = &cacheSyncState{}
+		g.syncStates[group] = &groupCacheSync{}
 	}
 	return g.syncStates[group]
 }

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// staleHoldersSuffix follows the list of slot holders in a message that is not kept up to date.
-const staleHoldersSuffix = " when this run was queued"
+const heldWhenQueuedMessageSuffix = " when this run was queued"
 
 // groupFullMessageLocked returns a queued run's condition message, naming the slot holders.
 //
@@ -20,7 +19,7 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 		}
 	}
 	head := q.oldestWaiting()
-	if m != head && strings.Contains(m.conditionMessage, staleHoldersSuffix) {
+	if m != head && strings.Contains(m.conditionMessage, heldWhenQueuedMessageSuffix) {
 		return m.conditionMessage
 	}
 	var holders []string
@@ -39,19 +38,19 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	if len(holders) == 0 && head != nil { // the first queued run is about to take the slot
 		holders = append(holders, head.kindAndName())
 	}
-	held := "held by " + joinSorted(holders)
+	held := "held by " + joinFirstFewSorted(holders)
 	if m != head {
-		held += staleHoldersSuffix
+		held += heldWhenQueuedMessageSuffix
 	}
 	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s", m.Group, m.Limit, held, Label, group.nameHash)
 }
 
-func waitingForOlderRunMessage(m *member, older string) string {
-	return fmt.Sprintf("Waiting in concurrency group %q for the older %s, which may join the group when its definition is resolved", m.Group, older)
+func waitingForOlderRunMessage(m *member, olderRunName string) string {
+	return fmt.Sprintf("Waiting in concurrency group %q for the older %s, which may join the group when its definition is resolved", m.Group, olderRunName)
 }
 
-// joinSorted sorts items and joins the first few. Sorting keeps a message stable across reconciles.
-func joinSorted(items []string) string {
+// joinFirstFewSorted sorts items and joins the first few. Sorting keeps a message stable across reconciles.
+func joinFirstFewSorted(items []string) string {
 	const maxItems = 4
 	slices.Sort(items)
 	items = slices.Compact(items)

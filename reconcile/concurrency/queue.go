@@ -33,12 +33,12 @@ func (m *member) isWaiting() bool { return !m.holdsSlot() && !m.willNotStart }
 func (m *member) kindAndName() string { return m.kind.describeRun(m.key.Name) }
 
 func compareByAge(a, b *member) int {
-	return cmp.Or(a.created.Compare(b.created), compareVersions(a.Version, b.Version), cmp.Compare(a.UID, b.UID))
+	return cmp.Or(a.created.Compare(b.created), compareResourceVersions(a.Version, b.Version), cmp.Compare(a.UID, b.UID))
 }
 
-// compareVersions orders resourceVersions. Unlike wire.CompareResourceVersions, it also orders
+// compareResourceVersions orders resourceVersions. Unlike wire.CompareResourceVersions, it also orders
 // malformed values, because versions are read from annotations that users can edit.
-func compareVersions(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
+func compareResourceVersions(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 // A queue holds the members of one group, in no order.
 type queue []*member
@@ -55,7 +55,6 @@ func (q queue) positionAndLimit(m *member) (ahead, limit int) {
 	return ahead, limit
 }
 
-// oldestWaiting returns the oldest waiting member, or nil.
 func (q queue) oldestWaiting() (head *member) {
 	for _, m := range q {
 		if m.isWaiting() && (head == nil || compareByAge(m, head) < 0) {

@@ -17,19 +17,18 @@ import (
 	"millrace/wire"
 )
 
-// A groupKey identifies a group in the cache index. A key with only a namespace indexes that
-// namespace's unjoined runs. The zero key indexes all queued runs.
+// A groupKey is a key of the cache index of groups. Two keys are special: an empty nameHash selects
+// the namespace's runs that may still join a group, and the zero key selects all queued runs.
 type groupKey struct{ namespace, nameHash string }
 
-// A resourceClient is the cache and the API client for one kind of object.
-type resourceClient struct {
+type cacheAndClient struct {
 	cache *indexer.Indexer // the cache's name is also the API resource name
 	api   rest.Interface
 }
 
 // A runKind holds the cache, indexes and callbacks for either TaskRuns or PipelineRuns.
 type runKind struct {
-	resourceClient
+	cacheAndClient
 
 	byGroup                  *indexer.Index[groupKey]
 	descendants              *descendantIndex
@@ -60,7 +59,7 @@ func (s *runKind) groupOf(run *wire.Object) (key groupKey, ok bool) {
 	return groupKey{strings.Clone(run.Key().Namespace), strings.Clone(label)}, true
 }
 
-func (s *runKind) indexKeys(run *wire.Object, add func(groupKey)) {
+func (s *runKind) addGroupIndexKeys(run *wire.Object, add func(groupKey)) {
 	key, grouped := s.groupOf(run)
 	if grouped {
 		add(key)
@@ -68,12 +67,11 @@ func (s *runKind) indexKeys(run *wire.Object, add func(groupKey)) {
 	if reason, _ := run.Facet(s.reasonField); grouped && reason == crds.ReasonQueued {
 		add(groupKey{})
 	}
-	if s.mayBeUnjoined(run) {
+	if s.mayJoinGroupLater(run) {
 		add(groupKey{namespace: strings.Clone(run.Key().Namespace)})
 	}
 }
 
-// describeRun returns the kind and name of a run, for messages.
 func (s *runKind) describeRun(name string) string {
 	if s.cache.Name() == crds.ResourcePipelineRuns {
 		return fmt.Sprintf("%s %q", crds.KindPipelineRun, name)
@@ -81,8 +79,7 @@ func (s *runKind) describeRun(name string) string {
 	return fmt.Sprintf("%s %q", crds.KindTaskRun, name)
 }
 
-// runFields are the fields of a TaskRun or PipelineRun that this package decodes.
-type runFields struct {
+type partialRun struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
@@ -101,18 +98,18 @@ type runFields struct {
 }
 
 // started reports whether the run has started. It ignores startTime, which a TaskRun retry clears.
-func (run *runFields) started() bool {
+func (run *partialRun) started() bool {
 	return run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil
 }
 
-func (run *runFields) succeededCondition() crds.Condition {
+func (run *partialRun) succeededCondition() crds.Condition {
 	c, _ := run.Status.Conditions.Get(crds.ConditionSucceeded)
 	return c
 }
 
 // refreshMember updates m from the cache. It reports whether the run still counts as a member.
 func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
-	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
+	run, ok, err := indexer.Read[partialRun](s.cache).Get(cached.Key())
 	if !ok || err != nil || run.UID != cached.UID() {
 		return m.holdsSlot()
 	}
@@ -126,12 +123,12 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
-	m.admitted = m.admitted && !m.willNotStart // the run's spec changed, so a status write that would start it fails with a conflict
+	m.admitted = m.admitted && !m.willNotStart // revoking the admission is safe: the run has changed, so a status write in flight that starts it fails with a conflict
 	return true
 }
 
 // waitForCache lists the selected objects from the API server, and waits until all are cached.
-func (s *resourceClient) waitForCache(ctx context.Context, namespace, selector string) error {
+func (s *cacheAndClient) waitForCache(ctx context.Context, namespace, selector string) error {
 	raw, err := call.Body(s.api.Get().MaxRetries(0).Namespace(namespace).Resource(s.cache.Name()).Param("labelSelector", selector).
 		SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").Do(ctx))
 	if err != nil {
@@ -145,9 +142,10 @@ func (s *resourceClient) waitForCache(ctx context.Context, namespace, selector s
 	defer cancel()
 	for _, run := range list.Items {
 		err := s.cache.WaitFor(ctx, run.ResourceVersion)
-		// Check the cached version too, because WaitFor returns at once for a quarantined object.
+		// WaitFor also succeeds if the informer quarantined the object, so check the cached
+		// version.
 		_, version, ok := s.cache.Known(types.NamespacedName{Namespace: namespace, Name: run.Name})
-		if err != nil || !ok || compareVersions(version, run.ResourceVersion) < 0 {
+		if err != nil || !ok || compareResourceVersions(version, run.ResourceVersion) < 0 {
 			return errCacheBehind
 		}
 	}

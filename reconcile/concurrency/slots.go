@@ -62,7 +62,7 @@ func (descendants *descendantIndex) slotsInUse(o *wire.Object) []slot {
 // WatchPods registers the cache of TaskRun pods and returns its event handler. selector is the
 // label selector for those pods. Call WatchPods after [Groups.Watch].
 func (g *Groups) WatchPods(cache *indexer.Indexer, api rest.Interface, selector string) func(indexer.Change) {
-	g.podClient, g.podSelector = &resourceClient{cache, api}, selector
+	g.podClient, g.podSelector = &cacheAndClient{cache, api}, selector
 	pods := g.addDescendantIndex(cache, mayRunSteps)
 	return func(c indexer.Change) { g.handleDescendantChange(pods, c) }
 }
@@ -84,8 +84,8 @@ func mayRunSteps(o *wire.Object) bool {
 	})
 }
 
-// handleDescendantChange enqueues a group's next run when a pod or child run stops, if its ancestor
-// no longer holds the slot.
+// handleDescendantChange enqueues a group's next run when a pod or child run stops after the run
+// that took the slot has completed or been deleted.
 func (g *Groups) handleDescendantChange(descendants *descendantIndex, c indexer.Change) {
 	before := descendants.slotsInUse(c.Old)
 	if len(before) == 0 {
@@ -116,9 +116,9 @@ func slotHolders(members map[types.UID]*member) (holders []*member) {
 	return holders
 }
 
-// invalidateSyncLocked makes the next admission list the group from the API server again, if one of
-// holders has failed or been deleted. That run's pod may be running but not cached yet.
-func (g *Groups) invalidateSyncLocked(group groupKey, holders []*member) {
+// requireRelistIfHolderFailedLocked makes the next Admit list the group from the API server again
+// if one of holders has failed or been deleted. That run's pod may be running but not cached yet.
+func (g *Groups) requireRelistIfHolderFailedLocked(group groupKey, holders []*member) {
 	for _, m := range holders {
 		if g.isSlotHeldLocked(slot{group, m.UID}) {
 			continue
@@ -153,8 +153,8 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 }
 
 // findSlotHolder follows the owner references of o up to the run that held slot s. taken is false
-// if that run has lost its group label, or if o descends from a copy with the same labels. The
-// limit of a deleted run is unknown, so it counts as unlimited.
+// if that run has lost its group label, or if o belongs to a different run that copied the labels.
+// A deleted run's concurrency limit is unknown, so it counts as unlimited.
 func (g *Groups) findSlotHolder(s slot, o *wire.Object) (holder formerSlotHolder, taken bool) {
 	for visited := map[types.UID]bool{}; o.UID() != s.holderUID; {
 		owner, ok := o.Controller()

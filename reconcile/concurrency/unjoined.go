@@ -24,12 +24,12 @@ const AnnotationArrival = "millrace.dev/arrival"
 // resolved yet may name its group, so newer runs of that group must wait for it.
 type unjoinedRun struct {
 	firstResourceVersion string     // the earliest resourceVersion at which this run was seen
-	waitingGroups        []groupKey // groups whose next run waits for this run
+	groupsWaitingForRun  []groupKey // groups whose next run waits for this run
 
-	decodedVersion   string // the fields below were decoded from this resourceVersion
-	name             string
-	created          time.Time
-	groupNamePattern []string // the known parts of the group's name; see groupPattern
+	decodedResourceVersion string // the fields below were decoded from this resourceVersion
+	name                   string
+	created                time.Time
+	groupNamePattern       []string // the text between the unresolved variables of the group's name; see groupNameLiterals
 }
 
 // unjoinedRuns tracks every unjoinedRun. It has a separate lock, because every new run updates it.
@@ -47,15 +47,15 @@ func (n *unjoinedRuns) getOrAddLocked(uid types.UID, version string) *unjoinedRu
 	return run
 }
 
-// mayBeUnjoined reports whether a run may still join a group. It does not decode the run, so it
-// also returns true for some runs that have started.
-func (s *runKind) mayBeUnjoined(run *wire.Object) bool {
+// mayJoinGroupLater reports whether a run is in no group but may still join one. It does not decode
+// the run, so it also returns true for some runs that have started.
+func (s *runKind) mayJoinGroupLater(run *wire.Object) bool {
 	if run == nil || s.completed(run) {
 		return false
 	}
 	label, _ := run.Label(Label)
 	if holder, _ := run.Label(slotLabelPrefix + label); label != "" && holder == string(run.UID()) {
-		return false // the run has joined; comparing the UID rules out a copy with the same labels
+		return false // the run has joined; a copy of the run would have the same labels but another UID
 	}
 	reason, _ := run.Facet(s.reasonField)
 	return reason == "" || reason == crds.ReasonQueued || strings.HasPrefix(reason, "Resolving") || strings.HasSuffix(reason, "Pending")
@@ -64,7 +64,7 @@ func (s *runKind) mayBeUnjoined(run *wire.Object) bool {
 // handleUnjoinedChange tracks a run that has not joined a group yet. When that run changes, it
 // enqueues the newer runs that wait for it.
 func (g *Groups) handleUnjoinedChange(s *runKind, c indexer.Change) {
-	wasUnjoined, isUnjoined := s.mayBeUnjoined(c.Old), s.mayBeUnjoined(c.New)
+	wasUnjoined, isUnjoined := s.mayJoinGroupLater(c.Old), s.mayJoinGroupLater(c.New)
 	if !wasUnjoined && !isUnjoined {
 		return
 	}
@@ -72,7 +72,7 @@ func (g *Groups) handleUnjoinedChange(s *runKind, c indexer.Change) {
 	g.unjoinedRuns.mu.Lock()
 	if wasUnjoined {
 		run := g.unjoinedRuns.getOrAddLocked(c.Old.UID(), c.Old.ResourceVersion())
-		delayed, run.waitingGroups = run.waitingGroups, nil
+		delayed, run.groupsWaitingForRun = run.groupsWaitingForRun, nil
 		if !isUnjoined || c.New.UID() != c.Old.UID() {
 			delete(g.unjoinedRuns.byUID, c.Old.UID())
 		}
@@ -89,20 +89,21 @@ func (g *Groups) handleUnjoinedChange(s *runKind, c indexer.Change) {
 	}
 }
 
-// Arrival returns the earliest known resourceVersion of a run that has not joined a group. That
-// version orders runs created in the same second. status holds the run's status annotations.
+// Arrival returns the earliest known resourceVersion of a run that has not joined a group. The
+// queue uses it to order runs created in the same second. status holds the run's status
+// annotations.
 func (g *Groups) Arrival(run metav1.Object, status map[string]string) string {
 	g.unjoinedRuns.mu.Lock()
 	defer g.unjoinedRuns.mu.Unlock()
 	version := run.GetResourceVersion()
 	if seen := g.unjoinedRuns.byUID[run.GetUID()]; seen != nil {
-		version = earlierVersion(version, seen.firstResourceVersion)
+		version = earlierResourceVersion(version, seen.firstResourceVersion)
 	}
-	return earlierVersion(version, status[AnnotationArrival])
+	return earlierResourceVersion(version, status[AnnotationArrival])
 }
 
-func earlierVersion(version, other string) string {
-	if other != "" && compareVersions(other, version) < 0 {
+func earlierResourceVersion(version, other string) string {
+	if other != "" && compareResourceVersions(other, version) < 0 {
 		return other
 	}
 	return version
@@ -116,14 +117,14 @@ func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
 	for _, s := range g.runKinds {
 		for _, cached := range s.byGroup.Glances(groupKey{namespace: group.namespace}) {
 			run := g.unjoinedRuns.getOrAddLocked(cached.UID(), cached.ResourceVersion())
-			if run.decodedVersion != cached.ResourceVersion() {
+			if run.decodedResourceVersion != cached.ResourceVersion() {
 				g.decodeUnjoinedRun(s, run, cached)
 			}
-			if cmp.Or(run.created.Compare(m.created), compareVersions(run.firstResourceVersion, m.Version)) >= 0 || !matchesPattern(run.groupNamePattern, m.Group) {
+			if cmp.Or(run.created.Compare(m.created), compareResourceVersions(run.firstResourceVersion, m.Version)) >= 0 || !matchesPattern(run.groupNamePattern, m.Group) {
 				continue
 			}
-			if !slices.Contains(run.waitingGroups, group) {
-				run.waitingGroups = append(run.waitingGroups, group)
+			if !slices.Contains(run.groupsWaitingForRun, group) {
+				run.groupsWaitingForRun = append(run.groupsWaitingForRun, group)
 			}
 			return run.name
 		}
@@ -132,26 +133,27 @@ func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
 }
 
 func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Glance) {
-	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
+	run, ok, err := indexer.Read[partialRun](s.cache).Get(cached.Key())
 	if n.groupNamePattern = nil; !ok || err != nil || run.UID != cached.UID() {
 		return
 	}
-	n.decodedVersion, n.name, n.created = run.ResourceVersion, s.describeRun(run.Name), run.CreationTimestamp.Time
-	n.firstResourceVersion = earlierVersion(n.firstResourceVersion, run.Status.Annotations[AnnotationArrival])
+	n.decodedResourceVersion, n.name, n.created = run.ResourceVersion, s.describeRun(run.Name), run.CreationTimestamp.Time
+	n.firstResourceVersion = earlierResourceVersion(n.firstResourceVersion, run.Status.Annotations[AnnotationArrival])
 	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
 	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
 	// A run with a spec.status is pending or cancelled, so no group waits for it.
 	if managed && !run.started() && !Joined(&run) && run.Spec.Status == "" && run.DeletionTimestamp == nil {
-		n.groupNamePattern = groupPattern(&run)
+		n.groupNamePattern = groupNameLiterals(&run)
 	}
 }
 
-// groupPattern splits a run's group name at its unresolved variables, each of which may match any
-// text. It returns nil for a run that cannot have a group.
-func groupPattern(run *runFields) []string {
+// groupNameLiterals splits a run's group name at its unresolved variables, each of which may match
+// any text. It returns nil for a run that cannot have a group.
+func groupNameLiterals(run *partialRun) []string {
 	groupTemplate := run.Annotations[crds.AnnotationConcurrencyGroup]
 	if groupTemplate == "" {
-		// In ResolvingTaskRef, a PipelineRun has already inherited its Pipeline's annotations.
+		// A PipelineRun that is resolving its Tasks already has its Pipeline's annotations, so it
+		// cannot get a group later.
 		inherited := run.Spec.PipelineRef != nil && run.succeededCondition().Reason == string(crds.PipelineRunReasonResolvingTaskRef)
 		if inherited || run.Spec.TaskRef == nil && run.Spec.PipelineRef == nil {
 			return nil
@@ -167,7 +169,7 @@ func groupPattern(run *runFields) []string {
 	return parts
 }
 
-// matchesPattern reports whether a group name has the prefix and suffix of a groupPattern.
+// matchesPattern reports whether group starts with pattern's first part and ends with its last.
 func matchesPattern(pattern []string, group string) bool {
 	if len(pattern) < 2 {
 		return slices.Contains(pattern, group)

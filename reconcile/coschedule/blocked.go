@@ -16,24 +16,24 @@ import (
 
 // Blocked reports whether an unschedulable pod needs [Unblock]. message is the scheduler's message.
 func Blocked(pod *corev1.Pod, message string) bool {
-	if !strings.Contains(message, "pod affinity rules") || peerLabels(pod) == nil {
+	if !strings.Contains(message, "pod affinity rules") || colocatedPodLabels(pod) == nil {
 		return false
 	}
 	if pod.Annotations[AnnotationAssistant] != "" {
 		return strings.Contains(message, "were unschedulable")
 	}
-	// If a node lacked resources, the pod needs no help: the scheduler retries when any pod
+	// If a node lacked resources, Unblock is not needed: the scheduler retries when any pod
 	// completes.
 	return !strings.Contains(message, "Insufficient ") && !strings.Contains(message, "Too many pods")
 }
 
-// Unblock helps a pod that its pod affinity keeps unschedulable. If the pod's affinity assistant is
-// on a cordoned node, Unblock deletes the assistant's pod. If the other pods of the pod's group
-// have all completed, it returns recreate. Any node will do then, but the scheduler would retry the
-// existing pod only after five minutes.
+// Unblock handles a pod that is unschedulable because of its pod affinity. If its affinity
+// assistant is on a cordoned node, Unblock deletes the assistant's pod. If the other pods of its
+// group have all completed, the pod fits on any node, but the scheduler would retry only after five
+// minutes. Unblock then returns true, and the caller must recreate the pod.
 func Unblock(ctx context.Context, core rest.Interface, pod *corev1.Pod) (recreate bool, err error) {
 	var peers corev1.PodList
-	selector := labels.Set(peerLabels(pod)).String()
+	selector := labels.Set(colocatedPodLabels(pod)).String()
 	if err := core.Get().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Param("labelSelector", selector).
 		Param("fieldSelector", "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed").Do(ctx).Into(&peers); err != nil {
 		return false, fmt.Errorf("list pods with %s: %w", selector, err)

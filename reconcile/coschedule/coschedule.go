@@ -43,7 +43,7 @@ func Group(run types.UID, claim string) string { return shortHash(string(run) + 
 // Apply adds the affinity that the pod's metadata asks for. A pod in a group prefers
 // previousNode, or else a node without other groups.
 func Apply(pod *corev1.Pod, previousNode string) {
-	peers := peerLabels(pod)
+	peers := colocatedPodLabels(pod)
 	if peers == nil {
 		return
 	}
@@ -52,14 +52,13 @@ func Apply(pod *corev1.Pod, previousNode string) {
 	required := &affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	if group := peers[LabelGroup]; group != "" {
 		if len(*required) > 0 {
-			// Leave a pod with its own required affinity out of the group. One existing pod must
-			// match all terms, so adding the group's term would make the group's first pod
-			// unschedulable.
+			// Keep a pod with its own required affinity out of the group. The scheduler needs one
+			// existing pod that matches all terms, so the group's first pod would be unschedulable.
 			delete(pod.Labels, LabelGroup)
 			return
 		}
 		if previousNode != "" {
-			preferNode(affinity, previousNode)
+			addPreferredNodeAffinity(affinity, previousNode)
 		} else {
 			addAntiAffinity(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 				{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
@@ -71,8 +70,8 @@ func Apply(pod *corev1.Pod, previousNode string) {
 	pod.Spec.Affinity = affinity
 }
 
-// peerLabels returns the labels of the pods with which pod must share a node, or nil.
-func peerLabels(pod *corev1.Pod) map[string]string {
+// colocatedPodLabels returns the labels of the pods with which pod must share a node, or nil.
+func colocatedPodLabels(pod *corev1.Pod) map[string]string {
 	if name := pod.Annotations[AnnotationAssistant]; name != "" {
 		return assistantLabels(name)
 	}

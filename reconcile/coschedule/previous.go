@@ -16,7 +16,7 @@ func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 	byGroup := indexer.AddIndex(pods, "coschedule", indexer.Label(LabelGroup))
 	return func(namespace, group string) string {
 		members := byGroup.Objects(group)
-		slices.SortFunc(members, newestFirst)
+		slices.SortFunc(members, compareByResourceVersionDescending)
 		for _, o := range members {
 			if pod, err := wire.Decode[corev1.Pod](o); err == nil && pod.Namespace == namespace && pod.Spec.NodeName != "" {
 				return pod.Spec.NodeName
@@ -26,14 +26,12 @@ func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 	}
 }
 
-// newestFirst orders objects by resourceVersion.
-func newestFirst(a, b *wire.Object) int {
+func compareByResourceVersionDescending(a, b *wire.Object) int {
 	order, _ := wire.CompareResourceVersions(b.ResourceVersion(), a.ResourceVersion()) // cached resourceVersions are well formed, so the comparison cannot fail
 	return order
 }
 
-// preferNode adds a preferred node affinity for node.
-func preferNode(affinity *corev1.Affinity, node string) {
+func addPreferredNodeAffinity(affinity *corev1.Affinity, node string) {
 	if affinity.NodeAffinity == nil {
 		affinity.NodeAffinity = &corev1.NodeAffinity{}
 	}

@@ -55,11 +55,11 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 	case planner.CancelChild:
 		return false, r.cancelChild(ctx, key, a)
 	case planner.CreateAssistant:
-		return r.objects.createAssistant(ctx, o, a.Set)
-	case planner.CreatePin:
-		return o.handleCreateResult(a.Pin.Name, r.definitions.createPinnedDefinition(ctx, a.Pin))
+		return r.pvcsAndAssistants.createAssistant(ctx, o, a.Set)
+	case planner.StoreResolvedDefinition:
+		return o.handleCreateResult(a.Request.Name, r.definitions.storeResolvedDefinition(ctx, a.Request))
 	case planner.ShareClaim:
-		return r.objects.addRunAsPVCOwner(ctx, o, a.Claim)
+		return r.pvcsAndAssistants.addRunAsPVCOwner(ctx, o, a.Claim)
 	case planner.DeleteObject:
 		return false, r.cleanUpObject(ctx, o.Run, a)
 	default:
@@ -96,7 +96,7 @@ func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, 
 		r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(c.Kind), version)
 		r.unrecordedChildren.confirmCreated(key, o.Run.UID, c.ID())
 		o.Children = append(o.Children, &c) // keeps the next plan from creating the child again
-		o.ChildrenListed = false            // cancelling this child needs its UID, so list again first
+		o.ChildrenListed = false            // the new child's UID is unknown, so the children must be listed again before it can be cancelled
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.adoptExistingChild(ctx, key, o, c, err)
@@ -120,7 +120,7 @@ func (r *Reconciler) childAlreadyCreated(ctx context.Context, key types.Namespac
 	case !metav1.IsControlledBy(live.object, o.Run) || !live.MayBelongTo(c.PipelineTask):
 		return false, nil
 	}
-	r.addLiveChild(key, o, live)
+	r.addFetchedChild(key, o, live)
 	return true, nil
 }
 
@@ -139,7 +139,7 @@ func (r *Reconciler) adoptExistingChild(ctx context.Context, key types.Namespace
 	case controller != nil && controller.UID == o.Run.UID && !live.MayBelongTo(c.PipelineTask):
 		o.recordRejectedCreate(c.Name, fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
 	case controller != nil && controller.UID == o.Run.UID:
-		r.addLiveChild(key, o, live)
+		r.addFetchedChild(key, o, live)
 	case live.object.GetDeletionTimestamp() != nil,
 		controller != nil && controller.Kind == crds.KindPipelineRun && controller.Name == o.Run.Name:
 		o.recordRejectedCreate(c.Name, errNameInUse(c.Kind, c.Name))
@@ -155,22 +155,22 @@ func errNameInUse(kind, name string) error {
 		errors.New("an object of this name belongs to another run; waiting for its deletion"))
 }
 
-func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to planner.PatchStatus) error {
-	version, err := r.writeStatus(ctx, key, o.Run, to.Status)
+func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, action planner.PatchStatus) error {
+	version, err := r.writeStatus(ctx, key, o.Run, action.Status)
 	if err != nil {
 		return err
 	}
 	before := *o.Run
 	o.Run.ResourceVersion, o.Confirmed = version, true
-	o.Run.Status = to.Status
+	o.Run.Status = action.Status
 	r.runClient.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil
 }
 
 // writeStatus patches the run's status. If it can, it appends to childReferences with a JSON patch,
 // to avoid resending the list. A stale JSON patch fails as Invalid, so it then tries a merge patch.
-func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, to crds.PipelineRunStatus) (version string, err error) {
-	appends, err := call.StatusAppend(run.Status, to, run.ResourceVersion)
+func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, newStatus crds.PipelineRunStatus) (version string, err error) {
+	appends, err := call.StatusAppend(run.Status, newStatus, run.ResourceVersion)
 	if err != nil {
 		return "", err
 	}
@@ -180,7 +180,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, 
 			return version, err
 		}
 	}
-	patch, err := call.StatusPatch(run.Status, to, run.ResourceVersion)
+	patch, err := call.StatusPatch(run.Status, newStatus, run.ResourceVersion)
 	if err != nil {
 		return "", err
 	}
@@ -213,7 +213,7 @@ func (r *Reconciler) cancelChild(ctx context.Context, key types.NamespacedName, 
 
 // cleanUpObject deletes a PVC or StatefulSet. If the delete is rejected, it only emits an event.
 func (r *Reconciler) cleanUpObject(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
-	switch err := r.objects.delete(ctx, run, a); {
+	switch err := r.pvcsAndAssistants.delete(ctx, run, a); {
 	case err == nil, apierrors.IsNotFound(err):
 		return nil
 	case call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err):

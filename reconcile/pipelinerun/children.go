@@ -73,9 +73,9 @@ func newChildren[T any, P interface {
 	}
 }
 
-// listLive lists a run's children from the API server. It adds the cached children that the list
-// lacks because they were deleted, lost their label or cannot be decoded.
-func (c Children) listLive(ctx context.Context, client Client, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+// listAndMergeCached lists a run's children from the API server. It adds the cached children that
+// the list lacks because they were deleted, lost their label or cannot be decoded.
+func (c Children) listAndMergeCached(ctx context.Context, client Client, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
 	live, err := c.listFromAPIServer(ctx, client, run)
 	if unreadable := new(call.UnreadableError); err != nil && !errors.As(err, &unreadable) {
 		return nil, fmt.Errorf("list %ss: %w", c.kind, err)
@@ -108,13 +108,13 @@ type childSnapshot struct {
 }
 
 // snapshot returns the run's cached children, reusing the summaries that have not changed.
-func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, error) {
+func (c Children) snapshot(run types.UID, previous childSnapshot) (childSnapshot, error) {
 	current := childSnapshot{cacheEntries: c.byParentUID.Glances(run)}
 	current.children = make([]*dag.Child, len(current.cacheEntries))
 	old := 0
 	for i, g := range current.cacheEntries {
-		if old < len(before.cacheEntries) && before.cacheEntries[old] == g {
-			current.children[i] = before.children[old]
+		if old < len(previous.cacheEntries) && previous.cacheEntries[old] == g {
+			current.children[i] = previous.children[old]
 			old++
 			continue
 		}
@@ -123,7 +123,7 @@ func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, 
 			return childSnapshot{}, err
 		}
 		current.children[i] = &summary
-		for old < len(before.children) && before.children[old].Name <= summary.Name {
+		for old < len(previous.children) && previous.children[old].Name <= summary.Name {
 			old++
 		}
 	}
@@ -194,9 +194,9 @@ func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
 	return crds.PipelineRunSpecStatus(specStatus)
 }
 
-// Facets are the fields that are extracted from a child run when it arrives, for its parent to
-// read. Each has few distinct values, so children share storage. Adding a timestamp would double
-// the cost.
+// Facets are the fields of a child run that the informer extracts, so that the parent need not
+// decode the child. Children with equal values share memory, so a field with many distinct values,
+// such as a timestamp, would double the memory that facets use.
 type Facets struct {
 	fields []wire.Facet // indexed by fieldStatus and the constants that follow it
 }
@@ -251,8 +251,8 @@ func (f Facets) summarizeChild(kind string, g indexer.Glance) (c dag.Child, know
 	}, true
 }
 
-// IsNews is a predicate that passes only a child's completion and deletion. Other updates do not
-// affect the task graph. HasUnended detects a child that is created after its parent completes.
+// IsNews is a predicate that passes only a child's completion and deletion, because other updates
+// do not affect the task graph. It drops the creation of a running child; see HasUnended.
 func (f Facets) IsNews(c indexer.Change) bool {
 	if c.New == nil {
 		return true
@@ -272,7 +272,7 @@ type childProgress struct {
 func (f Facets) progressOf(o *wire.Object) childProgress {
 	var v [numFields]string
 	if !o.Facets(f.fields, v[:]) {
-		return childProgress{finalStatus: o.ResourceVersion(), extractionFailed: true} // the status is unknown, so treat every update as progress
+		return childProgress{finalStatus: o.ResourceVersion(), extractionFailed: true} // the status is unknown, so use the resourceVersion, which makes every update count as a change
 	}
 	p := childProgress{deleting: v[fieldDeletionTimestamp] != ""}
 	if v[fieldStatus] == "True" || v[fieldStatus] == "False" {

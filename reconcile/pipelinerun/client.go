@@ -55,8 +55,8 @@ type ObjectClient interface {
 	DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error
 }
 
-// PinClient writes a resolved definition into the status of a ResolutionRequest, which pins that
-// version for the run. *APIClient implements it.
+// PinClient stores a resolved Task or Pipeline in the status of a ResolutionRequest, so that the
+// run keeps using that version. *APIClient implements it.
 type PinClient interface {
 	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
 }

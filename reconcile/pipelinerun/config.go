@@ -54,8 +54,9 @@ type Config struct {
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
 	Coschedule coschedule.Config
 
-	// These fields record whether Parts has Resolution.Fetch, Objects and Pins.
-	canFetchRemote, hasObjectClient, canPinDefinitions bool
+	// These fields are true if Parts.Resolution.Fetch, Parts.Objects and Parts.Pins, in turn, are
+	// set.
+	canFetchRemote, hasObjectClient, canStoreDefinitions bool
 }
 
 func (c *Config) canResolve(resolver string) bool {
@@ -70,12 +71,12 @@ func (c *Config) validationOptions() validation.Options {
 	}
 }
 
-// plannerConfig applies the defaults and passes in the pure functions of coschedule and concurrency.
+// plannerConfig converts c to the planner's configuration and fills in the defaults.
 func (c *Config) plannerConfig() *planner.Config {
 	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 	return &planner.Config{
 		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256),
-		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanPin: c.canPinDefinitions, CanManageObjects: c.hasObjectClient,
+		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanStoreDefinitions: c.canStoreDefinitions, CanManageObjects: c.hasObjectClient,
 		Check:       check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
 		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},
 		Children: children.Config{

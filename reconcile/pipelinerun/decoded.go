@@ -20,8 +20,8 @@ type decodedRun struct {
 	run                  *crds.PipelineRun
 	dagIndex             *dag.Index
 	childSnapshots       []childSnapshot
-	confirmedByAPIServer bool            // saved Observation.Confirmed; valid until the run's resourceVersion changes
-	deletedChildren      map[string]bool // saved Observation.Gone; ignored for a child that reappears in the cache
+	confirmedByAPIServer bool            // this process wrote this version of the run or read it from the API server
+	deletedChildren      map[string]bool // children that the API server no longer has; ignored for a child that reappears in the cache
 }
 
 // take removes a run's entry, and returns it if the UID and version match.
@@ -37,7 +37,7 @@ func (d *decodedRunCache) take(key types.NamespacedName, uid types.UID, resource
 }
 
 func (d *decodedRunCache) put(key types.NamespacedName, o *observation) {
-	// Skip another controller's run, whose entry would leak: no reconcile sees it complete.
+	// No reconcile happens when another controller's run completes, so its entry would leak.
 	if !o.isManaged() || o.Run.IsDone() || o.Unreadable != nil {
 		return
 	}

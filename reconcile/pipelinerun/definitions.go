@@ -24,7 +24,7 @@ type definitionLoader struct{ parts *Parts }
 
 func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	rules := o.config.validationOptions()
-	rules.Strict = false // matches admission, which also does not validate strictly
+	rules.Strict = false // as in admission, warnings about a definition are not errors
 	return &resolution.Scope{
 		Hooks: l.parts.Resolution, Run: o.Run, Owner: runinfo.OwnerReference(o.Run), GetRequest: l.parts.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
@@ -48,7 +48,7 @@ func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err
 		run.Spec.PipelineSpec = &embedded.Spec
 	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
 	case ref.Name != "" || shouldResolvePipeline(run):
-		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pinnedPipelineOwner()}
+		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.storedPipelineOwnerUID()}
 		o.Pipeline, o.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, l.getPipeline)
 	}
 	return err
@@ -70,7 +70,7 @@ func (l definitionLoader) loadLocalDefinitions(ctx context.Context, o *observati
 			local.Spec = &task.Spec
 		}
 		o.Definitions.Tasks[name] = local
-		o.trackPendingLookup(outcome)
+		o.recordResolutionIfPending(outcome)
 	}
 	for _, key := range p.Pipelines {
 		_, outcome, err := resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Name: key.Name}, l.getPipeline)
@@ -78,12 +78,12 @@ func (l definitionLoader) loadLocalDefinitions(ctx context.Context, o *observati
 			return err
 		}
 		o.Definitions.Pipelines[key] = outcome.Err
-		o.trackPendingLookup(outcome)
+		o.recordResolutionIfPending(outcome)
 	}
 	return nil
 }
 
-func (o *observation) trackPendingLookup(outcome resolution.Outcome) {
+func (o *observation) recordResolutionIfPending(outcome resolution.Outcome) {
 	if outcome.Pending {
 		o.Definitions.Pending = append(o.Definitions.Pending, outcome)
 	}
@@ -115,9 +115,9 @@ func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observat
 		switch {
 		case ok:
 		case ref.Kind == crds.KindPipeline:
-			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.pinnedTasksOwner()}, l.getPipeline)
+			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID()}, l.getPipeline)
 		default:
-			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.pinnedTasksOwner()}, l.getTask)
+			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID()}, l.getTask)
 		}
 		if err != nil {
 			return err
@@ -156,31 +156,31 @@ func (l definitionLoader) ancestorPipelines(ctx context.Context, run *crds.Pipel
 	return pipelines, nil
 }
 
-// pinnedTasksOwner returns the UID of the run that owns the pinned (stored) Task definitions, or
-// "". A start that is repeated after a crash reads them, and so sees the same versions.
-func (o *observation) pinnedTasksOwner() types.UID {
-	if !o.config.canPinDefinitions {
+// storedTasksOwnerUID returns the UID of the run that stores this run's resolved Tasks, or "" if
+// storing is disabled. If a crash interrupts the run's start, the retry reads the stored Tasks.
+func (o *observation) storedTasksOwnerUID() types.UID {
+	if !o.config.canStoreDefinitions {
 		return ""
 	}
 	return o.Run.UID
 }
 
-// pinnedPipelineOwner returns the UID of the run that stored this run's resolved Pipeline. For a
-// nested run, that is its parent.
-func (o *observation) pinnedPipelineOwner() types.UID {
-	if o.config.canPinDefinitions && runinfo.IsNested(o.Run) {
+// storedPipelineOwnerUID returns the UID of the run that stores this run's resolved Pipeline: the
+// parent for a nested run, or else the run itself.
+func (o *observation) storedPipelineOwnerUID() types.UID {
+	if o.config.canStoreDefinitions && runinfo.IsNested(o.Run) {
 		return metav1.GetControllerOfNoCopy(o.Run).UID
 	}
-	return o.pinnedTasksOwner()
+	return o.storedTasksOwnerUID()
 }
 
-// createPinnedDefinition stores a resolved definition in a ResolutionRequest. It needs two writes,
-// because the API server ignores the status in a create.
-func (l definitionLoader) createPinnedDefinition(ctx context.Context, pin *crds.ResolutionRequest) error {
-	empty := *pin
+// storeResolvedDefinition creates a ResolutionRequest whose status holds the definition. It needs
+// two writes, because the API server ignores the status in a create.
+func (l definitionLoader) storeResolvedDefinition(ctx context.Context, request *crds.ResolutionRequest) error {
+	empty := *request
 	empty.Status = crds.ResolutionRequestStatus{}
 	if err := l.parts.Client.CreateRequest(ctx, &empty); err != nil && !apierrors.IsAlreadyExists(err) {
 		return err
 	}
-	return l.parts.Pins.PatchRequestStatus(ctx, pin)
+	return l.parts.Pins.PatchRequestStatus(ctx, request)
 }

@@ -24,11 +24,11 @@ import (
 // pvcProtectionFinalizer keeps a deleted PVC while any pod refers to it, even a completed pod.
 const pvcProtectionFinalizer = "kubernetes.io/pvc-protection"
 
-// An objectManager handles a run's PVCs and affinity assistants, which are not cached.
-type objectManager struct{ parts *Parts }
+// A pvcAndAssistantManager reads and writes a run's PVCs and affinity assistants, which are not
+// cached.
+type pvcAndAssistantManager struct{ parts *Parts }
 
-// findFirstExisting returns the first of the named objects that exists.
-func (m objectManager) findFirstExisting(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
+func (m pvcAndAssistantManager) findFirstExisting(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
 	for _, name := range names {
 		if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 			continue
@@ -44,13 +44,13 @@ func (m objectManager) findFirstExisting(ctx context.Context, kind, namespace st
 	return nil, false, nil
 }
 
-func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
+func (m pvcAndAssistantManager) delete(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
 	object, found, err := m.findFirstExisting(ctx, a.Kind, run.Namespace, a.Name)
 	if !found || slices.ContainsFunc(object.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID != run.UID }) {
 		return err
 	}
 	if a.Kind == planner.KindStatefulSet && !metav1.IsControlledBy(object, run) {
-		return nil // a StatefulSet's name lacks the run's UID, so this one may not belong to the run
+		return nil // the StatefulSet is named after the run, so it may belong to another run of the same name
 	}
 	if object.DeletionTimestamp == nil {
 		if err := m.parts.Objects.DeleteObject(ctx, object); err != nil || !a.Unprotect {
@@ -67,9 +67,9 @@ func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a plan
 	return m.parts.Objects.PatchObject(ctx, object, map[string]any{"finalizers": slices.Delete(object.Finalizers, i, i+1)})
 }
 
-func (m objectManager) createAssistant(ctx context.Context, o *observation, set *appsv1.StatefulSet) (replan bool, err error) {
+func (m pvcAndAssistantManager) createAssistant(ctx context.Context, o *observation, set *appsv1.StatefulSet) (replan bool, err error) {
 	err = m.parts.Objects.CreateObject(ctx, planner.KindStatefulSet, set)
-	if apierrors.IsAlreadyExists(err) { // an earlier run may have had the same name
+	if apierrors.IsAlreadyExists(err) { // the StatefulSet may belong to an earlier PipelineRun of the same name
 		existing, found, getErr := m.findFirstExisting(ctx, planner.KindStatefulSet, set.Namespace, set.Name)
 		if getErr != nil {
 			return false, getErr
@@ -81,7 +81,7 @@ func (m objectManager) createAssistant(ctx context.Context, o *observation, set 
 	return o.handleCreateResult(set.Name, err)
 }
 
-func (m objectManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
+func (m pvcAndAssistantManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
 	self := runinfo.OwnerReference(o.Run)
 	self.Controller = nil
 	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
@@ -93,7 +93,7 @@ func (m objectManager) addRunAsPVCOwner(ctx context.Context, o *observation, cla
 }
 
 // observeTektonObjects finds the PVCs and affinity assistants of a run that Tekton started.
-func (m objectManager) observeTektonObjects(ctx context.Context, o *observation) error {
+func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *observation) error {
 	run := o.Run
 	if m.parts.Objects == nil || run.IsDone() || !runinfo.IsLegacy(run) {
 		return nil
@@ -134,7 +134,7 @@ func (m objectManager) observeTektonObjects(ctx context.Context, o *observation)
 	return nil
 }
 
-func (m objectManager) findAssistants(ctx context.Context, run *crds.PipelineRun) (names []string, _ error) {
+func (m pvcAndAssistantManager) findAssistants(ctx context.Context, run *crds.PipelineRun) (names []string, _ error) {
 	workspaces := []string{""}
 	for _, b := range run.Spec.Workspaces {
 		if runinfo.IsPVC(b) {

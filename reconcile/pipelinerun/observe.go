@@ -67,7 +67,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 
 func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
 	if o.Run != nil && !fromServer {
-		return nil // an earlier reconcile has already decoded the run
+		return nil // o.Run was taken from decodedRunCache
 	}
 	o.Run, o.Unreadable, err = r.runClient.Read(ctx, key, fromServer)
 	o.Confirmed = o.Confirmed || fromServer && o.Run != nil && o.Unreadable == nil
@@ -83,7 +83,7 @@ func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.PipelineRun,
 	}, ok, err
 }
 
-func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, untrusted bool, o *observation) error {
+func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, cacheMayBeStale bool, o *observation) error {
 	before := o.childSnapshots
 	o.childSnapshots = make([]childSnapshot, len(r.parts.Caches.Children))
 	for i, ofKind := range r.parts.Caches.Children {
@@ -97,8 +97,8 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 		}
 		o.childSnapshots[i] = current
 		found := current.children
-		if untrusted {
-			if found, err = r.listLiveChildren(ctx, key, ofKind, o.Run, found); err != nil {
+		if cacheMayBeStale {
+			if found, err = r.listChildrenFromAPIServer(ctx, key, ofKind, o.Run, found); err != nil {
 				return err
 			}
 		}
@@ -111,19 +111,21 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 	return nil
 }
 
-// listLiveChildren lists children from the API server. The next reconcile waits for the cache to catch up.
-func (r *Reconciler) listLiveChildren(ctx context.Context, key types.NamespacedName, ofKind Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
-	all, err := ofKind.listLive(ctx, r.parts.Client, run, cached)
+// listChildrenFromAPIServer lists a run's children of one kind. The next reconcile waits until the
+// cache has caught up with the list.
+func (r *Reconciler) listChildrenFromAPIServer(ctx context.Context, key types.NamespacedName, childCache Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+	all, err := childCache.listAndMergeCached(ctx, r.parts.Client, run, cached)
 	for _, c := range all {
-		r.parts.Gate.Wrote(key, ofKind.cache, c.Version)
+		r.parts.Gate.Wrote(key, childCache.cache, c.Version)
 	}
 	return all, err
 }
 
-// observePipeline reads what a run needs in order to start, or to be taken over from Tekton.
+// observePipeline loads the Pipeline of a run that has not started. For a run that Tekton started,
+// it finds the PVCs and affinity assistants instead.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
 	if o.Run.Status.PipelineSpec != nil {
-		return r.objects.observeTektonObjects(ctx, o)
+		return r.pvcsAndAssistants.observeTektonObjects(ctx, o)
 	}
 	if o.Run.IsDone() || o.Unreadable != nil {
 		return nil //nolint:nilerr // the plan reports an unreadable run
@@ -133,7 +135,7 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	}
 	setDefaultResolver(o.Run, o.config)
 	if rerun.Requested(o.Run) {
-		return r.rerunObserver.observe(ctx, o)
+		return r.rerunSources.observe(ctx, o)
 	}
 	if o.Definitions.Ancestors, err = r.definitions.ancestorPipelines(ctx, o.Run); err != nil {
 		return err
@@ -141,8 +143,8 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	return r.definitions.loadPipeline(ctx, o)
 }
 
-// observeConcurrency asks whether a run may start in its concurrency group. For a run that has not
-// joined a group, it reads the resourceVersion that will decide the run's place in the queue.
+// observeConcurrency checks whether the run's concurrency group lets it start. If the run has not
+// joined a group, it records the resourceVersion that will order the run in the queue.
 func (r *Reconciler) observeConcurrency(ctx context.Context, o *observation) (err error) {
 	o.Wait, o.Arrival = nil, ""
 	switch run := o.Run; {
@@ -170,8 +172,8 @@ func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedNam
 	return true, result, r.definitions.loadRemoteDefinitions(ctx, o, p.Remote)
 }
 
-// rereadRunFromAPIServer reads the run from the API server to check that the cached copy is current. If the run
-// has changed, it loads the pipeline again, because the status may have been erased. An undecodable
+// rereadRunFromAPIServer checks the cached run against the API server. If the run has changed, it
+// loads the pipeline again, because the new version may lack status.pipelineSpec. An undecodable
 // response is an error, so that the read is retried.
 func (r *Reconciler) rereadRunFromAPIServer(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	live := *o
@@ -224,7 +226,7 @@ func (r *Reconciler) listChildrenOfKinds(ctx context.Context, key types.Namespac
 		hasKind := func(c *dag.Child) bool { return c.Kind == ofKind.kind }
 		others := slices.DeleteFunc(slices.Clone(o.Children), hasKind)
 		known := slices.DeleteFunc(slices.Clone(o.Children), func(c *dag.Child) bool { return !hasKind(c) })
-		listed, err := r.listLiveChildren(ctx, key, ofKind, o.Run, known)
+		listed, err := r.listChildrenFromAPIServer(ctx, key, ofKind, o.Run, known)
 		if err != nil {
 			return err
 		}
@@ -262,13 +264,13 @@ func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o 
 		o.Gone[name] = true
 		return nil
 	}
-	r.addLiveChild(key, o, live)
+	r.addFetchedChild(key, o, live)
 	return nil
 }
 
-// addLiveChild adds a child that was read from the API server to the observation. It includes a
+// addFetchedChild adds a child that was read from the API server to the observation. It includes a
 // completed child's results, because the cache may still lack them.
-func (r *Reconciler) addLiveChild(key types.NamespacedName, o *observation, live liveChild) {
+func (r *Reconciler) addFetchedChild(key types.NamespacedName, o *observation, live fetchedChild) {
 	r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(live.Kind), live.object.GetResourceVersion())
 	o.Children = append(o.Children, &live.Child)
 	if live.Done() {
@@ -276,7 +278,7 @@ func (r *Reconciler) addLiveChild(key types.NamespacedName, o *observation, live
 	}
 }
 
-type liveChild struct {
+type fetchedChild struct {
 	dag.Child
 
 	object  metav1.Object
@@ -284,26 +286,26 @@ type liveChild struct {
 	params  crds.Params
 }
 
-func getChild(ctx context.Context, client Client, key types.NamespacedName, kind string) (liveChild, error) {
+func getChild(ctx context.Context, client Client, key types.NamespacedName, kind string) (fetchedChild, error) {
 	switch kind {
 	case crds.KindCustomRun:
 		run, err := client.GetCustomRun(ctx, key)
 		if err != nil {
-			return liveChild{}, err
+			return fetchedChild{}, err
 		}
-		return liveChild{summarizeCustomRun(run), run, customRunResults(run), run.Spec.Params}, nil
+		return fetchedChild{summarizeCustomRun(run), run, customRunResults(run), run.Spec.Params}, nil
 	case crds.KindPipelineRun:
 		run, err := client.GetPipelineRun(ctx, key)
 		if err != nil {
-			return liveChild{}, err
+			return fetchedChild{}, err
 		}
-		return liveChild{summarizePipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
+		return fetchedChild{summarizePipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
 	default:
 		run, err := client.GetTaskRun(ctx, key)
 		if err != nil {
-			return liveChild{}, err
+			return fetchedChild{}, err
 		}
-		return liveChild{summarizeTaskRun(run), run, dag.TaskRunResults(run), run.Spec.Params}, nil
+		return fetchedChild{summarizeTaskRun(run), run, dag.TaskRunResults(run), run.Spec.Params}, nil
 	}
 }
 
@@ -367,7 +369,6 @@ func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
 	return results
 }
 
-// keyInSameNamespace returns the key of another object in the same namespace.
 func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name
 	return key

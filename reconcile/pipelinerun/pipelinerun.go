@@ -47,7 +47,8 @@ func (c *Caches) cacheForKind(kind string) reconcile.Cache {
 	}
 }
 
-// Head holds the fields of a PipelineRun that are decoded when decoding the whole object fails.
+// Head is the subset of a PipelineRun that is decoded as a fallback if the whole object is
+// malformed.
 type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -73,7 +74,7 @@ type Parts struct {
 	Resolution resolution.Hooks
 	// Objects enables PVC cleanup, affinity assistants and migration from Tekton. Optional.
 	Objects ObjectClient
-	// Pins stores each resolved remote definition, so that child runs use the same version.
+	// Pins stores each resolved remote Task and Pipeline, so that child runs use the same version.
 	// Optional.
 	Pins PinClient
 	// Groups enforces the limits of concurrency groups. Optional.
@@ -86,9 +87,9 @@ type Reconciler struct {
 	parts     Parts
 	runClient shell.Runs[crds.PipelineRun, *crds.PipelineRun]
 
-	definitions   definitionLoader
-	objects       objectManager
-	rerunObserver rerunObserver
+	definitions       definitionLoader
+	pvcsAndAssistants pvcAndAssistantManager
+	rerunSources      rerunSourceLoader
 
 	decodedRuns        decodedRunCache
 	completedRuns      reconcile.Settled
@@ -98,8 +99,8 @@ type Reconciler struct {
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
-	r.definitions, r.objects = definitionLoader{&r.parts}, objectManager{&r.parts}
-	r.rerunObserver = rerunObserver{&r.parts, r.definitions, r.objects}
+	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts}, pvcAndAssistantManager{&r.parts}
+	r.rerunSources = rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
 		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readPartialRun,
@@ -114,7 +115,7 @@ func New(config Config, parts Parts) *Reconciler {
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
 	c.canFetchRemote = r.parts.Resolution.Fetch != nil
-	c.hasObjectClient, c.canPinDefinitions = r.parts.Objects != nil, r.parts.Pins != nil
+	c.hasObjectClient, c.canStoreDefinitions = r.parts.Objects != nil, r.parts.Pins != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
 	}
@@ -129,7 +130,7 @@ const maxPlansPerReconcile = 10
 // An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.isFullyCompleted(key, uid, version) {
+	if r.runAndChildrenCompleted(key, uid, version) {
 		return result, nil
 	}
 	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
@@ -139,9 +140,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	if o == nil || err != nil {
 		return r.runClient.NotObserved(key, uid), err
 	}
-	defer r.finishReconcile(key, o)
+	defer r.saveStateForNextReconcile(key, o)
 	for range maxPlansPerReconcile {
-		p := r.nextPlan(ctx, key, o)
+		p := r.computePlan(ctx, key, o)
 		if replan, result, err := r.executePlan(ctx, key, o, p); !replan || err != nil {
 			return result, err
 		}
@@ -168,12 +169,12 @@ func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, 
 	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
 }
 
-func (r *Reconciler) finishReconcile(key types.NamespacedName, o *observation) {
+func (r *Reconciler) saveStateForNextReconcile(key types.NamespacedName, o *observation) {
 	r.unrecordedChildren.prune(key, o.Run)
 	r.decodedRuns.put(key, o)
 }
 
-func (r *Reconciler) isFullyCompleted(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
+func (r *Reconciler) runAndChildrenCompleted(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
 	return r.completedRuns.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
@@ -199,8 +200,8 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 	return keys
 }
 
-// nextPlan calls the planner and reports the plan to the log and the trace hooks.
-func (r *Reconciler) nextPlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
+// computePlan calls the planner and reports the plan to the log and the trace hooks.
+func (r *Reconciler) computePlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
 	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
 		o.Index = o.Index.Update(status.PipelineSpec, status.ChildReferences, o.Children)
 	}
@@ -211,7 +212,7 @@ func (r *Reconciler) nextPlan(ctx context.Context, key types.NamespacedName, o *
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
 	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, publicPlan(p))
+		r.parts.Trace.Planned(key, toTracePlan(p))
 	}
 	if noop && r.parts.Trace.Noop != nil {
 		r.parts.Trace.Noop(key)

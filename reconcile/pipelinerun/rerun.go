@@ -31,22 +31,23 @@ func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
 	return spec != nil && call.Same(spec, run.Status.PipelineSpec)
 }
 
-// A rerunObserver reads the source of a rerun. Package rerun decides what is reused.
-type rerunObserver struct {
-	parts       *Parts
-	definitions definitionLoader
-	objects     objectManager
+// A rerunSourceLoader reads the earlier run that a rerun reuses. Package rerun decides what to
+// reuse.
+type rerunSourceLoader struct {
+	parts             *Parts
+	definitions       definitionLoader
+	pvcsAndAssistants pvcAndAssistantManager
 }
 
 // observe reads a rerun's source run. If the rerun has already copied it, observe loads that copy.
-func (r rerunObserver) observe(ctx context.Context, o *observation) (err error) {
+func (r rerunSourceLoader) observe(ctx context.Context, o *observation) (err error) {
 	if rerun.IsRerun(o.Run) {
 		o.Snapshot = nil
 		return r.loadSourcePipeline(ctx, o)
 	}
 	o.Snapshot = &planner.Snapshot{Annotations: map[string]string{}}
 	if rerun.NeedsRequester(o.Run) {
-		o.Snapshot.CopyOf, err = r.findCopiedRerun(ctx, o.Run)
+		o.Snapshot.CopyOf, err = r.findDashboardOriginal(ctx, o.Run)
 		return err
 	}
 	if errs := validation.Annotations(crds.KindPipelineRun, o.Run.Annotations); len(errs) > 0 {
@@ -61,9 +62,9 @@ func (r rerunObserver) observe(ctx context.Context, o *observation) (err error) 
 	return err
 }
 
-// findCopiedRerun returns the name of the rerun that the Tekton Dashboard copied to create run, or
-// "". This detects copies of reruns that completed without a reuse-request annotation.
-func (r rerunObserver) findCopiedRerun(ctx context.Context, run *crds.PipelineRun) (string, error) {
+// findDashboardOriginal returns the name of the run that the Tekton Dashboard copied to create run,
+// if both have the same rerun-of annotation. Otherwise it returns "".
+func (r rerunSourceLoader) findDashboardOriginal(ctx context.Context, run *crds.PipelineRun) (string, error) {
 	name := run.Labels[rerun.LabelDashboardRerunOf]
 	if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 		return "", nil
@@ -80,7 +81,7 @@ func (r rerunObserver) findCopiedRerun(ctx context.Context, run *crds.PipelineRu
 
 // snapshotSourceRun records what a rerun takes from its source run. It reads from the API server,
 // because a stale cache could make the rerun repeat a task that succeeded.
-func (r rerunObserver) snapshotSourceRun(ctx context.Context, o *observation) (problem string, err error) {
+func (r rerunSourceLoader) snapshotSourceRun(ctx context.Context, o *observation) (problem string, err error) {
 	run, s := o.Run, o.Snapshot
 	source, problem, err := r.getSourceRun(ctx, run)
 	if source == nil {
@@ -103,14 +104,15 @@ func (r rerunObserver) snapshotSourceRun(ctx context.Context, o *observation) (p
 	if problem, err := r.findSourcePVCs(ctx, source, claims, s); problem != "" || err != nil {
 		return problem, err
 	}
-	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && o.config.canPinDefinitions {
+	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && o.config.canStoreDefinitions {
 		if doc, ok, err := r.definitions.resolutionScope(o).ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
 			return "", err
 		} else if ok {
-			s.Pinned = &doc
+			s.StoredPipeline = &doc
 		}
 	}
-	// Check that the source run still exists. If it was just deleted, so was its pinned Pipeline.
+	// Read the source run again. If it was deleted meanwhile, garbage collection may have deleted
+	// its stored Pipeline before the read above.
 	if current, problem, err := r.getSourceRun(ctx, run); current == nil {
 		return problem, err
 	}
@@ -119,7 +121,7 @@ func (r rerunObserver) snapshotSourceRun(ctx context.Context, o *observation) (p
 	return "", err
 }
 
-func (r rerunObserver) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
+func (r rerunSourceLoader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
 	source, err = r.parts.Client.GetPipelineRun(ctx, types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && source.DeletionTimestamp != nil:
@@ -135,7 +137,7 @@ func (r rerunObserver) getSourceRun(ctx context.Context, run *crds.PipelineRun) 
 	return source, "", nil
 }
 
-func (r rerunObserver) newChildGetter(ctx context.Context, namespace string) rerun.Getter {
+func (r rerunSourceLoader) newChildGetter(ctx context.Context, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, _ error) {
 		c, err := getChild(ctx, r.parts.Client, types.NamespacedName{Namespace: namespace, Name: name}, kind)
 		if err == nil {
@@ -147,7 +149,7 @@ func (r rerunObserver) newChildGetter(ctx context.Context, namespace string) rer
 	}
 }
 
-func (r rerunObserver) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot) (problem string, err error) {
+func (r rerunSourceLoader) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot) (problem string, err error) {
 	for _, b := range source.Spec.Workspaces {
 		name, ok := claims[b.Name]
 		if !ok || expand.HasVariables(name) {
@@ -157,7 +159,7 @@ func (r rerunObserver) findSourcePVCs(ctx context.Context, source *crds.Pipeline
 		if b.VolumeClaimTemplate != nil {
 			names = append(names, coschedule.TektonClaimName(source.UID, b))
 		}
-		switch claim, found, err := r.objects.findFirstExisting(ctx, planner.KindPVC, source.Namespace, names...); {
+		switch claim, found, err := r.pvcsAndAssistants.findFirstExisting(ctx, planner.KindPVC, source.Namespace, names...); {
 		case err != nil:
 			return "", err
 		case !found || claim.DeletionTimestamp != nil:
@@ -171,7 +173,7 @@ func (r rerunObserver) findSourcePVCs(ctx context.Context, source *crds.Pipeline
 
 // loadSourcePipeline loads the pipeline that a rerun copied from its source run. The copy has no
 // signature, so the original Pipeline is also loaded and verified with the current policies.
-func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) error {
+func (r rerunSourceLoader) loadSourcePipeline(ctx context.Context, o *observation) error {
 	var copied rerun.SourcePipeline
 	if err := json.Unmarshal([]byte(o.Run.Status.Annotations[rerun.AnnotationPipeline]), &copied); err != nil {
 		o.Lookup.Err = fmt.Errorf("status.annotations[%s] was modified: %w; create the rerun again", rerun.AnnotationPipeline, err)
@@ -183,12 +185,12 @@ func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) e
 	original, ref := o.Pipeline, o.Run.Spec.PipelineRef
 	remote := ref != nil && ref.Resolver != ""
 	if remote && (o.Lookup.Pending || !shouldResolvePipeline(o.Run)) {
-		return nil // the run is still resolving, or is pending or cancelled
+		return nil // the remote Pipeline is still being resolved, or the run is pending or cancelled
 	}
 	o.Pipeline = &crds.Pipeline{ObjectMeta: copied.Metadata(original, ref == nil), Spec: copied.Pipeline.Spec}
 	switch lookup := o.Lookup; {
 	case !remote:
-		o.Lookup = resolution.Outcome{} // ignore lookup errors, because the rerun does not need the original Pipeline
+		o.Lookup = resolution.Outcome{} // the rerun has its own copy of the pipeline, so an error in reading the original does not matter
 	case lookup.Pinned, sameDigest(lookup.Source, copied.RefSource):
 		o.Lookup.Source = copied.RefSource
 	default:
@@ -204,7 +206,7 @@ func sameDigest(a, b *crds.RefSource) bool {
 // verifyCopiedPipeline is used when the original remote Pipeline has changed or is gone. It
 // verifies the rerun's copy as an unsigned document, which passes only if no policy requires a
 // signature.
-func (r rerunObserver) verifyCopiedPipeline(ctx context.Context, o *observation, copied rerun.SourcePipeline) (err error) {
+func (r rerunSourceLoader) verifyCopiedPipeline(ctx context.Context, o *observation, copied rerun.SourcePipeline) (err error) {
 	source := copied.RefSource
 	if source == nil { // the source run recorded no provenance
 		source = o.Lookup.Source

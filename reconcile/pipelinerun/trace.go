@@ -68,13 +68,13 @@ func (p Plan) String() string {
 	return internal.String()
 }
 
-func publicPlan(p planner.Plan) Plan {
+func toTracePlan(p planner.Plan) Plan {
 	public := Plan{
 		Why: p.Why, Tasks: p.Tasks, Results: p.Results, Missing: p.Missing, Kinds: p.Kinds,
 		Confirm: p.Confirm, Requeue: p.Requeue, Pipelines: p.Pipelines, remoteRefs: p.Remote,
 	}
 	for _, action := range p.Actions {
-		public.Actions = append(public.Actions, publicAction(action))
+		public.Actions = append(public.Actions, toTraceAction(action))
 	}
 	return public
 }
@@ -114,10 +114,10 @@ type CancelChild struct {
 	As               crds.PipelineRunSpecStatus // spec.status for a nested PipelineRun
 }
 
-// unexportedAction wraps an action that has no exported type.
-type unexportedAction struct{ planner.Action }
+// internalAction wraps a planner action that has no exported type in this package.
+type internalAction struct{ planner.Action }
 
-func publicAction(action planner.Action) Action {
+func toTraceAction(action planner.Action) Action {
 	switch a := action.(type) {
 	case planner.PatchMetadata:
 		return PatchMetadata(a)
@@ -136,7 +136,7 @@ func publicAction(action planner.Action) Action {
 	case planner.CancelChild:
 		return CancelChild(a)
 	default:
-		return unexportedAction{a}
+		return internalAction{a}
 	}
 }
 
@@ -148,7 +148,7 @@ func (CreatePipelineRun) isAction() {}
 func (CreateClaim) isAction()       {}
 func (CreateRequest) isAction()     {}
 func (CancelChild) isAction()       {}
-func (unexportedAction) isAction()  {}
+func (internalAction) isAction()    {}
 
 func (a PatchMetadata) String() string     { return planner.PatchMetadata(a).String() }
 func (a PatchStatus) String() string       { return planner.PatchStatus(a).String() }

@@ -22,7 +22,7 @@ func TestTracedPlanHasExportedActionsAndTheSameText(t *testing.T) {
 			planner.CreateRequest{Request: &crds.ResolutionRequest{}}, planner.CancelChild{Name: "g"}, planner.DeleteObject{Name: "h"},
 		},
 	}
-	traced := publicPlan(p)
+	traced := toTracePlan(p)
 	if traced.String() != p.String() {
 		t.Errorf("got\n%s\nwant\n%s", traced, p)
 	}

@@ -36,9 +36,9 @@ func reuseRequesterName(run *crds.PipelineRun) string {
 	return ""
 }
 
-// NeedsRequester reports whether a run has a rerun-of annotation but no reuse-request annotation
-// for it. The controller then records the run's name there. A copy of the run inherits both
-// annotations but has another name, so it runs every task, as its user expects.
+// NeedsRequester reports whether a run has a rerun-of annotation but no matching reuse-request
+// annotation, in which the controller then writes the run's name. A copy of the run inherits both
+// annotations. Its name does not match, so it runs every task instead of reusing any.
 func NeedsRequester(run *crds.PipelineRun) bool {
 	return run.Annotations[crds.AnnotationRerunOf] != "" && reuseRequesterName(run) == ""
 }

@@ -28,13 +28,13 @@ type Record struct {
 // A Getter reads a child run in the source run's namespace. It returns nil if the child is gone.
 type Getter func(kind, name string) (*Record, error)
 
-// A taskHistory holds the child runs of one task, from the source run and the runs that it reused.
+// A taskHistory holds one task's child runs, including those that the source run itself reused.
 type taskHistory struct {
 	succeededChildren, failedChildren   []Child
 	deletedChildren, unfinishedChildren []crds.ChildStatusReference
 	nestedTasksToRepeat                 []string // tasks that may have succeeded inside a failed nested pipeline
 	skipReason                          crds.SkippingReason
-	matrixPartlyReused                  bool // the source run reused some matrix combinations and started none of the others
+	matrixPartlyReused                  bool // the source run was itself a rerun; it reused some matrix combinations and started none of the others
 }
 
 func (o *taskHistory) started() bool { return len(o.succeededChildren)+len(o.failedChildren) > 0 }
@@ -43,7 +43,7 @@ func (o *taskHistory) cancelled() bool {
 	return slices.ContainsFunc(o.failedChildren, func(c Child) bool { return strings.HasSuffix(c.Reason, "Cancelled") })
 }
 
-func (o *taskHistory) emittedResult(result string) bool {
+func (o *taskHistory) hasEmittedResult(result string) bool {
 	return slices.ContainsFunc(slices.Concat(o.succeededChildren, o.failedChildren), func(c Child) bool {
 		return slices.ContainsFunc(c.Results, func(r crds.TaskRunResult) bool { return r.Name == result })
 	})
@@ -79,7 +79,7 @@ func Check(source *crds.PipelineRun) error {
 		return UnavailableError("it has not completed; wait for it or cancel it")
 	case parent != nil && parent.Kind == crds.KindPipelineRun:
 		return UnavailableError("it is nested in another PipelineRun; rerun that one")
-	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source): // a run that started no task may have an invalid pipeline
+	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source): // if the source run started no task, its pipeline may have failed validation
 		return UnavailableError("it started no task" + RerunAll)
 	}
 	return nil
@@ -113,7 +113,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 			}
 		}
 	}
-	inferFailures(source, tasks)
+	inferDeletedChildFailures(source, tasks)
 	for _, t := range tasks {
 		switch {
 		case t.Final:
@@ -193,9 +193,9 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 // It does not match a message that names a deleted child, because that child may have succeeded.
 var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+($|; (reused from|repeated) )`)
 
-// inferFailures marks deleted children as failed if the failure count in the source run's message
-// can only be explained that way.
-func inferFailures(source *crds.PipelineRun, tasks []*task) {
+// inferDeletedChildFailures marks deleted children as failed if nothing else explains the failure
+// count in the source run's message.
+func inferDeletedChildFailures(source *crds.PipelineRun, tasks []*task) {
 	c := source.Succeeded()
 	counts := failureCountsPattern.FindStringSubmatch(c.Message)
 	if counts == nil || c.Reason != string(crds.PipelineRunReasonFailed) {
@@ -213,8 +213,8 @@ func inferFailures(source *crds.PipelineRun, tasks []*task) {
 		}
 	}
 	for _, t := range unknown {
-		// Two cases stay unknown. A deleted nested pipeline may have had tasks that succeeded. A
-		// deleted matrix child with an ignored failure cannot be matched to its combination.
+		// Do not infer a failure for a deleted nested pipeline, in which some tasks may have
+		// succeeded, or for a deleted matrix child with onError set, whose combination is unknown.
 		ambiguous := t.deletedChildren[0].Kind == crds.KindPipelineRun || t.Matrix != nil && t.OnError != ""
 		if unexplained == len(unknown) && len(t.deletedChildren) == 1 && !ambiguous {
 			t.addChild(Child{PipelineRun: source.Name, Name: t.deletedChildren[0].Name, Reason: string(crds.TaskRunReasonFailed), Failed: true})

@@ -108,26 +108,25 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	return plan, nil
 }
 
-// decideAction sets the task's Step and returns the children to reuse. Decide its dependencies
-// first.
+// decideAction sets t.Step and returns the children to reuse. Call it in dependency order.
 func (t *task) decideAction(tasks []*task) []Child {
-	change := t.describeChangedInput(tasks)
+	changedInput := t.describeChangedInput(tasks)
 	switch {
 	case !t.started():
-		t.decideUnstartedTask(tasks, change)
+		t.decideUnstartedTask(tasks, changedInput)
 		return nil
-	case change != "" && len(t.succeededChildren) > 0:
+	case changedInput != "" && len(t.succeededChildren) > 0:
 		t.inputChanged = true
-		t.setActionf(Repeat, "it succeeded, but %s", change)
+		t.setActionf(Repeat, "it succeeded, but %s", changedInput)
 		return nil
 	case len(t.failedChildren) == 0 && !t.hasUnstartedCombinations():
 		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
 		return t.succeededChildren
-	case change == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "":
+	case changedInput == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "":
 		t.setActionf(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeededChildren, t.failedChildren)
 	}
-	t.inputChanged = change != ""
+	t.inputChanged = changedInput != ""
 	t.decideFailedTask()
 	kept := slices.Clone(t.succeededChildren)
 	for i := range kept {
@@ -137,7 +136,7 @@ func (t *task) decideAction(tasks []*task) []Child {
 }
 
 // describeChangedInput explains which of the task's inputs will change in the rerun, or returns "".
-// Retrying a task whose failure was ignored changes the input only of tasks that use its results.
+// A dependency that failed with onError: continue and runs again affects only users of its results.
 func (t *task) describeChangedInput(tasks []*task) string {
 	for _, i := range t.Needs {
 		n := tasks[i]
@@ -152,25 +151,25 @@ func (t *task) describeChangedInput(tasks []*task) string {
 	return ""
 }
 
-func (t *task) decideUnstartedTask(tasks []*task, change string) {
+func (t *task) decideUnstartedTask(tasks []*task, changedInput string) {
 	parentRuns := slices.ContainsFunc(t.Needs, func(i int) bool { return tasks[i].willRun() })
 	switch {
-	case change == "" && t.skippedByWhen():
+	case changedInput == "" && t.skippedByWhen():
 		t.setActionf(Skip, "its when expressions were false")
 	case !parentRuns && t.staysSkipped():
 		t.setActionf(Skip, "it was skipped: %s", t.skipReason)
 	case len(t.When) > 0:
-		t.inputChanged = change != ""
+		t.inputChanged = changedInput != ""
 		t.setActionf(Run, "it did not start; its when expressions are evaluated again")
 	default:
-		t.inputChanged = change != ""
+		t.inputChanged = changedInput != ""
 		t.setActionf(Run, "it did not start")
 	}
 }
 
 // skippedByWhen reports whether when expressions skipped the task. A run that stops early
-// overwrites the skip reason. If a downstream task started, the reason must have been a when
-// expression.
+// overwrites skip reasons, so a started downstream task also counts as proof: no other skip reason
+// lets dependents start.
 func (t *task) skippedByWhen() bool {
 	return t.skipReason == crds.SkippingReasonWhen || t.skipReason != "" && t.downstreamStarted
 }
@@ -215,7 +214,7 @@ func (t *task) describeMissingResult() string {
 			refs = slices.Concat(refs, f.WhenRefs)
 		}
 		for _, r := range refs {
-			if r.Task == t.Name && r.Kind == reference.Result && !t.emittedResult(r.Result) {
+			if r.Task == t.Name && r.Kind == reference.Result && !t.hasEmittedResult(r.Result) {
 				return fmt.Sprintf("%s needs its result %s", f.Name, r.Result)
 			}
 		}

@@ -69,8 +69,7 @@ func isConcurrencySetting(annotation string) bool {
 	return strings.HasPrefix(annotation, crds.AnnotationConcurrencyPrefix)
 }
 
-// DifferingField returns a spec field in which a rerun must match its source run but does not, or
-// "".
+// DifferingField returns the name of a spec field that a rerun has changed but must not, or "".
 func DifferingField(run, source crds.PipelineRunSpec) string {
 	embedded := func(spec crds.PipelineRunSpec) (copied crds.PipelineSpec) {
 		if spec.PipelineSpec != nil {
@@ -104,9 +103,9 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 	return ""
 }
 
-// AnnotationWithheld is a status annotation that holds results left out of status.results.
-// Tekton Chains describes a PipelineRun by its childReferences, which omit reused tasks, so
-// it would sign a rerun's artifact without the tasks and the commit that built it.
+// AnnotationWithheld is a status annotation that holds the artifact results that a rerun omits from
+// status.results. Tekton Chains would sign them with incomplete provenance, because it reads only
+// childReferences, which omit the reused tasks.
 const AnnotationWithheld = "millrace.dev/withheld-results"
 
 var chainsArtifactResultPattern = regexp.MustCompile(`^IMAGES$|(IMAGE_URL|IMAGE_DIGEST|ARTIFACT_URI|ARTIFACT_DIGEST|ARTIFACT_OUTPUTS)$`)

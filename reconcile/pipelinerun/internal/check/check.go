@@ -85,7 +85,7 @@ func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 
 func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
 	if rerun.IsRerun(c.run) {
-		return nil // the source run has already validated the pipeline
+		return nil // a rerun copies its source run's pipeline, which is already validated
 	}
 	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), c.options.Rules); len(errs) > 0 {
 		return c.invalidSpecFailure("%s", failure.Summarize(errs))

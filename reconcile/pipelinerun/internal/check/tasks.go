@@ -39,7 +39,7 @@ type LocalTask struct {
 	Err  error // why the Task is permanently unavailable
 }
 
-// A Remote is the result of resolving a pipeline task's reference. Spec is set for a resolved Task.
+// A Remote is the result of resolving a remote taskRef or pipelineRef. Spec is set only for a Task.
 type Remote struct {
 	resolution.Outcome
 
@@ -145,16 +145,17 @@ func (c *checker) checkTask(t *graph.Node, workspaces map[string]crds.PipelineWo
 	return nil
 }
 
-func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, ofPipeline map[string]crds.PipelineWorkspaceDeclaration) *failure.Failure {
+func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, pipelineWorkspaces map[string]crds.PipelineWorkspaceDeclaration) *failure.Failure {
 	ofTask := runinfo.ByName(spec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {
 		wanted, ok := ofTask[w.Name]
-		_, declared := ofPipeline[runinfo.WorkspaceName(w)]
+		_, declared := pipelineWorkspaces[runinfo.WorkspaceName(w)]
 		if _, bound := c.scope.Binding(runinfo.WorkspaceName(w)); !declared && !bound && !wanted.Optional {
 			return c.invalidSpecFailure("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, runinfo.WorkspaceName(w))
 		}
-		// Tekton applies this rule only to a binding that sets the workspace field.
-		if ofPipeline[w.Workspace].Optional && ok && !wanted.Optional {
+		// Like Tekton, check for an optional workspace only if the binding sets its workspace
+		// field.
+		if pipelineWorkspaces[w.Workspace].Optional && ok && !wanted.Optional {
 			return failure.New(crds.PipelineRunReasonRequiredWorkspaceMarkedOptional, "Optional workspace not supported by task: pipeline workspace %q is marked optional but pipeline task %q requires it be provided", runinfo.WorkspaceName(w), t.Name)
 		}
 	}
@@ -192,8 +193,9 @@ func (c *checker) checkNestedPipelineRef(t *graph.Node) *failure.Failure {
 	return nil
 }
 
-// AncestorKey identifies a Pipeline for cycle detection. The cluster resolver's default namespace
-// may differ from the run's, so the key uses a placeholder for it.
+// AncestorKey identifies a Pipeline for cycle detection. If a resolver reference names no
+// namespace, the key has a placeholder, because the resolver's default may not be the run's
+// namespace.
 func AncestorKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName, error) {
 	if ref != nil && ref.Resolver != "" {
 		namespace = "(default-namespace)"
@@ -237,7 +239,7 @@ func (c *checker) checkCycle(key types.NamespacedName, enclosing []types.Namespa
 }
 
 // MistypedResults returns a status annotation for each task that passes a result to a param of
-// another type. As in Tekton, the run fails only once that result exists.
+// another type. The annotation fails the run later, when the result is emitted, as Tekton does.
 func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string {
 	c, annotations := newChecker(s, definitions, Options{}), map[string]string{}
 	for _, t := range c.tasks {
@@ -246,7 +248,7 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 			continue
 		}
 		for _, param := range t.Params {
-			got, known := c.typeOfWholeResult(param.Value)
+			got, known := c.referencedResultType(param.Value)
 			if !known {
 				continue
 			}
@@ -260,8 +262,8 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 	return annotations
 }
 
-// typeOfWholeResult returns a result's declared type, if value is just a reference to that result.
-func (c *checker) typeOfWholeResult(value crds.ParamValue) (_ crds.ParamType, known bool) {
+// referencedResultType returns a result's declared type, if value is just a reference to that result.
+func (c *checker) referencedResultType(value crds.ParamValue) (_ crds.ParamType, known bool) {
 	name, _ := reference.Whole(value.StringVal)
 	r, ok := reference.OfTask(name)
 	from := c.taskByName(r.Task)

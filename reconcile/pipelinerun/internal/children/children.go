@@ -53,10 +53,10 @@ type Builder struct {
 	taskRunSpecs             map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
 	mergedRunSpecs           map[string]crds.PipelineTaskRunSpec // cached results of mergedRunSpec, by task; tasks without an override share the key ""
 	pvcNameVariables         *variables.Set
-	anyTaskMountsSeveralPVCs *bool // cached result of CombinesClaims
+	anyTaskMountsSeveralPVCs *bool // caches the return value of CombinesClaims
 }
 
-// NewBuilder returns a Builder for the run of s.
+// NewBuilder returns a Builder for the children of s.Run.
 func NewBuilder(s *scope.Scope, config *Config) *Builder { return &Builder{scope: s, config: config} }
 
 // TaskRun builds the child of an ordinary task.
@@ -102,14 +102,14 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 		}
 	}
 	tr.Spec.Workspaces = b.childWorkspaces(v, workspaces)
-	b.assignCoscheduling(&tr.ObjectMeta, workspaces)
+	b.setCoschedulingMetadata(&tr.ObjectMeta, workspaces)
 	b.annotatePipelinePVCs(tr.Annotations, tr.Spec.Workspaces)
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
 }
 
-// legacyTaskParams returns the params of a legacy run's TaskRun. An embedded task's default
-// overrides the pipeline's param, so it is passed explicitly. No value is expanded again.
+// legacyTaskParams returns a TaskRun's params if an older release started the PipelineRun. There,
+// an embedded task's default overrides the pipeline's param, and values are not expanded again.
 func legacyTaskParams(t *graph.Node, taskParams crds.Params) crds.Params {
 	var declared crds.ParamSpecs
 	if t.TaskSpec != nil {
@@ -154,8 +154,8 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
-	b.assignCoscheduling(&cr.ObjectMeta, t.Workspaces)
-	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // discard the annotation that Seal adds, because a custom task's controller does not read it
+	b.setCoschedulingMetadata(&cr.ObjectMeta, t.Workspaces)
+	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // Seal removes the escape markers; the annotation that could restore them is discarded, because custom task controllers do not read it
 	return cr, err
 }
 
@@ -177,7 +177,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 			ManagedBy:       b.scope.Run.Spec.ManagedBy,
 		},
 	}
-	b.assignCoscheduling(&pr.ObjectMeta, t.Workspaces)
+	b.setCoschedulingMetadata(&pr.ObjectMeta, t.Workspaces)
 	b.annotatePipelinePVCs(pr.Annotations, pr.Spec.Workspaces)
 	if runinfo.HasLegacyParams(b.scope.Run) {
 		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"

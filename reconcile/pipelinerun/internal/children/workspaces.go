@@ -25,8 +25,8 @@ import (
 // annotationPipelinePVCs is a comma-separated list of the child's PVCs that its pipeline created.
 const annotationPipelinePVCs = "millrace.dev/pipeline-claims"
 
-// Coschedule holds values from package coschedule. Planning code cannot import that package,
-// because it uses an API client.
+// Coschedule holds values from package coschedule. The planner does no I/O, so it must not import
+// that package, which makes API calls.
 type Coschedule struct {
 	Disabled, PerRun bool
 
@@ -80,9 +80,9 @@ func (b *Builder) Assistant() *appsv1.StatefulSet {
 	return b.config.Coschedule.Assistant(run, runinfo.OwnerReference(run), slices.DeleteFunc(b.allPVCNames(), expand.HasVariables))
 }
 
-// assignCoscheduling assigns a child to an affinity assistant or a coscheduling group. A nested run
-// passes its own assignment on to its children.
-func (b *Builder) assignCoscheduling(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
+// setCoschedulingMetadata assigns a child to an affinity assistant or a coscheduling group. A
+// nested run passes its own assignment on to its children.
+func (b *Builder) setCoschedulingMetadata(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
 	c, run := &b.config.Coschedule, b.scope.Run
 	delete(child.Labels, c.LabelGroup)
 	if !runinfo.IsNested(run) {
@@ -114,7 +114,7 @@ func (b *Builder) assignCoscheduling(child *metav1.ObjectMeta, workspaces []crds
 }
 
 // ClaimNames returns the distinct PVC names of a task's workspaces. It does not substitute task
-// results in the names, so every plan gets the same answer.
+// results in the names, so the names do not change while the run progresses.
 func (b *Builder) ClaimNames(workspaces []crds.WorkspacePipelineTaskBinding) (claims []string) {
 	for _, w := range workspaces {
 		switch binding, _ := b.scope.Binding(runinfo.WorkspaceName(w)); {
@@ -171,7 +171,7 @@ func (b *Builder) childBinding(v variables.Set, binding crds.WorkspaceBinding, n
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(v, binding); err == nil { // the only error is an exceeded substitution budget, which the caller checks
+	if replaced, err := variables.Apply(v, binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
 		binding = replaced
 	}
 	binding.Name = name

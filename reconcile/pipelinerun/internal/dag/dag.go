@@ -41,13 +41,13 @@ type DAG struct {
 	statusVariablesSet bool            // the $(tasks.*.status) variables have been defined
 }
 
-// Load gives the DAG its Input. Before Load, task states are derived from the child runs alone.
+// Load applies in to the DAG. Until then, task states reflect only the child runs.
 func (d *DAG) Load(in Input) *failure.Failure {
 	d.Input, d.neededResults = in, map[string]bool{}
 	for _, t := range d.Tasks {
 		if t.OnError != "" && d.Scope.OnError(t.Node) == crds.PipelineTaskContinue {
 			t.continueOnError = true
-			if t.State == Failed { // the Index could not see an onError value that comes from a param
+			if t.State == Failed { // the Index computed this state before params were substituted into onError
 				t.State = Ignored
 			}
 		}
@@ -74,7 +74,7 @@ func (d *DAG) Task(name string) *Task {
 // Finally returns the finally tasks.
 func (d *DAG) Finally() []*Task { return d.Tasks[len(d.Order):] }
 
-func (d *DAG) anyParent(t *Task, match func(*Task) bool) bool {
+func (d *DAG) anyDependency(t *Task, match func(*Task) bool) bool {
 	return slices.ContainsFunc(t.Needs, func(i int) bool { return match(d.Tasks[i]) })
 }
 
@@ -134,7 +134,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 	for i, combination := range combinations {
 		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
 		if t.Matrix == nil && len(t.Runs) > 0 {
-			name = t.Runs[0].Name // an adopted child may have any name
+			name = t.Runs[0].Name // keep the existing child's name, which may differ from the generated one
 		}
 		ref := t.childReference(t.Kind(), name)
 		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(v, t.PipelineTask, combination), t.EvaluatedWhen
@@ -160,14 +160,15 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 	return nil
 }
 
-// RecordAll marks every task that has children as Recorded, for a run that completes early.
+// RecordAll marks every task that has children as Recorded, so that a run that completes early
+// lists all of its children in status.childReferences.
 func (d *DAG) RecordAll() {
 	for _, t := range d.Tasks {
 		t.Recorded = t.Recorded || len(t.Runs) > 0
 	}
 }
 
-// DropUncreated undoes Start for children that a failing run will not create after all.
+// DropUncreated forgets the children that Start planned, if the run fails before creating them.
 func (d *DAG) DropUncreated() {
 	for _, t := range d.Tasks {
 		t.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r Run) bool { return r.Child == nil })
@@ -204,7 +205,7 @@ func (d *DAG) SortReferences(refs []crds.ChildStatusReference) []crds.ChildStatu
 func (d *DAG) AffectedByReuse() map[*Task]bool {
 	affected := map[*Task]bool{}
 	for _, t := range d.Order {
-		affected[t] = len(d.Rerun.Reused[t.Name]) > 0 || d.anyParent(t, func(n *Task) bool { return affected[n] })
+		affected[t] = len(d.Rerun.Reused[t.Name]) > 0 || d.anyDependency(t, func(n *Task) bool { return affected[n] })
 	}
 	for _, t := range d.Finally() {
 		affected[t] = true

@@ -18,9 +18,9 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Evaluate sets the state of every task. If NeededResults is not empty afterwards, some states
-// are provisional. An Invalid task stops the run, so the tasks are then evaluated once more.
-// A Skipped task keeps its reason, because other tasks depend on that reason in every plan.
+// Evaluate sets the state of every task. If NeededResults is not empty afterwards, some states are
+// provisional. If a task becomes Invalid, the run starts stopping, so Evaluate makes another pass.
+// It never changes a Skipped task, because the skip reason decides whether dependents run.
 func (d *DAG) Evaluate() *failure.Failure {
 	for {
 		d.runIsStopping = slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
@@ -28,7 +28,7 @@ func (d *DAG) Evaluate() *failure.Failure {
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
 			evaluate := d.evaluateTask
 			if t.Final && !AllDone(d.Order) {
-				evaluate = d.checkResultUse
+				evaluate = d.checkResultIndexesAndTypes
 			}
 			if f := evaluate(t); f != nil {
 				return f
@@ -40,8 +40,8 @@ func (d *DAG) Evaluate() *failure.Failure {
 	}
 }
 
-// evaluateTask sets the state of a task whose dependencies have been evaluated. It detects an
-// Invalid task even in a stopping run, so that a later failure does not change why the run ends.
+// evaluateTask sets the state of a task whose dependencies have been evaluated. It marks a task
+// Invalid even if the run is stopping, so that a later failure does not change the run's reason.
 func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	if f := d.applyReusedChildren(t); f != nil {
 		return f
@@ -57,11 +57,11 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		return nil
 	}
 	t.State, t.SkipReason, t.EvaluatedWhen = Waiting, "", nil
-	if f := d.checkResultUse(t); f != nil {
+	if f := d.checkResultIndexesAndTypes(t); f != nil {
 		return f
 	}
 	stopReason := d.StopReason(t)
-	if !d.anyParent(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
+	if !d.anyDependency(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
 		f := d.evaluateAfterDependencies(t)
 		if stopReason == "" || t.State == Invalid {
 			return f
@@ -70,7 +70,7 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	switch {
 	case stopReason != "":
 		t.skip(stopReason)
-	case d.parentSkipped(t) && len(t.When) == 0: // a task with when expressions waits, because a false expression takes precedence as the skip reason
+	case d.dependencySkipped(t) && len(t.When) == 0: // a task with when expressions is not skipped yet, because a false expression would be its skip reason instead
 		t.skip(crds.SkippingReasonParentTasks)
 	}
 	return nil
@@ -84,14 +84,14 @@ func (d *DAG) evaluateAfterDependencies(t *Task) *failure.Failure {
 		return nil
 	}
 	unresolved := d.unresolvedRefs(slices.Concat(t.WhenRefs, t.Refs))
-	holds, f := d.whenExpressionsHold(t, unresolved)
+	holds, f := d.whenExpressionsAllowTask(t, unresolved)
 	if f != nil {
 		return f
 	}
 	switch reason := d.timeoutOrEmptyMatrixSkipReason(t); {
 	case !holds:
 		t.skip(crds.SkippingReasonWhen)
-	case d.parentSkipped(t):
+	case d.dependencySkipped(t):
 		t.skip(crds.SkippingReasonParentTasks)
 	case len(unresolved) > 0:
 		d.handleUnresolvedRefs(t, unresolved)
@@ -103,10 +103,11 @@ func (d *DAG) evaluateAfterDependencies(t *Task) *failure.Failure {
 	return nil
 }
 
-// whenExpressionsHold evaluates a task's when expressions. It returns true if they depend on an unresolved
-// reference, which the caller handles. If a whole result is missing, it compares references as
-// literal strings, as Tekton does, so an "in" expression skips only this task.
-func (d *DAG) whenExpressionsHold(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
+// whenExpressionsAllowTask evaluates a task's when expressions. It returns true if they need an
+// unresolved reference, which the caller handles. If a result was not emitted, it compares the
+// unexpanded $(...) text, as Tekton does, so a false expression skips the task without failing the
+// run.
+func (d *DAG) whenExpressionsAllowTask(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
 	switch {
 	case len(t.When) == 0, t.Final && len(unresolved) > 0:
 		return true, nil
@@ -163,9 +164,9 @@ func (d *DAG) StopReason(t *Task) crds.SkippingReason {
 	}
 }
 
-// parentSkipped reports whether a dependency was skipped for a reason other than a when expression.
-func (d *DAG) parentSkipped(t *Task) bool {
-	return d.anyParent(t, func(n *Task) bool { return n.State == Skipped && n.SkipReason != crds.SkippingReasonWhen })
+// dependencySkipped reports whether a dependency was skipped for a reason other than a when expression.
+func (d *DAG) dependencySkipped(t *Task) bool {
+	return d.anyDependency(t, func(n *Task) bool { return n.State == Skipped && n.SkipReason != crds.SkippingReasonWhen })
 }
 
 // timeoutOrEmptyMatrixSkipReason returns the reason to skip a task that could otherwise start, or "".
@@ -184,7 +185,8 @@ func (d *DAG) timeoutOrEmptyMatrixSkipReason(t *Task) crds.SkippingReason {
 	}
 }
 
-// handleUnresolvedRefs skips a task whose missing results are tolerated, or else makes it Invalid.
+// handleUnresolvedRefs marks a task with a missing result as Invalid. It skips the task instead if
+// it is a finally task, has onError: continue, or refers to a skipped task.
 func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
@@ -200,10 +202,10 @@ func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	}
 }
 
-// checkResultUse fails the run if a task indexes past the end of a result, or passes a result to a
+// checkResultIndexesAndTypes fails the run if a task indexes past the end of a result, or passes a result to a
 // param of another type. As in Tekton, the check waits until all referenced results exist, and
 // finally tasks do not run.
-func (d *DAG) checkResultUse(t *Task) *failure.Failure {
+func (d *DAG) checkResultIndexesAndTypes(t *Task) *failure.Failure {
 	mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]
 	if mistyped == "" && !slices.ContainsFunc(t.Refs, hasArrayIndex) && !slices.ContainsFunc(t.WhenRefs, hasArrayIndex) {
 		return nil
@@ -228,13 +230,13 @@ func hasArrayIndex(r reference.Task) bool {
 	return r.Kind == reference.Result && closed && strings.HasSuffix(strings.TrimRight(name, "0123456789"), "[")
 }
 
-// applyReusedChildren gives a rerun's task its reused children, named as new children would be. It waits for
-// the task's dependencies, because one of them may be an ignored failure that is running again.
+// applyReusedChildren assigns the source run's children to a task that a rerun reuses. It waits for
+// the task's dependencies, because a dependency that failed with onError: continue may run again.
 func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
 	if len(d.Rerun.Reused[t.Name]) == 0 || t.reusedRuns != nil {
 		return nil
 	}
-	if !t.Recorded && d.anyParent(t, func(n *Task) bool { return !n.State.Done() }) {
+	if !t.Recorded && d.anyDependency(t, func(n *Task) bool { return !n.State.Done() }) {
 		return nil
 	}
 	d.LoadResults(t.Refs)

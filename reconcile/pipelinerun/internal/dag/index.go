@@ -15,10 +15,10 @@ type Index struct {
 	childRefs []crds.ChildStatusReference
 	children  []*Child
 
-	refIndexByChild []int    // for each child, its position in refs, or -1
+	refIndexByChild []int    // for each child, its position in childRefs, or -1
 	childByRefIndex []*Child // for each reference, its child, or nil
 	tasks           []Task
-	hasDuplicateRef bool   // two references name one child, which only another writer can cause
+	hasDuplicateRef bool   // childRefs lists a child twice, which happens only if another client edits the status
 	dagTaskBuffer   []Task // storage for the tasks of the latest DAG
 }
 
@@ -46,7 +46,8 @@ func (x *Index) For(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, c
 // Graph returns the pipeline's graph.
 func (x *Index) Graph() *graph.Graph { return x.graph }
 
-// NewDAG returns a copy of the task states for one plan. It invalidates the previous DAG of x.
+// NewDAG returns a copy of the task states for one plan. It reuses the memory of the previous DAG,
+// which must no longer be used.
 func (x *Index) NewDAG() *DAG {
 	x.dagTaskBuffer = append(x.dagTaskBuffer[:0], x.tasks...)
 	n := len(x.tasks)
@@ -94,7 +95,7 @@ func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusRe
 	}
 	runs := make([]Run, len(refs)) // all tasks share one allocation, because most have only one child
 	for ref := range refs {
-		task := x.taskForRef(ref)
+		task := x.taskAtRefIndex(ref)
 		if task == nil {
 			continue
 		}
@@ -105,7 +106,7 @@ func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusRe
 		if task.Runs == nil {
 			task.Runs = runs[ref : ref : ref+1]
 		}
-		task.Runs, task.Recorded = append(task.Runs, x.runForRef(ref)), true
+		task.Runs, task.Recorded = append(task.Runs, x.runAtRefIndex(ref)), true
 	}
 	for i := range x.tasks {
 		if task := &x.tasks[i]; task.Recorded {
@@ -125,8 +126,8 @@ func (x *Index) applyChanges(spec *crds.PipelineSpec, refs []crds.ChildStatusRef
 			return false
 		}
 		x.childRefs, x.childByRefIndex = refs[:ref+1], append(x.childByRefIndex, nil)
-		if task := x.taskForRef(ref); task != nil {
-			task.Runs, task.Recorded = append(task.Runs, x.runForRef(ref)), true
+		if task := x.taskAtRefIndex(ref); task != nil {
+			task.Runs, task.Recorded = append(task.Runs, x.runAtRefIndex(ref)), true
 			task.State = task.stateFromRuns()
 		}
 	}
@@ -154,7 +155,7 @@ func (x *Index) applyChildChanges(children []*Child) bool {
 		if x.refIndexByChild[i] < 0 {
 			x.refIndexByChild[i] = x.findRefIndex(c.ID())
 			if found := x.refIndexByChild[i]; found >= 0 && x.childByRefIndex[found] != nil {
-				kept++ // the child moved within the list
+				kept++ // the child is not new; only its position in children changed
 			}
 		}
 		x.setChild(x.refIndexByChild[i], c)
@@ -162,14 +163,14 @@ func (x *Index) applyChildChanges(children []*Child) bool {
 	return kept == len(before)
 }
 
-func (x *Index) setChild(ref int, c *Child) {
-	if ref < 0 {
+func (x *Index) setChild(refIndex int, c *Child) {
+	if refIndex < 0 {
 		return
 	}
-	x.childByRefIndex[ref] = c
-	task := x.taskForRef(ref)
+	x.childByRefIndex[refIndex] = c
+	task := x.taskAtRefIndex(refIndex)
 	for i := range task.Runs {
-		if r := &task.Runs[i]; r.ChildStatusReference == &x.childRefs[ref] {
+		if r := &task.Runs[i]; r.ChildStatusReference == &x.childRefs[refIndex] {
 			r.Child = c
 		}
 	}
@@ -179,20 +180,20 @@ func (x *Index) setChild(ref int, c *Child) {
 // findRefIndex returns a child's index in x.childRefs, or -1. It searches from the newest.
 func (x *Index) findRefIndex(id ChildID) int {
 	for ref := len(x.childRefs) - 1; ref >= 0; ref-- {
-		if childIDOf(&x.childRefs[ref]) == id && x.taskForRef(ref) != nil {
+		if childIDOf(&x.childRefs[ref]) == id && x.taskAtRefIndex(ref) != nil {
 			return ref
 		}
 	}
 	return -1
 }
 
-func (x *Index) taskForRef(ref int) *Task {
-	if i, ok := x.graph.Find(x.childRefs[ref].PipelineTaskName); ok {
+func (x *Index) taskAtRefIndex(refIndex int) *Task {
+	if i, ok := x.graph.Find(x.childRefs[refIndex].PipelineTaskName); ok {
 		return &x.tasks[i]
 	}
 	return nil
 }
 
-func (x *Index) runForRef(ref int) Run {
-	return Run{ChildStatusReference: &x.childRefs[ref], Child: x.childByRefIndex[ref], alreadyInStatus: true}
+func (x *Index) runAtRefIndex(refIndex int) Run {
+	return Run{ChildStatusReference: &x.childRefs[refIndex], Child: x.childByRefIndex[refIndex], alreadyInStatus: true}
 }

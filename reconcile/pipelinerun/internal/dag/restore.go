@@ -14,7 +14,7 @@ import (
 // children. It returns the listed children that are neither cached nor known to be deleted.
 func (d *DAG) Restore() (missing []string) {
 	for i, c := range d.index.childByRefIndex {
-		if name := d.index.childRefs[i].Name; c == nil && !d.Gone[name] && d.index.taskForRef(i) != nil {
+		if name := d.index.childRefs[i].Name; c == nil && !d.Gone[name] && d.index.taskAtRefIndex(i) != nil {
 			missing = append(missing, name)
 		}
 	}
@@ -82,8 +82,9 @@ func (x *Index) unrecordedChildren() unrecordedChildren {
 	return u
 }
 
-// forTask returns a task's unrecorded children. A user's copy of a child has the same label and
-// owner, so a match by label alone counts only if the task may still lack children.
+// forTask returns a task's unrecorded children. A user may have copied a child, including its
+// labels and owner, so a child with an unexpected name counts only if the task may still lack
+// children.
 func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	labelled, unlabelled := u.byTask[ChildID{t.Kind(), t.Name}], u.byTask[ChildID{t.Kind(), ""}]
 	if len(labelled)+len(unlabelled) == 0 {
@@ -93,9 +94,9 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 		return nil // the task's only child is recorded
 	}
 	n := s.MaxChildren(t.Node)
-	found := u.withExpectedNames(t, s.Run, n)
+	found := u.findByGeneratedNames(t, s.Run, n)
 	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
-		found = u.withExpectedNames(t, s.Run, 1) // n is only an upper bound, so also try the name of a single child
+		found = u.findByGeneratedNames(t, s.Run, 1) // the matrix size is unknown, and a matrix of one combination has no index in its child's name
 	}
 	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
 		return found
@@ -108,8 +109,8 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	return found
 }
 
-// withExpectedNames finds a task's n children by their generated names, even if they have no label.
-func (u unrecordedChildren) withExpectedNames(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
+// findByGeneratedNames finds a task's n children by name, even if they have no pipelineTask label.
+func (u unrecordedChildren) findByGeneratedNames(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
 	for i := range n {
 		if c := u.byName[ChildID{t.Kind(), runinfo.ChildName(run, t.Name, i, n)}]; c != nil && c.MayBelongTo(t.Name) {
 			found = append(found, c)

@@ -14,9 +14,9 @@ import (
 )
 
 // Combinations returns the matrix params of each child of t, or one empty combination if t has no
-// matrix. The first param varies fastest. An include entry adds its params to the combinations that
-// it does not contradict. If there are none, it may add a new combination. For legacy, see
-// runinfo.IsLegacy.
+// matrix. The first param varies fastest. An include entry adds its params to every combination
+// that it does not contradict. If it contradicts all of them, it may become a new combination.
+// legacy selects the include rules of older releases; see runinfo.IsLegacy.
 func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool) ([]crds.Params, *failure.Failure) {
 	if t.Matrix == nil {
 		return []crds.Params{nil}, nil
@@ -26,7 +26,7 @@ func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool)
 	if f != nil {
 		return nil, f
 	}
-	extensible, axes := all, valueSetsOf(all)
+	extensible, axes := all, collectValuesByParam(all)
 	for _, include := range t.Matrix.Include {
 		extra := includeParams(v, include)
 		extended := false
@@ -45,21 +45,20 @@ func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool)
 		case legacy:
 			all = append(all, extra)
 			extensible = all
-		case len(axes) == 0 || axes.hasNewValue(extra):
+		case len(axes) == 0 || axes.hasUnlistedValue(extra):
 			all = append(all, extra)
 		}
 		if len(all) > limit {
 			return nil, tooManyCombinations(t, limit)
 		}
 	}
-	return toParams(all), nil
+	return combinationsToParams(all), nil
 }
 
-// matrixValueSets holds the set of values of each matrix param.
-type matrixValueSets map[string]map[string]bool
+type valueSetsByParam map[string]map[string]bool
 
-func valueSetsOf(product []map[string]string) matrixValueSets {
-	axes := matrixValueSets{}
+func collectValuesByParam(product []map[string]string) valueSetsByParam {
+	axes := valueSetsByParam{}
 	for _, combination := range product {
 		for name, value := range combination {
 			if axes[name] == nil {
@@ -71,8 +70,8 @@ func valueSetsOf(product []map[string]string) matrixValueSets {
 	return axes
 }
 
-// hasNewValue reports whether an include entry sets a matrix param to a value that is not listed.
-func (a matrixValueSets) hasNewValue(include map[string]string) bool {
+// hasUnlistedValue reports whether include sets a matrix param to a value that the matrix lacks.
+func (a valueSetsByParam) hasUnlistedValue(include map[string]string) bool {
 	for name, value := range include {
 		if a[name] != nil && !a[name][variables.Plain(value)] {
 			return true
@@ -114,7 +113,8 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 	return product, nil
 }
 
-// chargeSubstitutionBudget counts a combination against the substitution budget, which bounds memory use.
+// chargeSubstitutionBudget counts params against the limit on substituted text, which bounds
+// memory.
 func chargeSubstitutionBudget(v variables.Set, params map[string]string) bool {
 	size := 0
 	for name, value := range params {
@@ -140,7 +140,7 @@ func includeContradicts(combination, include map[string]string) bool {
 	return false
 }
 
-func toParams(product []map[string]string) []crds.Params {
+func combinationsToParams(product []map[string]string) []crds.Params {
 	all := make([]crds.Params, len(product))
 	for i, combination := range product {
 		for _, name := range slices.Sorted(maps.Keys(combination)) {

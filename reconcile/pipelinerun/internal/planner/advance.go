@@ -24,7 +24,7 @@ import (
 // advanceRun plans the next step of a run that has started.
 func (p *planner) advanceRun() Plan {
 	if f := p.loadPipeline(p.Run.Status.PipelineSpec); f != nil {
-		return p.failRun(f) // the spec was valid when stored, so another writer has changed it
+		return p.failRun(f) // status.pipelineSpec was valid when the controller wrote it, so another client has modified it
 	}
 	if missing := p.dag.Restore(); len(missing) > 0 {
 		slices.Sort(missing)
@@ -72,17 +72,17 @@ func (p *planner) scheduleTasks() Plan {
 		}
 		started[t] = true
 		creates, f := p.startTask(t)
-		if t.Rejection != nil { // store the rejection in the status, because the error may not recur in a later reconcile
+		if t.Rejection != nil { // save the error in the status, so that the task stays failed even if a later create would succeed
 			return p.addStatusAnnotations("task "+t.Name+" cannot be run", map[string]string{runinfo.AnnotationRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
 		}
 		if f != nil {
 			return p.failRun(f)
 		}
 		if len(creates) > 0 && needsVolumes {
-			plan.Actions, needsVolumes = append(plan.Actions, p.createVolumes()...), false
+			plan.Actions, needsVolumes = append(plan.Actions, p.createPVCAndAssistantActions()...), false
 		}
 		plan.Actions = append(plan.Actions, creates...)
-		if t.State.Done() { // evaluate again now, because an adopted child that has already completed sends no further event
+		if t.State.Done() { // the task's children already existed and have completed, so no watch event will trigger another evaluation
 			if other, ok := p.evaluateTasks(); !ok {
 				return other
 			}
@@ -95,7 +95,7 @@ func (p *planner) scheduleTasks() Plan {
 // withStatusUpdate adds the status write to a plan. If information is missing, it returns a plan of
 // lookups instead.
 func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry time.Duration) Plan {
-	if plan.createsChild() && !p.Confirmed { // read the run first, because creating a child has no precondition on the run's version
+	if plan.createsChild() && !p.Confirmed { // a create cannot have a precondition on the parent's resourceVersion, so check first that the cached run is current
 		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
 	status := p.statusBuilder().Progress(blocked)
@@ -121,7 +121,7 @@ func (p *planner) startTask(t *dag.Task) (creates []Action, _ *failure.Failure) 
 		switch rejection, rejected := p.Rejected[name]; {
 		case apierrors.IsAlreadyExists(rejection.Err):
 			return false, t.Reject(childCreationFailure(name, rejection.Err))
-		case rejected, len(p.Rejected) >= maxRejectedCreates, p.Rejected.includesVolume(p.Run, &p.config.Children.Coschedule):
+		case rejected, len(p.Rejected) >= maxRejectedCreates, p.Rejected.includesPVCOrAssistant(p.Run, &p.config.Children.Coschedule):
 			return false, nil
 		}
 		action, err := createChild(p.childBuilder, t.Kind(), children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
@@ -129,8 +129,8 @@ func (p *planner) startTask(t *dag.Task) (creates []Action, _ *failure.Failure) 
 			creates = append(creates, action)
 			return true, nil
 		}
-		// Exceeding a substitution limit fails only the task. Other errors fail the run, as in
-		// Tekton.
+		// Exceeding a size limit in variable substitution fails only the task. Other errors fail
+		// the run, as in Tekton.
 		f := failure.New(crds.PipelineRunReasonCreateRunFailed, "pipeline task %q: %v", t.Name, err)
 		if errors.Is(err, variables.ErrTooManyLiterals) || p.dag.Scope.Vars.Overspent() != nil {
 			return false, t.Reject(f)
@@ -154,8 +154,8 @@ func createChild(b *children.Builder, kind string, req children.Request) (Action
 	}
 }
 
-// createVolumes plans the PVCs and the affinity assistant, which precede the first child.
-func (p *planner) createVolumes() (actions []Action) {
+// createPVCAndAssistantActions returns the creates that must precede the run's first child.
+func (p *planner) createPVCAndAssistantActions() (actions []Action) {
 	for _, claim := range p.config.Children.Coschedule.Claims(p.Run) {
 		actions = append(actions, CreateClaim{claim})
 	}
@@ -175,8 +175,7 @@ type Rejection struct {
 	WebhookUnavailable bool
 }
 
-// includesVolume reports whether creating a PVC or the affinity assistant was rejected.
-func (r Rejections) includesVolume(run *crds.PipelineRun, c *children.Coschedule) bool {
+func (r Rejections) includesPVCOrAssistant(run *crds.PipelineRun, c *children.Coschedule) bool {
 	if name, ok := c.AssistantFor(run, ""); ok && r[name].Err != nil {
 		return true
 	}
@@ -202,7 +201,7 @@ func (p *planner) checkRejectedCreates() (blocked runstatus.Blocked, retry time.
 		case blocked.Message == "":
 			blocked.Message = fmt.Sprintf("%s was rejected and will be retried: %v", name, err)
 		}
-		retry = retryDelay(p.Run, p.now)
+		retry = backoffSinceLastTransition(p.Run, p.now)
 	}
 	return blocked, retry, nil
 }
@@ -227,8 +226,7 @@ func (r Rejection) shouldRetryPVC(run *crds.PipelineRun, now time.Time) bool {
 	return transient && !runinfo.HasElapsed(run.Status.StartTime, pvcRetryPeriod, now)
 }
 
-// retryDelay returns a backoff that grows with the time since the run's condition last changed.
-func retryDelay(run *crds.PipelineRun, now time.Time) time.Duration {
+func backoffSinceLastTransition(run *crds.PipelineRun, now time.Time) time.Duration {
 	since := run.CreationTimestamp.Time
 	if c := run.Succeeded(); !c.LastTransitionTime.IsZero() {
 		since = c.LastTransitionTime.Time

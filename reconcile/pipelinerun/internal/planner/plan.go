@@ -121,8 +121,9 @@ type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 // CreateRequest creates a ResolutionRequest for an external resolver.
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
-// CreatePin stores a resolved definition for the run's children and reruns; see resolution.NewPin.
-type CreatePin struct{ Pin *crds.ResolutionRequest }
+// StoreResolvedDefinition saves a resolved remote Task or Pipeline in a ResolutionRequest, so that
+// the run's children and reruns use the same version.
+type StoreResolvedDefinition struct{ Request *crds.ResolutionRequest }
 
 // CreateAssistant creates the run's affinity assistant.
 type CreateAssistant struct{ Set *appsv1.StatefulSet }
@@ -160,10 +161,12 @@ func (a CreateCustomRun) String() string   { return "create CustomRun " + a.Run.
 func (a CreatePipelineRun) String() string { return "create PipelineRun " + a.Run.Name }
 func (a CreateClaim) String() string       { return "create PVC " + a.Claim.Name }
 func (a CreateRequest) String() string     { return "create ResolutionRequest " + a.Request.Name }
-func (a CreatePin) String() string         { return "pin a definition in ResolutionRequest " + a.Pin.Name }
-func (a CreateAssistant) String() string   { return "create StatefulSet " + a.Set.Name }
-func (a ShareClaim) String() string        { return "add an owner to PVC " + a.Claim.Name }
-func (a DeleteObject) String() string      { return "delete " + a.Kind + " " + a.Name }
+func (a StoreResolvedDefinition) String() string {
+	return "pin a definition in ResolutionRequest " + a.Request.Name
+}
+func (a CreateAssistant) String() string { return "create StatefulSet " + a.Set.Name }
+func (a ShareClaim) String() string      { return "add an owner to PVC " + a.Claim.Name }
+func (a DeleteObject) String() string    { return "delete " + a.Kind + " " + a.Name }
 
 func (a CancelChild) String() string {
 	if a.As != "" && a.As != crds.PipelineRunSpecStatusCancelled {

@@ -60,14 +60,14 @@ func (o *Observation) HasRunningChildren() bool {
 
 // Config holds the settings that planning depends on; see pipelinerun.Config.
 type Config struct {
-	ManagedBy        []string
-	Namespace        string
-	DefaultTimeout   time.Duration // zero means no limit
-	MaxMatrix        int
-	Provenance       *crds.Provenance
-	OmitRefSource    bool
-	CanPin           bool // the reconciler supports CreatePin
-	CanManageObjects bool // the reconciler supports CreateAssistant and DeleteObject
+	ManagedBy           []string
+	Namespace           string
+	DefaultTimeout      time.Duration // zero means no limit
+	MaxMatrix           int
+	Provenance          *crds.Provenance
+	OmitRefSource       bool
+	CanStoreDefinitions bool // resolved remote Tasks and Pipelines can be saved in ResolutionRequests
+	CanManageObjects    bool // the reconciler has a client to create affinity assistants and to delete them and PVCs
 
 	Check       check.Options
 	Children    children.Config
@@ -99,7 +99,7 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	case o.Unstorable != nil:
 		return p.withCleanup(p.failRun(statusTooLargeFailure(run, o.Unstorable)))
 	case rerun.NeedsRequester(run):
-		return recordReuseRequester(run, o.Snapshot)
+		return setReuseRequestAnnotation(run, o.Snapshot)
 	case run.IsCancelled() && !run.HasStarted(), p.stoppedWhileQueued():
 		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
@@ -118,7 +118,6 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	}
 }
 
-// loadPipeline builds the DAG and the variables of a pipeline.
 func (p *planner) loadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 	index, graphErr := p.Index.For(spec, p.Run.Status.ChildReferences, p.Children)
 	if graphErr != nil {
@@ -160,8 +159,8 @@ func (p *planner) addStatusAnnotations(why string, annotations map[string]string
 	return plan
 }
 
-// withMetadataPatch adds the inherited labels and annotations before the plan's first write, so
-// that tkn also finds pending, cancelled and invalid runs by their Pipeline.
+// withMetadataPatch adds the Pipeline's labels and annotations to the run before the plan's first
+// write. tkn lists runs by those labels, so even pending, cancelled and invalid runs need them.
 func (p *planner) withMetadataPatch(plan Plan) Plan {
 	if len(plan.Actions) == 0 {
 		return plan
@@ -199,8 +198,8 @@ func pipelineLabel(run *crds.PipelineRun, pipeline *crds.Pipeline) string {
 	}
 }
 
-// Concurrency holds functions from package concurrency. Planning code cannot import that package,
-// because it uses an API client.
+// Concurrency holds functions from package concurrency. The planner does no I/O, so it must not
+// import that package, which makes API calls.
 type Concurrency struct {
 	Joined      func(run metav1.Object) bool
 	Join        func(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error)
@@ -214,8 +213,8 @@ type Wait struct {
 }
 
 // joinConcurrencyGroup plans to add a valid run to its concurrency group. ok is false if it need not join.
-func (p *planner) joinConcurrencyGroup(started *scope.Scope) (plan Plan, ok bool) {
-	labels, annotations, err := p.config.Concurrency.Join(crds.KindPipelineRun, started.Run, p.Arrival, func() variables.Set { return started.Vars }, p.now)
+func (p *planner) joinConcurrencyGroup(runScope *scope.Scope) (plan Plan, ok bool) {
+	labels, annotations, err := p.config.Concurrency.Join(crds.KindPipelineRun, runScope.Run, p.Arrival, func() variables.Set { return runScope.Vars }, p.now)
 	if err != nil {
 		return p.failUnstartedRun(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
 	}

@@ -13,17 +13,19 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A Snapshot holds what a rerun copies from its source run. It is taken once, before any queueing.
+// A Snapshot holds what a rerun copies from its source run. It is taken once, before the rerun
+// waits in a concurrency group.
 type Snapshot struct {
-	Annotations map[string]string               // status annotations to store in the rerun
-	Claims      []*metav1.PartialObjectMetadata // the PVCs that the source run created from volumeClaimTemplates
-	Pinned      *resolution.Document            // the remote Pipeline that the source run resolved and stored
-	Failure     *failure.Failure                // why the source run cannot be reused
-	CopyOf      string                          // the rerun that the Dashboard copied to create this run
+	Annotations    map[string]string               // status annotations to store in the rerun
+	Claims         []*metav1.PartialObjectMetadata // the PVCs that the source run created from volumeClaimTemplates
+	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
+	Failure        *failure.Failure                // why the source run cannot be reused
+	CopyOf         string                          // the rerun that the Dashboard copied to create this run
 }
 
-// recordReuseRequester plans to store which run requested reuse; see rerun.NeedsRequester.
-func recordReuseRequester(run *crds.PipelineRun, snapshot *Snapshot) Plan {
+// setReuseRequestAnnotation plans to write the annotation that tells a rerun from copies of it; see
+// rerun.NeedsRequester.
+func setReuseRequestAnnotation(run *crds.PipelineRun, snapshot *Snapshot) Plan {
 	name := run.Name
 	if snapshot != nil && snapshot.CopyOf != "" {
 		name = snapshot.CopyOf
@@ -37,8 +39,8 @@ func (p *planner) storeRerunSnapshot() Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.Snapshot.Failure))
 	}
 	plan := p.addStatusAnnotations("the rerun copies its source", p.Snapshot.Annotations)
-	if doc := p.Snapshot.Pinned; doc != nil && len(p.Rejected) == 0 { // if storing the Pipeline was rejected, the rerun resolves it again
-		plan.Actions = slices.Insert(plan.Actions, 0, pinDefinitionAction(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
+	if doc := p.Snapshot.StoredPipeline; doc != nil && len(p.Rejected) == 0 { // if the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again
+		plan.Actions = slices.Insert(plan.Actions, 0, storeDefinitionAction(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
 	}
 	for _, claim := range p.Snapshot.Claims {
 		// Skip a PVC that has no owners, because a user orphaned it in order to keep it.
@@ -52,9 +54,9 @@ func (p *planner) storeRerunSnapshot() Plan {
 // annotationChainsSigned, with the value "failed", makes Tekton Chains leave a run unsigned.
 const annotationChainsSigned = "chains.tekton.dev/signed"
 
-// withSigningDisabled keeps Tekton Chains from signing a rerun whose TaskRuns report an artifact
-// that depends on reused tasks. Chains' deep inspection would find that artifact even though
-// status.results omits it. The TaskRun itself is still signed.
+// withSigningDisabled stops Tekton Chains from signing a rerun in which a TaskRun built an artifact
+// from reused tasks. Omitting the artifact from status.results is not enough, because Chains can
+// also read the TaskRuns' results. The TaskRun itself is still signed.
 func (p *planner) withSigningDisabled(plan Plan) Plan {
 	last := plan.completionActionIndex()
 	if last < 0 || p.dag == nil || len(p.dag.Rerun.Reused) == 0 || p.Run.Annotations[annotationChainsSigned] != "" {
@@ -97,8 +99,8 @@ func ClaimsByWorkspace(run *crds.PipelineRun, config *Config) (map[string]string
 	return claims, nil
 }
 
-// Substituted returns spec with the variables of the original run in a series of reruns
-// substituted. It returns nil if spec is invalid for that run.
+// Substituted replaces the variables in spec. For a rerun, the context variables name the first run
+// of the series. It returns nil if spec is invalid.
 func Substituted(run *crds.PipelineRun, spec *crds.PipelineSpec) *crds.PipelineSpec {
 	first := *run
 	first.Name, first.UID = rerun.Origin(run)

@@ -35,7 +35,7 @@ func (p *planner) startRun() Plan {
 	}
 	started := &planner{Observation: p.Observation, now: p.now, config: p.config}
 	started.Run = p.runWithInitialStatus(spec)
-	started.Confirmed = true // no read is needed: the plan's status write fails if the cached run is stale
+	started.Confirmed = true // no need to reread the run: if the cached copy is stale, the first status write fails with a conflict
 	if f := started.validateAndSubstitute(spec); f != nil {
 		return started.failUnstartedRun(f)
 	}
@@ -45,7 +45,7 @@ func (p *planner) startRun() Plan {
 	}
 	if pending, f := check.Resolved(s, p.Definitions); f != nil {
 		return started.failUnstartedRun(f)
-	} else if len(pending) > 0 || len(p.Rejected) > 0 { // before the start, only the create of a ResolutionRequest can have been rejected
+	} else if len(pending) > 0 || len(p.Rejected) > 0 { // a run that has not started creates only ResolutionRequests, so a rejected create is one of those
 		return p.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending...)
 	}
 	if f := check.Tasks(s, p.Definitions, p.config.Check); f != nil {
@@ -60,7 +60,7 @@ func (p *planner) startRun() Plan {
 	}
 	plan := started.advanceRun()
 	plan.Why = "the run has not started"
-	plan.Actions = slices.Concat(started.pinDefinitionActions(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
+	plan.Actions = slices.Concat(started.storeDefinitionActions(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
 	return plan
 }
 
@@ -211,26 +211,26 @@ func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, p
 		plan.Requeue = retry
 		return plan
 	}
-	plan.Requeue = retryDelay(p.Run, p.now)
+	plan.Requeue = backoffSinceLastTransition(p.Run, p.now)
 	for _, request := range resolution.Requests(pending) {
 		plan.Actions, plan.Requeue = append(plan.Actions, CreateRequest{request}), time.Second
 	}
 	return plan
 }
 
-// pinDefinitionActions plans to store each resolved remote definition that is not stored yet.
-func (p *planner) pinDefinitionActions() []Action {
-	if !p.config.CanPin {
+// storeDefinitionActions plans to store each resolved remote definition that is not stored yet.
+func (p *planner) storeDefinitionActions() []Action {
+	if !p.config.CanStoreDefinitions {
 		return nil
 	}
 	var actions []Action
 	var planned []*resolution.Document // tasks with the same reference share a Document
 	add := func(ref crds.ResolverRef, outcome resolution.Outcome) {
 		if doc := outcome.Document; doc != nil && !outcome.Pinned && !slices.Contains(planned, doc) {
-			actions, planned = append(actions, pinDefinitionAction(p.Run, ref, *doc, p.now)), append(planned, doc)
+			actions, planned = append(actions, storeDefinitionAction(p.Run, ref, *doc, p.now)), append(planned, doc)
 		}
 	}
-	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // only a rerun reads the stored Pipeline, and a nested run cannot be rerun
+	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // the Pipeline is stored only for later reruns, and a nested run cannot be rerun
 		add(ref.ResolverRef, p.Lookup)
 	}
 	for _, t := range p.dag.Tasks {
@@ -239,6 +239,6 @@ func (p *planner) pinDefinitionActions() []Action {
 	return actions
 }
 
-func pinDefinitionAction(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
-	return CreatePin{resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))}
+func storeDefinitionAction(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
+	return StoreResolvedDefinition{resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))}
 }

@@ -121,7 +121,6 @@ func (p *planner) childKindsToList() (kinds []string) {
 	return kinds
 }
 
-// failRun completes a run that cannot continue.
 func (p *planner) failRun(f *failure.Failure) (plan Plan) {
 	if kinds := p.childKindsToList(); len(kinds) > 0 {
 		return Plan{Why: "the run is failing and may have uncached children", Kinds: kinds}
@@ -139,7 +138,6 @@ func (p *planner) failRun(f *failure.Failure) (plan Plan) {
 	return plan
 }
 
-// failUnstartedRun completes a run that has created no child.
 func (p *planner) failUnstartedRun(f *failure.Failure) Plan {
 	return p.writeStatus("the run fails: "+string(f.Reason), p.statusBuilder().Failed(f, p.Run.Status.ChildReferences))
 }
@@ -154,7 +152,6 @@ func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
 	}
 }
 
-// statusTooLargeFailure returns the failure of a run whose status the API server will not store.
 func statusTooLargeFailure(run *crds.PipelineRun, err error) *failure.Failure {
 	advice := "reduce the size of the pipeline or its params"
 	if run.Status.PipelineSpec != nil {

@@ -19,7 +19,7 @@ type Blocked struct {
 	PVCMessage string // replaces the condition's message, and sets its reason to Pending
 }
 
-// Cancelled returns the failure of a cancelled run.
+// Cancelled returns the reason and message for a cancelled run.
 func (b *Builder) Cancelled() *failure.Failure {
 	if b.CancelNote != "" {
 		return failure.New(crds.PipelineRunReasonCancelled, "PipelineRun %q was cancelled. %s", b.Run.Name, b.CancelNote)

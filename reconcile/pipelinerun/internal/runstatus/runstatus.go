@@ -42,7 +42,7 @@ func Equal(a, b crds.PipelineRunStatus) bool {
 	return equality.Semantic.DeepEqual(a, b)
 }
 
-// Ongoing returns the Succeeded condition of a run that has not completed.
+// Ongoing returns a Succeeded condition with the status Unknown.
 func Ongoing(reason crds.PipelineRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: string(reason), Message: message}
 }
@@ -89,8 +89,8 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	if n.incomplete > 0 {
 		return b.setCondition(status, b.withRerunDetails(b.runningCondition(n, blocked), nil))
 	}
-	// In a stopped run, Tekton gives every skipped task the run's stop reason. Replace the original
-	// skip reasons only now, because they decide which tasks can run.
+	// In a stopped run, Tekton gives every skipped task the run's stop reason. Overwrite the
+	// reasons only on completion, because until then they decide whether dependent tasks run.
 	for i, skip := range status.SkippedTasks {
 		status.SkippedTasks[i].Reason = cmp.Or(b.DAG.StopReason(b.DAG.Task(skip.Name)), skip.Reason)
 	}
@@ -109,7 +109,8 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = b.DAG.AppendReferences(status.ChildReferences)
-	// Tekton completes the run at the deadline, so omit the tasks that were skipped after it.
+	// Tekton completes the run as soon as it times out. If a timed-out child has already completed,
+	// this reconcile is later than that, so do not add skipped tasks.
 	if !slices.ContainsFunc(children, func(c *dag.Child) bool { return c.TimedOut && c.Done() }) {
 		status.SkippedTasks = b.skippedTasks()
 	}
@@ -175,7 +176,7 @@ func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult,
 			continue
 		}
 		if unresolved := slices.DeleteFunc(slices.Clone(refs), func(r reference.Task) bool { return vars.Known(r.Name) }); len(unresolved) > 0 {
-			if slices.ContainsFunc(unresolved, b.resultShouldExist) {
+			if slices.ContainsFunc(unresolved, b.isMissingResultAnError) {
 				missing = append(missing, declared.Name)
 			}
 			continue
@@ -198,9 +199,9 @@ func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult,
 	return results, withheld, nil
 }
 
-// resultShouldExist reports whether an unresolved r is an error, rather than due to a failed or
-// skipped task.
-func (b *Builder) resultShouldExist(r reference.Task) bool {
+// isMissingResultAnError reports whether the unresolved reference r fails the run. It does not if
+// the result is missing because its task failed or was skipped.
+func (b *Builder) isMissingResultAnError(r reference.Task) bool {
 	from := b.DAG.Task(r.Task)
 	return from == nil || from.State == dag.Succeeded || !b.DAG.IsResultMissing(r)
 }

@@ -22,7 +22,7 @@ import (
 // A Scope holds a run, its pipeline and their variables. Each plan creates a new Scope.
 type Scope struct {
 	Run     *crds.PipelineRun
-	RunSpec crds.PipelineRunSpec // a copy of Run.Spec in which text from the parent pipeline's results is escaped
+	RunSpec crds.PipelineRunSpec // a copy of Run.Spec; in a nested run, values that came from task results are escaped so that they are not expanded
 	Spec    *crds.PipelineSpec
 	Graph   *graph.Graph
 	Vars    variables.Set // package dag adds result variables to Vars when a task needs them
@@ -50,7 +50,8 @@ func New(run *crds.PipelineRun, spec *crds.PipelineSpec, g *graph.Graph, maxMatr
 	return s, s.Vars.Overspent()
 }
 
-// legacyParamValues returns the params of a run that an older release started. It expands none.
+// legacyParamValues returns the params of a run that an older release started. Variables in the
+// values stay literal text.
 func legacyParamValues(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue {
 	values := variables.Values(specs, given)
 	for name, value := range values {
@@ -129,7 +130,7 @@ func (s *Scope) MaxChildren(t *graph.Node) int {
 	}
 	if !t.DynamicMatrix {
 		v := s.ForTask(t)
-		v.Budget = variables.NewBudget() // use a separate substitution budget, so that counting does not spend the plan's
+		v.Budget = variables.NewBudget() // counting combinations must not use up the plan's limit on substituted text
 		if all, f := matrix.Combinations(v, t.PipelineTask, s.maxMatrixCombinations, runinfo.HasLegacyParams(s.Run)); f == nil {
 			return len(all)
 		}

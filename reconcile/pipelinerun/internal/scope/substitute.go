@@ -24,16 +24,17 @@ type variableEnv struct {
 // Substitute returns a copy of the pipeline with params, context and workspaces.NAME.bound replaced.
 func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	if rerun.IsRerun(s.Run) {
-		return s.Spec, nil // the source run has already substituted the pipeline
+		return s.Spec, nil // a rerun copies its source run's pipeline, which is already substituted
 	}
-	first := s.firstPassEnv(s.params)
+	first := s.variablesForStoredSpec(s.params)
 	later := first
 	if s.Run.Spec.PipelineRef != nil {
-		// Tekton substitutes a referenced Pipeline again on every reconcile. To match it, tasks
-		// that start later get a second expansion of param values that refer to other params.
-		later = s.firstPassEnv(expand.Values(s.Vars, s.params))
+		// Tekton substitutes a referenced Pipeline on every reconcile, so a param that refers to
+		// another param is expanded twice for tasks that start after the first reconcile. Do the
+		// same.
+		later = s.variablesForStoredSpec(expand.Values(s.Vars, s.params))
 	}
-	contextOnly := s.firstPassEnv(nil)
+	contextOnly := s.variablesForStoredSpec(nil)
 	spec := *s.Spec
 	spec.Tasks, spec.Finally = nil, nil
 	for _, t := range s.Graph.Nodes {
@@ -46,7 +47,7 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 			return nil, fmt.Errorf("pipeline task %q: %w", t.Name, err)
 		}
 		if runinfo.HasLegacyParams(s.Run) {
-			out.TaskSpec = t.TaskSpec // leave the embedded task to the second pass, which applies the legacy param precedence
+			out.TaskSpec = t.TaskSpec // substitute the embedded task only when its child is built, with the param precedence of older releases
 		}
 		if t.Matrix != nil { // keep param references in the display name, because each combination has its own values
 			env = contextOnly
@@ -61,9 +62,10 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	return &spec, s.Vars.Overspent()
 }
 
-// firstPassEnv returns the variables to substitute into status.pipelineSpec. It omits params whose
-// values the second pass would wrongly expand again. The second pass substitutes those params.
-func (s *Scope) firstPassEnv(values map[string]crds.ParamValue) variableEnv {
+// variablesForStoredSpec returns the variables to substitute into status.pipelineSpec. The stored
+// spec is substituted again when a child is built, so params that contain a param reference or text
+// from a result are omitted here, to avoid expanding them twice.
+func (s *Scope) variablesForStoredSpec(values map[string]crds.ParamValue) variableEnv {
 	env := variableEnv{s.contextVariables(), maps.Clone(values)}
 	maps.DeleteFunc(env.params, func(_ string, value crds.ParamValue) bool {
 		return expand.AnyString(value, expand.HasResultText) || expand.AnyString(value, expand.HasParamReference)
@@ -117,7 +119,7 @@ func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crd
 		return out, err
 	}
 	out.Description, out.Params, out.Results = spec.Description, spec.Params, spec.Results
-	for i, step := range spec.Steps { // Apply does not expand a step's params and when expressions
+	for i, step := range spec.Steps { // variables.Apply skips a step's params and when expressions
 		out.Steps[i].Params = expand.Params(v, step.Params)
 		if out.Steps[i].When, err = expand.When(v, step.When); err != nil {
 			return out, err
@@ -152,7 +154,8 @@ func (env variableEnv) selectVariables(names []string, taskParams crds.Params) v
 			maps.Copy(params, variables.Values(crds.ParamSpecs{{Name: param.Name, Default: &outer}}, crds.Params{param}))
 		}
 	}
-	// Drop values that refer to a param, because inside the task that would mean the task's param.
+	// Drop values that contain $(params.X), because inside the embedded task X would name the
+	// task's param instead of the pipeline's.
 	maps.DeleteFunc(params, func(_ string, value crds.ParamValue) bool { return expand.AnyString(value, expand.HasParamReference) })
 	v.SetParams(params)
 	return v
@@ -183,15 +186,15 @@ func (s *Scope) Inherited(references []string, declared crds.ParamSpecs, taskPar
 
 // findReferencedParam returns the param that a reference names, ignoring any index or key. Param
 // names can contain dots.
-func findReferencedParam(values map[string]crds.ParamValue, written string) (name string, value crds.ParamValue, known bool) {
-	written = strings.TrimPrefix(written, "inputs.")
-	rest, ok := strings.CutPrefix(written, "params.")
+func findReferencedParam(values map[string]crds.ParamValue, referenceText string) (name string, value crds.ParamValue, known bool) {
+	referenceText = strings.TrimPrefix(referenceText, "inputs.")
+	rest, ok := strings.CutPrefix(referenceText, "params.")
 	for end := len(rest); ok && end > 0; end = max(strings.LastIndexByte(rest[:end], '['), strings.LastIndexByte(rest[:end], '.')) {
 		if value, known = values[rest[:end]]; known {
 			return rest[:end], value, true
 		}
 	}
-	v, _ := reference.Of("params", written)
+	v, _ := reference.Of("params", referenceText)
 	value, known = values[v.Name]
 	return v.Name, value, known
 }
