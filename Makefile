@@ -42,7 +42,7 @@ test: ## required before a change: lint, unit tests and end-to-end tests on a lo
 .PHONY: verify
 verify: ## make test plus the slow suites: simulations, fuzzing, fault injection and the devcluster's self-test
 	FULL=1 $(MAKE) test
-	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachMutation ./...
+	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachMutationIsCaught ./...
 	$(MAKE) parity-packaged
 	$(MAKE) sim-few
 	$(MAKE) sim-replay
@@ -66,7 +66,7 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 # make unit runs these packages under the race detector; make verify runs all of them so.
 CONCURRENT := ^millrace/(reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/stagetest))$$
 # These tests are too slow for make unit. .ci/run runs the last three, and make verify all of them.
-SLOW := EachMutation|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
+SLOW := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
 
 .PHONY: unit
 unit: ## unit tests and a few simulations, with the race detector on the concurrent packages; no cluster needed
@@ -179,7 +179,7 @@ sim-plans: ## a crash at every write, and a sample (by FROM) of stale caches and
 .PHONY: sim-few
 sim-few: ## a few simulations of each kind with fixed seeds, and the check for unused RBAC permissions
 	@$(call SIMULATION,RandomFaults|ShardsWriteOnly|TestSimulationIsDeterministic|SystematicFaults|Scenarios|OnlyUsedPermissions|RegressionPlans|BeforeItExpires)
-	$(GO) test -run EverInside ./internal/leader
+	$(GO) test -run NeverOverlap ./internal/leader
 
 .PHONY: sim-shards
 sim-shards: ## simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
@@ -195,7 +195,7 @@ sim-replay: ## check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20
 
 .PHONY: sim-planted
 sim-planted: ## check that the simulation detects each mutation of the controller
-	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutation ./internal/testing/simulation/mutation
+	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutationIsCaught ./internal/testing/simulation/mutation
 
 .PHONY: e2e-faults
 e2e-faults: ## inject faults between a real controller and a real cluster (SCENARIO=name, PLAN=plan, LIST=1)

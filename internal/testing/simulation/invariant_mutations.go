@@ -13,7 +13,7 @@ import (
 )
 
 // The invariants here came of faults that were planted in the program (see package
-// planted), and that none of the others caught.
+// mutation), and that none of the others caught.
 
 // inItsTime is I4b: a condition's time moves with its status alone, results come
 // at the end, and nobody is out of time before it is over.

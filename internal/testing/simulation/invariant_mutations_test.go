@@ -7,7 +7,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// What the stories of the invariants of invariant_planted.go are told with.
+// What the stories of the invariants of invariant_mutations.go are told with.
 
 // since is a status of a run that has been at work since that second.
 func since(second string) string {
