@@ -136,7 +136,7 @@ func (s stepRunner) recordExit(exit stepExit) int {
 	}
 }
 
-// writePostFile writes the file that the next step waits for. A ".err" suffix makes it skip.
+// writePostFile writes the file that the next step waits for. A ".err" suffix makes that step skip its command.
 func (s stepRunner) writePostFile(runNext bool) error {
 	switch {
 	case s.postFile == "":

@@ -10,7 +10,7 @@ import (
 // maxCELExpressions limits a task's CEL expressions, which every reconcile may evaluate.
 const maxCELExpressions = 25
 
-// maxCELBytes limits how much CEL admission compiles per object, because compiling takes up to 4µs
+// maxCELBytes limits the CEL source that the webhook compiles per object. Compiling takes up to 4µs
 // per byte. Expressions beyond the limit are checked at run time.
 const maxCELBytes = 16 << 10
 

@@ -23,7 +23,7 @@ func apiError(kind, name string, err error) error {
 	return fmt.Errorf("%w: get %s %s: %w", errAPIServer, kind, name, err)
 }
 
-// An outage records the times of the first and last of consecutive failed API requests.
+// An apiOutage records the times of the first and last of consecutive failed API requests.
 type apiOutage struct{ firstFailure, lastFailure time.Time }
 
 // recordFailure records a failure and returns the length of the outage. A failure long after

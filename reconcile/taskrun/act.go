@@ -271,7 +271,7 @@ func (r *Reconciler) fallBackToInitContainer(ctx context.Context, key types.Name
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
 		"because", a.Because, "for", initContainerFallbackPeriod)
 	namespace := key.Namespace
-	if status.UsesImageVolume(o.Pod) { // admission accepted the image volume, so the node lacks support; that affects all namespaces
+	if status.UsesImageVolume(o.Pod) { // the pod passed admission but its image volume failed, so the node lacks support in every namespace
 		namespace = metav1.NamespaceAll
 	}
 	r.modeSelector.recordImageVolumeFailure(namespace, time.Now())

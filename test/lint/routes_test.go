@@ -13,7 +13,7 @@ import (
 // A ServeMux cannot list its patterns, so TestReleasedRoutes reads them from the source.
 var (
 	muxPattern   = regexp.MustCompile(`(?m)^\s*\w+\.Handle(?:Func)?\("([^"]*/[^"]*)",`)
-	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+file\(`)
+	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+staticFileHandler\(`)
 	webhookPath  = regexp.MustCompile(`(?m)^\s*(Path\w+)\s+= "(/[^"]*)"`)
 	routeFolders = []string{".", "internal/manager", "internal/inspect", "webhook"}
 )

@@ -46,8 +46,8 @@ func (d *DAG) loadReferencedResults(t *Task) bool {
 	return d.LoadResults(slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs()))
 }
 
-// LoadResults defines the result variables in refs. It returns false if a child's results are
-// unread.
+// LoadResults sets a variable for each task result that refs names. It returns false if the results
+// of a child still have to be read.
 func (d *DAG) LoadResults(refs []reference.Task) bool {
 	loaded := true
 	for _, r := range refs {
