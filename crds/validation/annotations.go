@@ -39,11 +39,11 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 	switch name {
 	case crds.AnnotationConcurrencyGroup:
 		if strings.TrimSpace(value) == "" || len(value) > maxConcurrencyGroupBytes {
-			r.addInvalid(fldPath, value, "use a group name of 1 to %d bytes, or remove the annotation", maxConcurrencyGroupBytes)
+			r.addInvalidf(fldPath, value, "use a group name of 1 to %d bytes, or remove the annotation", maxConcurrencyGroupBytes)
 		}
 	case crds.AnnotationConcurrencyLimit:
 		if n, err := strconv.ParseInt(value, 10, 32); err != nil || n < 1 {
-			r.addInvalid(fldPath, value, `use a whole number from 1 to 2147483647, such as "2"`)
+			r.addInvalidf(fldPath, value, `use a whole number from 1 to 2147483647, such as "2"`)
 		}
 	case crds.AnnotationConcurrencyPolicy:
 		if known := []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}; !slices.Contains(known, value) {
@@ -51,12 +51,12 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationRerunOf:
 		if kind != crds.KindPipelineRun {
-			r.addForbidden(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
+			r.addForbiddenf(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
 		} else if len(validation.IsDNS1123Subdomain(value)) > 0 {
-			r.addInvalid(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
+			r.addInvalidf(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
 		}
 	default:
-		r.addForbidden(fldPath, "unknown annotation; use %s, %s, %s or %s",
+		r.addForbiddenf(fldPath, "unknown annotation; use %s, %s, %s or %s",
 			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf)
 	}
 }
@@ -64,6 +64,6 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 // validateRerunUnchanged rejects an update that adds or changes the rerun-of annotation.
 func (r *validationReport) validateRerunUnchanged(updated, old *crds.PipelineRun) {
 	if source := updated.Annotations[crds.AnnotationRerunOf]; source != "" && source != old.Annotations[crds.AnnotationRerunOf] {
-		r.addForbidden(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
+		r.addForbiddenf(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
 	}
 }

@@ -13,9 +13,9 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	r.validateMetadata(&run.ObjectMeta)
 	switch {
 	case spec.CustomRef == nil && spec.CustomSpec == nil:
-		r.addRequired(fldPath.Child("customRef"), "specify customRef or customSpec")
+		r.addRequiredf(fldPath.Child("customRef"), "specify customRef or customSpec")
 	case spec.CustomRef != nil && spec.CustomSpec != nil:
-		r.addForbidden(fldPath.Child("customSpec"), "customRef and customSpec are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("customSpec"), "customRef and customSpec are mutually exclusive: remove one of them")
 	case spec.CustomRef != nil:
 		r.validateCustomRunKind(spec.CustomRef.APIVersion, spec.CustomRef.Kind, fldPath.Child("customRef"))
 	default:
@@ -25,28 +25,28 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	r.validateParams(spec.Params, fldPath.Child("params"))
 	r.validateWorkspaceBindings(spec.Workspaces, fldPath.Child("workspaces"))
 	if spec.Retries < 0 {
-		r.warn(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
+		r.warnf(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if spec.Timeout != nil && spec.Timeout.Duration < 0 {
-		r.warn(fldPath.Child("timeout"), "a negative timeout is interpreted by the custom task's controller: use a positive duration, or 0 for no timeout")
+		r.warnf(fldPath.Child("timeout"), "a negative timeout is interpreted by the custom task's controller: use a positive duration, or 0 for no timeout")
 	}
 	return r.errorsAndWarnings()
 }
 
 func (r *validationReport) validateCustomRunKind(apiVersion, kind string, fldPath *field.Path) {
 	if apiVersion == "" {
-		r.addRequired(fldPath.Child("apiVersion"), "specify the custom task's group/version, such as example.dev/v1")
+		r.addRequiredf(fldPath.Child("apiVersion"), "specify the custom task's group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.addRequired(fldPath.Child("kind"), "specify the kind of the custom task")
+		r.addRequiredf(fldPath.Child("kind"), "specify the kind of the custom task")
 	}
 }
 
 func (r *validationReport) validateCustomRunStatus(spec *crds.CustomRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.Status == "" && spec.StatusMessage != "":
-		r.addForbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
+		r.addForbiddenf(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	case spec.Status != "" && spec.Status != crds.CustomRunSpecStatusCancelled:
-		r.warn(fldPath.Child("status"), "%q has no effect: use %s to cancel the run, or remove it", spec.Status, crds.CustomRunSpecStatusCancelled)
+		r.warnf(fldPath.Child("status"), "%q has no effect: use %s to cancel the run, or remove it", spec.Status, crds.CustomRunSpecStatusCancelled)
 	}
 }

@@ -14,14 +14,14 @@ const artifactsDisabledMessage = `artifacts are not enabled: set enable-artifact
 // rejectDisabledInlineSpec rejects an embedded spec if the flag disable-inline-spec lists kind.
 func (r *validationReport) rejectDisabledInlineSpec(isSet bool, kind string, fldPath *field.Path, fieldPrefix string) {
 	if isSet && slices.Contains(r.DisableInlineSpec, kind) {
-		r.addForbidden(fldPath.Child(fieldPrefix+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, fieldPrefix)
+		r.addForbiddenf(fldPath.Child(fieldPrefix+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, fieldPrefix)
 	}
 }
 
 // rejectBetaFieldIfStable rejects a beta field if the flag enable-api-fields is "stable".
 func (r *validationReport) rejectBetaFieldIfStable(isSet bool, fldPath *field.Path, name string) {
 	if isSet && r.Stable {
-		r.addForbidden(fldPath.Child(name), `this is a beta field: set enable-api-fields to "beta" in the feature-flags ConfigMap, or remove it`)
+		r.addForbiddenf(fldPath.Child(name), `this is a beta field: set enable-api-fields to "beta" in the feature-flags ConfigMap, or remove it`)
 	}
 }
 
@@ -45,17 +45,17 @@ func (r *validationReport) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *
 
 func (r *validationReport) validateDebug(debug *crds.TaskRunDebug, fldPath *field.Path) {
 	if !r.Alpha {
-		r.addForbidden(fldPath, `breakpoints are not enabled: set enable-api-fields to "alpha" in the feature-flags ConfigMap, or remove debug`)
+		r.addForbiddenf(fldPath, `breakpoints are not enabled: set enable-api-fields to "alpha" in the feature-flags ConfigMap, or remove debug`)
 	}
 	if debug.Breakpoints == nil {
 		return
 	}
 	fldPath = fldPath.Child("breakpoints")
 	if value := debug.Breakpoints.OnFailure; value != "enabled" {
-		r.addInvalid(fldPath.Child("onFailure"), value, `must be "enabled", even if only beforeSteps is needed`)
+		r.addInvalidf(fldPath.Child("onFailure"), value, `must be "enabled", even if only beforeSteps is needed`)
 	}
 	forEachDuplicate(debug.Breakpoints.BeforeSteps, func(name string) string { return name }, func(i int, name string) {
-		r.addInvalid(fldPath.Child("beforeSteps").Index(i), name, "duplicate step: remove one of them")
+		r.addInvalidf(fldPath.Child("beforeSteps").Index(i), name, "duplicate step: remove one of them")
 	})
 }
 

@@ -16,12 +16,12 @@ func (r *validationReport) validateGraph(spec *crds.PipelineSpec, fldPath *field
 	g, faults := graph.Draw(spec, fldPath)
 	for _, f := range faults {
 		switch {
-		case f.Kind == graph.Cycle: // addInvalid would omit a long value, but this one lists the cycle's tasks
+		case f.Kind == graph.Cycle: // addInvalidf would omit a long value, but this one lists the cycle's tasks
 			r.addError(field.Invalid(f.At, f.Value, f.Detail))
 		case tektonValidatesTaskRefsIn(f.Final, f.Place):
-			r.addInvalid(f.At, f.Value, "%s", f.Detail)
+			r.addInvalidf(f.At, f.Value, "%s", f.Detail)
 		default:
-			r.warnRunWillFail(f.At, f.Value, "%s", f.Detail)
+			r.warnRunWillFailf(f.At, f.Value, "%s", f.Detail)
 		}
 	}
 	t := taskRefChecker{validationReport: r, graph: g, resultTypes: declaredResultTypes(g)}
@@ -79,14 +79,14 @@ func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
 	})
 }
 
-// reportInvalidRef adds an error if asError is true, and otherwise calls warnRunWillFail.
+// reportInvalidRef adds an error if asError is true, and otherwise calls warnRunWillFailf.
 func (t taskRefChecker) reportInvalidRef(asError bool, text graph.Text, ref reference.Task, message string) {
 	detail := "$(" + ref.Name + "): " + message
 	if asError {
-		t.addInvalid(text.At, field.OmitValueType{}, "%s", detail)
+		t.addInvalidf(text.At, field.OmitValueType{}, "%s", detail)
 		return
 	}
-	t.warnRunWillFail(text.At, field.OmitValueType{}, "%s", detail)
+	t.warnRunWillFailf(text.At, field.OmitValueType{}, "%s", detail)
 }
 
 // reportInvalidStatusRef adds an error, or else a warning, for an invalid $(tasks.NAME.status).
@@ -95,7 +95,7 @@ func (t taskRefChecker) reportInvalidStatusRef(asError bool, text graph.Text, re
 		t.reportInvalidRef(true, text, ref, message)
 		return
 	}
-	t.warn(text.At, "$(%s): %s", ref.Name, message)
+	t.warnf(text.At, "$(%s): %s", ref.Name, message)
 }
 
 // checkReference checks one reference to another task. hasResultRef means that the same string also
@@ -139,7 +139,7 @@ func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, sour
 		}
 		return
 	}
-	t.warn(text.At, "the run will fail: $(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
+	t.warnf(text.At, "the run will fail: $(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
 }
 
 func pipelineContextVariables() map[string][]string {

@@ -35,11 +35,11 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 	names := matrixParamNames(m)
 	for i, param := range t.Params {
 		if names[param.Name] {
-			r.addForbidden(fldPath.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
+			r.addForbiddenf(fldPath.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
 		}
 	}
 	if limit := r.maxMatrixCombinations(); minCombinations(m, limit) > limit {
-		r.addInvalid(matrixPath, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
+		r.addInvalidf(matrixPath, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
 	}
 }
 
@@ -47,7 +47,7 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 func (r *validationReport) validateMatrixValue(param crds.Param, want crds.ParamType, fldPath *field.Path) {
 	_, whole := reference.Whole(param.Value.StringVal)
 	if kind := defaulting.ValueType(param.Value); kind != want && !whole {
-		r.warn(fldPath.Child("value"), "the run will fail: the value has type %s: change it to type %s", kind, want)
+		r.warnf(fldPath.Child("value"), "the run will fail: the value has type %s: change it to type %s", kind, want)
 	}
 }
 

@@ -18,10 +18,10 @@ const internalVolumePrefix = "tekton-internal-"
 func (r *validationReport) validateMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
 	for i, mount := range mounts {
 		if isUnderTektonDir(mount.MountPath) {
-			r.addInvalid(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+			r.addInvalidf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
 		}
 		if strings.HasPrefix(mount.Name, internalVolumePrefix) {
-			r.addInvalid(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+			r.addInvalidf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		}
 	}
 }
@@ -32,9 +32,9 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 	for i, mount := range mounts {
 		switch {
 		case isUnderTektonDir(mount.MountPath):
-			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
 		case strings.HasPrefix(mount.Name, internalVolumePrefix):
-			r.warnRunWillFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+			r.warnRunWillFailf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		}
 	}
 }
@@ -46,9 +46,9 @@ func (r *validationReport) validateSidecarMounts(mounts []corev1.VolumeMount, fl
 		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)
 		switch {
 		case internal && !slices.Contains([]string{"workspace", "home", "results"}, name):
-			r.warnRunWillFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+			r.warnRunWillFailf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		case isReservedPath(mount.MountPath) && InContainer(mount.MountPath) != crds.PathResults:
-			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
+			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
 		}
 	}
 }
@@ -73,6 +73,6 @@ func isReservedPath(mountPath string) bool {
 
 func (r *validationReport) validateVolumes(volumes []corev1.Volume, fldPath *field.Path) {
 	forEachDuplicate(volumes, func(v corev1.Volume) string { return v.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate volume name: rename one of the volumes")
+		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate volume name: rename one of the volumes")
 	})
 }

@@ -20,7 +20,7 @@ var (
 // validateParams rejects duplicate param names, ignoring case.
 func (r *validationReport) validateParams(params crds.Params, fldPath *field.Path) {
 	forEachDuplicate(params, func(p crds.Param) string { return strings.ToLower(p.Name) }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), params[i].Name, "duplicate param %q (names are case-insensitive): remove one of them", name)
+		r.addInvalidf(fldPath.Index(i).Child("name"), params[i].Name, "duplicate param %q (names are case-insensitive): remove one of them", name)
 	})
 }
 
@@ -35,7 +35,7 @@ func (r *validationReport) validateParamSpecs(specs crds.ParamSpecs, fldPath *fi
 // params may have any name.
 func (r *validationReport) validateParamTypes(specs crds.ParamSpecs, fldPath *field.Path) {
 	forEachDuplicate(specs, func(p crds.ParamSpec) string { return p.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of the declarations")
+		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of the declarations")
 	})
 	for i, spec := range specs {
 		r.validateParamSpec(spec, fldPath.Index(i))
@@ -48,7 +48,7 @@ func (r *validationReport) validateParamSpec(spec crds.ParamSpec, fldPath *field
 		return
 	}
 	if spec.Default != nil && defaulting.ValueType(*spec.Default) != kind {
-		r.addInvalid(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
+		r.addInvalidf(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
 	}
 	r.validateProperties(spec.Properties, fldPath.Child("properties"))
 	r.validateEnum(spec, kind, fldPath)
@@ -57,12 +57,12 @@ func (r *validationReport) validateParamSpec(spec crds.ParamSpec, fldPath *field
 func (r *validationReport) validateParamName(spec crds.ParamSpec, fldPath *field.Path) {
 	if defaulting.ParamType(spec) != crds.ParamTypeObject {
 		if !paramNamePattern.MatchString(spec.Name) {
-			r.addInvalid(fldPath.Child("name"), spec.Name, "invalid param name: use letters, digits, _, - and ., starting with a letter or _")
+			r.addInvalidf(fldPath.Child("name"), spec.Name, "invalid param name: use letters, digits, _, - and ., starting with a letter or _")
 		}
 		return
 	}
 	if !objectParamNamePattern.MatchString(spec.Name) {
-		r.addInvalid(fldPath.Child("name"), spec.Name, "invalid object param name: use letters, digits, _ and -, starting with a letter or _")
+		r.addInvalidf(fldPath.Child("name"), spec.Name, "invalid object param name: use letters, digits, _ and -, starting with a letter or _")
 	}
 	for _, key := range slices.Sorted(maps.Keys(spec.Properties)) {
 		r.validateObjectKeyName(key, fldPath.Child("properties").Key(key))
@@ -71,7 +71,7 @@ func (r *validationReport) validateParamName(spec crds.ParamSpec, fldPath *field
 
 func (r *validationReport) validateObjectKeyName(key string, fldPath *field.Path) {
 	if !objectParamNamePattern.MatchString(key) {
-		r.addInvalid(fldPath, key, "invalid key: use letters, digits, _ and -, starting with a letter or _")
+		r.addInvalidf(fldPath, key, "invalid key: use letters, digits, _ and -, starting with a letter or _")
 	}
 }
 
@@ -95,7 +95,7 @@ func (r *validationReport) validateProperties(properties map[string]crds.Propert
 func (r *validationReport) requireObjectProperties(specs crds.ParamSpecs, fldPath *field.Path) {
 	for i, spec := range specs {
 		if defaulting.ParamType(spec) == crds.ParamTypeObject && spec.Properties == nil {
-			r.addRequired(fldPath.Index(i).Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
+			r.addRequiredf(fldPath.Index(i).Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 		}
 	}
 }
@@ -106,14 +106,14 @@ func (r *validationReport) validateEnum(spec crds.ParamSpec, kind crds.ParamType
 	case len(spec.Enum) == 0:
 		return
 	case !r.ParamEnum:
-		r.addForbidden(fldPath, "enum is disabled: set enable-param-enum to \"true\" in the feature-flags ConfigMap, or remove enum")
+		r.addForbiddenf(fldPath, "enum is disabled: set enable-param-enum to \"true\" in the feature-flags ConfigMap, or remove enum")
 	case kind != crds.ParamTypeString:
-		r.addForbidden(fldPath, "enum requires type string but the param has type %s: remove enum", kind)
+		r.addForbiddenf(fldPath, "enum requires type string but the param has type %s: remove enum", kind)
 	}
 	forEachDuplicate(spec.Enum, func(value string) string { return value }, func(i int, value string) {
-		r.addInvalid(fldPath.Index(i), value, "duplicate enum value: remove one of them")
+		r.addInvalidf(fldPath.Index(i), value, "duplicate enum value: remove one of them")
 	})
 	if spec.Default != nil && spec.Default.StringVal != "" && !slices.Contains(spec.Enum, spec.Default.StringVal) {
-		r.addInvalid(fldPath, field.OmitValueType{}, "the default is not in the enum: add it, or choose another default")
+		r.addInvalidf(fldPath, field.OmitValueType{}, "the default is not in the enum: add it, or choose another default")
 	}
 }

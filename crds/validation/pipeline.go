@@ -38,11 +38,11 @@ func (r *validationReport) validatePipelineTasks(spec *crds.PipelineSpec, fldPat
 	tasks, finally := fldPath.Child("tasks"), fldPath.Child("finally")
 	switch {
 	case len(spec.Tasks) == 0 && len(spec.Finally) > 0:
-		r.addRequired(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
+		r.addRequiredf(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
 	case len(spec.Tasks) == 0 && isEmptyPipeline(spec):
-		r.addRequired(tasks, "a pipeline needs at least one task")
+		r.addRequiredf(tasks, "a pipeline needs at least one task")
 	case len(spec.Tasks) == 0:
-		r.warnRunWillFail(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
+		r.warnRunWillFailf(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
 	}
 	names := map[string]bool{}
 	for i := range spec.Tasks {
@@ -52,7 +52,7 @@ func (r *validationReport) validatePipelineTasks(spec *crds.PipelineSpec, fldPat
 		t, fldPath := &spec.Finally[i], finally.Index(i)
 		r.validatePipelineTask(t, names, fldPath)
 		if len(t.RunAfter) > 0 {
-			r.addForbidden(fldPath.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
+			r.addForbiddenf(fldPath.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
 		}
 	}
 	r.validateContextVariables(spec.Tasks, tasks)
@@ -66,11 +66,11 @@ func isEmptyPipeline(spec *crds.PipelineSpec) bool {
 
 func (r *validationReport) validatePipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, fldPath *field.Path) {
 	forEachDuplicate(declared, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
+		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
 	})
 	for i, w := range declared {
 		if w.Name == "" {
-			r.addRequired(fldPath.Index(i).Child("name"), "specify the name of the workspace")
+			r.addRequiredf(fldPath.Index(i).Child("name"), "specify the name of the workspace")
 		}
 	}
 }

@@ -35,8 +35,8 @@ func (r *validationReport) validateContextVariables(tasks []crds.PipelineTask, f
 func (r *validationReport) addUnknownContextVariable(asError bool, scope, name string, validNames []string, fldPath *field.Path) {
 	const format = "unknown variable $(%s), %s has only %s: correct the name"
 	if asError {
-		r.addInvalid(fldPath, "$("+name+")", format, name, scope, strings.Join(validNames, ", "))
+		r.addInvalidf(fldPath, "$("+name+")", format, name, scope, strings.Join(validNames, ", "))
 		return
 	}
-	r.warn(fldPath, format, name, scope, strings.Join(validNames, ", "))
+	r.warnf(fldPath, format, name, scope, strings.Join(validNames, ", "))
 }

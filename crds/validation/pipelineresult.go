@@ -23,7 +23,7 @@ func (r *validationReport) validatePipelineResults(spec *crds.PipelineSpec, fldP
 		sources["finally."+t.Name] = true
 	}
 	forEachDuplicate(spec.Results, func(result crds.PipelineResult) string { return result.Name }, func(i int, name string) {
-		r.warn(fldPath.Index(i).Child("name"), "duplicate result %q, both will appear in the status: rename one of them", name)
+		r.warnf(fldPath.Index(i).Child("name"), "duplicate result %q, both will appear in the status: rename one of them", name)
 	})
 	for i, result := range spec.Results {
 		r.validatePipelineResult(result.Value, sources, fldPath.Index(i).Child("value"))
@@ -36,10 +36,10 @@ func (r *validationReport) validatePipelineResult(value crds.ParamValue, sources
 		if found++; source == "" || sources[source] || value.StringVal != "" {
 			return
 		}
-		r.warnRunWillFail(fldPath, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
+		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
 	})
 	if found == 0 {
-		r.addInvalid(fldPath, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
+		r.addInvalidf(fldPath, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		return
 	}
 	r.validateResultString(value.StringVal, sources, fldPath)
@@ -50,15 +50,15 @@ func (r *validationReport) validatePipelineResult(value crds.ParamValue, sources
 func (r *validationReport) validateResultString(text string, sources map[string]bool, fldPath *field.Path) {
 	first, rest, refers := strings.Cut(text, "$")
 	if refers && first != "" && !r.Strict {
-		r.addInvalid(fldPath, text, "a pipeline result must start with a result reference: remove the prefix, or add it in the task")
+		r.addInvalidf(fldPath, text, "a pipeline result must start with a result reference: remove the prefix, or add it in the task")
 		return
 	}
 	reference.Each("$"+rest, func(name string) {
 		switch source := resultSourceTask(name); {
 		case source == "":
-			r.addInvalid(fldPath, "$("+name+")", "only task results are allowed here: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
+			r.addInvalidf(fldPath, "$("+name+")", "only task results are allowed here: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		case !sources[source]:
-			r.addInvalid(fldPath, "$("+name+")", "task not found: correct the name, and use the prefix finally for finally tasks and tasks for the others")
+			r.addInvalidf(fldPath, "$("+name+")", "task not found: correct the name, and use the prefix finally for finally tasks and tasks for the others")
 		}
 	})
 }

@@ -49,7 +49,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	r.validateTaskRunSpecs(spec, fldPath.Child("taskRunSpecs"))
 	r.validatePodTemplate(spec.TaskRunTemplate.PodTemplate, fldPath.Child("taskRunTemplate", "podTemplate"))
 	forEachDuplicate(spec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
+		r.addInvalidf(fldPath.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, b := range spec.Workspaces {
 		r.validateWorkspaceBinding(b, fldPath.Child("workspaces").Index(i))
@@ -59,9 +59,9 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 func (r *validationReport) validatePipelineRefOrSpec(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.PipelineRef == nil && spec.PipelineSpec == nil:
-		r.addRequired(fldPath.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
+		r.addRequiredf(fldPath.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
 	case spec.PipelineRef != nil && spec.PipelineSpec != nil:
-		r.addForbidden(fldPath.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.PipelineRef; ref != nil {
 		r.validateRef(ref.Name, ref.ResolverRef, fldPath.Child("pipelineRef"))
@@ -76,7 +76,7 @@ func (r *validationReport) rejectResultRefs(param crds.Param, fldPath *field.Pat
 		}
 	})
 	if first != "" {
-		r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
+		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
 	}
 }
 
@@ -89,13 +89,13 @@ func (r *validationReport) validatePipelineRunStatus(run *crds.PipelineRun, fldP
 	case run.Spec.Status != "" && !slices.Contains(known, run.Spec.Status):
 		r.addError(field.NotSupported(fldPath, run.Spec.Status, known))
 	case run.IsPending() && run.HasStarted():
-		r.addForbidden(fldPath, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
+		r.addForbiddenf(fldPath, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
 	}
 }
 
 func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	forEachDuplicate(spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName }, func(i int, name string) {
-		r.warn(fldPath.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
+		r.warnf(fldPath.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
 	})
 	for i, override := range spec.TaskRunSpecs {
 		fldPath := fldPath.Index(i)
@@ -124,7 +124,7 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	}
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warn(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
+			r.warnf(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
 	tasks := map[string]bool{}
@@ -133,7 +133,7 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	}
 	for i, s := range run.Spec.TaskRunSpecs {
 		if !tasks[s.PipelineTaskName] {
-			r.warn(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"), "the run will fail: the pipeline has no task %q: correct the name", s.PipelineTaskName)
+			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"), "the run will fail: the pipeline has no task %q: correct the name", s.PipelineTaskName)
 		}
 	}
 }

@@ -34,9 +34,9 @@ func (r *validationReport) validatePhaseTimeout(timeout *metav1.Duration, pipeli
 	switch {
 	case timeout == nil || pipelineTimeout <= 0 || timeout.Duration < 0:
 	case timeout.Duration == 0:
-		r.addInvalid(fldPath, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", pipelineTimeout)
+		r.addInvalidf(fldPath, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", pipelineTimeout)
 	case timeout.Duration > pipelineTimeout:
-		r.addInvalid(fldPath, timeout.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", pipelineTimeout)
+		r.addInvalidf(fldPath, timeout.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", pipelineTimeout)
 	}
 }
 
@@ -45,9 +45,9 @@ func (r *validationReport) validatePhaseTimeout(timeout *metav1.Duration, pipeli
 func (r *validationReport) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
 	case pipelineTimeout == 0 && tasks+finally > 0 && !r.Strict:
-		r.addForbidden(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
+		r.addForbiddenf(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
 	case pipelineTimeout > 0 && tasks <= pipelineTimeout && finally <= pipelineTimeout && tasks+finally > pipelineTimeout:
-		r.addInvalid(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
+		r.addInvalidf(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
 	}
 }
 
@@ -61,7 +61,7 @@ func (r *validationReport) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipe
 	}
 	for i, override := range spec.TaskRunSpecs {
 		if override.Timeout != nil && override.Timeout.Duration > limit {
-			r.addInvalid(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
+			r.addInvalidf(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
 		}
 	}
 }

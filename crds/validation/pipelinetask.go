@@ -14,9 +14,9 @@ import (
 func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[string]bool, fldPath *field.Path) {
 	switch {
 	case len(validation.IsDNS1123Label(t.Name)) > 0:
-		r.addInvalid(fldPath.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
+		r.addInvalidf(fldPath.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
 	case names[t.Name]:
-		r.addInvalid(fldPath.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
+		r.addInvalidf(fldPath.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
 	}
 	names[t.Name] = true
 	r.validateTaskRefOrEmbedded(t, fldPath)
@@ -27,10 +27,10 @@ func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[
 	r.validateTaskParams(t.Params, fldPath.Child("params"))
 	r.validateMatrix(t, fldPath)
 	if t.Retries < 0 {
-		r.warn(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
+		r.warnf(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if t.Timeout != nil && t.Timeout.Duration < 0 {
-		r.warnRunWillFail(fldPath.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
+		r.warnRunWillFailf(fldPath.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
@@ -40,10 +40,10 @@ func (r *validationReport) validateTaskRefOrEmbedded(t *crds.PipelineTask, fldPa
 	r.rejectDisabledInlineSpec(t.PipelineSpec != nil, "pipeline", fldPath, "pipeline")
 	switch given := taskSourceFields(t); len(given) {
 	case 0:
-		r.addRequired(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
+		r.addRequiredf(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
 	case 1:
 	default:
-		r.addForbidden(fldPath.Child(given[1]), "%s are mutually exclusive: keep only one", strings.Join(given, " and "))
+		r.addForbiddenf(fldPath.Child(given[1]), "%s are mutually exclusive: keep only one", strings.Join(given, " and "))
 	}
 	if t.TaskRef != nil {
 		r.validateTaskRef(t.TaskRef, fldPath.Child("taskRef"))
@@ -78,10 +78,10 @@ func taskSourceFields(t *crds.PipelineTask) []string {
 func (r *validationReport) validateNestedPipelineEnabled(t *crds.PipelineTask, fldPath *field.Path) {
 	const message = "nested pipelines are disabled: set enable-api-fields to \"alpha\" in the feature-flags ConfigMap, or move the tasks into this pipeline"
 	if t.PipelineRef != nil && !r.Alpha {
-		r.addForbidden(fldPath.Child("pipelineRef"), message)
+		r.addForbiddenf(fldPath.Child("pipelineRef"), message)
 	}
 	if t.PipelineSpec != nil && !r.Alpha {
-		r.addForbidden(fldPath.Child("pipelineSpec"), message)
+		r.addForbiddenf(fldPath.Child("pipelineSpec"), message)
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *validationReport) validateNestedPipelineEnabled(t *crds.PipelineTask, f
 func (r *validationReport) validateTaskRef(ref *crds.TaskRef, fldPath *field.Path) {
 	switch {
 	case ref.Kind == "ClusterTask" && ref.APIVersion == "":
-		r.addInvalid(fldPath.Child("apiVersion"), "", "ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
+		r.addInvalidf(fldPath.Child("apiVersion"), "", "ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
 	case ref.APIVersion != "" || ref.Kind != "" && ref.Kind != crds.KindTask:
 		r.validateCustomTaskKind(ref.APIVersion, ref.Kind, fldPath)
 	default:
@@ -100,10 +100,10 @@ func (r *validationReport) validateTaskRef(ref *crds.TaskRef, fldPath *field.Pat
 func (r *validationReport) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *field.Path) {
 	r.validateAnnotations(crds.KindTask, t.Metadata.Annotations, fldPath)
 	if len(t.Steps) > 0 && t.APIVersion != "" {
-		r.addForbidden(fldPath.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
+		r.addForbiddenf(fldPath.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if len(t.Steps) > 0 && t.Kind != "" {
-		r.addForbidden(fldPath.Child("kind"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
+		r.addForbiddenf(fldPath.Child("kind"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if t.APIVersion != "" || t.Kind != "" && t.Kind != crds.KindTask {
 		r.validateCustomTaskKind(t.APIVersion, t.Kind, fldPath)
@@ -120,12 +120,12 @@ func (r *validationReport) validateCustomTaskKind(apiVersion, kind string, fldPa
 	group, version, _ := strings.Cut(apiVersion, "/")
 	switch {
 	case apiVersion == "":
-		r.addRequired(fldPath.Child("apiVersion"), "a custom task requires apiVersion: specify group/version, or remove kind to run a Task")
+		r.addRequiredf(fldPath.Child("apiVersion"), "a custom task requires apiVersion: specify group/version, or remove kind to run a Task")
 	case group == "" || version == "" || strings.Contains(version, "/"):
-		r.addInvalid(fldPath.Child("apiVersion"), apiVersion, "invalid apiVersion: use group/version, such as example.dev/v1")
+		r.addInvalidf(fldPath.Child("apiVersion"), apiVersion, "invalid apiVersion: use group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.addRequired(fldPath.Child("kind"), "a custom task requires kind: specify it, or remove apiVersion to run a Task")
+		r.addRequiredf(fldPath.Child("kind"), "a custom task requires kind: specify it, or remove apiVersion to run a Task")
 	}
 }
 
@@ -138,13 +138,13 @@ func (r *validationReport) validateTaskOnError(t *crds.PipelineTask, fldPath *fi
 	case !slices.Contains(known, t.OnError):
 		r.addError(field.NotSupported(fldPath, t.OnError, known))
 	case t.OnError == crds.PipelineTaskContinue && t.Retries > 0:
-		r.addForbidden(fldPath, "onError: continue cannot be combined with retries: remove one of them")
+		r.addForbiddenf(fldPath, "onError: continue cannot be combined with retries: remove one of them")
 	}
 }
 
 // validateTaskParams rejects duplicate names. Unlike validateParams, it is case-sensitive.
 func (r *validationReport) validateTaskParams(params crds.Params, fldPath *field.Path) {
 	forEachDuplicate(params, func(p crds.Param) string { return p.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of them")
+		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of them")
 	})
 }

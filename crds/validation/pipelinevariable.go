@@ -13,7 +13,7 @@ import (
 
 func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipelineTaskBinding, declared map[string]bool, fldPath *field.Path) {
 	forEachDuplicate(bindings, func(w crds.WorkspacePipelineTaskBinding) string { return w.Name }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
+		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, w := range bindings {
 		name := w.Name
@@ -21,7 +21,7 @@ func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipel
 			name = w.Workspace
 		}
 		if !declared[name] {
-			r.addInvalid(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
+			r.addInvalidf(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
 		}
 	}
 }
@@ -88,11 +88,11 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	switch {
 	case first == nil:
 	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // the param exists, and the run may pass a value whose type fits the reference
-		r.warn(fldPath, "$(%s): %s", name, first.message)
+		r.warnf(fldPath, "$(%s): %s", name, first.message)
 	case first.isError && !known.allowsUndeclared:
-		r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
 	default:
-		r.warnRunWillFail(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
 	}
 }
 

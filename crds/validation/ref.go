@@ -15,20 +15,20 @@ var urlPattern = regexp.MustCompile(`[\w-]+:/`)
 func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPath *field.Path) {
 	switch {
 	case from.Resolver != "" && name != "":
-		r.addForbidden(fldPath.Child("name"), "name and resolver are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("name"), "name and resolver are mutually exclusive: remove one of them")
 	case from.Resolver == "" && len(from.Params) > 0 && name == "":
-		r.addRequired(fldPath.Child("resolver"), "a reference's params require a resolver: set resolver, or move params one level up")
+		r.addRequiredf(fldPath.Child("resolver"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && len(from.Params) > 0:
-		r.addForbidden(fldPath.Child("params"), "a reference's params require a resolver: set resolver, or move params one level up")
+		r.addForbiddenf(fldPath.Child("params"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && name == "":
-		r.addRequired(fldPath.Child("name"), "specify name or resolver")
+		r.addRequiredf(fldPath.Child("name"), "specify name or resolver")
 	case from.Resolver == "":
 		r.validateRefName(name, fldPath.Child("name"))
 	case from.Resolver != crds.ResolverCluster && r.Resolver != nil && !r.Resolver(from.Resolver):
-		r.warn(fldPath.Child("resolver"), "resolver %q is not built in, so the run needs an external controller for it: check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
+		r.warnf(fldPath.Child("resolver"), "resolver %q is not built in, so the run needs an external controller for it: check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
 	case r.CheckResolver != nil:
 		if err := r.CheckResolver(from.Resolver); err != nil {
-			r.warn(fldPath.Child("resolver"), "the run will fail: %v", err)
+			r.warnf(fldPath.Child("resolver"), "the run will fail: %v", err)
 		}
 	}
 	r.rejectBetaFieldIfStable(from.Resolver != "", fldPath, "resolver")
@@ -38,8 +38,8 @@ func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPa
 func (r *validationReport) validateRefName(name string, fldPath *field.Path) {
 	switch {
 	case urlPattern.MatchString(name):
-		r.addInvalid(fldPath, name, "a URL requires a resolver: set resolver and pass the location in its params")
+		r.addInvalidf(fldPath, name, "a URL requires a resolver: set resolver and pass the location in its params")
 	case len(validation.IsQualifiedName(name)) > 0:
-		r.addInvalid(fldPath, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
+		r.addInvalidf(fldPath, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
 	}
 }

@@ -34,19 +34,19 @@ func (r *validationReport) addError(err *field.Error) {
 
 func (r *validationReport) atErrorLimit() bool { return len(r.errs) >= maxErrors }
 
-func (r *validationReport) addInvalid(fldPath *field.Path, value any, format string, args ...any) {
+func (r *validationReport) addInvalidf(fldPath *field.Path, value any, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Invalid(fldPath, omitIfLong(value), fmt.Sprintf(format, args...)))
 	}
 }
 
-func (r *validationReport) addRequired(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) addRequiredf(fldPath *field.Path, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Required(fldPath, fmt.Sprintf(format, args...)))
 	}
 }
 
-func (r *validationReport) addForbidden(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) addForbiddenf(fldPath *field.Path, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Forbidden(fldPath, fmt.Sprintf(format, args...)))
 	}
@@ -56,7 +56,7 @@ func addUnsupportedValue[T ~string](r *validationReport, fldPath *field.Path, va
 	r.addError(field.NotSupported(fldPath, T(truncate(string(value))), supported))
 }
 
-func (r *validationReport) warn(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) warnf(fldPath *field.Path, format string, args ...any) {
 	if len(r.warnings) >= maxWarnings {
 		return
 	}
@@ -66,14 +66,14 @@ func (r *validationReport) warn(fldPath *field.Path, format string, args ...any)
 	}
 }
 
-// warnRunWillFail reports a problem that Tekton's admission accepts but that always fails the run.
+// warnRunWillFailf reports a problem that Tekton's admission accepts but that always fails the run.
 // It is a warning, or an error if Options.Strict is set.
-func (r *validationReport) warnRunWillFail(fldPath *field.Path, value any, format string, args ...any) {
+func (r *validationReport) warnRunWillFailf(fldPath *field.Path, value any, format string, args ...any) {
 	if r.Strict {
-		r.addInvalid(fldPath, value, format, args...)
+		r.addInvalidf(fldPath, value, format, args...)
 		return
 	}
-	r.warn(fldPath, "the run will fail: "+format, args...)
+	r.warnf(fldPath, "the run will fail: "+format, args...)
 }
 
 // omitIfLong keeps long values, such as scripts, out of error messages.

@@ -10,7 +10,7 @@ import (
 func ResolutionRequest(request *crds.ResolutionRequest, o Options) (errs field.ErrorList, warnings []string) {
 	r := &validationReport{Options: o}
 	if request.Labels[crds.LabelResolver] == "" {
-		r.addRequired(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "specify the name of the resolver, such as git")
+		r.addRequiredf(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "specify the name of the resolver, such as git")
 	}
 	return r.errorsAndWarnings()
 }

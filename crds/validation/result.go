@@ -30,13 +30,13 @@ func (r *validationReport) validateStepResults(results []crds.StepResult, fldPat
 		r.validateResultDeclaration(result.Name, result.Type, result.Properties, fldPath.Index(i))
 	}
 	forEachDuplicate(results, func(result crds.StepResult) string { return result.Name }, func(i int, name string) {
-		r.warn(fldPath.Index(i).Child("name"), "duplicate step result %q: remove one of them", truncate(name))
+		r.warnf(fldPath.Index(i).Child("name"), "duplicate step result %q: remove one of them", truncate(name))
 	})
 }
 
 func (r *validationReport) validateResultDeclaration(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, fldPath *field.Path) {
 	if !resultNamePattern.MatchString(name) {
-		r.addInvalid(fldPath.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
+		r.addInvalidf(fldPath.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
 	}
 	if kind != "" && !r.validateParamType(kind, fldPath.Child("type")) {
 		return
@@ -44,7 +44,7 @@ func (r *validationReport) validateResultDeclaration(name string, kind crds.Para
 	switch {
 	case defaulting.ParamType(crds.ParamSpec{Type: kind, Properties: properties}) != crds.ParamTypeObject: // properties are ignored for other types
 	case properties == nil:
-		r.addRequired(fldPath.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
+		r.addRequiredf(fldPath.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 	default:
 		r.validateProperties(properties, fldPath.Child("properties"))
 	}
@@ -61,11 +61,11 @@ func (r *validationReport) validateResultValue(value crds.ParamValue, steps step
 	result = strings.TrimSuffix(result, "[*]")
 	switch {
 	case value.Type == crds.ParamTypeArray || value.Type == crds.ParamTypeObject:
-		r.addInvalid(fldPath, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
+		r.addInvalidf(fldPath, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
 	case value.StringVal == "":
 	case name == "" || len(validation.IsDNS1123Label(step)) > 0 || !resultNamePattern.MatchString(result):
-		r.addInvalid(fldPath, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
+		r.addInvalidf(fldPath, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
 	case !steps.declaresResult(step, result):
-		r.warnRunWillFail(fldPath, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
+		r.warnRunWillFailf(fldPath, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
 	}
 }

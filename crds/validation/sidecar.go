@@ -17,10 +17,10 @@ func (r *validationReport) validateSidecars(spec *crds.TaskSpec, fldPath *field.
 		sidecar, fldPath := &spec.Sidecars[i], fldPath.Index(i)
 		r.validateSidecarName(sidecar.Name, fldPath.Child("name"), taken)
 		if sidecar.Image == "" {
-			r.addRequired(fldPath.Child("image"), "specify the image to run")
+			r.addRequiredf(fldPath.Child("image"), "specify the image to run")
 		}
 		if sidecar.Script != "" && len(sidecar.Command) > 0 {
-			r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+			r.addForbiddenf(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 		}
 		r.validateSidecarMounts(sidecar.VolumeMounts, fldPath.Child("volumeMounts"))
 		r.validateWorkspaceUsages(sidecar.Workspaces, workspaces, fldPath.Child("workspaces"))
@@ -34,11 +34,11 @@ func (r *validationReport) validateSidecarName(name string, fldPath *field.Path,
 	case name == "", mayHaveVariable(name) && !r.variablesSubstituted:
 		return
 	case name == resultsSidecarName:
-		r.addInvalid(fldPath, name, "this name is reserved: rename the sidecar")
+		r.addInvalidf(fldPath, name, "this name is reserved: rename the sidecar")
 	case len(validation.IsDNS1123Label(container)) > 0:
-		r.warnRunWillFail(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
+		r.warnRunWillFailf(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
 	case taken[container]:
-		r.warnRunWillFail(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
+		r.warnRunWillFailf(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
 	}
 	taken[container] = true
 }

@@ -18,7 +18,7 @@ const MaxContainers = 100
 func (r *validationReport) validateSteps(spec *crds.TaskSpec, fldPath *field.Path) {
 	workspaces := declaredWorkspaces(spec)
 	if len(spec.Steps) == 0 {
-		r.addRequired(fldPath, "a task needs at least one step")
+		r.addRequiredf(fldPath, "a task needs at least one step")
 	}
 	r.validateContainerCount(spec, fldPath)
 	names := make(map[string]bool, len(spec.Steps))
@@ -36,7 +36,7 @@ func (r *validationReport) validateSteps(spec *crds.TaskSpec, fldPath *field.Pat
 
 func (r *validationReport) validateContainerCount(spec *crds.TaskSpec, fldPath *field.Path) {
 	if n := len(spec.Steps) + len(spec.Sidecars); n > MaxContainers {
-		r.warnRunWillFail(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
+		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
 	}
 }
 
@@ -44,35 +44,35 @@ func (r *validationReport) validateContainerCount(spec *crds.TaskSpec, fldPath *
 // is empty and name is the generated name.
 func (r *validationReport) validateStepName(declaredName, name string, fldPath *field.Path, taken map[string]bool) {
 	if declaredName != "" && len(validation.IsDNS1123Label(declaredName)) > 0 {
-		r.addInvalid(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
+		r.addInvalidf(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
 	}
 	container := "step-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
 	case declaredName != "" && taken["step "+declaredName]:
-		r.addInvalid(fldPath, declaredName, "duplicate step name: rename one of the steps")
+		r.addInvalidf(fldPath, declaredName, "duplicate step name: rename one of the steps")
 	case taken[container]:
-		r.warnRunWillFail(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
+		r.warnRunWillFailf(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
 	}
 	taken["step "+declaredName], taken[container] = true, true
 }
 
 func (r *validationReport) validateInlineStep(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
 	if step.Image == "" && (spec.StepTemplate == nil || spec.StepTemplate.Image == "") {
-		r.addRequired(fldPath.Child("image"), "specify the image, here or in stepTemplate")
+		r.addRequiredf(fldPath.Child("image"), "specify the image, here or in stepTemplate")
 	}
 	if step.Script != "" && len(step.Command) > 0 {
-		r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	if len(step.Params) > 0 {
-		r.addForbidden(fldPath.Child("params"), "step params require a StepAction: set ref, or use the task's params")
+		r.addForbiddenf(fldPath.Child("params"), "step params require a StepAction: set ref, or use the task's params")
 	}
 	r.rejectWindowsScript(step.Script, fldPath.Child("script"))
 }
 
 func (r *validationReport) rejectWindowsScript(script string, fldPath *field.Path) {
 	if strings.HasPrefix(strings.TrimSpace(script), "#!win") {
-		r.addForbidden(fldPath, "Windows scripts are not supported: use a Linux script")
+		r.addForbiddenf(fldPath, "Windows scripts are not supported: use a Linux script")
 	}
 }
 
@@ -87,7 +87,7 @@ func (r *validationReport) validateStepWithRef(step *crds.Step, fldPath *field.P
 		{"volumeMounts", len(step.VolumeMounts) > 0}, {"results", len(step.Results) > 0},
 	} {
 		if candidate.isSet {
-			r.addForbidden(fldPath.Child(candidate.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
+			r.addForbiddenf(fldPath.Child(candidate.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
 		}
 	}
 }
@@ -119,7 +119,7 @@ func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *c
 			limit, ok = spec.StepTemplate.ComputeResources.Limits[resource]
 		}
 		if ok && limit.Cmp(request) < 0 {
-			r.warnRunWillFail(fldPath.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
+			r.warnRunWillFailf(fldPath.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
 		}
 	}
 }

@@ -16,16 +16,16 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 	spec := &action.Spec
 	r.validateMetadata(&action.ObjectMeta)
 	if spec.Image == "" {
-		r.addRequired(fldPath.Child("image"), "specify the image to run")
+		r.addRequiredf(fldPath.Child("image"), "specify the image to run")
 	}
 	if spec.Script != "" && len(spec.Command) > 0 {
-		r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	r.rejectWindowsScript(spec.Script, fldPath.Child("script"))
 	params := slices.Clone(spec.Params)
 	for i := range params {
 		if len(params[i].Enum) > 0 {
-			r.warn(fldPath.Child("params").Index(i).Child("enum"), "enum is not enforced in a StepAction: declare it on the Task's param")
+			r.warnf(fldPath.Child("params").Index(i).Child("enum"), "enum is not enforced in a StepAction: declare it on the Task's param")
 			params[i].Enum = nil
 		}
 	}
@@ -43,7 +43,7 @@ func (r *validationReport) validateActionMounts(spec *crds.StepActionSpec, fldPa
 	for i, mount := range spec.VolumeMounts {
 		name, whole := reference.Whole(mount.Name)
 		if _, isParam := reference.Of("params", name); !whole || !isParam {
-			r.addInvalid(fldPath.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
+			r.addInvalidf(fldPath.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
 		}
 	}
 	r.validateActionMountPaths(spec.VolumeMounts, fldPath)
@@ -56,7 +56,7 @@ func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fl
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
 		if isParam && !inScript {
-			r.addForbidden(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
+			r.addForbiddenf(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
 		}
 		inScript = inScript || isParam
 	})

@@ -60,7 +60,7 @@ func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *
 	}
 	r.validateTaskRunStatus(spec, fldPath)
 	if spec.Retries < 0 {
-		r.addInvalid(fldPath.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
+		r.addInvalidf(fldPath.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
 	}
 	r.validateTimeout(spec.Timeout, fldPath.Child("timeout"))
 	r.validatePodTemplate(spec.PodTemplate, fldPath.Child("podTemplate"))
@@ -69,9 +69,9 @@ func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *
 func (r *validationReport) validateTaskRefOrSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.TaskRef == nil && spec.TaskSpec == nil:
-		r.addRequired(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
+		r.addRequiredf(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
 	case spec.TaskRef != nil && spec.TaskSpec != nil:
-		r.addForbidden(fldPath.Child("taskSpec"), "taskRef and taskSpec are mutually exclusive: remove one of them")
+		r.addForbiddenf(fldPath.Child("taskSpec"), "taskRef and taskSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.TaskRef; ref != nil {
 		r.validateRef(ref.Name, ref.ResolverRef, fldPath.Child("taskRef"))
@@ -81,10 +81,10 @@ func (r *validationReport) validateTaskRefOrSpec(spec *crds.TaskRunSpec, fldPath
 
 func (r *validationReport) validateTaskKindAndName(ref *crds.TaskRef, fldPath *field.Path) {
 	if ref.Kind != "" && !strings.EqualFold(ref.Kind, crds.KindTask) && ref.Resolver == "" {
-		r.warn(fldPath.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", truncate(ref.Kind), crds.KindTask)
+		r.warnf(fldPath.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", truncate(ref.Kind), crds.KindTask)
 	}
 	if len(ref.Name) > maxNameLength {
-		r.warnRunWillFail(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
+		r.warnRunWillFailf(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
 	}
 }
 
@@ -99,13 +99,13 @@ func (r *validationReport) validateTaskRunStatus(spec *crds.TaskRunSpec, fldPath
 // the message does not harm a run.
 func (r *validationReport) validateStatusMessage(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	if spec.Status == "" && spec.StatusMessage != "" {
-		r.addForbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
+		r.addForbiddenf(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	}
 }
 
 func (r *validationReport) validateTimeout(limit *metav1.Duration, fldPath *field.Path) {
 	if limit != nil && limit.Duration < 0 {
-		r.addInvalid(fldPath, limit.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
+		r.addInvalidf(fldPath, limit.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
@@ -122,9 +122,9 @@ func (r *validationReport) validateOverrideNames(count int, nameAt func(int) str
 	for i := range count {
 		switch lower := strings.ToLower(nameAt(i)); {
 		case lower == "":
-			r.addRequired(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
+			r.addRequiredf(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
 		case seen[lower]:
-			r.addInvalid(fldPath.Index(i).Child("name"), nameAt(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
+			r.addInvalidf(fldPath.Index(i).Child("name"), nameAt(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
 		default:
 			seen[lower] = true
 		}
@@ -135,10 +135,10 @@ func (r *validationReport) rejectStepLevelResources(specs []crds.TaskRunStepSpec
 	for i, spec := range specs {
 		c := spec.ComputeResources
 		if len(c.Limits) > 0 || len(c.Requests) > 0 || len(c.Claims) > 0 {
-			r.addForbidden(fldPath.Index(i).Child("computeResources"), "step-level and task-level computeResources are mutually exclusive: remove one of them")
+			r.addForbiddenf(fldPath.Index(i).Child("computeResources"), "step-level and task-level computeResources are mutually exclusive: remove one of them")
 			continue
 		}
-		r.warn(fldPath.Index(i), "this entry has no effect with task-level computeResources: remove it")
+		r.warnf(fldPath.Index(i), "this entry has no effect with task-level computeResources: remove it")
 	}
 }
 
@@ -149,7 +149,7 @@ func (r *validationReport) validatePodTemplate(template *crds.PodTemplate, fldPa
 	}
 	for i, env := range template.Env {
 		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.defaultPodTemplateHasEnv(env) {
-			r.addForbidden(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
+			r.addForbiddenf(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
 		}
 	}
 }

@@ -25,17 +25,17 @@ func (r *validationReport) validateImmutable(changed []string, policy updatePoli
 	for _, name := range changed {
 		switch fldPath := fldPath.Child(name); {
 		case name == "managedBy":
-			r.addForbidden(fldPath, "managedBy cannot be changed: create a new run")
+			r.addForbiddenf(fldPath, "managedBy cannot be changed: create a new run")
 		case policy.completed:
-			r.addForbidden(fldPath, "the run has completed and cannot be changed: create a new run")
+			r.addForbiddenf(fldPath, "the run has completed and cannot be changed: create a new run")
 		case policy.started && !slices.Contains(policy.mutableFields, name):
-			r.addForbidden(fldPath, "the run has started and only %s can be changed: create a new run", strings.Join(policy.mutableFields, " and "))
+			r.addForbiddenf(fldPath, "the run has started and only %s can be changed: create a new run", strings.Join(policy.mutableFields, " and "))
 		case !slices.Contains(policy.mutableFields, name):
-			r.addForbidden(fldPath, "only %s can be changed, even before the run starts: create a new run", strings.Join(policy.mutableFields, " and "))
+			r.addForbiddenf(fldPath, "only %s can be changed, even before the run starts: create a new run", strings.Join(policy.mutableFields, " and "))
 		}
 	}
 	if policy.started && !policy.completed && policy.becomesPending {
-		r.addForbidden(fldPath.Child("status"), "a run that has started cannot become pending: to stop it, use %s", policy.cancelStatus)
+		r.addForbiddenf(fldPath.Child("status"), "a run that has started cannot become pending: to stop it, use %s", policy.cancelStatus)
 	}
 }
 

@@ -145,12 +145,12 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 		case f == nil || rejected || s.alwaysValidRefs[name]:
 		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
-			r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		case s.isPassedParam(name):
 		case f.failsRun || f.isError && rules.isStepActionParam:
-			r.warnRunWillFail(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		default:
-			r.warn(fldPath, "$(%s): %s", truncate(name), f.message)
+			r.warnf(fldPath, "$(%s): %s", truncate(name), f.message)
 		}
 	})
 	if rules.isScript {
@@ -174,7 +174,7 @@ func (r *validationReport) warnScriptInjection(fldPath *field.Path, script strin
 		}
 	})
 	if first != "" {
-		r.warn(fldPath, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", truncate(first))
+		r.warnf(fldPath, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", truncate(first))
 	}
 }
 

@@ -16,15 +16,15 @@ func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.
 	spec, fldPath := policy.Spec, field.NewPath("spec")
 	r.validateMetadata(&policy.ObjectMeta)
 	if len(spec.Resources) == 0 {
-		r.addRequired(fldPath.Child("resources"), "specify at least one pattern")
+		r.addRequiredf(fldPath.Child("resources"), "specify at least one pattern")
 	}
 	for i, resource := range spec.Resources {
 		if _, err := regexp.Compile(resource.Pattern); err != nil {
-			r.addInvalid(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern, "%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
+			r.addInvalidf(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern, "%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
 		}
 	}
 	if len(spec.Authorities) == 0 {
-		r.addRequired(fldPath.Child("authorities"), "specify at least one key")
+		r.addRequiredf(fldPath.Child("authorities"), "specify at least one key")
 	}
 	for i, authority := range spec.Authorities {
 		r.validatePublicKey(authority.Key, fldPath.Child("authorities").Index(i).Child("key"))
@@ -37,15 +37,15 @@ func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.
 
 func (r *validationReport) validatePublicKey(key *crds.KeyRef, fldPath *field.Path) {
 	if key == nil {
-		r.warn(fldPath, "verification will fail without a key: specify data or secretRef")
+		r.warnf(fldPath, "verification will fail without a key: specify data or secretRef")
 		return
 	}
 	given := slices.DeleteFunc([]bool{key.Data != "", key.SecretRef != nil, key.KMS != ""}, func(set bool) bool { return !set })
 	if len(given) != 1 {
-		r.addInvalid(fldPath, field.OmitValueType{}, "specify exactly one of data, secretRef and kms")
+		r.addInvalidf(fldPath, field.OmitValueType{}, "specify exactly one of data, secretRef and kms")
 	}
 	if key.KMS != "" {
-		r.warn(fldPath.Child("kms"), "KMS keys are not supported, so verification will fail: export the public key to data or secretRef")
+		r.warnf(fldPath.Child("kms"), "KMS keys are not supported, so verification will fail: export the public key to data or secretRef")
 	}
 	if hashes := []string{"sha224", "sha256", "sha384", "sha512"}; key.HashAlgorithm != "" && !slices.Contains(hashes, strings.ToLower(key.HashAlgorithm)) {
 		addUnsupportedValue(r, fldPath.Child("hashAlgorithm"), key.HashAlgorithm, hashes)

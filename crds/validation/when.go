@@ -19,7 +19,7 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 	for i, w := range conditions {
 		if w.CEL != "" {
 			if expressions++; expressions == maxCELExpressions+1 {
-				r.warnRunWillFail(fldPath.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxCELExpressions)
+				r.warnRunWillFailf(fldPath.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxCELExpressions)
 			}
 			r.validateCEL(w, fldPath.Index(i))
 			continue
@@ -28,7 +28,7 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 			addUnsupportedValue(r, fldPath.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
 		}
 		if len(w.Values) == 0 {
-			r.addRequired(fldPath.Index(i).Child("values"), "specify the values to compare the input with")
+			r.addRequiredf(fldPath.Index(i).Child("values"), "specify the values to compare the input with")
 		}
 	}
 }
@@ -36,17 +36,17 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 func (r *validationReport) validateCEL(w crds.WhenExpression, fldPath *field.Path) {
 	switch {
 	case !r.CEL:
-		r.addForbidden(fldPath.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
+		r.addForbiddenf(fldPath.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
 	case w.Input != "" || w.Operator != "" || len(w.Values) > 0:
-		r.addForbidden(fldPath.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
+		r.addForbiddenf(fldPath.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
 	case r.variablesSubstituted:
 		return
 	case r.compiledCELBytes+len(w.CEL) > maxCELBytes:
-		r.warn(fldPath.Child("cel"), "not validated until the run starts: the object has more than %d KiB of CEL", maxCELBytes>>10)
+		r.warnf(fldPath.Child("cel"), "not validated until the run starts: the object has more than %d KiB of CEL", maxCELBytes>>10)
 	default:
 		r.compiledCELBytes += len(w.CEL)
 		if err := expression.Check(w.CEL); err != nil {
-			r.addInvalid(fldPath.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
+			r.addInvalidf(fldPath.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
 		}
 	}
 }

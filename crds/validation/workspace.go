@@ -12,7 +12,7 @@ import (
 
 func (r *validationReport) validateWorkspaceBindings(bindings []crds.WorkspaceBinding, fldPath *field.Path) {
 	forEachDuplicate(bindings, func(b crds.WorkspaceBinding) string { return strings.ToLower(b.Name) }, func(i int, name string) {
-		r.addInvalid(fldPath.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
+		r.addInvalidf(fldPath.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
 	})
 	for i, b := range bindings {
 		r.validateWorkspaceBinding(b, fldPath.Index(i))
@@ -21,14 +21,14 @@ func (r *validationReport) validateWorkspaceBindings(bindings []crds.WorkspaceBi
 
 func (r *validationReport) validateWorkspaceBinding(b crds.WorkspaceBinding, fldPath *field.Path) {
 	if b.Name == "" {
-		r.warn(fldPath.Child("name"), "the name is empty: use the name that the task declares")
+		r.warnf(fldPath.Child("name"), "the name is empty: use the name that the task declares")
 	}
 	sources := b.Sources()
 	switch {
 	case len(sources) == 0:
-		r.addRequired(fldPath, "specify a volume source: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
+		r.addRequiredf(fldPath, "specify a volume source: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
 	case len(sources) > 1:
-		r.addForbidden(fldPath.Child(sources[1]), "%s are mutually exclusive: keep only one", strings.Join(sources, " and "))
+		r.addForbiddenf(fldPath.Child(sources[1]), "%s are mutually exclusive: keep only one", strings.Join(sources, " and "))
 	default:
 		r.validateWorkspaceSource(b, fldPath)
 	}
@@ -37,15 +37,15 @@ func (r *validationReport) validateWorkspaceBinding(b crds.WorkspaceBinding, fld
 func (r *validationReport) validateWorkspaceSource(b crds.WorkspaceBinding, fldPath *field.Path) {
 	switch {
 	case b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == "":
-		r.addRequired(fldPath.Child("persistentVolumeClaim", "claimName"), "specify the name of the PVC")
+		r.addRequiredf(fldPath.Child("persistentVolumeClaim", "claimName"), "specify the name of the PVC")
 	case b.ConfigMap != nil && b.ConfigMap.Name == "":
-		r.addRequired(fldPath.Child("configMap", "name"), "specify the name of the ConfigMap")
+		r.addRequiredf(fldPath.Child("configMap", "name"), "specify the name of the ConfigMap")
 	case b.Secret != nil && b.Secret.SecretName == "":
-		r.addRequired(fldPath.Child("secret", "secretName"), "specify the name of the Secret")
+		r.addRequiredf(fldPath.Child("secret", "secretName"), "specify the name of the Secret")
 	case b.Projected != nil && len(b.Projected.Sources) == 0:
-		r.addRequired(fldPath.Child("projected", "sources"), "specify at least one source")
+		r.addRequiredf(fldPath.Child("projected", "sources"), "specify at least one source")
 	case b.CSI != nil && b.CSI.Driver == "":
-		r.addRequired(fldPath.Child("csi", "driver"), "specify the CSI driver")
+		r.addRequiredf(fldPath.Child("csi", "driver"), "specify the CSI driver")
 	}
 }
 
@@ -58,16 +58,16 @@ func (r *validationReport) validateWorkspaceDeclarations(spec *crds.TaskSpec, fl
 	names := map[string]bool{}
 	for i, w := range spec.Workspaces {
 		if names[w.Name] {
-			r.addInvalid(fldPath.Index(i).Child("name"), w.Name, "duplicate workspace: remove one of the declarations")
+			r.addInvalidf(fldPath.Index(i).Child("name"), w.Name, "duplicate workspace: remove one of the declarations")
 		}
 		names[w.Name] = true
 		mountPath := path.Clean(w.Path())
 		if taken[mountPath] {
-			r.addInvalid(fldPath.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
+			r.addInvalidf(fldPath.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
 		}
 		taken[mountPath] = true
 		if isReservedPath(mountPath) {
-			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
+			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
 		}
 	}
 }
@@ -86,10 +86,10 @@ func stepMounts(spec *crds.TaskSpec) []corev1.VolumeMount {
 func (r *validationReport) validateWorkspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, fldPath *field.Path) {
 	for i, usage := range usages {
 		if !declared[usage.Name] {
-			r.addInvalid(fldPath.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
+			r.addInvalidf(fldPath.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
 		}
 		if usage.MountPath != "" && isReservedPath(usage.MountPath) {
-			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
+			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
 		}
 	}
 }

@@ -132,7 +132,7 @@ func (c *cluster) replica(cfg Config, skew time.Duration) *replica {
 }
 
 // sync brings the cache up to date.
-func (r *replica) sync() { r.cache = slices.Clone(r.cluster.holders) }
+func (r *replica) sync() { r.cache = slices.Clone(r.holders) }
 
 func (r *replica) List() ([]Holder, error) { return r.cache, nil }
 
@@ -140,8 +140,8 @@ func (r *replica) Publish(_ context.Context, h Holder, pem []byte) error {
 	if err := r.broken(); err != nil {
 		return err
 	}
-	i := slices.IndexFunc(r.cluster.holders, func(x Holder) bool { return x.Name == h.Name })
-	if r.cluster.holders[i].ResourceVersion != h.ResourceVersion {
+	i := slices.IndexFunc(r.holders, func(x Holder) bool { return x.Name == h.Name })
+	if r.holders[i].ResourceVersion != h.ResourceVersion {
 		return conflict()
 	}
 	r.overwrite(h.Name, pem)
@@ -187,7 +187,7 @@ func (c *cluster) pass(days int, replicas ...*replica) {
 // refused are the holders whose API server, so late, would not accept the replica.
 func (r *replica) refused(late time.Duration) (holders []string) {
 	r.t.Helper()
-	for _, h := range r.cluster.holders {
+	for _, h := range r.holders {
 		if !r.accepted(h.Name, late) {
 			holders = append(holders, h.Name)
 		}

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// An Authority signs certificates of servers at 127.0.0.1.
+// A CA signs server certificates for 127.0.0.1.
 type CA struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey

@@ -477,7 +477,7 @@ func TestExchanges(t *testing.T) {
 	}
 }
 
-func ExampleOn() {
+func ExampleSelector() {
 	fmt.Println(faultproxy.Selector{})
 	fmt.Println(faultproxy.Selector{Verb: "patch", Resource: "taskruns/status", Namespace: "blue", Name: "a"}.Nth(2))
 	fmt.Println(faultproxy.Selector{Verb: "watch", Resource: "pods", Event: "MODIFIED", To: 3})

@@ -69,13 +69,13 @@ type Expect struct {
 	Runs map[string]int `json:"runs,omitempty"`
 }
 
-// A Span is an outage.
+// An Outage is a period in which the API server is unavailable.
 type Outage struct {
 	From, To time.Time
 	Dials    int // connections that were asked for in it
 }
 
-// A Stop is the end of a process that was told to stop.
+// A Shutdown is the exit of a process that was asked to stop.
 type Shutdown struct {
 	Actor string
 	Took  time.Duration

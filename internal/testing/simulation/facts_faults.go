@@ -23,8 +23,7 @@ type FaultFacts struct {
 	Flood Flood
 }
 
-// A Silence is a watch that was accepted and then said nothing, until it was given
-// up.
+// A SilentWatch was accepted and then sent nothing until the client closed it.
 type SilentWatch struct {
 	Watch    apiserver.Request
 	From, To time.Time

@@ -126,7 +126,7 @@ func sum(text, prefix string) float64 {
 	return total
 }
 
-// A Quit is the end of a process that nobody had told to stop.
+// An UnexpectedExit is the exit of a process that was not asked to stop.
 type UnexpectedExit struct {
 	Actor string
 	At    time.Time

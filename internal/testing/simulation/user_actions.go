@@ -9,7 +9,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A Deed is what a user does.
+// A UserAction is one API write by a user.
 type UserAction struct {
 	At        time.Duration // after the beginning
 	Verb      string        // create, update, patch, delete

@@ -12,8 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// A Spoiling is what is made of an object on its way to whoever reads it. What is
-// stored stays as it is.
+// A Corruption damages an object in a response. The stored object is unchanged.
 type Corruption int
 
 // What can be made of an object. The first four nobody can use; the others mean

@@ -15,7 +15,7 @@ type Interference interface {
 	Event(Event) EventVerdict
 }
 
-// A Moment is a point in the life of a request.
+// A Phase is a point in the handling of a request.
 type Phase int
 
 // The moments at which an answer can be lost, or a process killed.

@@ -198,7 +198,7 @@ func (l *Link) Stall() {
 	}
 }
 
-// StayOpen ends Stall.
+// Resume ends a Stall.
 func (l *Link) Resume() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -8,14 +8,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A Mishap is what happens to a pod besides its work.
+// A PodFault is a disruption of one pod, such as an eviction.
 type PodFault struct {
 	Kind  string        // one of Mishaps(); empty: nothing
 	After time.Duration // since the pod was bound to its node
 }
 
-// A Risk is a mishap that a pod may have, how likely it is in a storm, and within
-// which time after the pod is on its node.
+// A FaultChance is the probability of a pod fault under random faults, and how soon it happens.
 type FaultChance struct {
 	Kind   string
 	Chance float64
