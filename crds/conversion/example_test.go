@@ -43,7 +43,7 @@ spec:
 	//   name: build
 	// spec:
 	//   steps:
-	//   - convertComputeResources:
+	//   - computeResources:
 	//       limits:
 	//         memory: 1Gi
 	//     image: golang

@@ -26,7 +26,7 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		}
 	}
 	for _, c := range takePreservedFields(object, AnnotationKept) {
-		if c.Original["name"] == "" { // Go clients write an empty name in each convertStepTemplate
+		if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
 			delete(c.Original, "name")
 		}
 		// Warn only about dropped fields. A field that was converted to a v1 field still has an

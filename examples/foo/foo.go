@@ -129,7 +129,7 @@ func (r *reconciler) createOrUpdate(ctx context.Context, key types.NamespacedNam
 	if err != nil || foo.Status.ObservedGeneration == foo.Generation && equality.Semantic.DeepDerivative(desiredFields["spec"], cachedFields["spec"]) {
 		return err
 	}
-	return r.patch(ctx, key, res, "", map[string]any{"metadata": versionPrecondition(cached.ResourceVersion()), "spec": desiredFields["spec"]})
+	return r.patch(ctx, key, res, "", map[string]any{"metadata": precondition(cached.ResourceVersion()), "spec": desiredFields["spec"]})
 }
 
 // cleanUp deletes the Service before the Deployment, an order that garbage collection cannot
@@ -179,13 +179,11 @@ func (r *reconciler) updateStatus(ctx context.Context, key types.NamespacedName,
 	if err != nil || !changed {
 		return err
 	}
-	return r.patch(ctx, key, r.foos, "status", map[string]any{"metadata": versionPrecondition(foo.ResourceVersion), "status": foo.Status})
+	return r.patch(ctx, key, r.foos, "status", map[string]any{"metadata": precondition(foo.ResourceVersion), "status": foo.Status})
 }
 
-// versionPrecondition returns metadata that makes a patch fail if the object's version has changed.
-func versionPrecondition(version string) map[string]any {
-	return map[string]any{"resourceVersion": version}
-}
+// precondition returns metadata that makes a patch fail if the object's version has changed.
+func precondition(version string) map[string]any { return map[string]any{"resourceVersion": version} }
 
 // patch sends only the changed fields. An update would erase the fields that the cache strips.
 func (r *reconciler) patch(ctx context.Context, key types.NamespacedName, res watchedResource, subresource string, change map[string]any) error {
