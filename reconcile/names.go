@@ -1,6 +1,6 @@
 package reconcile
 
-import "millrace/reconcile/internal/pure"
+import "millrace/internal/pure"
 
 // MaxName is the maximum length of a child's name. The name must fit in a label value.
 const MaxName = pure.MaxName

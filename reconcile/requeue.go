@@ -3,7 +3,7 @@ package reconcile
 import (
 	"time"
 
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 )
 
 // Pause returns the delay before retrying a temporarily rejected operation. The delay equals the

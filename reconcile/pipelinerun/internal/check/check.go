@@ -15,7 +15,7 @@ import (
 	"millrace/crds/graph"
 	"millrace/crds/reference"
 	"millrace/crds/validation"
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"

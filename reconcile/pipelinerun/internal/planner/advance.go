@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/children"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/failure"

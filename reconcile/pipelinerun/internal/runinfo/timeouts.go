@@ -6,8 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/frozen"
-	"millrace/reconcile/internal/pure"
 )
 
 // Timeouts are the time limits of a run. Zero means no limit.

@@ -16,8 +16,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
+	"millrace/internal/pure"
 	"millrace/reconcile/internal/describe"
-	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 )
 
 // Labels and annotations that tkn, dashboards and Tekton's tests depend on.

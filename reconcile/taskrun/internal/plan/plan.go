@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/status"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/frozen"
-	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"

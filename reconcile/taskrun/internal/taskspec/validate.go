@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
-	"millrace/reconcile/internal/pure"
+	"millrace/internal/pure"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/variables"
 )

@@ -12,7 +12,7 @@ import (
 )
 
 // Each story is played, and is to come out as it is written down.
-func TestStoriesAreTrue(t *testing.T) {
+func TestGoldenFiles(t *testing.T) {
 	stories, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(stories) < 20 {
 		t.Fatalf("%d stories, %v", len(stories), err)
