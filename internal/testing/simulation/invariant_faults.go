@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -33,12 +34,14 @@ func waitsForOthers(_ *Facts, report report) Check {
 	passes := mayPass()
 	refused := map[types.NamespacedName]string{} // runs whose pod was refused last, by what
 	pods := map[types.NamespacedName]int{}       // that there are, by run
+	hadPod := map[types.NamespacedName]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		run := e.Key
 		run.Name, _, _ = strings.Cut(run.Name, "-pod")
 		switch {
 		case podMade(e):
 			pods[run]++
+			hadPod[run] = true
 			delete(refused, run)
 		case e.Resource == "pods" && e.Committed() && e.After == nil:
 			pods[run]--
@@ -48,6 +51,9 @@ func waitsForOthers(_ *Facts, report report) Check {
 		before, after, ok := changes(e)
 		if !ok || refused[e.Key] == "" || before.IsDone() || !after.IsDone() || failedForRejection(after.Succeeded()) {
 			return
+		}
+		if hadPod[e.Key] && after.Succeeded().Status == corev1.ConditionTrue {
+			return // a lagging watch has delivered the success of an earlier pod
 		}
 		switch crds.TaskRunReason(after.Succeeded().Reason) {
 		case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
