@@ -577,6 +577,31 @@ func TestRunWaitsForResolutionRequestOfEarlierRun(t *testing.T) {
 	})
 }
 
+func TestRejectedResolutionRequestIsRetriedWithoutStatusWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "metadata: {name: run, namespace: default, uid: uid-1}\nspec: {taskRef: {resolver: git, params: [{name: url, value: x}]}}")
+		c.rec.config.Resolver = func(string) bool { return true }
+		c.server.refuse = statusError(403, "Forbidden", "unable to create new content in namespace default because it is being terminated")
+		reconcileLater := func() string {
+			time.Sleep(10 * time.Second)
+			c.server.Calls = nil
+			must(c.rec.Reconcile(t.Context(), c.key()))
+			return verbs(c.server.Calls)
+		}
+		reconcileLater()
+		reconcileLater()
+		if got, want := reconcileLater(), "get resolutionrequest, create resolutionrequest"; got != want {
+			t.Errorf("calls of a retry: %s, want %s", got, want)
+		}
+		c.server.refuse = nil
+		reconcileLater()
+		reconcileLater()
+		if got := c.server.run.Succeeded().Reason; got != "ResolvingTaskRef" {
+			t.Errorf("reason after the create succeeded: %s", got)
+		}
+	})
+}
+
 // A run that is out of time has changed on the server, and the watch of runs stands still.
 // That its pod is not deleted for what was observed is no reason to observe the same again:
 // the server is asked, and the run ends.

@@ -54,7 +54,7 @@ type server struct {
 	decodes    int // of the run, from the cache
 	podDecodes int
 	request    *crds.ResolutionRequest
-	refuse     error // the answer to the creation of pods, if set
+	refuse     error // the answer to the creation of pods and ResolutionRequests, if set
 
 	forbidSecrets bool
 	inject        []corev1.Container // added to each new pod, as by a service mesh
@@ -136,6 +136,9 @@ func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.
 func (s *server) CreateRequest(_ context.Context, request *crds.ResolutionRequest) error {
 	if done, err := s.Begin("create resolutionrequest", request); !done || err != nil {
 		return err
+	}
+	if s.refuse != nil {
+		return s.refuse
 	}
 	if s.request != nil && s.request.Name == request.Name {
 		return apierrors.NewAlreadyExists(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name)

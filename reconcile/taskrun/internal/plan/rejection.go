@@ -63,8 +63,14 @@ func (pl planner) handleResolutionRequestRejection() Plan {
 	return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
 }
 
+const createRejectedText = " creation was rejected and will be retried: "
+
+func (pl planner) reportsRejectedRequest() bool {
+	return strings.HasPrefix(pl.Run.Succeeded().Message, "ResolutionRequest"+createRejectedText)
+}
+
 func (pl planner) retryRejectedCreate(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
-	message := fmt.Sprintf("%s creation was rejected and will be retried: %v", kind, pl.CreateErr)
+	message := kind + createRejectedText + pl.CreateErr.Error()
 	p := pl.patchStatus("the "+kind+" is refused for now", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
 	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), after)
 	return p

@@ -181,7 +181,10 @@ func (pl planner) awaitResolver(reason crds.TaskRunReason, subject string, pendi
 		return pl.stopAttempt(crds.TaskRunReasonTimedOut, fmt.Sprintf("TaskRun %q failed to finish within %q", pl.Run.Name, limit))
 	}
 	p := Plan{Why: "a resolver fetches the " + subject, Requeue: resolution.QuietAll(pending, pl.clock.now)}
-	if p.Requeue == 0 {
+	requests := resolution.Requests(pending)
+	// Keep the message of a rejected create until a create succeeds. Otherwise each reconcile would
+	// write both messages, and its own writes would enqueue the run again without a delay.
+	if p.Requeue == 0 && (len(requests) == 0 || !pl.reportsRejectedRequest()) {
 		runStatus := pl.withCondition(pl.Run.Status, status.InProgress(reason, resolution.Awaiting(crds.KindTaskRun, pl.Run, pending)))
 		if len(pl.ArrivalAnnotations) > 0 {
 			runStatus.Annotations = pure.Merged(runStatus.Annotations, pl.ArrivalAnnotations)
@@ -189,7 +192,7 @@ func (pl planner) awaitResolver(reason crds.TaskRunReason, subject string, pendi
 		p = pl.patchStatus(p.Why, runStatus)
 		p.Requeue = pl.clock.retryDelay()
 	}
-	for _, request := range resolution.Requests(pending) {
+	for _, request := range requests {
 		p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
 	}
 	return p
