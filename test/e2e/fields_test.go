@@ -168,7 +168,7 @@ func TestFieldsDuringAWebhookOutage(t *testing.T) {
 
 func TestExplainDescribesEmbeddedSpecs(t *testing.T) {
 	s := newSpace(t)
-	if out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir"); !strings.Contains(out, "The directory to start in.") {
+	if out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir"); !strings.Contains(out, "WorkingDir is the initial directory.") {
 		t.Errorf("kubectl explain printed %s", out)
 	}
 }
