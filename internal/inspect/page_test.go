@@ -23,7 +23,7 @@ func served(t *testing.T, path string) string {
 }
 
 // Guarantee 5: the page is self-contained and renders only text.
-// The name of SVG's namespace is a name, and nobody asks for it.
+// The SVG namespace URL is only an identifier; browsers do not fetch it.
 func TestPageLoadsNoExternalResources(t *testing.T) {
 	for path := range pageHandlers() {
 		text := strings.ReplaceAll(served(t, path), `"http://www.w3.org/2000/svg"`, "")

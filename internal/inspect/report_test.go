@@ -78,7 +78,6 @@ func TestReportListsEventsOfEachStage(t *testing.T) {
 }
 
 // Guarantee 2: the current and next reconcile are reported.
-// What is at work now, and what is to come.
 func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
@@ -142,7 +141,6 @@ func TestReportShowsHighPriority(t *testing.T) {
 }
 
 // Guarantee 3: an unknown key is recognized.
-// A key that is known to nobody is told from one that has only not run.
 func TestUnknownKeyHasNoReport(t *testing.T) {
 	bubble(t, func(r *rig) {
 		if _, known := r.inspector.Explain(r.control, types.NamespacedName{Namespace: "ci", Name: "none"}); known {

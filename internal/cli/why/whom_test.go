@@ -98,7 +98,7 @@ func share(t *testing.T, leases coordination.LeaseInterface, name string, works 
 	}
 }
 
-// Guarantee 2: nobody claims the namespace while a share changes hands.
+// Guarantee 2: no replica owns the namespace while its range is being reassigned.
 func TestUnassignedNamespaceQueriesAllPods(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
