@@ -47,9 +47,9 @@ func inPlace(t *testing.T, text, name, table string) string {
 
 func optionsTable() string {
 	var b strings.Builder
-	b.WriteString("| flag | variable | field of the file | type | default | |\n| --- | --- | --- | --- | --- | --- |\n")
+	b.WriteString("| Flag | Variable | Config file field | Default |\n| --- | --- | --- | --- |\n")
 	for _, r := range new(Config).Rows() {
-		fmt.Fprintf(&b, "| `--%s` | `%s` | %s | %s | %s | %s |\n", r.Flag, r.Env, code(r.Field), r.Value.Type(), code(r.Value.String()), r.Help)
+		fmt.Fprintf(&b, "| `--%s` | `%s` | %s | %s |\n", r.Flag, r.Env, code(r.Field), code(r.Value.String()))
 	}
 	return b.String()
 }
@@ -57,10 +57,10 @@ func optionsTable() string {
 func settingsTable() string {
 	var b strings.Builder
 	for _, name := range settings.Names() {
-		fmt.Fprintf(&b, "| `%s` | type | default | what it changes | takes effect |\n| --- | --- | --- | --- | --- |\n", name)
+		fmt.Fprintf(&b, "| `%s` | Default | Description | Takes effect |\n| --- | --- | --- | --- |\n", name)
 		for _, k := range settings.Keys() {
 			if k.ConfigMap == name {
-				fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", k.Name, k.Type(), code(k.Text()), k.Help, k.Effect)
+				fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, code(k.Text()), k.Help, k.Effect)
 			}
 		}
 		b.WriteString("\n")

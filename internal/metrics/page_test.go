@@ -41,28 +41,16 @@ func labelsOf(family *dto.MetricFamily) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// unit is what the values of a metric are in, as its name says it. A count has none.
-func unit(name string) string {
-	name = strings.TrimSuffix(name, "_total")
-	for _, each := range []struct{ suffix, unit string }{
-		{"_timestamp_seconds", "seconds since 1970"}, {"_seconds", "seconds"}, {"_milliseconds", "milliseconds"}, {"_bytes", "bytes"}, {"_ratio", "0 to 1"},
-	} {
-		if strings.HasSuffix(name, each.suffix) {
-			return each.unit
-		}
-	}
-	return ""
-}
-
+// tableOf lists each family with its labels, as PromQL writes them.
 func tableOf(families []*dto.MetricFamily) string {
 	var b strings.Builder
-	b.WriteString("| metric | type | labels | unit | |\n| --- | --- | --- | --- | --- |\n")
+	b.WriteString("| Metric | Type | Description |\n| --- | --- | --- |\n")
 	for _, f := range families {
 		labels := ""
 		if names := labelsOf(f); len(names) > 0 {
-			labels = "`" + strings.Join(names, "` `") + "`"
+			labels = "{" + strings.Join(names, ",") + "}"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", f.GetName(), strings.ToLower(f.GetType().String()), labels, unit(f.GetName()), f.GetHelp())
+		fmt.Fprintf(&b, "| `%s%s` | %s | %s |\n", f.GetName(), labels, strings.ToLower(f.GetType().String()), f.GetHelp())
 	}
 	return b.String()
 }

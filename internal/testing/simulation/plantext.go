@@ -21,6 +21,10 @@ import (
 //	seed=7 workload="cancel" crash=3:unanswered
 //	seed=7 workload="cancel" stale=pods:2:5
 //	seed=7 workload="cancel" unseen=millrace-0.1:pods/blue/a-pod#3:taskruns/blue/a#2
+//
+// chaos enables random faults, and only keeps just the named faults and actions. The second plan
+// crashes before the response to the third write. The third crashes after the fifth write and then
+// shows pods as of the second. The last withholds the pod's third change until the run's second.
 func (p Plan) String() string {
 	words := []string{fmt.Sprintf("seed=%d workload=%s", p.Seed, quoted(p.Workload))}
 	if p.Chaos != 0 {

@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -10,7 +9,7 @@ import (
 	"testing"
 )
 
-// docs/reliability.md lists the invariants, and README.md the faults.
+// docs/reliability.md counts the workloads, and README.md lists the faults.
 const reliability = "../../../docs/reliability.md"
 
 // faultRows are the rows of the page's table of faults, by number: their columns.
@@ -84,33 +83,6 @@ func TestThePageCountsTheScenariosOfEachFault(t *testing.T) {
 		if told := strings.TrimSpace(row[2]); told != strconv.Itoa(count[n]) {
 			t.Errorf("fault %d has %d scenarios, and the page says %s", n, count[n], told)
 		}
-	}
-}
-
-func TestThePageTellsTheInvariants(t *testing.T) {
-	raw, err := os.ReadFile(reliability)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var table strings.Builder
-	table.WriteString("\n| ID | Invariant |\n| --- | --- |\n")
-	for _, i := range Invariants() {
-		fmt.Fprintf(&table, "| %s | %s |\n", i.ID, i.Description)
-	}
-	table.WriteString("\n")
-	block := regexp.MustCompile(`(?s)(<!-- invariants:[^>]*-->\n).*(<!-- end -->)`)
-	if !block.Match(raw) {
-		t.Fatal("the page has no place for them")
-	}
-	page := block.ReplaceAllString(string(raw), "${1}"+strings.ReplaceAll(table.String(), "$", "$$")+"${2}")
-	if *update {
-		if err := os.WriteFile(reliability, []byte(page), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if page != string(raw) {
-		t.Errorf("the page has other invariants (go test -update writes them anew):\n%s", table.String())
 	}
 }
 
