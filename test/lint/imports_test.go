@@ -103,7 +103,7 @@ var table = map[string][]string{
 	"internal/cli/lint":         {"crds", "crds/conversion", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/yamlread", "reconcile/variables", "webhook"},
 	"internal/cli/logs":         {"crds", "internal/cli/terminal"},
 	"internal/cli/man":          {},
-	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
+	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/resolver/git", "internal/settings", "reconcile/resolution"},
 	"internal/cli/rerun":        {"crds", "crds/defaulting", "internal/cli/terminal", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
 	"internal/cli/terminal":     {},
 	"internal/cli/why":          {"internal/cli/terminal", "internal/guard", "internal/inspect", "shard", "workqueue"},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -14,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/internal/resolver/git"
 	"millrace/reconcile/resolution"
 )
 
@@ -122,10 +124,22 @@ func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 		params[name], _ = param["value"].(string)
 	})
 	url := cmp.Or(params["url"], c.gitResolverConfig[cmp.Or(params["configKey"], "default")+".default-url"], c.gitResolverConfig["default-url"])
-	if resolver == "git" && params["repo"] == "" && url != "" && !httpOrVariableURL.MatchString(url) {
-		c.report.addFinding(subject.severity, subject.name, "the built-in git resolver clones only over HTTP(S)", "use an HTTPS URL, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
+	if resolver == "git" && params["repo"] == "" {
+		c.checkCloneURL(subject, strings.TrimSpace(url))
 	}
 }
 
+func (c *checker) checkCloneURL(subject findingSubject, url string) {
+	if url == "" || httpOrVariableURL.MatchString(url) {
+		return
+	}
+	// ParseSSH rejects an ssh:// URL whose port is still a variable.
+	if _, ok := git.ParseSSH(url); ok || strings.HasPrefix(url, "ssh://") && strings.Contains(url, "$(") {
+		c.report.addFinding(Warning, subject.name, "git over SSH needs a private key and known_hosts, and Millrace cannot read those in Tekton's resolver pod", "mount them into the controller and set HOME, or set the param gitToken to a Secret that has both")
+		return
+	}
+	c.report.addFinding(subject.severity, subject.name, "the built-in git resolver clones only over HTTP(S) and SSH", "use https://host/path, ssh://host/path or user@host:path, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
+}
+
 // httpOrVariableURL matches an HTTP(S) URL, or a URL that starts with a $(variable).
-var httpOrVariableURL = regexp.MustCompile(`(?i)^\s*(https?://|\$\()`)
+var httpOrVariableURL = regexp.MustCompile(`(?i)^(https?://|\$\()`)

@@ -37,6 +37,9 @@
   items:
   - {kind: Pipeline, metadata: {namespace: ci, name: default-url}, spec: {tasks: [{name: a, taskRef: {resolver: git}}, {name: b, taskRef: {resolver: git}}]}}
   - {kind: Pipeline, metadata: {namespace: ci, name: ssh}, spec: {tasks: [{name: a, taskRef: {resolver: git, params: [{name: url, value: "ssh://example.com/ci"}]}}]}}
+  - {kind: Pipeline, metadata: {namespace: ci, name: ssh-port}, spec: {params: [{name: port}], tasks: [{name: a, taskRef: {resolver: git, params: [{name: url, value: "ssh://example.com:$(params.port)/ci"}]}}]}}
+  - {kind: Pipeline, metadata: {namespace: ci, name: git-protocol}, spec: {tasks: [{name: a, taskRef: {resolver: git, params: [{name: url, value: "git://example.com/ci"}]}}]}}
+  - {kind: Pipeline, metadata: {namespace: ci, name: ftp}, spec: {tasks: [{name: a, taskRef: {resolver: git, params: [{name: url, value: "ftp://example.com/ci"}]}}]}}
   - kind: Pipeline
     metadata: {namespace: ci, name: fine}
     spec:
