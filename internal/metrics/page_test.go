@@ -89,8 +89,10 @@ func TestEachLabelIsExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	explained, used := map[string]bool{}, map[string]bool{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `(\\w+)` \\| [^|]+ \\|$").FindAllStringSubmatch(string(raw), -1) {
-		explained[row[1]] = true
+	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w`, ]+)` \\| [^|]+ \\|$").FindAllStringSubmatch(string(raw), -1) {
+		for name := range strings.SplitSeq(row[1], "`, `") {
+			explained[name] = true
+		}
 	}
 	for _, f := range own(t) {
 		for _, name := range labelsOf(f) {

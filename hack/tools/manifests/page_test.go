@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -131,21 +132,25 @@ func besideTekton(t *testing.T, built []byte) {
 	}
 }
 
-// The formula for memory is made of what was measured last.
+// The memory formula names rows of the benchmark, and its example follows from their values.
 func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
-	measured := read(t, "docs", "performance.md")
-	for _, row := range []string{
-		"heap-plain-pod", "heap-plain-taskrun", "heap-plain-pipelinerun", "heap-packed-pod", "heap-packed-taskrun", "heap-packed-pipelinerun",
-		"heap-packed-pipelinerun-new",
-	} {
-		found := regexp.MustCompile(`(?m)^\| ` + row + ` \| (\S+)`).FindStringSubmatch(measured)
+	measured, page := read(t, "docs", "performance.md"), read(t, "docs", "sizing.md")
+	size := map[string]float64{}
+	for _, row := range regexp.MustCompile("`(heap-[a-z-]+)`").FindAllStringSubmatch(page, -1) {
+		found := regexp.MustCompile(`(?m)^\| ` + row[1] + ` \| (\d+)`).FindStringSubmatch(measured)
 		if found == nil {
-			t.Fatalf("docs/performance.md has no row %s", row)
+			t.Fatalf("docs/performance.md has no row %s", row[1])
 		}
-		told := regexp.MustCompile(`(?m)^\| [^|]* \| ` + found[1] + " \\| `" + row + "` \\|$")
-		if !told.MatchString(read(t, "docs", "sizing.md")) {
-			t.Errorf("%s is %s, and docs/sizing.md goes by another number", row, found[1])
-		}
+		size[row[1]], _ = strconv.ParseFloat(found[1], 64) // digits only
+	}
+	example := regexp.MustCompile(`512Mi covers about (\d+),000 `).FindStringSubmatch(page)
+	if example == nil || !strings.Contains(page, "limit = 2.5 × (60 MB + total bytes of all objects) ÷ 0.9") {
+		t.Fatal("docs/sizing.md has another formula or example than this test")
+	}
+	thousands, _ := strconv.ParseFloat(example[1], 64) // digits only
+	want := (512<<20*0.9/2.5 - 60e6) / (size["heap-packed-pod"] + size["heap-packed-taskrun"])
+	if ratio := thousands * 1000 / want; ratio < 0.95 || ratio > 1.05 {
+		t.Errorf("docs/sizing.md says that 512Mi covers %s,000 runs, but the formula gives %.0f", example[1], want)
 	}
 }
 
