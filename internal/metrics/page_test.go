@@ -41,18 +41,29 @@ func labelsOf(family *dto.MetricFamily) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// tableOf lists each family with its labels, as PromQL writes them.
+// isStandard reports whether client-go or controller-runtime defines the metric.
+func isStandard(name string) bool {
+	return name != "workqueue_keys" && regexp.MustCompile(`^(workqueue|rest_client|controller_runtime)_`).MatchString(name)
+}
+
+// tableOf lists each family with its labels, as PromQL writes them. Standard metrics follow the
+// table, without a description.
 func tableOf(families []*dto.MetricFamily) string {
-	var b strings.Builder
-	b.WriteString("| Metric | Type | Description |\n| --- | --- | --- |\n")
+	var table, standard strings.Builder
+	table.WriteString("| Metric | Type | Description |\n| --- | --- | --- |\n")
+	standard.WriteString("\nThese have the same type and meaning as in client-go and controller-runtime:\n\n")
 	for _, f := range families {
-		labels := ""
-		if names := labelsOf(f); len(names) > 0 {
-			labels = "{" + strings.Join(names, ",") + "}"
+		name := f.GetName()
+		if labels := labelsOf(f); len(labels) > 0 {
+			name += "{" + strings.Join(labels, ",") + "}"
 		}
-		fmt.Fprintf(&b, "| `%s%s` | %s | %s |\n", f.GetName(), labels, strings.ToLower(f.GetType().String()), f.GetHelp())
+		if isStandard(f.GetName()) {
+			fmt.Fprintf(&standard, "- `%s`\n", name)
+		} else {
+			fmt.Fprintf(&table, "| `%s` | %s | %s |\n", name, strings.ToLower(f.GetType().String()), f.GetHelp())
+		}
 	}
-	return b.String()
+	return table.String() + standard.String()
 }
 
 var page = filepath.Join("..", "..", "docs", "metrics.md")
