@@ -71,7 +71,7 @@ const (
 // Execute runs the command in args and returns the exit code.
 func (a App) Execute(ctx context.Context, args []string, getenv func(string) string, out, errOut io.Writer) int {
 	build, _ := debug.ReadBuildInfo()
-	a.Version = resolveVersion(a.Version, build)
+	a.Version = resolveVersion(a.Version, versionFile, build)
 	root := a.rootCommand(getenv, out, errOut)
 	root.SetArgs(append([]string{}, args...)) // never pass nil, or cobra uses os.Args
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
@@ -106,11 +106,15 @@ func (e *usageError) Unwrap() error { return e.error }
 var errAlreadyReported = errors.New("told")
 
 func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
+	var showVersion bool
 	c := &cobra.Command{
 		Use:   "millrace [flags]",
 		Short: "millrace serves Tekton's API (tekton.dev/v1) on a Kubernetes cluster.",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if showVersion {
+				return printVersion(c.OutOrStdout(), "text", a.Version)
+			}
 			cfg, _, err := config.Read(c.Flags(), getenv)
 			if err == nil {
 				err = cfg.CheckStart()
@@ -123,6 +127,7 @@ func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 		},
 	}
 	config.AddFlags(c.Flags())
+	c.Flags().BoolVar(&showVersion, "version", false, "print the version and exit")
 	return c
 }
 

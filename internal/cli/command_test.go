@@ -119,6 +119,10 @@ func TestVersion(t *testing.T) {
 	if code, out, errOut := called(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+version+" (go1.") || errOut != "" {
 		t.Errorf("%d %q %q", code, out, errOut)
 	}
+	_, text, _ := called(t, nil, "version")
+	if code, out, errOut := called(t, map[string]string{"WORKERS": "invalid"}, "--version"); code != 0 || out != text || errOut != "" {
+		t.Errorf("--version: %d %q %q, want %q", code, out, errOut, text)
+	}
 	want := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
 	for _, format := range []string{"json", "yaml"} { // of which JSON is a part
 		_, out, _ := called(t, nil, "version", "-o", format)

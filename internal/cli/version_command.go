@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -25,14 +26,18 @@ func versionCommand(version string) *cobra.Command {
 		Short: "print the version",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			r := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
-			if format != "text" {
-				return printJSONOrYAML(c.OutOrStdout(), format, r)
-			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "millrace %s (%s, %s)\n", r.Version, r.GoVersion, r.Platform)
-			return err
+			return printVersion(c.OutOrStdout(), format, version)
 		},
 	}
 	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "text, json or yaml")
 	return c
+}
+
+func printVersion(out io.Writer, format, version string) error {
+	r := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	if format != "text" {
+		return printJSONOrYAML(out, format, r)
+	}
+	_, err := fmt.Fprintf(out, "millrace %s (%s, %s)\n", r.Version, r.GoVersion, r.Platform)
+	return err
 }

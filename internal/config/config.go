@@ -128,7 +128,7 @@ func (c Config) ResolversNamespace() string {
 // MayResolve reports whether resolver is listed in --resolvers.
 func (c Config) MayResolve(resolver string) bool { return slices.Contains(c.Resolvers, resolver) }
 
-// Commit extracts the short hash and any "-dirty" suffix from a `git describe` version, or returns
+// Commit extracts the short hash and any "-dirty" suffix from the end of a version, or returns
 // "". Tools expect that form in the pipeline.tekton.dev/release annotation.
 func Commit(version string) string {
 	return regexp.MustCompile(`[a-f0-9]{7}(-dirty)?$`).FindString(version)

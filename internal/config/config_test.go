@@ -246,12 +246,16 @@ func FuzzConfigFile(f *testing.F) {
 	})
 }
 
-func TestCommitParsesGitDescribe(t *testing.T) {
+func TestCommitIsTheEndOfTheVersion(t *testing.T) {
 	for version, want := range map[string]string{
 		"5b0e61e":                  "5b0e61e",
 		"5b0e61e-dirty":            "5b0e61e-dirty",
 		"v0.1.0-12-g5b0e61e":       "5b0e61e",
 		"v0.1.0-12-g5b0e61e-dirty": "5b0e61e-dirty",
+		"0.3.0+5b0e61e":            "5b0e61e",
+		"0.3.0-dev.g5b0e61e":       "5b0e61e",
+		"0.3.0-dev.g5b0e61e-dirty": "5b0e61e-dirty",
+		"0.3.0-dev":                "",
 		"unknown":                  "",
 		"v0.1.0":                   "",
 		"v0.1.0-0-g5b0e61e-x":      "",
