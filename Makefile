@@ -19,8 +19,10 @@ NEW_SEED := $(shell echo $$((RANDOM * 1000 + 1)))
 SEED  ?=
 REPLAYS ?= 20
 ONLY  ?=
-# The tag, how far from it, and the commit: v0.1.0-0-gabcdef1
-VERSION ?= $(shell git describe --tags --always --long --abbrev=7 --dirty 2>/dev/null || echo unknown)
+# 0.3.0+abcdef1 for a release, otherwise 0.3.0-dev.gabcdef1.
+VERSION ?= $(shell hack/version.sh)
+# Image tags and label values cannot contain a plus sign, so a release's omit the commit.
+VERSION_TAG = $(firstword $(subst +, ,$(VERSION)))
 LINT    := $(CURDIR)/$(BUILD)/bin/golangci-lint run --config $(CURDIR)/.golangci.yml ./...
 export CGO_ENABLED ?= 0
 # With -trimpath, tests, tools and the image share one build cache, also between
@@ -125,11 +127,11 @@ crds: ## regenerate the CRDs from the Go types
 
 .PHONY: image
 image: ## build the image as an OCI layout, for amd64 and arm64 (or PLATFORM=linux/arm64)
-	$(GO) -C internal/image run . -out $(CURDIR)/$(BUILD)/image -version $(VERSION) $(if $(PLATFORM),-platform $(PLATFORM))
+	$(GO) -C internal/image run . -out $(CURDIR)/$(BUILD)/image -version $(VERSION) -tag $(VERSION_TAG) -revision "$$(git rev-parse --verify --quiet HEAD 2>/dev/null)" $(if $(PLATFORM),-platform $(PLATFORM))
 
 .PHONY: manifests
 manifests: ## render each overlay into .build/manifests (IMAGE=REGISTRY/millrace:TAG, RUNBOOKS=https://…/docs/operating.md)
-	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION) $(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
+	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION_TAG) $(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
 
 .PHONY: push
 push: ## build the image and push it to IMAGE=REGISTRY/millrace:TAG (INSECURE=1: plain HTTP)
@@ -138,12 +140,12 @@ push: ## build the image and push it to IMAGE=REGISTRY/millrace:TAG (INSECURE=1:
 	$(GO) -C internal/image run . push $(if $(filter 1,$(INSECURE)),-insecure) $(CURDIR)/$(BUILD)/image '$(IMAGE)'
 
 .PHONY: release
-release: ## CLI archives, the image, release.yaml and checksums, into dist/ (IMAGE, PLATFORM)
+release: ## CLI archives, the image, manifests, instructions and checksums, into dist/ (IMAGE, PLATFORM)
 	@hack/release.sh $(VERSION)
 
 .PHONY: rules
 rules: $(BUILD)/bin/promtool ## test the alerting rules with promtool
-	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION) >/dev/null
+	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION_TAG) >/dev/null
 	cd $(BUILD)/rules && ../bin/promtool check rules millrace.rules && ../bin/promtool test rules rules_test.yaml
 
 # Without the clouds' SDKs, which only service discovery needs.
@@ -208,6 +210,10 @@ e2e-nodes: ## coscheduling with the real scheduler and three kwok nodes, on a cl
 .PHONY: e2e-install
 e2e-install: ## run the documented install, upgrade and uninstall commands on a temporary cluster, from each release (or FROM=COMMIT)
 	@FROM='$(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))' test/operate/operate.sh install
+
+.PHONY: e2e-release
+e2e-release: ## the part of e2e-install that installs, upgrades and uninstalls from the files of make release
+	@test/operate/operate.sh release
 
 .PHONY: e2e-kill
 e2e-kill: ## kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make release: writes the CLI archives, the image, release.yaml and checksums to dist/.
+# make release: writes the CLI archives, the image, manifests, instructions and checksums to dist/.
 #   IMAGE=NAME          the image in release.yaml (default: millrace:VERSION)
 #   PLATFORM=OS/ARCH,…  build only these platforms; the image gets the Linux ones
 set -euo pipefail
@@ -27,13 +27,14 @@ make image manifests VERSION="$version" PLATFORM="$linux"
 archive .build/image oci-layout index.json blobs >"$work/dist/image.tar"
 cp .build/manifests/single.yaml "$work/dist/release.yaml"
 cp examples/pipeline.yaml "$work/dist/example.yaml"
+cp hack/dist/{README.md,kustomization.yaml} CHANGELOG.md "$work/dist"
 
 cp LICENSE docs/millrace.1 "$work/cli"
 for platform in $platforms; do
   echo "building the CLI for $platform"
   CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/} \
     go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$version" -o "$work/cli/millrace" .
-  archive "$work/cli" millrace millrace.1 LICENSE | gzip --no-name >"$work/dist/millrace_${version}_${platform/\//_}.tar.gz"
+  archive "$work/cli" millrace millrace.1 LICENSE | gzip --no-name >"$work/dist/millrace_${version%%+*}_${platform/\//_}.tar.gz"
 done
 
 (cd "$work/dist" && sha256sum -- *) >"$work/SHA256SUMS"

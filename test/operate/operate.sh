@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# make e2e-install, make e2e-kill: the documented procedures, on a cluster of its own.
+# make e2e-install, e2e-release, e2e-kill: the documented procedures, on a cluster of its own.
 # Ends the cluster that it started; KEEP=1 leaves it.
 #   operate.sh install   FROM='COMMIT…'   the versions to upgrade from, oldest first
+#   operate.sh release                    only the part of install that uses dist/
 #   operate.sh kill      MINUTES=10 EVERY=20s RUNS=50
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -46,7 +47,7 @@ kill_leaders() {
 # trees exports a checkout of this version and one of each version in FROM.
 trees() {
   local release
-  title "Checkouts of this version, and of $FROM"
+  title "Checkouts of this version${FROM:+, and of $FROM}"
   rm -rf "$work/trees"
   mkdir -p "$work/trees/new/millrace"
   git ls-files -z --cached --others --exclude-standard | xargs -0 cp --parents -t "$work/trees/new/millrace"
@@ -75,20 +76,29 @@ operator_crds() {
 
 install_and_remove() {
   [ -n "${FROM:-}" ] || die "FROM is not set; run make e2e-install"
-  trees
   operator_crds
+  release_files
+  title "By the words of the pages"
+  play TestAnInstallsLifeByTheWordsOfThePages
+}
+
+# release_files starts the cluster and tests the files of make release on it.
+release_files() {
+  devcluster/install.sh skopeo
+  trees
   cluster
   export LOAD_IMAGE=$PWD/devcluster/load-image.sh
   PLATFORM=linux/$(go env GOARCH) # make image, as the README has it, makes one for others too: minutes, the first time
   export PLATFORM
-  title "By the words of the pages"
-  play TestAnInstallsLifeByTheWordsOfThePages
+  title "From the release files alone"
+  play TestReleaseFilesInstallUpgradeAndUninstall
 }
 
 mkdir -p "$work"
 go test -c -tags e2e -o "$tests" ./test/operate
 case ${1:-} in
   install) install_and_remove ;;
+  release) FROM='' release_files ;;
   kill) kill_leaders ;;
-  *) die "usage: operate.sh install|kill" ;;
+  *) die "usage: operate.sh install|release|kill" ;;
 esac

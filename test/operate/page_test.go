@@ -61,6 +61,7 @@ const (
 	installPage  = "docs/install.md"
 	upgradePage  = "docs/upgrade.md"
 	shardingPage = "docs/sharding.md"
+	releasePage  = "hack/dist/README.md" // make release copies it to dist/
 )
 
 // chapters are the headings under which everything is played.
@@ -97,4 +98,31 @@ func TestEachChapterHasCommands(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The release test runs the commands of the release's README, so the manual must have the same.
+func TestReleaseReadmeMatchesTheManual(t *testing.T) {
+	for _, c := range []struct{ page, heading, releaseHeading string }{
+		{installPage, "From a release", "Install"},
+		{upgradePage, "Uninstall", "Uninstall"},
+	} {
+		if got, want := firstBlock(t, releasePage, c.releaseHeading), firstBlock(t, c.page, c.heading); got != want {
+			t.Errorf("%s has\n%s\nbut %s has\n%s", releasePage, got, c.page, want)
+		}
+	}
+}
+
+func firstBlock(t *testing.T, page, heading string) string {
+	t.Helper()
+	text, err := os.ReadFile("../../" + page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range blocks(page, string(text)) {
+		if b.heading == heading {
+			return b.text
+		}
+	}
+	t.Fatalf("%s has no commands under %q", page, heading)
+	return ""
 }
