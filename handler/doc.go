@@ -16,7 +16,8 @@
 //  4. EnqueueOwner and EnqueueMapped treat nothing as urgent by default. An owner's
 //     reconcile causes most changes to its children, so ending its backoff would hot-loop.
 //  5. EnqueueOwner enqueues every current and previous owner that matches the group and
-//     kind, in any API version, whether or not it is the controller.
+//     kind, in any API version, whether or not it is the controller. It uses the child's
+//     namespace. EnqueueClusterOwner does the same for cluster-scoped owners.
 //  6. A nil Old or New causes no panic, and Enqueue still enqueues the key.
 //  7. WhenElse can report the keys for which a predicate dropped a change.
 //  8. A Cause records when its event was received, to measure end-to-end latency.

@@ -160,6 +160,16 @@ func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 		"add default/x: pods update a 1→2")
 }
 
+// Guarantee 5: every matching owner is enqueued.
+func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
+	b := &book{}
+	h := EnqueueClusterOwner("pods", schema.GroupKind{Kind: "Node"}, b)
+	h(updated(object(t, "1", 1, "v1/Node/x"), object(t, "2", 1, "v1/Node/y", ours+"z")))
+	b.expect(t,
+		"add /y: pods update a 1→2",
+		"add /x: pods update a 1→2")
+}
+
 // Guarantee 4: a child's change is not urgent by default.
 func TestChildChangeIsUrgentOnlyByPredicate(t *testing.T) {
 	b := &book{}
@@ -247,8 +257,9 @@ func TestHandlersDoNotAllocate(t *testing.T) {
 	urgent := func(c indexer.Change) bool { return c.Type == indexer.Deleted }
 	change := updated(object(t, "1", 1, ours+"x"), object(t, "2", 1, ours+"y"))
 	for name, h := range map[string]func(indexer.Change){
-		"Enqueue":      Enqueue("taskruns", nobody{}, urgent),
-		"EnqueueOwner": EnqueueOwner("pods", taskRun, nobody{}, urgent),
+		"Enqueue":             Enqueue("taskruns", nobody{}, urgent),
+		"EnqueueClusterOwner": EnqueueClusterOwner("pods", taskRun, nobody{}, urgent),
+		"EnqueueOwner":        EnqueueOwner("pods", taskRun, nobody{}, urgent),
 	} {
 		if n := testing.AllocsPerRun(100, func() { h(change) }); n != 0 {
 			t.Errorf("%s: %v allocations", name, n)

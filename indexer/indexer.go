@@ -39,6 +39,7 @@ type Indexer struct {
 	dictionaryRefCounts map[*wire.Dictionary]int
 	strippedBytes       int64 // total bytes that the transform stripped from objects
 
+	scope             scopeCheck
 	clock             accessClock
 	compressCount     atomic.Int64
 	decompressCount   atomic.Int64
@@ -76,6 +77,7 @@ func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change
 		return fmt.Errorf("indexer %s runs already", x.name)
 	}
 	defer x.running.Store(false)
+	x.scope.setLogger(ctx)
 	var changes []Change
 	var failureCount int64
 	process := func(e fifo.Entry) error {
@@ -180,6 +182,7 @@ func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, fromI
 		x.overwriteLocked(id, o, fromInitialList)
 		return
 	}
+	x.scope.recordKey(key)
 	id := x.insertLocked(key, o, fromInitialList)
 	for _, index := range x.indexes {
 		index.add(id, o)
@@ -198,10 +201,12 @@ func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
 	x.removeFromStorageLocked(key, id)
 }
 
-// Object returns the cached version of one object, without decoding it.
+// Object returns the cached version of one object, without decoding it. It logs an error, once, if
+// the key has a namespace and the resource is cluster-scoped, or the reverse.
 func (x *Indexer) Object(key types.NamespacedName) (*wire.Object, bool) {
 	ref, ok := x.lookup(key)
 	if !ok {
+		x.scope.checkMissingKey(x.name, key)
 		return nil, false
 	}
 	return x.readObject(ref), true
