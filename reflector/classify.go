@@ -31,7 +31,7 @@ const (
 	endUnavailable                      // 429 or 5xx
 	endForbidden                        // 401 or 403
 	endNotFound                         // 404: the resource does not exist
-	endRejected                         // any other 4xx: the same request would fail again
+	endRejected                         // any other 4xx, or a streaming list that cannot work: a retry would fail too
 	endNotAcceptable                    // 406: the server supports none of the requested formats
 )
 
@@ -57,6 +57,8 @@ func classify(err error) endReason {
 		return endExpired
 	case isVersionTooLarge(err):
 		return endVersionTooLarge
+	case isWatchListUnsupported(err), errors.Is(err, errKindUnconfirmed):
+		return endRejected
 	}
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok {
@@ -123,6 +125,13 @@ func isVersionTooLarge(err error) bool {
 		}
 	}
 	return strings.Contains(status.Status().Message, versionTooLargeMessage)
+}
+
+// isWatchListUnsupported reports whether the server's etcd cannot serve streaming lists. The server
+// accepts the request and then sends a 500, which only the message distinguishes from an outage.
+func isWatchListUnsupported(err error) bool {
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	return ok && strings.Contains(status.Status().Message, "the required storage feature RequestWatchProgress is disabled")
 }
 
 // maxRetryAfter caps the delay that a server or proxy can impose.

@@ -31,7 +31,8 @@ type Config struct {
 	// 1.37 ignore it. After a 406, the request is repeated without it.
 	DropManagedFields bool
 
-	// Kind, if set, is the expected kind, such as "Pod". Objects of any other kind are rejected.
+	// Kind, if set, is the expected kind, such as "Pod". Run fails if the resource has another
+	// kind. A single object of another kind is rejected.
 	Kind string
 
 	// Facets are the fields to extract from each object, so that readers can skip decoding.

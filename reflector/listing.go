@@ -2,6 +2,7 @@ package reflector
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,8 +18,14 @@ type listProgress struct {
 	beginCalled         bool // true once Sink.Begin has been called
 	itemCount           int
 	needsRelist         bool
-	format              wire.Format
 	rejectionSeqAtStart uint64 // quarantine.lastRejectionSeq when the list began
+
+	// checkPending is true during the initial list, until the configuration has been checked against
+	// the resource. Until then, wrongKindErrs holds back the errors that a wrong Config.Kind would
+	// cause for every item.
+	checkPending  bool
+	wrongKindErrs []error
+	deliveredItem bool // true once Sink.Item has been called
 
 	deadlineTimer *time.Timer // cancels a streaming list; nil for a paged list
 	deadline      time.Time   // when deadlineTimer fires
@@ -31,8 +38,11 @@ func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts
 	}
 	defer s.close()
 	l.begin()
-	defer func() { l.format = s.detectedFormat }()
-	return l.reflector.readList(s, func(o *wire.Object, err error) error { return l.handleItem(ctx, o, err) })
+	meta, err := l.reflector.readList(s, func(o *wire.Object, err error) error { return l.handleItem(ctx, o, err) })
+	if err == nil && l.checkPending {
+		err = l.checkFirstPage(ctx, s)
+	}
+	return meta, err
 }
 
 // begin calls Sink.Begin unless it has already done so. It is called only after the server has
@@ -47,16 +57,20 @@ func (l *listProgress) begin() {
 // handleItem handles one object of a page, or the error from parsing it.
 func (l *listProgress) handleItem(ctx context.Context, o *wire.Object, err error) error {
 	l.itemCount++
-	if err != nil {
+	switch {
+	case err == nil:
+		l.deliverItem(ctx, "", o)
+	case l.checkPending && errors.Is(err, wire.ErrWrongKind):
+		l.wrongKindErrs = append(l.wrongKindErrs, err)
+	default:
 		l.skipItem(err)
-		return nil
 	}
-	l.deliverItem(ctx, "", o)
 	return nil
 }
 
 func (l *listProgress) deliverItem(ctx context.Context, event wire.EventType, o *wire.Object) {
 	l.waitForSink(ctx)
+	l.deliveredItem = true
 	l.needsRelist = l.reflector.updateQuarantine(event, o, l.reflector.sink.Item(o)) || l.needsRelist
 }
 
@@ -86,9 +100,6 @@ func (l *listProgress) skipItem(err error) {
 
 func (l *listProgress) commit(resourceVersion string, summary List) {
 	l.begin() // An empty list may not have called Sink.Begin yet.
-	if l.itemCount == 0 && l.format == wire.Protobuf {
-		l.reflector.checkSinkWithSamplePod()
-	}
 	if l.reflector.fatalErr.Load() != nil {
 		l.abort()
 		return

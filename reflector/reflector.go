@@ -35,7 +35,7 @@ type Reflector struct {
 	// log and cancelRun are set by Run before it starts any goroutine.
 	log       klog.Logger
 	cancelRun context.CancelFunc
-	// fatalErr is the configuration error that ends Run. See stopIfMisconfigured.
+	// fatalErr is the configuration error that ends Run. See stopWithError.
 	fatalErr atomic.Pointer[error]
 
 	createdAt    time.Time
@@ -69,9 +69,10 @@ func New(client rest.Interface, resource string, sink Sink, cfg Config) *Reflect
 }
 
 // Run lists and watches until ctx is done, and then returns nil. It retries all server and network
-// errors. It returns an error only for a misconfiguration: an invalid resource name, or a transform
-// that cannot work on protobuf (wire.ErrPath, wire.ErrNoUnmarshal). The list is then not committed,
-// so the cache never reports that it has synced.
+// errors. It returns an error only for a misconfiguration: an invalid resource name, a Kind or a
+// facet's type that is not the resource's (wire.ErrWrongKind), or a transform that cannot work on
+// protobuf (wire.ErrPath, wire.ErrNoUnmarshal). The list is then not committed, so the cache never
+// reports that it has synced.
 func (r *Reflector) Run(ctx context.Context) error {
 	if err := r.newRequest(r.cfg.Namespace, mediaTypeJSON).Error(); err != nil {
 		return fmt.Errorf("reflect %s: %w", r.resource, err)
@@ -114,7 +115,7 @@ func (r *Reflector) runStep(ctx context.Context, m loopState) loopState {
 // list reads the resource page by page. It passes each object to the sink on arrival, so not even
 // one page is held in memory.
 func (r *Reflector) list(ctx context.Context, m loopState) requestResult {
-	l := listProgress{reflector: r, startTime: time.Now()}
+	l := listProgress{reflector: r, startTime: time.Now(), checkPending: m.rv == ""}
 	opts := r.firstPageOptions(m)
 	for pages := 1; ; pages++ {
 		meta, err := l.readPage(ctx, r.newListOrWatchRequest(m), opts)

@@ -20,7 +20,8 @@ import (
 // Timers may call cancel from other goroutines. Only the goroutine that opened the stream may use
 // the other fields.
 type responseStream struct {
-	detectedFormat wire.Format // set by readFormat
+	detectedFormat wire.Format     // set by readFormat
+	listType       metav1.TypeMeta // set by readList
 
 	body        io.ReadCloser
 	peekedBytes []byte            // bytes that readFormat consumed; Read returns them first
@@ -118,10 +119,11 @@ func (r *Reflector) readList(s *responseStream, item func(*wire.Object, error) e
 	if err != nil {
 		return wire.ListMeta{}, s.cancelCauseOr(err)
 	}
-	meta, err := r.scanner.List(format, s, item)
+	meta, listType, err := r.scanner.ListWithType(format, s, item)
 	if err != nil {
 		return meta, s.cancelCauseOr(err)
 	}
+	s.listType = listType
 	s.drain()
 	return meta, nil
 }

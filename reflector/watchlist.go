@@ -2,6 +2,7 @@ package reflector
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"millrace/wire"
@@ -21,7 +22,7 @@ const (
 // watchList performs a streaming list (KEP-3157): one watch request returns the existing objects, a
 // bookmark, and then all later changes. It returns at the bookmark and leaves the stream open.
 func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
-	l := listProgress{reflector: r, startTime: time.Now()}
+	l := listProgress{reflector: r, startTime: time.Now(), checkPending: m.rv == ""}
 	s, err := r.openStream(ctx, r.newListOrWatchRequest(m), r.watchListOptions(m))
 	if err != nil {
 		return r.withRequestError(ctx, requestResult{}, "watch-list", err)
@@ -38,7 +39,6 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 		return r.withStreamError(ctx, s, requestResult{gotHTTPSuccess: true}, "watch-list", err, errWatchListClosed)
 	}
 	s.idleTimeout = r.cfg.SilenceTimeout
-	l.format = s.detectedFormat
 	l.commit(resourceVersion, List{Cause: m.relistCause, Streamed: true, Pages: 1})
 	return requestResult{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
 }
@@ -50,6 +50,9 @@ func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream)
 	}
 	for {
 		event, err := s.events.Next()
+		if l.checkPending && !l.deliveredItem && errors.Is(err, wire.ErrWrongKind) {
+			return "", errKindUnconfirmed
+		}
 		if isParseError(err) {
 			l.itemCount++
 			l.skipItem(err)
@@ -63,6 +66,7 @@ func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream)
 			return "", statusError(event)
 		case wire.Bookmark:
 			if event.InitialEventsEnd {
+				l.checkFinalBookmark(event.Object)
 				return bookmarkVersion(event)
 			}
 		case wire.Deleted:

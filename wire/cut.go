@@ -11,7 +11,7 @@ import (
 )
 
 // ErrPath means that Cut does not know the protobuf field numbers for a path.
-var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON")
+var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status of a kind that has one, or wire.JSON")
 
 // Cut strips the fields at paths and returns an owned copy, or o itself if no field matches. All
 // other bytes are preserved, and a JSON object that loses its last member stays as {}. Scanned
@@ -72,7 +72,7 @@ func (o *Object) stripProtobuf(paths []Path) (*Object, error) {
 	apiVersion, kind, body := o.protobufParts()
 	for _, p := range paths {
 		if !protoscan.CanResolve(apiVersion, kind, fieldpath.Path(p)) {
-			return nil, fmt.Errorf("cut %s out of %s: %w", p, o.key, ErrPath)
+			return nil, fmt.Errorf("cut %s out of %s %s: %w", p, kind, o.key, ErrPath)
 		}
 	}
 	cutter := new(protoscan.Cutter)

@@ -25,9 +25,12 @@ var (
 	// standard decoder accepts it by reading into the next field, so Cut could change its value.
 	ErrMapEntry = errors.New("a map entry that is not made of two strings")
 
+	// ErrWrongKind means that an object or a resource does not have the kind given to Scanner.Only,
+	// or the type given to NewFacetOf.
+	ErrWrongKind = errors.New("wrong kind")
+
 	errMissingName            = errors.New("no name in its metadata")
 	errMissingResourceVersion = errors.New("no resourceVersion in a bookmark")
-	errWrongKind              = errors.New("it is of another kind")
 )
 
 // ScanError reports one unreadable object; the list or stream can continue. Key and ResourceVersion

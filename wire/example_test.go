@@ -107,7 +107,7 @@ func ExampleObject_Cut_protobuf() {
 	// Output:
 	// shop/web@ <nil>
 	// 20 bytes less <nil>
-	// cut spec.containers.env out of shop/web: wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON
+	// cut spec.containers.env out of Pod shop/web: wire: this path is not supported in protobuf; use a path under metadata, the whole status of a kind that has one, or wire.JSON
 	// decoded: a Pod on n1 <nil>
 }
 

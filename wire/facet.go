@@ -34,11 +34,15 @@ func NewFacet(path string) Facet {
 // NewFacetOf is like NewFacet, but also supports protobuf by reading the field numbers from the
 // struct tags of T, such as corev1.Pod. It panics unless the value is a string, int32, int64 or
 // bool, and every map on the path holds strings.
+//
+// Unless the path is under metadata, an API type T must be the type of the scanned objects. Other
+// objects are rejected with ErrWrongKind, because the same numbers select other fields in them.
 func NewFacetOf[T any](path string) Facet {
 	f := NewFacet(path)
 	if err := f.def.ResolveProtobuf(reflect.TypeFor[T]()); err != nil {
 		panic(fmt.Sprintf("wire: facet %q of %s: %v", path, reflect.TypeFor[T](), err))
 	}
+	f.def.APIType = requiredAPIType(reflect.TypeFor[T](), path)
 	return f
 }
 

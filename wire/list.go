@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"millrace/wire/internal/input"
 	"millrace/wire/internal/jsonscan"
 	"millrace/wire/internal/metadata"
@@ -27,6 +29,12 @@ type ListMeta struct {
 // Any other error means that the page is incomplete: the source's error, io.ErrUnexpectedEOF,
 // ErrTooLarge, ErrFormat or a *SyntaxError.
 func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, error) {
+	meta, _, err := s.ListWithType(f, r, item)
+	return meta, err
+}
+
+// ListWithType is like List, but also returns the list's own apiVersion and kind, such as "PodList".
+func (s *Scanner) ListWithType(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, metav1.TypeMeta, error) {
 	p := pageReader{currentObject: objectBuffer{scanner: s}, scanResult: s.newScanResult(), onItem: item}
 	p.lexer.Buffer = input.FromReader(r)
 	var list metadata.List
@@ -36,19 +44,20 @@ func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (
 	case Protobuf:
 		protoscan.ScanList(&p.lexer.Buffer, &list, &p.scanResult, p.handleProtobufItem)
 	default:
-		return ListMeta{}, ErrFormat
+		return ListMeta{}, metav1.TypeMeta{}, ErrFormat
 	}
 	switch in := &p.lexer.Buffer; {
 	case p.stoppedByCallback:
-		return ListMeta{}, in.Err
+		return ListMeta{}, metav1.TypeMeta{}, in.Err
 	case in.Err != nil:
-		return ListMeta{}, fmt.Errorf("read list: %w", toExportedError(input.UnexpectedEOF(in.Err)))
+		return ListMeta{}, metav1.TypeMeta{}, fmt.Errorf("read list: %w", toExportedError(input.UnexpectedEOF(in.Err)))
 	case in.Invalid != nil:
-		return ListMeta{}, fmt.Errorf("read list: %w", toExportedError(in.Invalid))
+		return ListMeta{}, metav1.TypeMeta{}, fmt.Errorf("read list: %w", toExportedError(in.Invalid))
 	case !list.HasItems:
-		return ListMeta{}, fmt.Errorf("read list of kind %q: %w", list.Kind, metadata.ErrNotList)
+		return ListMeta{}, metav1.TypeMeta{}, fmt.Errorf("read list of kind %q: %w", list.Kind, metadata.ErrNotList)
 	}
-	return ListMeta{ResourceVersion: list.ResourceVersion, Continue: list.Continue, RemainingItemCount: list.RemainingItemCount}, nil
+	return ListMeta{ResourceVersion: list.ResourceVersion, Continue: list.Continue, RemainingItemCount: list.RemainingItemCount},
+		metav1.TypeMeta{APIVersion: list.APIVersion, Kind: list.Kind}, nil
 }
 
 // pageReader turns the scanned items of one list page into Objects.

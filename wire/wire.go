@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"fmt"
 	"reflect"
 	"sync"
 
@@ -19,7 +18,9 @@ import (
 // use.
 type Scanner struct {
 	facetPathTree *facet.Tree // paths of the extra fields to extract, or nil
-	requiredKind  string      // required kind; empty accepts any kind
+	onlyKind      string      // the argument of Only
+	typedFacets   []Facet     // the facets that are valid for only one API type
+	requiredKind  string      // the kind that onlyKind and typedFacets require; empty accepts any kind
 
 	mu                  sync.Mutex // guards the fields below
 	interner            interner
@@ -27,11 +28,17 @@ type Scanner struct {
 }
 
 // NewScanner returns a Scanner that extracts the given fields from each object, besides metadata.
-func NewScanner(facets ...Facet) *Scanner { return &Scanner{facetPathTree: newFacetPathTree(facets)} }
-
-// Only restricts the Scanner to one kind, such as "Pod", and must be called before first use. An
-// object of another kind then causes a *ScanError, instead of possibly decoding as an empty Pod.
-func (s *Scanner) Only(kind string) { s.requiredKind = kind }
+// A facet from NewFacetOf restricts the Scanner to the kind of its type, as Only does.
+func NewScanner(facets ...Facet) *Scanner {
+	s := &Scanner{facetPathTree: newFacetPathTree(facets)}
+	for _, f := range facets {
+		if f.def != nil && f.def.APIType != nil {
+			s.typedFacets = append(s.typedFacets, f)
+		}
+	}
+	s.Only("")
+	return s
+}
 
 // Scan reads one object in a single pass and does not retain raw. Protobuf must include the magic
 // number and envelope. An object without a name is accepted.
@@ -80,7 +87,7 @@ func (s *Scanner) newScanResult() metadata.Fields {
 // validate returns a *ScanError if the scan failed or found an object of the wrong kind.
 func (s *Scanner) validate(in *input.Buffer, m *metadata.Fields, kind []byte) error {
 	if s != nil && s.requiredKind != "" && len(kind) > 0 && string(kind) != s.requiredKind {
-		in.Reject(fmt.Errorf("%w: %.100q", errWrongKind, kind))
+		in.Reject(s.CheckType("", string(kind)))
 	}
 	if in.Err != nil || in.Invalid != nil {
 		return newScanError(in, m)

@@ -3,6 +3,7 @@
 package library_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,6 +40,7 @@ type informer struct {
 	transform transform.Func
 	index     func(*wire.Object, func(string))
 	noPods    bool
+	resource  string // the default is "pods"
 }
 
 // outcome is the state of an informer after its initial list.
@@ -69,7 +71,7 @@ func (i informer) run(t *testing.T) (out outcome) {
 			out.index = indexer.AddIndex(out.store, "test", i.index)
 		}
 		deltas := fifo.New(out.store, fifo.Config{Transform: i.transform})
-		source := reflector.New(client.RESTClient(), "pods", deltas, i.config)
+		source := reflector.New(client.RESTClient(), cmp.Or(i.resource, "pods"), deltas, i.config)
 
 		var log strings.Builder
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log)))))

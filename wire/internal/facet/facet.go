@@ -20,6 +20,8 @@ type Definition struct {
 	// InProtobuf is true once ResolveProtobuf has found the field numbers and value type.
 	InProtobuf bool
 	valueType  ValueType
+	// APIType is the only API type that the field numbers are valid for, or nil if that is unknown.
+	APIType reflect.Type
 }
 
 // Step is one segment of a field path.
