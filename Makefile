@@ -282,6 +282,10 @@ bench-shards: ## measure one, two and four shards with 200 namespaces (RUNS=2000
 pictures: build ## screenshots of the live page for the docs (needs Chromium)
 	$(GO) run ./hack/pictures
 
+.PHONY: learn
+learn: ## run the course "Build an informer" without a cluster (CHAPTER=n: one chapter)
+	@$(GO) run ./examples/learn $(CHAPTER)
+
 .PHONY: tour
 tour: ## trace one object through every stage (STEP=1: pause at each stage; WEB=1: show it in a browser)
 	@$(GO) run ./examples/tour $(if $(STEP),-step) $(if $(WEB),-web localhost:8042)

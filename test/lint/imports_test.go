@@ -130,6 +130,19 @@ var table = map[string][]string{
 	"internal/trust":            {"crds", "crds/defaulting", "reconcile/resolution"},
 	"internal/yamlread":         {},
 
+	// The course. Each chapter may use the earlier ones, and the controller stands alone.
+	"examples/learn":            {"examples/learn/ch1", "examples/learn/ch2", "examples/learn/ch3", "examples/learn/ch4", "examples/learn/ch5", "examples/learn/ch6", "examples/learn/ch7", "examples/learn/controller", "examples/learn/lab"},
+	"examples/learn/ch1":        {"examples/learn/lab"},
+	"examples/learn/ch2":        {"examples/learn/ch1", "examples/learn/lab"},
+	"examples/learn/ch3":        {"examples/learn/ch2", "examples/learn/lab"},
+	"examples/learn/ch4":        {"examples/learn/ch2", "examples/learn/ch3", "examples/learn/lab"},
+	"examples/learn/ch5":        {"examples/learn/ch2", "examples/learn/ch3", "examples/learn/ch4", "examples/learn/lab"},
+	"examples/learn/ch6":        {"examples/learn/ch2", "examples/learn/ch3", "examples/learn/ch5", "examples/learn/lab"},
+	"examples/learn/ch7":        {"examples/learn/ch6", "examples/learn/controller", "examples/learn/lab"},
+	"examples/learn/cluster":    {"examples/learn/controller"},
+	"examples/learn/controller": {},
+	"examples/learn/lab":        {"internal/testing/simulation/apiserver"},
+
 	// Examples, tests and tools.
 	"examples/foo":    {"fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "predicate", "reconcile", "reconcile/call", "reflector", "transform", "wire", "workqueue"},
 	"examples/pods":   {"fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "reconcile", "reflector", "transform", "wire", "workqueue"},

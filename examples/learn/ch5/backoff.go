@@ -1,0 +1,53 @@
+// Package ch5 delays the retries of a failing key.
+package ch5
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"millrace/examples/learn/ch4"
+)
+
+// A Queue is chapter 4's queue with a failure count for each key.
+type Queue struct {
+	*ch4.Queue
+
+	mu       sync.Mutex
+	failures map[string]int
+	onDelay  func(time.Duration)
+}
+
+// NewQueue returns a queue that reports each retry's delay to onDelay.
+func NewQueue(ctx context.Context, onDelay func(time.Duration)) *Queue {
+	return &Queue{Queue: ch4.NewQueue(ctx), failures: map[string]int{}, onDelay: onDelay}
+}
+
+// AddRateLimited adds key after a delay that doubles with each failure.
+func (q *Queue) AddRateLimited(key string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	delay := min(5*time.Millisecond<<min(q.failures[key], 20), 1000*time.Second)
+	q.failures[key]++
+	q.onDelay(delay)
+	time.AfterFunc(delay, func() { q.Add(key) })
+}
+
+// Forget resets the failure count of key.
+func (q *Queue) Forget(key string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	delete(q.failures, key)
+}
+
+// Work is one worker. It takes other keys while a failed key waits.
+func (q *Queue) Work(reconcile func(key string) error) {
+	for key, ok := q.Get(); ok; key, ok = q.Get() {
+		if err := reconcile(key); err != nil {
+			q.AddRateLimited(key)
+		} else {
+			q.Forget(key)
+		}
+		q.Done(key)
+	}
+}

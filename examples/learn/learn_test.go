@@ -1,0 +1,131 @@
+package main
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var update = flag.Bool("update", false, "rewrite each chapter's output.txt")
+
+// The docs quote output.txt. With the fake clock, a wait for something that a program is
+// unable to do ends only when every goroutine is blocked, which proves the inability.
+func TestOutputIsCurrent(t *testing.T) {
+	for i := range chapters() {
+		number := strconv.Itoa(i + 1)
+		check := func(t *testing.T) {
+			t.Helper()
+			got, file := output(t, number), "ch"+number+"/output.txt"
+			if *update {
+				if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if diff := cmp.Diff(read(t, file), got); diff != "" {
+				t.Errorf("%s differs from the output; check the change and run with -update:\n%s", file, diff)
+			}
+		}
+		t.Run(number+"/fake clock", func(t *testing.T) { synctest.Test(t, check) })
+		t.Run(number+"/real clock", check)
+	}
+}
+
+func TestEachFailureAndItsFix(t *testing.T) {
+	// The last line of each scenario, alternating between failure and fix.
+	for number, want := range map[string][]string{
+		"1": {"poll: downloads web at 1001", "handler: DELETED job at 1004"},
+		"2": {"cache: [job web]", "cache: [web]"},
+		"3": {"events read while blocked: 0; lists: 2", "events read while blocked: 1; lists: 1"},
+		"4": {"ConfigMap: v1", "ConfigMap: v2"},
+		"6": {"children: 2", "children: 1", "children: 2", "children: 1"},
+		"7": {"deletion of job reported: false", "deletion of job reported: true"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var got []string
+			for _, scenario := range strings.Split(strings.TrimSpace(output(t, number)), "\n\n")[1:] {
+				got = append(got, strings.TrimSpace(scenario[strings.LastIndex(scenario, "\n"):]))
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("chapter %s ends its scenarios with %q, want %q", number, got, want)
+			}
+		})
+	}
+}
+
+func TestRetriesAreImmediateAndThenBackOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out := &attempts{start: time.Now()}
+		if err := run(t.Context(), out, "5"); err != nil {
+			t.Fatal(err)
+		}
+		if got, want := fmt.Sprint(out.times), "[0s 0s 0s 0s 0s 5ms 15ms 35ms]"; got != want {
+			t.Errorf("attempts at %s, want %s", got, want)
+		}
+	})
+}
+
+// attempts records the time of each reconcile in a transcript.
+type attempts struct {
+	start time.Time
+	times []time.Duration
+}
+
+func (a *attempts) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte("reconcile:")) {
+		a.times = append(a.times, time.Since(a.start))
+	}
+	return len(line), nil
+}
+
+func TestUnknownChapterIsRejected(t *testing.T) {
+	for _, number := range []string{"0", "8", "one", "1 2"} {
+		want := fmt.Sprintf("there is no chapter %q; set CHAPTER to a number from 1 to 7", number)
+		if err := run(t.Context(), io.Discard, number); err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestLastProgramHasAtMost400Lines(t *testing.T) {
+	if n := strings.Count(read(t, "controller/controller.go")+read(t, "cluster/main.go"), "\n"); n > 400 {
+		t.Errorf("the controller and its main function have %d lines", n)
+	}
+}
+
+// Package lint compares a block with the file that it names.
+func TestEveryQuoteNamesItsFile(t *testing.T) {
+	for i, block := range strings.Split(read(t, "../../docs/learn.md"), "```") {
+		info, _, _ := strings.Cut(block, "\n")
+		if i%2 == 1 && info != "sh" && !strings.Contains(info, " examples/learn/") {
+			t.Errorf("this block names no file:\n%s", block)
+		}
+	}
+}
+
+func output(t *testing.T, number string) string {
+	t.Helper()
+	var out strings.Builder
+	if err := run(t.Context(), &out, number); err != nil {
+		t.Fatal(err)
+	}
+	return strings.TrimSuffix(out.String(), "\n")
+}
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
