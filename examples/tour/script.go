@@ -30,7 +30,7 @@ func parseScript(script string) ([]scene, error) {
 		}
 	}
 	if len(scenes) == 0 {
-		return nil, errors.New("a story without commands")
+		return nil, errors.New("the script has no commands")
 	}
 	return scenes, nil
 }

@@ -129,7 +129,7 @@ func (w *World) queued() string {
 			fmt.Fprintf(&text, "  because of %s\n", cause)
 		}
 	}
-	return cmp.Or(text.String(), "nobody has asked for anything\n")
+	return cmp.Or(text.String(), "no key was enqueued\n")
 }
 
 func compareKeys(a, b types.NamespacedName) int { return cmp.Compare(a.String(), b.String()) }

@@ -119,7 +119,7 @@ func (w *World) isStale(ctx context.Context, key types.NamespacedName) bool {
 }
 
 func (w *World) doAdd(_ context.Context, c Command) (string, error) {
-	key, cause := nameOf(c.word(0)), workqueue.Cause{Source: "story", Event: "add"}
+	key, cause := nameOf(c.word(0)), workqueue.Cause{Source: "script", Event: "add"}
 	after := c.value("after")
 	switch {
 	case after != "":
@@ -163,7 +163,7 @@ func (w *World) doDrain(ctx context.Context, _ Command) (string, error) {
 		if err := w.queue.Drain(ctx); err != nil {
 			return nil //nolint:nilerr // The story has ended first.
 		}
-		w.sayf("program", "may go: the queue is drained")
+		w.sayf("program", "can exit: the queue is drained")
 		return nil
 	})
 	return "", nil

@@ -150,7 +150,7 @@ func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 	w.asks[key] = true
 	by, due := "", ""
 	if !slices.Contains(w.names, asked.Cause.Source) {
-		by = " asked for by " + asked.Cause.String()
+		by = " enqueued by " + asked.Cause.String()
 		if asked.Urgent {
 			by += ", urgent"
 		}
@@ -160,7 +160,7 @@ func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 	}
 	becomes := fmt.Sprintf("%s → %s", asked.From, asked.To)
 	if asked.From == asked.To {
-		becomes = fmt.Sprintf("%s, as it was", asked.To)
+		becomes = fmt.Sprintf("%s, unchanged", asked.To)
 	}
 	w.sayf("queue", "%s%s: %s%s", key, by, becomes, due)
 }
@@ -169,29 +169,29 @@ func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 type asker struct{ *World }
 
 func (a asker) Add(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "asks for %s: %s", key, cause)
+	a.sayf("handler", "enqueues %s: %s", key, cause)
 	a.queue.Add(key, cause)
 }
 
 func (a asker) AddUrgent(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "asks for %s, urgent: %s", key, cause)
+	a.sayf("handler", "enqueues %s, urgent: %s", key, cause)
 	a.queue.AddUrgent(key, cause)
 }
 
 func (a asker) AddLow(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "asks for %s, low priority: %s", key, cause)
+	a.sayf("handler", "enqueues %s, low priority: %s", key, cause)
 	a.queue.AddLow(key, cause)
 }
 
 func (a asker) Reset(key types.NamespacedName) {
 	if a.queue.Explain(key).Failures > 0 {
-		a.sayf("handler", "%s: the failures under this name were another object's", key)
+		a.sayf("handler", "%s: new object, failure count reset", key)
 	}
 	a.queue.Reset(key)
 }
 
 func (w *World) unpaired(key types.NamespacedName) {
-	w.sayf("queue", "%s is given back by nobody who has it: passed over", key)
+	w.sayf("queue", "%s: Done without a Get; counted and ignored", key)
 }
 
 func nameOf(name string) types.NamespacedName {
