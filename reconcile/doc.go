@@ -33,7 +33,8 @@
 //  5. A reconcile's context is cancelled after Timeout.
 //  6. After a server error, a key backs off for at most TroubleCeiling, or for a longer
 //     Retry-After of up to 5 minutes. After a conflict or a Requeue, the backoff grows from
-//     100ms to 5s. After a 401 or 403, it grows from 1s to TroubleCeiling.
+//     100ms to 5s. After a 401 or 403, it grows from 1s to TroubleCeiling. Other errors use
+//     the queue's Limiter, by default from 5ms to 1000s.
 //  7. When the API server responds again, each reconcile that reaches it ends the backoff of
 //     two keys, ReleaseGap apart and not before Retry-After. A released key that fails again
 //     waits out its full backoff, so an unstable server at most doubles the reconciles.

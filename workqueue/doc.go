@@ -42,7 +42,8 @@
 //     keys run in the order in which they became ready, except for guarantee 17.
 //  10. ShutDown rejects new keys and drops delayed keys. Get still returns ready and dirty
 //     keys, and Drain returns when the last of them is done.
-//  11. Done without a matching Get only increments a counter.
+//  11. Done for a key that no worker holds only increments a counter. If another worker
+//     holds the key, an extra Done releases it, which breaks guarantee 1.
 //  12. Causes and failure counts are bounded, and memory is released when keys leave. A key
 //     in backoff with no later events uses 140 bytes plus its strings (268 with OnCause).
 //  13. A queue has no goroutine. Its single timer is set only for delayed keys.

@@ -66,7 +66,7 @@ func run(ctx context.Context, config *rest.Config) error {
 		return err
 	}
 	// The queue holds keys, because a queued object would go stale. It merges duplicate keys, and
-	// retries failures with exponential backoff from 5 ms to 1000 s.
+	// retries failures with an exponential backoff that depends on the error.
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "foos"})
 	group, ctx := errgroup.WithContext(ctx)
 	var sources []reconcile.Source

@@ -23,7 +23,7 @@
 //  6. A pod that is deleted before its first step starts is recreated; a later deletion fails the
 //     attempt with PodDeleted. A PVC that an attempt has used is never recreated.
 //  7. A task result that is substituted for $(...) is never expanded again.
-//  8. A run that uses an unsupported field fails with an error that names the field.
+//  8. A run that needs a Windows script or SPIRE fails with an error that names the cause.
 //  9. A one-step run makes five API calls, plus one for inherited labels and one per PVC or Secret.
 //  10. Secret data never appears in a plan, log, event or status.
 //
