@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
 
 	"millrace/internal/testing/simulation/apiserver"
 )
@@ -51,7 +52,7 @@ type Lab struct {
 
 // Run prints title and runs scenario against an empty API server.
 func Run(ctx context.Context, out io.Writer, title string, scenario func(context.Context, *Lab)) {
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := context.WithCancel(klog.NewContext(ctx, klog.Logger{})) // client-go would log cancelled requests
 	defer stop()
 	l := &Lab{out: out, done: ctx.Done(), changed: make(chan struct{}), held: map[string]chan struct{}{}, rejects: map[string]int{}}
 	l.Server = apiserver.New(apiserver.Config{
