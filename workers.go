@@ -80,7 +80,7 @@ func (a *app) addTaskRunWorkers() {
 		ManagedBy:       a.Config.ManagedBy,
 		Resolver:        a.isExternalResolver,
 		Namespace:       a.Config.WatchNamespace,
-		Release:         config.Commit(version),
+		Release:         config.Commit(a.Config.Version),
 	}
 	a.taskRunReconciler = taskrun.New(cfg, taskrun.Parts{
 		Caches: taskrun.Caches{
@@ -116,7 +116,7 @@ func (a *app) addTaskRunWorkers() {
 func (a *app) addPipelineRunWorkers() {
 	c := a.pipelineRunController
 	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.isExternalResolver, Namespace: a.Config.WatchNamespace}
-	cfg.Release = config.Commit(version)
+	cfg.Release = config.Commit(a.Config.Version)
 	cfg.Coschedule.Image = a.API.EntrypointImage
 	client := pipelinerun.NewAPIClient(a.API.Tekton, a.API.TektonBeta, a.API.CoreV1)
 	a.pipelineRunReconciler = pipelinerun.New(cfg, pipelinerun.Parts{
