@@ -179,8 +179,9 @@ func (l *Lab) Pod(name string) *corev1.Pod {
 
 // ConfigMaps returns the ConfigMaps that the server stores.
 func (l *Lab) ConfigMaps() []*corev1.ConfigMap {
-	var all []*corev1.ConfigMap
-	for _, o := range l.Server.Objects("configmaps") {
+	objects := l.Server.Objects("configmaps")
+	all := make([]*corev1.ConfigMap, 0, len(objects))
+	for _, o := range objects {
 		all = append(all, apiserver.As[corev1.ConfigMap](o))
 	}
 	return all
