@@ -64,7 +64,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: metrics}
           periodSeconds: 2
-        # An idle controller uses 56 MB, half of it the mapped binary. See docs/sizing.md#memory.
+        # To size the memory limit, see docs/sizing.md#memory.
         resources:
           requests: {cpu: 50m, memory: 64Mi}
           limits: {memory: 512Mi}

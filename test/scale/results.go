@@ -23,7 +23,7 @@ type result struct {
 
 // report prints the table, and keeps the numbers and shows them where it is told to.
 func report(w io.Writer, o options, measured []result) error {
-	_, _ = fmt.Fprint(w, cells(measured))
+	_, _ = fmt.Fprint(w, cells(measured, rows()))
 	if o.results == "" {
 		return nil
 	}
@@ -85,6 +85,6 @@ func withTable(page []byte, all []result) ([]byte, error) {
 		for _, r := range all {
 			took += r.Took
 		}
-		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(all).Markdown())
+		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(all, pageRows()).Markdown())
 	})
 }

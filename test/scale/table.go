@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"math"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -83,6 +85,13 @@ func rows() []row {
 	}
 }
 
+// pageRows returns the rows for docs/performance.md. It omits the breakdowns, and the failover
+// times, which docs/high-availability.md reports.
+func pageRows() []row {
+	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*)$`)
+	return slices.DeleteFunc(rows(), func(r row) bool { return omitted.MatchString(r.id) })
+}
+
 // count is a whole number.
 func count(n float64) string { return thousands(int(n)) }
 
@@ -107,13 +116,13 @@ func within(n float64) string {
 
 // cells are the table as text: a line for the head, and one for each row that a part
 // has measured.
-func cells(measured []result) benchreport.Table {
+func cells(measured []result, rows []row) benchreport.Table {
 	head := append(make([]string, 0, len(measured)+3), "")
 	for _, r := range measured {
 		head = append(head, r.Title)
 	}
 	lines := [][]string{append(head, "target", "")}
-	for _, row := range rows() {
+	for _, row := range rows {
 		line, some := []string{row.title}, false
 		verdict := ""
 		for _, r := range measured {

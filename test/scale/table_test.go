@@ -17,7 +17,7 @@ func someResults() []result {
 }
 
 func TestTheTableIsAligned(t *testing.T) {
-	got := cells(someResults()).String()
+	got := cells(someResults(), rows()).String()
 	want := strings.TrimPrefix(`
                          1,000 TaskRuns  50,000 completed  target
 TaskRuns per second                41.3                 –  ≥ 30       met
