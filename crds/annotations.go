@@ -33,3 +33,10 @@ const AnnotationReuseRequest = "millrace.dev/reuse-request"
 // PipelineRunReasonRerunUnavailable means that the run named by AnnotationRerunOf, or one of its
 // children or PVCs, cannot be reused.
 const PipelineRunReasonRerunUnavailable PipelineRunReason = "RerunUnavailable"
+
+// AnnotationPrestart set to "true" on a Pipeline or PipelineRun creates each task's pod while the
+// task's predecessors run.
+const AnnotationPrestart = "millrace.dev/prestart"
+
+// LabelWaiting is "true" on a prestarted pod until its TaskRun adopts it.
+const LabelWaiting = "millrace.dev/waiting"
