@@ -35,6 +35,8 @@
 //  8. A mistake that the author can fix fails the run, with a message that names it. A quota
 //     or an unavailable webhook is retried, with the cause in the condition.
 //  9. A nested pipeline is a PipelineRun that ends with its parent. A cycle fails the run.
+//  10. Prestart never changes what a run creates or reports. An upcoming TaskRun equals the
+//     real one, apart from the values that running tasks have yet to produce.
 //
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.

@@ -30,6 +30,13 @@ type observation struct {
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
 
+// updateIndex matches the run's children to its tasks, if the run is in progress.
+func (o *observation) updateIndex() {
+	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
+		o.Index = o.Index.Update(status.PipelineSpec, status.ChildReferences, o.Children)
+	}
+}
+
 // observe reads a run and its children. It returns nil if the run does not exist. While the caches
 // may be stale, it reads from the API server, so that a cancelled run misses no running child.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {

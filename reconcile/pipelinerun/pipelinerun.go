@@ -10,6 +10,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
@@ -79,6 +80,8 @@ type Parts struct {
 	Pins PinClient
 	// Groups enforces the limits of concurrency groups. Optional.
 	Groups *concurrency.Groups
+	// Prestart creates pods early for runs with the annotation crds.AnnotationPrestart. Optional.
+	Prestart Prestarter
 }
 
 // Reconciler executes PipelineRuns.
@@ -130,7 +133,7 @@ const maxPlansPerReconcile = 10
 // An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.runAndChildrenCompleted(key, uid, version) {
+	if r.runAndChildrenCompleted(key, uid, version) && !r.hasWaitingPods(uid) {
 		return result, nil
 	}
 	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
@@ -141,6 +144,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 		return r.runClient.NotObserved(key, uid), err
 	}
 	defer r.saveStateForNextReconcile(key, o)
+	if result, err = r.planAndAct(ctx, key, o); err == nil && !result.Requeue {
+		result.RequeueAfter = pure.Soonest(result.RequeueAfter, r.syncWaitingPods(ctx, key, o))
+	}
+	return result, err
+}
+
+// planAndAct executes plans until one needs no further information.
+func (r *Reconciler) planAndAct(ctx context.Context, key types.NamespacedName, o *observation) (reconcile.Result, error) {
 	for range maxPlansPerReconcile {
 		p := r.computePlan(ctx, key, o)
 		if replan, result, err := r.executePlan(ctx, key, o, p); !replan || err != nil {
@@ -202,9 +213,7 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 
 // computePlan calls the planner and reports the plan to the log and the trace hooks.
 func (r *Reconciler) computePlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
-	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
-		o.Index = o.Index.Update(status.PipelineSpec, status.ChildReferences, o.Children)
-	}
+	o.updateIndex()
 	p := planner.Next(o.Observation, time.Now(), o.config.plannerConfig())
 	noop := len(p.Actions) == 0 && !p.HasLookups()
 	if noop && p.Requeue == 0 && o.Run.IsDone() && !o.HasRunningChildren() {

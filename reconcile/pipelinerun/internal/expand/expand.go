@@ -24,6 +24,17 @@ func HasParamReference(s string) bool {
 // HasResultText reports whether s contains text from a task result, which must never be expanded.
 func HasResultText(s string) bool { return variables.Plain(s) != s }
 
+// HasPending reports whether a part of a spec contains variables.Pending.
+func HasPending[T any](spec T) bool { return strings.Contains(toJSON(spec), variables.Pending) }
+
+func toJSON[T any](spec T) string {
+	raw, err := json.Marshal(spec)
+	if err != nil {
+		panic(err) // cannot happen, because spec was decoded from JSON
+	}
+	return string(raw)
+}
+
 // AnyString reports whether match is true for any string in value.
 func AnyString(value crds.ParamValue, match func(string) bool) bool {
 	for _, s := range value.ObjectVal {
@@ -56,11 +67,7 @@ func AsText(value crds.ParamValue) string {
 
 // References returns the name of every $(...) reference in a part of a spec.
 func References[T any](spec T) (names []string) {
-	raw, err := json.Marshal(spec)
-	if err != nil {
-		panic(err) // cannot happen, because spec was decoded from JSON
-	}
-	reference.Each(string(raw), func(name string) { names = append(names, strings.ReplaceAll(name, `\"`, `"`)) })
+	reference.Each(toJSON(spec), func(name string) { names = append(names, strings.ReplaceAll(name, `\"`, `"`)) })
 	return names
 }
 

@@ -1,0 +1,227 @@
+package pipelinerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/prestart"
+	"millrace/reconcile/variables"
+)
+
+// fakePrestarter records the last call to Sync.
+type fakePrestarter struct {
+	upcoming []prestart.Upcoming
+	calls    int
+	hasPods  bool
+	err      error
+}
+
+func (f *fakePrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming []prestart.Upcoming) (time.Duration, error) {
+	f.upcoming = upcoming
+	f.calls++
+	return 0, f.err
+}
+
+func (f *fakePrestarter) HasPods(types.UID) bool { return f.hasPods }
+
+// String lists each upcoming TaskRun as "name<predecessors params", with ? for a pending value.
+func (f *fakePrestarter) String() string {
+	var lines []string
+	for _, u := range f.upcoming {
+		line := u.Run.Name + "<" + strings.Join(u.After, ",")
+		for _, p := range u.Run.Spec.Params {
+			line += " " + text(p.Value)
+		}
+		lines = append(lines, line)
+	}
+	return strings.NewReplacer("run-", "", variables.Pending, "?", `"`, "").Replace(strings.Join(lines, "; "))
+}
+
+// newPrestartCluster starts an opted-in run. In spec, STEPS stands for a task's embedded steps.
+func newPrestartCluster(t *testing.T, spec string, documents ...string) (*cluster, *fakePrestarter) {
+	t.Helper()
+	spec = strings.ReplaceAll(spec, "STEPS", "taskSpec: {results: [{name: r}, {name: list, type: array}, {name: obj, properties: {k: {}, l: {}}}], steps: [{image: busybox}]}")
+	c := newCluster(t, append(documents, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {millrace.dev/prestart: "true"}}, spec: {`+spec+`}}`)...)
+	f := &fakePrestarter{}
+	c.rec.parts.Prestart, c.rec.config.CEL = f, true
+	c.settle(nil)
+	if run := c.run(); run.IsDone() {
+		t.Fatalf("the run ended at once: %s", run.Succeeded().Message)
+	}
+	return c, f
+}
+
+// storeTaskSpecs writes status.taskSpec, as the TaskRun reconciler does before it creates a pod.
+func (c *cluster) storeTaskSpecs() {
+	for _, name := range c.made {
+		c.patch(crds.ResourceTaskRuns, name, `{"status":{"taskSpec":`+text(c.taskRun(name).Spec.TaskSpec)+`}}`)
+	}
+}
+
+func TestUpcomingTaskRuns(t *testing.T) {
+	const chain = `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, runAfter: [b], STEPS}`
+	// Each event is followed by the prediction that it leads to. "a" means that task a succeeds with
+	// the result r=A, "!a" that it fails, and anything in braces is a patch of the run.
+	tests := map[string]struct {
+		tasks, finally string
+		want           string
+		then           [][2]string
+	}{
+		"one level ahead": {tasks: chain, want: "b<a", then: [][2]string{{"a", "c<b"}, {"b", ""}}},
+		"join uses the results that exist": {
+			tasks: `{name: a, STEPS}, {name: b, STEPS}, {name: c, params: [{name: p, value: "$(tasks.a.results.r)+$(tasks.b.results.r)"}], STEPS}`,
+			want:  "c<a,b ?+?", then: [][2]string{{"a", "c<b A+?"}},
+		},
+		"result that was not emitted": {
+			tasks: `{name: a, onError: continue, STEPS}, {name: b, STEPS}, {name: c, runAfter: [b], params: [{name: p, value: "$(tasks.a.results.r)"}], STEPS}, {name: d, runAfter: [a, b], STEPS}`,
+			want:  "c<a,b ?; d<a,b", then: [][2]string{{"!a", "d<b"}},
+		},
+		"arrays and objects": {
+			tasks: `{name: a, STEPS}, {name: b, STEPS, params: [{name: o, value: "$(tasks.a.results.obj[*])"}, {name: k, value: "$(tasks.a.results.obj.k)"}, {name: l, value: "$(tasks.a.results.list[*])"}]},
+				{name: c, STEPS, params: [{name: i, value: "$(tasks.a.results.list[2]) $(tasks.a.results.list[0])"}]},
+				{name: d, STEPS, params: [{name: i, value: "$(tasks.a.results.list[999999999999])"}]}`,
+			want: "b<a {k:?,l:?} ? [?,?,?]; c<a ? ?",
+		},
+		"when on a pending result": {
+			tasks: `{name: a, STEPS}, {name: b, STEPS}, {name: c, runAfter: [b], when: [{input: "$(tasks.a.results.r)", operator: in, values: [other]}], STEPS},
+				{name: d, runAfter: [b], when: [{cel: "'$(tasks.a.results.r)' == 'A'"}], STEPS}`,
+			want: "c<a,b; d<a,b", then: [][2]string{{"a", "d<b"}},
+		},
+		"a task that will be skipped is passed over": {
+			tasks: `{name: a, STEPS}, {name: b, runAfter: [a], when: [{input: x, operator: in, values: [z]}], STEPS}, {name: c, runAfter: [b], STEPS},
+				{name: d, params: [{name: p, value: "$(tasks.b.results.r)"}], STEPS}`,
+			want: "c<a",
+		},
+		"matrices": {
+			tasks: `{name: a, matrix: {params: [{name: m, value: [u, v]}]}, taskSpec: {params: [{name: m}], results: [{name: r}], steps: [{image: busybox}]}},
+				{name: b, runAfter: [a], matrix: {params: [{name: m, value: [u, v]}]}, STEPS},
+				{name: c, matrix: {params: [{name: m, value: "$(tasks.a.results.r[*])"}]}, STEPS},
+				{name: d, params: [{name: p, value: "$(tasks.a.results.r[*])"}, {name: q, value: "$(tasks.a.matrix.length)"}], STEPS}`,
+			want: "b-0<a-0,a-1 u; b-1<a-0,a-1 v; d<a-0,a-1 [?,?] 2", then: [][2]string{{"a-0", "b-0<a-1 u; b-1<a-1 v; d<a-1 [?,?] 2"}},
+		},
+		"custom tasks and nested pipelines": {
+			tasks: `{name: a, STEPS}, {name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: b, runAfter: [a, custom], STEPS},
+				{name: c, runAfter: [a], taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: d, runAfter: [a], pipelineSpec: {tasks: [{name: x, STEPS}]}}`,
+		},
+		"concurrency group": {
+			tasks: `{name: a, STEPS}, {name: b, runAfter: [a], taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: g}}, steps: [{image: busybox}]}}`,
+		},
+		"reference that needs a result": {
+			tasks: `{name: a, STEPS}, {name: b, taskRef: {resolver: cluster, params: [{name: name, value: "$(tasks.a.results.r)"}]}}`,
+		},
+		"finally": {
+			tasks:   `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}`,
+			finally: `{name: f, params: [{name: p, value: "$(tasks.a.status) $(tasks.b.status) $(tasks.status)"}], STEPS}, {name: g, when: [{input: "$(tasks.a.status)", operator: in, values: [Failed]}], STEPS}`,
+			want:    "b<a", then: [][2]string{{"a", "f<b Succeeded ? ?"}, {"b", ""}},
+		},
+		"a failure leaves only finally": {
+			tasks: chain + `, {name: x, STEPS}`, finally: `{name: f, STEPS}`, want: "b<a", then: [][2]string{{"!x", "f<a"}},
+		},
+		"graceful stop": {tasks: chain, finally: `{name: f, STEPS}`, want: "b<a", then: [][2]string{{`{"spec":{"status":"StoppedRunFinally"}}`, "f<a"}}},
+		"cancellation":  {tasks: chain, finally: `{name: f, STEPS}`, want: "b<a", then: [][2]string{{`{"spec":{"status":"Cancelled"}}`, ""}}},
+		"opting out":    {tasks: chain, want: "b<a", then: [][2]string{{`{"metadata":{"annotations":{"millrace.dev/prestart":"false"}}}`, ""}}},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, f := newPrestartCluster(t, "pipelineSpec: {tasks: ["+test.tasks+"], finally: ["+test.finally+"]}")
+				f.hasPods = true
+				expect := func(event, want string) {
+					c.storeTaskSpecs()
+					c.settle(nil)
+					if got := f.String(); got != want {
+						t.Fatalf("after %s: upcoming = %q, want %q", event, got, want)
+					}
+				}
+				expect("the start", test.want)
+				for _, step := range test.then {
+					switch event := step[0]; event[0] {
+					case '{':
+						c.patch(crds.ResourcePipelineRuns, "run", event)
+					case '!':
+						c.ends("run-"+event[1:], corev1.ConditionFalse, "Failed")
+					default:
+						c.succeedsWith("run-"+event, strings.ToUpper(event))
+					}
+					expect(step[0], step[1])
+				}
+			})
+		})
+	}
+}
+
+func (c *cluster) succeedsWith(taskRun, result string) {
+	c.patch(crds.ResourceTaskRuns, taskRun, fmt.Sprintf(`{"status":{"results":[{"name":"r","type":"string","value":%q}]}}`, result))
+	c.ends(taskRun, corev1.ConditionTrue, "Succeeded")
+}
+
+// Guarantee 10: an upcoming TaskRun equals the real one, apart from pending values.
+func TestUpcomingTaskRunEqualsTheRealOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, f := newPrestartCluster(t, `taskRunSpecs: [{pipelineTaskName: b, serviceAccountName: builder}], workspaces: [{name: w, emptyDir: {}}],
+			pipelineSpec: {workspaces: [{name: w}], tasks: [{name: a, STEPS}, {name: b, retries: 2, timeout: 5m, workspaces: [{name: w}],
+			params: [{name: p, value: "$(tasks.a.results.r) $(context.pipelineTask.retries)"}],
+			taskSpec: {params: [{name: p}], workspaces: [{name: w}], steps: [{image: busybox, script: "echo $(params.p)"}]}}]}`)
+		predicted := f.upcoming[0].Run
+		c.succeedsWith("run-a", "value")
+		c.settle(nil)
+		created := c.taskRun("run-b")
+		created.UID, created.ResourceVersion, created.CreationTimestamp, created.Generation = "", "", predicted.CreationTimestamp, 0
+		delete(created.Annotations, variables.LiteralsAnnotation) // says where the result's text is; pods do not inherit it
+		if diff := cmp.Diff(text(created), strings.ReplaceAll(text(predicted), variables.Pending, "value")); diff != "" {
+			t.Errorf("(-created +predicted):\n%s", diff)
+		}
+	})
+}
+
+// Guarantee 10: an error in prestart neither fails nor delays the run.
+func TestPrestartErrorOnlyRequeues(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, f := newPrestartCluster(t, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}]}`)
+		f.err = errors.New("unavailable")
+		c.succeedsWith("run-a", "")
+		result, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"})
+		if err != nil || result.RequeueAfter != prestartRetry || len(c.made) != 2 {
+			t.Errorf("Reconcile = %+v, %v, and created %v; want a requeue after %v and both TaskRuns", result, err, c.made, prestartRetry)
+		}
+	})
+}
+
+func TestSyncIsCalledOnlyForOptedInRunsAndLeftoverPods(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, f := newCluster(t, oneTask), &fakePrestarter{}
+		c.rec.parts.Prestart = f
+		c.settle(nil)
+		c.succeedsWith("run-a", "")
+		c.settle(nil)
+		if f.calls != 0 || !c.run().IsDone() {
+			t.Fatalf("Sync was called %d times, and the run is done: %v; want 0 and true", f.calls, c.run().IsDone())
+		}
+		f.hasPods = true // a pod appears after the run has completed
+		c.settle(nil)
+		if f.calls != 1 || f.String() != "" {
+			t.Errorf("Sync was called %d times, with %q; want once, with nothing upcoming", f.calls, f)
+		}
+	})
+}
+
+func TestPredictionIsBoundedInWidePipelines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		values := strings.Repeat("v,", 49) + "v"
+		wide := `runAfter: [a], matrix: {params: [{name: m, value: [` + values + `]}]}, STEPS`
+		_, f := newPrestartCluster(t, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, `+wide+`}, {name: c, `+wide+`}, {name: d, `+wide+`}]}`)
+		if n := len(f.upcoming); n != 64 || f.upcoming[n-1].Run.Name != "run-c-13" {
+			t.Errorf("upcoming = %s; want 64 TaskRuns, ending with c-13", f)
+		}
+	})
+}
