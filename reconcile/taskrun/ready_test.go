@@ -171,3 +171,30 @@ func TestRunOfTheFirstReleaseFinishes(t *testing.T) {
 		}
 	})
 }
+
+// The kubelet keeps the phase Pending if the containers exit between two relists.
+func TestRunCompletesWhileItsPodIsStillPending(t *testing.T) {
+	const started = `[{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3}]`
+	pulling := corev1.ContainerStatus{Name: "sidecar-db", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}}}
+	for name, tc := range map[string]struct {
+		status corev1.PodStatus
+		others []corev1.ContainerStatus
+		want   crds.TaskRunReason
+	}{
+		"step succeeded":          {endedWithMessage(0, started), nil, crds.TaskRunReasonSuccessful},
+		"step may be evicted":     {endedWithMessage(143, started), nil, crds.TaskRunReasonRunning},
+		"step trapped a signal":   {endedWithMessage(0, `[{"key":"Signalled","value":"true","type":3}]`), nil, crds.TaskRunReasonRunning},
+		"sidecar has not started": {endedWithMessage(0, started), []corev1.ContainerStatus{pulling}, crds.TaskRunReasonRunning},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, oneStep)
+			c.settle(nil)
+			tc.status.Phase = corev1.PodPending
+			c.report(tc.status, tc.others...)
+			c.wantCondition(tc.want, "")
+			if phase := c.pod().Status.Phase; phase != corev1.PodPending {
+				t.Errorf("the pod was stopped: phase %s", phase)
+			}
+		})
+	}
+}

@@ -24,10 +24,22 @@ func IsComplete(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 		return true
 	}
+	if IsPending(pod) {
+		return succeededWhilePending(pod)
+	}
 	if pod.Status.Phase != corev1.PodRunning {
 		return false
 	}
 	return allStepsTerminated(pod) && resultsSidecarDone(pod) || failedStepBlockingNext(pod) != ""
+}
+
+// succeededWhilePending reports whether all containers exited, and all steps succeeded, before the
+// kubelet saw the pod run. The kubelet keeps the phase Pending until it has stopped the sandbox,
+// about a second later. Any other outcome waits for that report, which may name an eviction.
+func succeededWhilePending(pod *corev1.Pod) bool {
+	notTerminated := func(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }
+	return allStepsTerminated(pod) && resultsSidecarDone(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, notTerminated) &&
+		!PodFailed(pod) && !anyStepReceivedSignal(pod)
 }
 
 func allStepsTerminated(pod *corev1.Pod) bool {
