@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"slices"
 )
 
 // The entrypoint's exit codes. As in Tekton, a command that cannot start gives exitFailed.
@@ -46,8 +47,12 @@ func runStep(args []string) int {
 }
 
 func runInstall(args []string) int {
+	var dirs []string
+	if i := slices.Index(args, "--"); i >= 0 {
+		args, dirs = args[:i], args[i+1:]
+	}
 	if len(args) == 0 || len(args)%2 != 0 {
-		logf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]...")
+		logf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]... [-- DIRECTORY...]")
 		return exitUsage
 	}
 	for ; len(args) > 0; args = args[2:] {
@@ -56,7 +61,7 @@ func runInstall(args []string) int {
 			return exitFailed
 		}
 	}
-	return 0
+	return runMkdir(dirs)
 }
 
 func runMkdir(dirs []string) int {

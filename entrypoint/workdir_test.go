@@ -21,3 +21,9 @@ func TestMkdirReportsConflictingFile(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+func TestInitAlsoCreatesWorkingDirectories(t *testing.T) {
+	p := newPod(t)
+	p.must(exec.Command(program, "init", program, p.path("workspace", "copy"), "--", p.path("workspace", "a", "b"), p.path("workspace", "c")).Run())
+	equal(t, "files", p.sh("find . | sort").wants(0).stdout.String(), ".\n./a\n./a/b\n./c\n./copy\n")
+}

@@ -133,7 +133,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		Spec:       b.podSpec(inputs.template),
 	}
 	native, regular := b.sidecarContainers(inputs.workspaces)
-	pod.Spec.InitContainers = slices.Concat(b.entrypointInitContainer(inputs.template), b.workingDirInitializer(inputs.steps, inputs.template), native)
+	pod.Spec.InitContainers = append(b.initContainer(inputs), native...)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
@@ -203,24 +203,37 @@ func (b podBuilder) podSpec(t crds.PodTemplate) corev1.PodSpec {
 	return spec
 }
 
-// entrypointInitContainer returns the init container that copies the entrypoint, if one is needed.
-func (b podBuilder) entrypointInitContainer(template crds.PodTemplate) []corev1.Container {
-	if b.ImageVolume {
-		return nil
-	}
-	command := []string{entrypointPathInImage, "init", entrypointPathInImage, layout.Entrypoint}
-	if needsCELEvaluator(b.Spec) {
-		command = append(command, celEvaluatorPath, crds.PathBin+celEvaluatorPath)
-	}
-	return []corev1.Container{{
-		Name:            "prepare",
+// initContainer returns the init container that copies the entrypoint and creates working
+// directories, if either is needed. One container does both, because the kubelet takes up to a
+// second to notice that an init container has exited.
+func (b podBuilder) initContainer(inputs resolvedPodInputs) []corev1.Container {
+	dirs := workingDirsToCreate(inputs.steps)
+	c := corev1.Container{
 		Image:           b.Config.EntrypointImage,
 		ImagePullPolicy: b.Config.EntrypointPullPolicy,
 		WorkingDir:      "/",
-		Command:         command,
-		VolumeMounts:    []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin}},
-		SecurityContext: b.securityContext(template),
-	}}
+		SecurityContext: b.securityContext(inputs.template),
+	}
+	switch {
+	case !b.ImageVolume:
+		c.Name, c.Command = "prepare", []string{entrypointPathInImage, "init", entrypointPathInImage, layout.Entrypoint}
+		c.VolumeMounts = []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin}}
+		if needsCELEvaluator(b.Spec) {
+			c.Command = append(c.Command, celEvaluatorPath, crds.PathBin+celEvaluatorPath)
+		}
+		if len(dirs) > 0 {
+			c.Command = append(c.Command, "--")
+		}
+	case len(dirs) > 0:
+		c.Name, c.Command = "working-dir-initializer", []string{entrypointPathInImage, "mkdir"}
+	default:
+		return nil
+	}
+	if len(dirs) > 0 {
+		c.Args = dirs
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces})
+	}
+	return []corev1.Container{c}
 }
 
 func (b podBuilder) stepContainers(inputs resolvedPodInputs, maxMessageSize int) []corev1.Container {

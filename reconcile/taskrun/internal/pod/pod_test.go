@@ -168,7 +168,7 @@ func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 func TestEntrypointInstallerIsRestricted(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
-		got := podBuilder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.entrypointInitContainer(*run.Spec.PodTemplate)[0].SecurityContext
+		got := podBuilder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.initContainer(resolvedPodInputs{template: *run.Spec.PodTemplate})[0].SecurityContext
 		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" || got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
 			t.Errorf("%s: %v, want runAsNonRoot %v", user, got, want)
 		}
@@ -318,4 +318,20 @@ func text(v any) string {
 		panic(err)
 	}
 	return string(raw)
+}
+
+func TestOneInitContainerCopiesTheEntrypointAndCreatesWorkingDirs(t *testing.T) {
+	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x, workingDir: /workspace/a}, {image: x, script: x, workingDir: /workspace/b}]}")
+	built := must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Config: Config{EntrypointImage: "entry"}}))
+	var got []string
+	for _, c := range built.Pod.Spec.InitContainers {
+		got = slices.Concat(got, []string{c.Name}, c.Command, c.Args)
+		for _, mount := range c.VolumeMounts {
+			got = append(got, "mount:"+mount.MountPath)
+		}
+	}
+	const want = "prepare /entrypoint init /entrypoint /tekton/bin/entrypoint -- /workspace/a /workspace/b mount:/tekton/bin mount:/workspace"
+	if got := strings.Join(got, " "); got != want {
+		t.Errorf("init containers: %s\nwant: %s", got, want)
+	}
 }

@@ -135,27 +135,15 @@ func workingDirInWorkspaceVolume(c corev1.Container) bool {
 	})
 }
 
-// workingDirInitializer returns the init container that creates the steps' working directories
-// below /workspace, as the pod's user. As in Tekton, the container runtime creates any others as
+// workingDirsToCreate returns the steps' working directories below /workspace, which the init
+// container creates as the pod's user. As in Tekton, the container runtime creates any others as
 // root.
-func (b podBuilder) workingDirInitializer(steps []mergedStep, template crds.PodTemplate) []corev1.Container {
+func workingDirsToCreate(steps []mergedStep) []string {
 	var dirs []string
 	for _, step := range steps {
 		if workingDirInWorkspaceVolume(step.container) {
 			dirs = appendIfMissing(dirs, escapeDollars(path.Clean(step.container.WorkingDir)))
 		}
 	}
-	if len(dirs) == 0 {
-		return nil
-	}
-	return []corev1.Container{{
-		Name:            "working-dir-initializer",
-		Image:           b.Config.EntrypointImage,
-		ImagePullPolicy: b.Config.EntrypointPullPolicy,
-		WorkingDir:      "/",
-		Command:         []string{entrypointPathInImage, "mkdir"},
-		Args:            dirs,
-		VolumeMounts:    []corev1.VolumeMount{{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces}},
-		SecurityContext: b.securityContext(template),
-	}}
+	return dirs
 }
