@@ -166,3 +166,19 @@ spec:
 		}
 	}
 }
+
+// As in Tekton, a when expression does not substitute $(context.pipelineTask.retries). In particular,
+// it never gets the value of the task that was planned before it.
+func TestWhenDoesNotSeeAnotherTasksRetries(t *testing.T) {
+	c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [
+		{name: a, retries: 7, matrix: {params: [{name: m, value: [u]}]}, taskSpec: {steps: [{image: busybox, script: "echo $(context.pipelineTask.retries)"}]}},
+		{name: b, when: [{input: "$(context.pipelineTask.retries)", operator: in, values: ["7"]}], taskSpec: {steps: [{image: busybox}]}}]}}}`)
+	c.settle(nil)
+	skipped := c.run().Status.SkippedTasks
+	if len(skipped) != 1 || skipped[0].WhenExpressions[0].Input != "$(context.pipelineTask.retries)" {
+		t.Errorf("skippedTasks = %+v, want task b with its input unchanged", skipped)
+	}
+	if script := c.taskRun("run-a").Spec.TaskSpec.Steps[0].Script; script != "echo 7" {
+		t.Errorf("task a's script = %q, want echo 7", script)
+	}
+}

@@ -29,6 +29,7 @@ import (
 // rescanned, so the value "$(params.token)" does not expand to the token.
 type Set struct {
 	Strings map[string]string
+	Local   map[string]string            // string values that only this copy of the Set has; unlike With, setting it copies nothing
 	Arrays  map[string][]string          // array values, keyed by the reference without "[*]"
 	Objects map[string]map[string]string // object values, keyed by the reference without "[*]"; substituted whole only into a param value
 	Results map[string]string            // maps a param to the step result passed to it, such as steps.a.results.b
@@ -246,6 +247,9 @@ func (v Set) Known(name string) bool {
 
 func (v Set) lookup(name string) (string, bool) {
 	if value, ok := v.Strings[name]; ok {
+		return value, true
+	}
+	if value, ok := v.Local[name]; ok {
 		return value, true
 	}
 	array, index, ok := v.parseArrayIndex(name)

@@ -81,10 +81,11 @@ func (s *Scope) WithoutResults() variables.Set {
 	return v
 }
 
-// ForTask sets $(context.pipelineTask.retries) for t and returns Vars.
+// ForTask returns Vars, plus $(context.pipelineTask.retries) for t.
 func (s *Scope) ForTask(t *graph.Node) variables.Set {
-	s.Vars.Strings["context.pipelineTask.retries"] = strconv.Itoa(t.Retries)
-	return s.Vars
+	v := s.Vars
+	v.Local = map[string]string{"context.pipelineTask.retries": strconv.Itoa(t.Retries)}
+	return v
 }
 
 // OnError returns a task's onError policy, which may come from a param.

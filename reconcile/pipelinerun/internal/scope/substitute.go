@@ -138,7 +138,7 @@ func Substitutable(spec crds.TaskSpec) crds.TaskSpec {
 // the number of pipeline params. Object params are merged key by key.
 func (env variableEnv) selectVariables(names []string, taskParams crds.Params) variables.Set {
 	v := variables.New().Marked()
-	v.Budget = env.vars.Budget
+	v.Budget, v.Local = env.vars.Budget, env.vars.Local
 	params := map[string]crds.ParamValue{}
 	for _, name := range names {
 		if param, value, known := findReferencedParam(env.params, name); known {
