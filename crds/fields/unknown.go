@@ -77,6 +77,9 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 	return "check its spelling and indentation, or remove it", false
 }
 
+// Resembles reports whether written is name or a likely misspelling of it.
+func Resembles(written, name string) bool { return closestName(written, []string{name}) != "" }
+
 // closestName returns the most similar known name, or "". Ignoring case, "-" and "_", it allows one
 // edit, or two if the known name has at least eight letters.
 func closestName(name string, known []string) (best string) {

@@ -9,23 +9,24 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/crds/fields"
 )
 
 const maxConcurrencyGroupBytes = 1024
 
-// Annotations validates the concurrency and rerun annotations of an object of the given kind.
+// Annotations validates the concurrency, rerun and prestart annotations of an object of the given kind.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
 	r := &validationReport{}
 	r.validateAnnotations(kind, annotations, nil)
 	return r.errs
 }
 
-// validateAnnotations checks the concurrency and rerun annotations. parent is the path of the
+// validateAnnotations checks the annotations that Annotations does. parent is the path of the
 // embedded object that has them, or nil for the top-level object.
 func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
-		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") {
+		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) {
 			names = append(names, name)
 		}
 	}
@@ -33,6 +34,10 @@ func (r *validationReport) validateAnnotations(kind string, annotations map[stri
 	for _, name := range names {
 		r.validateAnnotation(kind, name, annotations[name], parent.Child("metadata", "annotations").Key(name))
 	}
+}
+
+func resemblesPrestart(name string) bool {
+	return strings.HasPrefix(name, "millrace.dev/pre") || name == crds.Group+"/prestart" || fields.Resembles(name, crds.AnnotationPrestart)
 }
 
 func (r *validationReport) validateAnnotation(kind, name, value string, fldPath *field.Path) {
@@ -55,9 +60,15 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		} else if len(validation.IsDNS1123Subdomain(value)) > 0 {
 			r.addInvalidf(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
 		}
+	case crds.AnnotationPrestart:
+		if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+			r.addForbiddenf(fldPath, "prestart applies to a whole pipeline; move the annotation to the Pipeline or PipelineRun")
+		} else if known := []string{"true", "false"}; !slices.Contains(known, value) {
+			addUnsupportedValue(r, fldPath, value, known)
+		}
 	default:
-		r.addForbiddenf(fldPath, "unknown annotation; use %s, %s, %s or %s",
-			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf)
+		r.addForbiddenf(fldPath, "unknown annotation; use %s, %s, %s, %s or %s",
+			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
 	}
 }
 

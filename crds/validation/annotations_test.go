@@ -18,6 +18,8 @@ func TestInvalidAnnotationErrorsNameTheAnnotation(t *testing.T) {
 		"concurrency-limit=0": everywhere, "concurrency-limit=two": everywhere, "concurrency-limit=9999999999": everywhere,
 		"concurrency-policy=cancel": everywhere, "concurrency-gruop=a": everywhere, "rerun=true": everywhere,
 		"rerun-of=a": everywhere - 1, "rerun-of=other/a": everywhere,
+		"prestart=true": everywhere - 2, "prestart=false": everywhere - 2, "prestart=True": everywhere, "prestart=": everywhere,
+		"pre-start=true": everywhere, "PreStart=true": everywhere, "perstart=true": everywhere, "prestart-pods=true": everywhere,
 	} {
 		name, value, _ := strings.Cut("millrace.dev/"+annotation, "=")
 		meta := crds.PipelineTaskMetadata{Annotations: map[string]string{name: value}}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/variables"
 )
@@ -224,4 +225,35 @@ func TestPredictionIsBoundedInWidePipelines(t *testing.T) {
 			t.Errorf("upcoming = %s; want 64 TaskRuns, ending with c-13", f)
 		}
 	})
+}
+
+func TestPrestartAnnotationIsInherited(t *testing.T) {
+	const pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p, annotations: {%s}}, spec: {tasks: [
+		{name: a, taskSpec: {steps: [{image: busybox}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox}]}},
+		{name: nested, pipelineSpec: {tasks: [{name: x, taskSpec: {steps: [{image: busybox}]}}]}}]}}`
+	const on, off = `millrace.dev/prestart: "true"`, `millrace.dev/prestart: "false"`
+	for _, test := range []struct{ pipeline, run, upcoming, nested, failure string }{
+		{pipeline: on, upcoming: "b<a", nested: "true"},
+		{pipeline: on, run: off, nested: "false"},
+		{pipeline: off, run: on, upcoming: "b<a", nested: "true"},
+		{pipeline: `millrace.dev/prestart: "yes"`, failure: `metadata.annotations[millrace.dev/prestart]`},
+		{run: `milrace.dev/prestart: "true"`, failure: `metadata.annotations[milrace.dev/prestart]`},
+		{run: `tekton.dev/prestart: "true"`, failure: `metadata.annotations[tekton.dev/prestart]`},
+	} {
+		c := newCluster(t, fmt.Sprintf(pipeline, test.pipeline),
+			`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {`+test.run+`}}, spec: {pipelineRef: {name: p}}}`)
+		f := &fakePrestarter{}
+		c.rec.parts.Prestart = f
+		c.settle(nil)
+		if test.failure != "" {
+			if run := c.run(); !run.IsDone() || !strings.Contains(run.Succeeded().Message, test.failure) {
+				t.Errorf("%+v: the run's condition is %+v", test, run.Succeeded())
+			}
+			continue
+		}
+		nested := fakeapi.Metadata(c.Objects[crds.ResourcePipelineRuns]["run-nested"]).Annotations[crds.AnnotationPrestart]
+		if _, onTaskRun := c.taskRun("run-a").Annotations[crds.AnnotationPrestart]; f.String() != test.upcoming || nested != test.nested || onTaskRun {
+			t.Errorf("%+v: upcoming = %q, the nested run has %q, and the TaskRun has the annotation: %v", test, f, nested, onTaskRun)
+		}
+	}
 }

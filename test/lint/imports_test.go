@@ -40,7 +40,7 @@ var table = map[string][]string{
 	"crds/fields":         {},
 	"crds/graph":          {"crds", "crds/reference"},
 	"crds/reference":      {"crds", "internal/testing/cputime"},
-	"crds/validation":     {"crds", "crds/defaulting", "crds/expression", "crds/graph", "crds/reference", "internal/testing/cputime"},
+	"crds/validation":     {"crds", "crds/defaulting", "crds/expression", "crds/fields", "crds/graph", "crds/reference", "internal/testing/cputime"},
 	"entrypoint":          {},
 	"entrypoint/cel":      {"crds/expression"},
 	"webhook":             {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "reconcile/variables", "webhook/certificate"},

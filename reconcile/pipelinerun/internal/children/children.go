@@ -211,6 +211,9 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	}
 	// Drop the annotations that admission would drop, because child runs bypass admission.
 	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnlyAnnotation(name) })
+	if kind != crds.KindPipelineRun { // only a pipeline can be prestarted
+		delete(annotations, crds.AnnotationPrestart)
+	}
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
 	labels[runinfo.LabelPipelineRun] = run.Name
 	labels[labelPipelineRunUID] = string(run.UID)
