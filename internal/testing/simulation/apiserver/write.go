@@ -174,6 +174,9 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 	if err := s.admittedLocked(w, u); err != nil {
 		return nil, err
 	}
+	if err := s.checkQuotaLocked(w); err != nil {
+		return nil, err
+	}
 	s.uids++
 	u.SetUID(types.UID(fmt.Sprintf("%08x-0000-4000-8000-%012x", s.uids, s.uids)))
 	u.SetCreationTimestamp(metav1.NewTime(time.Now().Add(s.clock).Truncate(time.Second)))

@@ -18,8 +18,10 @@
 //
 //	ready=2s ready=never stubborn
 //
+// The containers of a waiting pod run, but its steps wait for their late values (release.go).
+//
 // A pod is Pending until its PVCs are bound. A PVC binds after a delay, or with the storage class
-// [FirstConsumer] when a pod needs it.
+// [FirstConsumer] when a pod needs it. Only the node [SmallNode] can be full.
 //
 // # Guarantees
 //

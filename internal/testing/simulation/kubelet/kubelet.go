@@ -24,6 +24,17 @@ type Config struct {
 	// Clock says what the clock of a pod's node is ahead of the time. Default: it is
 	// right.
 	Clock func(*corev1.Pod) time.Duration
+	// OnStep is called when a step's command starts. Optional.
+	OnStep func(StepStart)
+}
+
+// A StepStart is the start of a step's command. A pod's status shows only that of its container.
+type StepStart struct {
+	Pod       types.NamespacedName
+	UID       types.UID
+	Container string
+	Words     []string // the command, its arguments and the words of its script
+	Env       map[string]string
 }
 
 const actorName = "kubelet"
@@ -47,6 +58,9 @@ func New(cfg Config) *Kubelet {
 	}
 	if cfg.Clock == nil {
 		cfg.Clock = func(*corev1.Pod) time.Duration { return 0 }
+	}
+	if cfg.OnStep == nil {
+		cfg.OnStep = func(StepStart) {}
 	}
 	return &Kubelet{
 		cfg: cfg, actor: cfg.Server.Actor(actorName),
@@ -101,6 +115,9 @@ func (k *Kubelet) OnExchange(e apiserver.Exchange) {
 		if markedReady(e.After) && !markedReady(e.Before) {
 			k.with(e.After.GetUID(), k.projectReady)
 		}
+		if values := lateValues(e.After); values != lateValues(e.Before) {
+			k.with(e.After.GetUID(), func(m *machine) { k.projectLateValues(m, values) })
+		}
 		before, after := deadline(e.Before), deadline(e.After)
 		if before != after && after > 0 {
 			k.with(e.After.GetUID(), func(m *machine) { k.awaitDeadline(m, after) })
@@ -128,6 +145,7 @@ func (k *Kubelet) bear(o *apiserver.Object) {
 	}
 	m.init, m.main = containers(pod.Spec.InitContainers), containers(pod.Spec.Containers)
 	k.machines[pod.UID] = m
+	m.release(lateValues(o))
 	k.laterLocked(m, 10*time.Millisecond, 300*time.Millisecond, "bind", k.bind)
 }
 
@@ -162,7 +180,7 @@ func (k *Kubelet) laterLocked(m *machine, low, high time.Duration, what string, 
 
 // bind puts the pod on a node, if its claims are bound.
 func (k *Kubelet) bind(m *machine) {
-	if !m.started.IsZero() || !k.claimsBound(m) {
+	if !m.started.IsZero() || !k.claimsBound(m) || !k.fits(m) {
 		return
 	}
 	gone := false

@@ -17,10 +17,10 @@ func (k *Kubelet) projectReady(m *machine) {
 	})
 }
 
-// gated reports whether a step still waits for the ready annotation or for the
+// gated reports whether a step still waits for its release, for the ready annotation or for the
 // container of another step.
 func (m *machine) gated(s step) bool {
-	return s.awaitsReady && !m.ready || slices.ContainsFunc(m.main, func(c *container) bool {
+	return s.held || s.awaitsReady && !m.ready || slices.ContainsFunc(m.main, func(c *container) bool {
 		return c.waiting() && slices.Contains(s.steps, c.spec.Name)
 	})
 }

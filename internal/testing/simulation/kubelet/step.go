@@ -32,10 +32,12 @@ type step struct {
 	onError  string
 	timeout  time.Duration
 	words    []string // of the command and its script
+	env      map[string]string
 	fills    []fill
 	program  program // what they say, once earlier steps have left what they are to
 	maxBytes int
 
+	held        bool     // until its waiting pod is released
 	awaitsReady bool     // for the ready annotation
 	steps       []string // containers that must have started
 }
@@ -77,7 +79,16 @@ func parseStep(c corev1.Container) step {
 	if len(c.Command) > 0 && c.Command[0] != entrypointPath {
 		return step{program: parseProgram(c.Args)}
 	}
-	s := step{maxBytes: 4096}
+	if awaitsRelease(c) {
+		return step{held: true}
+	}
+	env := Environment(c.Env)
+	return parseFlags(Expand(c.Args, env), env)
+}
+
+// parseFlags reads the entrypoint's arguments, which are already expanded.
+func parseFlags(args []string, env map[string]string) step {
+	s := step{maxBytes: 4096, env: env}
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
@@ -98,13 +109,12 @@ func parseStep(c corev1.Container) step {
 	f.IntVar(&s.maxBytes, "max_message", 4096, "")
 	f.Func("script", "", func(piece string) error { script += piece; return nil })
 	s.fillFlags(f)
-	if f.Parse(c.Args) != nil {
+	if f.Parse(args) != nil {
 		return step{bad: true}
 	}
 	s.waits = wait != ""
 	s.results, s.own = names(results), names(own)
-	// As the kubelet does with "$$".
-	s.words = slices.Concat([]string{command}, f.Args(), strings.Fields(strings.ReplaceAll(script, "$$", "$")))
+	s.words = slices.Concat([]string{command}, f.Args(), strings.Fields(script))
 	s.program = parseProgram(s.words)
 	return s
 }
@@ -277,6 +287,7 @@ func (k *Kubelet) awaitTurn(m *machine, i int) {
 func (k *Kubelet) runProgram(m *machine, i int) {
 	c := m.main[i]
 	filled := m.fill(&c.step)
+	k.cfg.OnStep(StepStart{Pod: m.key, UID: m.uid, Container: c.spec.Name, Words: c.step.words, Env: c.step.env})
 	p := c.step.program
 	o, work := outcome{ran: true}, p.sleep
 	if p.fails(p.attempt) {

@@ -1,0 +1,69 @@
+package kubelet
+
+import (
+	"encoding/json"
+	"maps"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// lateValues returns the annotation that releases the steps of a waiting pod.
+func lateValues(pod *apiserver.Object) string {
+	return pod.GetAnnotations()["millrace.dev/late-values"]
+}
+
+// awaitsRelease reports whether a container runs `entrypoint await FILE INDEX`.
+func awaitsRelease(c corev1.Container) bool {
+	return len(c.Command) == 4 && c.Command[0] == entrypointPath && c.Command[1] == "await"
+}
+
+// projectLateValues updates the downward API volume at the pod's next sync.
+func (k *Kubelet) projectLateValues(m *machine, values string) {
+	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *machine) {
+		m.release(values)
+		k.awaitTurn(m, 0)
+	})
+}
+
+// release lets the held steps read the annotation. They keep waiting while it is empty.
+func (m *machine) release(values string) {
+	for _, c := range m.main {
+		if c.step.held && values != "" {
+			c.step = releasedStep(c.spec, values)
+		}
+	}
+}
+
+// releasedStep applies a container's late values. A number among the arguments selects one of the
+// container's own, and text is used as it is.
+func releasedStep(c corev1.Container, values string) step {
+	var steps []struct {
+		Args []any             `json:"args"`
+		Env  map[string]string `json:"env"`
+	}
+	i, err := strconv.Atoi(c.Command[3])
+	if err != nil || json.Unmarshal([]byte(values), &steps) != nil || i >= len(steps) {
+		return step{bad: true}
+	}
+	env := Environment(c.Env)
+	own := Expand(c.Args, env)
+	maps.Copy(env, steps[i].Env)
+	if steps[i].Args == nil {
+		return parseFlags(own, env)
+	}
+	var args []string
+	for _, arg := range steps[i].Args {
+		if text, ok := arg.(string); ok {
+			args = append(args, text)
+		} else if n, ok := arg.(float64); ok && int(n) < len(own) {
+			args = append(args, own[int(n)])
+		} else {
+			return step{bad: true}
+		}
+	}
+	return parseFlags(args, env)
+}
