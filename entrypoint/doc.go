@@ -11,7 +11,8 @@
 //	/tekton/termination ──kubelet──▶ pod status ──watch──▶ controller
 //
 // It communicates only through files in the pod's volumes. The flags, files and termination message
-// follow Tekton's formats. Start reading at [step.run].
+// follow Tekton's formats, but -step replaces the flags for the usual paths. Start reading at
+// [step.run].
 //
 // # Protocol
 //

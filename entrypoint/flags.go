@@ -62,6 +62,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	s.addFlags(f)
+	index := f.Int("step", -1, "the step's `index`, which sets the defaults of -wait_file, -post_file, -step_metadata_dir, -links_dir and -script_file, and adds -workspace "+workspaceDir)
 	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
 	f.Func("workspace", "`directory` that a result may link into; may be repeated", repeatedFlag(&s.workspaceDirs))
 	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
@@ -86,6 +87,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		s.script = append(s.script, templateSegment{Text: text})
 		return nil
 	})
+	f.Func("script_gzip", "like -script, for a `piece` in gzip and base64", s.appendCompressedScript)
 	f.Func("script_artifact", "an artifact `reference` that continues the script", func(ref string) error {
 		s.script = append(s.script, templateSegment{Artifact: ref})
 		return nil
@@ -117,14 +119,17 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.scriptFile, "script_file", "", "`file` to write the script to")
 	f.StringVar(&entrypoint, "entrypoint", "", "the `command` to run; its arguments follow --")
 
-	if err := f.Parse(args); err != nil {
+	err := f.Parse(args)
+	if *index >= 0 { // also after an error, so that the later steps learn of it
+		s.applyDefaultPaths(*index)
+	}
+	if err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return s, errors.New(usage(f))
 		}
 		return s, err
 	}
 	if when != "" {
-		var err error
 		if s.whenExpressions, err = parseWhen(when); err != nil {
 			return s, err
 		}

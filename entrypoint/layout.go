@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"os"
@@ -11,8 +12,16 @@ import (
 
 const (
 	statusDir           = "status"   // holds exitCode and results/
+	postFileName        = "out"      // exists once the step has finished
 	startedFile         = "started"  // exists once the step's container has started
 	reportedResultsFile = "reported" // lists the task results that the step reported
+)
+
+// Mount points that the controller gives every step.
+const (
+	workspaceDir      = "/workspace"
+	writableLinksDir  = "/tekton/links"         // a writable mount of /tekton/steps
+	writableScriptDir = "/tekton/script-source" // a writable mount of /tekton/scripts
 )
 
 // podLayout locates the state of a pod's steps. Step i owns runDir/i, a volume
@@ -46,6 +55,21 @@ func (l podLayout) startedFiles() []string {
 		files[i] = l.stepPath(i, startedFile)
 	}
 	return files
+}
+
+// applyDefaultPaths fills in the paths that follow from a step's index. The controller omits them,
+// because every write of a pod stores all of its arguments again.
+func (s *stepRunner) applyDefaultPaths(index int) {
+	if index > 0 && len(s.waitFiles) == 0 {
+		s.waitFiles = []string{s.stepPath(index-1, postFileName)}
+	}
+	s.postFile = cmp.Or(s.postFile, s.stepPath(index, postFileName))
+	s.metadataDir = cmp.Or(s.metadataDir, s.stepPath(index, statusDir))
+	s.linksDir = cmp.Or(s.linksDir, writableLinksDir)
+	s.workspaceDirs = slices.Insert(s.workspaceDirs, 0, workspaceDir)
+	if len(s.script) > 0 {
+		s.scriptFile = cmp.Or(s.scriptFile, writableScriptDir+"/script-"+strconv.Itoa(index))
+	}
 }
 
 // markContainerStarted creates the paths that other steps expect, then marks this container as started.

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
 	"os"
 	"strings"
 	"syscall"
@@ -79,4 +82,52 @@ func TestMetadataDirectorySymlinkIsRejected(t *testing.T) {
 	left, err := os.ReadDir(p.path("elsewhere"))
 	p.must(err)
 	equal(t, "files written through the link", len(left), 0)
+}
+
+func gzipBase64(text string) string {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	_, _ = w.Write([]byte(text))
+	_ = w.Close()
+	return base64.StdEncoding.EncodeToString(b.Bytes())
+}
+
+func TestCompressedAndPlainScriptPiecesAreJoinedInOrder(t *testing.T) {
+	p := newPod(t)
+	file := p.path("scripts", "script-0")
+	c := p.step([]string{"-script_file", file, "-script_gzip", gzipBase64("#!/bin/sh\necho '$$ $(HOME)"), "-script", " ü ", "-script_gzip", gzipBase64("end'")}, file).wants(0)
+	equal(t, "output", c.stdout.String(), "$$ $(HOME) ü end\n")
+}
+
+func TestInvalidCompressedScriptIsRejected(t *testing.T) {
+	valid, half := gzipBase64("#!/bin/sh\necho hello"), gzipBase64(strings.Repeat("x", maxScriptBytes/2+1))
+	for name, c := range map[string]struct {
+		pieces []string
+		want   string
+	}{
+		"not base64": {[]string{"echo hello"}, "want gzip in base64"},
+		"not gzip":   {[]string{"ZWNobyBoZWxsbyB3b3JsZA=="}, "want gzip in base64"},
+		"truncated":  {[]string{valid[:24]}, "want gzip in base64"},
+		"too large":  {[]string{half, half}, "the script exceeds 16 MiB"},
+	} {
+		args := []string{"-step", "0"}
+		for _, piece := range c.pieces {
+			args = append(args, "-script_gzip", piece)
+		}
+		if _, err := parseStepFlags(append(args, "-entrypoint", "x")); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: error %.200v, want %q", name, err, c.want)
+		}
+	}
+}
+
+func FuzzCompressedScript(f *testing.F) {
+	f.Add("echo $$ \x00")
+	f.Add(gzipBase64("echo"))
+	f.Fuzz(func(t *testing.T, text string) {
+		_ = new(stepRunner).appendCompressedScript(text) // must not panic
+		var s stepRunner
+		if err := s.appendCompressedScript(gzipBase64(text)); err != nil || s.scriptText() != text {
+			t.Errorf("%q became %q, error %v", text, s.scriptText(), err)
+		}
+	})
 }

@@ -1,6 +1,8 @@
 package kubelet
 
 import (
+	"compress/gzip"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -95,6 +97,7 @@ func parseFlags(args []string, env map[string]string) step {
 	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "links_dir", "workspace"} {
 		f.StringVar(&ignored, name, "", "")
 	}
+	index := f.Int("step", 0, "")
 	stay := false
 	f.BoolVar(&stay, "stay", false, "")
 	f.Bool("exec", false, "")
@@ -108,15 +111,30 @@ func parseFlags(args []string, env map[string]string) step {
 	f.DurationVar(&s.timeout, "timeout", 0, "")
 	f.IntVar(&s.maxBytes, "max_message", 4096, "")
 	f.Func("script", "", func(piece string) error { script += piece; return nil })
+	f.Func("script_gzip", "", func(piece string) error {
+		text, err := decompress(piece)
+		script += strings.ReplaceAll(text, "$", "$$") // escaped like the value of -script
+		return err
+	})
 	s.fillFlags(f)
 	if f.Parse(args) != nil {
 		return step{bad: true}
 	}
-	s.waits = wait != ""
+	s.waits = wait != "" || *index > 0
 	s.results, s.own = names(results), names(own)
 	s.words = slices.Concat([]string{command}, f.Args(), strings.Fields(script))
 	s.program = parseProgram(s.words)
 	return s
+}
+
+// decompress decodes a value of -script_gzip.
+func decompress(encoded string) (string, error) {
+	r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(encoded)))
+	if err != nil {
+		return "", err
+	}
+	text, err := io.ReadAll(r)
+	return string(text), err
 }
 
 func names(list string) []string {

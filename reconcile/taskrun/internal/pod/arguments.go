@@ -32,21 +32,13 @@ func needsCELEvaluator(spec *crds.TaskSpec) bool {
 	})
 }
 
-// stepPathFlags returns the entrypoint flags for step i's wait file, post file and directories.
+// stepPathFlags returns the entrypoint flags for step i's wait file, post file and directories. The
+// entrypoint derives most of these paths from -step.
 func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
-	var args []string
-	if i > 0 {
-		args = append(args, "-wait_file", stepRunDir(i-1)+"/out")
-	} else if b.waitsForReadyAnnotation() {
+	args := []string{"-step", strconv.Itoa(i), "-steps", b.joinedStepContainerNames()}
+	if i == 0 && b.waitsForReadyAnnotation() {
 		args = append(args, "-wait_file", downwardAPIDir+"/"+readyAnnotationFile, "-wait_file_content")
 	}
-	args = append(args,
-		"-post_file", stepRunDir(i)+"/out",
-		"-termination_path", crds.PathTermination,
-		"-step_metadata_dir", stepRunDir(i)+"/status",
-		"-steps", b.joinedStepContainerNames(),
-		"-links_dir", stepLinksDir,
-		"-workspace", crds.PathWorkspaces)
 	for _, mount := range inputs.workspaces.Mounts(b.Spec, inputs.steps[i].Workspaces) {
 		if dir := validation.InContainer(mount.MountPath); !isBelowWorkspaceDir(dir) {
 			args = append(args, "-workspace", escapeDollars(dir))
@@ -87,9 +79,8 @@ func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxM
 	}
 	command := step.container.Command
 	if step.Script != "" {
-		file := "/script-" + strconv.Itoa(i)
-		args = append(args, scriptFlags(step.Script, writableScriptDir+file, variables.LaterArtifact)...)
-		command = []string{crds.PathScripts + file}
+		args = append(args, scriptFlags(step.Script, variables.LaterArtifact)...)
+		command = []string{crds.PathScripts + "/script-" + strconv.Itoa(i)}
 	}
 	envWithResultRefs := envUsingResults(env)
 	args = append(args, envResultFlags(earlierSteps, env, envWithResultRefs)...)
@@ -136,7 +127,7 @@ func stepResultNames(step crds.Step) []string {
 
 // scriptFlags returns the flags that pass a script to the entrypoint in chunks. A reference that
 // matches one of the prefixes gets its own flag, so that the entrypoint can substitute it.
-func scriptFlags(script, file string, prefixes ...string) []string {
+func scriptFlags(script string, prefixes ...string) []string {
 	var args []string
 	for _, p := range variables.Split(withShebang(script), prefixes) {
 		if p.Ref != "" {
@@ -144,10 +135,10 @@ func scriptFlags(script, file string, prefixes ...string) []string {
 			continue
 		}
 		for _, piece := range splitChunks(p.Text, maxArgumentBytes) {
-			args = append(args, "-script", escapeDollars(piece))
+			args = append(args, scriptChunkFlag(piece)...)
 		}
 	}
-	return append(args, "-script_file", file)
+	return args
 }
 
 // extractResultArgs moves each argument that refers to a step result into entrypoint flags.

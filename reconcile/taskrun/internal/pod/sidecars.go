@@ -92,8 +92,8 @@ func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int
 	if b.Config.NativeSidecars && !alwaysRestarts(s) {
 		mode = "-stay"
 	}
-	args := append([]string{mode, "-termination_path", ""}, scriptFlags(s.Script, file)...)
-	args = append(args, "-entrypoint", file, "--")
+	args := append([]string{mode, "-termination_path", ""}, scriptFlags(s.Script)...)
+	args = append(args, "-script_file", file, "-entrypoint", file, "--")
 	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
 	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{
 		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},

@@ -1,0 +1,37 @@
+package pod
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"sync"
+)
+
+// minCompressedScriptBytes is the size from which a script is compressed. A shorter one would save
+// little, so it stays readable in the pod's spec.
+const minCompressedScriptBytes = 1 << 10
+
+// gzipWriters reuses compressors, because each allocates about 1 MB.
+var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
+// scriptChunkFlag returns the entrypoint flag for one chunk of a script. It compresses a long chunk
+// if that makes it smaller, because every write of a pod stores its scripts in etcd again.
+func scriptChunkFlag(chunk string) []string {
+	if len(chunk) >= minCompressedScriptBytes {
+		if compressed := gzipBase64(chunk); len(compressed) < len(chunk) {
+			return []string{"-script_gzip", compressed}
+		}
+	}
+	return []string{"-script", escapeDollars(chunk)}
+}
+
+// gzipBase64 compresses text. The result has no "$" for the kubelet to expand.
+func gzipBase64(text string) string {
+	w := gzipWriters.Get().(*gzip.Writer) //nolint:forcetypeassert // the pool holds nothing else
+	defer gzipWriters.Put(w)
+	var compressed bytes.Buffer
+	w.Reset(&compressed)
+	_, _ = w.Write([]byte(text)) // writing to a bytes.Buffer cannot fail
+	_ = w.Close()
+	return base64.StdEncoding.EncodeToString(compressed.Bytes())
+}

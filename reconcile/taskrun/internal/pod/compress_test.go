@@ -1,0 +1,63 @@
+package pod
+
+import (
+	"compress/gzip"
+	"encoding/base64"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"millrace/reconcile/variables"
+)
+
+// receivedScript returns the script that the entrypoint assembles from flags, with artifact
+// references as text, and the names of those flags.
+func receivedScript(t *testing.T, flags []string) (script string, names []string) {
+	t.Helper()
+	for pair := range slices.Chunk(flags, 2) {
+		value := kubelet(pair[1])
+		switch pair[0] {
+		case "-script_artifact":
+			value = "$(" + value + ")"
+		case "-script_gzip":
+			r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(value)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			text, err := io.ReadAll(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			value = string(text)
+		}
+		script, names = script+value, append(names, pair[0])
+	}
+	return script, names
+}
+
+func TestOnlyLongScriptsThatShrinkAreCompressed(t *testing.T) {
+	const shebang = "#!/bin/sh\n"
+	long := strings.Repeat("echo $HOME $(HOME) $$ ü\n", 100)
+	random, noise := rand.New(rand.NewPCG(1, 2)), make([]byte, 2000)
+	for i := range noise {
+		noise[i] = byte('%' + random.IntN(90))
+	}
+	for name, c := range map[string]struct{ body, want string }{
+		"below the limit": {strings.Repeat("x", minCompressedScriptBytes-len(shebang)-1), "-script"},
+		"at the limit":    {strings.Repeat("x", minCompressedScriptBytes-len(shebang)), "-script_gzip"},
+		"dollars":         {long, "-script_gzip"},
+		"incompressible":  {string(noise), "-script"},
+		"two chunks":      {strings.Repeat(long, 50), "-script_gzip -script_gzip"},
+		"artifact":        {long + "$(steps.a.outputs.b) $$", "-script_gzip -script_artifact -script"},
+	} {
+		script, names := receivedScript(t, scriptFlags(shebang+c.body, variables.LaterArtifact))
+		if got := strings.Join(names, " "); got != c.want {
+			t.Errorf("%s: flags %q, want %q", name, got, c.want)
+		}
+		if script != shebang+c.body {
+			t.Errorf("%s: the script changed", name)
+		}
+	}
+}
