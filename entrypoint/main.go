@@ -18,6 +18,8 @@ func main() {
 	args := hideScriptFromCmdline()
 	if len(args) > 0 {
 		switch args[0] {
+		case "await":
+			os.Exit(runAwait(args[1:]))
 		case "init":
 			os.Exit(runInstall(args[1:]))
 		case "mkdir":
@@ -31,11 +33,10 @@ func main() {
 			return
 		}
 	}
-	os.Exit(runStep(args))
+	os.Exit(runStep(args, notifySignals())) // subscribe first: PID 1 ignores SIGTERM until it has a handler
 }
 
-func runStep(args []string) int {
-	signals := notifySignals() // must come first: PID 1 ignores SIGTERM until it has a handler
+func runStep(args []string, signals <-chan os.Signal) int {
 	s, err := parseStepFlags(args)
 	if err != nil {
 		logf("%v", err)

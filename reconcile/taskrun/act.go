@@ -96,6 +96,10 @@ func describeAction(action plan.Action) string {
 		return "create ResolutionRequest"
 	case plan.DeletePod:
 		return "delete pod"
+	case plan.AdoptPod:
+		return "adopt pod"
+	case plan.DiscardPod:
+		return "delete waiting pod"
 	case plan.MarkPodReady:
 		return "mark pod ready"
 	case plan.StopPod:
@@ -115,6 +119,10 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 		return call.Judged(&o.StoreErr, r.patchStatus(ctx, key, o, a))
 	case plan.CreatePod:
 		return r.createPod(ctx, key, o, a.Pod)
+	case plan.AdoptPod:
+		return adoptPod(ctx, r, key, o, a)
+	case plan.DiscardPod:
+		return discardPod(ctx, r, key, o, a)
 	case plan.CreateClaim:
 		return r.createClaim(ctx, o, a.Claim)
 	case plan.FindClaim:
@@ -207,7 +215,7 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 			return false, readErr
 		}
 		switch {
-		case o.Pod != nil:
+		case o.Pod != nil, o.Waiting != nil:
 		case o.MayFallBack && status.UsesImageVolume(pod) && plan.MayRejectImageVolume(err):
 			o.ImageVolume, o.imageVolumeErr = false, err
 		default:

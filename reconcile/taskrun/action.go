@@ -80,19 +80,20 @@ type MarkPodReady struct {
 // FallBack switches new pods from the image volume to an init container, for a limited time.
 type FallBack struct{ Because string }
 
-type unblockPodAction struct{ fmt.Stringer }
+// An internalAction is an action that has no exported type.
+type internalAction struct{ fmt.Stringer }
 
-func (PatchMetadata) isAction()    {}
-func (PatchStatus) isAction()      {}
-func (CreatePod) isAction()        {}
-func (CreateClaim) isAction()      {}
-func (FindClaim) isAction()        {}
-func (CreateRequest) isAction()    {}
-func (DeletePod) isAction()        {}
-func (StopPod) isAction()          {}
-func (MarkPodReady) isAction()     {}
-func (FallBack) isAction()         {}
-func (unblockPodAction) isAction() {}
+func (PatchMetadata) isAction()  {}
+func (PatchStatus) isAction()    {}
+func (CreatePod) isAction()      {}
+func (CreateClaim) isAction()    {}
+func (FindClaim) isAction()      {}
+func (CreateRequest) isAction()  {}
+func (DeletePod) isAction()      {}
+func (StopPod) isAction()        {}
+func (MarkPodReady) isAction()   {}
+func (FallBack) isAction()       {}
+func (internalAction) isAction() {}
 
 func (a PatchMetadata) String() string { return plan.PatchMetadata(a).String() }
 func (a PatchStatus) String() string   { return plan.PatchStatus(a).String() }
@@ -137,6 +138,6 @@ func exportAction(action plan.Action) Action {
 	case plan.FallBack:
 		return FallBack(a)
 	default:
-		return unblockPodAction{a}
+		return internalAction{a}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -32,6 +33,14 @@ type observation struct {
 // inCreateBackoff reports whether the run is waiting to retry a rejected pod creation.
 func (o *observation) inCreateBackoff(now time.Time) bool {
 	return o.NotBefore.After(now) && o.Run.Status.TaskSpec != nil && !o.Run.IsCancelled()
+}
+
+// setPod records the pod that has the attempt's pod name, as either Pod or Waiting.
+func (o *observation) setPod(pod *corev1.Pod) {
+	o.Pod, o.Waiting, o.WaitingVanished = pod, nil, false
+	if layout.IsWaiting(pod) {
+		o.Pod, o.Waiting = nil, pod
+	}
 }
 
 // observe reads the run and its related objects, and adds the state that runStore holds for it.
@@ -127,11 +136,14 @@ func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.TaskRun, boo
 
 func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observation) error {
 	key := types.NamespacedName{Namespace: o.Run.Namespace, Name: layout.PodName(o.Run)}
-	o.PodFromServer = false
+	o.PodFromServer, o.Waiting = false, nil
 	if !bypassCache {
 		pod, ok, err := r.deps.Caches.Pod(key)
 		if err != nil {
 			return fmt.Errorf("read pod: %w", err)
+		}
+		if ok && layout.IsWaiting(&pod) { // the attempt has no pod, unless the cache has yet to show the adoption
+			o.Waiting, ok = &pod, false
 		}
 		if ok && (len(pod.Spec.Containers) > 0 || !metav1.IsControlledBy(&pod, o.Run)) {
 			o.Pod = &pod
@@ -151,6 +163,9 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 		// started.
 		if pod, ok, err := r.deps.Caches.Pod(key); ok && err == nil {
 			r.PodGone(&pod, true)
+			if layout.IsWaiting(&pod) {
+				o.Waiting = &pod
+			}
 		}
 	}
 	return r.readPod(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: o.Run.Name}, o)
@@ -161,14 +176,16 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 	pod, err := r.deps.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: layout.PodName(o.Run)})
 	o.PodFromServer = err == nil || apierrors.IsNotFound(err)
 	if apierrors.IsNotFound(err) {
+		o.Waiting, o.WaitingVanished = nil, o.WaitingVanished || o.Waiting != nil
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("get pod: %w", err)
 	}
-	o.Pod = pod
-	o.PodUncached = pod.Labels[layout.LabelTaskRun] == ""
-	if !o.PodUncached {
+	o.setPod(pod)
+	cached := pod.Labels[layout.LabelTaskRun] != ""
+	o.PodUncached = !cached && o.Pod != nil
+	if cached {
 		r.deps.Gate.Wrote(run, r.deps.Caches.Pods, pod.ResourceVersion)
 	}
 	return nil

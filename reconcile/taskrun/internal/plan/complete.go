@@ -73,6 +73,9 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	var p Plan
 	if retried {
 		p = pl.retryAttempt(runStatus, condition)
+		if pl.Waiting != nil && !NeedsRead(p) && !pl.waitingPodIsLeaving() {
+			stop = discard(pl.Waiting, "only the first attempt can adopt it")
+		}
 	} else {
 		p = pl.completeRun(runStatus, condition)
 	}

@@ -39,6 +39,12 @@ type Observation struct {
 	ImageVolume   bool        // a new pod should get the entrypoint binary from an image volume
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
 
+	// These fields are for prestart. A waiting pod is never in Pod, so it is never a started attempt.
+	Predicted       bool        // Run does not exist yet; plan its waiting pod
+	Waiting         *corev1.Pod // the waiting pod that has the attempt's pod name
+	WaitingVanished bool        // a waiting pod was observed, but the API server has no pod
+	AdoptErr        error       // the error with which the API server rejected the adoption
+
 	// These fields hold the responses to the actions and reads of earlier plans.
 	Images        map[string]pod.ImageLookup
 	CreateErr     error  // the error with which the API server rejected a new pod, PVC or ResolutionRequest

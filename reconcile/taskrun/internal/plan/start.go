@@ -110,10 +110,16 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	if pl.SecretErr != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, pl.SecretErr)
 	}
-	built, err := pod.Build(pod.Input{
+	if pl.waitingPodIsLeaving() {
+		p := pl.patchStatus("the waiting pod is being deleted", runStatus)
+		p.Actions, p.Requeue = append(preceding, p.Actions...), pl.clock.retryDelay() // poll, because a waiting pod's events do not enqueue the run
+		return p
+	}
+	in := pod.Input{
 		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
 		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
-	})
+	}
+	built, err := pod.Build(in)
 	if err != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, err)
 	}
@@ -123,8 +129,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 		p.Lookups = built.MissingImages
 		return p
 	}
-	p.Actions = append(p.Actions, ensureClaims(pl.Run, built.Claims)...)
-	p.Actions = append(p.Actions, CreatePod{Pod: built.Pod})
+	p.Actions = append(p.Actions, podActions(&pl, in, built)...)
 	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), firstPodEventTimeout)
 	return p
 }

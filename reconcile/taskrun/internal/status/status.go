@@ -52,7 +52,7 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 
 // WithContainers returns the status with the step and sidecar states of the pod.
 func WithContainers(status crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStatus {
-	status.Steps = stepStates(pod, status.Steps)
+	status.Steps = notBeforeRunStart(stepStates(pod, status.Steps), pod, status.StartTime)
 	status.Sidecars = sidecarStates(pod)
 	return status
 }

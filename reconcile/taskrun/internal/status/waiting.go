@@ -120,6 +120,9 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 	if pod.Status.StartTime != nil {
 		since = pod.Status.StartTime.Time
 	}
+	if start := run.Status.StartTime; layout.WasAdopted(pod) && start != nil && start.After(since) {
+		since = start.Time
+	}
 	for _, w := range stuckContainers(pod) {
 		grace, ok := w.gracePeriod(periods)
 		if !ok {

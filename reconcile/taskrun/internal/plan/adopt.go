@@ -1,0 +1,122 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/pod"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+// AdoptPod makes a waiting pod the attempt's pod and releases its steps, in one patch. UID and
+// Version are preconditions.
+type AdoptPod struct {
+	Name     string
+	UID      types.UID
+	Version  string
+	Owners   []metav1.OwnerReference
+	Deadline int64
+	pod.Adoption
+}
+
+// DiscardPod deletes a waiting pod without a grace period. UID and Version are preconditions, so it
+// cannot delete an adopted pod.
+type DiscardPod struct {
+	Name    string
+	UID     types.UID
+	Version string
+	Because string
+}
+
+func (a AdoptPod) String() string { return fmt.Sprintf("adopt pod %s, uid %s", a.Name, a.UID) }
+
+func (a DiscardPod) String() string {
+	return fmt.Sprintf("discard waiting pod %s, uid %s: %s", a.Name, a.UID, a.Because)
+}
+
+func discard(waiting *corev1.Pod, because string) DiscardPod {
+	return DiscardPod{waiting.Name, waiting.UID, waiting.ResourceVersion, because}
+}
+
+// podActions returns the actions that give the attempt its pod.
+func podActions(pl *planner, in pod.Input, built pod.Output) []Action {
+	create := append(ensureClaims(pl.Run, built.Claims), CreatePod{Pod: built.Pod})
+	switch {
+	case pl.Predicted:
+		if waiting := pod.Waiting(built.Pod); waiting != nil && len(built.Claims) == 0 && pl.Run.Spec.Debug == nil {
+			return []Action{CreatePod{Pod: waiting}}
+		}
+		return nil
+	case pl.Waiting == nil:
+		return create
+	}
+	adopt, err := planAdoption(pl, in, built)
+	if err != nil {
+		return append([]Action{discard(pl.Waiting, err.Error())}, create...)
+	}
+	return []Action{adopt}
+}
+
+// planAdoption returns the action that adopts the waiting pod, or the reason to replace that pod.
+func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error) {
+	waiting := pl.Waiting
+	owner, parent := metav1.GetControllerOf(waiting), metav1.GetControllerOf(pl.Run)
+	switch {
+	case owner == nil || parent == nil || owner.UID != parent.UID:
+		return AdoptPod{}, errors.New("it was created for another run")
+	case pl.AdoptErr != nil:
+		return AdoptPod{}, fmt.Errorf("the API server rejected its adoption: %w", pl.AdoptErr)
+	case len(built.Claims) > 0:
+		return AdoptPod{}, errors.New("the run needs its own PVCs")
+	}
+	if problem := status.WaitingPodProblem(waiting); problem != "" {
+		return AdoptPod{}, errors.New(problem)
+	}
+	if in.ImageVolume && pl.MayFallBack && !status.UsesImageVolume(waiting) { // the fallback period has ended since the pod was created
+		in.ImageVolume = false
+		var err error
+		if built, err = pod.Build(in); err != nil {
+			return AdoptPod{}, err
+		}
+	}
+	changes, err := pod.Adopt(waiting, built.Pod)
+	if err != nil {
+		return AdoptPod{}, err
+	}
+	if status.NeedsReadyAnnotation(waiting) {
+		changes.Annotations[layout.AnnotationReady] = new(layout.ReadyValue)
+	}
+	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
+	return AdoptPod{
+		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
+		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl.clock), Adoption: changes,
+	}, nil
+}
+
+// adoptedDeadline extends the ordinary activeDeadlineSeconds by the time that the pod has waited,
+// because the kubelet counts from the pod's start. The run's creation time is a lower bound for the
+// API server's clock, in case the local clock is behind.
+func adoptedDeadline(waiting *corev1.Pod, clock runClock) int64 {
+	created := waiting.CreationTimestamp.Time
+	waited := max(clock.now.Sub(created), clock.run.CreationTimestamp.Sub(created), 0)
+	return min(layout.ActiveDeadline(clock.timeout)+int64(waited/time.Second)+1, math.MaxInt32)
+}
+
+// waitingPodIsLeaving reports whether the attempt must wait for the deletion of its waiting pod.
+// Either a finalizer holds the pod, or the pod is gone and the cache has yet to show whether it was
+// adopted first, in which case its steps may have run.
+func (o *Observation) waitingPodIsLeaving() bool {
+	if o.Waiting == nil {
+		return o.WaitingVanished
+	}
+	grace := o.Waiting.DeletionGracePeriodSeconds
+	return o.Waiting.DeletionTimestamp != nil && grace != nil && *grace == 0
+}

@@ -1,0 +1,99 @@
+package pod
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// maxAnnotationBytes is the API server's limit for all annotations of an object.
+const maxAnnotationBytes = 256 << 10
+
+// An Adoption lists the labels and annotations that turn a waiting pod into a TaskRun's pod. A nil
+// value removes the key.
+type Adoption struct{ Labels, Annotations map[string]*string }
+
+var errPodDiffers = errors.New("it differs from the pod that the run needs")
+
+// Adopt compares a stored waiting pod with the ordinary pod that its TaskRun would create. The
+// error says why the steps would not get exactly the same pod, arguments and environment.
+//
+// The API server and webhooks change a stored pod, so Adopt does not compare specs. It copies the
+// stored arguments and environment values into the wanted pod. If the result has the recorded hash,
+// nothing else differs, and no webhook has changed those values.
+func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
+	wanted := waitingForm(ordinary)
+	var late []lateValues
+	for _, step := range stepsOf(wanted) {
+		i := slices.IndexFunc(waiting.Spec.Containers, func(c corev1.Container) bool { return c.Name == step.Name })
+		if i < 0 || !slices.Equal(waiting.Spec.Containers[i].Command, step.Command) {
+			return Adoption{}, errPodDiffers
+		}
+		stored := &waiting.Spec.Containers[i]
+		final := stored.DeepCopy()
+		if !swapLateFields(step, final) {
+			return Adoption{}, errPodDiffers
+		}
+		values, err := findLateValues(stored, final)
+		if err != nil {
+			return Adoption{}, fmt.Errorf("%s: %w", step.Name, err)
+		}
+		late = append(late, values)
+	}
+	if hashPod(wanted) != waiting.Annotations[layout.AnnotationPodHash] {
+		return Adoption{}, errPodDiffers
+	}
+	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations)}
+	a.Labels[layout.LabelTaskRun] = new(ordinary.Labels[layout.LabelTaskRun]) // a pod that lost this label is not cached
+	a.Annotations[layout.AnnotationLateValues] = new(string(encodeJSON(late)))
+	if annotationBytes(waiting.Annotations, a.Annotations) > maxAnnotationBytes {
+		return Adoption{}, errors.New("the late values are too large for an annotation")
+	}
+	return a, nil
+}
+
+// swapLateFields exchanges the arguments and environment values of two containers. stored may also
+// have variables that a webhook added. It reports whether stored has all variables of built.
+func swapLateFields(built, stored *corev1.Container) bool {
+	built.Args, stored.Args = stored.Args, built.Args
+	next := 0
+	for i := range stored.Env {
+		if next < len(built.Env) && built.Env[next].Name == stored.Env[i].Name {
+			built.Env[next].Value, stored.Env[i].Value = stored.Env[i].Value, built.Env[next].Value
+			next++
+		}
+	}
+	return next == len(built.Env)
+}
+
+// pickKeys returns the changes that give the keys their wanted values.
+func pickKeys(wanted, current map[string]string, keys []string) map[string]*string {
+	changes := map[string]*string{}
+	for _, key := range keys {
+		if value, ok := wanted[key]; ok {
+			changes[key] = &value
+		} else if _, ok := current[key]; ok {
+			changes[key] = nil
+		}
+	}
+	return changes
+}
+
+func annotationBytes(current map[string]string, changes map[string]*string) int {
+	all := maps.Clone(current)
+	for key, value := range changes {
+		if delete(all, key); value != nil {
+			all[key] = *value
+		}
+	}
+	size := len(layout.AnnotationReady) + len(layout.ReadyValue) // may be added later
+	for key, value := range all {
+		size += len(key) + len(value)
+	}
+	return size
+}

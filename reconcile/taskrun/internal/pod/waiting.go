@@ -1,0 +1,193 @@
+package pod
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/variables"
+)
+
+const (
+	lateValuesVolume = layout.VolumePrefix + "late-values"
+	lateValuesDir    = "/tekton/late"
+	lateValuesFile   = "values"
+)
+
+// The labels and annotations in which a pod may differ from its prediction. Adoption sets them.
+var (
+	lateLabels      = []string{layout.LabelTaskRunUID, crds.LabelWaiting}
+	lateAnnotations = []string{layout.AnnotationReady, layout.AnnotationPodHash, layout.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
+)
+
+// Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
+// returns nil if creating the pod early could change what the task or its predecessors do.
+func Waiting(predicted *corev1.Pod) *corev1.Pod {
+	if runsSidecars(predicted) || hasEarlyPlaceholder(predicted) || readsLateMetadata(predicted) || changesSharedVolume(predicted) {
+		return nil
+	}
+	pod := waitingForm(predicted)
+	pod.Annotations[layout.AnnotationPodHash] = hashPod(pod)
+	return pod
+}
+
+// waitingForm returns a copy of an ordinary pod without the parts that adoption sets, and with
+// steps that wait for their late values.
+func waitingForm(ordinary *corev1.Pod) *corev1.Pod {
+	pod := ordinary.DeepCopy()
+	pod.OwnerReferences = nil
+	maps.DeleteFunc(pod.Labels, func(key, _ string) bool { return slices.Contains(lateLabels, key) })
+	maps.DeleteFunc(pod.Annotations, func(key, _ string) bool { return slices.Contains(lateAnnotations, key) })
+	pod.Labels[crds.LabelWaiting] = "true"
+	pod.Spec.ActiveDeadlineSeconds = new(layout.ActiveDeadline(0)) // the maximum, because a deadline can only be lowered
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: lateValuesVolume, VolumeSource: corev1.VolumeSource{
+		DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
+			Path:     lateValuesFile,
+			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + layout.AnnotationLateValues + "']"},
+		}}},
+	}})
+	for i, c := range stepsOf(pod) {
+		c.Command = append(c.Command, "await", lateValuesDir+"/"+lateValuesFile, strconv.Itoa(i))
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: lateValuesVolume, MountPath: lateValuesDir, ReadOnly: true})
+	}
+	return pod
+}
+
+func stepsOf(pod *corev1.Pod) []*corev1.Container {
+	var steps []*corev1.Container
+	for i := range pod.Spec.Containers {
+		if layout.IsStep(pod.Spec.Containers[i].Name) {
+			steps = append(steps, &pod.Spec.Containers[i])
+		}
+	}
+	return steps
+}
+
+func encodeJSON(value any) []byte {
+	var out bytes.Buffer
+	encoder := json.NewEncoder(&out)
+	encoder.SetEscapeHTML(false) // scripts are full of <, > and &
+	if err := encoder.Encode(value); err != nil {
+		panic(err) // unreachable: pods and strings can be encoded
+	}
+	return bytes.TrimSpace(out.Bytes())
+}
+
+func hashPod(pod *corev1.Pod) string {
+	sum := sha256.Sum256(encodeJSON(pod))
+	return hex.EncodeToString(sum[:16])
+}
+
+// runsSidecars reports whether the pod has one of the task's sidecars, which would start early.
+func runsSidecars(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
+		return strings.HasPrefix(c.Name, layout.SidecarPrefix) && (c.Name != layout.ResultsSidecarName || !slices.Equal(c.Command, []string{entrypointPathInImage}))
+	})
+}
+
+// hasEarlyPlaceholder reports whether an unknown value is in a field that cannot be set late.
+func hasEarlyPlaceholder(predicted *corev1.Pod) bool {
+	pod := waitingForm(predicted)
+	for _, c := range stepsOf(pod) {
+		c.Args = nil
+		for i, variable := range c.Env {
+			if !readAtContainerStart(variable.Name) {
+				c.Env[i].Value = ""
+			}
+		}
+	}
+	return bytes.Contains(encodeJSON(pod), []byte(variables.Pending))
+}
+
+// readAtContainerStart reports whether a variable takes effect before the entrypoint can set it.
+// runc replaces an empty HOME, GPU runtimes select devices, and the entrypoint's Go runtime exits
+// on an invalid GOMEMLIMIT.
+func readAtContainerStart(name string) bool {
+	return name == "HOME" || name == "GOMEMLIMIT" || strings.HasPrefix(name, "NVIDIA_") || strings.HasSuffix(name, "_VISIBLE_DEVICES")
+}
+
+// readsLateMetadata reports whether a step reads a label or annotation that adoption changes. An
+// environment variable would keep the old value.
+func readsLateMetadata(pod *corev1.Pod) bool {
+	var refs []*corev1.ObjectFieldSelector
+	for _, c := range stepsOf(pod) {
+		for _, variable := range c.Env {
+			if variable.ValueFrom != nil {
+				refs = append(refs, variable.ValueFrom.FieldRef)
+			}
+		}
+	}
+	for _, volume := range pod.Spec.Volumes {
+		if !strings.HasPrefix(volume.Name, layout.VolumePrefix) {
+			for _, file := range downwardAPIFiles(volume) {
+				refs = append(refs, file.FieldRef)
+			}
+		}
+	}
+	return slices.ContainsFunc(refs, func(ref *corev1.ObjectFieldSelector) bool {
+		if ref == nil {
+			return false
+		}
+		field, key, _ := strings.Cut(strings.TrimSuffix(ref.FieldPath, "']"), "['")
+		return field == "metadata.labels" && (key == "" || slices.Contains(lateLabels, key)) ||
+			field == "metadata.annotations" && (key == "" || slices.Contains(lateAnnotations, key))
+	})
+}
+
+func downwardAPIFiles(volume corev1.Volume) []corev1.DownwardAPIVolumeFile {
+	if volume.DownwardAPI != nil {
+		return volume.DownwardAPI.Items
+	}
+	var files []corev1.DownwardAPIVolumeFile
+	if volume.Projected != nil {
+		for _, source := range volume.Projected.Sources {
+			if source.DownwardAPI != nil {
+				files = append(files, source.DownwardAPI.Items...)
+			}
+		}
+	}
+	return files
+}
+
+// changesSharedVolume reports whether starting the pod would create a PVC, or change a volume that
+// an earlier task may still use. The node creates subPaths, working directories and mount points,
+// and applies fsGroup. An earlier task could also replace such a directory under the waiting step.
+func changesSharedVolume(pod *corev1.Pod) bool {
+	shared := map[string]bool{}
+	for _, v := range pod.Spec.Volumes {
+		if v.Ephemeral != nil || v.PersistentVolumeClaim != nil && alwaysAppliesFSGroup(pod.Spec.SecurityContext) {
+			return true
+		}
+		shared[v.Name] = v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil
+	}
+	for _, c := range stepsOf(pod) {
+		for _, mount := range c.VolumeMounts {
+			if shared[mount.Name] && (mount.SubPath != "" || mount.SubPathExpr != "" || needsDirectoryBelow(c, mount.MountPath)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func alwaysAppliesFSGroup(c *corev1.PodSecurityContext) bool {
+	return c != nil && c.FSGroup != nil && (c.FSGroupChangePolicy == nil || *c.FSGroupChangePolicy != corev1.FSGroupChangeOnRootMismatch)
+}
+
+// needsDirectoryBelow reports whether the container's working directory or a mount is below dir.
+func needsDirectoryBelow(c *corev1.Container, dir string) bool {
+	below := func(path string) bool {
+		return isSubdirectory(validation.InContainer(path), validation.InContainer(dir))
+	}
+	return below(c.WorkingDir) || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return below(m.MountPath) })
+}

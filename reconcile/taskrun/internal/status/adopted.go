@@ -1,0 +1,64 @@
+package status
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// WaitingPodProblem returns why a waiting pod must not be adopted, or "" if it is running or
+// starting normally. A new pod may do better: an earlier task may have pushed the missing image.
+func WaitingPodProblem(pod *corev1.Pod) string {
+	disrupted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
+	})
+	exited := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return s.State.Terminated != nil && (layout.IsStep(s.Name) || s.Name == layout.ResultsSidecarName)
+	})
+	initFailed := slices.ContainsFunc(initContainerStatuses(pod), func(s corev1.ContainerStatus) bool { return stepFailed(s.State.Terminated) })
+	switch stuck := stuckContainers(pod); {
+	case pod.DeletionTimestamp != nil || disrupted:
+		return "it is being deleted"
+	case exited || initFailed || !IsPending(pod) && pod.Status.Phase != corev1.PodRunning:
+		return "it has stopped"
+	case layout.WasAdopted(pod):
+		return "its steps were released without a TaskRun"
+	case UnschedulableMessage(pod) != "":
+		return "it cannot be scheduled"
+	case len(stuck) > 0:
+		return "it cannot start: " + stuck[0].reason
+	case imageVolumeWasStripped(pod):
+		return "it lacks the entrypoint's image volume"
+	default:
+		return ""
+	}
+}
+
+// notBeforeRunStart moves the start times of an adopted pod's steps up to the run's start. Their
+// containers started earlier, but only waited.
+func notBeforeRunStart(states []crds.StepState, pod *corev1.Pod, start *metav1.Time) []crds.StepState {
+	if start == nil || !layout.WasAdopted(pod) {
+		return states
+	}
+	for i := range states {
+		state := (*corev1.ContainerState)(&states[i].ContainerState).DeepCopy() // the pointers are shared with the pod
+		var times []*metav1.Time
+		if state.Running != nil {
+			times = append(times, &state.Running.StartedAt)
+		}
+		if state.Terminated != nil {
+			times = append(times, &state.Terminated.StartedAt, &state.Terminated.FinishedAt)
+		}
+		for _, t := range times {
+			if !t.IsZero() && t.Before(start) {
+				*t = *start
+			}
+		}
+		states[i].ContainerState = crds.ContainerState(*state)
+	}
+	return states
+}
