@@ -26,9 +26,7 @@ type DeclaredResults func(taskRun string) []crds.TaskResult
 // so the DAG must not be used to build real children afterwards. If NeededResults is not empty
 // afterwards, the answer is incomplete.
 func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming) {
-	// A task that its when expressions will skip takes no time, so its dependents wait for the same
-	// TaskRuns as it does.
-	toBeSkipped := map[*Task][]string{}
+	p := predictor{dag: d, declared: declared, toBeSkipped: map[*Task][]string{}}
 	for _, t := range slices.Concat(d.Order, d.Finally()) {
 		if len(upcoming) == limit {
 			break
@@ -36,15 +34,15 @@ func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming
 		if t.State != Waiting || len(d.Rerun.Reused[t.Name]) > 0 {
 			continue
 		}
-		after := d.awaitedTaskRuns(t, toBeSkipped)
+		after := p.awaitedTaskRuns(t)
 		if len(after) == 0 || !d.loadReferencedResults(t) {
 			continue
 		}
 		refs := slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs())
-		d.setPendingVariables(refs, declared)
+		p.setPendingVariables(refs)
 		switch {
-		case d.hasFalseWhenExpression(t):
-			toBeSkipped[t] = after
+		case p.hasFalseWhenExpression(t):
+			p.toBeSkipped[t] = after
 		case t.Kind() == crds.KindTaskRun && !d.dependencySkipped(t) && len(d.unresolvedRefs(refs)) == 0 && d.timeoutOrEmptyMatrixSkipReason(t) == "":
 			upcoming = append(upcoming, Upcoming{t, after})
 		}
@@ -52,26 +50,35 @@ func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming
 	return upcoming
 }
 
+// A predictor holds the state of one call to Upcoming.
+type predictor struct {
+	dag      *DAG
+	declared DeclaredResults
+	// toBeSkipped holds the TaskRuns that each task with a false when expression waits for. Skipping
+	// takes no time, so the task's dependents wait for the same ones.
+	toBeSkipped map[*Task][]string
+}
+
 // awaitedTaskRuns returns the running TaskRuns that t waits for. It returns nil if t also waits for
 // anything else: a custom task or a nested pipeline may take hours and has no pod of its own.
-func (d *DAG) awaitedTaskRuns(t *Task, toBeSkipped map[*Task][]string) []string {
-	predecessors := d.Order
+func (p predictor) awaitedTaskRuns(t *Task) []string {
+	predecessors := p.dag.Order
 	if !t.Final {
 		predecessors = make([]*Task, len(t.Needs))
 		for i, need := range t.Needs {
-			predecessors[i] = d.Tasks[need]
+			predecessors[i] = p.dag.Tasks[need]
 		}
 	}
 	var names []string
-	for _, p := range predecessors {
+	for _, other := range predecessors {
 		switch {
-		case p.State.Done():
-		case toBeSkipped[p] != nil:
-			names = append(names, toBeSkipped[p]...)
-		case p.State != Running || p.Kind() != crds.KindTaskRun:
+		case other.State.Done():
+		case p.toBeSkipped[other] != nil:
+			names = append(names, p.toBeSkipped[other]...)
+		case other.State != Running || other.Kind() != crds.KindTaskRun:
 			return nil
 		default:
-			for _, r := range p.Runs {
+			for _, r := range other.Runs {
 				if r.Child != nil && !r.Child.Done() {
 					names = append(names, r.Name)
 				}
@@ -83,9 +90,9 @@ func (d *DAG) awaitedTaskRuns(t *Task, toBeSkipped map[*Task][]string) []string 
 }
 
 // hasFalseWhenExpression reports whether an expression that needs no pending value is false.
-func (d *DAG) hasFalseWhenExpression(t *Task) bool {
+func (p predictor) hasFalseWhenExpression(t *Task) bool {
 	return slices.ContainsFunc(t.When, func(w crds.WhenExpression) bool {
-		expanded, err := expand.When(d.Scope.Vars, crds.WhenExpressions{w})
+		expanded, err := expand.When(p.dag.Scope.Vars, crds.WhenExpressions{w})
 		if err != nil || expand.HasPending(expanded) {
 			return false
 		}
@@ -95,19 +102,19 @@ func (d *DAG) hasFalseWhenExpression(t *Task) bool {
 }
 
 // setPendingVariables defines each of refs that depends on a running task.
-func (d *DAG) setPendingVariables(refs []reference.Task, declared DeclaredResults) {
-	v := d.Scope.Vars
+func (p predictor) setPendingVariables(refs []reference.Task) {
+	v := p.dag.Scope.Vars
 	for _, r := range refs {
-		from := d.Task(r.Task)
+		from := p.dag.Task(r.Task)
 		switch {
 		case r.Kind == reference.State:
-			d.setStatusVariables()
+			p.dag.setStatusVariables()
 			if from == nil || !from.State.Done() {
 				v.Strings[r.Name] = variables.Pending
 			}
 		case from == nil, from.State != Running, r.Kind == reference.MatrixLength:
 		case r.Kind == reference.Result:
-			expand.SetResult(v, r.Task, r.Result, d.pendingResult(from, r, declared))
+			expand.SetResult(v, r.Task, r.Result, p.pendingResult(from, r))
 		default: // an artifact, or the length of a matrix's result
 			v.Strings[r.Name] = variables.Pending
 		}
@@ -119,12 +126,12 @@ const maxPendingIndex = 1023
 
 // pendingResult returns a stand-in for the result of a running task. It has the result's type, and
 // the element or key that r selects. It keeps those that earlier references selected.
-func (d *DAG) pendingResult(from *Task, r reference.Task, declared DeclaredResults) crds.ParamValue {
+func (p predictor) pendingResult(from *Task, r reference.Task) crds.ParamValue {
 	if from.Matrix != nil {
 		return crds.NewArray(slices.Repeat([]string{variables.Pending}, len(from.Runs))...)
 	}
 	var result crds.TaskResult
-	for _, candidate := range declared(from.Runs[0].Name) {
+	for _, candidate := range p.declared(from.Runs[0].Name) {
 		if candidate.Name == r.Result {
 			result = candidate
 		}
@@ -140,14 +147,14 @@ func (d *DAG) pendingResult(from *Task, r reference.Task, declared DeclaredResul
 		}
 		return crds.NewObject(keys)
 	case result.Type == crds.ParamTypeArray || indexed || r.Whole:
-		length := max(len(d.Scope.Vars.Arrays[name]), 1)
+		length := max(len(p.dag.Scope.Vars.Arrays[name]), 1)
 		if index <= maxPendingIndex {
 			length = max(length, index+1)
 		}
 		return crds.NewArray(slices.Repeat([]string{variables.Pending}, length)...)
 	case selector.Rest != "":
 		keys := map[string]string{selector.Rest[1:]: variables.Pending}
-		maps.Copy(keys, d.Scope.Vars.Objects[name])
+		maps.Copy(keys, p.dag.Scope.Vars.Objects[name])
 		return crds.NewObject(keys)
 	default:
 		return crds.NewString(variables.Pending)
