@@ -21,6 +21,8 @@ const (
 	PathDefault  = "/default"
 	PathValidate = "/validate"
 	PathConvert  = "/convert"
+
+	PathManagedFields = "/managedfields"
 )
 
 // Config configures NewHandler. The zero value is usable.
@@ -69,7 +71,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// NewHandler returns a handler for PathDefault, PathValidate and PathConvert.
+// NewHandler returns a handler for PathDefault, PathValidate, PathConvert and PathManagedFields.
 func NewHandler(cfg Config) http.Handler {
 	cfg = cfg.withDefaults()
 	kinds := newKindTable()
@@ -85,6 +87,7 @@ func NewHandler(cfg Config) http.Handler {
 	add(PathValidate, cfg.Limit, small, large, func(body []byte) (any, error) {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) })
 	})
+	add(PathManagedFields, cfg.Limit, small, large, func(body []byte) (any, error) { return handleAdmission(body, removeManagedFields) })
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
 }

@@ -15,3 +15,14 @@ func dropManagedFields(run metav1.Object) {
 		run.SetManagedFields(nil)
 	}
 }
+
+// removeManagedFields turns off field tracking for a pod or run that the controller creates. The
+// create request cannot do that itself, and a later patch would store the object once more.
+func removeManagedFields(req admissionRequest) admissionResult {
+	if req.isUpdate {
+		return admissionResult{}
+	}
+	// Add the field first, so that the removal succeeds without a look at the object.
+	const path = "/metadata/managedFields"
+	return admissionResult{patch: []patchOperation{{Op: "add", Path: path, Value: []struct{}{}}, {Op: "remove", Path: path}}}
+}

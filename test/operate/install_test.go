@@ -140,7 +140,7 @@ func (p *play) stands(what string, replicas int) {
 	within(p.t, time.Minute, "replicas that are ready, and all caBundles to be there", func() bool {
 		ready := shell(p.t, p.new.dir, "kubectl -n tekton-pipelines get deployment/millrace-controller -o jsonpath='{.status.readyReplicas}'").out
 		bundles := shell(p.t, p.new.dir, `kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations,crds -o json | grep -c '"caBundle": "[^"]'`).out
-		return ready == strconv.Itoa(replicas) && bundles == "6"
+		return ready == strconv.Itoa(replicas) && bundles == "7"
 	})
 	if s := shell(p.t, p.new.dir, "kubectl diff "+what); s.err != nil || s.out != "" {
 		p.t.Errorf("kubectl diff %s, of what is installed: %v\n%s\n%s", what, s.err, s.out, s.complaints)
