@@ -140,10 +140,22 @@ Y
 # gates writes A=true,B=false as the lines of a YAML map.
 gates() { tr ',' '\n' <<<"$1" | sed -n 's/^\([^=]*\)=\(.*\)/  \1: \2/p'; }
 
-# EventedPLEG: the runtime tells when a container ends, rather than being asked
-# each second. maxContainerRestartPeriod: a test that kills a container need not
-# wait minutes for the next one. The eviction thresholds are off, since a full
-# disk of a developer's machine is not the cluster's to clean.
+# speed_ups prints the settings of KUBELET=fast: no rate limits, parallel pulls, and
+# restarts within a second, so that a test that kills a container need not wait.
+speed_ups() {
+  [ "$KUBELET" = fast ] || return 0
+  cat <<Y
+serializeImagePulls: false
+registryPullQPS: 0
+eventRecordQPS: 0
+kubeAPIQPS: 500
+kubeAPIBurst: 1000
+crashLoopBackOff: {maxContainerRestartPeriod: 1s}
+Y
+}
+
+# The eviction thresholds are off, since a full disk of a developer's machine is
+# not the cluster's to clean.
 write_kubelet_config() {
   echo "nameserver 10.96.0.10" >"$config/resolv.conf"
   cat >"$config/kubelet.yaml" <<Y
@@ -168,12 +180,7 @@ volumePluginDir: $node/kubelet/volumeplugins
 maxPods: $MAX_PODS
 oomScoreAdj: 0
 makeIPTablesUtilChains: false
-serializeImagePulls: false
-registryPullQPS: 0
-eventRecordQPS: 0
-kubeAPIQPS: 500
-kubeAPIBurst: 1000
-crashLoopBackOff: {maxContainerRestartPeriod: 1s}
+$(speed_ups)
 imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 evictionHard: {memory.available: "0%", nodefs.available: "0%", imagefs.available: "0%", nodefs.inodesFree: "0%"}
@@ -203,8 +210,9 @@ if is_packaged; then
   kubelet_gates=KubeletCrashLoopBackOffMax=true # containerd 1.6 has no events for EventedPLEG
 else
   write_containerd_config
-  kubelet_gates=EventedPLEG=true
+  kubelet_gates=EventedPLEG=true # the runtime reports exits, instead of being polled each second
 fi
+[ "$KUBELET" = fast ] || kubelet_gates=
 write_kubelet_config
 run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause"
 run relay-node "$bin/relay" -listen 10.99.0.1:6443 -to 127.0.0.1:6443

@@ -8,6 +8,7 @@
 #   BINARIES=compiled   packaged: an older Kubernetes, see packages.sh; auto: packaged if possible
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
+#   KUBELET=fast        default: without the settings that speed tests up
 #   MAX_PODS=110        what the node takes
 #   AUDIT=1             0 writes no log/audit.log
 set -euo pipefail
@@ -16,7 +17,7 @@ source "$here/pki.sh"
 source "$here/machine.sh"
 
 trap 'exit 130' INT # also when the command that runs just then shrugs it off
-settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES)
+settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
 
 # settle takes the settings of a cluster that exists already, since its parts
@@ -24,7 +25,8 @@ PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:
 settle() {
   local setting value asked
   if ! [ -e "$state/settings" ]; then
-    PORT=${PORT:-6443} MAX_PODS=${MAX_PODS:-110} AUDIT=${AUDIT:-1}
+    PORT=${PORT:-6443} MAX_PODS=${MAX_PODS:-110} AUDIT=${AUDIT:-1} KUBELET=${KUBELET:-fast}
+    [[ $KUBELET =~ ^(fast|default)$ ]] || die "KUBELET must be fast or default, not $KUBELET"
     return 0
   fi
   while IFS='=' read -r setting value; do
@@ -32,7 +34,14 @@ settle() {
     [ -z "$asked" ] || [ "$asked" = "$value" ] || [ "$setting=$asked" = BINARIES=auto ] ||
       die "it was made with $setting=$value, not $asked: run down.sh first, or choose another NAME"
     printf -v "$setting" %s "$value"
-  done < <(cat "$state/settings" && { is_packaged || echo BINARIES=compiled; }) # older clusters lack the setting
+  done < <(saved_settings)
+}
+
+# saved_settings adds the settings that older clusters lack.
+saved_settings() {
+  cat "$state/settings"
+  is_packaged || echo BINARIES=compiled
+  grep -q ^KUBELET= "$state/settings" || echo KUBELET=fast
 }
 
 get_binaries() {
@@ -79,7 +88,7 @@ start_node() {
   # the parts hold on to the namespaces of the node that they were started with
   pid_of node >/dev/null || stop_all
   machine_join
-  export FEATURE_GATES MAX_PODS
+  export FEATURE_GATES MAX_PODS KUBELET
   start node unshare --net --mount --pid --fork --kill-child --mount-proc /bin/bash "$here/node.sh"
   machine_note
   wait_for 60 "the node's namespaces" in_own_network

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -19,6 +20,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 )
+
+const testSlowPull = 100 * time.Millisecond
 
 // fixture is a server over a store with two small images in the place of the
 // base images. Its host is what a client pulls from.
@@ -35,7 +38,7 @@ func newFixture(t *testing.T) fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(registry{s})
+	server := httptest.NewServer(registry{store: s, slowPull: testSlowPull})
 	t.Cleanup(server.Close)
 	f := fixture{t: t, store: s, host: strings.TrimPrefix(server.URL, "http://")}
 	f.base, f.pause = f.image(), f.image()
@@ -295,5 +298,18 @@ func TestEqualFilesGiveAnEqualDigest(t *testing.T) {
 	}
 	if a, b := build(), build(); a != b {
 		t.Errorf("the same files gave %s and %s", a, b)
+	}
+}
+
+func TestSlowPullIsDelayedAndGivesTheBaseImage(t *testing.T) {
+	f := newFixture(t)
+	want, err := f.base.Digest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	start := time.Now()
+	f.wantPull("slow-pull/a:1", want)
+	if took := time.Since(start); took < testSlowPull {
+		t.Errorf("the pull took %s, want at least %s", took, testSlowPull)
 	}
 }

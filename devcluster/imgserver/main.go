@@ -11,7 +11,8 @@
 //     each request, so no restart is needed and no change is missed.
 //  2. Any other name gives the base image (busybox and bash), or the pause
 //     image when its last word is "pause". A name with "no-such" in it is not
-//     found, so that tests can have an image that does not exist.
+//     found, so that tests can have an image that does not exist. A
+//     tag of a name with "slow-pull" in it takes three seconds to resolve.
 //  3. A digest gives exactly the bytes it stands for, or is not found.
 //  4. An image that is loaded again under its name leaves the earlier one to be
 //     had by digest: a pull under way ends well.
@@ -67,7 +68,7 @@ func runServe(args []string) error {
 	if err := putBaseImages(s, *pause); err != nil {
 		return fmt.Errorf("making the base images: %w", err)
 	}
-	server := http.Server{Addr: *listen, Handler: registry{s}, ReadHeaderTimeout: 10 * time.Second}
+	server := http.Server{Addr: *listen, Handler: registry{store: s, slowPull: 3 * time.Second}, ReadHeaderTimeout: 10 * time.Second}
 	return server.ListenAndServe()
 }
 

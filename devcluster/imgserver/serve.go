@@ -20,7 +20,11 @@ import (
 var errNotFound = errors.New("not found")
 
 // registry answers pulls from a store.
-type registry struct{ store store }
+type registry struct {
+	store store
+	// slowPull is how long the pull of a name that contains "slow-pull" is delayed.
+	slowPull time.Duration
+}
 
 // ServeHTTP answers GET and HEAD of /v2/, /v2/<name>/manifests/<tag or digest>
 // and /v2/<name>/blobs/<digest>.
@@ -75,6 +79,14 @@ func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository,
 	}
 	digest, err := v1.NewHash(reference)
 	if err != nil {
+		// A pull resolves its tag once and then uses digests, so it is delayed once.
+		if strings.Contains(repository, "slow-pull") {
+			select {
+			case <-time.After(r.slowPull):
+			case <-req.Context().Done():
+				return nil
+			}
+		}
 		if digest, err = r.resolve(repository, reference); err != nil {
 			return err
 		}
