@@ -264,6 +264,10 @@ e2e: ## run only the end-to-end tests, on a devcluster with Millrace installed (
 bench-e2e: ## compare the latency of a one-step TaskRun with a bare pod (medians of 20)
 	@$(GO) run ./test/latency $(if $(AUDIT_LOG),-audit "$(AUDIT_LOG)")
 
+.PHONY: bench-pipeline
+bench-pipeline: ## compare task overhead and etcd writes with bare pods and a227d94, on temporary clusters (ONLY=chain, ROUNDS=3, WRITE=1)
+	@test/latency/pipeline/pipeline.sh
+
 .PHONY: bench-scale
 bench-scale: ## measure throughput and memory on a temporary cluster with kwok nodes (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)
 	@test/scale/scale.sh

@@ -160,6 +160,8 @@ var table = map[string][]string{
 	"test/oracle":     {"fifo", "indexer", "reflector", "transform", "wire", "workqueue"},
 	"test/parity":     {"crds"},
 	"test/scale":      {"internal/testing/audit", "internal/testing/benchreport"},
+
+	"test/latency/pipeline": {"internal/testing/benchreport"},
 }
 
 // Nobody imports these: the stages that they hold are what this project is.

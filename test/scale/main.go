@@ -8,9 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"regexp"
-	"runtime"
 	"syscall"
-	"time"
 )
 
 func main() {
@@ -33,9 +31,8 @@ type options struct {
 	page    string
 	shards  bool
 
-	rounds                   int
-	state, account, baseline string
-	isBaseline               bool
+	rounds         int
+	state, account string
 }
 
 func parse(args []string) (options, error) {
@@ -49,13 +46,14 @@ func parse(args []string) (options, error) {
 	flags.StringVar(&o.results, "results", "", "file for the numbers; those of parts that were not measured stay in it")
 	flags.StringVar(&o.page, "write-docs", "", "page to write the table into, between its markers")
 	flags.BoolVar(&o.shards, "shards", false, "measure nothing but replicas that share the namespaces; AUDIT_LOG names the API server's audit log")
-	flags.IntVar(&o.rounds, "rounds", 3, "how often to repeat the flood that is compared with the baseline")
+	flags.IntVar(&o.rounds, "rounds", 2, "how often the small flood and the bare pods alternate")
 	flags.StringVar(&o.state, "state", "devcluster/.state/scale", "the devcluster's state folder")
 	flags.StringVar(&o.account, "account", ".build/scale/controller.kubeconfig", "kubeconfig of the controller's ServiceAccount")
-	flags.BoolVar(&o.isBaseline, "is-baseline", false, "-program is the released version; measure only the baseline part")
-	flags.StringVar(&o.baseline, "baseline", "", "results of the baseline part, to compare with")
 	if err := flags.Parse(args); err != nil {
 		return o, err
+	}
+	if o.rounds < 1 {
+		return o, fmt.Errorf("-rounds=%d must be at least 1", o.rounds)
 	}
 	var err error
 	if o.only, err = regexp.Compile(*only); err != nil {
@@ -80,21 +78,14 @@ func run(ctx context.Context, args []string) error {
 	if o.shards {
 		return shared(ctx, s, os.Getenv("AUDIT_LOG"))
 	}
-	measured, err := readResults(o.baseline)
-	if err != nil {
-		return err
-	}
-	for _, p := range parts(o.runs) {
-		if !o.only.MatchString(p.name) || o.isBaseline != (p.name == "baseline") {
-			continue
-		}
-		began := time.Now()
-		numbers, err := p.measure(ctx, s)
+	var measured []result
+	for _, group := range groups(parts(o.runs), o.only) {
+		results, err := alternate(ctx, s, group)
 		if err != nil {
 			addRatios(measured) // keep the parts that finished
-			return errors.Join(fmt.Errorf("%s: %w", p.name, err), report(os.Stdout, o, measured))
+			return errors.Join(err, report(os.Stdout, o, measured))
 		}
-		measured = append(measured, result{Part: p.name, Title: p.title, Cores: runtime.NumCPU(), Took: time.Since(began).Seconds(), Numbers: numbers})
+		measured = append(measured, results...)
 	}
 	if len(measured) == 0 {
 		return fmt.Errorf("-only=%s matches none of %v", o.only, names(parts(0)))

@@ -13,8 +13,7 @@ func addRatios(measured []result) {
 		byPart[r.Part] = r.Numbers
 	}
 	for _, r := range []struct{ id, row, part, base string }{
-		{"rate-to-baseline", "rate", "taskruns-few", "baseline"},
-		{"api-cpu-to-baseline", "api-cpu-each", "taskruns-few", "baseline"},
+		{"api-cpu-to-bare", "api-cpu-each", "taskruns-few", "floor"},
 		{"api-cpu-to-few", "api-cpu-each", "taskruns-many", "taskruns-few"},
 		{"rate-to-few", "rate", "pipelineruns", "taskruns-few"},
 	} {
@@ -24,15 +23,10 @@ func addRatios(measured []result) {
 	}
 }
 
-// median repeats a measurement and returns the median of each row. For missing final
-// events it returns the worst round.
-func median(rounds int, measure func() (numbers, error)) (numbers, error) {
+// median returns the median of each row. For missing final events it returns the worst round.
+func median(rounds []numbers) numbers {
 	values := map[string][]float64{}
-	for range rounds {
-		n, err := measure()
-		if err != nil {
-			return nil, err
-		}
+	for _, n := range rounds {
 		for id, value := range n {
 			values[id] = append(values[id], value)
 		}
@@ -44,5 +38,5 @@ func median(rounds int, measure func() (numbers, error)) (numbers, error) {
 			n[id] = slices.Max(all)
 		}
 	}
-	return n, nil
+	return n
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"os"
 	"slices"
@@ -85,6 +86,19 @@ func withTable(page []byte, all []result) ([]byte, error) {
 		for _, r := range all {
 			took += r.Took
 		}
-		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(all, pageRows()).Markdown())
+		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(withOneRate(all), pageRows()).Markdown())
 	})
+}
+
+// withOneRate keeps the rate only for the small flood and its bare pods, so that the page
+// has one throughput figure.
+func withOneRate(all []result) []result {
+	all = slices.Clone(all)
+	for i, r := range all {
+		if !(part{name: r.Part}).alternates() {
+			all[i].Numbers = maps.Clone(r.Numbers)
+			delete(all[i].Numbers, "rate")
+		}
+	}
+	return all
 }

@@ -2,10 +2,9 @@
 # make bench-scale: a cluster of its own, nodes of kwok's in it, and the program beside
 # it, measured. Ends the cluster that it started; KEEP=1 leaves it, and a later call goes
 # on with it.
-#   ONLY=PATTERN   only the parts whose names match: baseline, taskruns-few, floor,
-#                  taskruns-many, pipelineruns, completed
-#   BASELINE=REV   the version to compare with, on a cluster of its own (383e0e7)
-#   ROUNDS=3       how often the compared floods are repeated
+#   ONLY=PATTERN   only the parts whose names match: taskruns-few, floor, taskruns-many,
+#                  pipelineruns, completed
+#   ROUNDS=2       how often taskruns-few and floor (bare pods) alternate
 #   RUNS=200       so many runs in each part, to try it
 #   SHARDS=1       nothing but one, two and four replicas that share 200 namespaces, on a
 #                  cluster whose API server selects by shard (make bench-shards);
@@ -25,17 +24,10 @@ export PORT=${PORT:-7643}
 
 dir=.build/scale
 mkdir -p $dir
-baseline=
-if [ -z "${SHARDS:-}" ] && [[ baseline =~ ${ONLY:-.} ]]; then baseline=$(git rev-parse --short "${BASELINE:-383e0e7}"); fi
 
 build() {
   make build
   go build -o .build/bin/scale ./test/scale
-  if [ -n "$baseline" ] && ! [ -x "$dir/$baseline/.build/bin/millrace" ]; then
-    mkdir -p "$dir/$baseline"
-    git archive "$baseline" | tar -x -C "$dir/$baseline"
-    make -C "$dir/$baseline" build VERSION="$baseline"
-  fi
   if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
     say "kwok (a minute or two, once)"
     go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
@@ -57,10 +49,10 @@ clean_up() {
   exit $status
 }
 
-# install_shipped CHECKOUT applies its manifests unchanged. The benchmark then starts the
+# install_shipped applies the manifests unchanged. The benchmark then starts the
 # controller in place of the Deployment, with a token of its ServiceAccount.
 install_shipped() {
-  kubectl apply -k "$1/manifests/overlays/single" >/dev/null
+  kubectl apply -k manifests/overlays/single >/dev/null
   kubectl -n tekton-pipelines scale deployment millrace-controller --replicas=0 >/dev/null
   cp $dir/admin.kubeconfig $dir/controller.kubeconfig
   local config=(kubectl --kubeconfig "$dir/controller.kubeconfig" config)
@@ -79,9 +71,9 @@ install_crds() {
   kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f - >/dev/null
 }
 
-# cluster CHECKOUT: the cluster's own node takes no pods, so that all of them are kwok's.
+# cluster: the cluster's own node takes no pods, so that all of them are kwok's.
 cluster() {
-  [ "${KEEP:-}" = 1 ] && [ -z "$baseline" ] || KEEP='' devcluster/down.sh # what an earlier run left
+  [ "${KEEP:-}" = 1 ] || KEEP='' devcluster/down.sh # what an earlier run left
   started=yes
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
@@ -89,7 +81,7 @@ cluster() {
   (umask 077 && kubectl config view --flatten | sed "s/127.0.0.1:$PORT/127.0.0.1:6443/" >$dir/admin.kubeconfig)
   in_node=(nsenter --net="/proc/$(cut -d' ' -f1 "$state/pid/node")/ns/net" env "KUBECONFIG=$dir/admin.kubeconfig")
   kubectl cordon localhost >/dev/null
-  if [ -n "${SHARDS:-}" ]; then install_crds; else install_shipped "$1"; fi
+  if [ -n "${SHARDS:-}" ]; then install_crds; else install_shipped; fi
   kubectl apply -f test/scale/nodes.yaml >/dev/null
   local nodes
   nodes=$(kubectl get node -l type=kwok -o jsonpath='{.items[*].metadata.name}')
@@ -110,12 +102,6 @@ scale() { "${in_node[@]}" .build/bin/scale -state "$state" ${RUNS:+-runs "$RUNS"
 
 build
 trap clean_up EXIT
-rm -f $dir/baseline.json
-if [ -n "$baseline" ]; then
-  cluster "$dir/$baseline"
-  scale -is-baseline -program "$dir/$baseline/.build/bin/millrace" -results $dir/baseline.json >/dev/null
-  stop_kwok
-fi
-cluster .
-scale -baseline $dir/baseline.json ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} \
+cluster
+scale ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} \
   ${WRITE:+-results test/scale/results.json -write-docs docs/performance.md}

@@ -3,7 +3,10 @@ package main
 import (
 	"context"
 	"fmt"
+	"regexp"
+	"runtime"
 	"strconv"
+	"time"
 )
 
 // numbers are what a part has measured, by the id of the row.
@@ -41,12 +44,10 @@ func parts(runs int) []part {
 		return usual
 	}
 	few, many, pipelines, completed := or(1000), or(10_000), max(1, or(5000)/pipelineTasks), or(50_000)
-	flood := func(ctx context.Context, s stage) (numbers, error) {
-		return median(s.rounds, func() (numbers, error) { return load(ctx, s, workload{name: "few", runs: few, taskRuns: few}) })
-	}
 	return []part{
-		{"baseline", thousands(few) + " TaskRuns, released", flood},
-		{"taskruns-few", thousands(few) + " TaskRuns", flood},
+		{"taskruns-few", thousands(few) + " TaskRuns", func(ctx context.Context, s stage) (numbers, error) {
+			return load(ctx, s, workload{name: "few", runs: few, taskRuns: few})
+		}},
 		{"floor", thousands(few) + " bare pods", func(ctx context.Context, s stage) (numbers, error) {
 			return floor(ctx, s, few)
 		}},
@@ -60,6 +61,46 @@ func parts(runs int) []part {
 			return amongCompleted(ctx, s, completed)
 		}},
 	}
+}
+
+// alternates reports whether the part is the small flood or the bare pods that it is compared with.
+func (p part) alternates() bool { return p.name == "taskruns-few" || p.name == "floor" }
+
+// groups returns the selected parts: those that alternate in one group, and each other one alone.
+func groups(all []part, only *regexp.Regexp) (selected [][]part) {
+	for _, p := range all {
+		switch {
+		case !only.MatchString(p.name):
+		case p.alternates() && len(selected) > 0: // they come first
+			selected[0] = append(selected[0], p)
+		default:
+			selected = append(selected, []part{p})
+		}
+	}
+	return selected
+}
+
+// alternate measures the parts of a group in turn, so that a change in the machine's speed
+// affects them equally.
+func alternate(ctx context.Context, s stage, group []part) ([]result, error) {
+	rounds := 1
+	if group[0].alternates() {
+		rounds = s.rounds
+	}
+	results, samples := make([]result, len(group)), make([][]numbers, len(group))
+	for range rounds {
+		for i, p := range group {
+			start := time.Now()
+			n, err := p.measure(ctx, s)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", p.name, err)
+			}
+			samples[i] = append(samples[i], n)
+			results[i] = result{Part: p.name, Title: p.title, Cores: runtime.NumCPU(),
+				Took: results[i].Took + time.Since(start).Seconds(), Numbers: median(samples[i])}
+		}
+	}
+	return results, nil
 }
 
 func names(all []part) (names []string) {

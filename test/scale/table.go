@@ -47,10 +47,9 @@ func rows() []row {
 	mebibytes := func(n float64) string { return short(n/(1<<20)) + " MiB" }
 	return []row{
 		{"rate", "TaskRuns per second", short, target{"≥ 30", "taskruns", func(got float64) bool { return got >= 30 }}},
-		{"rate-to-baseline", "… relative to released", short, atLeast(1.6, "taskruns")},
-		{"rate-to-few", "… relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
+		{"rate-to-few", "Rate relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
 		{"api-cpu-each", "API server CPU per TaskRun", milliseconds, none()},
-		{"api-cpu-to-baseline", "… relative to released", short, atMost(0.5, "taskruns")},
+		{"api-cpu-to-bare", "API server CPU relative to bare pods", short, atMost(2, "taskruns")},
 		{"api-cpu-to-few", "… relative to the small flood", short, atMost(1.2, "taskruns")},
 		{"cpu", "Controller CPU time", seconds, none()},
 		{"cpu-each", "Controller CPU per TaskRun", milliseconds, none()},

@@ -1,0 +1,174 @@
+// Pipeline measures what a pipeline waits for and what it writes to etcd. It runs the same
+// workloads on several sides: bare pods, a release, this checkout with and without prestart, and
+// optionally Tekton. The sides alternate, and only one works at a time.
+//
+// Each controller has its own devcluster; pipeline.sh starts them. A test checks that the tables in
+// docs/performance.md match results.json.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/signal"
+	"regexp"
+	"runtime"
+	"slices"
+	"syscall"
+	"time"
+)
+
+func main() {
+	if err := run(os.Args[1:]); err != nil && !errors.Is(err, flag.ErrHelp) {
+		fmt.Fprintln(os.Stderr, "bench-pipeline:", err)
+		os.Exit(1)
+	}
+}
+
+// The names of the sides, which are also the column titles.
+const (
+	bare     = "Bare pods"
+	tekton   = "Tekton"
+	released = "a227d94"
+	current  = "Millrace"
+	prestart = "With prestart"
+)
+
+// A side is one way to run a workload.
+type side struct {
+	*cluster
+
+	name string
+}
+
+type options struct {
+	current, released, tekton string // kubeconfigs
+	variant, results, page    string
+	workloads                 []workload
+}
+
+func parse(args []string) (o options, err error) {
+	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
+	flags.StringVar(&o.current, "current", "", "kubeconfig of a devcluster that runs this checkout")
+	flags.StringVar(&o.released, "released", "", "kubeconfig of a devcluster that runs "+released)
+	flags.StringVar(&o.tekton, "tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
+	flags.StringVar(&o.variant, "variant", "", "text to add to the Kubernetes version in the title")
+	flags.StringVar(&o.results, "results", "", "file to merge the samples into")
+	flags.StringVar(&o.page, "write-docs", "", "page to write the tables of -results into")
+	only := flags.String("only", "", "pattern that selects workloads: noop, chain, pull, etcd")
+	rounds := flags.Int("rounds", 3, "samples of chain; noop takes three times as many, pull half, and etcd a third")
+	if err := flags.Parse(args); err != nil {
+		return o, err
+	}
+	pattern, err := regexp.Compile(*only)
+	if err != nil {
+		return o, fmt.Errorf("-only=%s: %w", *only, err)
+	}
+	o.workloads = slices.DeleteFunc(workloads(*rounds), func(w workload) bool { return !pattern.MatchString(w.name) })
+	switch {
+	case len(o.workloads) == 0:
+		return o, fmt.Errorf("-only=%s matches no workload; use noop, chain, pull or etcd", *only)
+	case *rounds < 1:
+		return o, fmt.Errorf("-rounds=%d must be at least 1", *rounds)
+	case o.current == "" || o.released == "":
+		return o, errors.New("-current and -released are required; make bench-pipeline starts both clusters")
+	case (o.results == "") != (o.page == ""):
+		return o, errors.New("set both -results and -write-docs, or neither")
+	}
+	return o, nil
+}
+
+func run(args []string) error {
+	o, err := parse(args)
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	sides, err := connectSides(ctx, o)
+	if err != nil {
+		return err
+	}
+	for _, s := range sides {
+		if s.name == bare || s.name == prestart {
+			continue // they share the current side's cluster
+		}
+		if _, err := noop(ctx, s, "warm-up"); err != nil { // pulls the images
+			return fmt.Errorf("%s, warm-up: %w", s.name, err)
+		}
+	}
+	title := "Kubernetes " + sides[0].version + o.variant
+	var measured []result
+	for _, w := range o.workloads {
+		var samples map[string][]sample
+		if samples, err = alternate(ctx, w, sides); err != nil {
+			break // report the workloads that completed
+		}
+		measured = append(measured, result{Cluster: title, Workload: w.name, Cores: runtime.NumCPU(), Samples: samples})
+	}
+	fmt.Print(text(measured))
+	if o.results != "" {
+		err = errors.Join(err, save(o.results, o.page, measured))
+	}
+	return err
+}
+
+// connectSides returns the sides in an order in which neighbors use different clusters where possible.
+func connectSides(ctx context.Context, o options) ([]side, error) {
+	ours, err := connect(ctx, o.current)
+	if err != nil {
+		return nil, err
+	}
+	sides := []side{{ours, bare}}
+	for _, each := range []struct{ name, kubeconfig string }{{released, o.released}, {current, o.current}, {tekton, o.tekton}, {prestart, o.current}} {
+		c := ours
+		if each.kubeconfig == "" {
+			continue
+		} else if each.kubeconfig != o.current {
+			if c, err = connect(ctx, each.kubeconfig); err != nil {
+				return nil, err
+			}
+		}
+		if c.version != ours.version {
+			return nil, fmt.Errorf("%s runs on Kubernetes %s and %s on %s; use the same version", each.name, c.version, current, ours.version)
+		}
+		sides = append(sides, side{c, each.name})
+	}
+	return sides, nil
+}
+
+// alternate takes one sample of each side in turn. Tekton skips every second turn, because it
+// is the slowest side and no target depends on it.
+func alternate(ctx context.Context, w workload, sides []side) (map[string][]sample, error) {
+	samples := map[string][]sample{}
+	for turn := range w.turns {
+		for i, s := range sides {
+			if s.name == w.without || s.name == tekton && turn%2 == 1 {
+				continue
+			}
+			// The kubelet polls containers once a second. Start at a random phase of that tick.
+			if err := pause(ctx, rand.N(time.Second)); err != nil {
+				return nil, err
+			}
+			got, err := w.measure(ctx, s, fmt.Sprintf("%s-%d%c", w.name, turn, 'a'+i))
+			if err != nil {
+				return nil, fmt.Errorf("%s, %s: %w", s.name, w.name, err)
+			}
+			fmt.Fprintf(os.Stderr, "%s %s %d/%d, %s: %.2f\n", s.version, w.name, turn+1, w.turns, s.name, got[total])
+			samples[s.name] = append(samples[s.name], got)
+		}
+	}
+	return samples, nil
+}
+
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# make bench-pipeline: starts two clusters with a default kubelet, installs a227d94 in one and
+# this checkout in the other, measures, and removes the clusters.
+#   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
+#   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
+#   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it
+#   ONLY=PATTERN        only the workloads that match: noop, chain, pull, etcd
+#   ROUNDS=3            samples of chain; the other workloads scale with it
+#   PORT=7843           the first of two ports (default with packaged binaries: 7845)
+#   WRITE=1             update results.json and docs/performance.md for this Kubernetes version
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+. test/e2e/lib.sh
+unset KUBECONFIG # never the user's own cluster
+export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
+if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
+current=race-$port released=race-$((port + 1))
+release=a227d94
+dir=.build/pipeline
+
+case ${IMAGE_VOLUMES:-1} in
+  1) mode=auto variant= ;;
+  0) mode=init-container variant=' without image volumes' ;;
+  *) die "IMAGE_VOLUMES must be 0 or 1, not $IMAGE_VOLUMES" ;;
+esac
+[ "$(id -u)" = 0 ] || die "make bench-pipeline starts clusters, which needs root"
+
+build() {
+  local platform
+  platform=linux/$(go env GOARCH)
+  go build -o .build/bin/pipeline ./test/latency/pipeline
+  make image PLATFORM="$platform"
+  if ! [ -e $dir/$release/.build/image/index.json ]; then
+    mkdir -p $dir/$release
+    git archive $release | tar -x -C $dir/$release
+    make -C $dir/$release image PLATFORM="$platform" VERSION=$release
+  fi
+}
+
+# cluster NAME PORT CHECKOUT starts a cluster with the image and manifests of that checkout.
+cluster() (
+  export NAME=$1 PORT=$2
+  KEEP='' devcluster/down.sh
+  devcluster/up.sh
+  eval "$(devcluster/env.sh)"
+  image=$(devcluster/load-image.sh "$3/.build/image")
+  cd "$3"
+  install_millrace "$image" ENTRYPOINT_MODE=$mode
+)
+
+kubeconfig() (
+  eval "$(NAME=$1 devcluster/env.sh)"
+  echo "$KUBECONFIG"
+)
+
+clean_up() {
+  local status=$?
+  trap - EXIT
+  trap '' INT TERM HUP # an interrupted cleanup would leave a cluster behind
+  wait
+  for name in "$current" "$released"; do KEEP='' NAME=$name devcluster/down.sh >&2; done
+  exit $status
+}
+trap clean_up EXIT
+
+# Concurrent runs share the build directory, so they set up one after the other. Each then
+# waits for the setup of the others, which would disturb its samples.
+mkdir -p $dir
+exec 6>$dir/lock
+flock 6
+{
+  build
+  cluster "$released" $((port + 1)) $dir/$release &
+  cluster "$current" "$port" .
+  wait $!
+} >&2 6>&-
+flock -u 6
+sleep 1
+flock -s 6
+exec 6>&-
+
+.build/bin/pipeline -current "$(kubeconfig "$current")" -released "$(kubeconfig "$released")" -variant "$variant" \
+  ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
+  ${WRITE:+-results test/latency/pipeline/results.json -write-docs docs/performance.md}

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"slices"
+	"syscall"
+
+	"millrace/internal/testing/benchreport"
+)
+
+// A result holds the samples of one workload on one kind of cluster.
+type result struct {
+	Cluster  string              `json:"cluster"`
+	Workload string              `json:"workload"`
+	Cores    int                 `json:"cores"`
+	Samples  map[string][]sample `json:"samples"` // by side
+}
+
+// save merges the measured results into the file at path, and writes all of them into the page.
+func save(path, page string, measured []result) error {
+	// Runs for two Kubernetes versions may complete at the same time.
+	lock, err := os.Open(page)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return err
+	}
+	all, err := readResults(path)
+	if err != nil {
+		return err
+	}
+	for _, r := range measured {
+		all = append(slices.DeleteFunc(all, func(old result) bool { return old.Cluster == r.Cluster && old.Workload == r.Workload }), r)
+	}
+	slices.SortFunc(all, func(a, b result) int {
+		return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), cmp.Compare(a.Workload, b.Workload))
+	})
+	if err := benchreport.WriteJSON(path, all); err != nil {
+		return err
+	}
+	return benchreport.UpdatePage(page, func(page []byte) ([]byte, error) { return withTables(page, all) })
+}
+
+func readResults(path string) (all []result, err error) {
+	raw, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(raw, &all)
+	}
+	return all, err
+}
+
+const (
+	beginTables = "<!-- the tables: written by `make bench-pipeline`, do not edit -->"
+	endTables   = "<!-- end of the tables of bench-pipeline -->"
+)
+
+func withTables(page []byte, all []result) ([]byte, error) {
+	return benchreport.ReplaceSection(page, beginTables, endTables, func(string) string { return "\n\n" + markdown(all) })
+}

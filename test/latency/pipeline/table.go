@@ -1,0 +1,129 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"millrace/internal/testing/benchreport"
+)
+
+// clusterResults are the results of one kind of cluster.
+type clusterResults []result
+
+// byCluster splits results that are sorted by cluster.
+func byCluster(all []result) (groups []clusterResults) {
+	for i, r := range all {
+		if i == 0 || r.Cluster != all[i-1].Cluster {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], r)
+	}
+	return groups
+}
+
+func (c clusterResults) samples(workload, side string) []sample {
+	if i := slices.IndexFunc(c, func(r result) bool { return r.Workload == workload }); i >= 0 {
+		return c[i].Samples[side]
+	}
+	return nil
+}
+
+// median returns NaN if the side has no samples.
+func (c clusterResults) median(workload, side, key string) float64 {
+	samples := c.samples(workload, side)
+	if len(samples) == 0 {
+		return math.NaN()
+	}
+	values := make([]float64, len(samples))
+	for i, s := range samples {
+		values[i] = s[key]
+	}
+	return benchreport.Median(values)
+}
+
+// medians has a column for each side. A total is followed by its number of samples.
+func (c clusterResults) medians() benchreport.Table {
+	sides := []string{bare, tekton, released, current, prestart}
+	rows := [][]string{append([]string{c[0].Cluster}, sides...)}
+	for _, r := range []struct{ title, workload, key, format string }{
+		{"`noop`, s", "noop", total, "%.2f"},
+		{"`chain`, s", "chain", total, "%.1f"},
+		{"`pull`, s", "pull", total, "%.1f"},
+		{"`etcd`, KB", "etcd", total, "%.0f"},
+		{"… pods", "etcd", "pods", "%.0f"},
+		{"… TaskRuns", "etcd", "taskruns", "%.0f"},
+		{"… PipelineRun", "etcd", "pipelineruns", "%.0f"},
+		{"… other", "etcd", "other", "%.0f"},
+	} {
+		if c.samples(r.workload, current) == nil {
+			continue
+		}
+		row := []string{r.title}
+		for _, side := range sides {
+			cell := "–"
+			if n := len(c.samples(r.workload, side)); n > 0 {
+				if cell = fmt.Sprintf(r.format, c.median(r.workload, side, r.key)); r.key == total {
+					cell += fmt.Sprintf(" (%d)", n)
+				}
+			}
+			row = append(row, cell)
+		}
+		rows = append(rows, row)
+	}
+	return benchreport.Table{Rows: rows, NumberColumns: len(sides)}
+}
+
+// verdicts has a row for each target and a column for each kind of cluster.
+func verdicts(clusters []clusterResults) benchreport.Table {
+	rows := [][]string{
+		{"Target"},
+		{"`noop` ≤ 0.3 s above a bare pod"},
+		{"`chain` ≤ 0.3 s per task above bare pods"},
+		{"`chain` with prestart ≤ 0.6 of " + released},
+		{"`pull` with prestart ≤ 0.35 of " + released},
+		{"`etcd` ≤ 500 KB"},
+	}
+	for _, c := range clusters {
+		of := func(workload, side string) float64 { return c.median(workload, side, total) }
+		for i, cell := range []string{
+			c[0].Cluster,
+			verdict("%+.2f s", of("noop", current)-of("noop", bare), 0.3),
+			verdict("%+.2f s", (of("chain", current)-of("chain", bare))/tasks, 0.3),
+			verdict("%.2f", of("chain", prestart)/of("chain", released), 0.6),
+			verdict("%.2f", of("pull", prestart)/of("pull", released), 0.35),
+			verdict("%.0f KB", of("etcd", current), 500),
+		} {
+			rows[i] = append(rows[i], cell)
+		}
+	}
+	return benchreport.Table{Rows: rows}
+}
+
+func verdict(format string, value, limit float64) string {
+	switch {
+	case math.IsNaN(value):
+		return "–"
+	case value <= limit:
+		return fmt.Sprintf(format+", met", value)
+	}
+	return fmt.Sprintf(format+", missed", value)
+}
+
+func render(all []result, format func(benchreport.Table) string) string {
+	if len(all) == 0 {
+		return ""
+	}
+	var out strings.Builder
+	fmt.Fprintf(&out, "Medians on %d cores, with the number of samples in parentheses.\n\n", all[0].Cores)
+	clusters := byCluster(all)
+	for _, c := range clusters {
+		fmt.Fprintln(&out, format(c.medians()))
+	}
+	fmt.Fprintln(&out, format(verdicts(clusters)))
+	return out.String()
+}
+
+func text(all []result) string     { return render(all, benchreport.Table.String) }
+func markdown(all []result) string { return render(all, benchreport.Table.Markdown) }

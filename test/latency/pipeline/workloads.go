@@ -1,0 +1,210 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// A sample is one measurement: its total, and for etcd also the kilobytes by kind.
+type sample map[string]float64
+
+const total = "total"
+
+type workload struct {
+	name    string
+	turns   int
+	without string // the side that does not take part
+	// measure runs the workload once. Its objects' names start with name.
+	measure func(ctx context.Context, s side, name string) (sample, error)
+}
+
+func workloads(rounds int) []workload {
+	return []workload{
+		{"noop", 3 * rounds, prestart, noop},
+		{"chain", rounds, "", func(ctx context.Context, s side, name string) (sample, error) {
+			return chain(ctx, s, name, func(int) string { return busybox })
+		}},
+		{"pull", (rounds + 1) / 2, bare, func(ctx context.Context, s side, name string) (sample, error) {
+			// The node has no image of this name, and devcluster delays its pull by 3 s.
+			return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
+		}},
+		{"etcd", (rounds + 2) / 3, bare, etcdWrites},
+	}
+}
+
+const (
+	busybox = "busybox:1"
+	tasks   = 5
+	// Each task appends a y to the result of the previous one.
+	firstValue, lastValue = "x", "xyyyyy"
+)
+
+// noop measures the seconds that one step takes if it does nothing.
+func noop(ctx context.Context, s side, name string) (sample, error) {
+	kind, spec := "TaskRun", object{"taskSpec": object{"steps": steps(busybox, "echo hi")}}
+	if s.name == bare {
+		kind, spec = "Pod", podSpec(busybox, "echo hi")
+	}
+	start := time.Now()
+	_, err := s.run(ctx, kind, name, spec)
+	return sample{total: time.Since(start).Seconds()}, err
+}
+
+// work returns the seconds that task i sleeps. They differ, so that the exits fall on different
+// phases of the kubelet's tick.
+func work(i int) float64 { return 2.1 + 0.2*float64(i) }
+
+func sleepScript(i int) string { return fmt.Sprintf("sleep %.1f", work(i)) }
+
+// chain measures the seconds that five sequential tasks take beyond their work.
+func chain(ctx context.Context, s side, name string, image func(task int) string) (sample, error) {
+	start := time.Now()
+	var err error
+	if s.name == bare {
+		err = chainPods(ctx, s, name, image)
+	} else {
+		_, err = s.run(ctx, "PipelineRun", name, object{"pipelineSpec": chainSpec(image)})
+	}
+	overhead := time.Since(start).Seconds()
+	for i := range tasks {
+		overhead -= work(i)
+	}
+	if err == nil && s.name != bare {
+		err = s.checkResult(ctx, name)
+	}
+	return sample{total: overhead}, err
+}
+
+// chainPods creates each pod when the previous one has succeeded, with its termination message.
+func chainPods(ctx context.Context, s side, name string, image func(task int) string) error {
+	value := firstValue
+	for i := range tasks {
+		script := fmt.Sprintf("%s\nprintf %%s %sy >/dev/termination-log", sleepScript(i), value)
+		status, err := s.run(ctx, "Pod", fmt.Sprintf("%s-t%d", name, i), podSpec(image(i), script))
+		if err != nil {
+			return err
+		}
+		value = status.result()
+	}
+	return checkValue(value)
+}
+
+// checkResult checks the result of a PipelineRun's last task.
+func (c *cluster) checkResult(ctx context.Context, run string) error {
+	status, err := c.await(ctx, "TaskRun", fmt.Sprintf("%s-t%d", run, tasks-1))
+	if err != nil {
+		return err
+	}
+	return checkValue(status.result())
+}
+
+func checkValue(value string) error {
+	if value != lastValue {
+		return fmt.Errorf("the last task's result is %q, want %q", value, lastValue)
+	}
+	return nil
+}
+
+// etcdWrites measures the kilobytes that etcd stores during a run of five CI-sized tasks.
+func etcdWrites(ctx context.Context, s side, name string) (sample, error) {
+	if err := s.createCI(ctx); err != nil {
+		return nil, err
+	}
+	name = strings.Replace(name, "etcd-", "ci", 1) // every write repeats the name many times
+	before, err := s.revision(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.run(ctx, "PipelineRun", name, object{"pipelineRef": object{"name": "ci"}}); err != nil {
+		return nil, err
+	}
+	if err := pause(ctx, 5*time.Second); err != nil { // for the kubelet's last writes
+		return nil, err
+	}
+	after, err := s.revision(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkResult(ctx, name); err != nil {
+		return nil, err
+	}
+	return s.writes(ctx, before, after)
+}
+
+// createCI creates the Pipeline of etcdWrites and its Tasks, once per cluster.
+func (s side) createCI(ctx context.Context) error {
+	if s.hasCI {
+		return nil
+	}
+	// English text compresses about as well as a real script. Debian's base-files has this one.
+	license, err := os.ReadFile("/usr/share/common-licenses/GPL-3")
+	if err != nil {
+		return err
+	}
+	words := regexp.MustCompile(`[a-z]{3,}`).FindAllString(string(license), -1)
+	for i := range tasks {
+		if err := s.create(ctx, "Task", fmt.Sprint("t", i), ciTask(words, i)); err != nil {
+			return err
+		}
+	}
+	s.hasCI = true
+	return s.create(ctx, "Pipeline", "ci", pipelineSpec(func(i int) object { return object{"taskRef": object{"name": fmt.Sprint("t", i)}} }))
+}
+
+// ciTask has three steps with about 2 KB of shell each, and ten documented params.
+func ciTask(words []string, i int) object {
+	text := func(at, count int) string { return strings.Join(words[at:at+count], " ") }
+	scripts := make([]string, 3)
+	for step := range scripts {
+		lines := make([]string, 30)
+		for line := range lines {
+			at := i*600 + step*200 + line*6
+			lines[line] = fmt.Sprintf("[ -d /%s ] || echo %q", words[at], text(at, 6))
+		}
+		scripts[step] = strings.Join(lines, "\n")
+	}
+	params := make([]object, 10)
+	for k := range params {
+		params[k] = object{"name": fmt.Sprint("p", k), "default": "v", "description": text(3500+k*15, 15)}
+	}
+	spec := passingTask(busybox, scripts, params)
+	spec["description"] = text(3000+i*50, 50)
+	return spec
+}
+
+func chainSpec(image func(task int) string) object {
+	return pipelineSpec(func(i int) object { return object{"taskSpec": passingTask(image(i), []string{sleepScript(i)}, nil)} })
+}
+
+// pipelineSpec gives each task the result of the previous one.
+func pipelineSpec(task func(i int) object) object {
+	all, value := make([]object, tasks), firstValue
+	for i := range all {
+		all[i] = task(i)
+		all[i]["name"], all[i]["params"] = fmt.Sprint("t", i), []object{{"name": "in", "value": value}}
+		value = fmt.Sprintf("$(tasks.t%d.results.out)", i)
+	}
+	return object{"tasks": all}
+}
+
+// passingTask runs the scripts. The last one also writes the result.
+func passingTask(image string, scripts []string, params []object) object {
+	scripts[len(scripts)-1] += "\nprintf %s \"$(params.in)y\" >$(results.out.path)"
+	return object{"params": append([]object{{"name": "in"}}, params...), "results": []object{{"name": "out"}}, "steps": steps(image, scripts...)}
+}
+
+func steps(image string, scripts ...string) []object {
+	all := make([]object, len(scripts))
+	for i, script := range scripts {
+		all[i] = object{"name": fmt.Sprint("s", i), "image": image, "script": script}
+	}
+	return all
+}
+
+func podSpec(image, script string) object {
+	return object{"restartPolicy": "Never", "containers": []object{{"name": "s0", "image": image, "command": []string{"sh", "-c", script}}}}
+}
