@@ -13,6 +13,7 @@ import (
 	"millrace/internal/runs"
 	"millrace/predicate"
 	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/prestart"
 	"millrace/wire"
 )
 
@@ -83,11 +84,12 @@ func podCompleted(phase wire.Facet) predicate.Func {
 	}
 }
 
-// podLeftPending matches the event in which a pod leaves the phase Pending.
+// podLeftPending matches the event in which a pod leaves the phase Pending. A waiting pod counts as
+// pending until it is adopted, because it has no TaskRun before that.
 func podLeftPending(phase wire.Facet) predicate.Func {
 	pending := func(pod *wire.Object) bool {
 		value, _ := pod.Facet(phase)
-		return value == "" || value == string(corev1.PodPending)
+		return value == "" || value == string(corev1.PodPending) || prestart.IsWaiting(pod)
 	}
 	return func(c indexer.Change) bool {
 		return !c.Initial && c.New != nil && !pending(c.New) && (c.Old == nil || pending(c.Old))

@@ -10,7 +10,7 @@
 //	PipelineRun                        itself, and the PipelineRun that owns it
 //	TaskRun                            itself, and the PipelineRun that owns it
 //	CustomRun                          the PipelineRun that owns it
-//	Pod                                the TaskRun that owns it
+//	Pod                                the TaskRun that owns it; with prestart, also PipelineRuns
 //	Pipeline, Task, StepAction,
 //	ServiceAccount, LimitRange         nothing: reconcilers only read these caches
 //
@@ -37,6 +37,7 @@ import (
 	"millrace/predicate"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/prestart"
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
 	"millrace/wire"
@@ -71,6 +72,7 @@ type app struct {
 	activeTaskRuns, activePipelineRuns                runs.Active
 
 	concurrencyGroups                        concurrency.Groups
+	waitingPods                              *prestart.Manager
 	taskRunController, pipelineRunController controller
 	taskRunReconciler                        *taskrun.Reconciler
 	pipelineRunReconciler                    *pipelinerun.Reconciler
@@ -91,6 +93,7 @@ func newApp(scope *manager.Scope) *app {
 	a.watchReferences()
 
 	a.addTaskRunWorkers()
+	a.addPrestart()
 	a.addPipelineRunWorkers()
 	return a
 }
@@ -166,7 +169,7 @@ func (a *app) watchCustomRuns() {
 func (a *app) watchPods() {
 	phase := wire.NewFacetOf[corev1.Pod]("status.phase")
 	a.pods = a.newInformer(a.API.Core, "pods", reflector.Config{
-		Kind: "Pod", Format: wire.Protobuf, Facets: []wire.Facet{phase}, LabelSelector: taskrun.PodSelector,
+		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase), LabelSelector: taskrun.PodSelector,
 	})
 	a.pods.Live = a.activeTaskRuns.OwnerRunning
 	a.pods.Handlers = []func(indexer.Change){

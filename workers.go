@@ -1,10 +1,13 @@
 package main
 
 import (
+	"context"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/config"
 	"millrace/internal/manager"
@@ -13,6 +16,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/prestart"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun"
 	"millrace/workqueue"
@@ -111,6 +115,23 @@ func (a *app) addTaskRunWorkers() {
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
 }
 
+// addPrestart connects the manager of waiting pods. It has no workers: its handlers enqueue
+// PipelineRuns, and it writes during their reconciles.
+func (a *app) addPrestart() {
+	a.waitingPods = prestart.New(prestart.Parts{
+		Pods: a.pods.Indexer, TaskRuns: a.taskRuns.Indexer, PipelineRuns: a.pipelineRuns.Indexer,
+		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
+		Client: prestart.APIClient{Core: a.API.Core},
+		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
+			return a.taskRunReconciler.WaitingPod(ctx, run, nil)
+		},
+		Count:     a.Metrics.Prestart(),
+		ManagedBy: a.Config.ManagedBy,
+	})
+	a.pods.Handlers = append(a.pods.Handlers, handler.When(a.Leading, a.waitingPods.HandlePod))
+	a.taskRuns.Handlers = append(a.taskRuns.Handlers, handler.When(a.Leading, a.waitingPods.HandleTaskRun))
+}
+
 // addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from
 // fields extracted on arrival (facets), and decodes a child only for its results.
 func (a *app) addPipelineRunWorkers() {
@@ -146,7 +167,9 @@ func (a *app) addPipelineRunWorkers() {
 		Groups:     &a.concurrencyGroups,
 		Objects:    client,
 		Pins:       client,
+		Prestart:   a.waitingPods,
 	})
-	a.addWorkers(c, a.pipelineRunReconciler.Reconcile, a.activePipelineRuns,
-		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks)
+	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,
+		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks,
+		a.pods, a.stepActions, a.serviceAccounts, a.limitRanges) // these four are for waiting pods
 }

@@ -69,6 +69,7 @@ func wired(t *testing.T) *Registry {
 	r.PodLatency(cached)(indexer.Change{New: scanned(t, scheduledPod)})
 	r.CloudEvents()
 	r.Pruner()
+	r.Prestart()
 	runs := r.TaskRuns(cached)
 	runs.Done(taskrun.Done{Key: key, Status: "True", Duration: time.Second})
 	runs.FellBack(key, "no image volumes")

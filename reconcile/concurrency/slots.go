@@ -68,8 +68,12 @@ func (g *Groups) WatchPods(cache *indexer.Indexer, api rest.Interface, selector 
 }
 
 // mayRunSteps reports whether a step of the pod is running or has yet to run. A pod that
-// is being deleted counts, because its steps have a grace period.
+// is being deleted counts, because its steps have a grace period. A prestarted pod does not count
+// until a TaskRun adopts it.
 func mayRunSteps(o *wire.Object) bool {
+	if owner, _ := o.Controller(); owner.Kind == crds.KindPipelineRun {
+		return false
+	}
 	pod, err := wire.Decode[corev1.Pod](o)
 	if err != nil {
 		return true

@@ -1,0 +1,12 @@
+package metrics
+
+import "millrace/reconcile/prestart"
+
+// Prestart registers the counter of waiting pods and returns the function that increments it.
+func (r *Registry) Prestart() func(prestart.Outcome) {
+	pods := r.newCounterVec("prestart_pods_total", "Prestarted pods, by outcome: created, rejected, adopted, or why they were deleted.", nil, "outcome")
+	for _, outcome := range prestart.Outcomes() {
+		initSeriesAtZero(pods, string(outcome))
+	}
+	return func(outcome prestart.Outcome) { pods.WithLabelValues(string(outcome)).Inc() }
+}

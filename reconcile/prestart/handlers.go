@@ -1,0 +1,101 @@
+package prestart
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/indexer"
+	"millrace/wire"
+	"millrace/workqueue"
+)
+
+// HandlePod is the leader's handler for pod events.
+func (m *Manager) HandlePod(c indexer.Change) {
+	wasWaiting, isWaiting := IsWaiting(c.Old), IsWaiting(c.New)
+	switch {
+	case wasWaiting && c.New == nil:
+		m.parts.Count(cmp.Or(m.takeDeletion(c.Old.UID()), Discarded))
+	case wasWaiting && !isWaiting:
+		m.parts.Count(Adopted)
+	}
+	switch {
+	case wasWaiting || isWaiting:
+		if progressOf(c.Old) != progressOf(c.New) {
+			m.enqueueRunsOfWaitingPod(c)
+		}
+	case isBound(c.New) && !isBound(c.Old):
+		m.enqueueIfOptedIn("pods", c)
+	}
+	if c.New != nil && isBlockedPod(c.New) {
+		m.enqueueRunsInTheWay("pods", c, m.caches.blockedPods)
+	}
+}
+
+// HandleTaskRun is the leader's handler for TaskRun events.
+func (m *Manager) HandleTaskRun(c indexer.Change) {
+	if facet(c.Old, runStatus) == "" && facet(c.New, runStatus) == string(corev1.ConditionUnknown) {
+		m.enqueueIfOptedIn(crds.ResourceTaskRuns, c)
+	}
+	if isOverQuota(c.New) {
+		m.enqueueRunsInTheWay(crds.ResourceTaskRuns, c, m.caches.overQuota)
+	}
+}
+
+func isBound(pod *wire.Object) bool { return facet(pod, podScheduled) == string(corev1.ConditionTrue) }
+
+// progress is the part of a waiting pod's state that decisions depend on.
+type progress struct {
+	waiting, owned, bound, unschedulable, terminated bool
+}
+
+func progressOf(pod *wire.Object) progress {
+	if !IsWaiting(pod) {
+		return progress{}
+	}
+	_, owned := pod.Controller()
+	phase := corev1.PodPhase(facet(pod, podPhase))
+	return progress{
+		waiting: true, owned: owned, bound: isBound(pod),
+		unschedulable: facet(pod, podScheduledReason) == corev1.PodReasonUnschedulable,
+		terminated:    phase == corev1.PodFailed || phase == corev1.PodSucceeded,
+	}
+}
+
+// enqueueRunsOfWaitingPod enqueues the pod's PipelineRun, even if that run is gone. It also enqueues
+// the pod's TaskRun if there is one, which may be waiting for the pod's name.
+func (m *Manager) enqueueRunsOfWaitingPod(c indexer.Change) {
+	m.parts.PipelineRunQueue.Add(cloneKey(runNamedBy(c.Object(), labelPipelineRun)), causeOf("pods", c))
+	taskRun := runNamedBy(c.Object(), labelTaskRun)
+	if _, _, cached := m.caches.taskRuns.Known(taskRun); cached {
+		m.parts.TaskRunQueue.Add(cloneKey(taskRun), causeOf("pods", c))
+	}
+}
+
+func (m *Manager) enqueueIfOptedIn(source string, c indexer.Change) {
+	if run := runNamedBy(c.New, labelPipelineRun); m.stateOf(run) != nil {
+		m.parts.PipelineRunQueue.Add(cloneKey(run), causeOf(source, c))
+	}
+}
+
+// enqueueRunsInTheWay enqueues the runs whose waiting pods could be in the way of the changed pod or
+// TaskRun. It ends their backoff, because real work is waiting.
+func (m *Manager) enqueueRunsInTheWay(source string, c indexer.Change, shortages *summaries[shortage]) {
+	if m.caches.waiting.isEmpty() {
+		return
+	}
+	s := shortages.summarize(c.New)
+	var last types.NamespacedName
+	for _, pod := range m.caches.waiting.all() {
+		if pod.run != last && s.concerns(pod.footprint) {
+			m.parts.PipelineRunQueue.AddUrgent(pod.run, causeOf(source, c))
+			last = pod.run
+		}
+	}
+}
+
+func causeOf(source string, c indexer.Change) workqueue.Cause {
+	return workqueue.Cause{Source: source, Event: c.Type.String(), Name: c.Key.Name, First: c.Received}
+}
