@@ -129,6 +129,14 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 		"same Pipeline": {func(c *rerunCluster, _ string) {
 			refers(c, "{name: p}", "[{name: clone}, {name: deploy, runAfter: [clone]}]")
 		}, ""},
+		"Pipeline with descriptions that the status omits": {func(c *rerunCluster, _ string) {
+			refers(c, "{name: p}", "[{name: clone, description: d}, {name: deploy, runAfter: [clone]}]")
+		}, ""},
+		"same Pipeline, stored with descriptions": {func(c *rerunCluster, _ string) {
+			const tasks = "[{name: clone, description: d}, {name: deploy, runAfter: [clone]}]"
+			refers(c, "{name: p}", tasks)
+			c.put("pipelineruns/a", "status: {pipelineSpec: {tasks: "+tasks+"}}")
+		}, ""},
 		"changed Pipeline": {func(c *rerunCluster, _ string) { refers(c, "{name: p}", "[{name: clone}, {name: deploy}]") }, changed},
 		"cluster resolver": {func(c *rerunCluster, _ string) {
 			refers(c, "{resolver: cluster, params: [{name: name, value: p}, {name: namespace, value: ci}]}", "[{name: clone}]")

@@ -78,6 +78,7 @@ func (v *Values) bindKeys() []Key {
 		{flags, "disable-inline-spec", NextRun, "reject embedded specs in these kinds: taskrun, pipelinerun, pipeline", option.Of(&v.DisableInlineSpec, nil, "list", parseLowercaseList, formatList)},
 		{flags, "enable-artifacts", NextRun, "allow artifacts", option.Boolean(&v.Artifacts, false)},
 		{flags, "enable-provenance-in-status", NextRun, "record feature flags and the resolved source in status.provenance", option.Boolean(&v.ProvenanceInStatus, true)},
+		{flags, "keep-status-spec-descriptions", NextRun, "keep descriptions in status.taskSpec and status.pipelineSpec", option.Boolean(&v.KeepDescriptions, false)},
 		{flags, "enable-param-enum", NextRun, "allow and enforce enum on params", option.Boolean(&v.ParamEnum, false)},
 		{flags, "enable-cel-in-whenexpression", NextRun, "allow CEL in when expressions", option.Boolean(&v.CEL, false)},
 		{flags, "enable-informer-cache-transforms", Restart, "strip managedFields and kubectl's last-applied annotation before caching", option.Boolean(&v.CacheTransforms, true)},

@@ -322,3 +322,16 @@ func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 		}
 	}
 }
+
+func TestKeepStatusSpecDescriptionsReachesBothReconcilers(t *testing.T) {
+	for _, keep := range []bool{false, true} {
+		flags := map[string]string{}
+		if keep {
+			flags["keep-status-spec-descriptions"] = "true"
+		}
+		c, p, _ := of(flags, nil)
+		if recorded := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true; c.KeepDescriptions != keep || p.KeepDescriptions != keep || recorded != keep {
+			t.Errorf("%v: TaskRuns %v, PipelineRuns %v, provenance %v", flags, c.KeepDescriptions, p.KeepDescriptions, recorded)
+		}
+	}
+}

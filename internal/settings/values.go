@@ -30,6 +30,7 @@ type Values struct {
 	ParamEnum          bool
 	CEL                bool
 	ProvenanceInStatus bool
+	KeepDescriptions   bool
 	Artifacts          bool
 	DisableInlineSpec  []string
 	RequireKnownHosts  bool
@@ -89,6 +90,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.Artifacts = v.Artifacts
 	c.DisableInlineSpec = v.DisableInlineSpec
 	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
+	c.KeepDescriptions = v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.DefaultServiceAccount = v.DefaultServiceAccount
 	c.ManagedByLabel = v.ManagedByLabel
@@ -111,6 +113,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.Artifacts = v.Artifacts
 	c.DisableInlineSpec = v.DisableInlineSpec
 	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
+	c.KeepDescriptions = v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.Coschedule.Mode, c.Coschedule.Template = v.Coschedule, v.AssistantTemplate
 	c.MaxMatrix = v.MaxMatrix
@@ -142,6 +145,7 @@ func (v *Values) provenance() *crds.Provenance {
 		"enableParamEnum":                     v.ParamEnum,
 		"enableProvenanceInStatus":            true,
 		"enableTerminationMessageCompression": v.CompressMessages,
+		"keepStatusSpecDescriptions":          v.KeepDescriptions,
 		"maxResultSize":                       v.MaxResultSize,
 		"resultExtractionMethod":              string(v.ResultsFrom),
 		"runningInEnvWithInjectedSidecars":    v.InjectedSidecars,

@@ -300,7 +300,7 @@ func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
 // that does fit.
 func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, strings.Replace(oneTask, "    tasks:", "    description: "+strings.Repeat("x", 3000)+"\n    tasks:", 1))
+		c := newCluster(t, strings.Replace(oneTask, "    tasks:", "    displayName: "+strings.Repeat("x", 3000)+"\n    tasks:", 1))
 		c.MaxBytes = len(c.Objects[crds.ResourcePipelineRuns]["run"]) + 2000 // for a status, but not for one with the pipeline in it
 		c.settle(nil)
 		run := c.run()

@@ -50,6 +50,8 @@ type Config struct {
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
+	// KeepDescriptions keeps the descriptions of a pipeline in status.pipelineSpec.
+	KeepDescriptions bool
 
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
 	Coschedule coschedule.Config
@@ -75,7 +77,7 @@ func (c *Config) validationOptions() validation.Options {
 func (c *Config) plannerConfig() *planner.Config {
 	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 	return &planner.Config{
-		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256),
+		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256), KeepDescriptions: c.KeepDescriptions,
 		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanStoreDefinitions: c.canStoreDefinitions, CanManageObjects: c.hasObjectClient,
 		Check:       check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
 		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},

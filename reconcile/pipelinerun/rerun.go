@@ -25,10 +25,11 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// RanPipeline reports whether pipeline, once substituted, equals the run's status.pipelineSpec.
+// RanPipeline reports whether pipeline, once substituted, equals the run's status.pipelineSpec. It
+// ignores descriptions, which the status may omit.
 func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
 	spec := planner.Substituted(run, &pipeline.Spec)
-	return spec != nil && call.Same(spec, run.Status.PipelineSpec)
+	return spec != nil && call.Same(spec.WithoutDescriptions(), run.Status.PipelineSpec.WithoutDescriptions())
 }
 
 // A rerunSourceLoader reads the earlier run that a rerun reuses. Package rerun decides what to

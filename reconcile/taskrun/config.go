@@ -111,6 +111,8 @@ type Config struct {
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
+	// KeepDescriptions keeps the descriptions of a task in status.taskSpec.
+	KeepDescriptions bool
 }
 
 // Mode selects how the entrypoint binary gets into a run's pod.
@@ -153,7 +155,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 	return plan.Config{
 		Task: taskspec.Config{
 			Validation: c.validationOptions(), Artifacts: c.Artifacts, Namespace: c.Namespace,
-			Workspaces: workspaces, ResolverEnabled: c.resolverEnabled,
+			Workspaces: workspaces, ResolverEnabled: c.resolverEnabled, KeepDescriptions: c.KeepDescriptions,
 		},
 		Pod: pod.Config{
 			EntrypointImage: c.EntrypointImage, EntrypointPullPolicy: cmp.Or(c.EntrypointPullPolicy, corev1.PullIfNotPresent),

@@ -137,7 +137,7 @@ func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) 
 		return false
 	}
 	defaulting.Defaults{}.PipelineSpec(&pipeline.Spec)
-	return !call.Same(&pipeline.Spec, source.Status.PipelineSpec) && !pipelinerun.RanPipeline(source, pipeline)
+	return !call.Same(pipeline.Spec.WithoutDescriptions(), source.Status.PipelineSpec.WithoutDescriptions()) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
 // childGetter returns a Getter that reads child runs. For CustomRuns and PipelineRuns it copies

@@ -66,6 +66,7 @@ type Config struct {
 	MaxMatrix           int
 	Provenance          *crds.Provenance
 	OmitRefSource       bool
+	KeepDescriptions    bool
 	CanStoreDefinitions bool // resolved remote Tasks and Pipelines can be saved in ResolutionRequests
 	CanManageObjects    bool // the reconciler has a client to create affinity assistants and to delete them and PVCs
 

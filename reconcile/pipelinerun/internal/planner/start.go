@@ -70,7 +70,7 @@ func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRu
 	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
 	run.Status = p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
 	run.Status.StartTime = pure.StartTime(p.now, run.CreationTimestamp)
-	run.Status.PipelineSpec = spec
+	run.Status.PipelineSpec = p.config.specForStatus(spec)
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
 	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{runinfo.AnnotationSubstituted: "true"})
@@ -96,8 +96,16 @@ func (p *planner) validateAndSubstitute(spec *crds.PipelineSpec) *failure.Failur
 	if err != nil {
 		return check.InvalidParams(p.Run, err)
 	}
-	p.Run.Status.PipelineSpec = spec
-	return p.loadPipeline(spec)
+	p.Run.Status.PipelineSpec = p.config.specForStatus(spec)
+	return p.loadPipeline(p.Run.Status.PipelineSpec)
+}
+
+// specForStatus returns spec as status.pipelineSpec stores it. It does not modify spec.
+func (c *Config) specForStatus(spec *crds.PipelineSpec) *crds.PipelineSpec {
+	if c.KeepDescriptions {
+		return spec
+	}
+	return spec.WithoutDescriptions()
 }
 
 // pipelineSpec returns the run's pipeline as its author wrote it.

@@ -35,7 +35,7 @@ func inheritedMetadata(run *crds.TaskRun, task *crds.Task, c pod.Config) *PatchM
 // and annotations, so that label selectors find it. Its status shows the unsubstituted Task.
 func (pl planner) failWithTaskMetadata(failed *failure.Error) Plan {
 	runStatus := pl.Run.Status
-	runStatus.TaskSpec = taskspec.Written(pl.Run, pl.Task)
+	runStatus.TaskSpec = pl.config.Task.ForStatus(taskspec.Written(pl.Run, pl.Task))
 	var preceding []Action
 	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
 		preceding = append(preceding, *metadata)

@@ -20,6 +20,8 @@ type Config struct {
 	Artifacts  bool
 	Namespace  string // the only namespace that may provide Tasks; empty for all
 	Workspaces workspace.Config
+	// KeepDescriptions keeps the task's descriptions in status.taskSpec.
+	KeepDescriptions bool
 	// ResolverEnabled reports whether the named remote or external resolver can be used.
 	ResolverEnabled func(name string) bool
 }
@@ -60,10 +62,19 @@ func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*cr
 		if errorsCausedBySubstitution(run, spec, resolved, c.Validation) {
 			failed = failure.PodCreation(run, errors.New(failed.Message))
 		}
-		return resolved, failed
+		return c.ForStatus(resolved), failed
 	}
+	resolved = c.ForStatus(resolved)
 	_, failed = ForAttempt(run, resolved)
 	return resolved, failed
+}
+
+// ForStatus returns spec as status.taskSpec stores it. It does not modify spec.
+func (c Config) ForStatus(spec *crds.TaskSpec) *crds.TaskSpec {
+	if c.KeepDescriptions {
+		return spec
+	}
+	return spec.WithoutDescriptions()
 }
 
 // Written returns the run's task as its author wrote it, before substitution.

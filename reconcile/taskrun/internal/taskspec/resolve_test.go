@@ -107,3 +107,16 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 		}
 	}
 }
+
+func TestDescriptionsAreStoredOnlyIfKept(t *testing.T) {
+	for keep, want := range map[bool]string{false: "", true: "builds"} {
+		run := parseRun(t, "taskSpec: {description: builds, steps: [{image: x, script: x}]}")
+		spec, failed := Resolve(run, nil, nil, Config{KeepDescriptions: keep})
+		if failed != nil {
+			t.Fatal(failed)
+		}
+		if spec.Description != want || run.Spec.TaskSpec.Description != "builds" {
+			t.Errorf("keep %v: description %q in the status and %q in the spec", keep, spec.Description, run.Spec.TaskSpec.Description)
+		}
+	}
+}
