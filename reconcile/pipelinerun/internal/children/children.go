@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -82,6 +83,9 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	}
 	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // set the default that admission would set
 		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: b.config.ManagedByLabel}.Manager()
+	}
+	if ref := tr.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && len(content.IsLabelValue(ref.Name)) == 0 {
+		tr.Labels[crds.LabelTask] = ref.Name // as in admission, this saves the TaskRun reconciler a write
 	}
 	if b.config.Release != "" {
 		metav1.SetMetaDataAnnotation(&tr.ObjectMeta, crds.AnnotationRelease, b.config.Release)
