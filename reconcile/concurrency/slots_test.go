@@ -95,6 +95,19 @@ func TestSlotIsTakenUntilThePodStops(t *testing.T) {
 	}
 }
 
+func TestWaitingPodOccupiesNoSlot(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("ab", "a")
+		r.child("a", "next")
+		pod := r.pod("next")
+		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["next"])
+		pod.OwnerReferences = ownedBy(r.runs["a"], crds.KindPipelineRun, pod.Name).OwnerReferences
+		r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+		r.admitsAfter("b", func() { r.set("a", corev1.ConditionTrue, "Succeeded") })
+	})
+}
+
 func TestDescendantsOccupyOneSlot(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.create("abc", "2", crds.ConcurrencyQueue)

@@ -2,6 +2,7 @@ package prestart
 
 import (
 	"cmp"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -28,6 +29,9 @@ func (m *Manager) HandlePod(c indexer.Change) {
 		}
 	case isBound(c.New) && !isBound(c.Old):
 		m.enqueueIfOptedIn("pods", c)
+	}
+	if isWaiting {
+		m.enqueueIfInTheWay(c)
 	}
 	if c.New != nil && isBlockedPod(c.New) {
 		m.enqueueRunsInTheWay("pods", c, m.caches.blockedPods)
@@ -93,6 +97,19 @@ func (m *Manager) enqueueRunsInTheWay(source string, c indexer.Change, shortages
 			m.parts.PipelineRunQueue.AddUrgent(pod.run, causeOf(source, c))
 			last = pod.run
 		}
+	}
+}
+
+// enqueueIfInTheWay ends the backoff of a run whose waiting pod must give way. The pod was created
+// late, or its last change made a delete fail.
+func (m *Manager) enqueueIfInTheWay(c indexer.Change) {
+	shortages := m.caches.shortages()
+	if len(shortages) == 0 {
+		return
+	}
+	pod := m.caches.waiting.summarize(c.New)
+	if must, _ := mustGiveWay(pod.footprint, shortages, time.Now()); must {
+		m.parts.PipelineRunQueue.AddUrgent(pod.run, causeOf("pods", c))
 	}
 }
 

@@ -112,7 +112,7 @@ func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Up
 		if next.uncached {
 			a.room--
 		} else if !next.closed {
-			requeue = pure.Soonest(requeue, time.Until(next.notBefore))
+			requeue = pure.Soonest(requeue, max(conflictRetry, time.Until(next.notBefore)))
 		}
 	}
 	return requeue, nil

@@ -49,7 +49,7 @@ var table = map[string][]string{
 	// The reconcilers. walls_test.go has further rules for them.
 	"reconcile/call":                           {"crds", "internal/pure", "reconcile"},
 	"reconcile/concurrency":                    {"crds", "crds/validation", "fifo", "indexer", "reconcile", "reconcile/call", "reconcile/variables", "wire"},
-	"reconcile/coschedule":                     {"crds", "crds/defaulting", "indexer", "reconcile/call", "wire"},
+	"reconcile/coschedule":                     {"crds", "crds/defaulting", "fifo", "indexer", "reconcile/call", "wire"},
 	"reconcile/frozen":                         {},
 	"reconcile/internal/describe":              {"crds"},
 	"reconcile/internal/shell":                 {"crds", "reconcile", "reconcile/call"},

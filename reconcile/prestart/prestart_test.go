@@ -1,0 +1,271 @@
+package prestart
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/fifo"
+	"millrace/indexer"
+)
+
+// Guarantee 1: from a predecessor's start to the adoption.
+func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
+	withRig(t, func(r *rig) {
+		b := upcoming("b", "a")
+		r.sync(b)
+		r.apply(fifo.Updated, taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, ""))
+		r.apply(fifo.Updated, realPod("a"))
+		r.sync(b)
+		r.expect("enqueue run")
+		r.apply(fifo.Updated, realPod("a", boundTo("n1")))
+		r.sync(b)
+		r.sync(b) // the cache lags
+		r.expect("enqueue run, create b-pod, created")
+		r.apply(fifo.Updated, waitingPod("b", boundTo("n1")))
+		r.apply(fifo.Updated, waitingPod("b", boundTo("n1"))) // a kubelet's update
+		r.sync(b)
+		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
+		r.sync() // the TaskRun is not cached yet
+		r.expect("enqueue run")
+		r.cache(fifo.Updated, taskRun("b", corev1.ConditionUnknown, crds.TaskRunReasonStarted, ""))
+		r.sync()
+		r.apply(fifo.Updated, realPod("b", boundTo("n1")))
+		r.sync(upcoming("c", "b"))
+		r.expect("adopted, enqueue run, enqueue b, create c-pod, created")
+	})
+}
+
+func TestRetryPodOfAPredecessorMustBeBound(t *testing.T) {
+	withRig(t, func(r *rig) {
+		a := taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
+		a.Status.PodName = "a-pod-retry1"
+		r.cache(fifo.Updated, a)
+		r.cache(fifo.Updated, realPod("a", rejectedBy("n1", "Evicted")))
+		r.sync(upcoming("b", "a"))
+		r.expect("")
+		r.apply(fifo.Updated, realPod("a", boundTo("n1"), func(p *corev1.Pod) { p.Name = a.Status.PodName }))
+		r.sync(upcoming("b", "a"))
+		r.expect("enqueue run, create b-pod, created")
+	})
+}
+
+// Guarantee 1: the limit includes pods that are not cached yet.
+func TestPodsPerRunAreLimited(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		var all []Upcoming
+		for i := range 30 {
+			all = append(all, upcoming(fmt.Sprint("b", i), "a"))
+		}
+		r.sync(all...)
+		r.cache(fifo.Updated, waitingPod("b0"))
+		r.sync(all...)
+		if got := strings.Count(fmt.Sprint(r.log), "created"); got != 10 {
+			t.Errorf("%d pods were created, want 10", got)
+		}
+	})
+}
+
+// Guarantee 2: a new leader deletes a pod that has outlived its purpose.
+func TestLeftoverPodIsDeleted(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse}}
+		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
+		r.cache(fifo.Updated, taskRun("b", corev1.ConditionFalse, crds.TaskRunReasonCancelled, ""))
+		r.apply(fifo.Updated, waitingPod("b"))
+		if !r.HasPods(r.run.UID) {
+			t.Error("HasPods is false")
+		}
+		r.apiErr = apierrors.NewConflict(corev1.Resource("pods"), "b-pod", nil)
+		if requeue := r.sync(); requeue != conflictRetry {
+			t.Errorf("after a conflict, the requeue is %v", requeue)
+		}
+		r.expect("enqueue run, enqueue b, delete b-pod")
+		r.apiErr = nil
+		r.sync()
+		r.sync() // the cache lags
+		r.apply(fifo.Deleted, waitingPod("b"))
+		r.expect("delete b-pod, unneeded, enqueue run, enqueue b")
+		if r.HasPods(r.run.UID) || len(r.runs)+len(r.deleting) > 0 {
+			t.Errorf("state is left: %v, %v", r.runs, r.deleting)
+		}
+	})
+}
+
+// Guarantee 2: the garbage collector does not delete an orphaned pod.
+func TestOrphanedPodIsDeleted(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.sync()
+		r.cache(fifo.Updated, waitingPod("b"))
+		r.cache(fifo.Deleted, r.run)
+		r.apply(fifo.Updated, waitingPod("b", func(p *corev1.Pod) { p.OwnerReferences = nil }))
+		r.failReconcile()
+		r.expect("enqueue run, delete b-pod")
+		if len(r.runs) > 0 {
+			t.Error("the deleted run's state is left")
+		}
+	})
+}
+
+// Guarantee 4: creates end, however they fail.
+func TestCreatesAreBounded(t *testing.T) {
+	for want, err := range map[string]error{
+		"create b-pod, rejected": apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
+		"create b-pod":           apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
+		strings.Repeat("create b-pod, ", 4) + "create b-pod": io.ErrUnexpectedEOF,
+	} {
+		withRig(t, func(r *rig) {
+			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+			r.apiErr = err
+			for range 20 {
+				time.Sleep(r.sync(upcoming("b", "a")))
+			}
+			r.expect(want)
+		})
+	}
+}
+
+// Guarantee 4: a pod that another client deleted is not replaced.
+func TestDiscardedPodIsNotRecreated(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		r.cache(fifo.Updated, waitingPod("b"))
+		r.sync(upcoming("b", "a"))
+		r.apply(fifo.Deleted, waitingPod("b"))
+		time.Sleep(time.Hour)
+		r.sync(upcoming("b", "a"))
+		r.expect("discarded, enqueue run")
+	})
+}
+
+// Guarantee 5: the pod is deleted, stays away during the shortage, and returns after it.
+func TestPodGivesWayToAQuota(t *testing.T) {
+	withRig(t, func(r *rig) {
+		b := upcoming("b", "a")
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		r.cache(fifo.Updated, waitingPod("b"))
+		r.sync(b)
+		blocked := taskRun("x", corev1.ConditionUnknown, crds.TaskRunReasonExceededResourceQuota, noPodQuota)
+		blocked.Labels = nil
+		r.apply(fifo.Updated, blocked)
+		time.Sleep(r.sync(b))
+		r.apply(fifo.Deleted, waitingPod("b"))
+		r.expect("urgent run, delete b-pod, gave_way, enqueue run")
+		pause := r.sync(b)
+		r.apply(fifo.Deleted, blocked)
+		r.sync(b)
+		r.expect("")
+		time.Sleep(pause)
+		r.sync(b)
+		r.expect("create b-pod, created")
+	})
+}
+
+// Guarantee 5: a new leader saw no event of the shortage, and the run's own reconcile fails.
+func TestGivingWayNeedsOnlyTheCaches(t *testing.T) {
+	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
+		withRig(t, func(r *rig) {
+			r.run.Spec.ManagedBy = &managedBy
+			r.cache(fifo.Updated, r.run)
+			r.cache(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU)))
+			r.cache(fifo.Updated, waitingPod("b", usesCPU))
+			r.cache(fifo.Updated, waitingPod("c"))
+			r.failReconcile()
+			r.expect(want)
+		})
+	}
+}
+
+func TestShortageEnqueuesOnlyRunsInTheWay(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.cache(fifo.Updated, waitingPod("b", usesCPU))
+		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))
+		r.apply(fifo.Updated, realPod("y", ofOtherRun, rejectedBy("n1", "OutOfmemory")))
+		r.expect("")
+		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU)))
+		r.expect("urgent run")
+		r.apply(fifo.Updated, waitingPod("b", usesCPU)) // this update made the delete fail
+		r.expect("urgent run")
+	})
+}
+
+// Guarantee 7: the checks that need the API server.
+func TestPodsThatMustNotWait(t *testing.T) {
+	priority := func(class string) []option { return []option{func(p *corev1.Pod) { p.Spec.PriorityClassName = class }} }
+	for _, tc := range []struct {
+		shape  []option
+		access corev1.PersistentVolumeAccessMode
+		want   string
+	}{
+		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOnce, "get disk, create b-pod, created"},
+		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk"},
+		{priority("low"), "", "create b-pod, created"},
+		{priority("high"), "", ""},
+	} {
+		withRig(t, func(r *rig) {
+			r.shape, r.access = tc.shape, tc.access
+			r.cache(fifo.Updated, realPod("a", boundTo("n1"), inGroup, mounts("disk")))
+			r.sync(upcoming("b", "a"))
+			r.sync(upcoming("b", "a"))
+			r.expect(tc.want)
+		})
+	}
+}
+
+// Guarantee 8: a decode would allocate.
+func TestEventsOfOtherRunsCostNothing(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.sync()
+		started := taskRun("x", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
+		started.Labels[labelPipelineRun] = "other"
+		start := r.cache(fifo.Updated, started)
+		changes := []indexer.Change{
+			r.cache(fifo.Updated, realPod("x", ofOtherRun)),
+			r.cache(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU))),
+			r.cache(fifo.Updated, realPod("x", ofOtherRun, boundTo("n1"))),
+			r.cache(fifo.Deleted, realPod("x", ofOtherRun, boundTo("n1"))),
+		}
+		allocations := testing.AllocsPerRun(10, func() {
+			r.HandleTaskRun(start)
+			for _, c := range changes {
+				r.HandlePod(c)
+			}
+		})
+		if r.expect(""); allocations != 0 {
+			t.Errorf("the handlers made %v allocations", allocations)
+		}
+	})
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// Guarantee 3: the request that DeletePod sends.
+func TestDeleteHasPreconditionsAndNoGracePeriod(t *testing.T) {
+	var got string
+	core := must(typedcorev1.NewForConfig(&rest.Config{
+		Host: "http://api", ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON},
+		Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+			got = fmt.Sprintf("%s %s %s", r.Method, r.URL.Path, must(io.ReadAll(r.Body)))
+			return &http.Response{StatusCode: http.StatusConflict, Body: http.NoBody}, nil
+		}),
+	}))
+	err := APIClient{core.RESTClient()}.DeletePod(t.Context(), waitingPod("b", func(p *corev1.Pod) { p.ResourceVersion = "7" }))
+	want := `DELETE /api/v1/namespaces/ci/pods/b-pod {"kind":"DeleteOptions","apiVersion":"v1","gracePeriodSeconds":0,"preconditions":{"uid":"b-pod","resourceVersion":"7"}}` + "\n"
+	if got != want || !apierrors.IsConflict(err) {
+		t.Errorf("got %q and %v, want %q and a Conflict", got, err, want)
+	}
+}

@@ -1,0 +1,229 @@
+package prestart
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/fifo"
+	"millrace/indexer"
+	"millrace/reconcile"
+	"millrace/reconcile/coschedule"
+	"millrace/wire"
+	"millrace/workqueue"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func upcoming(name string, after ...string) Upcoming {
+	return Upcoming{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}}, After: after}
+}
+
+func childMeta(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Namespace: "ci", Name: name, UID: types.UID(name), CreationTimestamp: metav1.Now(),
+		Labels:          map[string]string{labelPipelineRun: "run", labelPipelineRunUID: "run-uid"},
+		OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Name: "run", UID: "run-uid", Controller: new(true)}},
+	}
+}
+
+func taskRun(name string, status corev1.ConditionStatus, reason crds.TaskRunReason, message string) *crds.TaskRun {
+	run := &crds.TaskRun{ObjectMeta: childMeta(name)}
+	run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: string(reason), Message: message}}
+	return run
+}
+
+type option = func(*corev1.Pod)
+
+func waitingPod(taskRun string, options ...option) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: childMeta(taskRun + "-pod"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-s"}}}}
+	pod.Labels[labelTaskRun], pod.Labels[crds.LabelWaiting] = taskRun, "true"
+	for _, o := range options {
+		o(pod)
+	}
+	return pod
+}
+
+// realPod keeps the waiting label, as if its run had that label.
+func realPod(taskRun string, options ...option) *corev1.Pod {
+	pod := waitingPod(taskRun, options...)
+	pod.Labels[labelTaskRunUID] = taskRun
+	pod.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: taskRun, UID: types.UID(taskRun), Controller: new(true)}}
+	return pod
+}
+
+func inGroup(p *corev1.Pod)  { p.Labels[coschedule.LabelGroup] = "g" }
+func assisted(p *corev1.Pod) { p.Annotations = map[string]string{coschedule.AnnotationAssistant: "a"} }
+func ofOtherRun(p *corev1.Pod) {
+	p.Labels[labelPipelineRun], p.Labels[labelPipelineRunUID] = "other", "other-uid"
+}
+func usesCPU(p *corev1.Pod) {
+	p.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}
+}
+
+func mounts(claim string) option {
+	return func(p *corev1.Pod) {
+		source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}
+		p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: claim, VolumeSource: source})
+	}
+}
+
+func boundTo(node string) option {
+	return func(p *corev1.Pod) {
+		p.Spec.NodeName = node
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}, {Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
+	}
+}
+
+func pending(message string) option {
+	return func(p *corev1.Pod) {
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message}}
+	}
+}
+
+func rejectedBy(node, reason string) option {
+	return func(p *corev1.Pod) {
+		p.Spec.NodeName, p.Status.Phase, p.Status.Reason = node, corev1.PodFailed, reason
+	}
+}
+
+// A rig is a Manager with real caches. It is the Manager's Client, and logs the API calls, enqueued
+// keys and outcomes. Its writes reach the caches only when a test stores them.
+type rig struct {
+	*Manager
+
+	t       *testing.T
+	run     *crds.PipelineRun
+	version int
+	log     []string
+	shape   []option // applied to each built pod
+	apiErr  error    // returned by each write
+	access  corev1.PersistentVolumeAccessMode
+}
+
+func withRig(t *testing.T, test func(*rig)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		r := &rig{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
+		r.Manager = New(Parts{
+			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
+			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r,
+			Build: func(_ context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
+				pod := waitingPod(run.Name, r.shape...)
+				pod.OwnerReferences = nil
+				return pod, nil
+			},
+			Count: func(o Outcome) { r.logf("%s", o) },
+		})
+		r.apply(fifo.Updated, r.run)
+		test(r)
+	})
+}
+
+func (r *rig) logf(format string, args ...any) { r.log = append(r.log, fmt.Sprintf(format, args...)) }
+
+// expect checks and clears the log.
+func (r *rig) expect(want string) {
+	r.t.Helper()
+	if got := strings.Join(r.log, ", "); got != want {
+		r.t.Errorf("got %q, want %q", got, want)
+	}
+	r.log = nil
+}
+
+// cache stores an object as the informers would, pods in protobuf, and returns the change.
+func (r *rig) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
+	r.version++
+	object.SetResourceVersion(strconv.Itoa(r.version))
+	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{runStatus, runReason}, must(json.Marshal(object))
+	switch object := object.(type) {
+	case *corev1.Pod:
+		envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: must(object.Marshal())}
+		cache, format, facets, raw = r.parts.Pods, wire.Protobuf, PodFacets(), append([]byte("k8s\x00"), must(envelope.Marshal())...)
+	case *crds.PipelineRun:
+		cache = r.parts.PipelineRuns
+	}
+	o := must(wire.NewScanner(facets...).Scan(format, raw)).Own()
+	return cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: event, Object: o, UID: o.UID()}}})[0]
+}
+
+// apply caches an object and calls its handler.
+func (r *rig) apply(event fifo.DeltaType, object metav1.Object) {
+	switch change := r.cache(event, object); object.(type) {
+	case *corev1.Pod:
+		r.HandlePod(change)
+	case *crds.TaskRun:
+		r.HandleTaskRun(change)
+	}
+}
+
+// sync reconciles the run as the wiring does.
+func (r *rig) sync(upcoming ...Upcoming) time.Duration {
+	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
+		requeue, err := r.Sync(ctx, r.run, upcoming)
+		return reconcile.Result{RequeueAfter: requeue}, err
+	})(r.t.Context(), types.NamespacedName{Namespace: "ci", Name: "run"})).RequeueAfter
+}
+
+// failReconcile runs a reconcile that does not reach Sync.
+func (r *rig) failReconcile() {
+	failure := errors.New("the reconcile failed")
+	fail := func(context.Context, types.NamespacedName) (reconcile.Result, error) {
+		return reconcile.Result{}, failure
+	}
+	if _, err := r.Wrap(fail)(r.t.Context(), types.NamespacedName{Namespace: "ci", Name: "run"}); !errors.Is(err, failure) {
+		r.t.Errorf("the reconcile returned %v", err)
+	}
+}
+
+func (r *rig) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error) {
+	if !metav1.IsControlledBy(pod, r.run) {
+		r.t.Errorf("the pod's owners are %v", pod.OwnerReferences)
+	}
+	if dryRun {
+		admitted := pod.DeepCopy()
+		admitted.Spec.Priority = new(map[string]int32{"high": 1, "low": -1}[pod.Spec.PriorityClassName])
+		return admitted, nil
+	}
+	r.logf("create %s", pod.Name)
+	return pod, r.apiErr
+}
+
+func (r *rig) DeletePod(_ context.Context, pod *corev1.Pod) error {
+	r.logf("delete %s", pod.Name)
+	return r.apiErr
+}
+
+func (r *rig) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
+	r.logf("get %s", key.Name)
+	return &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{r.access}}}, nil
+}
+
+type loggingQueue struct{ *rig }
+
+func (q loggingQueue) Add(key types.NamespacedName, _ workqueue.Cause) {
+	q.logf("enqueue %s", key.Name)
+}
+func (q loggingQueue) AddUrgent(key types.NamespacedName, _ workqueue.Cause) {
+	q.logf("urgent %s", key.Name)
+}
+func (q loggingQueue) AddLow(key types.NamespacedName, _ workqueue.Cause) { q.logf("low %s", key.Name) }
+func (q loggingQueue) Reset(key types.NamespacedName)                     { q.logf("reset %s", key.Name) }
