@@ -248,8 +248,8 @@ acceptance: ## apply each file of DIR (or those that LIST names) and report whet
 	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
 
 .PHONY: parity
-parity: ## compare results, logs and skips with those recorded from Tekton: test/parity, or PARITY_DIR (ONLY=pattern)
-	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') | grep -v '^=== [RPC]'
+parity: ## compare results, logs and skips with those recorded from Tekton: test/parity, or PARITY_DIR (ONLY=pattern, PRESTART=1)
+	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
 
 .PHONY: acceptance-validation
 acceptance-validation: ## check that the cluster accepts and rejects the objects in CASES as expected

@@ -78,6 +78,16 @@ func TestSameOutcomeAsTekton(t *testing.T) {
 // runFile creates the file's objects in a new namespace and returns the outcome of its runs.
 func runFile(t *testing.T, client *kubernetes.Clientset, file string, want map[string]any) map[string]any {
 	t.Helper()
+	text, err := os.ReadFile(file)
+	check(t, err)
+	validate := "--validate=strict"
+	if bytes.Contains(text, []byte("# lax:")) {
+		validate = "--validate=ignore"
+	}
+	if *prestart {
+		text = withPrestart(t, text)
+	}
+
 	core := client.CoreV1()
 	// The recorded namespaces had 11 characters too, which matters where names are truncated.
 	ns, err := core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity"}}, metav1.CreateOptions{})
@@ -88,13 +98,7 @@ func runFile(t *testing.T, client *kubernetes.Clientset, file string, want map[s
 		return err == nil, nil
 	}))
 
-	text, err := os.ReadFile(file)
-	check(t, err)
 	text = defaultNamespace.ReplaceAll(imageDigest.ReplaceAll(text, []byte("$1")), []byte("namespace: "+ns.Name))
-	validate := "--validate=strict"
-	if bytes.Contains(text, []byte("# lax:")) {
-		validate = "--validate=ignore"
-	}
 	create := exec.CommandContext(t.Context(), "kubectl", "-n", ns.Name, "create", validate, "-f", "-", "-o", "name")
 	create.Stdin = bytes.NewReader(text)
 	created, err := create.CombinedOutput()
@@ -119,6 +123,9 @@ func runFile(t *testing.T, client *kubernetes.Clientset, file string, want map[s
 				o.add(r, fmt.Sprint("run", i))
 			}
 		}
+	}
+	if *prestart {
+		checkWaitingPods(t, o.pods)
 	}
 	return o.normalized(ns.Name)
 }

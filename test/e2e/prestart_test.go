@@ -1,0 +1,147 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// gatedPipelineRun returns a PipelineRun whose task a runs until openGate is called, and then emits
+// value as its result r. next holds the other tasks.
+func gatedPipelineRun(name string, prestart bool, value, next string) string {
+	return fmt.Sprintf(`---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: %s, annotations: {millrace.dev/prestart: "%t"}}
+spec:
+  pipelineSpec:
+    tasks:
+    - name: a
+      taskSpec:
+        results: [{name: r}, {name: list, type: array}]
+        steps:
+        - name: s
+          image: busybox
+          script: |
+            until [ -s /workspace/exit ]; do sleep 0.1; done
+            echo %s | base64 -d >$(results.r.path)
+            printf '["one", "", "two words"]' >$(results.list.path)
+            read code </workspace/exit; exit $code
+%s
+`, name, prestart, base64.StdEncoding.EncodeToString([]byte(value)), next)
+}
+
+// openGate makes task a of a gatedPipelineRun exit with code.
+func (s space) openGate(run string, code int) {
+	s.t.Helper()
+	s.untilMade(run + "-a")
+	s.until(run+"-a", "running", firstStepRuns)
+	s.must("exec", run+"-a-pod", "-c", "step-s", "--", "sh", "-c", fmt.Sprintf("echo %d >/workspace/exit", code))
+}
+
+// untilWaitingPod waits until a task's waiting pod is running, and returns the pod's UID.
+func (s space) untilWaitingPod(taskRun string) (uid string) {
+	s.t.Helper()
+	eventually(s.t, "the waiting pod of "+taskRun, func() bool {
+		uid = s.must("get", "pods", "-l", "millrace.dev/waiting=true", "--field-selector=status.phase=Running,metadata.name="+taskRun+"-pod", "-o", "jsonpath={.items[*].metadata.uid}")
+		return uid != ""
+	})
+	return uid
+}
+
+func (s space) untilNoPod(taskRun string) {
+	s.t.Helper()
+	eventually(s.t, "the deletion of the pod of "+taskRun, func() bool {
+		return s.must("get", "pod", taskRun+"-pod", "--ignore-not-found", "-o", "name") == ""
+	})
+}
+
+func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	const value = "$(params.p) $(HOME) $$(HOME) $$ `id` \"q\" \\n é\n-step 9\n$(steps.s.results.r) $"
+	const next = `
+    - name: b
+      params: [{name: p, value: $(tasks.a.results.r)}, {name: list, value: "$(tasks.a.results.list[*])"}]
+      taskSpec:
+        params: [{name: p}, {name: list, type: array}]
+        steps:
+        - name: args
+          image: busybox
+          env: [{name: VALUE, value: $(params.p)}]
+          command: [sh, -c, 'printf "[%s]" "$VALUE" "$@"', sh]
+          args: [$(params.p), "$(params.list[*])"]
+        - name: script
+          image: busybox
+          script: |
+            cat <<'END'
+            $(params.p)
+            END`
+	s.create(gatedPipelineRun("early", true, value, next) + gatedPipelineRun("plain", false, value, next))
+	uid := s.untilWaitingPod("early-b")
+	s.openGate("plain", 0)
+	s.untilPipelineRun("plain", "Succeeded")
+
+	// By now an ordinary pod has started and run both steps, so the waiting pod had time to do so.
+	if log := s.must("logs", "early-b-pod", "-c", "step-args"); log != "" {
+		t.Errorf("a step ran early and logged %q", log)
+	}
+	if found := s.must("get", "taskrun", "early-b", "--ignore-not-found", "-o", "name"); found != "" {
+		t.Errorf("%s was created early", found)
+	}
+
+	s.openGate("early", 0)
+	s.untilPipelineRun("early", "Succeeded")
+	s.wantField("pod/early-b-pod", ".metadata.uid", uid)
+	s.wantField("pod/early-b-pod", ".metadata.ownerReferences[*].name", "early-b")
+	for step, end := range map[string]string{"step-args": "[one][][two words]", "step-script": value} {
+		got, want := s.must("logs", "early-b-pod", "-c", step), s.must("logs", "plain-b-pod", "-c", step)
+		if got != want || !strings.HasSuffix(got, end) {
+			t.Errorf("%s logged %q with prestart and %q without; want the same, ending with %q", step, got, want, end)
+		}
+	}
+}
+
+func TestBranchThatDoesNotRunLeavesNoWaitingPod(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	const next = `
+    - name: b
+      when: [{input: $(tasks.a.results.r), operator: in, values: [deploy]}]
+      taskSpec: {steps: [{image: busybox, script: echo}]}`
+	ends := map[string]string{"skipped": "Completed", "failed": "Failed", "cancelled": "Cancelled"}
+	for name := range ends {
+		s.create(gatedPipelineRun(name, true, "other", next))
+	}
+	for name := range ends {
+		s.untilWaitingPod(name + "-b")
+	}
+	s.openGate("skipped", 0)
+	s.openGate("failed", 1)
+	s.must("patch", "pipelinerun/cancelled", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
+	for name, reason := range ends {
+		s.untilPipelineRun(name, reason)
+		s.untilNoPod(name + "-b")
+	}
+	if found := s.must("get", "taskruns", "-l", "tekton.dev/pipelineTask=b", "-o", "name"); found != "" {
+		t.Errorf("TaskRuns of the branches exist: %s", found)
+	}
+}
+
+func TestWaitingPodGivesWayToAQuota(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.must("create", "quota", "two", "--hard=pods=2")
+	eventually(t, "the quota to apply", func() bool { return s.must("get", "quota", "two", "-o", "jsonpath={.status.used.pods}") == "0" })
+	s.create(gatedPipelineRun("r", true, "x", `    - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: echo}]}}`))
+	s.untilWaitingPod("r-b")
+
+	// Task a holds one of the two pods until its gate opens, so this run needs the waiting pod's place.
+	s.create(runYAML("TaskRun", "real", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
+	s.untilReason("real", "Succeeded")
+	s.openGate("r", 0)
+	s.untilPipelineRun("r", "Succeeded")
+}

@@ -1,0 +1,70 @@
+//go:build e2e
+
+package parity_test
+
+import (
+	"bytes"
+	"context"
+	"flag"
+	"regexp"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+)
+
+var (
+	prestart = flag.Bool("prestart", false, "turn prestart on in every PipelineRun, and skip the files that have none")
+
+	documentSeparator = regexp.MustCompile(`(?m)^---.*$`)
+)
+
+// withPrestart adds the prestart annotation to each PipelineRun in a file. It skips the test if
+// there is none.
+func withPrestart(t *testing.T, text []byte) []byte {
+	t.Helper()
+	var documents [][]byte
+	found := false
+	for _, document := range documentSeparator.Split(string(text), -1) {
+		raw, err := yaml.YAMLToJSON([]byte(document))
+		var object unstructured.Unstructured
+		if err != nil || object.UnmarshalJSON(raw) != nil || object.GetKind() != crds.KindPipelineRun {
+			documents = append(documents, []byte(document))
+			continue
+		}
+		check(t, unstructured.SetNestedField(object.Object, "true", "metadata", "annotations", crds.AnnotationPrestart))
+		raw, err = yaml.Marshal(object.Object)
+		check(t, err)
+		documents, found = append(documents, raw), true
+	}
+	if !found {
+		t.Skip("no PipelineRun")
+	}
+	return bytes.Join(documents, []byte("\n---\n"))
+}
+
+// checkWaitingPods fails if completed runs leave a waiting pod, and logs how many were adopted.
+func checkWaitingPods(t *testing.T, pods typedcorev1.PodInterface) {
+	t.Helper()
+	if err := wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
+		waiting, err := pods.List(ctx, metav1.ListOptions{LabelSelector: crds.LabelWaiting})
+		return err == nil && len(waiting.Items) == 0, err
+	}); err != nil {
+		t.Errorf("waiting pods remain: %v", err)
+	}
+	all, err := pods.List(t.Context(), metav1.ListOptions{})
+	check(t, err)
+	adopted := 0
+	for _, pod := range all.Items {
+		if pod.Annotations["millrace.dev/late-values"] != "" {
+			adopted++
+		}
+	}
+	t.Logf("%d of %d pods were prestarted", adopted, len(all.Items))
+}
