@@ -11,7 +11,7 @@
 // # Guarantees
 //
 //  1. An attempt has one pod, with a deterministic name. A pod is adopted only by owner UID.
-//     Another owner's pod with that name fails the run, unless that pod is being deleted.
+//     Another owner's pod with that name fails the run, unless that pod is being deleted or waiting.
 //  2. status.taskSpec and startTime are stored before the pod is created, so neither a crash nor
 //     an edit of the Task changes what runs.
 //  3. Every API call is idempotent, using UID or resourceVersion preconditions. After a write with
@@ -26,6 +26,8 @@
 //  8. A run that needs a Windows script or SPIRE fails with an error that names the cause.
 //  9. A one-step run makes five API calls, plus one for inherited labels and one per PVC or Secret.
 //  10. Secret data never appears in a plan, log, event or status.
+//  11. A waiting pod (see [Reconciler.WaitingPod]) runs nothing until one patch adopts it. It is
+//     adopted only if its steps then get what an ordinary pod would give them, and otherwise replaced.
 //
 // In ModeAuto, an unstarted pod may be replaced. The status may skip short-lived step states.
 // Reconcile runs on the calling worker; only image lookups use other goroutines.

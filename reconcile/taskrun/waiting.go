@@ -20,10 +20,10 @@ import (
 
 // WaitingPod builds the pod that waits for run, a TaskRun that does not exist yet and has
 // variables.Pending in place of each unknown value. The pod has no owner. WaitingPod returns nil if
-// the task cannot be prestarted. It resolves the Task as the real run will, so task is not used.
+// the task cannot be prestarted. It resolves the Task as the real run will.
 //
 // WaitingPod writes nothing, but may read Secrets and images. It is safe for concurrent use.
-func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun, task *crds.Task) (*corev1.Pod, error) {
+func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 	o := &observation{config: r.currentConfig()}
 	if _, ok := r.deps.Client.(Adopter); !ok || !o.config.managesRun(run) {
 		return nil, nil

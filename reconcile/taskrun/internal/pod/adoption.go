@@ -49,6 +49,9 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 		return Adoption{}, errPodDiffers
 	}
 	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations)}
+	if ordinary.Annotations[layout.AnnotationReady] == "" {
+		delete(a.Annotations, layout.AnnotationReady) // keep a value that admission has set
+	}
 	a.Labels[layout.LabelTaskRun] = new(ordinary.Labels[layout.LabelTaskRun]) // a pod that lost this label is not cached
 	a.Annotations[layout.AnnotationLateValues] = new(string(encodeJSON(late)))
 	if annotationBytes(waiting.Annotations, a.Annotations) > maxAnnotationBytes {
