@@ -42,7 +42,7 @@ func awaitLateValues(file, step string, predicted []string, signals <-chan os.Si
 	if err := waitForFiles(published.waitFiles, published.waitFilesReady, signals); err != nil {
 		return nil, err
 	}
-	raw, err := os.ReadFile(file) //nolint:gosec // the volume is read-only, and the kubelet replaces the file atomically
+	raw, err := os.ReadFile(file) // the kubelet replaces the file atomically
 	if err != nil {
 		return nil, err
 	}

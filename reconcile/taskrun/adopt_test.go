@@ -241,7 +241,11 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 		"preempted":               {"", func(c *cluster) { c.kubelet(condition(corev1.DisruptionTarget, corev1.ConditionTrue)) }, "it is being deleted"},
 		"terminating":             {"", func(c *cluster) { c.pod().DeletionTimestamp = new(metav1.Now()) }, "it is being deleted"},
 		"released by a user":      {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" }, "its steps were released without a TaskRun"},
-		"patch is rejected":       {"", func(c *cluster) { c.server.Faults[1] = fakeapi.Forbidden }, "the API server rejected its adoption: not for you"},
+		"slow to mount a Secret": {"", func(c *cluster) {
+			c.pod().Spec.Volumes[1].Secret = &corev1.SecretVolumeSource{}
+			c.kubelet(condition(corev1.PodReadyToStartContainers, corev1.ConditionFalse))
+		}, "it may be waiting for a Secret or ConfigMap that did not exist"},
+		"patch is rejected": {"", func(c *cluster) { c.server.Faults[1] = fakeapi.Forbidden }, "the API server rejected its adoption: not for you"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := prestartedCluster(t, resultInArgsAndEnv, test.result)
@@ -264,7 +268,9 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 
 func TestAdoptionToleratesAdmissionAndLateChanges(t *testing.T) {
 	for name, change := range map[string]func(c *cluster){
-		"still starting": func(c *cluster) { c.kubelet(corev1.PodStatus{Phase: corev1.PodPending}) },
+		"still starting": func(c *cluster) {
+			c.kubelet(corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse}}})
+		},
 		"defaults and injected variables": func(c *cluster) {
 			step := &c.pod().Spec.Containers[0]
 			step.Env, step.Image = append([]corev1.EnvVar{{Name: "PROXY", Value: "p"}}, step.Env...), "mirror/busybox"
@@ -444,7 +450,7 @@ func TestAdoptionWithStaleCaches(t *testing.T) {
 			c.kubelet(corev1.PodStatus{Phase: corev1.PodPending})
 			c.settle(nil)
 			c.rec.PodGone(deletePod(c), true)
-		}, "adopt pod, create pod", crds.TaskRunReasonPending},
+		}, "adopt pod, create pod", crds.TaskRunReasonStarted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := prestartedCluster(t, resultInArgsAndEnv, "value")

@@ -26,7 +26,7 @@ import (
 func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 	o := &observation{config: r.currentConfig()}
 	if _, ok := r.deps.Client.(Adopter); !ok || !o.config.managesRun(run) {
-		return nil, nil
+		return nil, nil //nolint:nilnil // an ineligible task is not an error
 	}
 	if err := observePredictedRun(ctx, r, run, o); err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (r *Reconciler) WaitingPod(ctx context.Context, run *crds.TaskRun) (*corev1
 			return create.Pod, nil
 		}
 	}
-	return nil, nil
+	return nil, nil //nolint:nilnil // an ineligible task is not an error
 }
 
 // observePredictedRun reads the inputs of a pod. It keeps no state and records no events, because

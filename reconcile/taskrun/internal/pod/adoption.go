@@ -48,7 +48,7 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 	if hashPod(wanted) != waiting.Annotations[layout.AnnotationPodHash] {
 		return Adoption{}, errPodDiffers
 	}
-	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations)}
+	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations())}
 	if ordinary.Annotations[layout.AnnotationReady] == "" {
 		delete(a.Annotations, layout.AnnotationReady) // keep a value that admission has set
 	}

@@ -24,11 +24,13 @@ const (
 	lateValuesFile   = "values"
 )
 
-// The labels and annotations in which a pod may differ from its prediction. Adoption sets them.
-var (
-	lateLabels      = []string{layout.LabelTaskRunUID, crds.LabelWaiting}
-	lateAnnotations = []string{layout.AnnotationReady, layout.AnnotationPodHash, layout.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
-)
+// lateLabels returns the labels in which a pod may differ from its prediction. Adoption sets them.
+func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelWaiting} }
+
+// lateAnnotations is like lateLabels, for annotations.
+func lateAnnotations() []string {
+	return []string{layout.AnnotationReady, layout.AnnotationPodHash, layout.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
+}
 
 // Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
 // returns nil if creating the pod early could change what the task or its predecessors do.
@@ -46,8 +48,8 @@ func Waiting(predicted *corev1.Pod) *corev1.Pod {
 func waitingForm(ordinary *corev1.Pod) *corev1.Pod {
 	pod := ordinary.DeepCopy()
 	pod.OwnerReferences = nil
-	maps.DeleteFunc(pod.Labels, func(key, _ string) bool { return slices.Contains(lateLabels, key) })
-	maps.DeleteFunc(pod.Annotations, func(key, _ string) bool { return slices.Contains(lateAnnotations, key) })
+	maps.DeleteFunc(pod.Labels, func(key, _ string) bool { return slices.Contains(lateLabels(), key) })
+	maps.DeleteFunc(pod.Annotations, func(key, _ string) bool { return slices.Contains(lateAnnotations(), key) })
 	pod.Labels[crds.LabelWaiting] = "true"
 	pod.Spec.ActiveDeadlineSeconds = new(layout.ActiveDeadline(0)) // the maximum, because a deadline can only be lowered
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: lateValuesVolume, VolumeSource: corev1.VolumeSource{
@@ -139,8 +141,8 @@ func readsLateMetadata(pod *corev1.Pod) bool {
 			return false
 		}
 		field, key, _ := strings.Cut(strings.TrimSuffix(ref.FieldPath, "']"), "['")
-		return field == "metadata.labels" && (key == "" || slices.Contains(lateLabels, key)) ||
-			field == "metadata.annotations" && (key == "" || slices.Contains(lateAnnotations, key))
+		return field == "metadata.labels" && (key == "" || slices.Contains(lateLabels(), key)) ||
+			field == "metadata.annotations" && (key == "" || slices.Contains(lateAnnotations(), key))
 	})
 }
 

@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,7 +13,7 @@ import (
 
 // WaitingPodProblem returns why a waiting pod must not be adopted, or "" if it is running or
 // starting normally. A new pod may do better: an earlier task may have pushed the missing image.
-func WaitingPodProblem(pod *corev1.Pod) string {
+func WaitingPodProblem(pod *corev1.Pod, now time.Time) string {
 	disrupted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
 	})
@@ -31,11 +32,26 @@ func WaitingPodProblem(pod *corev1.Pod) string {
 		return "it cannot be scheduled"
 	case len(stuck) > 0:
 		return "it cannot start: " + stuck[0].reason
+	case mayAwaitMissingVolume(pod, now):
+		return "it may be waiting for a Secret or ConfigMap that did not exist"
 	case imageVolumeWasStripped(pod):
 		return "it lacks the entrypoint's image volume"
 	default:
 		return ""
 	}
+}
+
+// slowMountAfter is how long a waiting pod may take to mount its volumes and start its sandbox.
+const slowMountAfter = 10 * time.Second
+
+// mayAwaitMissingVolume reports whether the pod may be stuck on a Secret or ConfigMap that an earlier
+// task creates. The kubelet retries such a mount with a backoff of up to two minutes.
+func mayAwaitMissingVolume(pod *corev1.Pod, now time.Time) bool {
+	noSandbox := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
+	})
+	return noSandbox && now.Sub(pod.CreationTimestamp.Time) > slowMountAfter &&
+		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Secret != nil || v.ConfigMap != nil })
 }
 
 // notBeforeRunStart moves the start times of an adopted pod's steps up to the run's start. Their
