@@ -123,7 +123,7 @@ func (a *app) addPrestart() {
 		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
 		Client: prestart.APIClient{Core: a.API.Core},
 		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
-			return a.taskRunReconciler.WaitingPod(ctx, run, nil)
+			return a.taskRunReconciler.WaitingPod(ctx, run)
 		},
 		Count:     a.Metrics.Prestart(),
 		ManagedBy: a.Config.ManagedBy,
