@@ -40,3 +40,17 @@ const AnnotationPrestart = "millrace.dev/prestart"
 
 // LabelWaiting is "true" on a prestarted pod until its TaskRun adopts it.
 const LabelWaiting = "millrace.dev/waiting"
+
+// AnnotationReady on a TaskRun's pod lets the first step start. Any value but "" counts.
+const (
+	AnnotationReady = "tekton.dev/ready"
+	ReadyValue      = "READY"
+)
+
+// AnnotationNoSidecars is "true" on a pod if the webhook set AnnotationReady at admission, because
+// the pod has no sidecar. On a new pod, any other value keeps the webhook from doing so.
+const AnnotationNoSidecars = "millrace.dev/no-sidecars"
+
+// PolicySidecars names the ValidatingAdmissionPolicy, and its binding, that rejects a pod that has a
+// sidecar although AnnotationNoSidecars is "true".
+const PolicySidecars = "millrace-sidecars"

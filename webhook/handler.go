@@ -37,6 +37,9 @@ type Config struct {
 	// AtOnce limits concurrent AdmissionReviews under 32 KiB, to bound memory. Larger ones and
 	// ConversionReviews each have a separate limit of AtOnce/8. The default is 16.
 	AtOnce int
+	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod
+	// without sidecars marked as ready. Nil means false.
+	SidecarPolicyInstalled func() bool
 	// Trace holds optional hooks.
 	Trace Trace
 }
@@ -52,6 +55,9 @@ type Trace struct {
 func (c Config) withDefaults() Config {
 	if c.Options == nil {
 		c.Options = func() validation.Options { return validation.Options{} }
+	}
+	if c.SidecarPolicyInstalled == nil {
+		c.SidecarPolicyInstalled = func() bool { return false }
 	}
 	if c.Limit == 0 {
 		c.Limit = 3 << 20
@@ -87,7 +93,11 @@ func NewHandler(cfg Config) http.Handler {
 	add(PathValidate, cfg.Limit, small, large, func(body []byte) (any, error) {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) })
 	})
-	add(PathManagedFields, cfg.Limit, small, large, func(body []byte) (any, error) { return handleAdmission(body, removeManagedFields) })
+	add(PathManagedFields, cfg.Limit, small, large, func(body []byte) (any, error) {
+		return handleAdmission(body, func(req admissionRequest) admissionResult {
+			return admissionResult{patch: append(removeManagedFields(req).patch, readyPatch(req, cfg.SidecarPolicyInstalled)...)}
+		})
+	})
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
 }

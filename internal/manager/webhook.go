@@ -6,10 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
@@ -50,6 +53,7 @@ func crdsWithConversion() []string {
 // the Secret, a webhook configuration or a CRD changes. The zero value is disabled.
 type webhookServer struct {
 	informers          []Informer
+	policyInformers    []Informer // readiness does not depend on these
 	certificateWorkers *reconcile.Pool
 	certificateQueue   handler.Queue
 	certificateKeeper  *certificate.Keeper
@@ -72,12 +76,15 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		return o
 	}, Trace: registry.Webhook()}
 
+	informerFor := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
+		source := reflectorConfig(resource, kind, wire.JSON)
+		source.Namespace, source.FieldSelector = namespace, "metadata.name="+name
+		return newInformer(client, resource, strip, registry.Chain(resource+"/"+name), source)
+	}
 	// watchByName adds an informer for a single object. The callers strip the large CRD schemas and
 	// the Secret's data from the caches.
 	watchByName := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
-		source := reflectorConfig(resource, kind, wire.JSON)
-		source.Namespace, source.FieldSelector = namespace, "metadata.name="+name
-		c := newInformer(client, resource, strip, registry.Chain(resource+"/"+name), source)
+		c := informerFor(client, namespace, resource, name, kind, strip)
 		h.informers = append(h.informers, c)
 		return c
 	}
@@ -90,6 +97,11 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		definitions[name] = watchByName(api.apiExtensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
 			transform.Chain(strip, transform.Cut(wire.Path{"spec", "versions"}, wire.Path{"status"})))
 	}
+	h.policyInformers = []Informer{
+		informerFor(api.admissionRegistration, "", "validatingadmissionpolicies", crds.PolicySidecars, "ValidatingAdmissionPolicy", strip),
+		informerFor(api.admissionRegistration, "", "validatingadmissionpolicybindings", crds.PolicySidecars, "ValidatingAdmissionPolicyBinding", strip),
+	}
+	h.cfg.SidecarPolicyInstalled = h.sidecarPolicyInstalled
 
 	h.certificateKeeper = certificate.New(
 		certificate.Config{DNSName: cfg.WebhookService + "." + cfg.Namespace + ".svc", SecretName: webhookSecretName},
@@ -122,6 +134,19 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 	return h, nil
 }
 
+// policyLoadTime is how old an admission policy must be to count as installed. An API server loads
+// new policies once a second.
+const policyLoadTime = 5 * time.Second
+
+// sidecarPolicyInstalled reports whether crds.PolicySidecars and its binding are in effect. It is
+// false if the controller may not watch them.
+func (h webhookServer) sidecarPolicyInstalled() bool {
+	return !slices.ContainsFunc(h.policyInformers, func(c Informer) bool {
+		object, ok, err := indexer.Read[metav1.PartialObjectMetadata](c.Indexer).Get(types.NamespacedName{Name: crds.PolicySidecars})
+		return !ok || err != nil || time.Since(object.CreationTimestamp.Time) < policyLoadTime
+	})
+}
+
 // reconcileCertificate reconciles the webhook's certificate. A conflict with another replica causes
 // a requeue, not an error.
 func (h webhookServer) reconcileCertificate(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
@@ -143,6 +168,9 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 			return []types.NamespacedName{{Name: certificateQueueKey}}
 		}
 		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
+		c.run(ctx, group)
+	}
+	for _, c := range h.policyInformers {
 		c.run(ctx, group)
 	}
 	group.Go(func() error { return h.certificateWorkers.Run(ctx) })

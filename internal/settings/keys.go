@@ -67,7 +67,7 @@ func (v *Values) bindKeys() []Key {
 		{flags, "enable-termination-message-compression", NextPod, "compress termination messages that would exceed the limit", option.Boolean(&v.CompressMessages, false)},
 		{flags, "keep-pod-on-cancel", AtOnce, "stop the pod of a cancelled or timed-out run and keep its logs, instead of deleting it", option.Boolean(&v.KeepPodOnCancel, false)},
 		{flags, "await-sidecar-readiness", NextPod, "the first step waits until every sidecar is ready or has finished", option.Boolean(&v.AwaitSidecars, true)},
-		{flags, "running-in-environment-with-injected-sidecars", NextPod, "also wait for injected sidecars in tasks that declare none; false saves one API write per run", option.Boolean(&v.InjectedSidecars, true)},
+		{flags, "running-in-environment-with-injected-sidecars", NextPod, "also wait for injected sidecars in tasks that declare none", option.Boolean(&v.InjectedSidecars, true)},
 		{flags, "enable-kubernetes-sidecar", NextPod, "run sidecars as native Kubernetes sidecars, which start in order and restart", option.Boolean(&v.NativeSidecars, false)},
 		{flags, "disable-creds-init", NextPod, "do not give steps their ServiceAccount's credentials", option.Boolean(&v.DisableCredentials, false)},
 		{flags, "require-git-ssh-secret-known-hosts", NextPod, "fail runs with an SSH Secret that lacks known_hosts", option.Boolean(&v.RequireKnownHosts, false)},

@@ -11,6 +11,7 @@ resources:
 - deployment.yaml
 - service.yaml
 - webhook.yaml
+- policy.yaml
 - networkpolicy.yaml
 labels:
 - includeSelectors: false

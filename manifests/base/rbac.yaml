@@ -106,6 +106,11 @@ rules:
 - apiGroups: [authorization.k8s.io]
   resources: [subjectaccessreviews]
   verbs: [create]
+# To check that the policy exists before the webhook marks a pod as ready. See policy.yaml.
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+  resourceNames: [millrace-sidecars]
+  verbs: [list, watch]
 # To keep the caBundle of the webhooks up to date.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]

@@ -66,8 +66,9 @@ webhooks:
   # skipped, even with a deletionTimestamp.
   - name: not-being-deleted
     expression: "request.operation == 'CREATE' || !has(object.metadata.deletionTimestamp)"
-# Removes managedFields from the pods and runs that the controller creates, and changes nothing
-# else. Without this entry, runs work the same but write more to etcd.
+# Removes managedFields from the pods and runs that the controller creates, and marks a pod
+# without sidecars as ready (see policy.yaml).
+# Without this entry, runs work the same but write more to etcd.
 - name: managedfields.millrace.dev
   admissionReviewVersions: [v1]
   clientConfig:
@@ -88,7 +89,8 @@ webhooks:
   # An unreachable webhook delays each of these creates by this long.
   timeoutSeconds: 1
   sideEffects: None
-  reinvocationPolicy: Never
+  # A later webhook may inject a sidecar.
+  reinvocationPolicy: IfNeeded
   namespaceSelector:
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [tekton-pipelines, kube-system]}

@@ -196,7 +196,7 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	if r.runStates.syncObservation(key, o); o.StartObserved {
 		return true, nil
 	}
-	created, err := r.deps.Client.CreatePod(ctx, pod)
+	created, err := submitPod(ctx, r.deps.Client, pod)
 	switch {
 	case err == nil:
 		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, created.ResourceVersion)

@@ -9,12 +9,14 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 const withProbedSidecar = oneStep + "    sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]\n"
@@ -196,5 +198,40 @@ func TestRunCompletesWhileItsPodIsStillPending(t *testing.T) {
 				t.Errorf("the pod was stopped: phase %s", phase)
 			}
 		})
+	}
+}
+
+func TestPodThatAdmissionMarksReadyIsNotPatched(t *testing.T) {
+	c := newCluster(t, oneStep)
+	c.server.admit = func(pod *corev1.Pod) error {
+		pod.Annotations[crds.AnnotationReady], pod.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
+		return nil
+	}
+	c.settle(nil)
+	c.report(running())
+	c.report(ended(0))
+	if want := []string{"patch taskrun/status", "create pod", "patch taskrun/status", "patch taskrun/status"}; !slices.Equal(c.server.Calls, want) {
+		t.Errorf("calls: %q, want %q", c.server.Calls, want)
+	}
+}
+
+func TestStepsWaitForASidecarInjectedAfterTheWebhook(t *testing.T) {
+	c := newCluster(t, oneStep)
+	c.server.inject = []corev1.Container{{Name: "proxy"}}
+	c.server.admit = func(pod *corev1.Pod) error {
+		if pod.Annotations[crds.AnnotationNoSidecars] == "false" {
+			return nil
+		}
+		return apierrors.NewBadRequest("ValidatingAdmissionPolicy 'millrace-sidecars' with binding 'millrace-sidecars' denied request")
+	}
+	c.settle(nil)
+	if creates := c.asked("create pod"); creates != 2 || !status.UsesImageVolume(c.pod()) {
+		t.Errorf("want a pod with an image volume after 2 creates, got %d creates and %+v", creates, c.pod().Spec.Volumes)
+	}
+	for _, ready := range []bool{false, true} {
+		c.report(running(), corev1.ContainerStatus{Name: "proxy", Ready: ready})
+		if got := c.pod().Annotations[layout.AnnotationReady] != ""; got != ready {
+			t.Errorf("sidecar ready: %t, pod marked ready: %t", ready, got)
+		}
 	}
 }

@@ -37,6 +37,33 @@ func TestInjectedSidecar(t *testing.T) {
 	})
 }
 
+func TestAdmissionMarksOnlyPodsWithoutSidecarsReady(t *testing.T) {
+	s := newSpace(t)
+	create := func(annotations, spec string) (string, error) {
+		pod := fmt.Sprintf("{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app.kubernetes.io/managed-by: x}, annotations: {%s}}, spec: {%s}}", annotations, spec)
+		return kubectl(pod, "-n", s.ns, "create", "-f", "-", "--dry-run=server", "-o", `jsonpath={.metadata.annotations.tekton\.dev/ready}`,
+			"--as=system:serviceaccount:tekton-pipelines:millrace-controller")
+	}
+	const step = "{name: step-a, image: busybox}"
+	eventually(t, "a pod with only steps to be marked ready", func() bool {
+		out, err := create("a: b", "containers: ["+step+"]")
+		return err == nil && out == "READY"
+	})
+	for _, spec := range []string{
+		"containers: [" + step + ", {name: proxy, image: busybox}]",
+		"containers: [" + step + "], initContainers: [{name: proxy, image: busybox, restartPolicy: Always}]",
+	} {
+		if out, err := create("a: b", spec); err != nil || out != "" {
+			t.Errorf("%s: want a pod that is not ready, got %q, %v", spec, out, err)
+		}
+		// The webhook leaves this annotation alone, so the policy sees what a late injector leaves.
+		out, err := create("millrace.dev/no-sidecars: 'true'", spec)
+		if !strings.Contains(fmt.Sprint(out, err), "ValidatingAdmissionPolicy 'millrace-sidecars'") {
+			t.Errorf("%s: want a rejection by the policy, got %q, %v", spec, out, err)
+		}
+	}
+}
+
 func TestFeatureFlagsThatChangeThePod(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true", "results-from=sidecar-logs")

@@ -117,7 +117,7 @@ func inItsNamespace(t *testing.T, built []byte) {
 // already, and would be gone with us.
 func besideTekton(t *testing.T, built []byte) {
 	t.Helper()
-	for _, kind := range []string{"CustomResourceDefinition", "Namespace", "ConfigMap", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"} {
+	for _, kind := range []string{"CustomResourceDefinition", "Namespace", "ConfigMap", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy"} {
 		if bytes.Contains(built, []byte("\nkind: "+kind+"\n")) {
 			t.Errorf("beside Tekton there is a %s", kind)
 		}

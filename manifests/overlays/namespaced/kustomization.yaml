@@ -16,6 +16,8 @@ patches:
 # Webhook configurations are cluster-scoped, so this overlay has no admission webhooks.
 - target: {kind: .*WebhookConfiguration}
   patch: *delete
+- target: {kind: ValidatingAdmissionPolicy.*}
+  patch: *delete
 - target: {kind: Service|Role|RoleBinding, name: millrace-webhook}
   patch: *delete
 # TokenReviews are cluster-scoped, so /debug is available only through port forwarding.

@@ -83,6 +83,12 @@ func resources() map[string]*Resource {
 		builtIn(admissionv1.SchemeGroupVersion.WithResource("validatingwebhookconfigurations"), "ValidatingWebhookConfiguration", rules{global: true, counts: true}, func(m metav1.ListMeta, items []admissionv1.ValidatingWebhookConfiguration) runtime.Object {
 			return &admissionv1.ValidatingWebhookConfigurationList{ListMeta: m, Items: items}
 		}),
+		builtIn(admissionv1.SchemeGroupVersion.WithResource("validatingadmissionpolicies"), "ValidatingAdmissionPolicy", rules{global: true, counts: true}, func(m metav1.ListMeta, items []admissionv1.ValidatingAdmissionPolicy) runtime.Object {
+			return &admissionv1.ValidatingAdmissionPolicyList{ListMeta: m, Items: items}
+		}),
+		builtIn(admissionv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings"), "ValidatingAdmissionPolicyBinding", rules{global: true, counts: true}, func(m metav1.ListMeta, items []admissionv1.ValidatingAdmissionPolicyBinding) runtime.Object {
+			return &admissionv1.ValidatingAdmissionPolicyBindingList{ListMeta: m, Items: items}
+		}),
 		{GroupVersionResource: schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}, Kind: "CustomResourceDefinition", custom: newOf[definition], global: true},
 		builtIn(core.WithResource("namespaces"), "Namespace", rules{global: true}, func(m metav1.ListMeta, items []corev1.Namespace) runtime.Object {
 			return &corev1.NamespaceList{ListMeta: m, Items: items}

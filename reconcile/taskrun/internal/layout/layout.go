@@ -23,8 +23,8 @@ const (
 	LabelTaskRunUID  = "tekton.dev/taskRunUID"
 	LabelPipelineRun = "tekton.dev/pipelineRun"
 	LabelManagedBy   = "app.kubernetes.io/managed-by"
-	AnnotationReady  = "tekton.dev/ready"
-	ReadyValue       = "READY"
+	AnnotationReady  = crds.AnnotationReady
+	ReadyValue       = crds.ReadyValue
 )
 
 // Container and volume names. They match Tekton's.

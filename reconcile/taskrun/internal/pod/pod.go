@@ -282,7 +282,7 @@ func (b podBuilder) podLabels() map[string]string {
 func (b podBuilder) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.Run.Annotations {
-		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != layout.AnnotationReady {
+		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != layout.AnnotationReady && key != crds.AnnotationNoSidecars {
 			annotations[key] = value
 		}
 	}
