@@ -60,7 +60,7 @@ func (c clusterResults) medians() benchreport.Table {
 		if c.samples(r.workload, current) == nil {
 			continue
 		}
-		row := []string{r.title}
+		row := append(make([]string, 0, 1+len(sides)), r.title)
 		for _, side := range sides {
 			cell := "–"
 			if n := len(c.samples(r.workload, side)); n > 0 {
