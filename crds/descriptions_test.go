@@ -2,6 +2,7 @@ package crds_test
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -23,9 +24,8 @@ func TestWithoutDescriptionsStripsOnlyDescriptionsFromACopy(t *testing.T) {
 		return spec
 	}
 	expect := func(what string, spec *crds.PipelineSpec, text string) {
-		got, _ := json.Marshal(spec)
-		if want, _ := json.Marshal(parse(text)); string(got) != string(want) {
-			t.Errorf("%s is\n%s\nwant\n%s", what, got, want)
+		if want := parse(text); !reflect.DeepEqual(spec, want) {
+			t.Errorf("%s is\n%+v\nwant\n%+v", what, spec, want)
 		}
 	}
 	original := parse(pipeline)

@@ -12,7 +12,7 @@ import (
 const minCompressedScriptBytes = 1 << 10
 
 // gzipWriters reuses compressors, because each allocates about 1 MB.
-var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }} //nolint:gochecknoglobals // a reset writer has no state that affects its output
 
 // scriptChunkFlag returns the entrypoint flag for one chunk of a script. It compresses a long chunk
 // if that makes it smaller, because every write of a pod stores its scripts in etcd again.
