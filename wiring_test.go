@@ -469,3 +469,36 @@ func TestStandbyQueuesNoCloudEvents(t *testing.T) {
 	s.TakeOver()
 	dropped("644") // 900 events for a queue of 256
 }
+
+// waitingPodOf returns a running pod that waits for a TaskRun of the PipelineRun "parent".
+func waitingPodOf(t *testing.T, run string) *wire.Object {
+	t.Helper()
+	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
+		"labels":{%[2]q:"true","tekton.dev/taskRun":%[1]q,"tekton.dev/pipelineRun":"parent","tekton.dev/pipelineRunUID":"parent"},
+		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"parent","uid":"parent","controller":true}]},"status":{"phase":"Running"}}`, run, crds.LabelWaiting))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+func TestWaitingPodEnqueuesItsPipelineRunOnTheLeader(t *testing.T) {
+	s := wired(t, nil)
+	for _, want := range []string{"", "parent"} {
+		tell(s.pods, created(waitingPodOf(t, "child"), false))
+		if got := next(t, s.pipelineRunController.queue); got != want {
+			t.Errorf("enqueued %q, want %q", got, want)
+		}
+		s.TakeOver()
+	}
+}
+
+func TestPodLatencyIsRecordedAtAdoption(t *testing.T) {
+	left, waiting := podLeftPending(wire.NewFacetOf[corev1.Pod]("status.phase")), waitingPodOf(t, "child")
+	if left(created(waiting, false)) {
+		t.Error("recorded for a pod without a TaskRun")
+	}
+	if !left(indexer.Change{Type: indexer.Updated, Old: waiting, New: podOf(t, "child", "Running")}) {
+		t.Error("not recorded at adoption")
+	}
+}

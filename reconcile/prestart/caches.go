@@ -21,18 +21,27 @@ const (
 	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
 )
 
-var (
-	podPhase           = wire.NewFacetOf[corev1.Pod]("status.phase")
-	podReason          = wire.NewFacetOf[corev1.Pod]("status.reason")
-	podScheduled       = wire.NewFacetOf[corev1.Pod]("status.conditions[type=PodScheduled].status")
-	podScheduledReason = wire.NewFacetOf[corev1.Pod]("status.conditions[type=PodScheduled].reason")
-	runStatus          = wire.NewFacet("status.conditions[type=Succeeded].status")
-	runReason          = wire.NewFacet("status.conditions[type=Succeeded].reason")
-)
+// facets are the fields that the handlers and indexes read without decoding.
+type facets struct {
+	podPhase, podReason, podScheduled, podScheduledReason wire.Facet
+	runStatus, runReason                                  wire.Facet
+}
+
+func newFacets() facets {
+	return facets{
+		podPhase:           wire.NewFacetOf[corev1.Pod]("status.phase"),
+		podReason:          wire.NewFacetOf[corev1.Pod]("status.reason"),
+		podScheduled:       wire.NewFacetOf[corev1.Pod]("status.conditions[type=PodScheduled].status"),
+		podScheduledReason: wire.NewFacetOf[corev1.Pod]("status.conditions[type=PodScheduled].reason"),
+		runStatus:          wire.NewFacet("status.conditions[type=Succeeded].status"),
+		runReason:          wire.NewFacet("status.conditions[type=Succeeded].reason"),
+	}
+}
 
 // PodFacets returns the fields that the pod informer must extract.
 func PodFacets() []wire.Facet {
-	return []wire.Facet{podPhase, podReason, podScheduled, podScheduledReason}
+	f := newFacets()
+	return []wire.Facet{f.podPhase, f.podReason, f.podScheduled, f.podScheduledReason}
 }
 
 // facet returns "" for an object that is nil or lacks the field.
@@ -69,17 +78,19 @@ func cloneKey(key types.NamespacedName) types.NamespacedName {
 	return types.NamespacedName{Namespace: strings.Clone(key.Namespace), Name: strings.Clone(key.Name)}
 }
 
-func isBlockedPod(pod *wire.Object) bool {
-	_, rejected := kubeletLacks(facet(pod, podReason))
-	return (rejected || facet(pod, podScheduledReason) == corev1.PodReasonUnschedulable) && !pod.Deleting() && !IsWaiting(pod)
+func (f *facets) isBlockedPod(pod *wire.Object) bool {
+	_, rejected := kubeletLacks(facet(pod, f.podReason))
+	return (rejected || facet(pod, f.podScheduledReason) == corev1.PodReasonUnschedulable) && !pod.Deleting() && !IsWaiting(pod)
 }
 
-func isOverQuota(taskRun *wire.Object) bool {
-	return facet(taskRun, runReason) == string(crds.TaskRunReasonExceededResourceQuota) && !taskRun.Deleting()
+func (f *facets) isOverQuota(taskRun *wire.Object) bool {
+	return facet(taskRun, f.runReason) == string(crds.TaskRunReasonExceededResourceQuota) && !taskRun.Deleting()
 }
 
 // caches finds waiting pods and shortages in the informer caches.
 type caches struct {
+	facets
+
 	pods, taskRuns, pipelineRuns *indexer.Indexer
 
 	podsByRun    *indexer.Index[types.NamespacedName] // by label, so that it includes pods without an owner
@@ -96,8 +107,9 @@ type runFootprint struct {
 }
 
 func newCaches(pods, taskRuns, pipelineRuns *indexer.Indexer) caches {
+	f := newFacets()
 	return caches{
-		pods: pods, taskRuns: taskRuns, pipelineRuns: pipelineRuns,
+		facets: f, pods: pods, taskRuns: taskRuns, pipelineRuns: pipelineRuns,
 		podsByRun: indexer.AddIndex(pods, "waiting by run", func(o *wire.Object, add func(types.NamespacedName)) {
 			if IsWaiting(o) {
 				add(cloneKey(runNamedBy(o, labelPipelineRun)))
@@ -111,8 +123,8 @@ func newCaches(pods, taskRuns, pipelineRuns *indexer.Indexer) caches {
 		waiting: newSummaries(pods, "waiting", IsWaiting, func(pod *corev1.Pod) runFootprint {
 			return runFootprint{footprintOf(pod), types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[labelPipelineRun]}}
 		}),
-		blockedPods: newSummaries(pods, "blocked", isBlockedPod, podShortage),
-		overQuota:   newSummaries(taskRuns, "over quota", isOverQuota, quotaShortage),
+		blockedPods: newSummaries(pods, "blocked", f.isBlockedPod, podShortage),
+		overQuota:   newSummaries(taskRuns, "over quota", f.isOverQuota, quotaShortage),
 	}
 }
 
@@ -140,14 +152,14 @@ func (c *caches) isAdoptable(run *crds.PipelineRun, name string) bool {
 		return !run.IsDone() && slices.ContainsFunc(run.Status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.Name == name })
 	}
 	owner, _ := child.Controller()
-	status := facet(child, runStatus)
+	status := facet(child, c.runStatus)
 	return owner.UID == run.UID && status != "True" && status != "False" && !child.Deleting()
 }
 
 // placementOfTaskRun returns the placement of a TaskRun's current pod.
 func (c *caches) placementOfTaskRun(run *crds.PipelineRun, name string) placement {
 	pod, ok := c.pods.Object(types.NamespacedName{Namespace: run.Namespace, Name: pure.ChildName(name, "-pod")})
-	if !ok || facet(pod, podPhase) == string(corev1.PodFailed) { // the TaskRun may be on a retry
+	if !ok || facet(pod, c.podPhase) == string(corev1.PodFailed) { // the TaskRun may be on a retry
 		child, _, _ := indexer.Read[struct {
 			Status struct {
 				PodName string `json:"podName"`

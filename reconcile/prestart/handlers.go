@@ -24,46 +24,48 @@ func (m *Manager) HandlePod(c indexer.Change) {
 	}
 	switch {
 	case wasWaiting || isWaiting:
-		if progressOf(c.Old) != progressOf(c.New) {
+		if m.caches.progressOf(c.Old) != m.caches.progressOf(c.New) {
 			m.enqueueRunsOfWaitingPod(c)
 		}
-	case isBound(c.New) && !isBound(c.Old):
+	case m.caches.isBound(c.New) && !m.caches.isBound(c.Old):
 		m.enqueueIfOptedIn("pods", c)
 	}
 	if isWaiting {
 		m.enqueueIfInTheWay(c)
 	}
-	if c.New != nil && isBlockedPod(c.New) {
+	if c.New != nil && m.caches.isBlockedPod(c.New) {
 		m.enqueueRunsInTheWay("pods", c, m.caches.blockedPods)
 	}
 }
 
 // HandleTaskRun is the leader's handler for TaskRun events.
 func (m *Manager) HandleTaskRun(c indexer.Change) {
-	if facet(c.Old, runStatus) == "" && facet(c.New, runStatus) == string(corev1.ConditionUnknown) {
+	if facet(c.Old, m.caches.runStatus) == "" && facet(c.New, m.caches.runStatus) == string(corev1.ConditionUnknown) {
 		m.enqueueIfOptedIn(crds.ResourceTaskRuns, c)
 	}
-	if isOverQuota(c.New) {
+	if m.caches.isOverQuota(c.New) {
 		m.enqueueRunsInTheWay(crds.ResourceTaskRuns, c, m.caches.overQuota)
 	}
 }
 
-func isBound(pod *wire.Object) bool { return facet(pod, podScheduled) == string(corev1.ConditionTrue) }
+func (f *facets) isBound(pod *wire.Object) bool {
+	return facet(pod, f.podScheduled) == string(corev1.ConditionTrue)
+}
 
 // progress is the part of a waiting pod's state that decisions depend on.
 type progress struct {
 	waiting, owned, bound, unschedulable, terminated bool
 }
 
-func progressOf(pod *wire.Object) progress {
+func (f *facets) progressOf(pod *wire.Object) progress {
 	if !IsWaiting(pod) {
 		return progress{}
 	}
 	_, owned := pod.Controller()
-	phase := corev1.PodPhase(facet(pod, podPhase))
+	phase := corev1.PodPhase(facet(pod, f.podPhase))
 	return progress{
-		waiting: true, owned: owned, bound: isBound(pod),
-		unschedulable: facet(pod, podScheduledReason) == corev1.PodReasonUnschedulable,
+		waiting: true, owned: owned, bound: f.isBound(pod),
+		unschedulable: facet(pod, f.podScheduledReason) == corev1.PodReasonUnschedulable,
 		terminated:    phase == corev1.PodFailed || phase == corev1.PodSucceeded,
 	}
 }

@@ -153,7 +153,7 @@ func (r *rig) expect(want string) {
 func (r *rig) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
 	r.version++
 	object.SetResourceVersion(strconv.Itoa(r.version))
-	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{runStatus, runReason}, must(json.Marshal(object))
+	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{r.caches.runStatus, r.caches.runReason}, must(json.Marshal(object))
 	switch object := object.(type) {
 	case *corev1.Pod:
 		envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: must(object.Marshal())}
