@@ -50,6 +50,7 @@ verify: ## make test plus the slow suites: simulations, fuzzing, fault injection
 	$(MAKE) sim-replay
 	$(MAKE) sim SEEDS=500
 	$(MAKE) sim-features SEEDS=500
+	$(MAKE) sim-prestart SEEDS=500
 	$(MAKE) sim-plans
 	$(MAKE) sim-planted
 	$(MAKE) fuzz
@@ -173,6 +174,10 @@ sim: ## simulate SEEDS (100) runs with random faults, starting at seed FROM (ran
 sim-features: ## make sim for concurrency groups, reruns and cleanup: with a leader, then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)
 	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,ShardsWriteOnly)
+
+.PHONY: sim-prestart
+sim-prestart: ## make sim for pipelines that create their pods early
+	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)
 
 .PHONY: sim-plans
 sim-plans: ## a crash at every write, and a sample (by FROM) of stale caches and missed events (PLANS=every: all; ONLY=pipeline)

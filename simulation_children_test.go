@@ -35,13 +35,17 @@ type summary struct {
 	Requests   int
 	Faults     map[string]int
 	Fired      []string
+	Prestart   simulation.PrestartCounts
+	Crashes    int
+	Failovers  int
 	Violations []simulation.Violation
 }
 
 func played(r *simulation.Result) summary {
 	s := summary{
 		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
-		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations,
+		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations, Prestart: r.Facts.Prestart,
+		Crashes: r.Facts.Crashes(), Failovers: r.Facts.Failovers,
 	}
 	switch {
 	case r.Plan.Crash != nil:
@@ -55,6 +59,8 @@ func played(r *simulation.Result) summary {
 func (s *summary) add(o summary) {
 	s.Plans, s.Lasted, s.Requests = s.Plans+o.Plans, s.Lasted+o.Lasted, s.Requests+o.Requests
 	s.Violations = append(s.Violations, o.Violations...)
+	s.Prestart.Add(o.Prestart)
+	s.Crashes, s.Failovers = s.Crashes+o.Crashes, s.Failovers+o.Failovers
 	if s.Faults == nil {
 		s.Faults = map[string]int{}
 	}

@@ -39,6 +39,7 @@ import (
 //	PLAN='seed=7 workload=…'  one plan, as a failure prints it, with its whole timeline
 //	SEEDS=500 [FROM=1]        the storms of many seeds
 //	WORKLOAD=features         storms of the opt-in features instead
+//	WORKLOAD=prestart         storms of pipelines that create their pods early
 //	REPLAYS=20 [SEEDS, FROM]  the storms of some seeds, so many times each
 //	PLANS=all                 systematic plans: all crashes, of the rest a sample chosen by FROM;
 //	                          PLANS=every: all; PLANS=10: so many of each kind
@@ -91,12 +92,12 @@ func play(t *testing.T, p simulation.Plan) *simulation.Result {
 	return playWith(t, p, program, grants)
 }
 
-// installedFor returns the program and its permissions. The features workload also gets
-// those of manifests/components/pruning.
+// installedFor returns the program and its permissions. The features and prestart workloads
+// also get those of manifests/components/pruning.
 func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
 	t.Helper()
 	grants := granted(t)
-	if p.Workload == simulation.Features {
+	if p.Workload == simulation.Features || p.Workload == simulation.Prestart {
 		flags = append(flags, "--prune-interval=23s")
 		grants = append(grants, []simulation.Grant{
 			{Verb: "delete", Group: "tekton.dev", Resource: "taskruns"},
@@ -205,8 +206,37 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	for _, one := range playAll(t, seeds(fewStorms)) {
 		s.add(one)
 	}
+	if stormOf(0).Workload == simulation.Prestart {
+		checkPrestartCoverage(t, s)
+	}
 	fmt.Printf("seeds=%d virtual_hours=%.0f requests=%d faults=%d least_hit=%s violations=%d\n",
 		s.Plans, s.Lasted.Hours(), s.Requests, s.all(), s.least(), len(s.Violations))
+}
+
+func TestPrestartBreaksNoInvariant(t *testing.T) {
+	onlyIf(t)
+	var plans []simulation.Plan
+	for seed := range schedule.Seed(fewPrestartStorms) {
+		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: simulation.Prestart, Chaos: 1})
+	}
+	var s summary
+	for _, one := range playAll(t, plans) {
+		s.add(one)
+	}
+	checkPrestartCoverage(t, s)
+}
+
+// fewPrestartStorms are enough for every fate of a waiting pod.
+const fewPrestartStorms = 4
+
+// checkPrestartCoverage fails if the invariants held only because pods were not prestarted.
+func checkPrestartCoverage(t *testing.T, s summary) {
+	t.Helper()
+	c := s.Prestart
+	fmt.Printf("waiting_pods=%d adopted=%d replaced=%d discarded=%d crashes=%d failovers=%d\n", c.Created, c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers)
+	if s.Plans >= fewPrestartStorms && min(c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers) == 0 {
+		t.Error("want adopted, replaced and discarded pods, crashes and failovers")
+	}
 }
 
 // The plan that PLAN or SEED names, and nothing else.

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,6 +34,12 @@ type Facts struct {
 
 	FaultFacts
 
+	Prestart   PrestartCounts
+	prestarted map[types.UID]*prestartedPod
+
+	Failovers int    // how often another replica took over the writes
+	writer    string // the replica that wrote last
+
 	Exits []UnexpectedExit // of processes
 	dead  map[string]bool  // processes that were killed
 
@@ -42,6 +49,21 @@ type Facts struct {
 
 // Logs are all that the programs have logged.
 func (f *Facts) Logs() string { return f.logs.String() }
+
+// Crashes returns the number of processes that were killed.
+func (f *Facts) Crashes() int { return len(f.dead) }
+
+// seeWriter counts failovers.
+func (f *Facts) seeWriter(e apiserver.Exchange) {
+	if !program(e.Actor) || !work(e.Request) {
+		return
+	}
+	replica, _, _ := strings.Cut(e.Actor, ".")
+	if f.writer != "" && f.writer != replica {
+		f.Failovers++
+	}
+	f.writer = replica
+}
 
 // A Run is a TaskRun, or what a PipelineRun has in common with one, and what is
 // expected of it.
@@ -67,6 +89,8 @@ type Expect struct {
 	// Runs are how many TaskRuns each task of a PipelineRun has; one that is not named
 	// has none.
 	Runs map[string]int `json:"runs,omitempty"`
+	// TaskWork is the Work of each TaskRun of a PipelineRun, if that is more than a few seconds.
+	TaskWork time.Duration `json:"taskWork,omitempty"`
 }
 
 // An Outage is a period in which the API server is unavailable.
@@ -85,7 +109,7 @@ type Shutdown struct {
 func newFacts(w *World) *Facts {
 	return &Facts{
 		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
-		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{},
+		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, prestarted: map[types.UID]*prestartedPod{},
 		RenewDeadline: w.setting.RenewDeadline, RetryPeriod: w.setting.RetryPeriod,
 		FaultFacts: FaultFacts{Grants: w.setting.Grants, Used: map[Grant]int{}},
 	}
@@ -97,6 +121,7 @@ func (f *Facts) see(e apiserver.Exchange) {
 	if !e.Committed() {
 		return
 	}
+	f.seeWriter(e)
 	if e.After != nil && f.Metrics == nil { // afterwards nobody asks what is in the caches (seed 1251)
 		f.LatestVersions[e.Resource] = e.After.Version()
 	}
@@ -110,6 +135,8 @@ func (f *Facts) see(e apiserver.Exchange) {
 		f.claims[e.Key] = e.After != nil
 	}
 	switch e.Resource {
+	case "pods":
+		f.seePod(e)
 	case "taskruns":
 		f.seeTaskRun(e)
 		f.seeChild(e, isDone[crds.TaskRun])
@@ -121,8 +148,8 @@ func (f *Facts) see(e apiserver.Exchange) {
 func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	if e.Before == nil {
 		run := newRun(e)
-		if f.parent(e.After) != nil {
-			run.Expect = Expect{} // what its annotations tell is of the PipelineRun, which has handed them down
+		if p := f.parent(e.After); p != nil {
+			run.Expect = Expect{Work: p.Expect.TaskWork} // what its annotations tell is of the PipelineRun, which has handed them down
 		}
 		f.Runs[e.After.GetUID()] = &run
 		return

@@ -42,11 +42,11 @@ func featureWorkloads() []Workload {
 		}},
 		{Name: "rerun", Users: func(w *World) {
 			w.account("blue")
-			w.reruns(soon, "blue", "p")
+			w.reruns(soon, "blue", "p", nil)
 		}},
 		{Name: "PVC cleanup", Users: func(w *World) {
 			w.account("blue")
-			w.cleansUp(soon, "blue", "p")
+			w.cleansUp(soon, "blue", "p", nil)
 		}},
 	}, queueWorkloads()...)
 }
@@ -57,9 +57,11 @@ func group(limit int, policy string) map[string]string {
 	}
 }
 
-func runMeta(ns, name string, expect Expect, annotations map[string]string) metav1.ObjectMeta {
+func runMeta(ns, name string, expect Expect, annotations ...map[string]string) metav1.ObjectMeta {
 	meta := metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: expect.annotation()}
-	maps.Copy(meta.Annotations, annotations)
+	for _, more := range annotations {
+		maps.Copy(meta.Annotations, more)
+	}
 	return meta
 }
 
@@ -92,7 +94,7 @@ func queueUsers(w *World) {
 // joins creates a run in a group. The task of a PipelineRun names its parent's group.
 func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotations map[string]string) {
 	meta := func(expect Expect) metav1.ObjectMeta {
-		if w.Plan.Workload == Features {
+		if w.Plan.Workload == Features || w.Plan.Workload == Prestart {
 			expect.Work += queueing
 			if annotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel {
 				expect.Reason = ""
@@ -104,7 +106,9 @@ func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotati
 		draw := drawer(w.Plan.Seed, ns+"/"+name)
 		if pipeline {
 			spec, expect := cleanedUp(draw)
-			spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = annotations
+			ofTask := maps.Clone(annotations)
+			delete(ofTask, crds.AnnotationPrestart) // invalid on a task
+			spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = ofTask
 			_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta(expect), Spec: spec})
 			return
 		}

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/testing/simulation/kubelet"
 )
 
 // An Invariant is what must hold whatever goes wrong. To add one, write its New
@@ -20,6 +21,7 @@ type report func(format string, args ...any)
 type Check struct {
 	OnExchange func(apiserver.Exchange)
 	OnEvent    func(apiserver.Event) // of a watch, when it is sent
+	OnStep     func(kubelet.StepStart)
 	OnEnd      func()
 }
 
@@ -47,6 +49,11 @@ func Invariants() []Invariant {
 		{"I19", "a rerun repeats no succeeded task unannounced and keeps the source's PVC; a copy of a rerun runs every task", reusedOnce},
 		{"I20", "cleanup deletes exactly the runs that its policy selects", cleanupFollowsPolicy},
 		{"I20b", "cleanup deletes no run that is exempt, has an invalid setting, or has an ignored setting that was not reported an hour earlier", noKeptRunDeleted},
+		{"I21", "a prestarted pod runs no step before its TaskRun exists and its predecessors have completed, and its deadline does not expire early", together(noEarlyStep, noEarlyDeadline)},
+		{"I22", "a step of a prestarted pod gets the values that a normal pod would", sameValues},
+		{"I23", "a step of a prestarted pod runs once", noRepeatedStep},
+		{"I24", "no waiting pod remains when all runs have completed", noLeakedPod},
+		{"I25", "a waiting pod gives way to a TaskRun's pod", waitingPodsGiveWay},
 		{"fault 5", "a silent watch is dropped within 90 s", silenceIsNoticed},
 		{"fault 17", "a temporarily rejected pod is retried", waitsForOthers},
 		{"I4b", "timestamps match state changes, results appear at completion, and no timeout fires early", inItsTime},
@@ -77,6 +84,13 @@ func together(all ...func(*Facts, report) Check) func(*Facts, report) Check {
 				for _, p := range parts {
 					if p.OnEvent != nil {
 						p.OnEvent(e)
+					}
+				}
+			},
+			OnStep: func(s kubelet.StepStart) {
+				for _, p := range parts {
+					if p.OnStep != nil {
+						p.OnStep(s)
 					}
 				}
 			},

@@ -59,8 +59,9 @@ func nothingGoesOn(f *Facts, report report) Check {
 // twenty times at most, resyncs included, and four times more for each restart of a
 // sidecar, which causes four watch events. Recording the final state of sidecars adds two.
 // A ResolutionRequest, which is polled, and a PipelineRun in a group count as one attempt.
+// A waiting pod adds four: for its predecessor's node, its creation, its node and its fate.
 func littleWork(f *Facts, report report) Check {
-	const each, forRestart, forFinalState = 20, 4, 2
+	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	var finalStates, requests float64
 	again := false // a process has been started again
 	restarts := map[types.UID]int32{}
@@ -83,7 +84,7 @@ func littleWork(f *Facts, report report) Check {
 			if again || len(f.Faults) > 0 {
 				return
 			}
-			most := forFinalState*finalStates + each*(requests+attemptsOf(f))
+			most := forFinalState*finalStates + each*(requests+attemptsOf(f)) + forWaitingPod*float64(f.Prestart.Created)
 			for _, n := range restarts {
 				most += forRestart * float64(n)
 			}

@@ -23,11 +23,11 @@ type podLife struct {
 	noted bool            // the run's status says so
 }
 
-// podLives follows the pods of runs.
+// podLives follows the pods of runs. The life of a prestarted pod starts at its adoption.
 type podLives map[types.UID]*podLife
 
 func (p podLives) see(e apiserver.Exchange) {
-	if e.Resource != "pods" || !e.Committed() {
+	if e.Resource != "pods" || !e.Committed() || isWaiting(e.After) {
 		return
 	}
 	if e.After == nil {
@@ -71,7 +71,7 @@ func (p podLives) note(e apiserver.Exchange) {
 
 // tell takes note of whom a watch tells that a first step has run.
 func (p podLives) tell(e apiserver.Event) {
-	if life := p[e.Object.GetUID()]; life != nil && e.Watch.Resource == "pods" && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
+	if life := p[e.Object.GetUID()]; life != nil && e.Watch.Resource == "pods" && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
 		life.told[e.Watch.Actor] = true
 	}
 }
@@ -123,9 +123,10 @@ func (p podLives) of(run types.UID) []*podLife {
 	return all
 }
 
-// born is the run for which an exchange makes a pod, or a claim, if it does.
+// born is the run for which an exchange makes a pod, or a claim, if it does. A prestarted pod
+// counts when it is adopted, so an adoption must meet every invariant that a creation must.
 func born(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
-	if e.Resource != resource || !e.Committed() || e.Before != nil || !program(e.Actor) {
+	if e.Resource != resource || !e.Committed() || e.Before != nil && !isAdoption(e) || !program(e.Actor) || isWaiting(e.After) {
 		return "", false
 	}
 	for _, owner := range e.After.GetOwnerReferences() {

@@ -99,6 +99,8 @@ func missing(e apiserver.Exchange) string {
 		return "version"
 	case e.Resource == "pods" && e.UID == "":
 		return "UID"
+	case e.Verb == "delete" && isWaiting(e.Before) && e.ResourceVersion == "":
+		return "version" // an adoption keeps the UID
 	default:
 		return ""
 	}

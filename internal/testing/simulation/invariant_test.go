@@ -432,8 +432,8 @@ func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, i := range Invariants() {
-		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID])
-		if len(planted[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
+		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID])
+		if len(planted[i.ID])+len(plantedInPrestart[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
 			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Description)
 		}
 		for n, story := range stories {

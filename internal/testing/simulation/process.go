@@ -37,6 +37,8 @@ type Machine struct {
 
 // process is one life of a replica.
 type process struct {
+	downtime time.Duration // delays its restart
+
 	pod, actor string
 	link       *apiserver.Link
 	transport  *http.Transport
@@ -127,7 +129,7 @@ func (w *World) again(p *process) {
 	if w.alive[p.pod] == p {
 		delete(w.alive, p.pod)
 	}
-	w.Agenda.After(w.Plan.Seed.Between(500*time.Millisecond, 8*time.Second, "again", p.actor), func() { w.start(p.pod) })
+	w.Agenda.After(p.downtime+w.Plan.Seed.Between(500*time.Millisecond, 8*time.Second, "again", p.actor), func() { w.start(p.pod) })
 }
 
 // bury is for a process that was killed: its link is cut already.

@@ -17,9 +17,9 @@ import (
 func rerunUsers(w *World) {
 	w.account("reruns")
 	for _, name := range []string{"a", "b", "c"} {
-		w.reruns(w.Plan.Seed.Between(0, storm-5*time.Minute, "rerun", name), "reruns", name)
+		w.reruns(w.Plan.Seed.Between(0, storm-5*time.Minute, "rerun", name), "reruns", name, nil)
 	}
-	w.cleansUp(w.Plan.Seed.Between(0, storm-time.Minute, "cleanup"), "reruns", "tidy")
+	w.cleansUp(w.Plan.Seed.Between(0, storm-time.Minute, "cleanup"), "reruns", "tidy", nil)
 	w.flags(map[string]string{"enable-api-fields": "alpha"}) // for nested pipelines
 	w.resolvesUnsteadily()
 	seed := w.Plan.Seed
@@ -39,10 +39,10 @@ func withVolume(spec crds.PipelineSpec) crds.PipelineRunSpec {
 	return run
 }
 
-func (w *World) cleansUp(at time.Duration, ns, name string) {
+func (w *World) cleansUp(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{
-			ObjectMeta: runMeta(ns, name, Expect{Reason: succeeded, Runs: map[string]int{"a": 1, "b": 1}}, map[string]string{crds.AnnotationAutoCleanupPVC: "true"}),
+			ObjectMeta: runMeta(ns, name, Expect{Reason: succeeded, Runs: map[string]int{"a": 1, "b": 1}}, map[string]string{crds.AnnotationAutoCleanupPVC: "true"}, annotations),
 			Spec:       withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a"), after(pipelineTask("b"), "a")}}),
 		})
 	})
@@ -50,7 +50,7 @@ func (w *World) cleansUp(at time.Duration, ns, name string) {
 
 // reruns creates a PipelineRun in which one matrix combination fails, and reruns it. It
 // deletes the source as soon as the rerun has a status.
-func (w *World) reruns(at time.Duration, ns, name string) {
+func (w *World) reruns(at time.Duration, ns, name string, annotations map[string]string) {
 	each := after(pipelineTask("each", "sleep=2s", "exit=$(params.code)"), "top")
 	each.TaskSpec.Params = crds.ParamSpecs{{Name: "code"}}
 	each.Matrix = &crds.Matrix{Params: crds.Params{{Name: "code", Value: crds.NewArray("0", "3")}}}
@@ -65,10 +65,10 @@ func (w *World) reruns(at time.Duration, ns, name string) {
 		return ok && e.Key.Namespace == ns && e.Key.Name == name && len(run.Status.Annotations)+len(run.Status.Conditions) > 0
 	}
 	w.does(at, "user run", ns+"/"+name, func() {
-		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, nil), Spec: spec})
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, annotations), Spec: spec})
 	})
 	w.afterNext(func(e apiserver.Exchange) bool { return written(e, name) && isDone[crds.PipelineRun](e.After) }, 7*time.Second, func(e apiserver.Exchange) {
-		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name+"-again", w.expectOfRerun(expect), map[string]string{crds.AnnotationRerunOf: name}), Spec: spec})
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name+"-again", w.expectOfRerun(expect), map[string]string{crds.AnnotationRerunOf: name}, annotations), Spec: spec})
 		w.afterNext(func(e apiserver.Exchange) bool { return written(e, name+"-again") }, time.Millisecond, func(apiserver.Exchange) {
 			_, _ = w.user.Delete("pipelineruns", e.Key, metav1.DeleteOptions{})
 		})

@@ -35,7 +35,7 @@ func (l Workload) replicas(p Plan) int {
 	switch {
 	case l.Replicas > 0:
 		return l.Replicas
-	case p.Chaos > 0 && p.Seed.Happens(0.3, "two replicas"):
+	case p.Chaos > 0 && p.Seed.Happens(0.3, "two replicas"), l.Name == Prestart && p.Seed.Happens(0.3, "failover"):
 		return 2
 	default:
 		return 1
@@ -58,6 +58,9 @@ func workload(name string) Workload {
 	}
 	if name == Features {
 		return Workload{Name: Features, Duration: storm, Users: featureUsers}
+	}
+	if name == Prestart {
+		return Workload{Name: Prestart, Duration: prestartDuration, Users: prestartUsers}
 	}
 	for _, l := range Workloads() {
 		if l.Name == name {
@@ -228,5 +231,5 @@ func Workloads() []Workload {
 				w.creates(first, "green", fmt.Sprint("a", i), withResults)
 			}
 		}},
-	}, slices.Concat(adversities(), pipelines(), featureWorkloads())...)
+	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads())...)
 }

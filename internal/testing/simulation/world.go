@@ -123,7 +123,7 @@ func newWorld(p Plan, s Config) *World {
 	w.interference.now, w.interference.quick = w.Server.Version, w.workload.quick
 	w.interference.ban = w.banned
 	w.interference.terms = func(actor string) { w.Agenda.After(0, func() { w.tellToStop(actor) }) }
-	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.mishap, Clock: w.clockOf})
+	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.mishap, Clock: w.clockOf, OnStep: w.stepStarted})
 	w.user = w.Server.Actor("user")
 	w.facts = newFacts(w)
 	invariants := s.Invariants
@@ -248,6 +248,17 @@ func (w *World) told(e apiserver.Event, v apiserver.EventVerdict) {
 	w.lines.event(time.Since(w.begun), e, v.Fault)
 }
 
+// stepStarted passes the start of a step's command to the invariants.
+func (w *World) stepStarted(s kubelet.StepStart) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.checks {
+		if c.OnStep != nil {
+			c.OnStep(s)
+		}
+	}
+}
+
 // unknown is a resource that the program has come to use and the model lacks:
 // what follows says nothing about the program.
 func (w *World) unknown(path string) {
@@ -279,7 +290,7 @@ func (w *World) mishap(pod *corev1.Pod) kubelet.PodFault {
 func (w *World) disturbed(pod *corev1.Pod, kind string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.facts.disturbOwner(pod, kind)
+	w.facts.disturbPod(pod, kind)
 	w.facts.Faults["pod "+kind]++
 	w.lines.mishap(time.Since(w.begun), pod, kind)
 }

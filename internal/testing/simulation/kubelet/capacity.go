@@ -13,7 +13,7 @@ const (
 )
 
 // NoRoom is the message of a pod that is unschedulable because the small node is full.
-const NoRoom = "0/1 nodes are available: 1 Insufficient cpu."
+const NoRoom = "0/1 nodes are available: 1 Too many pods."
 
 // fits reports whether the pod's node has room. If not, it marks the pod as unschedulable and
 // schedules another attempt.
