@@ -17,7 +17,9 @@ apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata: {name: %s, annotations: {millrace.dev/prestart: "%t"}}
 spec:
+  workspaces: [{name: w, emptyDir: {}}]
   pipelineSpec:
+    workspaces: [{name: w}]
     tasks:
     - name: a
       taskSpec:
@@ -66,7 +68,9 @@ func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
 	const next = `
     - name: b
       params: [{name: p, value: $(tasks.a.results.r)}, {name: list, value: "$(tasks.a.results.list[*])"}]
+      workspaces: [{name: w}]
       taskSpec:
+        workspaces: [{name: w}]
         params: [{name: p}, {name: list, type: array}]
         steps:
         - name: args

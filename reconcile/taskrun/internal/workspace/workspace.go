@@ -2,8 +2,10 @@
 package workspace
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,7 +31,7 @@ type Config struct {
 
 // A Set holds a task's workspaces and a run's bindings, both with variables substituted.
 type Set struct {
-	runUID     types.UID
+	volumeSeed string // see volumeSeed
 	Declared   []crds.WorkspaceDeclaration
 	bindings   []crds.WorkspaceBinding // for a volumeClaimTemplate binding, PersistentVolumeClaim is also set
 	bindingErr error                   // the error for the first binding that does not have exactly one volume source
@@ -66,7 +68,7 @@ func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, binding
 // Bind returns a Set with the variables in v substituted into the run's workspace bindings. The
 // caller must already have substituted the declarations.
 func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.Set, c Config) (Set, error) {
-	w := Set{runUID: run.UID, Declared: declared}
+	w := Set{Declared: declared}
 	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Workspaces: run.Spec.Workspaces})
 	if err != nil {
 		return w, err
@@ -79,7 +81,7 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 			w.bindingErr = fmt.Errorf("binding %q is invalid: it needs exactly one kind of volume and has %d %v", b.Name, len(sources), sources)
 		}
 	}
-	w.bindings = bindVolumeClaimTemplates(run.UID, w.bindings, c)
+	w.bindings, w.volumeSeed = bindVolumeClaimTemplates(run.UID, w.bindings, c), volumeSeed(run, w.bindings)
 	return w, nil
 }
 
@@ -122,7 +124,7 @@ func (w Set) volumesByName() map[string]corev1.Volume {
 	volumes := make(map[string]corev1.Volume, len(w.bindings))
 	claims := map[string]corev1.Volume{}
 	for _, b := range w.bindings {
-		volume := corev1.Volume{Name: volumeName(w.runUID, b.Name), VolumeSource: corev1.VolumeSource{
+		volume := corev1.Volume{Name: volumeName(w.volumeSeed, b.Name), VolumeSource: corev1.VolumeSource{
 			PersistentVolumeClaim: b.PersistentVolumeClaim,
 			EmptyDir:              b.EmptyDir,
 			ConfigMap:             b.ConfigMap,
@@ -257,9 +259,24 @@ func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.W
 // volumeName returns a workspace's volume name. Unlike Tekton's, the name is deterministic, so
 // $(workspaces.x.volume) is stable. It has ten hex digits, because Tekton's five would collide in
 // one of 20,000 runs with ten workspaces.
-func volumeName(run types.UID, workspace string) string {
-	sum := sha256.Sum256([]byte(string(run) + "/" + workspace))
+func volumeName(seed, workspace string) string {
+	sum := sha256.Sum256([]byte(seed + "/" + workspace))
 	return "ws-" + hex.EncodeToString(sum[:])[:10]
+}
+
+// volumeSeed returns the text from which a run's volume names are derived. A PipelineRun's child
+// does not use its own UID, because its pod may be prestarted before it has one. Older releases did,
+// so a run keeps those names if its stored task refers to one.
+func volumeSeed(run *crds.TaskRun, bindings []crds.WorkspaceBinding) string {
+	uid, parent := string(run.UID), metav1.GetControllerOfNoCopy(run)
+	if parent == nil || parent.Kind != crds.KindPipelineRun || len(bindings) == 0 {
+		return uid
+	}
+	stored, err := json.Marshal(run.Status.TaskSpec)
+	if err != nil || slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return bytes.Contains(stored, []byte(volumeName(uid, b.Name))) }) {
+		return uid
+	}
+	return string(parent.UID) + "/" + run.Name
 }
 
 // bindVolumeClaimTemplates sets the PVC of each volumeClaimTemplate binding. All attempts share that PVC.

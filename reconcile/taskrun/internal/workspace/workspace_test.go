@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -20,7 +19,7 @@ func TestVolumeNamesOfWorkspacesDiffer(t *testing.T) {
 	seen := map[string]bool{}
 	for run := range 100 {
 		for workspace := range 100 {
-			seen[volumeName(types.UID(fmt.Sprint("run", run)), fmt.Sprint("workspace", workspace))] = true
+			seen[volumeName(fmt.Sprint("run", run), fmt.Sprint("workspace", workspace))] = true
 		}
 	}
 	if len(seen) != 100*100 {
@@ -41,7 +40,7 @@ func FuzzWorkspaces(f *testing.F) {
 		if len(validation.ResolvedTask(spec, field.NewPath("spec"), validation.Options{})) > 0 {
 			return
 		}
-		w := Set{runUID: "u", Declared: spec.Workspaces, bindings: []crds.WorkspaceBinding{{Name: "w", SubPath: subPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
+		w := Set{volumeSeed: "u", Declared: spec.Workspaces, bindings: []crds.WorkspaceBinding{{Name: "w", SubPath: subPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
 		mounts := w.Mounts(spec, step.Workspaces)
 		if len(mounts) != 1 || mounts[0].SubPath != subPath {
 			t.Fatalf("%+v", mounts)
