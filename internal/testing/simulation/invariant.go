@@ -68,39 +68,30 @@ func Invariants() []Invariant {
 // together checks several things under one number.
 func together(all ...func(*Facts, report) Check) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
-		parts := make([]Check, 0, len(all))
+		var joined Check
 		for _, one := range all {
-			parts = append(parts, one(f, report))
+			part := one(f, report)
+			joined.OnExchange = inSequence(joined.OnExchange, part.OnExchange)
+			joined.OnEvent = inSequence(joined.OnEvent, part.OnEvent)
+			joined.OnStep = inSequence(joined.OnStep, part.OnStep)
+			if joined.OnEnd == nil {
+				joined.OnEnd = part.OnEnd
+			} else if part.OnEnd != nil {
+				joined.OnEnd = both(joined.OnEnd, part.OnEnd)
+			}
 		}
-		return Check{
-			OnExchange: func(e apiserver.Exchange) {
-				for _, p := range parts {
-					if p.OnExchange != nil {
-						p.OnExchange(e)
-					}
-				}
-			},
-			OnEvent: func(e apiserver.Event) {
-				for _, p := range parts {
-					if p.OnEvent != nil {
-						p.OnEvent(e)
-					}
-				}
-			},
-			OnStep: func(s kubelet.StepStart) {
-				for _, p := range parts {
-					if p.OnStep != nil {
-						p.OnStep(s)
-					}
-				}
-			},
-			OnEnd: func() {
-				for _, p := range parts {
-					if p.OnEnd != nil {
-						p.OnEnd()
-					}
-				}
-			},
-		}
+		return joined
+	}
+}
+
+// inSequence returns a function that calls first and then second. Either may be nil.
+func inSequence[T any](first, second func(T)) func(T) {
+	switch {
+	case first == nil:
+		return second
+	case second == nil:
+		return first
+	default:
+		return func(v T) { first(v); second(v) }
 	}
 }
