@@ -227,7 +227,7 @@ func TestPrestartBreaksNoInvariant(t *testing.T) {
 }
 
 // fewPrestartStorms are enough for every fate of a waiting pod.
-const fewPrestartStorms = 4
+const fewPrestartStorms = 8
 
 // checkPrestartCoverage fails if the invariants held only because pods were not prestarted.
 func checkPrestartCoverage(t *testing.T, s summary) {
