@@ -105,7 +105,7 @@ type mirrorCluster struct {
 	kubeconfig string
 
 	mu                 sync.Mutex
-	writes, watchTypes []string // writes includes rejected requests
+	writes, watchTypes []string // writes includes rejected creates
 }
 
 func (*mirrorCluster) Request(apiserver.Request) apiserver.Verdict { return apiserver.Verdict{} }
@@ -122,7 +122,9 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 	t.Helper()
 	c := &mirrorCluster{kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	c.server = apiserver.New(apiserver.Config{Interference: c, OnExchange: func(e apiserver.Exchange) {
-		if e.Actor == "mirror" && e.IsWrite() {
+		// A rejected create shows that the gate failed. A rejected patch only shows a slow watch: the
+		// gate cannot wait for the deletion that the removal of the last finalizer causes.
+		if e.Actor == "mirror" && (e.Committed() || e.Verb == "create") {
 			c.record(&c.writes, e.Verb+" "+e.Resource)
 		}
 	}})
