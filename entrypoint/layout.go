@@ -19,8 +19,9 @@ const (
 
 // Mount points that the controller gives every step.
 const (
-	workspaceDir     = "/workspace"
-	writableLinksDir = "/tekton/links" // a writable mount of /tekton/steps
+	workspaceDir      = "/workspace"
+	writableLinksDir  = "/tekton/links"         // a writable mount of /tekton/steps
+	writableScriptDir = "/tekton/script-source" // a writable mount of /tekton/scripts
 )
 
 // podLayout locates the state of a pod's steps. Step i owns runDir/i, a volume
@@ -67,7 +68,7 @@ func (s *stepRunner) applyDefaultPaths(index int) {
 	s.linksDir = cmp.Or(s.linksDir, writableLinksDir)
 	s.workspaceDirs = slices.Insert(s.workspaceDirs, 0, workspaceDir)
 	if len(s.script) > 0 {
-		s.scriptFile = cmp.Or(s.scriptFile, s.stepPath(index, "script-"+strconv.Itoa(index))) // the step also mounts this directory at /tekton/scripts
+		s.scriptFile = cmp.Or(s.scriptFile, writableScriptDir+"/script-"+strconv.Itoa(index))
 	}
 }
 

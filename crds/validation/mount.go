@@ -65,7 +65,7 @@ func isUnderTektonDir(mountPath string) bool {
 func isReservedPath(mountPath string) bool {
 	reserved := []string{
 		crds.PathBin, crds.PathRun, crds.PathSteps, crds.PathResults, crds.PathScripts,
-		crds.PathCredentialSecrets, crds.PathTermination, "/tekton/downward", "/tekton/links",
+		crds.PathCredentialSecrets, crds.PathTermination, "/tekton/downward", "/tekton/links", "/tekton/script-source",
 	}
 	cleaned := InContainer(mountPath)
 	return slices.ContainsFunc(reserved, func(dir string) bool { return cleaned == dir || strings.HasPrefix(cleaned, dir+"/") })

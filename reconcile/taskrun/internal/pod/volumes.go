@@ -13,14 +13,18 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// Each step has two volumes that no other container can write. The "run" volume holds the step's
-// script, completion file, exit code and results; the step also sees it, read-only, at
-// /tekton/scripts. The "steps" volume holds the /tekton/steps symlinks; each step creates its own,
-// so no init container is needed. Every mount is stored twice, in the pod's spec and in its status.
+// Each step has up to three volumes that no other container can write. The "run" volume holds the
+// step's completion file, exit code and results. The "steps" volume holds the /tekton/steps
+// symlinks; each step creates its own, so no init container is needed. The "script" volume holds
+// the step's script.
 
 // stepLinksDir is a second, writable mount of the volume that a step sees at /tekton/steps.
 const stepLinksDir = "/tekton/links"
 
+// writableScriptDir is a second, writable mount of the volume that a step sees at /tekton/scripts.
+const writableScriptDir = "/tekton/script-source"
+
+func scriptVolumeName(step int) string    { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
 func stepRunVolumeName(step int) string   { return layout.VolumePrefix + "run-" + strconv.Itoa(step) }
 func stepLinksVolumeName(step int) string { return layout.VolumePrefix + "steps-" + strconv.Itoa(step) }
 func stepRunDir(step int) string          { return crds.PathRun + "/" + strconv.Itoa(step) }
@@ -47,7 +51,9 @@ func (b podBuilder) internalMounts(i int) []corev1.VolumeMount {
 		{Name: stepLinksVolumeName(i), MountPath: stepLinksDir},
 	}, run...)
 	if b.Spec.Steps[i].Script != "" {
-		mounts = append(mounts, corev1.VolumeMount{Name: stepRunVolumeName(i), MountPath: crds.PathScripts, ReadOnly: true})
+		mounts = append(mounts,
+			corev1.VolumeMount{Name: scriptVolumeName(i), MountPath: crds.PathScripts, ReadOnly: true},
+			corev1.VolumeMount{Name: scriptVolumeName(i), MountPath: writableScriptDir})
 	}
 	if i == 0 && b.waitsForReadyAnnotation() {
 		mounts = append(mounts, corev1.VolumeMount{Name: downwardAPIVolume, MountPath: downwardAPIDir, ReadOnly: true})
@@ -72,6 +78,9 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 	}
 	for i := range b.Spec.Steps {
 		volumes = append(volumes, emptyDir(stepRunVolumeName(i)), emptyDir(stepLinksVolumeName(i)))
+		if b.Spec.Steps[i].Script != "" {
+			volumes = append(volumes, emptyDir(scriptVolumeName(i)))
+		}
 	}
 	if b.waitsForReadyAnnotation() {
 		volumes = append(volumes, readyAnnotationVolume())
