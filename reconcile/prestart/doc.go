@@ -11,7 +11,8 @@
 //     has at most maxPodsPerRun waiting pods.
 //  2. A waiting pod is deleted if no TaskRun will adopt it, if it has failed or is unschedulable,
 //     or if it has lost its owner.
-//  3. A delete has UID and resourceVersion preconditions, so it cannot hit an adopted pod.
+//  3. A delete has UID and resourceVersion preconditions, so it cannot hit an adopted pod. A failed
+//     delete backs off until the pod changes.
 //  4. One leader tries at most maxTries times to create a task's waiting pod. It does not replace
 //     a pod that was rejected, failed, was unschedulable or was deleted by another client.
 //  5. When a real pod lacks quota or room, the waiting pods that could be in its way are deleted,

@@ -24,7 +24,9 @@ func (m *Manager) HandlePod(c indexer.Change) {
 	}
 	switch {
 	case wasWaiting || isWaiting:
-		if m.caches.progressOf(c.Old) != m.caches.progressOf(c.New) {
+		changed := wasWaiting && (c.New == nil || c.New.ResourceVersion() != c.Old.ResourceVersion())
+		retryDelete := changed && m.endBackoff(c.Old.UID())
+		if retryDelete || m.caches.progressOf(c.Old) != m.caches.progressOf(c.New) {
 			m.enqueueRunsOfWaitingPod(c)
 		}
 	case m.caches.isBound(c.New) && !m.caches.isBound(c.Old):

@@ -2,7 +2,6 @@ package prestart
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -26,7 +25,7 @@ import (
 const (
 	// timeLimit bounds the API calls of one Sync, because the run's next reconcile waits for them.
 	timeLimit = 2 * time.Second
-	// conflictRetry is the delay after a delete failed because the cached pod was stale.
+	// conflictRetry is the first delay after a delete failed because the cached pod was stale.
 	conflictRetry = 200 * time.Millisecond
 	errorRetry    = time.Second
 )
@@ -60,6 +59,7 @@ type Manager struct {
 	mu       sync.Mutex
 	runs     map[types.NamespacedName]*runState // the unfinished runs that have opted in
 	deleting map[types.UID]Outcome              // the pods that this process deleted, until they leave the cache
+	backoffs map[types.UID]deleteBackoff        // the waiting pods whose last delete failed
 }
 
 // A runState is used only by the worker that reconciles the run.
@@ -73,7 +73,7 @@ type runState struct {
 func New(parts Parts) *Manager {
 	return &Manager{
 		parts: parts, caches: newCaches(parts.Pods, parts.TaskRuns, parts.PipelineRuns),
-		runs: map[types.NamespacedName]*runState{}, deleting: map[types.UID]Outcome{},
+		runs: map[types.NamespacedName]*runState{}, deleting: map[types.UID]Outcome{}, backoffs: map[types.UID]deleteBackoff{},
 	}
 }
 
@@ -231,47 +231,4 @@ func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcomin
 		}
 	}
 	return pod, nil
-}
-
-// undeletedPods returns the waiting pods of the runs with this key, except those being deleted.
-func (m *Manager) undeletedPods(run types.NamespacedName) []*corev1.Pod {
-	pods := m.caches.waitingPods(run)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return slices.DeleteFunc(pods, func(pod *corev1.Pod) bool { return m.deleting[pod.UID] != "" })
-}
-
-// deletePods returns a delay if a pod may still exist. state may be nil.
-func (m *Manager) deletePods(ctx context.Context, deletions []deletion, state *runState) (requeue time.Duration, errs error) {
-	for _, d := range deletions {
-		m.mu.Lock()
-		m.deleting[d.pod.UID] = d.why // before the request, because the watch event can precede the response
-		m.mu.Unlock()
-		err := m.parts.Client.DeletePod(ctx, d.pod)
-		if err != nil {
-			m.takeDeletion(d.pod.UID)
-		}
-		switch {
-		case err == nil:
-			klog.FromContext(ctx).V(2).Info("Deleted a waiting pod", "pod", d.pod.Name, "because", d.why)
-			if name := taskRunOf(d.pod); state != nil && d.why == GaveWay {
-				state.attempts[name] = attempt{tries: state.attempts[name].tries, notBefore: time.Now().Add(giveWayPause)}
-			}
-		case apierrors.IsNotFound(err):
-		case apierrors.IsConflict(err):
-			requeue = conflictRetry
-		default:
-			requeue, errs = pure.Soonest(requeue, errorRetry), errors.Join(errs, fmt.Errorf("delete waiting pod %s: %w", d.pod.Name, err))
-		}
-	}
-	return requeue, errs
-}
-
-// takeDeletion returns and forgets why this process deleted a pod. It returns "" if it did not.
-func (m *Manager) takeDeletion(pod types.UID) Outcome {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	why := m.deleting[pod]
-	delete(m.deleting, pod)
-	return why
 }

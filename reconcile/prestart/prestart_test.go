@@ -94,11 +94,12 @@ func TestLeftoverPodIsDeleted(t *testing.T) {
 		}
 		r.expect("enqueue run, enqueue b, delete b-pod")
 		r.apiErr = nil
+		time.Sleep(conflictRetry)
 		r.sync()
 		r.sync() // the cache lags
 		r.apply(fifo.Deleted, waitingPod("b"))
 		r.expect("delete b-pod, unneeded, enqueue run, enqueue b")
-		if r.HasPods(r.run.UID) || len(r.runs)+len(r.deleting) > 0 {
+		if r.HasPods(r.run.UID) || len(r.runs)+len(r.deleting)+len(r.backoffs) > 0 {
 			t.Errorf("state is left: %v, %v", r.runs, r.deleting)
 		}
 	})
@@ -117,6 +118,42 @@ func TestOrphanedPodIsDeleted(t *testing.T) {
 			t.Error("the deleted run's state is left")
 		}
 	})
+}
+
+// Guarantee 3: further reconciles do not repeat a failed delete, but the pod's next event does.
+func TestFailedDeleteBacksOff(t *testing.T) {
+	const stale = "[200ms 400ms 800ms 1.6s 3.2s 6.4s 10s 10s]"
+	for err, want := range map[error]string{
+		apierrors.NewConflict(corev1.Resource("pods"), "b-pod", nil): stale,
+		apierrors.NewNotFound(corev1.Resource("pods"), "b-pod"):      stale,
+		io.ErrUnexpectedEOF: "[1s 2s 4s 8s 10s 10s 10s 10s]",
+	} {
+		withRig(t, func(r *rig) {
+			orphan := waitingPod("b", func(p *corev1.Pod) { p.OwnerReferences = nil })
+			r.cache(fifo.Updated, orphan)
+			r.apiErr = err
+			var delays []time.Duration
+			for range 8 {
+				delay := r.sync()
+				time.Sleep(delay / 2)
+				time.Sleep(r.sync())
+				r.expect("delete b-pod")
+				delays = append(delays, delay)
+			}
+			if got := fmt.Sprint(delays); got != want {
+				t.Errorf("after %v, the delays are %s, want %s", err, got, want)
+			}
+			r.sync()
+			r.apply(fifo.Updated, orphan)
+			r.sync()
+			r.expect("delete b-pod, enqueue run, delete b-pod")
+			r.apply(fifo.Deleted, orphan)
+			r.failDeletion(orphan, conflictRetry) // a response that follows the event
+			if len(r.deleting)+len(r.backoffs) > 0 {
+				t.Errorf("state is left: %v, %v", r.deleting, r.backoffs)
+			}
+		})
+	}
 }
 
 // Guarantee 4: creates end, however they fail.
