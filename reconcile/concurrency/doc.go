@@ -17,6 +17,7 @@
 //   - An earlier leader started the run. Before the first admission to a group, Groups
 //     lists the group from the API server and waits for the caches to catch up. It does so
 //     again after a slot holder fails or is deleted, because that run's pod may not be cached.
+//     The runs of a group share one list, and one backoff if it fails.
 //
 // A group belongs to one namespace, and therefore to one shard.
 package concurrency

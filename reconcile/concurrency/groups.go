@@ -24,12 +24,7 @@ const (
 	// unjoinedMessageDelay is how long a run silently waits for an older run that may still join
 	// its group. Most runs join a group or start within milliseconds.
 	unjoinedMessageDelay = time.Second
-	// maxSyncedGroups limits the size of Groups.syncStates. An evicted entry costs one more list
-	// request.
-	maxSyncedGroups = 4096
 )
-
-var errCacheBehind = errors.New("the cache is behind the API server")
 
 // Groups decides when the runs of each concurrency group may start. Its zero value is ready for
 // [Groups.Watch].
@@ -163,7 +158,7 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 	d := g.decideAdmission(group, run)
 	if d.needsCacheSync {
 		if err := g.syncCaches(ctx, group); errors.Is(err, errCacheBehind) {
-			return &Wait{Retry: 2 * time.Second}, nil
+			return &Wait{Retry: cacheBehindRetry}, nil
 		} else if err != nil {
 			return nil, err
 		}
@@ -247,40 +242,4 @@ func (g *Groups) hasFreeSlotLocked(group groupKey, q queue, m *member) bool {
 		}
 	}
 	return ahead < limit
-}
-
-// A groupCacheSync records that the caches contain everything that an API server list of one group
-// returned. Invalidation deletes it from Groups.syncStates, so a list in flight has no effect.
-type groupCacheSync struct{ done bool }
-
-func (s *groupCacheSync) isDone() bool { return s != nil && s.done }
-
-func (g *Groups) beginCacheSync(group groupKey) *groupCacheSync {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.syncStates[group] == nil {
-		if len(g.syncStates) >= maxSyncedGroups {
-			clear(g.syncStates)
-		}
-		g.syncStates[group] = &groupCacheSync{}
-	}
-	return g.syncStates[group]
-}
-
-func (g *Groups) syncCaches(ctx context.Context, group groupKey) error {
-	state := g.beginCacheSync(group)
-	for _, s := range g.runKinds {
-		if err := s.waitForCache(ctx, group.namespace, Label+"="+group.nameHash); err != nil {
-			return fmt.Errorf("list the %s of the concurrency group: %w", s.cache.Name(), err)
-		}
-	}
-	if g.podClient != nil {
-		if err := g.podClient.waitForCache(ctx, group.namespace, g.podSelector+","+slotLabelPrefix+group.nameHash); err != nil {
-			return fmt.Errorf("list the pods of the concurrency group: %w", err)
-		}
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	state.done = true
-	return nil
 }

@@ -35,6 +35,7 @@ type rig struct {
 	podHandler          func(indexer.Change)
 	listedPods          []*corev1.Pod
 	afterPodList        func()
+	beforeRequest       func() error
 	handler             func(indexer.Change)
 	version             int
 	runs                map[string]*crds.TaskRun
@@ -56,6 +57,11 @@ func withRig(t *testing.T, test func(*rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{t: t, cache: indexer.New(crds.ResourceTaskRuns), runs: map[string]*crds.TaskRun{}}
 		api := &fake.RESTClient{NegotiatedSerializer: scheme.Codecs, Client: fake.CreateHTTPClient(func(request *http.Request) (*http.Response, error) {
+			if r.beforeRequest != nil {
+				if err := r.beforeRequest(); err != nil {
+					return nil, err
+				}
+			}
 			if request.Method == http.MethodPatch {
 				r.cancelled = append(r.cancelled, path.Base(request.URL.Path))
 			}
