@@ -172,9 +172,21 @@ func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 		return executes(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a", sleeping(long)), after(pipelineTask("b"), "a")}}),
 			Expect{Reason: succeeded, Work: long, TaskWork: long, Runs: map[string]int{"a": 1, "b": 1}}
 	}))
+	w.Agenda.After(w.workload.Duration+time.Second, w.deleteOrphanedPods)
 	w.creates(w.workload.Duration+healing+5*time.Second, tight, "urgent", func(draw draw) (crds.TaskRunSpec, Expect) {
 		spec, expect := oneStep(draw)
 		spec.PodTemplate = limit.template
 		return spec, expect
 	})
+}
+
+// deleteOrphanedPods frees the room of the pods in the namespace tight that a fault took from their
+// TaskRuns. The controller must leave such a pod alone, and it may never complete. Waiting pods
+// stay, because the controller must delete those.
+func (w *World) deleteOrphanedPods() {
+	for _, pod := range w.Server.Objects("pods") {
+		if pod.GetNamespace() == tight && controllerUID(pod) == "" && !isWaiting(pod) {
+			_, _ = w.user.Delete("pods", pod.Key(), metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))})
+		}
+	}
 }
