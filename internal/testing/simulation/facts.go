@@ -40,8 +40,9 @@ type Facts struct {
 	Failovers int    // how often another replica took over the writes
 	writer    string // the replica that wrote last
 
-	Exits []UnexpectedExit // of processes
-	dead  map[string]bool  // processes that were killed
+	Exits  []UnexpectedExit // of processes
+	dead   map[string]bool  // processes that were killed
+	exited map[string]bool  // processes that returned by themselves or on request
 
 	logs  lockedBuffer
 	links []*apiserver.Link
@@ -109,7 +110,8 @@ type Shutdown struct {
 func newFacts(w *World) *Facts {
 	return &Facts{
 		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
-		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, prestarted: map[types.UID]*prestartedPod{},
+		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, exited: map[string]bool{},
+		prestarted:    map[types.UID]*prestartedPod{},
 		RenewDeadline: w.setting.RenewDeadline, RetryPeriod: w.setting.RetryPeriod,
 		FaultFacts: FaultFacts{Grants: w.setting.Grants, Used: map[Grant]int{}},
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
@@ -26,12 +25,11 @@ type making struct {
 	by       string
 	followed bool
 	unheard  bool // the answer was lost, and nobody was at the PipelineRun while the child was there
-	met      bool // by another process than its maker, which was at the PipelineRun while the child was there
-	// forgotten: it is gone, its maker had died before, nobody else has met it, and the
-	// PipelineRun did not tell of it. It is as if it had never been.
+	deleted  bool
+	met      []string // the other processes that could have seen the child before it was deleted
+	// forgotten is true if the child was deleted without a reference, its creator has exited, and
+	// the process that continues the run never saw it. This is the documented gap.
 	forgotten bool
-	// deletedUnmet is true if the child was deleted before any process but its creator could see it.
-	deletedUnmet bool
 }
 
 // heard takes note that a process is at the run: what it has of children it can find.
@@ -42,7 +40,11 @@ func (p *PipelineRun) heard(actor string) {
 	}
 }
 
-func (c *Child) metBy(actor string) { c.met = c.met || c.by != actor }
+func (c *Child) metBy(actor string) {
+	if !c.deleted && c.by != actor && !slices.Contains(c.met, actor) {
+		c.met = append(c.met, actor)
+	}
+}
 
 // untold counts the children that its status need not tell of: they went before anybody
 // could have heard that they had been made, or came when nobody wrote it any more.
@@ -61,18 +63,21 @@ func tells(told []crds.ChildStatusReference, c *Child) bool {
 
 // forgets takes note that a child is gone.
 func (f *Facts) forgets(p *PipelineRun, c *Child) {
-	told := apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences
-	c.deletedUnmet = !c.met
-	c.forgotten = f.dead[c.by] && !c.met && !tells(told, c)
+	c.deleted = true
+	c.forgotten = f.leftNoRecord(p, c) && len(c.met) == 0
 }
 
-// forgetAfterCrash covers the other order of the same documented gap: a child of the task was
-// deleted first, and its creator then died without having written its reference.
-func (f *Facts) forgetAfterCrash(p *PipelineRun, name types.NamespacedName) {
-	told := apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences
+// forgetUnseenBy marks the deleted children that a process cannot know of when it continues the run.
+// It does not help that another process, such as a standby, saw them.
+func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 	for _, c := range p.Children {
-		c.forgotten = c.forgotten || c.Key == name && c.deletedUnmet && f.dead[c.by] && !tells(told, c)
+		c.forgotten = c.forgotten || c.deleted && !slices.Contains(c.met, actor) && f.leftNoRecord(p, c)
 	}
+}
+
+// leftNoRecord reports whether a child's creator has exited, and the run has no reference to it.
+func (f *Facts) leftNoRecord(p *PipelineRun, c *Child) bool {
+	return (f.dead[c.by] || f.exited[c.by]) && !tells(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c)
 }
 
 // notBegun are tasks of the graph that did not begin, and rightly so: what fails stops

@@ -59,6 +59,9 @@ func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 		}
 		f.PipelineRuns[e.After.GetUID()] = run
 	} else if run := f.PipelineRuns[e.Before.GetUID()]; run != nil {
+		if program(e.Actor) && e.After != nil && run.Completed.IsZero() && done(e.After) {
+			f.forgetUnseenBy(run, e.Actor)
+		}
 		run.see(e, done)
 		run.follows(e.Actor)
 	}
@@ -73,7 +76,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 			p.follows(e.Actor)
 			p.shownTo[e.Actor] = true
 			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
-			f.forgetAfterCrash(p, e.Key)
+			f.forgetUnseenBy(p, e.Actor)
 			p.Children[e.After.GetUID()] = &Child{Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"], making: making{by: e.Actor, unheard: e.Lost}}
 		}
 		return

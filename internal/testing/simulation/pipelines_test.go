@@ -49,6 +49,10 @@ var plantedInPipelines = map[string][]twins{
 				l.facts.told(apiserver.Event{Watch: apiserver.Request{Actor: successor, Resource: "taskruns"}, Object: child})
 			})
 		},
+	}, {
+		// A graceful stop loses as much as a crash, and only the process that continues the run counts.
+		func(l *tale) { l.madeAgain(false, func() { l.stopsAndShows("millrace-1.1") }) },
+		func(l *tale) { l.madeAgain(false, func() { l.stopsAndShows(successor) }) },
 	}},
 	"I4": {{
 		func(l *tale) { l.pipeline("run", "starts", "told", "ends") },
@@ -181,6 +185,13 @@ func (l *tale) madeAgain(dies bool, meanwhile func()) {
 	l.facts.dead[leader] = dies
 	l.childGone("a")
 	l.must(l.server.Actor(successor).Create("taskruns", l.childOf("a")))
+}
+
+// stopsAndShows stops the leader, and sends another process the watch event of the child a.
+func (l *tale) stopsAndShows(actor string) {
+	l.facts.exited[leader] = true
+	child, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-a"})
+	l.facts.told(apiserver.Event{Watch: apiserver.Request{Actor: actor, Resource: "taskruns"}, Object: child})
 }
 
 func (l *tale) childGone(task string) {

@@ -115,6 +115,7 @@ func (w *World) ended(p *process, err error) {
 	}
 	w.notef("%s has ended: %v", p.actor, err)
 	w.mu.Lock()
+	w.facts.exited[p.actor] = true
 	if p.told.IsZero() {
 		w.facts.Exits = append(w.facts.Exits, UnexpectedExit{p.actor, time.Now(), err})
 	} else {
