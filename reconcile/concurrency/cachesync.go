@@ -23,8 +23,8 @@ var errCacheBehind = errors.New("the cache is behind the API server")
 // A groupCacheSync records whether the caches contain everything that an API server list of one
 // group returned. Invalidation deletes it from Groups.syncStates, so a list in flight has no effect.
 type groupCacheSync struct {
-	done     bool
-	inFlight chan struct{} // closed when the current attempt completes; nil between attempts
+	done    bool
+	started time.Time // of the attempt in flight; zero between attempts
 
 	err       error // of the last attempt; every run gets it until notBefore
 	delay     time.Duration
@@ -33,30 +33,24 @@ type groupCacheSync struct {
 
 func (s *groupCacheSync) isDone() bool { return s != nil && s.done }
 
-// syncCaches waits until the caches contain the group. The runs of a group share each attempt and
-// its backoff, so the number of requests does not grow with the number of runs.
-func (g *Groups) syncCaches(ctx context.Context, group groupKey) error {
-	state, inFlight, first := g.beginCacheSync(group)
-	if first {
-		err := errCacheBehind // releases the other runs after a panic
-		defer func() { g.completeCacheSync(state, err) }()
-		err = g.waitForCaches(ctx, group)
-		return err
+// syncCaches waits until the caches contain the group, or returns when to try again. The runs of a
+// group share each attempt and its backoff, so more runs do not mean more requests.
+func (g *Groups) syncCaches(ctx context.Context, group groupKey) (retry time.Duration, err error) {
+	state, retry, err := g.beginCacheSync(group)
+	if state == nil {
+		return retry, err
 	}
-	if inFlight != nil {
-		select {
-		case <-inFlight:
-		case <-ctx.Done():
-			return fmt.Errorf("wait for the list of the concurrency group: %w", ctx.Err())
-		}
+	result := errCacheBehind // ends the attempt after a panic
+	defer func() { g.completeCacheSync(state, result) }()
+	if result = g.waitForCaches(ctx, group); errors.Is(result, errCacheBehind) {
+		return cacheBehindRetry, nil
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return state.err
+	return 0, result
 }
 
-// beginCacheSync starts an attempt if one is due. The caller that is first must complete it.
-func (g *Groups) beginCacheSync(group groupKey) (state *groupCacheSync, inFlight <-chan struct{}, first bool) {
+// beginCacheSync starts an attempt, which the caller must complete. If none is due, it returns a nil
+// state and the result of syncCaches.
+func (g *Groups) beginCacheSync(group groupKey) (_ *groupCacheSync, retry time.Duration, _ error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.syncStates[group] == nil {
@@ -65,18 +59,21 @@ func (g *Groups) beginCacheSync(group groupKey) (state *groupCacheSync, inFlight
 		}
 		g.syncStates[group] = &groupCacheSync{}
 	}
-	state = g.syncStates[group]
-	if first = !state.done && state.inFlight == nil && !time.Now().Before(state.notBefore); first {
-		state.inFlight = make(chan struct{})
+	switch state := g.syncStates[group]; {
+	case state.done, time.Now().Before(state.notBefore):
+		return nil, 0, state.err
+	case !state.started.IsZero():
+		return nil, min(max(time.Since(state.started), minListRetry), cacheBehindRetry), nil
+	default:
+		state.started = time.Now()
+		return state, 0, nil
 	}
-	return state, state.inFlight, first
 }
 
 func (g *Groups) completeCacheSync(state *groupCacheSync, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	close(state.inFlight)
-	state.done, state.inFlight, state.err = err == nil, nil, err
+	state.done, state.started, state.err = err == nil, time.Time{}, err
 	if err != nil && !errors.Is(err, errCacheBehind) { // waiting for the caches was delay enough
 		state.delay = min(max(2*state.delay, minListRetry), maxListRetry)
 		state.notBefore = time.Now().Add(state.delay)

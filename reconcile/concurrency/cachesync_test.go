@@ -61,7 +61,11 @@ func TestRunsShareAListInFlight(t *testing.T) {
 		var workers sync.WaitGroup
 		for name, run := range r.runs {
 			workers.Go(func() {
-				if wait, err := r.Admit(r.t.Context(), run); wait != nil || err != nil {
+				wait, err := r.Admit(r.t.Context(), run)
+				for ; wait != nil && wait.Retry > 0; wait, err = r.Admit(r.t.Context(), run) {
+					time.Sleep(wait.Retry)
+				}
+				if wait != nil || err != nil {
 					r.t.Errorf("%s was not admitted: %v, %v", name, wait, err)
 				}
 			})

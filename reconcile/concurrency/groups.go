@@ -2,7 +2,6 @@ package concurrency
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -157,10 +156,10 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 	group := groupKey{run.GetNamespace(), run.GetLabels()[Label]}
 	d := g.decideAdmission(group, run)
 	if d.needsCacheSync {
-		if err := g.syncCaches(ctx, group); errors.Is(err, errCacheBehind) {
-			return &Wait{Retry: cacheBehindRetry}, nil
-		} else if err != nil {
+		if retry, err := g.syncCaches(ctx, group); err != nil {
 			return nil, err
+		} else if retry > 0 {
+			return &Wait{Retry: retry}, nil
 		}
 		d = g.decideAdmission(group, run)
 	}

@@ -197,7 +197,7 @@ func TestListThatPrecedesAHoldersDeletionAdmitsNothing(t *testing.T) {
 		r.admit("ab", "a")
 		r.afterPodList = func() { r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"]) }
 		group := groupKey{"ns", hashGroupName("g")}
-		if err := r.syncCaches(r.t.Context(), group); err != nil {
+		if _, err := r.syncCaches(r.t.Context(), group); err != nil {
 			r.t.Fatal(err)
 		}
 		r.afterPodList, r.listedPods = nil, []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
