@@ -126,7 +126,7 @@ func (d *document) addObjects(value any, pathPrefix string, cfg Config) {
 	group, _, _ := strings.Cut(apiVersion, "/")
 	lacksGroup := !strings.Contains(apiVersion, "/") && newTypedObject(kind) != nil && fields["spec"] != nil
 	if group == crds.Group || group == crds.GroupResolution || lacksGroup {
-		o := &tektonObject{document: d, pathPrefix: pathPrefix, kind: kind}
+		o := &Object{document: d, pathPrefix: pathPrefix, Kind: kind}
 		d.file.objects = append(d.file.objects, o)
 		o.admit(apiVersion, fields, cfg)
 	}

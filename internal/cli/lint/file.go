@@ -28,7 +28,7 @@ const (
 type file struct {
 	name        string
 	namedByUser bool // named by the user, not found in a directory
-	objects     []*tektonObject
+	objects     []*Object
 	findings    []Finding
 
 	// cachedRoot is the syntax tree of cachedDocument. Trees are large, so only one is cached.

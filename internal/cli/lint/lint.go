@@ -63,11 +63,41 @@ type Report struct {
 	Findings []Finding `json:"findings"`
 }
 
-// Check checks files and directories together. The path "-" is stdin.
+// Inputs are the Tekton objects of some files, and the result of checking them.
+type Inputs struct {
+	Objects []*Object // in the order of the files and their documents
+	Report  Report
+
+	index objectIndex
+}
+
+// Resolve returns the Task, Pipeline or StepAction that a reference by name in referrer was checked
+// against. It returns nil if the inputs have none, and an error if several are equally near.
+func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) {
+	switch found := in.index.nearest(referrer, kind, name); len(found) {
+	case 0:
+		return nil, nil
+	case 1:
+		return found[0], nil
+	default:
+		return nil, fmt.Errorf("%s %q is defined in %s and again in %s: pass only one of them", kind, name, found[0].Position(), found[1].Position())
+	}
+}
+
+// Check is Load for callers that need only the report.
 func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
-	files, err := findFiles(paths)
+	in, err := Load(paths, stdin, cfg)
 	if err != nil {
 		return Report{}, err
+	}
+	return in.Report, nil
+}
+
+// Load reads files and directories, and checks them together. The path "-" is stdin.
+func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
+	files, err := findFiles(paths)
+	if err != nil {
+		return nil, err
 	}
 	var batch yamlread.Batch
 	var group errgroup.Group
@@ -79,10 +109,12 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 		})
 	}
 	if err := group.Wait(); err != nil {
-		return Report{}, err
+		return nil, err
 	}
 	report, index := Report{Findings: []Finding{}}, newObjectIndex(files)
+	var objects []*Object
 	for _, f := range files {
+		objects = append(objects, f.objects...)
 		for _, o := range f.objects {
 			referenceChecker{o, index, cfg.DefaultWorkspace}.check()
 		}
@@ -96,5 +128,5 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 			report.Errors++
 		}
 	}
-	return report, nil
+	return &Inputs{objects, report, index}, nil
 }

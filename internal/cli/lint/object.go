@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -19,11 +20,22 @@ import (
 	"millrace/webhook"
 )
 
-type tektonObject struct {
-	document              *document
-	pathPrefix            string // the object's field path within a List, such as "items[0]."
-	kind, namespace, name string
-	typed                 metav1.Object // the typed object, or nil if decoding failed
+// An Object is a Tekton object in the inputs.
+type Object struct {
+	Kind, Namespace, Name string // as written; Namespace and Name can be empty
+
+	// Typed is the object as written, such as a *crds.Task, converted to v1 and without defaults. It
+	// is nil if the object cannot be decoded, which is an error in the report.
+	Typed metav1.Object
+
+	document   *document
+	pathPrefix string // the object's field path within a List, such as "items[0]."
+}
+
+// Position returns the object's file and first line, as FILE:LINE.
+func (o *Object) Position() string {
+	at := o.document.locate(o.pathPrefix)
+	return fmt.Sprintf("%s:%d", o.document.file.name, o.document.lineOffset+max(at.Line, 1))
 }
 
 // newTypedObject returns an empty object of the given kind, or nil for an unknown kind.
@@ -51,20 +63,20 @@ func newTypedObject(kind string) metav1.Object {
 }
 
 // admit applies the API server's steps for a create: schema validation, conversion and admission.
-func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Config) {
-	value := newTypedObject(o.kind)
+func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
+	value := newTypedObject(o.Kind)
 	if !strings.Contains(apiVersion, "/") {
 		o.addFinding(Error, "apiVersion", "specify the group and version, such as "+crds.APIVersion)
 		return
 	} else if value == nil {
-		o.reportErrors(field.Invalid(field.NewPath("kind"), o.kind, "not a supported Tekton kind: check its spelling"))
+		o.reportErrors(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling"))
 		return
 	}
 	delete(fields, "status") // the API server ignores status on create
 	metadata, _ := fields["metadata"].(map[string]any)
-	o.namespace, _ = metadata["namespace"].(string)
-	o.name, _ = metadata["name"].(string)
-	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.kind)
+	o.Namespace, _ = metadata["namespace"].(string)
+	o.Name, _ = metadata["name"].(string)
+	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.Kind)
 	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
 	for _, warning := range shape.Warnings {
 		o.reportFieldMessage(Warning, warning)
@@ -87,7 +99,7 @@ func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Confi
 		o.addFinding(Error, "", err.Error())
 		return
 	}
-	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.kind), raw, cfg.Admission)
+	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.Kind), raw, cfg.Admission)
 	o.reportErrors(errs...)
 	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { // skip fields that admission has already reported
 		return slices.ContainsFunc(errs, func(other *field.Error) bool { return other.Field == e.Field })
@@ -96,13 +108,15 @@ func (o *tektonObject) admit(apiVersion string, fields map[string]any, cfg Confi
 		o.reportFieldMessage(Warning, warning)
 	}
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
-		o.typed = value
+		o.Typed = value
 		o.reportErrors(validateMetadata(value)...)
 	}
 }
 
-// validateMetadata validates ObjectMeta, after defaulting the name and namespace as a create would.
+// validateMetadata validates ObjectMeta, with the name and namespace that a create would default.
 func validateMetadata(meta metav1.Object) field.ErrorList {
+	defer meta.SetName(meta.GetName())
+	defer meta.SetNamespace(meta.GetNamespace())
 	if prefix := meta.GetGenerateName(); meta.GetName() == "" && prefix != "" {
 		meta.SetName("generated")
 	}
@@ -112,14 +126,14 @@ func validateMetadata(meta metav1.Object) field.ErrorList {
 	return errs
 }
 
-func (o *tektonObject) reportErrors(errs ...*field.Error) {
+func (o *Object) reportErrors(errs ...*field.Error) {
 	for _, err := range errs {
 		o.addFinding(Error, err.Field, err.ErrorBody())
 	}
 }
 
 // reportFieldMessage adds a finding for text of the form "FIELD: MESSAGE".
-func (o *tektonObject) reportFieldMessage(severity Severity, text string) {
+func (o *Object) reportFieldMessage(severity Severity, text string) {
 	path, message, ok := strings.Cut(text, ": ")
 	if !ok {
 		path, message = "", text
@@ -127,6 +141,6 @@ func (o *tektonObject) reportFieldMessage(severity Severity, text string) {
 	o.addFinding(severity, path, message)
 }
 
-func (o *tektonObject) addFinding(severity Severity, path, message string) {
+func (o *Object) addFinding(severity Severity, path, message string) {
 	o.document.addFindingAtPath(o.pathPrefix+path, severity, path, message)
 }

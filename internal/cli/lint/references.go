@@ -15,7 +15,7 @@ import (
 // A referenceChecker checks an object against the Tasks, Pipelines and StepActions that it names.
 // The admission webhook sees one object at a time, so a cluster finds these errors only in a run.
 type referenceChecker struct {
-	referrer            *tektonObject
+	referrer            *Object
 	index               objectIndex
 	hasDefaultWorkspace bool
 }
@@ -26,7 +26,7 @@ func (r referenceChecker) errorf(at *field.Path, format string, args ...any) {
 
 func (r referenceChecker) check() {
 	at := field.NewPath("spec")
-	switch v := r.referrer.typed.(type) {
+	switch v := r.referrer.Typed.(type) {
 	case *crds.Task:
 		r.checkSteps(v.Spec.Steps, at)
 	case *crds.Pipeline:
