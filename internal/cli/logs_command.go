@@ -1,11 +1,7 @@
 package cli
 
 import (
-	"io"
-	"os"
-
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"millrace/internal/cli/logs"
 )
@@ -34,7 +30,7 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			cfg.Colour = getenv("NO_COLOR") == "" && isTerminal(c.OutOrStdout())
+			cfg.Colour = useColour(getenv, c.OutOrStdout())
 			return logs.Print(c.Context(), api, key, cfg, c.OutOrStdout())
 		},
 	}
@@ -42,9 +38,4 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
 	cluster.addFlags(c.Flags())
 	return c
-}
-
-func isTerminal(out io.Writer) bool {
-	file, ok := out.(*os.File)
-	return ok && term.IsTerminal(int(file.Fd()))
 }

@@ -1,0 +1,32 @@
+package complete
+
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"millrace/crds"
+)
+
+// RunKind returns the kind of run that word names in kubectl's KIND/NAME syntax, or "" for none.
+// It accepts the singular, plural and short names, with or without the version and group.
+func RunKind(word string) string {
+	resource, group, _ := strings.Cut(strings.ToLower(word), ".")
+	switch group {
+	case "", crds.Group, crds.Version + "." + crds.Group, "v1beta1." + crds.Group:
+	default:
+		return ""
+	}
+	switch resource {
+	case "pipelinerun", crds.ResourcePipelineRuns, "pr", "prs":
+		return crds.KindPipelineRun
+	case "taskrun", crds.ResourceTaskRuns, "tr", "trs":
+		return crds.KindTaskRun
+	}
+	return ""
+}
+
+// RunResource returns the API resource of crds.KindPipelineRun or crds.KindTaskRun.
+func RunResource(kind string) schema.GroupVersionResource {
+	return schema.GroupVersionResource{Group: crds.Group, Version: crds.Version, Resource: strings.ToLower(kind) + "s"}
+}
