@@ -171,12 +171,21 @@ func TestShellCompletesCommandsAndValues(t *testing.T) {
 func TestShellCompletesRunNames(t *testing.T) {
 	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build", "/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if listed[r.URL.Path] == "" {
+			http.NotFound(w, r)
+			return
+		}
 		w.Header().Set("Content-Type", "application/json")
 		fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path]) //nolint:errcheck // a test's
 	}))
 	const noSpace, done = ":6\n", ":4\n" // cobra's ShellCompDirectives
 	for words, want := range map[string]string{
-		"logs FROM ":                     "ci/\n" + noSpace,
+		"logs FROM ":                     "taskrun/\npipelinerun/\nci/\n" + noSpace,
+		"logs FROM -n ci bu":             "build\tTaskRun\nbump\tPipelineRun\n" + done,
+		"logs FROM -n ci pip":            "pipelinerun/\n" + noSpace,
+		"logs FROM -n ci tr/":            "tr/build\tTaskRun\n" + done,
+		"logs FROM -n ci --last ":        done,
+		"rerun FROM -n ci bu":            "bump\tPipelineRun\n" + done,
 		"logs FROM ci/":                  "ci/build\tTaskRun\nci/bump\tPipelineRun\n" + done,
 		"why FROM ci/bui":                "ci/build\tTaskRun\n" + done,
 		"logs FROM ci/build ":            done, // one is all that it takes

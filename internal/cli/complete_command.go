@@ -23,7 +23,7 @@ func registerFlagCompletions(c *cobra.Command) {
 			complete = cobra.FixedCompletions(v.Words(), cobra.ShellCompDirectiveNoFileComp)
 		}
 		switch f.Name {
-		case "namespace", "watch-namespace":
+		case "namespace", "controller-namespace", "watch-namespace":
 			complete = completeNamespace
 		case "context":
 			complete = completeContext
@@ -38,17 +38,24 @@ func registerFlagCompletions(c *cobra.Command) {
 	}
 }
 
-// completeRun completes the argument NAMESPACE/NAME from the cluster.
+// completeRun completes the argument RUN from the cluster.
 func completeRun(c *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	cluster := completionCluster(c)
-	if cluster == nil || len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
+	return completeRunOfKind("")(c, args, word)
+}
+
+// completeRunOfKind is completeRun for a command that accepts only one kind of run.
+func completeRunOfKind(kind string) completionFunc {
+	return func(c *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		cluster := completionCluster(c)
+		if cluster == nil || len(args) > 0 || flagValue(c.Flags(), "last") == "true" {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		words, isFullName := cluster.Runs(c.Context(), complete.Scope{Namespace: flagValue(c.Flags(), "namespace"), Kind: kind}, word)
+		if !isFullName {
+			return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+		}
+		return words, cobra.ShellCompDirectiveNoFileComp
 	}
-	words, isFullName := cluster.Runs(c.Context(), word)
-	if !isFullName {
-		return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
-	}
-	return words, cobra.ShellCompDirectiveNoFileComp
 }
 
 func completeNamespace(c *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {

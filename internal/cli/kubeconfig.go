@@ -20,13 +20,14 @@ func (a *clusterFlags) addFlags(flags *pflag.FlagSet) {
 
 // clusterFlagsOf returns the values of --kubeconfig and --context, or "" for an undefined flag.
 func clusterFlagsOf(flags *pflag.FlagSet) clusterFlags {
-	flagValue := func(name string) string {
-		if f := flags.Lookup(name); f != nil {
-			return f.Value.String()
-		}
-		return ""
+	return clusterFlags{flagValue(flags, "kubeconfig"), flagValue(flags, "context")}
+}
+
+func flagValue(flags *pflag.FlagSet, name string) string {
+	if f := flags.Lookup(name); f != nil {
+		return f.Value.String()
 	}
-	return clusterFlags{flagValue("kubeconfig"), flagValue("context")}
+	return ""
 }
 
 func (a clusterFlags) clientConfig() clientcmd.ClientConfig {

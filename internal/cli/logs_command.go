@@ -7,22 +7,22 @@ import (
 )
 
 func logsCommand(getenv func(string) string) *cobra.Command {
-	var cluster clusterFlags
+	var target runFlags
 	var cfg logs.Config
 	c := &cobra.Command{
-		Use:   "logs NAMESPACE/NAME [flags]",
+		Use:   "logs RUN [flags]",
 		Short: "print the logs of a run",
 		Long: "millrace logs prints the step logs of a TaskRun in order, or those of all tasks of a\n" +
 			"PipelineRun. With -f it waits for steps to start and follows them until the run completes.\n" +
 			"After a lost connection it retries for five minutes and resumes where it stopped.\n" +
-			"Logs that could not be read are reported at the end.",
-		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
+			"Logs that could not be read are reported at the end." + runArgumentHelp,
+		ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := parseNamespacedName(args[0])
+			ref, err := target.resolve(c, args)
 			if err != nil {
-				return &usageError{err}
+				return err
 			}
-			rc, err := cluster.restConfig()
+			rc, err := target.restConfig()
 			if err != nil {
 				return err
 			}
@@ -30,12 +30,14 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			cfg.Colour = useColour(getenv, c.OutOrStdout())
-			return logs.Print(c.Context(), api, key, cfg, c.OutOrStdout())
+			cfg.Kind, cfg.Colour, cfg.Progress = ref.Kind, useColour(getenv, c.OutOrStdout()), c.ErrOrStderr()
+			return logs.Print(c.Context(), api, ref.Key, cfg, c.OutOrStdout())
 		},
 	}
 	c.Flags().BoolVarP(&cfg.Follow, "follow", "f", false, "follow the logs until the run completes")
 	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
-	cluster.addFlags(c.Flags())
+	c.Flags().BoolVar(&cfg.Failed, "failed", false, "print only the failed step of each failed task; with -f, after the run completes")
+	c.Flags().BoolVar(&cfg.ExitStatus, "exit-status", false, "exit with 1 unless the run has succeeded")
+	target.addFlags(c.Flags())
 	return c
 }

@@ -26,6 +26,9 @@ import (
 // runArgumentHelp ends the help text of each command that takes a run.
 const runArgumentHelp = "\nRUN is NAME, NAMESPACE/NAME, pipelinerun/NAME or taskrun/NAME. --last replaces it."
 
+// labelPipelineTask is on every run that a PipelineRun created.
+const labelPipelineTask = "tekton.dev/pipelineTask"
+
 // A runRef identifies the run that a command works on.
 type runRef struct {
 	// Kind is crds.KindPipelineRun or crds.KindTaskRun, or empty if the run may be either.
@@ -92,7 +95,7 @@ func (f *runFlags) resolve(c *cobra.Command, args []string) (runRef, error) {
 		return runRef{}, err
 	}
 	if f.onlyKind != "" && ref.Kind != "" && ref.Kind != f.onlyKind {
-		return runRef{}, &usageError{fmt.Errorf("%q is a %s; name a %s", args[0], ref.Kind, f.onlyKind)}
+		return runRef{}, &usageError{fmt.Errorf("%q is a %s, but a %s is required", args[0], ref.Kind, f.onlyKind)}
 	}
 	ref.Kind = cmp.Or(ref.Kind, f.onlyKind)
 	return ref, nil
@@ -121,6 +124,12 @@ func (f *runFlags) parse(ctx context.Context, arg string) (runRef, error) {
 	var err error
 	key.Namespace, err = f.currentNamespace()
 	return runRef{kind, key}, err
+}
+
+// hasNamespace reports whether arg would be read as NAMESPACE/NAME if --namespace were not set.
+func (f *runFlags) hasNamespace(ctx context.Context, arg string) bool {
+	prefix, name, ok := strings.Cut(arg, "/")
+	return ok && (complete.RunKind(prefix) == "" || f.runExists(ctx, types.NamespacedName{Namespace: prefix, Name: name}))
 }
 
 // runExists reports whether key names a run that the user can read. It ignores errors, because the
@@ -156,7 +165,7 @@ func (f *runFlags) newestRun(ctx context.Context) (runRef, error) {
 	var newest runRef
 	var created metav1.Time
 	for _, kind := range f.kinds() {
-		list, err := client.Resource(complete.RunResource(kind)).Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: "!" + crds.Group + "/pipelineTask"})
+		list, err := client.Resource(complete.RunResource(kind)).Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: "!" + labelPipelineTask})
 		if err != nil {
 			return runRef{}, fmt.Errorf("--last: list %ss: %w", kind, err)
 		}

@@ -1,40 +1,46 @@
 package cli
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/cli/complete"
 	"millrace/internal/cli/why"
 	"millrace/internal/config/option"
 	"millrace/internal/leader"
 )
 
 func whyCommand() *cobra.Command {
-	var cluster clusterFlags
+	var target runFlags
 	var server, controller string
 	install := why.Install{Lease: leader.LeaseName}
 	c := &cobra.Command{
-		Use:   "why NAMESPACE/NAME [flags]",
+		Use:   "why RUN [flags]",
 		Short: "show why a run was reconciled and when its next reconcile is due",
 		Long: "millrace why prints the recent history of a TaskRun or PipelineRun from the replica that owns it:\n" +
-			"the events that enqueued it, the result of each reconcile, and its state in the work queue.",
-		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
+			"the events that enqueued it, the result of each reconcile, and its state in the work queue." + runArgumentHelp,
+		ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := parseNamespacedName(args[0])
-			if err != nil {
-				return &usageError{err}
+			// Released scripts pass the controller's namespace as --namespace, next to NAMESPACE/NAME.
+			if len(args) == 1 && target.namespace != "" && !c.Flags().Changed("controller-namespace") && target.hasNamespace(c.Context(), args[0]) {
+				install.Namespace, target.namespace = target.namespace, ""
 			}
-			q := why.Question{Key: key, Controllers: []string{"taskrun", "pipelinerun"}}
 			if controller != "either" {
-				q.Controllers = []string{controller}
+				target.onlyKind = complete.RunKind(controller)
+			}
+			ref, err := target.resolve(c, args)
+			if err != nil {
+				return err
+			}
+			q := why.Question{Key: ref.Key, Controllers: []string{"taskrun", "pipelinerun"}}
+			if ref.Kind != "" {
+				q.Controllers = []string{strings.ToLower(ref.Kind)}
 			}
 			if server != "" {
 				return why.At(c.Context(), server, q, c.OutOrStdout())
 			}
-			rc, err := cluster.restConfig()
+			rc, err := target.restConfig()
 			if err != nil {
 				return err
 			}
@@ -47,7 +53,7 @@ func whyCommand() *cobra.Command {
 		help  string
 	}{
 		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"), "taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
-		{"namespace", option.Text(&install.Namespace, "tekton-pipelines"), "namespace where Millrace is installed"},
+		{"controller-namespace", option.Text(&install.Namespace, "tekton-pipelines"), "namespace where Millrace is installed; if RUN is NAMESPACE/NAME, --namespace also sets it"},
 		{"selector", option.Text(&install.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "labels of the controller's pods"},
 		{"port", option.Text(&install.Port, "6060"), "port of the controller's --debug-bind-address"},
 		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"), "ServiceAccount with permission to get /debug/*; the command requests a token for it"},
@@ -55,14 +61,6 @@ func whyCommand() *cobra.Command {
 	} {
 		c.Flags().Var(row.value, row.flag, row.help)
 	}
-	cluster.addFlags(c.Flags())
+	target.addFlags(c.Flags())
 	return c
-}
-
-func parseNamespacedName(text string) (types.NamespacedName, error) {
-	namespace, name, ok := strings.Cut(text, "/")
-	if !ok || namespace == "" || name == "" || strings.Contains(name, "/") {
-		return types.NamespacedName{}, fmt.Errorf("%q must have the form NAMESPACE/NAME", text)
-	}
-	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }

@@ -36,7 +36,7 @@ func TestWhyPrintsTheReplicaResponse(t *testing.T) {
 	if code, _, errOut = called(t, nil, "why", "ci/release", "--server="+gone.URL); code != exitFailed || !strings.Contains(errOut, "connection refused") {
 		t.Errorf("%d %q", code, errOut)
 	}
-	if code, _, errOut = called(t, nil, "why", "release"); code != exitUsage || !strings.Contains(errOut, `"release" must have the form NAMESPACE/NAME`) {
+	if code, _, errOut = called(t, nil, "why", "release", "-n", "ci", "--controller=taskrun", "--server="+server.URL); code != exitFailed || !strings.HasSuffix(errOut, "known: ci/release\n") {
 		t.Errorf("%d %q", code, errOut)
 	}
 }

@@ -5,6 +5,7 @@
 package complete
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -53,29 +54,61 @@ func (c *Cluster) Namespaces(ctx context.Context, prefix string) []string {
 	return names
 }
 
-// Runs returns the sorted completions of word as "NAMESPACE/NAME\tKIND". If word has no slash yet,
-// it returns "NAMESPACE/" completions and whole is false.
-func (c *Cluster) Runs(ctx context.Context, word string) (words []string, whole bool) {
-	namespace, prefix, hasSlash := strings.Cut(word, "/")
-	if !hasSlash {
-		for _, name := range c.Namespaces(ctx, namespace) {
-			words = append(words, name+"/")
-		}
-		return words, false
-	}
+// A Scope narrows the completions of a run. Empty fields do not narrow them.
+type Scope struct {
+	Namespace string // the value of --namespace
+	Kind      string // the only kind of run that the command accepts
+}
+
+// Runs returns the completions of word, which starts NAME, NAMESPACE/NAME or KIND/NAME. A run is
+// followed by "\tKIND". whole is false if some completions are only "KIND/" or "NAMESPACE/".
+func (c *Cluster) Runs(ctx context.Context, scope Scope, word string) (words []string, whole bool) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	kinds := map[string]string{}
-	for _, runType := range []struct{ resource, kind string }{{crds.ResourceTaskRuns, crds.KindTaskRun}, {crds.ResourcePipelineRuns, crds.KindPipelineRun}} {
-		names, _ := c.listNames(ctx, schema.GroupVersionResource{Group: crds.Group, Version: crds.Version, Resource: runType.resource}, namespace, prefix)
-		for _, name := range names {
-			kinds[name] = runType.kind
+	kinds := []string{crds.KindTaskRun, crds.KindPipelineRun}
+	if scope.Kind != "" {
+		kinds = []string{scope.Kind}
+	}
+	namespace := cmp.Or(scope.Namespace, c.defaultNamespace)
+	if first, prefix, hasSlash := strings.Cut(word, "/"); hasSlash {
+		if kind := RunKind(first); kind != "" {
+			kinds = slices.DeleteFunc(kinds, func(k string) bool { return k != kind })
+		} else {
+			namespace = first
+		}
+		return c.runNames(ctx, kinds, namespace, first+"/", prefix), true
+	}
+	words = c.runNames(ctx, kinds, namespace, "", word)
+	runs := len(words)
+	for _, kind := range kinds {
+		if name := strings.ToLower(kind); strings.HasPrefix(name, word) {
+			words = append(words, name+"/")
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(kinds)) {
-		words = append(words, namespace+"/"+name+"\t"+kinds[name])
+	if scope.Namespace == "" {
+		for _, name := range c.Namespaces(ctx, word) {
+			words = append(words, name+"/")
+		}
 	}
-	return words, true
+	return words, len(words) == runs
+}
+
+// runNames returns the sorted runs whose names start with prefix, each as qualifier+"NAME\tKIND".
+func (c *Cluster) runNames(ctx context.Context, kinds []string, namespace, qualifier, prefix string) (words []string) {
+	if namespace == "" { // a list would cover all namespaces
+		return nil
+	}
+	kindByName := map[string]string{}
+	for _, kind := range kinds {
+		names, _ := c.listNames(ctx, RunResource(kind), namespace, prefix)
+		for _, name := range names {
+			kindByName[name] = kind
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(kindByName)) {
+		words = append(words, qualifier+name+"\t"+kindByName[name])
+	}
+	return words
 }
 
 // listNames returns the sorted names that start with prefix. ok is false if the first request

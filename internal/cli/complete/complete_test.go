@@ -73,15 +73,15 @@ func TestCompletesByPrefix(t *testing.T) {
 		runs + "pipelineruns": {"both", "bump"},
 	}, "default")
 	for word, want := range map[string][]string{
-		"":        {"ci/", "cinema/", "default/"},
+		"":        {"taskrun/", "pipelinerun/", "ci/", "cinema/", "default/"},
 		"ci":      {"ci/", "cinema/"},
 		"ci/":     {"ci/both\tPipelineRun", "ci/build\tTaskRun", "ci/build-1\tTaskRun", "ci/build-2\tTaskRun", "ci/bump\tPipelineRun", "ci/test\tTaskRun"},
 		"ci/bu":   {"ci/build\tTaskRun", "ci/build-1\tTaskRun", "ci/build-2\tTaskRun", "ci/bump\tPipelineRun"},
 		"ci/x":    nil,
 		"nowhere": nil,
 	} {
-		got, whole := c.Runs(t.Context(), word)
-		if !slices.Equal(got, want) || whole != strings.Contains(word, "/") {
+		got, whole := c.Runs(t.Context(), complete.Scope{}, word)
+		if !slices.Equal(got, want) || whole != (word != "" && word != "ci") {
 			t.Errorf("%q becomes %q, %v; want %q", word, got, whole, want)
 		}
 	}
@@ -93,8 +93,8 @@ func TestCompletesByPrefix(t *testing.T) {
 // Most people may not list namespaces, and have one that they work in.
 func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
 	c := in(t, names{}, "team-a")
-	for word, want := range map[string][]string{"": {"team-a/"}, "te": {"team-a/"}, "x": nil} {
-		if got, _ := c.Runs(t.Context(), word); !slices.Equal(got, want) {
+	for word, want := range map[string][]string{"": {"taskrun/", "pipelinerun/", "team-a/"}, "te": {"team-a/"}, "x": nil} {
+		if got, _ := c.Runs(t.Context(), complete.Scope{}, word); !slices.Equal(got, want) {
 			t.Errorf("%q becomes %q, want %q", word, got, want)
 		}
 	}
@@ -102,7 +102,7 @@ func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
 
 func TestErrorsYieldNoCompletions(t *testing.T) {
 	c := in(t, names{}, "team-a")
-	if got, _ := c.Runs(t.Context(), "team-a/"); got != nil {
+	if got, _ := c.Runs(t.Context(), complete.Scope{}, "team-a/"); got != nil {
 		t.Errorf("without a right: %q", got)
 	}
 	if _, err := complete.New(&rest.Config{Host: "::"}, ""); err == nil {
@@ -126,7 +126,7 @@ func TestSlowListIsOmitted(t *testing.T) {
 		}
 		for _, word := range []string{"", "ci/b"} {
 			begun := time.Now()
-			c.Runs(t.Context(), word)
+			c.Runs(t.Context(), complete.Scope{}, word)
 			if took := time.Since(begun); took != complete.Patience {
 				t.Errorf("%q took %s", word, took)
 			}

@@ -52,7 +52,7 @@ func TestAPISendsOnlyNecessaryRequests(t *testing.T) {
 	}
 	const run = "is/tekton.dev/v1/namespaces/ci/taskruns/build"
 	want := []string{
-		run, "is/tekton.dev/v1/namespaces/ci/pipelineruns/build", run,
+		run, "is/tekton.dev/v1/namespaces/ci/pipelineruns/build",
 		"is/tekton.dev/v1/namespaces/ci/taskruns?fieldSelector=metadata.name%3Dbuild&resourceVersion=7&watch=true",
 		run, "i/v1/namespaces/ci/pods/p/log?container=step-s&timestamps=true",
 	}

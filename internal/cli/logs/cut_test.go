@@ -289,7 +289,7 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 	}{
 		"the last line has no end": {[]string{one, two}, []cut{{1000, io.EOF}, {1000, io.EOF}}, []string{"[s] one", "[s] two"}, false},
 		"it is the only one":       {[]string{two}, []cut{{1000, io.EOF}, {1000, io.EOF}}, []string{"[s] two"}, false},
-		"there is no line":         {nil, []cut{{1000, io.EOF}, {1000, io.EOF}}, nil, false},
+		"there is no line":         {nil, []cut{{1000, io.EOF}, {1000, io.EOF}}, []string{"-- TaskRun ci/build has no log: Succeeded"}, false},
 		"cut in the last line": {[]string{one, two}, []cut{{len(one+two) - 1, errReset}},
 			[]string{"[s] one", "[s] tw"}, true},
 		"cut in the last line, and then before it": {[]string{one, two}, []cut{{len(one+two) - 1, errReset}, {len(one) - 1, errReset}},

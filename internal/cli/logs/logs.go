@@ -2,7 +2,8 @@
 //
 // Guarantees:
 //
-//  1. Steps and attempts are printed in order. Parallel tasks interleave whole lines.
+//  1. Steps and attempts are printed in order. Parallel tasks interleave whole lines, and a
+//     task follows the last line of every task that it depends on.
 //  2. With Follow, printing ends when the run completes, and includes every step.
 //  3. With Follow, a dropped stream resumes without repeating or losing a line.
 //  4. A log that fails does not stop the others, and its error is reported at the end.
@@ -10,7 +11,7 @@
 //  5. Without Follow, nothing is waited for or retried.
 //  6. A log that is gone or may be incomplete is an error, unless its step never started.
 //     Everything that was received is still printed.
-//  7. The reason for a run's failure is printed last.
+//  7. The reason for a run's failure is printed last. A run without a log prints its condition.
 //  8. Log lines are printed verbatim. Control characters in names and messages are escaped.
 //
 // [Print] starts a goroutine for each child run and sidecar, and waits for all of them.
@@ -21,7 +22,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"time"
 
@@ -54,6 +54,15 @@ type Part struct {
 
 // Config holds the options of [Print]. The zero value is valid.
 type Config struct {
+	// Kind is crds.KindTaskRun or crds.KindPipelineRun. Default: whichever exists.
+	Kind string
+	// Failed prints only the failed step of each failed task. It omits cancelled tasks, unless no
+	// other task failed. With Follow, it first waits for the run to complete.
+	Failed bool
+	// ExitStatus makes Print return an error unless the run has succeeded.
+	ExitStatus bool
+	// Progress receives the condition of a run that keeps Follow waiting. Optional.
+	Progress io.Writer
 	// Follow streams the logs until the run completes.
 	Follow bool
 	// Colour gives each step's prefix a different colour.
@@ -64,34 +73,79 @@ type Config struct {
 	Patience time.Duration
 }
 
+// ErrRunFailed is part of the error that [Print] returns for a failed run with Config.ExitStatus.
+var ErrRunFailed = errors.New("the run has failed")
+
 // Print writes the logs of a TaskRun or PipelineRun to out. It returns an error if key matches no
 // run, if it matches both a TaskRun and a PipelineRun, or if a log could not be read.
 func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config, out io.Writer) error {
 	if cfg.Patience <= 0 {
 		cfg.Patience = 5 * time.Minute
 	}
+	task, pipeline, err := findRun(ctx, c, cfg.Kind, key)
+	if err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, useColour: cfg.Colour, onError: stop}, cancel: stop}
+	var condition crds.Condition
+	kind := crds.KindPipelineRun
+	switch {
+	case task != nil && cfg.Failed:
+		kind, condition = crds.KindTaskRun, p.printFailedTaskRun(ctx, key, task)
+	case task != nil:
+		kind, condition = crds.KindTaskRun, p.printTaskRun(ctx, key, task, "")
+	case cfg.Failed:
+		condition = p.printFailedTasks(ctx, key, pipeline)
+	default:
+		condition = p.printPipelineRun(ctx, key, pipeline)
+	}
+	if p.writer.lineCount() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
+		p.printNoOutput(kind, key, condition)
+	}
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case cfg.ExitStatus && condition.Status == corev1.ConditionFalse:
+		p.failures = append(p.failures, ErrRunFailed)
+	case cfg.ExitStatus && condition.Status != corev1.ConditionTrue && !cfg.Follow:
+		p.failures = append(p.failures, fmt.Errorf("%s %s has not completed; add --follow to wait for its result", kind, key))
+	}
+	return errors.Join(p.failures...)
+}
+
+// findRun returns either the TaskRun or the PipelineRun that key names. kind may be empty.
+func findRun(ctx context.Context, c Cluster, kind string, key types.NamespacedName) (*crds.TaskRun, *crds.PipelineRun, error) {
+	switch kind {
+	case crds.KindTaskRun:
+		task, err := c.TaskRun(ctx, key)
+		return task, nil, explainNotFound(err, kind, key)
+	case crds.KindPipelineRun:
+		pipeline, err := c.PipelineRun(ctx, key)
+		return nil, pipeline, explainNotFound(err, kind, key)
+	}
 	task, errTask := c.TaskRun(ctx, key)
 	pipeline, errPipeline := c.PipelineRun(ctx, key)
 	switch {
 	case errTask == nil && errPipeline == nil:
-		return fmt.Errorf("there is a TaskRun %s and a PipelineRun of that name: the logs of the TaskRun are those of its pod, %s", key, task.Status.PodName)
+		return nil, nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s", key, key.Name, key.Namespace)
+	case errTask == nil:
+		return task, nil, nil
+	case errPipeline == nil:
+		return nil, pipeline, nil
 	case apierrors.IsNotFound(errTask) && apierrors.IsNotFound(errPipeline):
-		return fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
-	case errTask != nil && errPipeline != nil:
-		return errors.Join(ignoreNotFound(errTask), ignoreNotFound(errPipeline))
+		return nil, nil, fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
+	default:
+		return nil, nil, errors.Join(ignoreNotFound(errTask), ignoreNotFound(errPipeline))
 	}
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	p := &logPrinter{Cluster: c, Config: cfg, writer: &lineWriter{out: out, useColour: cfg.Colour}, cancel: stop}
-	if errTask == nil {
-		p.recordFailure(ctx, p.printTaskRun(ctx, key, ""))
-	} else {
-		p.printPipelineRun(ctx, key, pipeline)
+}
+
+func explainNotFound(err error, kind string, key types.NamespacedName) error {
+	if apierrors.IsNotFound(err) {
+		return fmt.Errorf("there is no %s %s", kind, key)
 	}
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	return errors.Join(p.failures...)
+	return err
 }
 
 func ignoreNotFound(err error) error {
@@ -109,8 +163,8 @@ type logPrinter struct {
 	visitedRuns sync.Map                // names of the PipelineRuns that have been visited
 	cancel      context.CancelCauseFunc // cancels all streams
 
-	mu       sync.Mutex
-	failures []error // permanent errors, which Print returns
+	mu       sync.Mutex // also serializes writes to Progress
+	failures []error    // permanent errors, which Print returns
 }
 
 // recordFailure saves err for Print to return. A Forbidden error also cancels all log streams,
@@ -127,57 +181,71 @@ func (p *logPrinter) recordFailure(ctx context.Context, err error) {
 	p.failures = append(p.failures, err)
 }
 
-// printPipelineRun prints the logs of a PipelineRun's children.
-func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) {
+func (p *logPrinter) failureCount() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.failures)
+}
+
+// printPipelineRun prints the logs of a PipelineRun's children, and returns its last condition.
+func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) crds.Condition {
 	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited { // forged childReferences can form a cycle
-		return
+		return run.Succeeded()
 	}
 	var children errgroup.Group
 	if !p.Follow {
 		children.SetLimit(1) // print the children in order
 	}
-	started := map[string]bool{}
+	seen := map[string]bool{}
+	printed := map[string]chan struct{}{} // by child; closed after its last line
 	var err error
 	for {
-		for _, child := range run.Status.ChildReferences {
-			if !started[child.Name] {
-				started[child.Name] = true
-				label := childLabel(run, key.Name, child)
-				children.Go(func() error {
-					p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, label))
-					return nil
-				})
+		for _, child := range unseenChildren(run, key.Name, seen) {
+			var upstream []chan struct{}
+			for _, name := range child.after {
+				if printed[name] != nil { // nil only if the dependencies form a cycle
+					upstream = append(upstream, printed[name])
+				}
 			}
+			done := make(chan struct{})
+			printed[child.Name] = done
+			children.Go(func() error {
+				defer close(done)
+				for _, other := range upstream {
+					<-other
+				}
+				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child))
+				return nil
+			})
 		}
 		if !p.Follow || run.IsDone() {
 			break
 		}
-		if run, err = waitForChange(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun); err != nil {
+		if len(seen) == 0 {
+			run, err = waitAndReport(ctx, p, crds.KindPipelineRun, key, run, p.PipelineRun)
+		} else { // the children report their own waits
+			run, err = waitForChange(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun)
+		}
+		if err != nil {
 			break
 		}
 	}
 	_ = children.Wait() // the goroutines record their errors in p.failures
 	if p.recordFailure(ctx, err); err == nil {
-		p.printFailure("PipelineRun", key, run.Succeeded())
+		p.printFailure(crds.KindPipelineRun, key, run.Succeeded())
 	}
+	return run.Succeeded()
 }
 
-// childLabel returns the log prefix of a child run: the name of its pipeline task, or the child's
-// own name if that task has several children, as with a matrix.
-func childLabel(run *crds.PipelineRun, name string, child crds.ChildStatusReference) string {
-	for _, other := range run.Status.ChildReferences {
-		if other.PipelineTaskName == child.PipelineTaskName && other.Name != child.Name {
-			return strings.TrimPrefix(child.Name, name+"-")
-		}
-	}
-	return child.PipelineTaskName
-}
-
-func (p *logPrinter) printChild(ctx context.Context, namespace string, child crds.ChildStatusReference, label string) error {
+func (p *logPrinter) printChild(ctx context.Context, namespace string, child childRun) error {
 	key := types.NamespacedName{Namespace: namespace, Name: child.Name}
 	switch child.Kind {
 	case crds.KindTaskRun:
-		return p.printTaskRun(ctx, key, label+" : ")
+		run, err := p.getChildTaskRun(ctx, key)
+		if err == nil {
+			p.printTaskRun(ctx, key, run, child.label+" : ")
+		}
+		return err
 	case crds.KindPipelineRun:
 		run, err := getWithRetry(ctx, p, key, p.PipelineRun)
 		if err == nil {
@@ -185,34 +253,34 @@ func (p *logPrinter) printChild(ctx context.Context, namespace string, child crd
 		}
 		return err
 	default:
-		p.writer.notef("%s is a %s, which has no steps", label, child.Kind)
+		p.writer.notef("%s is a %s, which has no steps", child.label, child.Kind)
 		return nil
 	}
 }
 
-// printTaskRun prints the logs of a TaskRun's first attempt and then of each retry.
-func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName, label string) error {
+func (p *logPrinter) getChildTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	run, err := getWithRetry(ctx, p, key, p.TaskRun)
 	if apierrors.IsNotFound(err) {
-		return fmt.Errorf("TaskRun %s is gone, and its logs with it", key)
+		return nil, fmt.Errorf("TaskRun %s is gone, and its logs with it", key)
 	}
-	for attempt := 0; err == nil; attempt++ {
-		if run, err = p.printAttempt(ctx, key, run, attempt, label); err != nil {
-			break
-		}
+	return run, err
+}
+
+// printTaskRun prints the logs of a TaskRun's first attempt and then of each retry. It returns the
+// run's last condition.
+func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, label string) crds.Condition {
+	for attempt := 0; ; attempt++ {
+		var err error
+		run, err = p.printAttempt(ctx, key, run, attempt, label)
 		for p.Follow && !run.IsDone() && len(run.Status.RetriesStatus) <= attempt && err == nil {
 			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
 		}
-		if err == nil && len(run.Status.RetriesStatus) <= attempt {
-			p.printFailure("TaskRun", key, run.Succeeded())
-			return nil
+		if p.recordFailure(ctx, err); err != nil {
+			return run.Succeeded()
 		}
-	}
-	return err
-}
-
-func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
-	if c.Status == corev1.ConditionFalse {
-		p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
+		if len(run.Status.RetriesStatus) <= attempt {
+			p.printFailure(crds.KindTaskRun, key, run.Succeeded())
+			return run.Succeeded()
+		}
 	}
 }

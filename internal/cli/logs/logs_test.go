@@ -205,9 +205,7 @@ func TestDeletedPodIsReported(t *testing.T) {
 	s.taskRuns["build"] = run("build", "a") // which nobody has seen end
 	failed(t, s, "log of step a of ci/build: pod build-pod is gone")
 	s.taskRuns["build"].Status.PodName = "" // not yet
-	if got := printed(t, s, Config{}); got != "" {
-		t.Errorf("printed\n%s", got)
-	}
+	same(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: no controller has reported a status")
 }
 
 // failed prints ci/build, of which nothing can be printed.
@@ -249,7 +247,7 @@ func TestWithoutFollowNothingIsWaitedFor(t *testing.T) {
 	s := newStage()
 	s.taskRuns["build"] = &crds.TaskRun{}
 	done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Pending", "")
-	same(t, printed(t, s, Config{}), "-- TaskRun ci/build has no steps yet (Pending); -f waits for them")
+	same(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: Pending")
 	s.taskRuns["build"] = run("build", "a", "b")
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("so far\n"), nil
 	same(t, printed(t, s, Config{}), "[a] so far")
@@ -371,7 +369,7 @@ func TestErrorsNameTheMissingRun(t *testing.T) {
 		t.Error(err)
 	}
 	s.taskRuns["build"], s.pipelines["build"] = run("build", "a"), &crds.PipelineRun{}
-	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "build-pod") {
+	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "use taskrun/build or pipelinerun/build with -n ci") {
 		t.Error(err)
 	}
 	broken := refusing{s}

@@ -11,9 +11,11 @@ import (
 // A lineWriter serializes writes, so that lines from concurrent goroutines are not mixed.
 type lineWriter struct {
 	useColour bool
+	onError   func(error) // called when a write fails
 
 	mu          sync.Mutex
 	out         io.Writer
+	lines       int            // written so far, including notes
 	colourIndex map[string]int // maps each log prefix to an index into colours()
 }
 
@@ -27,8 +29,22 @@ func (p *lineWriter) writeLine(label, text string) error {
 	if p.useColour {
 		before, after = fmt.Sprintf("\x1b[%dm", p.colourForLabelLocked(label)), "\x1b[0m"
 	}
-	_, err := fmt.Fprintf(p.out, "%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text)
+	return p.writeLocked(fmt.Sprintf("%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text))
+}
+
+func (p *lineWriter) writeLocked(line string) error {
+	p.lines++
+	_, err := io.WriteString(p.out, line)
+	if err != nil {
+		p.onError(err)
+	}
 	return err
+}
+
+func (p *lineWriter) lineCount() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lines
 }
 
 func (p *lineWriter) colourForLabelLocked(label string) int {
@@ -47,5 +63,5 @@ func (p *lineWriter) colourForLabelLocked(label string) int {
 func (p *lineWriter) notef(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	fmt.Fprintln(p.out, "-- "+terminal.Plain(fmt.Sprintf(format, args...), "")) //nolint:errcheck // a write error will recur, and be reported, at the next log line
+	_ = p.writeLocked("-- " + terminal.Plain(fmt.Sprintf(format, args...), "") + "\n") // onError has the error
 }

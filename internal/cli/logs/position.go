@@ -144,7 +144,7 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 		if err == nil || eof && line != "" && !follow {
 			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
 				progressed = true
-				if writeErr := p.printLine(label, text); writeErr != nil {
+				if writeErr := p.writer.writeLine(label, text); writeErr != nil {
 					return progressed, writeErr
 				}
 			}
@@ -158,13 +158,4 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 			return progressed, err
 		}
 	}
-}
-
-// printLine prints one log line. A write error cancels all streams.
-func (p *logPrinter) printLine(label, text string) error {
-	err := p.writer.writeLine(label, text)
-	if err != nil {
-		p.cancel(err)
-	}
-	return err
 }

@@ -23,13 +23,11 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 	}
 	for p.Follow && !run.IsDone() && run.Status.TaskSpec == nil {
 		var err error
-		if run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err != nil {
+		if run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun); err != nil {
 			return run, err
 		}
 	}
-	if run.Status.TaskSpec == nil && !run.IsDone() {
-		p.writer.notef("TaskRun %s has no steps yet (%s); -f waits for them", key, run.Succeeded().Reason)
-	}
+	linesBefore, failuresBefore := p.writer.lineCount(), p.failureCount()
 	var sidecarStreams sync.WaitGroup
 	defer sidecarStreams.Wait()
 	show := func(run *crds.TaskRun, c container) *crds.TaskRun {
@@ -50,6 +48,11 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 		for _, c := range sidecarContainers(run) {
 			show(run, c)
 		}
+	}
+	// Without Follow, one task is printed at a time, so the counts are those of this attempt.
+	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt
+	if !p.Follow && unfinished && p.writer.lineCount() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
+		p.printNoOutput(crds.KindTaskRun, key, run.Succeeded())
 	}
 	return run, context.Cause(ctx)
 }
@@ -97,7 +100,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
-			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
+			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		default:
 			if err = retry.waitToRetry(ctx, err); err != nil {
 				err = fmt.Errorf("log of %s of %s: %w", c, key, err)
@@ -111,7 +114,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 
 func (p *logPrinter) flushPartialLine(label string, position *logPosition) {
 	if text := position.takePartial(); text != "" {
-		_ = p.printLine(label, text) // printLine handles a write error by canceling all streams
+		_ = p.writer.writeLine(label, text) // a write error cancels all streams
 	}
 }
 
@@ -131,7 +134,11 @@ func (p *logPrinter) pollRun(ctx context.Context, key types.NamespacedName, run 
 		return updated, nil
 	}
 	<-waitCtx.Done()
-	return getWithRetry(ctx, p, key, p.TaskRun)
+	updated, err := getWithRetry(ctx, p, key, p.TaskRun)
+	if err != nil {
+		return run, err
+	}
+	return updated, nil
 }
 
 func attemptStatus(run *crds.TaskRun, attempt int) crds.TaskRunStatus {

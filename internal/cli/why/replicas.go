@@ -28,7 +28,7 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 		return nil, fmt.Errorf("look for the controller's pods: %w", err)
 	}
 	if len(pods.Items) == 0 {
-		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--namespace)", install.Namespace, install.Labels)
+		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--controller-namespace)", install.Namespace, install.Labels)
 	}
 	add := func(matches func(*corev1.Pod) bool) {
 		for i := range pods.Items {

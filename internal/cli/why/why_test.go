@@ -244,7 +244,7 @@ func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 		t.Error(err)
 	}
 	c.pods = nil
-	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err == nil || !strings.Contains(err.Error(), "is it installed elsewhere? (--namespace)") {
+	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err == nil || !strings.Contains(err.Error(), "is it installed elsewhere? (--controller-namespace)") {
 		t.Error(err)
 	}
 }

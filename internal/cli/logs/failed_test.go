@@ -1,0 +1,88 @@
+package logs
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+)
+
+// addFailedTask stores a TaskRun whose second attempt stopped in the step "bad".
+func (s *stage) addFailedTask(name string, reason crds.TaskRunReason) *crds.TaskRun {
+	steps := []string{"good", "continued", "bad", "skipped"}
+	r := ended(run(name, steps...), steps...)
+	r.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "earlier"}}
+	for i, termination := range []string{"Completed", "Continued", "Error", "Skipped"} {
+		r.Status.Steps[i].TerminationReason, r.Status.Steps[i].Terminated.ExitCode = termination, int32(min(i, 1))
+		s.logs[name+"-pod/step-"+steps[i]] = strings.NewReader("output\n")
+	}
+	done(&r.Status.Conditions, corev1.ConditionFalse, string(reason), "m")
+	s.taskRuns[name] = r
+	return r
+}
+
+func TestFailedSelectsTasks(t *testing.T) {
+	const cancelled = crds.TaskRunReasonCancelled
+	for name, test := range map[string]struct {
+		a, b     crds.TaskRunReason
+		timedOut bool // b was cancelled by the pipeline's timeout
+		want     string
+	}{
+		"a failure hides a cancellation": {a: cancelled, b: crds.TaskRunReasonStepFailed, want: "b"},
+		"only cancellations":             {a: cancelled, b: cancelled, want: "ab"},
+		"an ignored failure hides none":  {a: crds.TaskRunReasonFailureIgnored, b: cancelled, want: "ab"},
+		"a timeout is a failure":         {a: crds.TaskRunReasonStepFailed, b: cancelled, timedOut: true, want: "ab"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStage()
+			s.addTask("ok", 0)
+			s.addFailedTask("build-a", test.a)
+			if b := s.addFailedTask("build-b", test.b); test.timedOut {
+				b.Spec.StatusMessage = "TaskRun cancelled as the PipelineRun it belongs to has timed out."
+			}
+			s.setPipeline(nil, corev1.ConditionUnknown, "ok", "a", "b")
+			var want []string
+			for _, task := range strings.Split(test.want, "") {
+				want = append(want, "["+task+" : bad] output", "-- TaskRun ci/build-"+task+" has failed: "+s.taskRuns["build-"+task].Succeeded().Reason+": m")
+			}
+			same(t, printed(t, s, Config{Failed: true}), want...)
+		})
+	}
+}
+
+func TestFailedLooksIntoNestedPipelines(t *testing.T) {
+	s := newStage()
+	s.addFailedTask("build-sibling", crds.TaskRunReasonCancelled)
+	s.addFailedTask("deep", crds.TaskRunReasonStepFailed)
+	s.setPipeline(nil, corev1.ConditionUnknown, "sibling", "nested")
+	s.pipelines["build"].Status.ChildReferences[1].Kind = crds.KindPipelineRun
+	nested := &crds.PipelineRun{}
+	nested.Status.ChildReferences = []crds.ChildStatusReference{{Kind: crds.KindTaskRun, Name: "deep", PipelineTaskName: "t"}}
+	done(&nested.Status.Conditions, corev1.ConditionFalse, "Failed", "m")
+	s.pipelines["build-nested"] = nested
+	same(t, printed(t, s, Config{Failed: true}), "[t : bad] output", "-- TaskRun ci/deep has failed: StepFailed: m", "-- PipelineRun ci/build-nested has failed: Failed: m")
+
+	nested.Status.ChildReferences = nil // it failed before it started a task
+	same(t, printed(t, s, Config{Failed: true}), "-- PipelineRun ci/build-nested has failed: Failed: m")
+}
+
+func TestFailedWithFollowWaitsForTheResult(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStage()
+		s.taskRuns["build"] = run("build", "good")
+		done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Running", "")
+		same(t, printed(t, s, Config{Failed: true}), "-- TaskRun ci/build has no failed step: Running")
+		got, err := follow(t, s, Config{Failed: true}, func() {
+			time.Sleep(time.Minute)
+			s.change(func() { s.addFailedTask("build", crds.TaskRunReasonStepFailed) })
+		})
+		if err != nil {
+			t.Error(err)
+		}
+		same(t, got, "[bad] output", "-- TaskRun ci/build has failed: StepFailed: m")
+	})
+}

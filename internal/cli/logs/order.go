@@ -1,0 +1,88 @@
+package logs
+
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+)
+
+// taskGraph returns the dependencies of a run's tasks. It is empty until the pipeline is resolved.
+func taskGraph(run *crds.PipelineRun) *graph.Graph {
+	if run.Status.PipelineSpec == nil {
+		return &graph.Graph{}
+	}
+	g, _ := graph.Draw(run.Status.PipelineSpec, field.NewPath("spec")) // the controller reports the faults
+	return g
+}
+
+// upstreamTasks returns the names of the tasks that complete before task starts. It includes
+// indirect dependencies, because the tasks in between may have been skipped.
+func upstreamTasks(g *graph.Graph, task string) map[string]bool {
+	upstream := map[string]bool{}
+	var add func(indexes []int)
+	add = func(indexes []int) {
+		for _, i := range indexes {
+			if node := g.Nodes[i]; !upstream[node.Name] {
+				upstream[node.Name] = true
+				add(node.Needs)
+			}
+		}
+	}
+	if i, ok := g.Find(task); ok && g.Nodes[i].Final {
+		add(g.Order)
+	} else if ok {
+		add(g.Nodes[i].Needs)
+	}
+	return upstream
+}
+
+// A childRun is a child of a PipelineRun.
+type childRun struct {
+	crds.ChildStatusReference
+
+	label string   // the prefix of its log lines
+	after []string // names of the children whose logs come first
+}
+
+// unseenChildren returns the run's children that are not in seen, and adds them to it. Each child
+// follows those it depends on; otherwise the order is that of the run's status.
+func unseenChildren(run *crds.PipelineRun, name string, seen map[string]bool) (children []childRun) {
+	g := taskGraph(run)
+	var add func(crds.ChildStatusReference)
+	add = func(ref crds.ChildStatusReference) {
+		if seen[ref.Name] {
+			return
+		}
+		seen[ref.Name] = true
+		child := childRun{ChildStatusReference: ref, label: childLabel(run, name, g, ref)}
+		upstream := upstreamTasks(g, ref.PipelineTaskName)
+		for _, other := range run.Status.ChildReferences {
+			if upstream[other.PipelineTaskName] {
+				add(other)
+				child.after = append(child.after, other.Name)
+			}
+		}
+		children = append(children, child)
+	}
+	for _, ref := range run.Status.ChildReferences {
+		add(ref)
+	}
+	return children
+}
+
+// childLabel returns the log prefix of a child run: the name of its pipeline task, or the child's
+// own name if that task has a matrix. The other combinations of a matrix may not exist yet.
+func childLabel(run *crds.PipelineRun, name string, g *graph.Graph, child crds.ChildStatusReference) string {
+	i, ok := g.Find(child.PipelineTaskName)
+	matrix := ok && g.Nodes[i].Matrix != nil
+	for _, other := range run.Status.ChildReferences {
+		matrix = matrix || other.PipelineTaskName == child.PipelineTaskName && other.Name != child.Name
+	}
+	if matrix {
+		return strings.TrimPrefix(child.Name, name+"-")
+	}
+	return child.PipelineTaskName
+}

@@ -1,0 +1,138 @@
+package logs
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+)
+
+// setPipeline stores the PipelineRun "build". Each child is a TaskRun "build-TASK" or "build-TASK-INDEX".
+func (s *stage) setPipeline(spec *crds.PipelineSpec, status corev1.ConditionStatus, children ...string) {
+	pipeline := &crds.PipelineRun{}
+	pipeline.Status.PipelineSpec = spec
+	done(&pipeline.Status.Conditions, status, "Running", "")
+	for _, child := range children {
+		task, _, _ := strings.Cut(child, "-")
+		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + child, PipelineTaskName: task})
+	}
+	s.change(func() { s.pipelines["build"] = pipeline })
+}
+
+// addTask stores a succeeded TaskRun whose log takes the given number of seconds to arrive.
+func (s *stage) addTask(child string, seconds int) {
+	s.ends("build-"+child, "s")
+	s.change(func() { s.logs["build-"+child+"-pod/step-s"] = &slow{append(make([]string, seconds), "done\n")} })
+}
+
+func TestTaskFollowsTheLastLineOfItsDependencies(t *testing.T) {
+	spec := &crds.PipelineSpec{
+		Tasks: []crds.PipelineTask{
+			{Name: "user", Params: crds.Params{{Name: "p", Value: crds.ParamValue{Type: crds.ParamTypeString, StringVal: "$(tasks.skipped.results.r)"}}}},
+			{Name: "skipped", RunAfter: []string{"first"}},
+			{Name: "first"},
+			{Name: "free"},
+		},
+		Finally: []crds.PipelineTask{{Name: "final"}},
+	}
+	for follow, want := range map[bool]string{true: "free first user final", false: "first user free final"} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newStage()
+			for child, seconds := range map[string]int{"user": 2, "first": 9, "free": 4, "final": 0} {
+				s.addTask(child, seconds)
+			}
+			s.setPipeline(spec, corev1.ConditionTrue, "user", "first", "free", "final")
+			if got := strings.NewReplacer("[", "", " : s] done\n", " ").Replace(printed(t, s, Config{Follow: follow})); got != want+" " {
+				t.Errorf("follow=%t: got %q, want %q", follow, got, want)
+			}
+		})
+	}
+}
+
+func TestCyclicDependenciesTerminate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStage()
+		s.addTask("a", 0)
+		s.addTask("b", 0)
+		s.setPipeline(&crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", RunAfter: []string{"b"}}, {Name: "b", RunAfter: []string{"a"}}}}, corev1.ConditionTrue, "a", "b")
+		same(t, printed(t, s, Config{Follow: true}), "[b : s] done", "[a : s] done")
+	})
+}
+
+func TestFollowMatrixWhoseChildrenAppearGradually(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		matrix := &crds.Matrix{Params: crds.Params{{Name: "p", Value: crds.ParamValue{Type: crds.ParamTypeArray, ArrayVal: []string{"x", "y"}}}}}
+		spec := &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "m", Matrix: matrix}, {Name: "next", RunAfter: []string{"m"}}}}
+		s := newStage()
+		s.addTask("m-0", 0)
+		s.setPipeline(spec, corev1.ConditionUnknown, "m-0")
+		got, err := follow(t, s, Config{}, func() {
+			time.Sleep(time.Minute)
+			s.addTask("m-1", 90)
+			s.setPipeline(spec, corev1.ConditionUnknown, "m-0", "m-1")
+			time.Sleep(time.Minute)
+			s.addTask("next", 0)
+			s.setPipeline(spec, corev1.ConditionTrue, "m-0", "m-1", "next")
+		})
+		if err != nil {
+			t.Error(err)
+		}
+		same(t, got, "[m-0 : s] done", "[m-1 : s] done", "[next : s] done")
+	})
+}
+
+func TestFollowThroughRetryBackoff(t *testing.T) {
+	for _, cancelled := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newStage()
+			waiting := run("build", "s")
+			waiting.Status.PodName, waiting.Status.RetriesStatus = "", []crds.TaskRunStatus{{PodName: "first"}}
+			done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
+			s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
+			same(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again", "-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
+
+			s.logs["first/step-s"] = strings.NewReader("1\n")
+			final, last := *waiting, "[s] 2"
+			if cancelled {
+				done(&final.Status.Conditions, corev1.ConditionFalse, "TaskRunCancelled", "by a user")
+				last = "-- TaskRun ci/build has failed: TaskRunCancelled: by a user"
+			} else {
+				done(&final.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
+				final.Status.PodName = "second"
+			}
+			var progress strings.Builder
+			got, err := follow(t, s, Config{Progress: &progress}, func() {
+				time.Sleep(time.Hour) // longer than Config.Patience
+				s.change(func() { s.taskRuns["build"] = &final })
+			})
+			if err != nil {
+				t.Error(err)
+			}
+			same(t, got, "[s] 1", "-- TaskRun ci/build is tried again", last)
+			same(t, progress.String(), "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later")
+		})
+	}
+}
+
+func TestExitStatusAndConditionWithoutLog(t *testing.T) {
+	for status, want := range map[corev1.ConditionStatus]string{
+		corev1.ConditionTrue:    "-- PipelineRun ci/build has no log: Why: because\n<nil>",
+		corev1.ConditionFalse:   "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",
+		corev1.ConditionUnknown: "-- PipelineRun ci/build has no log yet: Why: because\nPipelineRun ci/build has not completed; add --follow to wait for its result",
+	} {
+		s := newStage()
+		s.pipelines["build"], s.taskRuns["build"] = &crds.PipelineRun{}, run("build", "s")
+		done(&s.pipelines["build"].Status.Conditions, status, "Why", "because")
+		var out strings.Builder
+		err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{Kind: crds.KindPipelineRun, ExitStatus: true}, &out)
+		if got := fmt.Sprint(out.String(), err); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
