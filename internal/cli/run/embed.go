@@ -1,0 +1,305 @@
+package run
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/internal/cli/lint"
+	"millrace/reconcile/resolution"
+)
+
+// maxEmbeddings stops Pipelines that nest each other repeatedly from growing without bound. A run
+// with this many definitions would exceed the API server's size limit anyway.
+const maxEmbeddings = 20_000
+
+// An embedder replaces references to local definitions with their specs.
+//
+// A referenced definition sees only what its pipeline task passes. An embedded one also sees the
+// pipeline's params and workspaces, so the embedder removes the name collisions between the two.
+type embedder struct {
+	inputs     *lint.Inputs
+	run        *Run
+	embeddings int
+}
+
+// A scope holds what a pipeline propagates into the specs that it embeds.
+type scope struct {
+	params      map[string]bool   // of this pipeline and the enclosing ones
+	bound       map[string]bool   // whether each of the pipeline's workspaces has a binding
+	annotations map[string]string // of the top-level run
+	enclosing   []*lint.Object    // the Pipelines that nest this one, outermost first
+}
+
+// enter returns the scope of a pipeline that gets the passed params. No workspace is bound yet.
+func (s scope) enter(spec *crds.PipelineSpec, passed crds.Params) scope {
+	inner := scope{params: map[string]bool{}, bound: map[string]bool{}, annotations: s.annotations, enclosing: s.enclosing}
+	maps.Copy(inner.params, s.params)
+	for _, p := range spec.Params {
+		inner.params[p.Name] = true
+	}
+	for _, p := range passed {
+		inner.params[p.Name] = true
+	}
+	for _, w := range spec.Workspaces {
+		inner.bound[w.Name] = false
+	}
+	return inner
+}
+
+// find returns the local definition that a reference names. If there is none, it records the
+// reference as external and returns nil.
+func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.ResolverRef) (*lint.Object, error) {
+	if remote.Resolver != "" || name == "" {
+		values := names(remote.Params, func(p crds.Param) string { return p.Name + "=" + p.Value.StringVal })
+		appendOnce(&e.run.External, fmt.Sprintf("%s from the %s resolver (%s)", kind, cmp.Or(remote.Resolver, "default"), strings.Join(values, " ")))
+		return nil, nil
+	}
+	local, err := e.inputs.Resolve(referrer, kind, name)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w; leave one of the files out", referrer.Position(), err)
+	}
+	if local == nil {
+		appendOnce(&e.run.External, fmt.Sprintf("%s %q", kind, name))
+	} else if e.embeddings++; e.embeddings > maxEmbeddings {
+		return nil, fmt.Errorf("the run would embed more than %d definitions; apply some to the cluster and leave their files out", maxEmbeddings)
+	}
+	return local, nil
+}
+
+// definition returns a copy of a local definition.
+func definition[T any](local *lint.Object) *T {
+	out := new(T)
+	convert(local.Typed, out)
+	return out
+}
+
+func (e *embedder) warnf(format string, args ...any) {
+	appendOnce(&e.run.Warnings, fmt.Sprintf(format, args...))
+}
+
+// embedInPipeline embeds the local definitions that spec refers to. referrer contains spec.
+func (e *embedder) embedInPipeline(referrer *lint.Object, spec *crds.PipelineSpec, s scope) error {
+	s.enclosing = append(slices.Clip(s.enclosing), referrer)
+	for _, t := range tasksOf(spec) {
+		var err error
+		switch {
+		case t.TaskSpec != nil:
+			err = e.inlineStepActions(referrer, &t.TaskSpec.TaskSpec)
+		case t.TaskRef != nil && t.TaskRef.APIVersion == "": // only a custom task has an apiVersion
+			err = e.embedTask(referrer, t, s)
+		case t.PipelineRef != nil || t.PipelineSpec != nil:
+			err = e.embedNestedPipeline(referrer, t, s)
+		}
+		if err != nil {
+			return fmt.Errorf("pipeline task %q: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scope) error {
+	local, err := e.find(referrer, crds.KindTask, t.TaskRef.Name, t.TaskRef.ResolverRef)
+	if local == nil {
+		return err
+	}
+	task := definition[crds.Task](local)
+	if err := checkPassedParams(local, task.Spec.Params, t); err != nil {
+		return err
+	}
+	if err := e.inlineStepActions(local, &task.Spec); err != nil {
+		return err
+	}
+	var meta metav1.ObjectMeta
+	e.inherit(&meta, local, crds.LabelTask)
+	t.TaskRef, t.TaskSpec = nil, &crds.EmbeddedTask{TaskSpec: task.Spec, Metadata: crds.PipelineTaskMetadata{Labels: meta.Labels, Annotations: meta.Annotations}}
+
+	name := constants{varTaskName: local.Name}.replace
+	rewrite(&t.Params, name)
+	rewrite(&t.Matrix, name)
+	rewriteTask(t.TaskSpec, name)
+	e.warnOfPipelineVariables(local, t, s)
+	renameShadowedParams(t, s)
+	return isolateWorkspaces(local, t, s)
+}
+
+func rewriteTask(task *crds.EmbeddedTask, replace replacer) {
+	rewrite(&task.TaskSpec, replace)
+	rewriteGroup(task.Metadata.Annotations, replace)
+}
+
+// checkPassedParams rejects a required param that t does not pass. A referenced definition would
+// fail, but an embedded one would take the pipeline's value.
+func checkPassedParams(local *lint.Object, specs crds.ParamSpecs, t *crds.PipelineTask) error {
+	for _, spec := range specs {
+		if spec.Default == nil && !slices.ContainsFunc(paramLists(t), func(list crds.Params) bool { return hasParam(list, spec.Name) }) {
+			return fmt.Errorf("%s requires the param %q; pass it, or give it a default", describe(local), spec.Name)
+		}
+	}
+	return nil
+}
+
+// renameShadowedParams renames each param of an embedded Task whose default a pipeline param of the
+// same name would override. Passing the default instead would not work if it refers to other params,
+// or if only some matrix combinations pass a value.
+func renameShadowedParams(t *crds.PipelineTask, s scope) {
+	for i := range t.TaskSpec.Params {
+		specs := slices.Clone(t.TaskSpec.Params)
+		old := specs[i]
+		alwaysPassed := hasParam(t.Params, old.Name) || t.Matrix != nil && hasParam(t.Matrix.Params, old.Name)
+		isObject := defaulting.ParamType(old) == crds.ParamTypeObject // a passed object takes its missing keys from the default
+		if !s.params[old.Name] || old.Default == nil || alwaysPassed && !isObject {
+			continue
+		}
+		name := old.Name
+		for s.params[name] || findParam(specs, name) != nil {
+			name = "task-" + strings.ReplaceAll(name, ".", "-")
+		}
+		rename := func(variable string) (string, bool) {
+			spec, selector := referencedParam(specs, variable)
+			return "$(params." + name + selector + ")", spec == &specs[i]
+		}
+		rewriteTask(t.TaskSpec, rename)
+		t.TaskSpec.Params[i].Name = name
+		for _, list := range paramLists(t) {
+			if j := slices.IndexFunc(list, func(p crds.Param) bool { return p.Name == old.Name }); j >= 0 {
+				list[j].Name = name
+				if !alwaysPassed { // the display name of a matrix combination can use the combination's values
+					t.DisplayName = rewriteText(t.DisplayName, rename)
+				}
+			}
+		}
+	}
+}
+
+// isolateWorkspaces replaces the workspace variables that a pipeline workspace of the same name
+// would capture, with the values that a referenced Task would see.
+func isolateWorkspaces(local *lint.Object, t *crds.PipelineTask, s scope) error {
+	values, passed := constants{}, s.passedWorkspaces(t)
+	for _, w := range t.TaskSpec.Workspaces {
+		bound, isPassed := passed[w.Name]
+		if !isPassed && !w.Optional {
+			return fmt.Errorf("%s requires the workspace %q; bind it", describe(local), w.Name)
+		}
+		prefix := "workspaces." + w.Name + "."
+		if boundInPipeline, collides := s.bound[w.Name]; collides && boundInPipeline != bound {
+			values[prefix+"bound"] = strconv.FormatBool(bound)
+		}
+		if !isPassed && s.bound[w.Name] { // any use of the workspace would mount the pipeline's
+			values[prefix+"path"], values[prefix+"claim"], values[prefix+"volume"] = "", "", ""
+		}
+	}
+	rewriteTask(t.TaskSpec, values.replace)
+	return nil
+}
+
+// passedWorkspaces returns the workspaces that t passes, and whether each has a binding.
+func (s scope) passedWorkspaces(t *crds.PipelineTask) map[string]bool {
+	passed := map[string]bool{}
+	for _, w := range t.Workspaces {
+		passed[w.Name] = s.bound[cmp.Or(w.Workspace, w.Name)]
+	}
+	return passed
+}
+
+// warnOfPipelineVariables reports the variables that only embedding expands. There is no way to
+// escape them.
+func (e *embedder) warnOfPipelineVariables(local *lint.Object, t *crds.PipelineTask, s scope) {
+	var undeclared crds.ParamSpecs
+	for name := range s.params {
+		if findParam(t.TaskSpec.Params, name) == nil && !hasParam(t.Params, name) {
+			undeclared = append(undeclared, crds.ParamSpec{Name: name, Type: crds.ParamTypeObject}) // an object matches every selector
+		}
+	}
+	body := t.TaskSpec.WithoutDescriptions()
+	eachReference([]any{body.Steps, body.StepTemplate, body.Sidecars, body.Volumes, body.Workspaces}, func(name string) {
+		own, _ := referencedParam(body.Params, name)
+		outer, _ := referencedParam(undeclared, name)
+		if own == nil && outer != nil || strings.HasPrefix(name, "context.pipeline") || strings.HasPrefix(name, "tasks.") {
+			e.warnf("%s uses $(%s), which is expanded only because the Task is embedded; pass it as a param", describe(local), name)
+		}
+	})
+}
+
+func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTask, s scope) error {
+	if ref := t.PipelineRef; ref != nil {
+		local, err := e.find(referrer, crds.KindPipeline, ref.Name, ref.ResolverRef)
+		if local == nil {
+			return err
+		}
+		if slices.Contains(s.enclosing, local) {
+			return fmt.Errorf("%s runs itself; remove the reference", describe(local))
+		}
+		pipeline := definition[crds.Pipeline](local)
+		if err := cmp.Or(checkPassedParams(local, pipeline.Spec.Params, t), e.checkNestedMetadata(local, s)); err != nil {
+			return err
+		}
+		rewrite(&pipeline.Spec, constants{varPipelineName: local.Name}.replace)
+		referrer, t.PipelineRef, t.PipelineSpec = local, nil, &pipeline.Spec
+	}
+	inner := s.enter(t.PipelineSpec, slices.Concat(paramLists(t)...))
+	maps.Copy(inner.bound, s.passedWorkspaces(t))
+	return e.embedInPipeline(referrer, t.PipelineSpec, inner)
+}
+
+// inheritedByNestedRuns lists the annotations of a run that override those of its nested Pipelines.
+var inheritedByNestedRuns = []string{crds.AnnotationPrestart, crds.AnnotationFailFast, crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
+
+// checkNestedMetadata reports the labels and annotations that a nested Pipeline loses, because
+// pipelineSpec has no metadata. Losing one that controls the run is an error.
+func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
+	labels, annotations := resolution.Inherited(local.Typed, &metav1.ObjectMeta{})
+	lost := slices.Sorted(maps.Keys(labels))
+	for _, name := range slices.Sorted(maps.Keys(annotations)) {
+		switch _, onRun := s.annotations[name]; {
+		case onRun && slices.Contains(inheritedByNestedRuns, name):
+		case strings.HasPrefix(name, "millrace.dev/"):
+			return fmt.Errorf("nested %s would lose its annotation %s when embedded; apply that Pipeline to the cluster and leave its file out", describe(local), name)
+		default:
+			lost = append(lost, name)
+		}
+	}
+	if len(lost) > 0 {
+		e.warnf("nested %s loses these labels and annotations when it is embedded: %s", describe(local), strings.Join(lost, ", "))
+	}
+	return nil
+}
+
+// tasksOf returns pointers to a pipeline's tasks, including finally.
+func tasksOf(spec *crds.PipelineSpec) (tasks []*crds.PipelineTask) {
+	for _, list := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {
+		for i := range list {
+			tasks = append(tasks, &list[i])
+		}
+	}
+	return tasks
+}
+
+// paramLists returns the lists in which t passes params, without copying them.
+func paramLists(t *crds.PipelineTask) []crds.Params {
+	lists := []crds.Params{t.Params}
+	if t.Matrix != nil {
+		lists = append(lists, t.Matrix.Params)
+		for _, include := range t.Matrix.Include {
+			lists = append(lists, include.Params)
+		}
+	}
+	return lists
+}
+
+func hasParam(params crds.Params, name string) bool {
+	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
+}
+
+func appendOnce(list *[]string, item string) {
+	if !slices.Contains(*list, item) {
+		*list = append(*list, item)
+	}
+}

@@ -1,0 +1,230 @@
+package run
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+)
+
+// object returns a YAML document. rest continues the metadata, or closes it with "}, spec: {...".
+func object(kind, name, rest string) string {
+	version := crds.APIVersion
+	if kind == crds.KindStepAction {
+		version = crds.Group + "/" + crds.VersionStepActions
+	}
+	return "---\n{apiVersion: " + version + ", kind: " + kind + ", metadata: {name: " + name + rest + "}}\n"
+}
+
+func withSpec(kind, name, spec string) string { return object(kind, name, "}, spec: {"+spec) }
+
+const echo = `steps: [{name: s, image: i}]`
+
+// build does what the command does before it creates a run. The run must pass admission.
+func build(t *testing.T, files, choice string, args Arguments) (*Run, error) {
+	t.Helper()
+	in, err := Load([]string{"-"}, strings.NewReader(files))
+	if err != nil || in.Report.Errors > 0 {
+		t.Fatalf("lint: %v %v", err, in.Report.Findings)
+	}
+	before, _ := json.Marshal(in.Objects)
+	target, err := Select(in, choice)
+	if err != nil {
+		return nil, err
+	}
+	r, err := New(in, target, args)
+	if after, _ := json.Marshal(in.Objects); string(before) != string(after) {
+		t.Errorf("New modified its inputs:\n%s\n%s", before, after)
+	}
+	if err != nil {
+		return nil, err
+	}
+	options := validation.Options{Alpha: true, ParamEnum: true}
+	switch run := r.Object.(type) {
+	case *crds.PipelineRun:
+		errs, _ := validation.PipelineRun(run, options)
+		err = errs.ToAggregate()
+	case *crds.TaskRun:
+		errs, _ := validation.TaskRun(run, options)
+		err = errs.ToAggregate()
+	}
+	if err != nil {
+		t.Errorf("admission rejects the run: %v", err)
+	}
+	return r, nil
+}
+
+func mustBuild(t *testing.T, files string, args Arguments) *Run {
+	t.Helper()
+	r, err := build(t, files, "", args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// expect compares got with a YAML value.
+func expect(t *testing.T, got any, want string) {
+	t.Helper()
+	var wanted any
+	if err := yaml.Unmarshal([]byte(want), &wanted); err != nil {
+		t.Fatal(err)
+	}
+	gotText, _ := yaml.Marshal(got)
+	wantText, _ := yaml.Marshal(wanted)
+	if string(gotText) != string(wantText) {
+		t.Errorf("got:\n%s\nwant:\n%s", gotText, wantText)
+	}
+}
+
+func expectError(t *testing.T, err error, want string) {
+	t.Helper()
+	if err == nil || err.Error() != want {
+		t.Errorf("got the error:\n%v\nwant:\n%s", err, want)
+	}
+}
+
+func firstTask(r *Run) crds.PipelineTask {
+	return r.Object.(*crds.PipelineRun).Spec.PipelineSpec.Tasks[0]
+}
+
+func TestSelect(t *testing.T) {
+	a, b := withSpec("Task", "a", echo), withSpec("Task", "b", echo)
+	inner := withSpec("Pipeline", "a", `tasks: [{name: t, taskRef: {name: a}}]`)
+	outer := withSpec("Pipeline", "outer", `tasks: [{name: t, pipelineRef: {name: a}}]`)
+	run := withSpec("TaskRun", `"", generateName: try-`, `taskRef: {name: b}`)
+	for _, tc := range []struct{ files, choice, want string }{
+		{a, "", "TaskRun a-"},
+		{a + b + inner, "", "PipelineRun a-"},
+		{a + inner + outer, "", "PipelineRun outer-"},
+		{a + b + inner + outer + run, "", "TaskRun try-"},
+		{a + b + inner + outer + run, "try", "TaskRun try-"},
+		{a + b + inner + outer + run, "a", "PipelineRun a-"},
+		{a + b + inner + outer + run, "task/a", "TaskRun a-"},
+		{withSpec("Task", strings.Repeat("x", 56)+"-yyyyyy", echo), "", "TaskRun " + strings.Repeat("x", 56) + "-"},
+		{a + b, "", "the files have 2 objects that could run; name one as an argument:\n  task/a (<stdin>:2)\n  task/b (<stdin>:4)"},
+		{a, "c.yaml", "the files have no object named \"c.yaml\"; put -f before each path, or name one of these:\n  task/a (<stdin>:2)"},
+		{withSpec("StepAction", "a", "image: i"), "", "the files have no PipelineRun, TaskRun, Pipeline or Task; check -f"},
+	} {
+		if r, err := build(t, tc.files, tc.choice, Arguments{}); err != nil {
+			expectError(t, err, tc.want)
+		} else if got := r.Kind + " " + r.Object.GetGenerateName() + r.Object.GetName(); got != tc.want {
+			t.Errorf("choice %q: got %s, want %s", tc.choice, got, tc.want)
+		}
+	}
+}
+
+var parameterized = withSpec("Task", "t", echo+`, workspaces: [{name: w}, {name: o, optional: true}], params: [
+  {name: s}, {name: a.b, default: ""}, {name: e, enum: [dev, prod], default: dev}, {name: list, default: [x]},
+  {name: obj, properties: {k: {}, l: {}}, default: {l: d}}]`)
+
+func TestParamsAreParsedByDeclaredType(t *testing.T) {
+	for want, params := range map[string][]string{
+		`[{name: s, value: "a=b,[c]"}, {name: obj, value: {k: "1,2=3"}}]`:                       {"s=a=b,[c]", "obj.k=1,2=3"},
+		`[{name: s, value: '["a"]'}, {name: obj, value: {k: a, l: b}}]`:                         {`s=["a"]`, `obj={"k":"a"}`, "obj.l=b"},
+		`[{name: s, value: ""}, {name: obj, value: {k: ""}}, {name: list, value: [a=1, b]}]`:    {"s=", "obj.k=", "list=a=1,b"},
+		`[{name: s, value: ""}, {name: obj, value: {k: ""}}, {name: list, value: ["a,b", ""]}]`: {"s=", "obj.k=", `list=["a,b",""]`},
+		`[{name: s, value: ""}, {name: obj, value: {k: ""}}, {name: list, value: []}]`:          {"s=", "obj.k=", "list="},
+		`[{name: s, value: ""}, {name: obj, value: {k: ""}}, {name: a.b, value: "5"}]`:          {"s=", "obj.k=", "a.b=5"},
+	} {
+		expect(t, mustBuild(t, parameterized, Arguments{params, []string{"w=emptyDir"}}).Object.(*crds.TaskRun).Spec.Params, want)
+	}
+}
+
+func TestWorkspaceSources(t *testing.T) {
+	for source, want := range map[string]string{
+		"emptyDir":            `emptyDir: {}`,
+		"pvc:c,subPath=a,b=c": `persistentVolumeClaim: {claimName: c}, subPath: "a,b=c"`,
+		"configMap:c":         `configMap: {name: c}`,
+		"secret:c":            `secret: {secretName: c}`,
+		"new-pvc:1Gi":         `volumeClaimTemplate: {metadata: {}, status: {}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`,
+	} {
+		r := mustBuild(t, parameterized, Arguments{[]string{"s=", "obj.k="}, []string{"w=" + source}})
+		expect(t, r.Object.(*crds.TaskRun).Spec.Workspaces, "[{name: w, "+want+"}]")
+	}
+}
+
+func TestInvalidArgumentsNameTheFix(t *testing.T) {
+	for flag, want := range map[string]string{
+		"-p x=1":           `-p x: Task "t" has no such param; use a.b, e, list, obj, s`,
+		"-p e":             `-p e: use NAME=VALUE`,
+		"-p s=2":           `-p s is repeated; pass it once, and separate an array's elements with commas`,
+		"-p e=test":        `-p e: "test" is not allowed; use dev, prod`,
+		"-p list=[1]":      `-p list: the param is an array; use a,b or a JSON array of strings, such as '["a","b"]'`,
+		"-p obj=k:v":       `-p obj: the param is an object; use -p obj.KEY=VALUE, or a JSON object of strings, such as '{"KEY":"VALUE"}'`,
+		"-p obj.m=v":       `-p obj.m: the param has no key "m"; use k, l`,
+		"-w name=w":        `-w name: Task "t" has no such workspace; use o, w`,
+		"-w w=emptyDir":    `-w w is repeated; pass it once`,
+		"-w o=pvc:c,ro":    `-w o=pvc:c,ro: use NAME=SOURCE[,subPath=DIR], where SOURCE is ` + WorkspaceSources,
+		"-w o=new-pvc:big": `-w o=new-pvc:big: specify a size, such as new-pvc:1Gi`,
+	} {
+		args := Arguments{[]string{"s=", "obj.k="}, []string{"w=emptyDir"}}
+		if value, ok := strings.CutPrefix(flag, "-p "); ok {
+			args.Params = append(args.Params, value)
+		} else {
+			args.Workspaces = append(args.Workspaces, flag[3:])
+		}
+		_, err := build(t, parameterized, "", args)
+		expectError(t, err, want)
+	}
+	_, err := build(t, parameterized, "", Arguments{})
+	expectError(t, err, `Task "t" requires the param "s"; pass -p s=VALUE
+Task "t" requires the key "k" of the param "obj"; pass -p obj.k=VALUE
+Task "t" requires the workspace "w"; pass -w w=SOURCE, where SOURCE is `+WorkspaceSources)
+}
+
+func TestFlagsCompleteARunInTheFiles(t *testing.T) {
+	const declared = `params: [{name: a}, {name: b}], workspaces: [{name: w}], `
+	const tasks = `tasks: [{name: t, taskSpec: {` + echo + `}}]`
+	for _, files := range []string{
+		withSpec("Pipeline", "p", declared+tasks) + withSpec("PipelineRun", "r", `pipelineRef: {name: p}, params: [{name: a, value: old}]`),
+		withSpec("PipelineRun", "r", `pipelineSpec: {`+declared+tasks+`}, params: [{name: a, value: old}]`),
+		withSpec("Task", "t", declared+echo) + withSpec("TaskRun", "r", `taskRef: {name: t}, params: [{name: a, value: old}]`),
+		withSpec("TaskRun", "r", `taskSpec: {`+declared+echo+`}, params: [{name: a, value: old}]`),
+	} {
+		if in, _ := Load([]string{"-"}, strings.NewReader(files)); len(in.Report.Findings) > 0 {
+			t.Errorf("lint reports what the flags supply: %v", in.Report.Findings)
+		}
+		var got struct {
+			Spec struct {
+				Params     any `json:"params"`
+				Workspaces any `json:"workspaces"`
+			} `json:"spec"`
+		}
+		convert(mustBuild(t, files, Arguments{[]string{"a=new", "b=2"}, []string{"w=emptyDir"}}).Object, &got)
+		expect(t, got.Spec, `{params: [{name: a, value: new}, {name: b, value: "2"}], workspaces: [{name: w, emptyDir: {}}]}`)
+	}
+}
+
+func TestRunOfAClusterPipelineAcceptsOnlyItsOwnParams(t *testing.T) {
+	files := withSpec("PipelineRun", "r, uid: u, resourceVersion: '1', namespace: ci", `pipelineRef: {name: p}, params: [{name: a, value: [x]}]`)
+	r := mustBuild(t, files, Arguments{Params: []string{"a=c,d"}})
+	expect(t, r.Object, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-, namespace: ci}, spec: {pipelineRef: {name: p}, params: [{name: a, value: [c, d]}]}}`)
+	expect(t, r.External, `['Pipeline "p"']`)
+	_, err := build(t, files, "", Arguments{Params: []string{"b=1"}})
+	expectError(t, err, `-p b: PipelineRun "r" does not set this param, and its definition is not in the files; add the param to spec.params, or add the definition with -f`)
+}
+
+func FuzzArguments(f *testing.F) {
+	f.Add(`list=["a"]`, "w=pvc:c,subPath=d")
+	f.Add(`obj.k=`, "w=new-pvc:1Gi")
+	d := declarations{
+		params:     crds.ParamSpecs{{Name: "s"}, {Name: "list", Type: crds.ParamTypeArray}, {Name: "obj", Type: crds.ParamTypeObject}},
+		workspaces: []crds.PipelineWorkspaceDeclaration{{Name: "w"}},
+	}
+	f.Fuzz(func(t *testing.T, param, workspace string) {
+		var params crds.Params
+		var bindings []crds.WorkspaceBinding
+		_ = d.bind(&params, &bindings, Arguments{[]string{param}, []string{workspace}}) // one flag cannot supply all params
+		if text, ok := strings.CutPrefix(param, "s="); ok && params[0].Value.StringVal != text {
+			t.Errorf("-p %q gives %q", param, params[0].Value.StringVal)
+		}
+		if len(bindings) > 0 && len(bindings[0].Sources()) != 1 {
+			t.Errorf("-w %q gives the sources %v", workspace, bindings[0].Sources())
+		}
+	})
+}
