@@ -36,6 +36,7 @@ func (a App) rootCommand(getenv func(string) string, out, errOut io.Writer) *cob
 	root.SetErr(errOut)
 	root.AddCommand(
 		configCommand(getenv),
+		describeCommand(getenv),
 		lintCommand(),
 		logsCommand(getenv),
 		manCommand(),

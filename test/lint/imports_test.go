@@ -99,8 +99,9 @@ var table = map[string][]string{
 	"internal/testing/verdicts":               {},
 
 	// The process around the stages. Package main may import everything.
-	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/terminal", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
+	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/describe", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/terminal", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
 	"internal/cli/complete":     {"crds"},
+	"internal/cli/describe":     {"crds", "crds/graph", "internal/cli/terminal", "reconcile/rerun"},
 	"internal/cli/lint":         {"crds", "crds/conversion", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/yamlread", "reconcile/variables", "webhook"},
 	"internal/cli/logs":         {"crds", "crds/graph", "internal/cli/terminal"},
 	"internal/cli/man":          {},

@@ -1,0 +1,86 @@
+package describe
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+)
+
+const podDeleted = "the pod has been deleted"
+
+func newFailure(t *Task) *Failure {
+	return &Failure{Kind: t.Kind, RunName: t.RunName, Reason: t.Reason, Message: t.Message, at: t.end}
+}
+
+// taskRunFailure finds the failed step, and the container whose log explains the failure.
+func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Failure {
+	f := newFailure(t)
+	f.Pod = tr.Status.PodName
+	if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Failed }); i >= 0 {
+		f.Step, f.ExitCode, f.Container = t.Steps[i].Name, t.Steps[i].ExitCode, t.Steps[i].container
+	}
+	switch crds.TaskRunReason(t.Reason) {
+	case crds.TaskRunReasonSidecarFailed, crds.TaskRunReasonSidecarOOM:
+		if i := slices.IndexFunc(tr.Status.Sidecars, func(s crds.SidecarState) bool { return exitedWithError(s.Terminated) }); i >= 0 {
+			f.Container = tr.Status.Sidecars[i].Container
+		}
+	case crds.TaskRunReasonInitContainerFailed, crds.TaskRunReasonInitContainerOOM:
+		if pod == nil {
+			break
+		}
+		statuses := pod.Status.InitContainerStatuses
+		if i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return exitedWithError(s.State.Terminated) }); i >= 0 {
+			f.Container = statuses[i].Name
+		}
+	default:
+	}
+	if f.Container != "" && pod == nil && b.podsListed {
+		f.LogError = podDeleted
+	}
+	return f
+}
+
+func exitedWithError(exit *corev1.ContainerStateTerminated) bool {
+	return exit != nil && exit.ExitCode != 0
+}
+
+// collectFailures returns the failures in the tree, with the one that failed the run first.
+func collectFailures(root *Task) []*Failure {
+	if root.Kind == crds.KindTaskRun && root.failure != nil {
+		root.failure.Task, root.failure.Ignored = root.Name, root.State == Ignored
+		return []*Failure{root.failure}
+	}
+	var all []*Failure
+	followed := map[*Failure]bool{} // the failures that did not trigger fail fast
+	for _, top := range root.Tasks {
+		ignored := map[*Task]bool{} // the tasks inside an ignored nested pipeline
+		walk(&Task{Tasks: []*Task{top}}, "", func(path string, t *Task) {
+			for _, child := range t.Tasks {
+				ignored[child] = ignored[t] || t.State == Ignored
+			}
+			if f := t.failure; f != nil {
+				f.Task, f.Ignored = path, ignored[t] || t.State == Ignored
+				followed[f] = top.Name != root.failedFirst
+				all = append(all, f)
+			}
+		})
+	}
+	slices.SortStableFunc(all, func(a, b *Failure) int {
+		return cmp.Or(falseFirst(a.Ignored, b.Ignored), falseFirst(followed[a], followed[b]), a.at.Compare(b.at))
+	})
+	return all
+}
+
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	default:
+		return 1
+	}
+}

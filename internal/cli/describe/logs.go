@@ -1,0 +1,73 @@
+package describe
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+// These limits bound the cost of a run with many failures, huge log lines or an unreachable node.
+const (
+	maxDetailedFailures = 5
+	maxLogBytes         = 256 << 10
+	logTimeout          = 5 * time.Second
+)
+
+type logKey struct{ pod, container string }
+
+// addLogs adds the last log lines to the first failures, or the reason that there are none.
+func (c *client) addLogs(ctx context.Context, s *Summary) {
+	if c.logLines <= 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	failures := s.Failures[:min(len(s.Failures), maxDetailedFailures)]
+	var wg sync.WaitGroup
+	for _, f := range failures {
+		if lines, ok := c.logs[logKey{f.Pod, f.Container}]; ok {
+			f.Log, f.LogError = lines, ""
+		} else if f.Container != "" && f.LogError == "" {
+			wg.Go(func() { f.Log, f.LogError = c.tail(ctx, s.Namespace, f) })
+		}
+	}
+	wg.Wait()
+	for _, f := range failures {
+		if f.LogError == "" {
+			c.logs[logKey{f.Pod, f.Container}] = f.Log
+		}
+	}
+}
+
+func (c *client) tail(ctx context.Context, namespace string, f *Failure) (lines []string, problem string) {
+	options := &corev1.PodLogOptions{Container: f.Container, TailLines: new(int64(c.logLines)), LimitBytes: new(int64(maxLogBytes))}
+	stream, err := c.core.Pods(namespace).GetLogs(f.Pod, options).Stream(ctx)
+	switch {
+	case apierrors.IsForbidden(err):
+		return nil, "you need the permission to get pods/log"
+	case apierrors.IsNotFound(err):
+		return nil, podDeleted
+	case err != nil:
+		return nil, err.Error()
+	}
+	defer stream.Close()
+	raw, err := io.ReadAll(io.LimitReader(stream, maxLogBytes))
+	if err != nil {
+		return nil, err.Error()
+	}
+	if len(raw) == 0 {
+		return nil, ""
+	}
+	lines = strings.Split(strings.TrimSuffix(string(raw), "\n"), "\n")
+	lines = lines[max(0, len(lines)-c.logLines):]
+	if len(raw) == maxLogBytes {
+		lines = append(lines, fmt.Sprintf("[truncated after %d KiB; the log continues]", maxLogBytes>>10))
+	}
+	return lines, ""
+}

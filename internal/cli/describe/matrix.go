@@ -1,0 +1,103 @@
+package describe
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/reconcile/rerun"
+)
+
+// matrix describes a matrix task that has at least one combination with a run.
+func (p *pipeline) matrix(node *graph.Node, needs []*Task, ready time.Time) *Task {
+	t := &Task{Kind: kindMatrix}
+	for _, c := range p.reused[node.Name] {
+		combination := reusedTask(c, ready)
+		combination.Matrix = c.Matrix
+		t.Tasks = append(t.Tasks, combination)
+	}
+	for _, c := range p.runs[node.Name] {
+		combination := p.childTask(node, c, ready)
+		combination.Matrix = rerun.MatrixValues(node.Matrix, paramsOf(c))
+		t.Tasks = append(t.Tasks, combination)
+	}
+	slices.SortFunc(t.Tasks, func(a, b *Task) int {
+		return cmp.Or(cmp.Compare(matrixIndex(a), matrixIndex(b)), cmp.Compare(a.RunName, b.RunName))
+	})
+	nameCombinations(t.Tasks)
+	t.followCriticalPath(p.criticalCandidates(t.Tasks))
+
+	states := map[State]bool{}
+	for _, combination := range t.Tasks {
+		states[combination.State] = true
+		t.end = latest(t.end, combination.end)
+		t.results = append(t.results, combination.results...)
+	}
+	if t.NotStarted = max(0, p.countCombinations(node)-len(t.Tasks)); t.NotStarted > 0 {
+		rest := p.taskWithoutRun(node, needs, ready)
+		t.Detail, states[rest.State] = rest.Detail, true
+	}
+	// The matrix has the first of these states that a combination has.
+	for _, t.State = range []State{Running, Starting, Retrying, Queued, Waiting, Failed, Cancelled, Deleted, Skipped, NotRun, Ignored, Succeeded, Reused} {
+		if states[t.State] {
+			break
+		}
+	}
+	return t
+}
+
+func paramsOf(c child) crds.Params {
+	switch run := c.object.(type) {
+	case *crds.TaskRun:
+		return run.Spec.Params
+	case *crds.CustomRun:
+		return run.Spec.Params
+	case *crds.PipelineRun:
+		return run.Spec.Params
+	default:
+		return nil
+	}
+}
+
+// matrixIndex returns the number at the end of the name of a combination's run, or 0.
+func matrixIndex(t *Task) int {
+	index, _ := strconv.Atoi(t.RunName[strings.LastIndex(t.RunName, "-")+1:])
+	return index
+}
+
+// nameCombinations names each combination by its display name if that is unique, or by its values.
+func nameCombinations(combinations []*Task) {
+	uses := map[string]int{}
+	for _, c := range combinations {
+		uses[c.DisplayName]++
+	}
+	for _, c := range combinations {
+		var values []string
+		for _, name := range slices.Sorted(maps.Keys(c.Matrix)) {
+			values = append(values, name+"="+c.Matrix[name])
+		}
+		if uses[c.DisplayName] == 1 {
+			c.Name = c.DisplayName
+		}
+		c.Name = cmp.Or(c.Name, strings.Join(values, " "), "#"+strconv.Itoa(matrixIndex(c)))
+	}
+}
+
+// countCombinations returns the size of a matrix. The controller records it if a limit applies.
+// Otherwise all combinations start together, and a lower bound is enough.
+func (p *pipeline) countCombinations(node *graph.Node) int {
+	if n, err := strconv.Atoi(p.run.Status.Annotations[annotationCombinations+node.Name]); err == nil {
+		return n
+	}
+	const limit = 1 << 20 // far above any allowed size; prevents overflow
+	count := min(len(node.Matrix.Params), 1)
+	for _, param := range node.Matrix.Params {
+		count = min(count*len(param.Value.ArrayVal), limit)
+	}
+	return count
+}

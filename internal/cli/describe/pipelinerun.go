@@ -1,0 +1,322 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/reconcile/rerun"
+)
+
+// The controller sets these annotations. Tekton does not.
+const (
+	annotationFailedFirst   = "millrace.dev/failed-first"   // in the status: the task that triggered fail fast
+	annotationCombinations  = "millrace.dev/combinations."  // in the status, plus a task's name: the size of its matrix
+	annotationStatusMessage = "millrace.dev/status-message" // why a nested run was cancelled
+)
+
+// A pipeline builds the tasks of one PipelineRun.
+type pipeline struct {
+	*builder
+	run     *crds.PipelineRun
+	now     time.Time
+	started bool
+
+	// These maps are keyed by pipeline task.
+	runs    map[string][]child
+	skipped map[string]crds.SkippedTask
+	reused  rerun.Children
+	built   map[string]*Task
+}
+
+// A child is a run of a pipeline task. object is nil if the run has been deleted.
+type child struct {
+	crds.ChildStatusReference
+	object metav1.Object
+}
+
+func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task {
+	t := newRunTask(crds.KindPipelineRun, pr.Succeeded())
+	t.failedFirst = pr.Status.Annotations[annotationFailedFirst]
+	t.begin(ready, pr)
+	// A child that outlives its run, such as an abandoned CustomRun, does not stretch the timeline.
+	end := latest(t.end, endOf(pr.Succeeded(), pr.Status.CompletionTime, now))
+	t.extend(Queueing, earliest(end, cmp.Or(timeOf(pr.Status.StartTime), end)))
+
+	p := &pipeline{builder: b, run: pr, now: end, runs: b.childrenByTask(pr), skipped: map[string]crds.SkippedTask{}, built: map[string]*Task{}}
+	p.started = len(p.runs) > 0 || pr.HasStarted() && !isQueueReason(t.Reason)
+	for _, skip := range pr.Status.SkippedTasks {
+		p.skipped[skip.Name] = skip
+	}
+	if plan, err := rerun.Stored(pr); err == nil { // the controller reports a damaged plan in the condition
+		p.reused = plan.Reused
+	}
+	var ordered []*Task
+	t.Tasks, ordered = p.tasks(t.end)
+	t.followCriticalPath(p.criticalCandidates(ordered))
+	t.end = latest(t.end, end)
+
+	switch {
+	case t.State == Running && !p.started:
+		t.State, t.Detail = Queued, queueDetail(t, pr.IsPending())
+	case t.State == Failed && !hasFailure(t):
+		t.failure = newFailure(t)
+	case t.State == Cancelled:
+		t.Detail = cancelDetail(pr.Annotations[annotationStatusMessage])
+	}
+	for _, result := range pr.Status.Results {
+		t.results = append(t.results, crds.TaskRunResult{Name: result.Name, Value: result.Value})
+	}
+	return t
+}
+
+func isQueueReason(reason string) bool {
+	return reason == crds.ReasonQueued || reason == string(crds.PipelineRunReasonPending) || strings.HasPrefix(reason, "Resolving")
+}
+
+func hasFailure(t *Task) bool {
+	return slices.ContainsFunc(t.Tasks, func(child *Task) bool {
+		return child.State == Failed && (child.failure != nil || hasFailure(child))
+	})
+}
+
+// childrenByTask returns the children in the run's status, and those that it does not list yet.
+func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
+	type key struct{ kind, name string }
+	owned := map[key]metav1.Object{}
+	for _, object := range b.children[pr.Name] {
+		if metav1.IsControlledBy(object, pr) {
+			owned[key{kindOf(object), object.GetName()}] = object
+		}
+	}
+	byTask := map[string][]child{}
+	for _, ref := range pr.Status.ChildReferences {
+		k := key{ref.Kind, ref.Name}
+		byTask[ref.PipelineTaskName] = append(byTask[ref.PipelineTaskName], child{ref, owned[k]})
+		delete(owned, k)
+	}
+	for k, object := range owned {
+		task := object.GetLabels()[labelPipelineTask]
+		byTask[task] = append(byTask[task], child{crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object})
+	}
+	return byTask
+}
+
+func kindOf(run metav1.Object) string {
+	switch run.(type) {
+	case *crds.PipelineRun:
+		return crds.KindPipelineRun
+	case *crds.CustomRun:
+		return crds.KindCustomRun
+	default:
+		return crds.KindTaskRun
+	}
+}
+
+// tasks returns the pipeline's tasks twice: as declared, and in dependency order.
+func (p *pipeline) tasks(start time.Time) (declared, ordered []*Task) {
+	spec := cmp.Or(p.run.Status.PipelineSpec, p.run.Spec.PipelineSpec, &crds.PipelineSpec{})
+	g, _ := graph.Draw(spec, field.NewPath("spec")) // the run's condition reports an invalid graph
+	declared = make([]*Task, len(g.Nodes))
+	rest := make([]int, len(g.Nodes)) // finally tasks and cycles are not in g.Order
+	for i := range rest {
+		rest[i] = i
+	}
+	var beforeFinally []*Task
+	for _, i := range slices.Concat(g.Order, rest) {
+		if declared[i] != nil {
+			continue
+		}
+		node, needs := &g.Nodes[i], beforeFinally
+		if !node.Final {
+			needs = nil
+			for _, need := range node.Needs {
+				if declared[need] != nil {
+					needs = append(needs, declared[need])
+				}
+			}
+		}
+		t := p.task(node, needs, readyAt(needs, start))
+		t.Name, t.Finally, t.needs = node.Name, node.Final, p.criticalCandidates(needs)
+		declared[i], p.built[node.Name], ordered = t, t, append(ordered, t)
+		if !node.Final {
+			beforeFinally = ordered
+		}
+	}
+	return declared, ordered
+}
+
+// readyAt returns when the last of needs completed, or zero if that is unknown or in the future.
+func readyAt(needs []*Task, start time.Time) time.Time {
+	for _, need := range needs {
+		if need.end.IsZero() || !need.State.done() {
+			return time.Time{}
+		}
+		start = latest(start, need.end)
+	}
+	return start
+}
+
+// criticalCandidates omits the tasks that fail fast cancelled. They complete last, but it was the
+// failure that determined when.
+func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
+	if p.run.Status.Annotations[annotationFailedFirst] == "" || !slices.ContainsFunc(tasks, func(t *Task) bool { return t.State == Failed }) {
+		return tasks
+	}
+	return slices.DeleteFunc(slices.Clone(tasks), func(t *Task) bool { return t.State == Cancelled || t.State == Skipped })
+}
+
+func (p *pipeline) task(node *graph.Node, needs []*Task, ready time.Time) *Task {
+	runs, reused := p.runs[node.Name], p.reused[node.Name]
+	switch {
+	case len(runs)+len(reused) == 0:
+		return p.taskWithoutRun(node, needs, ready)
+	case node.Matrix != nil:
+		return p.matrix(node, needs, ready)
+	case len(runs) == 0:
+		return reusedTask(reused[0], ready)
+	default:
+		return p.childTask(node, runs[0], ready)
+	}
+}
+
+func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
+	var t *Task
+	switch run := c.object.(type) {
+	case *crds.TaskRun:
+		t = p.taskRun(run, ready, p.now)
+	case *crds.CustomRun:
+		t = customRun(run, ready, p.now)
+	case *crds.PipelineRun:
+		t = p.pipelineRun(run, ready, p.now)
+	default:
+		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
+	}
+	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && !strings.Contains(t.Message, timedOutMarker) {
+		t.State = Ignored // only some failures get the reason FailureIgnored
+	}
+	t.DisplayName = c.DisplayName
+	return t
+}
+
+func reusedTask(c rerun.Child, ready time.Time) *Task {
+	t := &Task{State: Reused, Reason: c.Reason, RunName: c.Name, Detail: "from PipelineRun " + c.PipelineRun, end: ready, results: c.Results}
+	if c.Failed {
+		t.Detail += ", where its failure was ignored"
+	}
+	return t
+}
+
+// taskWithoutRun describes a task, or the rest of a matrix, that has not started.
+func (p *pipeline) taskWithoutRun(node *graph.Node, needs []*Task, ready time.Time) *Task {
+	if skip, ok := p.skipped[node.Name]; ok {
+		return &Task{State: Skipped, Reason: string(skip.Reason), When: skip.WhenExpressions, Detail: p.skipDetail(node, skip, needs), end: ready}
+	}
+	if p.run.IsDone() {
+		return &Task{State: NotRun}
+	}
+	t := &Task{State: Waiting}
+	unfinished := namesOf(needs, func(need *Task) bool { return !need.State.done() })
+	switch {
+	case !p.started:
+		t.Detail = "for the run to start"
+	case len(unfinished) > 0 && node.Final:
+		t.Detail = "for the tasks before finally"
+	case len(unfinished) > 0:
+		t.Detail = "for " + rerun.List(unfinished)
+	default:
+		t.Detail = p.limitDetail(node)
+		if t.end = ready; !ready.IsZero() {
+			t.extend(Queueing, p.now)
+		}
+	}
+	return t
+}
+
+// limitDetail explains why a task whose dependencies have completed has no run.
+func (p *pipeline) limitDetail(node *graph.Node) string {
+	var limits []string
+	if value := p.run.Status.Annotations[crds.AnnotationMaxParallel]; value != "" {
+		limits = append(limits, "max-parallel="+value)
+	}
+	matrixLimits, _ := crds.ParseMatrixMaxParallel(p.run.Status.Annotations[crds.AnnotationMatrixMaxParallel]) // no value means no limit
+	if n := matrixLimits.For(node.Name); n > 0 && node.Matrix != nil {
+		limits = append(limits, "matrix-max-parallel="+strconv.Itoa(n))
+	}
+	if len(limits) == 0 {
+		return "for the controller to start it"
+	}
+	return "for a free slot (" + strings.Join(limits, ", ") + ")"
+}
+
+func (p *pipeline) skipDetail(node *graph.Node, skip crds.SkippedTask, needs []*Task) string {
+	// When a run stops, it overwrites the reasons of earlier skips, but keeps their expressions.
+	if detail := whenDetail(skip); detail != "" {
+		return detail
+	}
+	var causes []string
+	switch skip.Reason {
+	case crds.SkippingReasonParentTasks:
+		causes = namesOf(needs, func(need *Task) bool { return need.State == Skipped })
+	case crds.SkippingReasonStopping:
+		return "another task failed or was cancelled"
+	case crds.SkippingReasonMissingResults:
+		for _, ref := range slices.Concat(node.Refs, node.WhenRefs) {
+			if ref.Result != "" && !p.hasResult(ref.Task, ref.Result) {
+				causes = append(causes, ref.Task+"."+ref.Result)
+			}
+		}
+		slices.Sort(causes)
+	default:
+	}
+	return joinNonEmpty(": ", string(skip.Reason), rerun.List(slices.Compact(causes)))
+}
+
+// whenDetail shows the when expressions that made a task skip, or returns "" if none did.
+func whenDetail(skip crds.SkippedTask) string {
+	var isFalse, unknown []string
+	for _, w := range skip.WhenExpressions {
+		values := make([]string, len(w.Values))
+		for i, value := range w.Values {
+			values[i] = strconv.Quote(value)
+		}
+		switch text := fmt.Sprintf("%q %s [%s]", w.Input, w.Operator, strings.Join(values, ", ")); {
+		case w.CEL != "":
+			unknown = append(unknown, w.CEL)
+		case strings.Contains(text, "$("):
+			unknown = append(unknown, text)
+		case slices.Contains(w.Values, w.Input) != (w.Operator == crds.WhenIn):
+			isFalse = append(isFalse, text)
+		}
+	}
+	if len(isFalse) == 0 && skip.Reason == crds.SkippingReasonWhen {
+		isFalse = unknown
+	}
+	if len(isFalse) == 0 {
+		return ""
+	}
+	return "when " + strings.Join(isFalse, " and ") + " is false"
+}
+
+func (p *pipeline) hasResult(task, name string) bool {
+	t := p.built[task]
+	return t != nil && slices.ContainsFunc(t.results, func(result crds.TaskRunResult) bool { return result.Name == name })
+}
+
+func namesOf(tasks []*Task, keep func(*Task) bool) []string {
+	var names []string
+	for _, t := range tasks {
+		if keep(t) {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

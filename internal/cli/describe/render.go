@@ -1,0 +1,340 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"millrace/crds"
+)
+
+type stateStyle struct {
+	state      State
+	icon, word string
+	colour     colour
+}
+
+// stateStyles is ordered by how much attention a state needs.
+var stateStyles = []stateStyle{
+	{Failed, "✗", "failed", red},
+	{Retrying, "↻", "retrying", yellow},
+	{Queued, "○", "queued", yellow},
+	{Starting, "○", "starting", cyan},
+	{Running, "●", "running", cyan},
+	{Waiting, "○", "waiting", dim},
+	{Ignored, "!", "ignored", yellow},
+	{Cancelled, "⊘", "cancelled", yellow},
+	{Deleted, "?", "deleted", dim},
+	{Skipped, "-", "skipped", dim},
+	{NotRun, "-", "not run", dim},
+	{Reused, "✓", "reused", green},
+	{Succeeded, "✓", "succeeded", green},
+}
+
+func styleOf(state State) stateStyle {
+	if i := slices.IndexFunc(stateStyles, func(s stateStyle) bool { return s.state == state }); i >= 0 {
+		return stateStyles[i]
+	}
+	return stateStyle{icon: " "}
+}
+
+var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "█"}
+
+// The table's dimensions, in terminal columns.
+const (
+	defaultWidth, minWidth, maxWidth = 100, 60, 120
+
+	stateWidth    = 11
+	timeWidth     = 7
+	fixedWidth    = 2 + 2 + stateWidth + 3*timeWidth + 2 // everything but the names and the bars
+	minBarWidth   = 10
+	maxLogColumns = 500
+)
+
+// A renderer formats a Summary. Every string from the cluster passes through plain or plainLogLine.
+type renderer struct {
+	*Summary
+	coloured                   bool
+	width, nameWidth, barWidth int
+	from, to                   time.Time // the ends of the timeline
+}
+
+// render returns the lines of the text output. If height is not 0, it returns at most that many.
+func render(s *Summary, opts Options, height int) []string {
+	r := &renderer{Summary: s, coloured: opts.Colour, width: min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)}
+	rows := tableRows(s)
+	r.layOut(rows)
+	heading, table := r.heading(), r.table(rows)
+	lines := paragraphs(heading, table, r.criticalPath(), r.failures(), r.warnings())
+	if height == 0 || len(lines) <= height {
+		return lines
+	}
+	// Keep what a user who watches needs most: the heading, and the rows that are failing or active.
+	lines = paragraphs(heading, r.fit(rows, height-len(heading)-1))
+	return lines[:min(len(lines), height)]
+}
+
+func paragraphs(all ...[]string) []string {
+	var lines []string
+	for _, paragraph := range all {
+		if len(lines) > 0 && len(paragraph) > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, paragraph...)
+	}
+	return lines
+}
+
+func (r *renderer) paint(c colour, text string) string {
+	if !r.coloured || c == noColour || strings.TrimSpace(text) == "" {
+		return text
+	}
+	return "\x1b[" + string(c) + "m" + text + "\x1b[0m"
+}
+
+func (r *renderer) layOut(rows []row) {
+	r.nameWidth = len("TASK")
+	for _, row := range rows {
+		r.nameWidth = max(r.nameWidth, columns(row.branch+row.name))
+	}
+	r.nameWidth = min(r.nameWidth, r.width-fixedWidth-max(minBarWidth, r.width/5))
+	r.barWidth = r.width - fixedWidth - r.nameWidth
+	r.from, r.to = r.Phases[0].Start, r.end
+	if r.Kind == crds.KindPipelineRun {
+		r.from = r.Phases[0].End // a long wait in a queue would squeeze the bars; the heading shows it
+	}
+}
+
+func (r *renderer) heading() []string {
+	style := styleOf(r.State)
+	outcome := style.icon + " " + style.word
+	switch {
+	case r.StartTime.IsZero() || r.State == Queued:
+		outcome += " for " + between(r.Phases[0].Start, r.end)
+	case r.Done:
+		outcome += " after " + between(r.from, r.to)
+	default:
+		outcome += " for " + between(r.from, r.to)
+	}
+	title := r.Kind + " " + plain(r.Namespace+"/"+r.Name)
+	lines := []string{r.paint(bold, title) + "  " + r.paint(style.colour, outcome)}
+	if columns(title+"  "+outcome) > r.width {
+		lines = []string{r.paint(bold, title), r.paint(style.colour, outcome)}
+	}
+
+	var facts []string
+	if r.Definition != "" {
+		facts = append(facts, strings.TrimSuffix(r.Kind, "Run")+" "+plain(r.Definition))
+	}
+	if !r.StartTime.IsZero() {
+		facts = append(facts, "started "+r.StartTime.Format("2006-01-02 15:04:05 MST"))
+		if queue := r.Phases[0]; r.Kind == crds.KindPipelineRun && queue.End.Sub(queue.Start) > time.Second {
+			facts = append(facts, "after "+between(queue.Start, queue.End)+" in the queue")
+		}
+	}
+	lines = append(lines, r.wrapped(dim, "", strings.Join(facts, ", "), 2)...)
+
+	// A TaskRun's failure is shown below, with its log.
+	explanation := r.Detail
+	if r.Kind == crds.KindPipelineRun && r.State != Queued || r.State == Cancelled && explanation == "" {
+		explanation = joinNonEmpty(": ", r.Reason, r.Message)
+		if strings.EqualFold(r.Reason, style.word) {
+			explanation = r.Message
+		}
+	}
+	return append(lines, r.wrapped(noColour, "", plain(explanation), 12)...)
+}
+
+func (r *renderer) wrapped(c colour, indent, text string, maxLines int) []string {
+	lines := wrap(text, r.width-columns(indent), maxLines)
+	for i, line := range lines {
+		lines[i] = indent + r.paint(c, line)
+	}
+	return lines
+}
+
+func (r *renderer) table(rows []row) []string {
+	if len(rows) == 0 {
+		return nil
+	}
+	lines := []string{r.tableHeader()}
+	for _, row := range rows {
+		lines = append(lines, r.row(row)...)
+	}
+	if !slices.ContainsFunc(rows, func(row row) bool { return len(row.phases) > 0 }) {
+		return lines
+	}
+	legend := "· queueing  ░ pod start  █ steps"
+	if len(r.CriticalPath) > 0 {
+		legend = "* critical path  " + legend
+	}
+	return append(lines, r.paint(dim, strings.Repeat(" ", r.width-columns(legend))+legend))
+}
+
+func (r *renderer) tableHeader() string {
+	total := between(r.from, r.to)
+	return r.paint(dim, "  "+pad("TASK", r.nameWidth)+"  "+pad("STATE", stateWidth)+formatTimes([3]string{"QUEUE", "POD", "STEPS"})+
+		"  "+pad("0s", r.barWidth-len(total))+total)
+}
+
+func formatTimes(times [3]string) string {
+	return fmt.Sprintf("%*s%*s%*s", timeWidth, times[0], timeWidth, times[1], timeWidth, times[2])
+}
+
+// fit returns a table of at most height lines, without the rows that need the least attention.
+func (r *renderer) fit(rows []row, height int) []string {
+	if table := r.table(rows); len(table) <= height {
+		return table
+	}
+	room, kept := height-2, make([][]string, len(rows))
+	omitted := make([]*Task, 0, len(rows))
+	for _, style := range stateStyles {
+		for i, row := range rows {
+			if row.state != style.state {
+				continue
+			}
+			if lines := r.row(row); len(lines) <= room {
+				kept[i], room = lines, room-len(lines)
+			} else {
+				omitted = append(omitted, &Task{State: row.state})
+			}
+		}
+	}
+	lines := append([]string{r.tableHeader()}, slices.Concat(kept...)...)
+	if len(omitted) == 0 {
+		return lines
+	}
+	return append(lines, r.wrapped(dim, "  ", "not shown: "+countStates(omitted), 1)...)
+}
+
+// row returns a row's lines. Its detail takes the place of the times and bar, or goes below them.
+func (r *renderer) row(row row) []string {
+	style := styleOf(row.state)
+	marker, nameColour := "  ", noColour
+	if row.critical {
+		marker, nameColour = r.paint(bold, "*")+" ", bold
+	} else if row.state == "" {
+		nameColour = dim
+	}
+	branch, _ := splitAt(row.branch, r.nameWidth-4)
+	name := truncateMiddle(row.name, r.nameWidth-columns(branch))
+	line := marker + r.paint(dim, branch) + r.paint(nameColour, name) + pad("", r.nameWidth-columns(branch+name)+2)
+	trunk, _ := splitAt(row.trunk, r.nameWidth)
+	indent := "  " + r.paint(dim, pad(trunk, r.nameWidth)) + "  "
+	room := r.width - r.nameWidth - 4
+
+	if row.state != "" {
+		line += r.paint(style.colour, style.icon+" "+style.word) + pad("", stateWidth-2-len(style.word))
+		skip := 2
+		if len(row.phases) == 0 {
+			skip = stateWidth + 1
+			line += " "
+		}
+		indent, room = indent+pad("", skip), room-skip
+	}
+	details := wrap(row.detail, room, 4)
+	if len(row.phases) > 0 {
+		line += formatTimes(row.times) + "  " + r.bar(row.phases, style.colour)
+	} else if len(details) > 0 {
+		line, details = line+r.paint(dim, details[0]), details[1:]
+	}
+	lines := []string{strings.TrimRight(line, " ")}
+	for _, detail := range details {
+		lines = append(lines, indent+r.paint(dim, detail))
+	}
+	return lines
+}
+
+// bar draws the phases on the run's timeline. The last phase always gets a column, so that a task
+// shorter than the scale or than one second is visible.
+func (r *renderer) bar(phases []Phase, stepsColour colour) string {
+	total := max(r.to.Unix()-r.from.Unix(), 1)
+	column := func(t time.Time) int {
+		return int((min(max(t.Unix()-r.from.Unix(), 0), total)*int64(r.barWidth) + total/2) / total)
+	}
+	at := min(column(phases[0].Start), r.barWidth-1)
+	bar := pad("", at)
+	for i, phase := range phases {
+		end, c := min(column(phase.End), r.barWidth-1), dim
+		if i == len(phases)-1 {
+			end = max(column(phase.End), at+1)
+		}
+		if phase.Kind == Steps {
+			c = stepsColour
+		}
+		if end > at {
+			bar, at = bar+r.paint(c, strings.Repeat(phaseGlyphs[phase.Kind], end-at)), end
+		}
+	}
+	return bar
+}
+
+func (r *renderer) criticalPath() []string {
+	if len(r.CriticalPath) == 0 {
+		return nil
+	}
+	var total Seconds
+	for _, phase := range r.Phases[1:] { // the first phase is the run's own wait in a queue
+		total.add(phase)
+	}
+	return []string{r.paint(bold, "Critical path:") + fmt.Sprintf(" %s queueing, %s pod start, %s steps",
+		duration(total.Queueing), duration(total.PodStart), duration(total.Steps))}
+}
+
+func (r *renderer) failures() []string {
+	var all [][]string
+	detailed := min(len(r.Failures), maxDetailedFailures)
+	for _, f := range r.Failures[:detailed] {
+		all = append(all, r.failure(f))
+	}
+	if rest := r.Failures[detailed:]; len(rest) > 0 {
+		names := make([]string, len(rest))
+		for i, f := range rest {
+			names[i] = plain(f.Task)
+		}
+		all = append(all, r.wrapped(noColour, "", fmt.Sprintf("%d more failed: %s", len(rest), strings.Join(names, ", ")), 3))
+	}
+	return paragraphs(all...)
+}
+
+func (r *renderer) failure(f *Failure) []string {
+	style, title := styleOf(Failed), plain(f.Task)+" failed"
+	if f.Step != "" {
+		title += " in step " + plain(f.Step)
+	}
+	if f.ExitCode != nil {
+		title += fmt.Sprintf(" with exit code %d", *f.ExitCode)
+	}
+	if f.Ignored {
+		style, title = styleOf(Ignored), title+" (ignored)"
+	}
+	lines := r.wrapped(style.colour, "", style.icon+" "+title, 3)
+	lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
+	for _, line := range f.Log {
+		for line = truncate(plainLogLine(line), maxLogColumns); ; {
+			var head string
+			head, line = splitAt(line, r.width-4)
+			lines = append(lines, strings.TrimRight("  "+r.paint(dim, "│")+" "+head, " "))
+			if line == "" {
+				break
+			}
+		}
+	}
+	if f.LogError != "" {
+		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
+	}
+	if len(f.Log) > 0 { // never wrapped, so that it can be copied
+		lines = append(lines, r.paint(dim, "  Full log: millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName)))
+	}
+	return lines
+}
+
+func (r *renderer) warnings() []string {
+	var lines []string
+	for _, warning := range r.Warnings {
+		lines = append(lines, r.wrapped(yellow, "", plain(warning), 6)...)
+	}
+	return lines
+}

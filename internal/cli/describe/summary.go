@@ -1,0 +1,194 @@
+package describe
+
+import (
+	"cmp"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+)
+
+// A Summary describes a run. Its JSON form is the output of -o json.
+type Summary struct {
+	Namespace string `json:"namespace"`
+	UID       string `json:"uid"`
+	// Definition names the Pipeline or Task, unless it is embedded.
+	Definition string `json:"definition,omitempty"`
+	// StartTime is when the run left the queue. It is zero until then.
+	StartTime time.Time `json:"startTime,omitzero"`
+	Done      bool      `json:"done"`
+	*Task               // the run itself, which is the root of the tree
+
+	// CriticalPath lists the paths of the tasks that determined the run's duration, in order.
+	CriticalPath []string `json:"criticalPath,omitempty"`
+	// Failures lists the failed tasks: first those that failed the run, earliest first.
+	Failures []*Failure `json:"failures,omitempty"`
+	Warnings []string   `json:"warnings,omitempty"`
+}
+
+// A Task is a node of the tree: a run, a pipeline task or one combination of a matrix.
+type Task struct {
+	Name        string `json:"name"`
+	DisplayName string `json:"displayName,omitempty"`
+	// Kind is TaskRun, CustomRun, PipelineRun or Matrix. It is empty if the task has no run.
+	Kind    string `json:"kind,omitempty"`
+	RunName string `json:"runName,omitempty"`
+	State   State  `json:"state"`
+	// Reason and Message are those of the run's condition. For a skip, Reason is the skip reason.
+	Reason  string `json:"reason,omitempty"`
+	Message string `json:"message,omitempty"`
+	// Detail explains the state to users, such as what the task is waiting for.
+	Detail   string               `json:"detail,omitempty"`
+	Finally  bool                 `json:"finally,omitempty"`
+	Critical bool                 `json:"critical,omitempty"`
+	Matrix   map[string]string    `json:"matrix,omitempty"`
+	When     crds.WhenExpressions `json:"when,omitempty"`
+	Retries  int                  `json:"retries,omitempty"` // failed attempts before the current one
+	// NotStarted counts the combinations of a matrix that have no run.
+	NotStarted int `json:"notStarted,omitempty"`
+
+	// Phases is the timeline, without gaps or overlaps, and Seconds has its totals. A matrix or
+	// pipeline has the phases of its own critical path.
+	Phases  []Phase  `json:"phases,omitempty"`
+	Seconds *Seconds `json:"seconds,omitempty"`
+
+	Steps []*Step `json:"steps,omitempty"`
+	Tasks []*Task `json:"tasks,omitempty"`
+
+	end         time.Time // when it completed or, until then, now; zero if unknown
+	needs       []*Task   // the tasks that it depends on
+	critical    []*Task   // the critical path through Tasks
+	failure     *Failure
+	failedFirst string // the task that triggered fail fast
+	results     []crds.TaskRunResult
+}
+
+const kindMatrix = "Matrix"
+
+// A State is the progress or outcome of a task or step.
+type State string
+
+// These states apply until a task is done.
+const (
+	Waiting  State = "waiting"  // it has no run yet
+	Queued   State = "queued"   // it has a run, but no pod on a node
+	Starting State = "starting" // its pod is on a node, but no command has started
+	Running  State = "running"
+	Retrying State = "retrying" // an attempt failed and the next has not started
+)
+
+// These states are final.
+const (
+	Succeeded State = "succeeded"
+	Failed    State = "failed"
+	Ignored   State = "ignored" // it failed with onError: continue
+	Cancelled State = "cancelled"
+	Skipped   State = "skipped"
+	Reused    State = "reused"  // a rerun took its outcome from an earlier run
+	Deleted   State = "deleted" // its run no longer exists, so the outcome is unknown
+	NotRun    State = "notRun"  // the run completed without starting or skipping it
+)
+
+func (s State) done() bool {
+	return s != Waiting && s != Queued && s != Starting && s != Running && s != Retrying
+}
+
+// A Step is a step of a TaskRun's current attempt.
+type Step struct {
+	Name     string    `json:"name"`
+	State    State     `json:"state"`
+	ExitCode *int32    `json:"exitCode,omitempty"`
+	Start    time.Time `json:"start,omitzero"`
+	End      time.Time `json:"end,omitzero"`
+
+	container string
+}
+
+// A Failure describes a failed task.
+type Failure struct {
+	Task      string   `json:"task"` // the path in the tree, such as deploy/test[os=linux]
+	Kind      string   `json:"kind"`
+	RunName   string   `json:"runName"`
+	Ignored   bool     `json:"ignored,omitempty"`
+	Step      string   `json:"step,omitempty"`
+	ExitCode  *int32   `json:"exitCode,omitempty"`
+	Reason    string   `json:"reason"`
+	Message   string   `json:"message,omitempty"`
+	Pod       string   `json:"pod,omitempty"`
+	Container string   `json:"container,omitempty"`
+	Log       []string `json:"log,omitempty"`
+	LogError  string   `json:"logError,omitempty"` // why the log is unavailable
+
+	at time.Time
+}
+
+// A builder indexes a snapshot while summarize builds the tree.
+type builder struct {
+	children   map[string][]metav1.Object // by the name in their parent label
+	pods       map[string]*corev1.Pod
+	podsListed bool
+}
+
+// summarize describes the run in snap as of now.
+func summarize(snap *snapshot, now time.Time) *Summary {
+	b := &builder{children: map[string][]metav1.Object{}, pods: map[string]*corev1.Pod{}, podsListed: snap.podsErr == nil}
+	addChildren(b, snap.pipelineRuns)
+	addChildren(b, snap.taskRuns)
+	addChildren(b, snap.customRuns)
+	for i := range snap.pods {
+		b.pods[snap.pods[i].Name] = &snap.pods[i]
+	}
+
+	now = now.Truncate(time.Second) // the precision of every stored timestamp
+	s := &Summary{}
+	var run metav1.Object
+	if pr := snap.pipelineRun; pr != nil {
+		run, s.Task, s.StartTime = pr, b.pipelineRun(pr, time.Time{}, now), timeOf(pr.Status.StartTime)
+		if pr.Spec.PipelineRef != nil {
+			s.Definition = cmp.Or(pr.Spec.PipelineRef.Name, pr.Labels[crds.LabelPipeline])
+		}
+	} else {
+		tr := snap.taskRun
+		run, s.Task, s.StartTime = tr, b.taskRun(tr, time.Time{}, now), timeOf(attempts(tr)[0].StartTime)
+		if tr.Spec.TaskRef != nil {
+			s.Definition = cmp.Or(tr.Spec.TaskRef.Name, tr.Labels[crds.LabelTask])
+		}
+	}
+	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
+	s.CriticalPath = markCriticalPath(s.Task, "")
+	s.Failures = collectFailures(s.Task)
+	if snap.podsErr != nil {
+		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
+	}
+	return s
+}
+
+func addChildren[T metav1.Object](b *builder, runs []T) {
+	for _, run := range runs {
+		parent := run.GetLabels()[labelPipelineRun]
+		b.children[parent] = append(b.children[parent], run)
+	}
+}
+
+// childPath returns the path of a child of parent, given the path of parent. The root's is empty.
+func childPath(path string, parent, child *Task) string {
+	switch {
+	case parent.Kind == kindMatrix:
+		return path + "[" + child.Name + "]"
+	case path == "":
+		return child.Name
+	default:
+		return path + "/" + child.Name
+	}
+}
+
+// walk calls visit for each descendant of t, parents first.
+func walk(t *Task, path string, visit func(path string, t *Task)) {
+	for _, child := range t.Tasks {
+		p := childPath(path, t, child)
+		visit(p, child)
+		walk(child, p, visit)
+	}
+}

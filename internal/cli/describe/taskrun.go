@@ -1,0 +1,305 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+)
+
+// newRunTask returns a task with the outcome in a run's condition, or the state Running.
+func newRunTask(kind string, c crds.Condition) *Task {
+	t := &Task{Kind: kind, State: Running, Reason: c.Reason, Message: c.Message}
+	switch {
+	case c.Status == corev1.ConditionTrue:
+		t.State = Succeeded
+	case c.Status != corev1.ConditionFalse:
+	case c.Reason == string(crds.TaskRunReasonFailureIgnored):
+		t.State = Ignored
+	case strings.HasSuffix(c.Reason, "Cancelled") && !strings.Contains(c.Message, timedOutMarker):
+		t.State = Cancelled
+	default:
+		t.State = Failed
+	}
+	return t
+}
+
+// timedOutMarker is in the message of a child that was cancelled by its PipelineRun's timeout.
+// Such a child counts as failed, because it is the one that took too long.
+const timedOutMarker = "it belongs to has timed out"
+
+// endOf returns when a run completed, or now if it has not.
+func endOf(c crds.Condition, completion *metav1.Time, now time.Time) time.Time {
+	if c.Status != corev1.ConditionTrue && c.Status != corev1.ConditionFalse {
+		return now
+	}
+	return cmp.Or(timeOf(completion), timeOf(&c.LastTransitionTime))
+}
+
+// attempts returns the status of each attempt, oldest first.
+func attempts(tr *crds.TaskRun) []crds.TaskRunStatus {
+	return append(slices.Clip(tr.Status.RetriesStatus), tr.Status)
+}
+
+func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
+	t := newRunTask(crds.KindTaskRun, tr.Succeeded())
+	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
+	t.begin(ready, tr)
+	for _, attempt := range attempts(tr) {
+		b.addAttempt(t, tr, attempt, now)
+	}
+	pod := b.pods[tr.Status.PodName]
+	switch t.State {
+	case Running:
+		t.State, t.Detail = progress(t, tr, pod)
+	case Failed, Ignored:
+		t.failure = b.taskRunFailure(t, tr, pod)
+	case Cancelled:
+		t.Detail = cancelDetail(string(tr.Spec.StatusMessage))
+	default:
+	}
+	if t.Retries > 0 && t.State != Retrying {
+		previous, _ := tr.Status.RetriesStatus[t.Retries-1].Conditions.Get(crds.ConditionSucceeded)
+		t.Detail = joinNonEmpty("; ", fmt.Sprintf("attempt %d of %d, after %s", t.Retries+1, max(tr.Spec.Retries, t.Retries)+1, previous.Reason), t.Detail)
+	}
+	return t
+}
+
+// addAttempt appends the phases that an attempt has reached, and replaces t.Steps with its steps.
+func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStatus, now time.Time) {
+	condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+	end := latest(t.end, endOf(condition, attempt.CompletionTime, now))
+	pod := b.pods[attempt.PodName]
+	commandStart := firstCommandStart(tr, attempt, pod)
+
+	// A prestarted pod is older than its TaskRun. The task did not wait for that part of its start.
+	scheduled := scheduledAt(attempt, pod)
+	if scheduled.IsZero() && commandStart.IsZero() {
+		t.extend(Queueing, end)
+	} else {
+		t.extend(Queueing, earliest(end, latest(scheduled, cmp.Or(timeOf(attempt.StartTime), tr.CreationTimestamp.Time))))
+		t.extend(PodStart, earliest(end, cmp.Or(commandStart, end)))
+	}
+	var stepsStart time.Time
+	if !commandStart.IsZero() {
+		stepsStart = t.end
+		t.extend(Steps, end)
+	}
+	t.Steps = steps(attempt, t.State, stepsStart, end)
+}
+
+// scheduledAt returns when the attempt's pod was bound to a node, or zero if it was not. Without the
+// pod, it returns the attempt's start if a kubelet has reported the steps.
+func scheduledAt(attempt crds.TaskRunStatus, pod *corev1.Pod) time.Time {
+	if pod == nil {
+		if slices.ContainsFunc(attempt.Steps, func(s crds.StepState) bool { return s.ContainerState != crds.ContainerState{} }) {
+			return timeOf(attempt.StartTime)
+		}
+		return time.Time{}
+	}
+	if pod.Spec.NodeName == "" {
+		return time.Time{}
+	}
+	return latest(pod.CreationTimestamp.Time, podScheduled(pod).LastTransitionTime.Time)
+}
+
+func podScheduled(pod *corev1.Pod) corev1.PodCondition {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled {
+			return c
+		}
+	}
+	return corev1.PodCondition{}
+}
+
+// firstCommandStart returns when the first step's command started, or zero if it did not.
+//
+// The entrypoint reports that time when the step exits. Until then, the best estimate is when the
+// step's container and the sidecars had all started.
+func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1.Pod) time.Time {
+	if len(attempt.Steps) == 0 {
+		return time.Time{}
+	}
+	switch first := attempt.Steps[0]; {
+	case first.Terminated != nil:
+		// When Tekton stops a run, it gives a step that never started the run's creation time.
+		// A container that could not start has the Unix epoch.
+		started := first.Terminated.StartedAt
+		if started.Unix() <= 0 || first.ImageID == "" && first.Terminated.ContainerID == "" && started.Equal(&tr.CreationTimestamp) {
+			return time.Time{}
+		}
+		return started.Time
+	case first.Running != nil && unreadySidecar(pod) == "":
+		start := first.Running.StartedAt.Time
+		for _, sidecar := range attempt.Sidecars {
+			if sidecar.Running != nil {
+				start = latest(start, sidecar.Running.StartedAt.Time)
+			}
+		}
+		return start
+	default:
+		return time.Time{}
+	}
+}
+
+// unreadySidecar returns the name of a sidecar that keeps the first step from starting, or "".
+func unreadySidecar(pod *corev1.Pod) string {
+	if pod == nil || pod.Annotations[crds.AnnotationReady] != "" {
+		return ""
+	}
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if name, ok := strings.CutPrefix(c.Name, "sidecar-"); ok && !c.Ready && c.State.Terminated == nil {
+			return name
+		}
+	}
+	return ""
+}
+
+// steps returns the steps of an attempt whose commands ran from start to end. start is zero if none
+// ran. All step containers start together, so a step's state also depends on the step before it.
+func steps(attempt crds.TaskRunStatus, outcome State, start, end time.Time) []*Step {
+	var all []*Step
+	blocked := start.IsZero() // an earlier step is running or has stopped the task
+	for _, status := range attempt.Steps {
+		step := &Step{Name: status.Name, State: Waiting, container: status.Container}
+		all = append(all, step)
+		switch exit := status.Terminated; {
+		case status.TerminationReason == "Skipped" || blocked && outcome.done():
+			step.State = Skipped
+		case blocked:
+		case exit == nil:
+			step.State, step.Start, step.End, blocked = Running, start, end, true
+			if outcome.done() {
+				step.State = outcome
+			}
+		default:
+			step.Start = earliest(end, latest(start, exit.StartedAt.UTC()))
+			step.End = earliest(end, latest(step.Start, exit.FinishedAt.UTC()))
+			step.State, step.ExitCode = stepOutcome(status, outcome)
+			start, blocked = step.End, step.State == Failed || step.State == Cancelled
+		}
+	}
+	return all
+}
+
+func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
+	exit := status.Terminated
+	code := &exit.ExitCode
+	if exit.ContainerID == "" && exit.Reason != "Error" && exit.Reason != "Completed" && exit.Reason != "OOMKilled" {
+		code = nil // the controller stopped the step and made up an exit code
+	}
+	switch {
+	case status.TerminationReason == "Continued":
+		return Ignored, code
+	case exit.ExitCode == 0 && exit.Reason != "OOMKilled":
+		return Succeeded, code
+	case outcome == Cancelled:
+		return Cancelled, code
+	default:
+		return Failed, code
+	}
+}
+
+// progress returns the state of an unfinished TaskRun, and what it is doing or waiting for.
+func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
+	switch phase := t.Phases[len(t.Phases)-1].Kind; {
+	case tr.IsCancelled():
+		return Running, "being cancelled"
+	case t.Reason == string(crds.TaskRunReasonToBeRetried):
+		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
+	case phase == Steps:
+		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Running }); i >= 0 {
+			return Running, fmt.Sprintf("step %s (%d of %d)", t.Steps[i].Name, i+1, len(t.Steps))
+		}
+		return Running, ""
+	case phase == PodStart:
+		if name := unreadySidecar(pod); name != "" && len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil {
+			return Starting, "waiting for sidecar " + name + " to be ready"
+		}
+		return Starting, startDetail(t, tr)
+	case pod != nil:
+		return Queued, joinNonEmpty(": ", "waiting for a node", podScheduled(pod).Message)
+	default:
+		return Queued, queueDetail(t, tr.IsPending())
+	}
+}
+
+// startDetail prefers the kubelet's reason for a stuck container to the run's message.
+func startDetail(t *Task, tr *crds.TaskRun) string {
+	for _, step := range tr.Status.Steps {
+		if w := step.Waiting; w != nil && w.Message != "" {
+			return fmt.Sprintf("step %s: %s: %s", step.Name, w.Reason, w.Message)
+		}
+	}
+	if t.Message == "" || t.Message == "Pending" || t.Reason == string(crds.TaskRunReasonRunning) || strings.HasPrefix(t.Message, "pod status ") {
+		return "waiting for the pod's containers" // these messages describe a normal start
+	}
+	return t.Message
+}
+
+// queueDetail explains why a run has not started.
+func queueDetail(t *Task, pending bool) string {
+	switch {
+	case pending:
+		return "pending: clear spec.status to start it"
+	case t.Reason == "":
+		return "waiting for a controller to start it"
+	default:
+		return joinNonEmpty(": ", t.Reason, t.Message)
+	}
+}
+
+// cancelDetail shortens the status message of a cancelled child.
+func cancelDetail(message string) string {
+	if strings.HasSuffix(message, "it belongs to has been cancelled.") {
+		return "" // the summary's first line already says so
+	}
+	if _, cause, ok := strings.Cut(message, "Run cancelled "); ok {
+		return strings.TrimPrefix(strings.TrimSuffix(cause, "."), "as ")
+	}
+	return message
+}
+
+// customRun describes a custom task. It has no pod, so its whole work counts as steps.
+func customRun(cr *crds.CustomRun, ready, now time.Time) *Task {
+	t := newRunTask(crds.KindCustomRun, cr.Succeeded())
+	t.Retries = len(cr.Status.RetriesStatus)
+	t.begin(ready, cr)
+	end := endOf(cr.Succeeded(), cr.Status.CompletionTime, now)
+	kind := "custom task"
+	if ref := cr.Spec.CustomRef; ref != nil {
+		kind += " " + string(ref.Kind)
+	} else if spec := cr.Spec.CustomSpec; spec != nil {
+		kind += " " + spec.Kind
+	}
+	if len(cr.Status.Conditions) == 0 && cr.Status.StartTime == nil {
+		t.State, t.Detail = Queued, "waiting for the controller of "+kind
+		t.extend(Queueing, end)
+		return t
+	}
+	first := cr.Status
+	if t.Retries > 0 {
+		first = cr.Status.RetriesStatus[0]
+	}
+	t.extend(Queueing, earliest(end, cmp.Or(timeOf(first.StartTime), cr.CreationTimestamp.Time)))
+	t.extend(Steps, end)
+	t.Detail = kind
+	switch t.State {
+	case Running:
+		t.Detail = joinNonEmpty(": ", kind, t.Reason, t.Message)
+	case Failed:
+		t.failure = newFailure(t)
+	default:
+	}
+	return t
+}
+
+func joinNonEmpty(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
+}

@@ -1,0 +1,41 @@
+# Tekton ran this PipelineRun, and tekton-run.json holds the objects that it left.
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: release}
+spec:
+  params: [{name: branch, value: fix-login}]
+  pipelineSpec:
+    params: [{name: branch}]
+    tasks:
+    - name: clone
+      taskSpec:
+        results: [{name: commit}]
+        steps: [{name: fetch, image: busybox, script: "sleep 2; printf 4f2a9c1 >$(results.commit.path)"}]
+    - name: lint
+      runAfter: [clone]
+      onError: continue
+      taskSpec:
+        steps: [{name: vet, image: busybox, script: "echo 'main.go:12: unused variable'; exit 2"}]
+    - name: test
+      params: [{name: commit, value: $(tasks.clone.results.commit)}]
+      retries: 1
+      matrix: {params: [{name: db, value: [mysql, postgres]}]}
+      taskSpec:
+        params: [{name: db}, {name: commit}]
+        steps:
+        - {name: build, image: busybox, script: "sleep 2"}
+        - {name: unit, image: busybox, script: "seq 20; sleep 1; [ $(params.db) = mysql ] || { echo FAIL TestLogin; exit 3; }"}
+        - {name: report, image: busybox, script: "true"}
+    - name: docs
+      runAfter: [clone]
+      when: [{input: $(params.branch), operator: in, values: [main]}]
+      taskSpec:
+        steps: [{name: publish, image: busybox, script: "true"}]
+    - name: deploy
+      runAfter: [test]
+      taskSpec:
+        steps: [{name: apply, image: busybox, script: "true"}]
+    finally:
+    - name: notify
+      taskSpec:
+        steps: [{name: send, image: busybox, script: "true"}]
