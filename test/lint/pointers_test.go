@@ -65,7 +65,7 @@ func TestTheReadmeAnswersWhatANewcomerAsks(t *testing.T) {
 		"Where is a 410 handled?":                       "`afterExpiry` in [reflector/reflector.go](reflector/reflector.go)",
 		"Where does the queue decide that a key waits?": "`merge` in [workqueue/state.go](workqueue/state.go)",
 		"What is stored for one pod?":                   "`Object` in [wire/object.go](wire/object.go)",
-		"Why was this TaskRun reconciled?":              "`millrace why NAMESPACE/NAME`",
+		"Why was this TaskRun reconciled?":              "`millrace why RUN`",
 		"How do I add a resource?":                      "(docs/adding-a-resource.md)",
 	} {
 		row := regexp.MustCompile(`(?m)^\| ` + regexp.QuoteMeta(question) + ` \|.*$`).FindString(string(readme))
