@@ -30,7 +30,8 @@ func (a *app) enqueueParent(resource string, facets pipelinerun.Facets) func(ind
 func (a *app) newPipelineRunBatcher(succeeded wire.Facet) runs.Batcher {
 	return runs.Batcher{
 		TaskRuns: a.taskRunController.queue, PipelineRuns: a.pipelineRunController.queue, Succeeded: succeeded,
-		Unfinished: func(run types.UID) []types.NamespacedName { return a.pipelineRunReconciler.UnfinishedTaskRuns(run) },
+		Unfinished:  func(run types.UID) []types.NamespacedName { return a.pipelineRunReconciler.UnfinishedTaskRuns(run) },
+		HasControls: func(run types.NamespacedName) bool { return a.pipelineRunReconciler.HasControls(run) },
 	}
 }
 

@@ -16,6 +16,8 @@ const (
 	overloadThreshold = 100 * time.Millisecond
 	batchDelayFactor  = 4
 	maxBatchDelay     = 20 * time.Second
+	// With a scheduling control, a success can free a slot or make the run fail fast.
+	maxControlledBatchDelay = 250 * time.Millisecond
 )
 
 // A Batcher delays a PipelineRun's reconcile while the controller is overloaded, so that one
@@ -27,6 +29,8 @@ type Batcher struct {
 	Succeeded wire.Facet
 	// Unfinished returns the TaskRuns of a PipelineRun that have not completed.
 	Unfinished func(pipelineRun types.UID) []types.NamespacedName
+	// HasControls reports whether a PipelineRun has fail fast or a parallelism limit. Optional.
+	HasControls func(pipelineRun types.NamespacedName) bool
 }
 
 // Wrap returns a handler for TaskRun events. If a TaskRun succeeds while a sibling waits for a
@@ -61,6 +65,9 @@ func (b Batcher) delayPipelineRun(c indexer.Change) bool {
 	siblings := b.Unfinished(owner.UID)
 	if wait := b.longestQueueWait(siblings); delay <= 0 && wait >= overloadThreshold {
 		delay = min(batchDelayFactor*wait, maxBatchDelay)
+	}
+	if b.HasControls != nil && b.HasControls(parent) {
+		delay = min(delay, maxControlledBatchDelay)
 	}
 	if delay <= 0 || len(siblings) == 0 {
 		return false

@@ -40,6 +40,7 @@ func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
 		want      time.Duration
 	}{
 		"overloaded":             {time.Second, []completion{{"True", queued}}, 4 * time.Second},
+		"run with controls":      {time.Second, []completion{{"True", queued}}, 250 * time.Millisecond},
 		"very long wait":         {time.Minute, []completion{{"True", queued}}, 20 * time.Second},
 		"short wait":             {99 * time.Millisecond, []completion{{"True", queued}}, 0},
 		"sibling running":        {time.Second, []completion{{"True", running}}, 0},
@@ -52,6 +53,7 @@ func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
 				TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
 				PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
 				Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
+				HasControls:  func(types.NamespacedName) bool { return name == "run with controls" },
 			}
 			b.TaskRuns.Add(key("queued"), workqueue.Cause{})
 			b.PipelineRuns.AddAfter(key("parent"), time.Hour, workqueue.Cause{Source: "timeout"})

@@ -162,6 +162,7 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	}
 	before := *o.Run
 	o.Run.ResourceVersion, o.Confirmed = version, true
+	o.AllChildrenKnown = o.AllChildrenKnown || before.Status.PipelineSpec == nil
 	o.Run.Status = action.Status
 	r.runClient.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil

@@ -44,16 +44,20 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	last := r.decodedRuns.take(key, uid, version)
 	untrusted := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig(), childSnapshots: last.childSnapshots, Observation: planner.Observation{
-		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer,
-		Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
+		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
+		Results: last.results, Rejected: planner.Rejections{},
 		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Remote: map[string]check.Remote{}, Pipelines: map[types.NamespacedName]error{}},
 	}}
 	if o.Gone == nil {
 		o.Gone = map[string]bool{}
 	}
+	if o.Results == nil || untrusted {
+		o.Results = map[string][]crds.TaskRunResult{}
+	}
 	if err := r.observeRun(ctx, key, untrusted, o); err != nil || o.Run == nil {
 		if err == nil {
 			r.unrecordedChildren.prune(key, nil)
+			r.decodedRuns.setControlled(key, false)
 		}
 		return nil, err
 	}
@@ -67,6 +71,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 		return nil, err
 	}
 	if o.ChildrenListed = untrusted; untrusted {
+		o.AllChildrenKnown = true
 		r.parts.Gate.Clear(key)
 	}
 	return o, r.observePipeline(ctx, o)
@@ -195,7 +200,7 @@ func (r *Reconciler) rereadRunFromAPIServer(ctx context.Context, key types.Names
 	case live.Run.UID != o.Run.UID:
 		return false, reconcile.Result{Requeue: true}, nil
 	case live.Run.ResourceVersion != o.Run.ResourceVersion:
-		o.Run = live.Run
+		o.Run, o.AllChildrenKnown = live.Run, false
 		if err := r.observePipeline(ctx, o); err != nil {
 			return false, result, err
 		}
@@ -218,6 +223,7 @@ func (r *Reconciler) lookUpChildren(ctx context.Context, key types.NamespacedNam
 		}
 	}
 	for _, name := range p.Missing {
+		delete(o.Results, name) // an earlier reconcile may have read them before the child was deleted
 		if err := r.readChild(ctx, key, o, o.childKind(name), name); err != nil {
 			return err
 		}
@@ -239,7 +245,7 @@ func (r *Reconciler) listChildrenOfKinds(ctx context.Context, key types.Namespac
 		}
 		o.Children = slices.Concat(others, listed)
 	}
-	o.ChildrenListed = true
+	o.ChildrenListed, o.AllChildrenKnown = true, true
 	return nil
 }
 

@@ -35,6 +35,7 @@ type taskHistory struct {
 	nestedTasksToRepeat                 []string // tasks that may have succeeded inside a failed nested pipeline
 	skipReason                          crds.SkippingReason
 	matrixPartlyReused                  bool // the source run was itself a rerun; it reused some matrix combinations and started none of the others
+	combinations                        int  // see AnnotationCombinations
 }
 
 func (o *taskHistory) started() bool { return len(o.succeededChildren)+len(o.failedChildren) > 0 }
@@ -59,6 +60,9 @@ func (o *taskHistory) addChild(c Child) {
 
 // hasUnstartedCombinations reports whether some matrix combinations are known not to have started.
 func (t *task) hasUnstartedCombinations() bool {
+	if t.combinations > 0 {
+		return len(t.succeededChildren)+len(t.failedChildren) < t.combinations
+	}
 	if t.Matrix == nil || t.DynamicMatrix || t.matrixPartlyReused {
 		return t.matrixPartlyReused
 	}
@@ -95,6 +99,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 	tasks := make([]*task, len(g.Nodes))
 	for i := range tasks {
 		t := &task{Node: &g.Nodes[i]}
+		t.combinations = Combinations(source, t.Name)
 		for _, c := range earlier.Reused[t.Name] {
 			t.matrixPartlyReused, c.Partial = c.Partial, false
 			t.addChild(c)
@@ -191,7 +196,7 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 
 // failureCountsPattern extracts the failed and cancelled task counts from a failed run's message.
 // It does not match a message that names a deleted child, because that child may have succeeded.
-var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+($|; (reused from|repeated) )`)
+var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+($|; (reused from|repeated|fail-fast:) )`)
 
 // inferDeletedChildFailures marks deleted children as failed if nothing else explains the failure
 // count in the source run's message.

@@ -3,6 +3,7 @@ package rerun
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -21,6 +22,20 @@ const (
 // AnnotationClaimOf plus a workspace name is the key of a status annotation. Its value is the PVC
 // of the workspace's volumeClaimTemplate, if Tekton or another run created that PVC.
 const AnnotationClaimOf = "millrace.dev/pvc."
+
+// AnnotationCombinations plus a task name is the key of a status annotation. Its value is the number
+// of combinations of a matrix that has a parallelism limit, including those that never started.
+const AnnotationCombinations = "millrace.dev/combinations."
+
+// Combinations returns the value of a task's AnnotationCombinations, or 0 if it has none.
+func Combinations(run *crds.PipelineRun, task string) int {
+	value, ok := run.Status.Annotations[AnnotationCombinations+task]
+	if !ok {
+		return 0
+	}
+	n, _ := strconv.ParseUint(value, 10, 31) // 0 if another client has replaced it with text
+	return int(n)
+}
 
 // Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
 // childReferences, because tools fail on a reference to a deleted run.

@@ -218,6 +218,7 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	if kind != crds.KindPipelineRun { // only a pipeline can be prestarted
 		delete(annotations, crds.AnnotationPrestart)
 	}
+	runinfo.InheritControls(annotations, kind, run)
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
 	labels[runinfo.LabelPipelineRun] = run.Name
 	labels[labelPipelineRunUID] = string(run.UID)

@@ -35,10 +35,14 @@ type DAG struct {
 	Order []*Task    // non-finally tasks in dependency order
 	Rerun rerun.Plan // empty unless the run is a rerun
 
+	Controls    runinfo.Controls
+	FailedFirst string // the task that made the run fail fast, or ""
+
 	index              *Index
 	neededResults      map[string]bool // children whose results are missing from Results
 	runIsStopping      bool            // a task has failed, so only finally tasks may start
 	statusVariablesSet bool            // the $(tasks.*.status) variables have been defined
+	usedSlots          int             // the run's unfinished children; counted only if it has a limit
 }
 
 // Load applies in to the DAG. Until then, task states reflect only the child runs.
@@ -52,6 +56,8 @@ func (d *DAG) Load(in Input) *failure.Failure {
 			}
 		}
 	}
+	d.Controls = runinfo.ControlsOf(d.Scope.Run)
+	d.loadFailedFirst()
 	if !rerun.IsRerun(d.Scope.Run) {
 		return nil
 	}
@@ -112,16 +118,20 @@ func (d *DAG) EndsEarly() bool {
 // A CreateFunc plans the creation of one child. It returns false to postpone the child.
 type CreateFunc func(name string, combination crds.Params) (planned bool, _ *failure.Failure)
 
-// Start calls create for each missing child of a Ready task. Unless a child is postponed,
-// the task becomes Running, or done if all its children already exist and have completed.
+// Start calls create for each missing child of a Ready task. Unless a child is postponed or
+// waits for a slot, the task becomes Running, or done if all its children already exist and have
+// completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
+	if t.size > 0 {
+		return d.continueMatrix(t, create)
+	}
 	if len(t.Runs) > 0 { // some children exist, but status.childReferences does not list them yet
-		if !d.loadReferencedResults(t) {
+		if !d.loadInputsAgain(t) {
 			return nil
 		}
-		if _, when, f := evaluateWhen(d.Scope.Vars, t); f == nil {
-			t.EvaluatedWhen = when
-		}
+	} else if free, _ := d.freeSlots(t); free == 0 {
+		t.Hold = Hold{Children: 1}
+		return nil
 	}
 	v := d.Scope.ForTask(t.Node)
 	combinations, f := d.Scope.Combinations(t.Node)
@@ -142,6 +152,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		if existing[name].Child != nil {
 			continue
 		}
+		d.usedSlots++
 		planned, f := create(name, combination)
 		if f != nil {
 			return f
@@ -158,6 +169,21 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		}
 	}
 	return nil
+}
+
+// loadInputsAgain defines the variables of a task that started in an earlier plan, and expands its
+// when expressions. It returns false if the results of a child still have to be read.
+func (d *DAG) loadInputsAgain(t *Task) bool {
+	if t.Final {
+		d.setStatusVariables()
+	}
+	if !d.loadReferencedResults(t) {
+		return false
+	}
+	if _, when, f := evaluateWhen(d.Scope.Vars, t); f == nil {
+		t.EvaluatedWhen = when
+	}
+	return true
 }
 
 // RecordAll marks every task that has children as Recorded, so that a run that completes early

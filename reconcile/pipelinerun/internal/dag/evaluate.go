@@ -23,7 +23,7 @@ import (
 // It never changes a Skipped task, because the skip reason decides whether dependents run.
 func (d *DAG) Evaluate() *failure.Failure {
 	for {
-		d.runIsStopping = slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
+		d.runIsStopping = d.hasFailure()
 		before := d.runIsStopping
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
 			evaluate := d.evaluateTask
@@ -34,10 +34,16 @@ func (d *DAG) Evaluate() *failure.Failure {
 				return f
 			}
 		}
-		if after := slices.ContainsFunc(d.Tasks, (*Task).stopsRun); after == before {
+		if after := d.hasFailure(); after == before {
 			return nil
 		}
 	}
+}
+
+// hasFailure reports whether a failure stops the run. Fail fast does not wait for the other
+// combinations of a matrix to complete.
+func (d *DAG) hasFailure() bool {
+	return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
 }
 
 // evaluateTask sets the state of a task whose dependencies have been evaluated. It marks a task
@@ -47,10 +53,13 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		return f
 	}
 	switch {
+	case t.isStartedMatrix():
+		d.evaluateStartedMatrix(t)
+		return nil
 	case t.Recorded, t.Rejection != nil, t.State == Invalid, t.State == Skipped:
 		return nil
 	case len(t.Runs) > 0: // children exist, but status.childReferences does not list them yet
-		t.State = Ready
+		t.State = d.resumeState(t)
 		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing children will not be created
 			t.Recorded, t.State = true, t.stateFromRuns()
 		}
@@ -74,6 +83,16 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		t.skip(crds.SkippingReasonParentTasks)
 	}
 	return nil
+}
+
+// resumeState returns the state of a task that has children and needs another call to Start. After
+// a crash, a completed dependency may itself be unlisted or stale. A matrix waits for it, because
+// its combinations may need the dependency's results.
+func (d *DAG) resumeState(t *Task) State {
+	if (t.DynamicMatrix || t.size > 0) && d.anyDependency(t, func(n *Task) bool { return !n.State.Done() }) {
+		return Running
+	}
+	return Ready
 }
 
 func (d *DAG) evaluateAfterDependencies(t *Task) *failure.Failure {
@@ -171,6 +190,14 @@ func (d *DAG) dependencySkipped(t *Task) bool {
 
 // timeoutOrEmptyMatrixSkipReason returns the reason to skip a task that could otherwise start, or "".
 func (d *DAG) timeoutOrEmptyMatrixSkipReason(t *Task) crds.SkippingReason {
+	reason := d.timeoutSkipReason(t)
+	if reason == "" && d.Scope.HasEmptyMatrix(t.Node) {
+		return crds.SkippingReasonEmptyMatrix
+	}
+	return reason
+}
+
+func (d *DAG) timeoutSkipReason(t *Task) crds.SkippingReason {
 	switch {
 	case d.Expired.Pipeline:
 		return crds.SkippingReasonPipelineTimedOut
@@ -178,19 +205,17 @@ func (d *DAG) timeoutOrEmptyMatrixSkipReason(t *Task) crds.SkippingReason {
 		return crds.SkippingReasonTasksTimedOut
 	case d.Expired.Finally && t.Final:
 		return crds.SkippingReasonFinallyTimedOut
-	case d.Scope.HasEmptyMatrix(t.Node):
-		return crds.SkippingReasonEmptyMatrix
 	default:
 		return ""
 	}
 }
 
 // handleUnresolvedRefs marks a task with a missing result as Invalid. It skips the task instead if
-// it is a finally task, has onError: continue, or refers to a skipped task.
+// it is a finally task, has onError: continue, or refers to a task that was skipped or stopped early.
 func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
-	expected := t.Final || t.IgnoresFailure() || from != nil && from.State == Skipped
+	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || from.isStartedMatrix() && from.unstarted() > 0 || d.cancelledByFailFast(from, t))
 	if expected {
 		t.skip(crds.SkippingReasonMissingResults)
 		return

@@ -23,10 +23,13 @@ func (d *DAG) Restore() (missing []string) {
 			t.State, t.SkipReason, t.EvaluatedWhen = Skipped, skip.Reason, skip.WhenExpressions
 		}
 	}
+	d.loadMatrixSizes()
 	if slices.Contains(d.index.refIndexByChild, -1) {
 		d.adoptUnrecordedChildren()
 	}
 	d.loadRejectedCreates()
+	d.restoreStartedMatrices()
+	d.countUsedSlots()
 	return missing
 }
 
@@ -92,6 +95,9 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	}
 	if t.Recorded && t.Runs[0].Name == runinfo.ChildName(s.Run, t.Name, 0, 1) {
 		return nil // the task's only child is recorded
+	}
+	if t.size > 0 {
+		return u.findByGeneratedNames(t, s.Run, t.size)
 	}
 	n := s.MaxChildren(t.Node)
 	found := u.findByGeneratedNames(t, s.Run, n)

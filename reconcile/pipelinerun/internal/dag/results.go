@@ -56,7 +56,7 @@ func (d *DAG) LoadResults(refs []reference.Task) bool {
 			continue
 		}
 		if r.Kind == reference.MatrixLength {
-			length := len(from.Runs)
+			length := max(len(from.Runs), from.size)
 			if !from.DynamicMatrix {
 				length = d.Scope.MaxChildren(from.Node)
 			}
@@ -72,7 +72,7 @@ func (d *DAG) LoadResults(refs []reference.Task) bool {
 }
 
 func (d *DAG) loadTaskResults(t *Task) bool {
-	if !t.State.Finished() || t.resultsLoaded {
+	if !t.State.Finished() || t.resultsLoaded || t.unstarted() > 0 {
 		return true
 	}
 	loaded := true
@@ -153,7 +153,7 @@ func (d *DAG) setStatusVariables() {
 	aggregate := crds.PipelineRunReasonSuccessful
 	for _, t := range d.Order {
 		status, reason := "None", ""
-		if len(t.Runs) > 0 {
+		if len(t.Runs) > 0 && t.State != Skipped {
 			reason = t.childReason()
 		}
 		switch {

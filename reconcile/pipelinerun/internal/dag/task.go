@@ -93,15 +93,19 @@ type Task struct {
 
 	State         State
 	Runs          []Run                // the task's child runs, in creation order
-	Recorded      bool                 // Runs lists all of the task's children and can be written to status.childReferences
+	Recorded      bool                 // Runs lists all of the task's children so far and can be written to status.childReferences
 	SkipReason    crds.SkippingReason  // set if the state is Skipped
 	EvaluatedWhen crds.WhenExpressions // the when expressions, with variables replaced
 	Problem       string               // why the task is Invalid
 	Rejection     *failure.Failure     // why the children cannot be created
+	Hold          Hold                 // set by Start
 
 	reusedRuns      []Run // children that a rerun reuses from its source run
 	resultsLoaded   bool  // the task's results are in Scope.Vars
 	continueOnError bool  // onError is continue after substitution
+	failingFast     bool  // the run fails fast, so cancelled combinations must not hide a failed one
+	size            int   // the number of combinations of a limited matrix, or 0; see limitedmatrix.go
+	continued       bool  // continueMatrix has handled the task in this plan
 }
 
 // A Run pairs an entry of status.childReferences with the child run that it names.
@@ -149,6 +153,9 @@ func (t *Task) stateFromRuns() State {
 			worst = state
 		}
 	}
+	if worst == Cancelled && t.failingFast && (t.firstFailedRun() >= 0 || t.Rejection != nil && !t.IgnoresFailure()) {
+		return Failed
+	}
 	return worst
 }
 
@@ -194,6 +201,9 @@ func (t *Task) skip(reason crds.SkippingReason) {
 // childReason returns the reason of the first child that did not succeed, or else of the first child.
 func (t *Task) childReason() string {
 	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateFromChild(r.Child) != Succeeded })
+	if t.failingFast {
+		i = max(i, t.firstFailedRun())
+	}
 	if c := t.Runs[max(i, 0)].Child; c != nil {
 		return c.Reason
 	}

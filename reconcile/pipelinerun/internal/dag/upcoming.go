@@ -14,7 +14,8 @@ import (
 type Upcoming struct {
 	*Task
 
-	After []string // sorted and never empty
+	After       []string // sorted and never empty
+	MaxChildren int      // how many children will get a slot at once
 }
 
 // DeclaredResults returns the results that the Task of a running TaskRun declares. It returns nil
@@ -44,10 +45,10 @@ func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming
 		case p.hasFalseWhenExpression(t):
 			p.toBeSkipped[t] = after
 		case t.Kind() == crds.KindTaskRun && !d.dependencySkipped(t) && len(d.unresolvedRefs(refs)) == 0 && d.timeoutOrEmptyMatrixSkipReason(t) == "":
-			upcoming = append(upcoming, Upcoming{t, after})
+			upcoming = append(upcoming, Upcoming{t, after, limit})
 		}
 	}
-	return upcoming
+	return d.withinLimits(upcoming)
 }
 
 // A predictor holds the state of one call to Upcoming.

@@ -50,8 +50,12 @@ func (p *planner) evaluateTasks() (_ Plan, ok bool) {
 	if f := p.dag.Evaluate(); f != nil {
 		return p.failRun(f), false
 	}
+	decisions := p.unstoredDecisions()
 	if needed := p.dag.NeededResults(); len(needed) > 0 {
 		return Plan{Why: "task results are needed to continue", Results: needed}, false
+	}
+	if len(decisions) > 0 {
+		return p.storeThenAdvance(decisions), false
 	}
 	return Plan{}, true
 }
@@ -62,7 +66,7 @@ func (p *planner) scheduleTasks() Plan {
 	if f != nil {
 		return p.failRun(f)
 	}
-	plan := Plan{Actions: cancelStoppedTasks(p.dag)}
+	plan := cancelStoppedTasks(p.dag)
 	needsVolumes := len(p.Run.Status.ChildReferences) == 0
 	started := map[*dag.Task]bool{}
 	for i := 0; i < len(p.dag.Tasks); i++ {
@@ -98,12 +102,15 @@ func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 	if plan.createsChild() && !p.Confirmed { // a create cannot have a precondition on the parent's resourceVersion, so check first that the cached run is current
 		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
+	if kinds := p.childKindsForControls(plan); len(kinds) > 0 {
+		return Plan{Why: "the run has scheduling controls and may have uncached children", Kinds: kinds}
+	}
 	status := p.statusBuilder().Progress(blocked)
 	if needed := p.dag.NeededResults(); len(needed) > 0 {
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
 	if status.CompletionTime == nil {
-		plan.Requeue = pure.Soonest(retry, runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).UntilNext(&status, p.now))
+		plan.Requeue = pure.Soonest(pure.Soonest(plan.Requeue, retry), runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).UntilNext(&status, p.now))
 	} else if kinds := p.childKindsToList(); len(kinds) > 0 && p.dag.EndsEarly() {
 		return Plan{Why: "the run is stopping early and may have uncached children", Kinds: kinds}
 	}

@@ -34,6 +34,9 @@ type Observation struct {
 	// Confirmed is true if this process wrote Run or read it from the API server. A cached copy
 	// alone may be stale: a previous leader may have completed the run.
 	Confirmed bool
+	// AllChildrenKnown is true if this process started the run, or has listed its children since it
+	// last decoded the run. Children then includes those that a previous leader did not record.
+	AllChildrenKnown bool
 
 	Children       []*dag.Child                    // the runs that Run controls; read-only, in any order
 	ChildrenListed bool                            // Children was listed from the API server, not only read from the cache

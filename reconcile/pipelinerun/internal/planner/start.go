@@ -35,7 +35,8 @@ func (p *planner) startRun() Plan {
 	}
 	started := &planner{Observation: p.Observation, now: p.now, config: p.config}
 	started.Run = p.runWithInitialStatus(spec)
-	started.Confirmed = true // no need to reread the run: if the cached copy is stale, the first status write fails with a conflict
+	started.Confirmed = true        // no need to reread the run: if the cached copy is stale, the first status write fails with a conflict
+	started.AllChildrenKnown = true // a run has no child before that write
 	if f := started.validateAndSubstitute(spec); f != nil {
 		return started.failUnstartedRun(f)
 	}
@@ -60,7 +61,7 @@ func (p *planner) startRun() Plan {
 	}
 	plan := started.advanceRun()
 	plan.Why = "the run has not started"
-	plan.Actions = slices.Concat(started.storeDefinitionActions(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
+	plan.Actions = slices.Concat(started.storeDefinitionActions(), started.afterStatusWrite(plan.Actions))
 	return plan
 }
 
@@ -74,6 +75,7 @@ func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRu
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
 	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{runinfo.AnnotationSubstituted: "true"})
+	runinfo.FreezeControls(&run)
 	delete(run.Status.Annotations, rerun.AnnotationPipeline)
 	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {
 		run.Status.Annotations = frozen.Keep(run.Status.Annotations, p.config.DefaultTimeout)

@@ -65,8 +65,10 @@ func cancelAllChildren(all []*dag.Child, message string) (plan Plan) {
 	return plan
 }
 
-// cancelStoppedTasks plans to stop children after a tasks or finally timeout, or a graceful stop.
-func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
+// cancelStoppedTasks plans to stop children after a tasks or finally timeout, a graceful stop, or
+// a failure in a run that fails fast.
+func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
+	var actions []Action
 	run := d.Scope.Run
 	for _, t := range d.Tasks {
 		if t.State.Done() {
@@ -78,12 +80,17 @@ func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
 				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
 			case !t.Final && run.IsGracefullyCancelled():
 				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
+			case !t.Final && d.FailedFirst != "" && r.Child != nil && r.Child.UID == "": // just created, so it cannot be cancelled yet
+				plan.Requeue = time.Millisecond
+			case !t.Final && d.FailedFirst != "":
+				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelledRunFinally, failFastMessage(d.FailedFirst))...)
 			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps the nested run's remaining tasks from starting
 				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
 			}
 		}
 	}
-	return actions
+	plan.Actions = actions
+	return plan
 }
 
 // cancelAndComplete completes a run that is cancelled or has timed out. As in Tekton, it does not
@@ -146,7 +153,7 @@ func (p *planner) failUnstartedRun(f *failure.Failure) Plan {
 func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
 	switch reason {
 	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
-		return o.Unreadable == nil
+		return o.Unreadable == nil && !runinfo.ControlsOf(o.Run).FailFast
 	default:
 		return false
 	}

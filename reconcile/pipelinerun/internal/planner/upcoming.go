@@ -54,7 +54,7 @@ func (p *planner) predictTaskRuns(t dag.Upcoming, limit int) (upcoming []Upcomin
 	if f != nil || t.DynamicMatrix && expand.HasPending(combinations) { // the children's names depend on their number
 		return nil
 	}
-	for i, combination := range combinations[:min(limit, len(combinations))] {
+	for i, combination := range combinations[:min(limit, t.MaxChildren, len(combinations))] {
 		name := runinfo.ChildName(p.Run, t.Name, i, len(combinations))
 		run, err := p.childBuilder.TaskRun(children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
 		if err != nil || p.dag.Scope.Vars.Overspent() != nil || expand.HasPending(run.Spec.TaskRef) || run.Annotations[crds.AnnotationConcurrencyGroup] != "" {

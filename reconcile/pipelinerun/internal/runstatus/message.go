@@ -95,7 +95,7 @@ func (b *Builder) runningCondition(n taskCounts, blocked Blocked) crds.Condition
 		reason = crds.PipelineRunReasonStopping
 	}
 	message := fmt.Sprintf("Tasks Completed: %d (Failed: %d, Cancelled %d), Incomplete: %d, Skipped: %d",
-		n.completed(), n.failed, n.cancelled, n.incomplete, n.skipped)
+		n.completed(), n.failed, n.cancelled, n.incomplete, n.skipped) + b.describeHolds()
 	if blocked.Message != "" {
 		message += "; " + blocked.Message
 	}
@@ -121,7 +121,7 @@ func (b *Builder) finalCondition(n taskCounts) crds.Condition {
 		return failedCondition(crds.PipelineRunReasonFailedValidation, message+b.describeInvalidTasks())
 	case b.DAG.TasksTimedOut():
 		return conditionForFailure(b.TasksTimedOut())
-	case n.failed > 0 || n.skippedByTimeout > 0:
+	case n.failed > 0 || n.skippedByTimeout > 0 || b.DAG.FailedFirst != "":
 		return failedCondition(crds.PipelineRunReasonFailed, message+b.describeDeletedChildren())
 	case runinfo.IsEndingGracefully(b.Run):
 		return conditionForFailure(b.Cancelled())

@@ -87,7 +87,7 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	status.SkippedTasks = b.skippedTasks()
 	n := countTasks(b.DAG)
 	if n.incomplete > 0 {
-		return b.setCondition(status, b.withRerunDetails(b.runningCondition(n, blocked), nil))
+		return b.setCondition(status, b.withRerunDetails(b.withFailedFirst(b.runningCondition(n, blocked)), nil))
 	}
 	// In a stopped run, Tekton gives every skipped task the run's stop reason. Overwrite the
 	// reasons only on completion, because until then they decide whether dependent tasks run.
@@ -101,7 +101,7 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	if f != nil {
 		return b.completedStatus(status, conditionForFailure(f), withheld)
 	}
-	return b.completedStatus(status, b.withRerunDetails(b.finalCondition(n), withheld), withheld)
+	return b.completedStatus(status, b.withRerunDetails(b.withFailedFirst(b.finalCondition(n)), withheld), withheld)
 }
 
 // Interrupted returns the final status of a run that is cancelled or has timed out. If

@@ -1,0 +1,123 @@
+package pipelinerun
+
+import (
+	"encoding/json"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
+)
+
+const threeAndFinally = `pipelineSpec: {
+	tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, onError: continue, STEPS}, {name: d, params: [{name: p, value: $(tasks.c.results.r)}], STEPS}],
+	finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.a.reason) $(tasks.b.reason)}], STEPS}, {name: g, STEPS}]}`
+
+func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
+	for _, fault := range []fakeapi.Fault{fakeapi.LostReply, fakeapi.LostRequest} {
+		for call := range 6 {
+			c := startControlledRun(t, failFast, threeAndFinally)
+			c.Faults[len(c.Calls)+call] = fault
+			c.ends("run-b", corev1.ConditionFalse, "Failed")
+			c.settle(c.restart)
+			clear(c.Faults)
+			c.wantUnfinished("a! c!")
+			wantText(t, string(c.taskRun("run-a").Spec.StatusMessage), `TaskRun cancelled as task "b" failed (millrace.dev/fail-fast).`)
+			c.finish("TaskRunCancelled", "a", "c")
+			wantText(t, c.firstParam("f"), `"Failed TaskRunCancelled Failed"`)
+			c.finish("Failed", "f")
+			c.wantUnfinished("g")
+			c.finish("Succeeded", "g")
+			c.wantCondition(`Failed: Tasks Completed: 5 (Failed: 2, Cancelled 2), Skipped: 1; fail-fast: task "b" failed first`)
+		}
+	}
+}
+
+func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
+	c := startControlledRun(t, failFast, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
+	c.finish("Failed", "c", "b")
+	c.patch(crds.ResourceTaskRuns, "run-c", `{"metadata":{"labels":{"edited":"later"}}}`)
+	c.restart()
+	c.finish("Failed", "a")
+	c.wantCondition(`Failed: Tasks Completed: 3 (Failed: 3, Cancelled 0), Skipped: 0; fail-fast: task "c" failed first`)
+}
+
+func TestWhatMakesARunFailFast(t *testing.T) {
+	setStatus := func(c *cluster, status string) {
+		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"`+status+`"}}`)
+	}
+	for name, tc := range map[string]struct {
+		event                   func(*cluster)
+		unfinished, failedFirst string
+	}{
+		"ignored failure": {func(c *cluster) { c.succeedsWith("run-c", "v"); c.finish("FailureIgnored", "c") }, "a b d", ""},
+		"retry":           {func(c *cluster) { c.ends("run-a", corev1.ConditionUnknown, "ToBeRetried") }, "a b c", ""},
+		"cancelled child": {func(c *cluster) { c.finish("TaskRunCancelled", "a") }, "b c", ""},
+		"task timeout":    {func(c *cluster) { c.finish("TaskRunTimeout", "a") }, "b! c!", "a"},
+		"deleted child":   {func(c *cluster) { c.Remove(crds.ResourceTaskRuns, "run-b") }, "a! c!", "b"},
+		"missing result":  {func(c *cluster) { c.ends("run-c", corev1.ConditionTrue, "Succeeded") }, "a! b!", "d"},
+		"rejected create": {func(c *cluster) { c.apply(`{kind: TaskRun, metadata: {name: run-d}}`); c.finish("Succeeded", "c") }, "a! b! d", "d"},
+		"graceful stop":   {func(c *cluster) { setStatus(c, "StoppedRunFinally"); c.finish("Failed", "a") }, "b! c!", "a"},
+		"graceful cancel": {func(c *cluster) { setStatus(c, "CancelledRunFinally"); c.finish("Failed", "a") }, "b! c!", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := startControlledRun(t, failFast, threeAndFinally)
+			tc.event(c)
+			c.settle(nil)
+			c.wantUnfinished(tc.unfinished)
+			wantText(t, c.run().Status.Annotations["millrace.dev/failed-first"], tc.failedFirst)
+		})
+	}
+}
+
+func TestFailedCombinationFailsFast(t *testing.T) {
+	c := startControlledRun(t, failFast+`, millrace.dev/matrix-max-parallel: "2"`, `pipelineSpec: {
+		tasks: [{name: m, MATRIX, STEPS}], finally: [{name: f, params: [{name: p, value: $(tasks.m.status) $(tasks.m.reason)}], STEPS}]}`)
+	c.finish("StepOOM", "m-1")
+	c.wantUnfinished("m-0!")
+	c.finish("TaskRunCancelled", "m-0")
+	wantText(t, c.firstParam("f"), `"Failed StepOOM"`)
+	c.finish("Succeeded", "f")
+	c.wantCondition(`Failed: Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0; fail-fast: task "m" failed first`)
+}
+
+func TestFailFastCancelsCustomTasksAndLetsNestedFinallyRun(t *testing.T) {
+	c := startControlledRun(t, failFast, `pipelineSpec: {tasks: [
+		{name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: nested, pipelineSpec: {tasks: [{name: a, STEPS}]}}, {name: a, STEPS}]}`)
+	c.finish("Failed", "a")
+	var custom crds.CustomRun
+	var nested crds.PipelineRun
+	mustSucceed(json.Unmarshal(c.Objects[crds.ResourceCustomRuns]["run-custom"], &custom))
+	mustSucceed(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run-nested"], &nested))
+	wantText(t, string(custom.Spec.StatusMessage), `CustomRun cancelled as task "a" failed (millrace.dev/fail-fast).`)
+	wantText(t, string(nested.Spec.Status), "CancelledRunFinally")
+}
+
+func TestTimeoutAndCancellationKeepTheirReasonAfterFailingFast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		timedOut := startControlledRun(t, failFast, "timeouts: {pipeline: 1m}, "+threeAndFinally)
+		cancelled := startControlledRun(t, failFast, threeAndFinally)
+		timedOut.finish("Failed", "a")
+		cancelled.finish("Failed", "a")
+		time.Sleep(time.Minute)
+		cancelled.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
+		timedOut.settle(nil)
+		cancelled.settle(nil)
+		timedOut.wantCondition(`PipelineRunTimeout: PipelineRun "run" failed to finish within "1m0s"`)
+		cancelled.wantCondition(`Cancelled: PipelineRun "run" was cancelled`)
+	})
+}
+
+func TestFailFastCancelsChildrenWhenAnErrorEndsTheRun(t *testing.T) {
+	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, params: [{name: p, value: "$(tasks.a.results.list[5])"}], STEPS}]}`
+	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
+		c := startControlledRun(t, annotations, spec)
+		c.emitsList("run-a")
+		c.settle(nil)
+		wantText(t, c.run().Succeeded().Reason, "PipelineValidationFailed")
+		c.wantUnfinished(want)
+	}
+}

@@ -1,0 +1,157 @@
+package dag
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/matrix"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+)
+
+// A limited matrix is one whose combinations start a few at a time, so its children do not show
+// whether it is complete. The run's status therefore stores the number of combinations before the
+// first child is created. The task stays Ready until every combination has a child.
+
+// UnstoredMatrixSizes returns the status annotations to store before Start is called. Call it after
+// Evaluate.
+func (d *DAG) UnstoredMatrixSizes() (annotations map[string]string) {
+	if !d.Controls.HasLimits() {
+		return nil
+	}
+	annotations = map[string]string{}
+	for _, t := range d.Tasks {
+		limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.matrixLimit(t) > 0)
+		if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
+			continue
+		}
+		if combinations, f := d.Scope.Combinations(t.Node); f == nil && len(combinations) > 1 { // Start reports the failure
+			annotations[rerun.AnnotationCombinations+t.Name] = strconv.Itoa(len(combinations))
+		}
+	}
+	return annotations
+}
+
+func (d *DAG) loadMatrixSizes() {
+	for _, t := range d.Tasks {
+		if t.Matrix != nil {
+			t.size = rerun.Combinations(d.Scope.Run, t.Name)
+		}
+	}
+}
+
+// restoreStartedMatrices corrects the state that the Index derived from the children alone.
+func (d *DAG) restoreStartedMatrices() {
+	for _, t := range d.Tasks {
+		if !t.isStartedMatrix() {
+			continue
+		}
+		t.Recorded, t.State = true, t.stateFromRuns()
+		if t.unstarted() > 0 {
+			t.State = Running
+		}
+	}
+}
+
+// isStartedMatrix reports whether t is a limited matrix that has a child and may create more.
+func (t *Task) isStartedMatrix() bool { return t.size > 0 && len(t.Runs) > 0 && t.Rejection == nil }
+
+// unstarted returns how many combinations of a limited matrix are not in Runs.
+func (t *Task) unstarted() int { return max(t.size-len(t.Runs), 0) }
+
+// evaluateStartedMatrix decides whether a limited matrix continues. If the run is stopping, a
+// matrix with unstarted combinations is Skipped where it would otherwise have succeeded.
+func (d *DAG) evaluateStartedMatrix(t *Task) {
+	if t.continued { // Runs now includes children that are only planned
+		return
+	}
+	t.State = t.stateFromRuns()
+	switch reason := d.reasonToAbandon(t); {
+	case reason == "" && (t.unstarted() > 0 || t.hasUnlistedChild()):
+		t.State = d.resumeState(t)
+	case t.unstarted() > 0 && t.State == Succeeded:
+		t.skip(reason)
+	}
+}
+
+func (t *Task) hasUnlistedChild() bool {
+	return slices.ContainsFunc(t.Runs, func(r Run) bool { return !r.alreadyInStatus })
+}
+
+// reasonToAbandon returns why no more combinations of t may start, or "".
+func (d *DAG) reasonToAbandon(t *Task) crds.SkippingReason {
+	reason := cmp.Or(d.StopReason(t), d.timeoutSkipReason(t))
+	if reason == "" && !t.Final && d.Scope.Run.Status.FinallyStartTime != nil {
+		return crds.SkippingReasonStopping // the user cleared spec.status too late
+	}
+	return reason
+}
+
+// continueMatrix is Start for a limited matrix. It starts combinations in index order while slots
+// are free, and never recreates a deleted child.
+func (d *DAG) continueMatrix(t *Task, create CreateFunc) *failure.Failure {
+	if !t.Recorded {
+		t.Runs = t.reusedRuns
+	}
+	free, byMatrixLimit := d.freeSlots(t)
+	t.Hold = Hold{Children: max(t.unstarted()-free, 0), ByMatrixLimit: byMatrixLimit}
+	if free > 0 || t.hasUnlistedChild() {
+		if f := d.addCombinations(t, free, create); f != nil {
+			return f
+		}
+	}
+	if t.Recorded = len(t.Runs) > len(t.reusedRuns); !t.Recorded {
+		t.Runs = nil
+	}
+	if t.continued = true; t.unstarted() == 0 {
+		t.State = Running
+		if !slices.ContainsFunc(t.Runs, func(r Run) bool { return r.Child == nil && !r.alreadyInStatus }) {
+			t.State = t.stateFromRuns()
+		}
+	}
+	return nil
+}
+
+// addCombinations plans up to free children, and completes the references of adopted ones.
+func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Failure {
+	if !d.loadInputsAgain(t) {
+		return nil
+	}
+	combinations, f := d.Scope.Combinations(t.Node)
+	if f != nil || len(combinations) != t.size || len(d.unresolvedRefs(t.Refs)) > 0 {
+		return t.Reject(failure.New(crds.PipelineRunReasonCreateRunFailed,
+			"pipeline task %q: cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered", t.Name))
+	}
+	t.Runs = slices.Clone(t.Runs) // the Index shares the original
+	position := make(map[string]int, len(t.Runs))
+	for i, r := range t.Runs {
+		position[r.Name] = i
+	}
+	vars := d.Scope.ForTask(t.Node)
+	for i, combination := range combinations {
+		name := runinfo.ChildName(d.Scope.Run, t.Name, i, t.size)
+		at, exists := position[name]
+		if exists && t.Runs[at].alreadyInStatus || !exists && free == 0 {
+			continue
+		}
+		ref := t.childReference(t.Kind(), name)
+		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(vars, t.PipelineTask, combination), t.EvaluatedWhen
+		if exists {
+			t.Runs[at].ChildStatusReference = ref
+			continue
+		}
+		free, d.usedSlots = free-1, d.usedSlots+1 // a postponed child keeps its slot, so that none overtakes it
+		if planned, f := create(name, combination); f != nil {
+			return f
+		} else if planned {
+			t.Runs = append(t.Runs, Run{ChildStatusReference: ref})
+		}
+	}
+	if err := d.Scope.Vars.Overspent(); err != nil {
+		return t.Reject(failure.Invalid("%v", err))
+	}
+	return nil
+}

@@ -1,0 +1,62 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+
+	"millrace/crds"
+	"millrace/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/runstatus"
+)
+
+// unstoredDecisions returns the status annotations that the controls need to store before any child
+// is cancelled or created. The children alone would not tell a restarted process which task failed
+// first, or that a matrix has more combinations.
+func (p *planner) unstoredDecisions() map[string]string {
+	if t := p.dag.FirstFailure(); t != nil {
+		return map[string]string{runinfo.AnnotationFailedFirst: t.Name}
+	}
+	return p.dag.UnstoredMatrixSizes()
+}
+
+// storeThenAdvance plans to write status annotations, followed by the actions that they lead to.
+func (p *planner) storeThenAdvance(annotations map[string]string) Plan {
+	run := *p.Run
+	run.Status.Annotations = pure.Merged(run.Status.Annotations, annotations)
+	p.Run, p.Confirmed = &run, true // if the cached run is stale, the status write fails with a conflict
+	plan := p.advanceRun()
+	plan.Actions = p.afterStatusWrite(plan.Actions)
+	return plan
+}
+
+// afterStatusWrite puts a write of p.Run's status before actions, unless they start with it.
+func (p *planner) afterStatusWrite(actions []Action) []Action {
+	if len(actions) > 0 {
+		if first, ok := actions[0].(PatchStatus); ok && runstatus.Equal(first.Status, p.Run.Status) {
+			return actions
+		}
+	}
+	return slices.Insert(actions, 0, Action(PatchStatus{p.Run.Status}))
+}
+
+// childKindsForControls returns the kinds of children to list from the API server before plan is
+// executed. An uncached child of a previous leader takes a slot, and fail fast must cancel it.
+func (p *planner) childKindsForControls(plan Plan) []string {
+	needsAll := p.dag.FailedFirst != "" || p.dag.Controls.HasLimits() && plan.createsChild()
+	if p.AllChildrenKnown || !needsAll {
+		return nil
+	}
+	var kinds []string
+	for _, t := range p.dag.Tasks {
+		if !slices.Contains(kinds, t.Kind()) {
+			kinds = append(kinds, t.Kind())
+		}
+	}
+	return kinds
+}
+
+// failFastMessage returns the status message of a child that fail fast cancels.
+func failFastMessage(failedTask string) string {
+	return fmt.Sprintf("TaskRun cancelled as task %q failed (%s).", failedTask, crds.AnnotationFailFast)
+}
