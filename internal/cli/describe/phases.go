@@ -18,6 +18,8 @@ const (
 	PodStart PhaseKind = "podStart"
 	// Steps ends when the attempt completes.
 	Steps PhaseKind = "steps"
+	// Unknown is a gap in a critical path, such as the time of a task whose run has been deleted.
+	Unknown PhaseKind = "unknown"
 )
 
 // A Phase is an interval of a task's timeline. End is never before Start.
@@ -63,6 +65,7 @@ func (s *Seconds) add(p Phase) {
 		s.PodStart += seconds
 	case Steps:
 		s.Steps += seconds
+	case Unknown:
 	}
 }
 
@@ -80,7 +83,7 @@ func (t *Task) followCriticalPath(candidates []*Task) {
 		if start := task.Phases[0].Start; t.end.IsZero() {
 			t.end = start
 		} else if start.After(t.end) {
-			t.extend(Queueing, start)
+			t.extend(Unknown, start)
 		}
 		for _, phase := range task.Phases {
 			t.extend(phase.Kind, phase.End)

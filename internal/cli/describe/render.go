@@ -40,7 +40,7 @@ func styleOf(state State) stateStyle {
 	return stateStyle{icon: " "}
 }
 
-var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "█"}
+var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "█", Unknown: " "}
 
 // The table's dimensions, in terminal columns.
 const (
@@ -57,6 +57,7 @@ const (
 type renderer struct {
 	*Summary
 	coloured                   bool
+	timed                      bool // some row has times and a bar
 	width, nameWidth, barWidth int
 	from, to                   time.Time // the ends of the timeline
 }
@@ -98,6 +99,7 @@ func (r *renderer) layOut(rows []row) {
 	r.nameWidth = len("TASK")
 	for _, row := range rows {
 		r.nameWidth = max(r.nameWidth, columns(row.branch+row.name))
+		r.timed = r.timed || len(row.phases) > 0
 	}
 	r.nameWidth = min(r.nameWidth, r.width-fixedWidth-max(minBarWidth, r.width/5))
 	r.barWidth = r.width - fixedWidth - r.nameWidth
@@ -163,7 +165,7 @@ func (r *renderer) table(rows []row) []string {
 	for _, row := range rows {
 		lines = append(lines, r.row(row)...)
 	}
-	if !slices.ContainsFunc(rows, func(row row) bool { return len(row.phases) > 0 }) {
+	if !r.timed {
 		return lines
 	}
 	legend := "· queueing  ░ pod start  █ steps"
@@ -174,9 +176,11 @@ func (r *renderer) table(rows []row) []string {
 }
 
 func (r *renderer) tableHeader() string {
-	total := between(r.from, r.to)
-	return r.paint(dim, "  "+pad("TASK", r.nameWidth)+"  "+pad("STATE", stateWidth)+formatTimes([3]string{"QUEUE", "POD", "STEPS"})+
-		"  "+pad("0s", r.barWidth-len(total))+total)
+	header := "  " + pad("TASK", r.nameWidth) + "  STATE"
+	if total := between(r.from, r.to); r.timed {
+		header += pad("", stateWidth-len("STATE")) + formatTimes([3]string{"QUEUE", "POD", "STEPS"}) + "  " + pad("0s", r.barWidth-len(total)) + total
+	}
+	return r.paint(dim, header)
 }
 
 func formatTimes(times [3]string) string {
@@ -218,7 +222,7 @@ func (r *renderer) row(row row) []string {
 	} else if row.state == "" {
 		nameColour = dim
 	}
-	branch, _ := splitAt(row.branch, r.nameWidth-4)
+	branch, _ := splitAt(row.branch, r.nameWidth-min(columns(row.name), 4)) // very deep nesting must leave room for a name
 	name := truncateMiddle(row.name, r.nameWidth-columns(branch))
 	line := marker + r.paint(dim, branch) + r.paint(nameColour, name) + pad("", r.nameWidth-columns(branch+name)+2)
 	trunk, _ := splitAt(row.trunk, r.nameWidth)

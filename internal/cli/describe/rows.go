@@ -33,7 +33,7 @@ func taskRow(t *Task) row {
 				r.times[1] = duration(s.PodStart)
 			case Steps:
 				r.times[2] = duration(s.Steps)
-			case Queueing:
+			case Queueing, Unknown:
 			}
 		}
 	}

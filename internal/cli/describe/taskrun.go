@@ -75,6 +75,9 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStatus, now time.Time) {
 	condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 	end := latest(t.end, endOf(condition, attempt.CompletionTime, now))
+	if attempt.PodName == "" {
+		attempt.Steps = nil // Tekton keeps the previous attempt's steps until the retry has a pod
+	}
 	pod := b.pods[attempt.PodName]
 	commandStart := firstCommandStart(tr, attempt, pod)
 

@@ -1,4 +1,4 @@
-# Tekton ran this PipelineRun, and tekton-run.json holds the objects that it left.
+# Tekton ran these PipelineRuns. tekton-run.json holds the objects that it left, without unused fields.
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata: {name: release}
@@ -39,3 +39,25 @@ spec:
     - name: notify
       taskSpec:
         steps: [{name: send, image: busybox, script: "true"}]
+---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: stuck}
+spec:
+  timeouts: {pipeline: 25s}
+  pipelineSpec:
+    tasks:
+    - name: slow
+      taskSpec:
+        steps: [{name: first, image: busybox, script: "true"}, {name: hang, image: busybox, script: "sleep 600"}, {name: last, image: busybox, script: "true"}]
+    - name: huge
+      taskSpec:
+        steps: [{name: run, image: busybox, script: "true", computeResources: {requests: {cpu: "900"}}}]
+    - name: unmounted
+      taskSpec:
+        volumes: [{name: v, configMap: {name: missing}}]
+        steps: [{name: run, image: busybox, script: "true", volumeMounts: [{name: v, mountPath: /v}]}]
+    - name: after
+      runAfter: [slow]
+      taskSpec:
+        steps: [{name: run, image: busybox, script: "true"}]

@@ -1,0 +1,257 @@
+package describe
+
+import (
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+func compareGolden(t *testing.T, name, got string) {
+	t.Helper()
+	path := filepath.Join("testdata", name)
+	if *update {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(path); err != nil || got != string(want) {
+		t.Errorf("the output differs from %s (go test -update rewrites it; %v):\n%s", path, err, got)
+	}
+}
+
+// A cluster is a read-only API server for the namespace ci.
+type cluster struct {
+	t      *testing.T
+	config *rest.Config
+
+	mu          sync.Mutex
+	objects     map[string][]metav1.Object // by resource
+	errors      map[string]*apierrors.StatusError
+	log         string
+	requests    []string
+	logRequests []string
+}
+
+func newCluster(t *testing.T) *cluster {
+	c := &cluster{t: t, objects: map[string][]metav1.Object{}, errors: map[string]*apierrors.StatusError{}, log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
+	server := httptest.NewServer(c)
+	t.Cleanup(server.Close)
+	c.config = &rest.Config{Host: server.URL, QPS: -1}
+	return c
+}
+
+func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	_, path, _ := strings.Cut(r.URL.Path, "/namespaces/ci/")
+	resource, name, _ := strings.Cut(path, "/")
+	selector, err := labels.Parse(r.URL.Query().Get("labelSelector"))
+	if r.Method != http.MethodGet || err != nil || name == "" && selector.Empty() {
+		c.t.Errorf("unexpected request %s %s: %v", r.Method, r.URL, err)
+		return
+	}
+	if strings.HasSuffix(name, "/log") {
+		resource, c.logRequests = "pods/log", append(c.logRequests, name+"?"+r.URL.RawQuery)
+	} else {
+		c.requests = append(c.requests, path)
+	}
+	matches := slices.DeleteFunc(slices.Clone(c.objects[resource]), func(o metav1.Object) bool {
+		return name != "" && o.GetName() != name || !selector.Matches(labels.Set(o.GetLabels()))
+	})
+	w.Header().Set("Content-Type", "application/json")
+	var body any = map[string]any{"items": matches}
+	switch failure := c.errors[resource]; {
+	case failure == nil && resource == "pods/log":
+		io.WriteString(w, c.log)
+		return
+	case failure != nil || name != "" && len(matches) == 0:
+		status := cmp.Or(failure, apierrors.NewNotFound(schema.GroupResource{Resource: resource}, name)).Status()
+		status.Kind, status.APIVersion = "Status", "v1"
+		w.WriteHeader(int(status.Code))
+		body = status
+	case name != "":
+		body = matches[0]
+	}
+	json.NewEncoder(w).Encode(body)
+}
+
+func (c *cluster) forbid(resource string) {
+	c.errors[resource] = apierrors.NewForbidden(schema.GroupResource{Resource: resource}, "", fmt.Errorf("no RBAC rule"))
+}
+
+// epoch is second 0 of every test.
+var epoch = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
+
+func at(second int) metav1.Time {
+	return metav1.NewTime(epoch.Add(time.Duration(second) * time.Second))
+}
+
+func (c *cluster) summary(name string, now int) *Summary {
+	c.t.Helper()
+	client, err := newClient(c.config, DefaultLogLines)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	s, err := client.summary(c.t.Context(), Target{Namespace: "ci", Name: name}, func() time.Time { return at(now).Time })
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return s
+}
+
+func (c *cluster) text(name string, now int) string {
+	c.t.Helper()
+	return strings.Join(render(c.summary(name, now), Options{Width: 90}, 0), "\n") + "\n"
+}
+
+func condition(status corev1.ConditionStatus, reason, message string) crds.Conditions {
+	return crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason, Message: message}}
+}
+
+// A pipelineFixture is a PipelineRun in a cluster.
+type pipelineFixture struct {
+	*crds.PipelineRun
+	cluster *cluster
+}
+
+// pipelineRun adds a running PipelineRun that was created and started at second 0.
+func (c *cluster) pipelineRun(name, spec string) pipelineFixture {
+	pr := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(0)}}
+	if err := yaml.UnmarshalStrict([]byte(spec), &pr.Status.PipelineSpec); err != nil {
+		c.t.Fatal(err)
+	}
+	pr.Status.StartTime, pr.Status.Conditions = new(at(0)), condition("Unknown", "Running", "")
+	c.objects["pipelineruns"] = append(c.objects["pipelineruns"], pr)
+	return pipelineFixture{pr, c}
+}
+
+func (p pipelineFixture) complete(second int, status corev1.ConditionStatus, reason, message string) {
+	p.Status.CompletionTime, p.Status.Conditions = new(at(second)), condition(status, reason, message)
+}
+
+// child records a child in the run's status. task may end in "#INDEX" for a combination.
+func (p pipelineFixture) child(kind, task string, created int) metav1.ObjectMeta {
+	name := p.Name + "-" + strings.ReplaceAll(task, "#", "-")
+	task, _, _ = strings.Cut(task, "#")
+	p.Status.ChildReferences = append(p.Status.ChildReferences, crds.ChildStatusReference{Kind: kind, Name: name, PipelineTaskName: task})
+	return metav1.ObjectMeta{
+		Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(created),
+		Labels:          map[string]string{labelPipelineRun: p.Name, labelPipelineTask: task},
+		OwnerReferences: []metav1.OwnerReference{{UID: p.UID, Controller: new(true)}},
+	}
+}
+
+func (p pipelineFixture) nested(task string, created int, spec string) pipelineFixture {
+	meta := p.child(crds.KindPipelineRun, task, created)
+	inner := p.cluster.pipelineRun(meta.Name, spec)
+	inner.ObjectMeta, inner.Status.StartTime = meta, new(at(created))
+	return inner
+}
+
+func (p pipelineFixture) custom(task string, created int) *crds.CustomRun {
+	cr := &crds.CustomRun{ObjectMeta: p.child(crds.KindCustomRun, task, created), Spec: crds.CustomRunSpec{CustomRef: &crds.TaskRef{Kind: "Approval"}}}
+	p.cluster.objects["customruns"] = append(p.cluster.objects["customruns"], cr)
+	return cr
+}
+
+// A taskFixture is a TaskRun with the steps main and report. Its methods advance it.
+type taskFixture struct {
+	*crds.TaskRun
+	cluster *cluster
+	pod     *corev1.Pod
+}
+
+func (p pipelineFixture) task(task string, created int) *taskFixture {
+	tr := &crds.TaskRun{ObjectMeta: p.child(crds.KindTaskRun, task, created)}
+	if _, index, ok := strings.Cut(task, "#"); ok {
+		tr.Spec.Params = crds.Params{{Name: "shard", Value: crds.NewString(index)}}
+	}
+	tr.Status.StartTime = new(at(created))
+	p.cluster.objects["taskruns"] = append(p.cluster.objects["taskruns"], tr)
+	return &taskFixture{TaskRun: tr, cluster: p.cluster}
+}
+
+func (f *taskFixture) reports(status corev1.ConditionStatus, reason, message string) *taskFixture {
+	f.Status.Conditions = condition(status, reason, message)
+	return f
+}
+
+func (f *taskFixture) scheduled(second int) *taskFixture {
+	f.Status.PodName = fmt.Sprint(f.Name, "-pod", len(f.Status.RetriesStatus))
+	f.pod = &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: f.Status.PodName, CreationTimestamp: at(second), Labels: labels.Merge(f.Labels, labels.Set{labelTaskRun: f.Name})},
+		Spec:       corev1.PodSpec{NodeName: "node"},
+		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "True", LastTransitionTime: at(second)}}},
+	}
+	f.cluster.objects["pods"] = append(f.cluster.objects["pods"], f.pod)
+	return f.reports("Unknown", "Pending", "Pending")
+}
+
+func (f *taskFixture) running(second int) *taskFixture {
+	running := crds.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: at(second)}}
+	f.Status.Steps = []crds.StepState{{Name: "main", Container: "step-main", ContainerState: running}, {Name: "report", Container: "step-report", ContainerState: running}}
+	return f.reports("Unknown", "Running", "Not all Steps in the Task have finished executing")
+}
+
+// ran completes the attempt. The command of the step main ran from start to end.
+func (f *taskFixture) ran(start, end int, exitCode int32) *taskFixture {
+	f.running(start).reports("True", "Succeeded", "")
+	for i, from := range []int{start, end} {
+		f.Status.Steps[i].ContainerState = crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: exitCode, ContainerID: "id", StartedAt: at(from), FinishedAt: at(end)}}
+	}
+	if f.Status.CompletionTime = new(at(end)); exitCode != 0 {
+		f.Status.Steps[1].TerminationReason = "Skipped"
+		f.reports("False", "StepFailed", fmt.Sprintf(`"step-main" exited with code %d`, exitCode))
+	}
+	return f
+}
+
+func (f *taskFixture) cancelled(start, end int, message string) *taskFixture {
+	f.ran(start, end, 1).reports("False", "TaskRunCancelled", message)
+	f.Spec.Status, f.Spec.StatusMessage = crds.TaskRunSpecStatusCancelled, crds.TaskRunSpecStatusMessage(message)
+	return f.podDeleted()
+}
+
+func (f *taskFixture) podDeleted() *taskFixture {
+	f.cluster.objects["pods"] = slices.DeleteFunc(f.cluster.objects["pods"], func(o metav1.Object) bool { return o == f.pod })
+	return f
+}
+
+func (f *taskFixture) toBeRetried(message string) *taskFixture {
+	failed := f.Status
+	failed.RetriesStatus = nil
+	f.Spec.Retries, f.Status = 2, crds.TaskRunStatus{RetriesStatus: append(f.Status.RetriesStatus, failed)}
+	return f.reports("Unknown", "ToBeRetried", message)
+}
+
+func shards(n int) string {
+	values := make([]string, n)
+	for i := range values {
+		values[i] = fmt.Sprintf("'%d'", i)
+	}
+	return "matrix: {params: [{name: shard, value: [" + strings.Join(values, ",") + "]}]}"
+}

@@ -1,0 +1,382 @@
+package describe
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/rerun"
+)
+
+// Each scenario adds a PipelineRun named "run", which is described at second 100.
+var scenarios = map[string]func(c *cluster){
+	"failed": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: clone}, {name: lint, runAfter: [clone], onError: continue}, {name: build, runAfter: [clone]},
+			{name: test, runAfter: [build], `+shards(2)+`}, {name: docs}, {name: deploy, runAfter: [test]}], finally: [{name: notify}]}`)
+		p.Spec.PipelineRef = &crds.PipelineRef{Name: "release"}
+		p.task("clone", 0).scheduled(0).ran(3, 10, 0)
+		p.task("lint", 10).scheduled(10).ran(12, 20, 2).podDeleted()
+		p.task("build", 10).scheduled(22).ran(26, 50, 0)
+		p.task("test#0", 50).scheduled(50).ran(53, 62, 0)
+		p.task("test#1", 50).scheduled(50).ran(53, 75, 1)
+		p.task("notify", 75).scheduled(75).ran(78, 80, 0)
+		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "deploy", Reason: crds.SkippingReasonStopping}, {Name: "docs", Reason: crds.SkippingReasonStopping,
+			WhenExpressions: crds.WhenExpressions{{Input: "a", Operator: "notin", Values: []string{"b"}}, {Input: "fix", Operator: "in", Values: []string{"main"}}}}}
+		p.complete(80, "False", "Failed", "Tasks Completed: 5 (Failed: 2 (Ignored: 1), Cancelled 0), Skipped: 2")
+	},
+	"waiting": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: compile}, {name: huge}, {name: pull}, {name: sidecar}, {name: quota}, {name: flaky}, {name: resolve},
+			{name: approve}, {name: held}, {name: deploy, runAfter: [compile, huge]}], finally: [{name: notify}]}`)
+		p.Status.Annotations = map[string]string{crds.AnnotationMaxParallel: "8"}
+		p.task("compile", 0).scheduled(1).running(5)
+		pod := p.task("huge", 0).scheduled(0).pod
+		pod.Spec.NodeName, pod.Status.Conditions[0].Message = "", "0/3 nodes are available: 3 Insufficient cpu."
+		p.task("pull", 0).scheduled(2).Status.Steps = []crds.StepState{{Name: "main", ContainerState: crds.ContainerState{
+			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: `Back-off pulling image "golang:9"`}}}}
+		p.task("sidecar", 0).scheduled(0).running(4).pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "sidecar-db"}}
+		p.task("quota", 0).reports("Unknown", "ExceededResourceQuota", "exceeded quota: compute")
+		p.task("flaky", 0).scheduled(0).ran(4, 40, 75).toBeRetried("retry 1 starts at 09:02:40")
+		p.task("resolve", 0).reports("Unknown", "ResolvingTaskRef", "awaiting remote resource")
+		p.custom("approve", 0)
+	},
+	"fail-fast": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: slow}, {name: also}, {name: unit}], finally: [{name: notify}]}`)
+		p.Status.Annotations = map[string]string{annotationFailedFirst: "unit"}
+		p.task("slow", 0).scheduled(0).cancelled(2, 31, `TaskRun cancelled as task "unit" failed (millrace.dev/fail-fast).`)
+		p.task("also", 0).scheduled(0).ran(2, 30, 2)
+		p.task("unit", 0).scheduled(0).ran(2, 30, 1)
+		p.task("notify", 31).scheduled(31).ran(33, 35, 0)
+		p.complete(35, "False", "Failed", `Tasks Completed: 4 (Failed: 2, Cancelled 1), Skipped: 0; fail-fast: task "unit" failed first`)
+	},
+	"limited-matrix": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: test, matrix: {params: [{name: shard, value: "$(params.shards[*])"}]}}]}`)
+		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", annotationCombinations + "test": "256"}
+		for i := range 18 {
+			start := i / 2 * 10
+			p.task(fmt.Sprint("test#", i), start).scheduled(start).ran(start+3, start+10, map[int]int32{11: 1}[i])
+		}
+		p.task("test#18", 90).scheduled(90).running(93)
+		p.task("test#19", 90).scheduled(90)
+	},
+	"stopped-matrix": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: test, `+shards(4)+`}]}`)
+		p.task("test#0", 0).scheduled(0).ran(1, 9, 0)
+		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "test", Reason: crds.SkippingReasonGracefullyStopped}}
+		p.complete(9, "False", "Cancelled", `PipelineRun "run" was cancelled`)
+	},
+	"nested": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: approve}, {name: deploy, runAfter: [approve]}, {name: broken}]}`)
+		cr := p.custom("approve", 0)
+		cr.Status = crds.CustomRunStatus{StartTime: new(at(2)), CompletionTime: new(at(20)), Conditions: condition("True", "Approved", "")}
+		p.nested("broken", 0, "null").complete(0, "False", "CouldntGetPipeline", `Pipeline "missing" not found`)
+		inner := p.nested("deploy", 20, `{tasks: [{name: apply}, {name: warm}, {name: smoke, runAfter: [apply]}]}`)
+		inner.task("apply", 20).scheduled(20).ran(24, 40, 0)
+		inner.task("warm", 20).scheduled(20).ran(24, 30, 0)
+		inner.task("smoke", 40).scheduled(10).ran(40, 60, 7) // a prestarted pod
+		inner.complete(60, "False", "Failed", "")
+		p.complete(60, "False", "Failed", "Tasks Completed: 3 (Failed: 2, Cancelled 0), Skipped: 0")
+	},
+	"rerun": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: build}, {name: test, runAfter: [build], `+shards(2)+`}, {name: sign, params: [{name: d, value: $(tasks.build.results.digest)}]},
+			{name: push, runAfter: [sign]}, {name: cel}]}`)
+		p.CreationTimestamp = at(-3600)
+		p.Status.Annotations = map[string]string{rerun.AnnotationOrigin: "old/uid",
+			rerun.AnnotationReused: `{"build":[{"pipelineRun":"old","name":"old-build"}],"test":[{"pipelineRun":"old","name":"old-test-0","matrix":{"shard":"0"}}]}`}
+		p.task("test#1", 0).scheduled(0).ran(2, 10, 75).toBeRetried("").scheduled(30).ran(32, 40, 0)
+		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "sign", Reason: crds.SkippingReasonMissingResults}, {Name: "push", Reason: crds.SkippingReasonParentTasks},
+			{Name: "cel", Reason: crds.SkippingReasonWhen, WhenExpressions: crds.WhenExpressions{{CEL: "'a' == 'b'"}}}}
+		p.complete(40, "True", "Completed", "Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 3")
+	},
+	"deleted": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: build}, {name: test, runAfter: [build]}]}`)
+		p.task("build", 0).scheduled(0).ran(1, 2, 1).OwnerReferences[0].UID = "an earlier run with this name"
+		p.task("test", 30).scheduled(35).ran(38, 50, 0).podDeleted()
+		p.complete(50, "True", "Succeeded", "")
+	},
+	"invalid": func(c *cluster) {
+		c.pipelineRun("run", `{tasks: [{name: a, runAfter: [b]}, {name: b, runAfter: [a, missing]}]}`).complete(0, "False", "PipelineInvalidGraph", "a and b form a cycle")
+	},
+	"queued": func(c *cluster) {
+		p := c.pipelineRun("run", `{tasks: [{name: a}]}`)
+		p.Status.StartTime, p.Status.Conditions = nil, condition("Unknown", crds.ReasonQueued, `group "prod" is held by PipelineRun "other"`)
+	},
+	"pending": func(c *cluster) {
+		p := c.pipelineRun("run", "null")
+		p.Spec.Status, p.Status = crds.PipelineRunSpecStatusPending, crds.PipelineRunStatus{}
+	},
+	"resolving": func(c *cluster) {
+		c.pipelineRun("run", "null").Status.Conditions = condition("Unknown", "ResolvingPipelineRef", "awaiting remote resource")
+	},
+}
+
+func scenario(t *testing.T, name string) *cluster {
+	c := newCluster(t)
+	scenarios[name](c)
+	return c
+}
+
+func TestTextMatchesGoldenFiles(t *testing.T) {
+	for name := range scenarios {
+		t.Run(name, func(t *testing.T) { compareGolden(t, name+".txt", scenario(t, name).text("run", 100)) })
+	}
+	compareGolden(t, "taskrun.txt", scenario(t, "failed").text("run-test-1", 100)+"\n"+scenario(t, "waiting").text("run-compile", 100))
+}
+
+func TestJSONMatchesGoldenFile(t *testing.T) {
+	var out strings.Builder
+	if err := Print(t.Context(), scenario(t, "fail-fast").config, Target{Namespace: "ci", Name: "run"}, Options{JSON: true, LogLines: 1}, &out); err != nil {
+		t.Fatal(err)
+	}
+	compareGolden(t, "fail-fast.json", out.String())
+}
+
+func TestRunsRecordedFromTekton(t *testing.T) {
+	raw, err := os.ReadFile("testdata/tekton-run.json")
+	var items []json.RawMessage
+	if err != nil || json.Unmarshal(raw, &items) != nil {
+		t.Fatal("cannot read the recording: ", err)
+	}
+	c := newCluster(t)
+	for _, item := range items {
+		var meta metav1.TypeMeta
+		json.Unmarshal(item, &meta)
+		object := map[string]metav1.Object{"PipelineRun": &crds.PipelineRun{}, "TaskRun": &crds.TaskRun{}, "Pod": &corev1.Pod{}}[meta.Kind]
+		if err := json.Unmarshal(item, object); err != nil {
+			t.Fatal(err)
+		}
+		resource := strings.ToLower(meta.Kind) + "s"
+		c.objects[resource] = append(c.objects[resource], object)
+	}
+	compareGolden(t, "tekton.txt", c.text("release", 0)+"\n"+c.text("stuck", 0)+"\n"+c.text("stuck-slow", 0))
+}
+
+func TestCriticalPath(t *testing.T) {
+	for name, want := range map[string][]string{
+		"failed":    {"clone", "build", "test[shard=1]", "notify"},
+		"nested":    {"approve", "deploy/apply", "deploy/smoke"},
+		"fail-fast": {"unit", "notify"},
+		"rerun":     {"test[shard=1]"},
+	} {
+		if got := scenario(t, name).summary("run", 100).CriticalPath; !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+
+	c := newCluster(t)
+	p := c.pipelineRun("run", `{tasks: [{name: c, runAfter: [skipped]}, {name: skipped, runAfter: [a]}, {name: a}]}`)
+	p.task("a", 0).scheduled(0).ran(0, 0, 0)
+	p.task("c", 0).scheduled(0).ran(0, 0, 0)
+	p.Status.SkippedTasks = []crds.SkippedTask{{Name: "skipped", Reason: crds.SkippingReasonWhen}}
+	if got := c.summary("run", 0).CriticalPath; !slices.Equal(got, []string{"a", "c"}) {
+		t.Errorf("tasks within one second: got %q, want a and c", got)
+	}
+}
+
+func TestChildThatTheStatusDoesNotListYetIsShown(t *testing.T) {
+	c := newCluster(t)
+	p := c.pipelineRun("run", `{tasks: [{name: a}]}`)
+	p.task("a", 0).scheduled(1).running(3)
+	p.Status.ChildReferences = nil
+	if got := c.summary("run", 10).Tasks[0]; got.State != Running || *got.Seconds != (Seconds{1, 2, 7}) {
+		t.Errorf("got %s and %+v, want running for 1, 2 and 7 seconds", got.State, got.Seconds)
+	}
+}
+
+func TestFailedSidecarOrInitContainerSuppliesTheLog(t *testing.T) {
+	c := newCluster(t)
+	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}]}`)
+	exit := &corev1.ContainerStateTerminated{ExitCode: 1}
+	p.task("a", 0).scheduled(0).ran(1, 2, 1).reports("False", "SidecarFailed", "").Status.Sidecars = []crds.SidecarState{{Container: "sidecar-db", ContainerState: crds.ContainerState{Terminated: exit}}}
+	b := p.task("b", 5).scheduled(5).reports("False", "InitContainerFailed", "")
+	b.Status.CompletionTime = new(at(6))
+	b.pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "ok"}, {Name: "prepare", State: corev1.ContainerState{Terminated: exit}}}
+	if f := c.summary("run", 10).Failures; len(f) != 2 || f[0].Container != "sidecar-db" || f[1].Container != "prepare" {
+		t.Errorf("got %+v", f)
+	}
+}
+
+func TestLargeRunNeedsFiveRequestsAndFiveBoundedLogs(t *testing.T) {
+	c := newCluster(t)
+	c.log = strings.Repeat("x", 2*maxLogBytes)
+	p := c.pipelineRun("run", `{tasks: [{name: approve}, {name: group, `+shards(10)+`}]}`)
+	p.custom("approve", 0)
+	for i := range 10 {
+		inner := p.nested(fmt.Sprint("group#", i), 0, `{tasks: [{name: test, `+shards(50)+`}]}`)
+		for j := range 50 {
+			inner.task(fmt.Sprint("test#", j), 0).scheduled(0).ran(1, 2+j, 1)
+		}
+	}
+	s := c.summary("run", 100)
+	slices.Sort(c.requests)
+	if want := []string{"customruns", "pipelineruns", "pipelineruns/run", "pods", "taskruns"}; !slices.Equal(c.requests, want) {
+		t.Errorf("got the requests %q, want %q", c.requests, want)
+	}
+	if len(s.Failures) != 500 || len(c.logRequests) != 5 || !strings.HasSuffix(c.logRequests[0], "/log?container=step-main&limitBytes=262144&tailLines=10") {
+		t.Errorf("got %d failures and the log requests %q", len(s.Failures), c.logRequests)
+	}
+	if log := s.Failures[0].Log; len(log) != 2 || len(log[0]) != maxLogBytes || !strings.HasPrefix(log[1], "[truncated") {
+		t.Errorf("got a log of %d lines, want one truncated line and a note", len(log))
+	}
+	if lines := render(s, Options{}, 0); len(lines) > 150 || !strings.Contains(strings.Join(lines, "\n"), "495 more failed: ") {
+		t.Errorf("got %d lines:\n%s", len(lines), strings.Join(lines, "\n"))
+	}
+}
+
+func TestMissingPermissions(t *testing.T) {
+	c := scenario(t, "failed")
+	c.forbid("pods/log")
+	if got := c.text("run", 100); !strings.Contains(got, "exited with code 1\n  No log: you need the permission to get pods/log\n") {
+		t.Errorf("without pods/log:\n%s", got)
+	}
+	c.forbid("pods")
+	if s := c.summary("run", 100); len(s.Warnings) != 1 || *s.Tasks[2].Seconds != (Seconds{0, 16, 24}) {
+		t.Errorf("without pods: warnings %q, seconds %+v", s.Warnings, s.Tasks[2].Seconds)
+	}
+	c.forbid("taskruns")
+	err := Print(t.Context(), c.config, Target{Namespace: "ci", Name: "run"}, Options{}, &strings.Builder{})
+	if want := "list taskruns in namespace ci: taskruns is forbidden: no RBAC rule"; fmt.Sprint(err) != want {
+		t.Errorf("without taskruns: got %v, want %s", err, want)
+	}
+}
+
+func TestMissingRunIsNamed(t *testing.T) {
+	c := scenario(t, "failed")
+	for target, want := range map[Target]string{
+		{"", "ci", "typo"}:                        `namespace "ci" has no PipelineRun or TaskRun named "typo"`,
+		{crds.KindPipelineRun, "ci", "run-clone"}: `get pipelineruns/run-clone in namespace ci: pipelineruns "run-clone" not found`,
+		{crds.KindTaskRun, "ci", "run"}:           `get taskruns/run in namespace ci: taskruns "run" not found`,
+	} {
+		if err := Print(t.Context(), c.config, target, Options{}, &strings.Builder{}); fmt.Sprint(err) != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+// mutate calls change for every settable value in v.
+func mutate(v reflect.Value, change func(reflect.Value)) {
+	if v.CanSet() {
+		change(v)
+	}
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		if !v.IsNil() {
+			mutate(v.Elem(), change)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if v.Type().Field(i).IsExported() {
+				mutate(v.Field(i), change)
+			}
+		}
+	case reflect.Slice:
+		for i := range v.Len() {
+			mutate(v.Index(i), change)
+		}
+	default:
+	}
+}
+
+func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, name := range []string{"failed", "waiting", "nested", "rerun", "limited-matrix"} {
+		client, _ := newClient(scenario(t, name).config, 0)
+		snap, err := client.fetch(t.Context(), Target{Namespace: "ci", Name: "run"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 100 {
+			mutate(reflect.ValueOf([]any{snap.pipelineRun, snap.pipelineRuns, snap.taskRuns, snap.customRuns, snap.pods}), func(v reflect.Value) {
+				if v.Type() == reflect.TypeFor[metav1.Time]() {
+					v.Set(reflect.ValueOf(at(random.IntN(20))))
+				} else if v.Type() == reflect.TypeFor[*metav1.Time]() {
+					v.Set(reflect.ValueOf([]*metav1.Time{nil, {}, {}, {}}[random.IntN(4)])) // mutate then sets its target
+				}
+			})
+			s := summarize(snap, at(random.IntN(20)).Time)
+			walk(&Task{Tasks: []*Task{s.Task}}, "", func(path string, task *Task) {
+				for i, p := range task.Phases {
+					if p.End.Before(p.Start) || p.Start.Before(epoch) || p.End.After(at(20).Time) || i > 0 && !p.Start.Equal(task.Phases[i-1].End) {
+						t.Fatalf("%s: %s has the phases %v", name, path, task.Phases)
+					}
+				}
+				for _, step := range task.Steps {
+					if step.End.Before(step.Start) {
+						t.Fatalf("%s: %s has the step %+v", name, path, step)
+					}
+				}
+			})
+			for _, line := range render(s, Options{Width: 80}, 0) {
+				if columns(line) > 80 {
+					t.Fatalf("%s: the line %q is too wide", name, line)
+				}
+			}
+		}
+	}
+}
+
+func TestTextFromRunsCannotSendEscapeCodes(t *testing.T) {
+	const hostile = "\x1b[2J\x1b]0;title\a\u009b1A\u202e\r\x1b[1A\n"
+	for name := range scenarios {
+		s := scenario(t, name).summary("run", 100)
+		mutate(reflect.ValueOf(s), func(v reflect.Value) {
+			if v.Type() == reflect.TypeFor[string]() && !slices.Contains([]string{"", crds.KindPipelineRun, kindMatrix}, v.String()) {
+				v.SetString(hostile + v.String())
+			}
+		})
+		var out strings.Builder
+		writeLines(&out, slices.Concat(render(s, Options{}, 0), (&watcher{}).changes(s)))
+		var encoded strings.Builder
+		writeJSON(&encoded, s, "")
+		if text := out.String() + encoded.String(); strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
+			t.Errorf("%s: the output has control characters: %q", name, text)
+		}
+		var decoded Summary
+		if err := json.Unmarshal([]byte(encoded.String()), &decoded); err != nil || decoded.Name != hostile+"run" {
+			t.Errorf("%s: JSON does not preserve the text: %v", name, err)
+		}
+	}
+}
+
+func TestOutputFitsTheScreenAndColourAddsNoInformation(t *testing.T) {
+	for name := range scenarios {
+		s := scenario(t, name).summary("run", 100)
+		for _, task := range s.Tasks {
+			task.Name += strings.Repeat("構築-", 9)
+		}
+		for width := minWidth; width <= maxWidth; width += 10 {
+			bare := render(s, Options{Width: width}, 0)
+			coloured := strings.Join(render(s, Options{Width: width, Colour: true}, 0), "\n")
+			if !strings.Contains(coloured, "\x1b[1m") || sgrPattern.ReplaceAllString(coloured, "") != strings.Join(bare, "\n") {
+				t.Errorf("%s: the coloured output differs:\n%s", name, coloured)
+			}
+			for _, line := range bare {
+				if columns(line) > width && !strings.Contains(line, "Full log") {
+					t.Errorf("%s: %q is wider than %d columns", name, line, width)
+				}
+			}
+		}
+		for height := 1; height < 30; height++ {
+			if n := len(render(s, Options{}, height)); n > height {
+				t.Errorf("%s: %d lines do not fit into %d", name, n, height)
+			}
+		}
+	}
+}
+
+func TestDuration(t *testing.T) {
+	for seconds, want := range map[int64]string{-1: "0s", 59: "59s", 60: "1m00s", 3599: "59m59s", 3660: "1h01m", 90000: "1d01h", 400 * 86400: "400d"} {
+		if got := duration(seconds); got != want {
+			t.Errorf("%d seconds: got %s, want %s", seconds, got, want)
+		}
+	}
+}
