@@ -43,6 +43,7 @@ func (a App) rootCommand(getenv func(string) string, out, errOut io.Writer) *cob
 		preflightCommand(),
 		pruneCommand(),
 		rerunCommand(getenv),
+		runCommand(getenv),
 		versionCommand(a.Version),
 		whyCommand(),
 	)
@@ -89,6 +90,10 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 		return 0
 	case errors.Is(err, errAlreadyReported):
 		return exitFailed
+	case errors.Is(err, errInvalidInput):
+		return exitUsage
+	case errors.Is(err, errInterrupted):
+		return exitSignalBase + int(syscall.SIGINT)
 	case started && !errors.As(err, &usage):
 		root.PrintErrln("millrace:", err)
 		return exitFailed
@@ -105,6 +110,12 @@ func (e *usageError) Unwrap() error { return e.error }
 
 // errAlreadyReported means that the command has already printed or logged its error.
 var errAlreadyReported = errors.New("told")
+
+// These errors have also been reported already, and select other exit codes.
+var (
+	errInvalidInput = errors.New("invalid input")
+	errInterrupted  = errors.New("interrupted")
+)
 
 func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 	var showVersion bool

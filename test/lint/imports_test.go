@@ -99,7 +99,7 @@ var table = map[string][]string{
 	"internal/testing/verdicts":               {},
 
 	// The process around the stages. Package main may import everything.
-	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/describe", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/terminal", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
+	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/describe", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/run", "internal/cli/terminal", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
 	"internal/cli/complete":     {"crds"},
 	"internal/cli/describe":     {"crds", "crds/graph", "internal/cli/terminal", "reconcile/rerun"},
 	"internal/cli/lint":         {"crds", "crds/conversion", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/yamlread", "reconcile/variables", "webhook"},
@@ -153,7 +153,7 @@ var table = map[string][]string{
 	"examples/wait":   {"crds", "fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "reconcile", "reflector", "workqueue"},
 	"hack/pictures":   {"crds", "fifo", "indexer", "internal/inspect", "internal/testing/modelcluster", "reconcile", "reflector", "workqueue"},
 	"test/acceptance": {},
-	"test/e2e":        {"internal/testing/audit", "internal/testing/cgroup", "internal/testing/remotes", "internal/trust"},
+	"test/e2e":        {"crds", "internal/cli/describe", "internal/testing/audit", "internal/testing/cgroup", "internal/testing/remotes", "internal/trust"},
 	"test/e2efaults":  {"crds", "internal/testing/faultproxy", "internal/testing/simulation", "internal/testing/simulation/apiserver"},
 	"test/latency":    {"internal/testing/audit", "internal/testing/benchreport"},
 	"test/library":    {"fifo", "indexer", "internal/testing/simulation/apiserver", "reflector", "transform", "wire"},

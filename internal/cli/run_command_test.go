@@ -1,0 +1,91 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const localTask = `apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: t}
+spec:
+  params: [{name: a, default: x}]
+  steps: [{image: i}]
+`
+
+func writeInput(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "input.yaml")
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestRunDryRunNeedsNoCluster(t *testing.T) {
+	code, out, errOut := called(t, nil, "run", "-f", writeInput(t, localTask), "-p", "a=1,2", "-n", "ci", "--dry-run", "--kubeconfig=/nowhere")
+	const want = `apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata:
+  generateName: t-
+  labels:
+    tekton.dev/task: t
+  namespace: ci
+spec:
+  params:
+  - name: a
+    value: 1,2
+  taskSpec:
+    params:
+    - default: x
+      name: a
+    steps:
+    - image: i
+`
+	if code != 0 || out != want || errOut != "" {
+		t.Errorf("exit code %d, stderr %q, stdout:\n%s", code, errOut, out)
+	}
+}
+
+func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
+	valid := writeInput(t, localTask)
+	for want, args := range map[string][]string{
+		"put -f before each file":                         {valid},
+		"no such file":                                    {"-f", valid + ".missing"},
+		"input.yaml:6:22: spec.steps[0].scirpt":           {"-f", writeInput(t, strings.Replace(localTask, "image: i", "image: i, scirpt: s", 1))},
+		`millrace: -p \x1bb: Task "t" has no such param;`: {"-f", valid, "-p", "\x1bb=1"},
+	} {
+		code, out, errOut := called(t, nil, append([]string{"run", "--kubeconfig=/nowhere"}, args...)...)
+		if code != exitUsage || out != "" || !strings.Contains(errOut, want) {
+			t.Errorf("%q: exit code %d, stdout %q, stderr %q, want %q", args, code, out, errOut, want)
+		}
+	}
+}
+
+// The exit code is the run's result even if its logs cannot be read.
+func TestRunExitsWithTheResult(t *testing.T) {
+	for status, want := range map[string]int{"True": 0, "False": exitFailed} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			if !strings.Contains(r.URL.Path, "/namespaces/ci/taskruns") {
+				w.WriteHeader(http.StatusForbidden)
+				io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"denied"}`)
+				return
+			}
+			fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
+				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
+		}))
+		kubeconfig := writeInput(t, fmt.Sprintf(`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
+		code, out, errOut := called(t, nil, "run", "-f", writeInput(t, localTask), "--kubeconfig", kubeconfig)
+		server.Close()
+		if code != want || !strings.HasPrefix(errOut, "Created TaskRun ci/t-1\nmillrace: warning: ") || !strings.Contains(out, "TaskRun ci/t-1") {
+			t.Errorf("Succeeded=%s: exit code %d, want %d; stderr %q, stdout %q", status, code, want, errOut, out)
+		}
+	}
+}
