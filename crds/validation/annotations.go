@@ -14,7 +14,8 @@ import (
 
 const maxConcurrencyGroupBytes = 1024
 
-// Annotations validates the concurrency, rerun and prestart annotations of an object of the given kind.
+// Annotations validates the concurrency, rerun, prestart and control annotations of an object of
+// the given kind.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
 	r := &validationReport{}
 	r.validateAnnotations(kind, annotations, nil)
@@ -26,14 +27,22 @@ func Annotations(kind string, annotations map[string]string) field.ErrorList {
 func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
-		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) {
+		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) || resemblesControl(name) {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		r.validateAnnotation(kind, name, annotations[name], parent.Child("metadata", "annotations").Key(name))
+		if fldPath := annotationPath(parent, name); resemblesControl(name) {
+			r.validateControl(kind, name, annotations[name], fldPath)
+		} else {
+			r.validateAnnotation(kind, name, annotations[name], fldPath)
+		}
 	}
+}
+
+func annotationPath(parent *field.Path, name string) *field.Path {
+	return parent.Child("metadata", "annotations").Key(name)
 }
 
 func resemblesPrestart(name string) bool {

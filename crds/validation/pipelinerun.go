@@ -38,6 +38,9 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
+	if spec.PipelineSpec != nil {
+		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
+	}
 	r.validatePipelineRefOrSpec(spec, fldPath)
 	r.rejectDisabledInlineSpec(spec.PipelineSpec != nil, "pipelinerun", fldPath, "pipeline")
 	r.validateParams(spec.Params, fldPath.Child("params"))

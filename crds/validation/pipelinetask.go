@@ -99,6 +99,9 @@ func (r *validationReport) validateTaskRef(ref *crds.TaskRef, fldPath *field.Pat
 
 func (r *validationReport) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *field.Path) {
 	r.validateAnnotations(crds.KindTask, t.Metadata.Annotations, fldPath)
+	if t.APIVersion != "" {
+		r.rejectRetryPolicy(t.Metadata.Annotations, fldPath)
+	}
 	if len(t.Steps) > 0 && t.APIVersion != "" {
 		r.addForbiddenf(fldPath.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}

@@ -1,0 +1,102 @@
+package validation
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/fields"
+)
+
+var (
+	pipelineControls = []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
+	retryControls    = []string{crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
+	controls         = slices.Concat(pipelineControls, retryControls)
+)
+
+// controlWords mark a name under millrace.dev/ as an attempt to set a control.
+var controlWords = []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff"}
+
+// resemblesControl reports whether an annotation is a control, or was probably meant as one. Under
+// Tekton's prefix only a near match counts, because other tools define annotations there.
+func resemblesControl(annotation string) bool {
+	prefix, name, _ := strings.Cut(strings.ToLower(annotation), "/")
+	ours := strings.HasPrefix(prefix, "millrace") || fields.Resembles(prefix, "millrace.dev")
+	if !ours && prefix != crds.Group {
+		return false
+	}
+	if prefix == "millrace.dev" && slices.ContainsFunc(controlWords, func(word string) bool { return strings.Contains(name, word) }) {
+		return true
+	}
+	return slices.ContainsFunc(controls, func(control string) bool {
+		return fields.Resembles(name, strings.ReplaceAll(strings.TrimPrefix(control, "millrace.dev/"), "-", ""))
+	})
+}
+
+func (r *validationReport) validateControl(kind, name, value string, fldPath *field.Path) {
+	var err error
+	switch name {
+	case crds.AnnotationFailFast:
+		_, err = crds.ParseFailFast(value)
+	case crds.AnnotationMaxParallel:
+		_, err = crds.ParseMaxParallel(value)
+	case crds.AnnotationMatrixMaxParallel:
+		_, err = crds.ParseMatrixMaxParallel(value)
+	case crds.AnnotationRetryOn:
+		_, err = crds.ParseRetryOn(value)
+	case crds.AnnotationRetryBackoff:
+		_, err = crds.ParseRetryBackoff(value)
+	default:
+		r.addForbiddenf(fldPath, "unknown annotation; use one of %s", strings.Join(controls, ", "))
+		return
+	}
+	if slices.Contains(pipelineControls, name) && kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+		r.addForbiddenf(fldPath, "the annotation applies to a whole pipeline; move it to the Pipeline or PipelineRun")
+	} else if err != nil {
+		r.addInvalidf(fldPath, value, "%v", err)
+	}
+}
+
+// MatrixLimits checks that each task named by the matrix-max-parallel annotation is a matrix task
+// of the pipeline. [Annotations] checks the syntax.
+func MatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) field.ErrorList {
+	r := &validationReport{}
+	r.validateMatrixLimits(annotations, spec)
+	return r.errs
+}
+
+func (r *validationReport) validateMatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) {
+	value, ok := annotations[crds.AnnotationMatrixMaxParallel]
+	if !ok {
+		return
+	}
+	limits, _ := crds.ParseMatrixMaxParallel(value) // validateControl reports the error
+	for _, task := range slices.Concat(spec.Tasks, spec.Finally) {
+		if m := task.Matrix; m != nil && len(m.Params)+len(m.Include) > 0 {
+			delete(limits.ByTask, task.Name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(limits.ByTask)) {
+		r.addInvalidf(annotationPath(nil, crds.AnnotationMatrixMaxParallel), value, "the pipeline has no task %q with a matrix; correct the name or remove its limit", name)
+	}
+}
+
+// rejectRetryPolicy rejects the retry annotations of an embedded custom task.
+func (r *validationReport) rejectRetryPolicy(annotations map[string]string, parent *field.Path) {
+	for _, name := range retryControls {
+		if _, ok := annotations[name]; ok {
+			r.addForbiddenf(annotationPath(parent, name), "a custom task's own controller retries it; remove the annotation")
+		}
+	}
+}
+
+func (r *validationReport) warnRetryPolicyWithoutRetries(run *crds.TaskRun) {
+	for _, name := range retryControls {
+		if _, ok := run.Annotations[name]; ok && run.Spec.Retries == 0 && len(run.OwnerReferences) == 0 { // a child inherits its pipeline's policy
+			r.warnf(annotationPath(nil, name), "has no effect without retries: set spec.retries")
+		}
+	}
+}
