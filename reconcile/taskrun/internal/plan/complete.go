@@ -70,9 +70,15 @@ func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.C
 // see that pod.
 func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
+	if retried {
+		if unlisted := pl.unlistedFailure(condition); unlisted != "" {
+			retried = false
+			condition.Message += "; not retried: " + crds.AnnotationRetryOn + " does not list " + unlisted
+		}
+	}
 	var p Plan
 	if retried {
-		p = pl.retryAttempt(runStatus, condition)
+		p = pl.withInheritedRetryPolicy(pl.retryAttempt(runStatus, condition))
 		if pl.Waiting != nil && !NeedsRead(p) && !pl.waitingPodIsLeaving() {
 			stop = discard(pl.Waiting, "only the first attempt can adopt it")
 		}
@@ -113,7 +119,7 @@ func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Cond
 		runStatus.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
 	}
 	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = stepStatesForRetry(runStatus.Steps), nil, nil, nil
-	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonToBeRetried, condition.Message)))
+	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, pl.toBeRetried(runStatus)))
 	p.Requeue = time.Millisecond
 	return p
 }

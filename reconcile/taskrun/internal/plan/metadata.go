@@ -2,6 +2,7 @@ package plan
 
 import (
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"
@@ -39,6 +40,9 @@ func (pl planner) failWithTaskMetadata(failed *failure.Error) Plan {
 	var preceding []Action
 	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
 		preceding = append(preceding, *metadata)
+		run := *pl.Run
+		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
+		pl.Run = &run
 	}
 	return pl.failAfterActions(preceding, runStatus, failed)
 }

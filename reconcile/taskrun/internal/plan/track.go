@@ -27,6 +27,9 @@ func (pl planner) updateStatusFromPod() Plan {
 		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
 			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
 		}
+		if wait := pl.retryDecisionWait(); wait > 0 {
+			return Plan{Why: "a step was killed, and the retry depends on whether the pod reports an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
+		}
 		return pl.reportCompleted(runStatus)
 	case pod.DeletionTimestamp != nil:
 		// Write the step states. If the status shows no started step, the deleted pod is recreated.

@@ -1,0 +1,74 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+)
+
+// A Cause is what a retry policy knows about a failed attempt.
+type Cause struct {
+	Reason   crds.TaskRunReason // never FailureIgnored
+	ExitCode int32              // of the first failed step; 0 unless a step's own failure ended the attempt
+	// Evicted is set if the cluster stopped the pod, whatever Reason says. Drains, preemption by the
+	// scheduler and NoExecute taints delete the pod. Every deletion counts, because the pod, which
+	// alone shows who deleted it, may be gone before the controller reads it.
+	Evicted bool
+}
+
+// CauseOf returns the cause of an attempt that failed with this reason. pod is nil if it has none.
+func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) Cause {
+	if reason == crds.TaskRunReasonFailureIgnored && pod != nil {
+		reason, _ = failureCause(pod)
+	}
+	cause := Cause{Reason: reason}
+	switch {
+	case reason == crds.TaskRunReasonPodEvicted, reason == crds.TaskRunReasonPodDeleted:
+		cause.Evicted = true
+	case pod == nil, reason == crds.TaskRunReasonTimedOut:
+	case terminatedByKubelet(pod):
+		cause.Evicted = true
+	default:
+		if step := firstFailedStep(pod); step != nil {
+			cause.ExitCode = step.ExitCode
+		}
+	}
+	return cause
+}
+
+// terminatedByKubelet reports whether the kubelet stopped the pod for node pressure, a graceful
+// node shutdown or a critical pod. Only the first sets the pod's reason to Evicted.
+func terminatedByKubelet(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue && c.Reason == corev1.PodReasonTerminationByKubelet
+	})
+}
+
+func firstFailedStep(pod *corev1.Pod) *corev1.ContainerStateTerminated {
+	for _, status := range stepStatuses(pod) {
+		if stepFailed(status.State.Terminated) {
+			return status.State.Terminated
+		}
+	}
+	return nil
+}
+
+// exitCodeKilled is the exit code of a container that received SIGKILL.
+const exitCodeKilled = 137
+
+// KilledStepWait is like [EvictionWait], for a step that failed after its container received a
+// signal. It returns how long the kubelet may still report that it evicted the pod.
+func KilledStepWait(pod *corev1.Pod, now time.Time) time.Duration {
+	step := firstFailedStep(pod)
+	if pod.Status.Phase != corev1.PodRunning || step == nil || step.Reason == reasonOOMKilled || isPodBeingStopped(pod) {
+		return 0
+	}
+	report := parseStepReport(step.Message)
+	if killed := step.ExitCode == exitCodeKilled && report.startedAt == nil; !killed && !report.receivedSignal {
+		return 0
+	}
+	return step.FinishedAt.Add(evictionReportWait).Sub(now)
+}
