@@ -20,7 +20,7 @@ import (
 func lintCommand() *cobra.Command {
 	var format string
 	var strict bool
-	var assignments []string
+	var assignments, disabled []string
 	c := &cobra.Command{
 		Use:   "lint FILE|DIR|-... [flags]",
 		Short: "check Tekton YAML without a cluster",
@@ -36,6 +36,9 @@ func lintCommand() *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Strict = strict
+			if cfg.Disabled, err = parseLintRules(disabled); err != nil {
+				return &usageError{err}
+			}
 			defer debug.SetGCPercent(debug.SetGCPercent(75)) // main lowers GOGC to save memory in the controller, which would slow lint down
 			report, err := lint.Check(paths, c.InOrStdin(), cfg)
 			if err != nil {
@@ -44,8 +47,14 @@ func lintCommand() *cobra.Command {
 			if report.Objects+report.Errors == 0 {
 				c.PrintErrln("millrace: warning: found no Tekton objects")
 			}
-			if err := printFindings(c.OutOrStdout(), format, report); err != nil || report.Errors == 0 {
+			if err := printFindings(c.OutOrStdout(), format, report); err != nil {
 				return err
+			}
+			if note := uncheckedNote(report); note != "" && format == "text" {
+				c.PrintErrln(note)
+			}
+			if report.Errors == 0 {
+				return nil
 			}
 			return errAlreadyReported
 		},
@@ -53,7 +62,38 @@ func lintCommand() *cobra.Command {
 	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "text or json")
 	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors, as kubectl does")
 	c.Flags().StringArrayVar(&assignments, "set", nil, "KEY=VALUE from feature-flags or config-defaults to assume; repeatable (default: Tekton's defaults)")
+	c.Flags().StringSliceVar(&disabled, "disable", nil, "rules to switch off, separated by commas; each finding ends with its rule's name")
 	return c
+}
+
+func parseLintRules(names []string) (map[lint.Rule]bool, error) {
+	rules := map[lint.Rule]bool{}
+	for _, name := range names {
+		rule, err := lint.ParseRule(strings.TrimSpace(name))
+		if err != nil {
+			return nil, fmt.Errorf("--disable: %w", err)
+		}
+		rules[rule] = true
+	}
+	return rules, nil
+}
+
+// uncheckedNote says how many references lint could not follow. It returns "" if there are none.
+func uncheckedNote(report lint.Report) string {
+	var counts []string
+	add := func(n int, noun string) {
+		if n == 1 {
+			counts = append(counts, "1 "+noun)
+		} else if n > 1 {
+			counts = append(counts, fmt.Sprintf("%d %ss", n, noun))
+		}
+	}
+	add(report.UncheckedTasks, "task")
+	add(report.UncheckedPipelines, "pipeline")
+	if len(counts) == 0 {
+		return ""
+	}
+	return "millrace: note: " + strings.Join(counts, " and ") + " could not be checked: the definition is remote, custom, missing, ambiguous or invalid"
 }
 
 func lintConfig(assignments []string) (lint.Config, error) {
@@ -84,7 +124,7 @@ func printFindings(out io.Writer, format string, report lint.Report) error {
 		return printJSONOrYAML(out, format, report)
 	}
 	for _, f := range report.Findings {
-		if f.Message = tableCell(f.Message); f.Field != "" {
+		if f.File, f.Message = tableCell(f.File), tableCell(f.Message); f.Field != "" {
 			f.Field = tableCell(f.Field)
 		}
 		if _, err := fmt.Fprintln(out, f); err != nil {

@@ -9,7 +9,9 @@ import (
 func TestLintAndPruneExitCodes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const task = "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec:\n  steps: [{image: i}]\n  params: [{name: p, enum: [a]}]\n  typo: 1\n"
-	if err := os.WriteFile("task.yaml", []byte(task), 0o644); err != nil {
+	const remote = "---\n{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskRef: &r {resolver: cluster, params: [{name: name, value: x}]}}, {name: b, taskRef: *r}]}}\n" +
+		"---\n{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {pipelineRef: {resolver: cluster, params: [{name: name, value: x}]}}}\n"
+	if err := os.WriteFile("task.yaml", []byte(task+remote), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -23,6 +25,13 @@ func TestLintAndPruneExitCodes(t *testing.T) {
 		{"lint . --strict --set enable-param-enum=true", 1, "task.yaml:7:3: spec.typo: "},
 		{"lint . --set enable-param-enum=maybe", 2, "enable-param-enum=maybe"},
 		{"lint . --set nonsense=1", 2, "nonsense"},
+		{"lint . -o json", 1, `"rule": "admission"`},
+		{"lint . --disable admission", 0, "or remove it [unknown-field]\n"},
+		{"lint . --disable admission,unknown-field -o json", 0, `"findings": []`},
+		{"lint . --disable admision", 2, `unknown rule "admision": did you mean "admission"?`},
+		{"lint . --disable all", 2, "use one of syntax, "},
+		{"lint .", 1, "note: 2 tasks and 1 pipeline could not be checked"},
+		{"lint . -o json", 1, `"uncheckedTasks": 2`},
 		{"lint missing.yaml", 2, "missing.yaml"},
 		{"lint", 2, "nothing to check"},
 		{"prune", 2, "--dry-run"},

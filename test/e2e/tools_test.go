@@ -87,7 +87,7 @@ func (s space) lintPredictsAFailedRun(cli string) {
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := millrace(t, cli, "lint", file); err == nil || !strings.HasPrefix(out, file+`:4:65: spec.params: Task "t" requires the param "version"`) {
+	if out, err := millrace(t, cli, "lint", file); err == nil || !strings.HasPrefix(out, file+`:4:65: spec.params: Task "t" requires the param "version"`) || !strings.Contains(out, "[missing-param]\n") {
 		t.Errorf("lint: %v\n%s", err, out)
 	}
 	s.create(text)

@@ -102,7 +102,7 @@ var table = map[string][]string{
 	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/describe", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/run", "internal/cli/terminal", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
 	"internal/cli/complete":     {"crds"},
 	"internal/cli/describe":     {"crds", "crds/graph", "internal/cli/terminal", "reconcile/rerun"},
-	"internal/cli/lint":         {"crds", "crds/conversion", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/yamlread", "reconcile/variables", "webhook"},
+	"internal/cli/lint":         {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/testing/cputime", "internal/yamlread", "reconcile/variables", "webhook"},
 	"internal/cli/logs":         {"crds", "crds/graph", "internal/cli/terminal"},
 	"internal/cli/man":          {},
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/resolver/git", "internal/settings", "reconcile/resolution"},

@@ -16,15 +16,21 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// maxFindings limits the findings per document and severity, because computing positions is slow.
-const maxFindings = 100
-
 // A document is one YAML document or JSON value of a file.
 type document struct {
 	file          *file
 	text          []byte
-	lineOffset    int              // the number of lines before text in the file
-	findingCounts map[Severity]int // the number of findings so far
+	lineOffset    int // the number of lines before text in the file
+	problems      []problem
+	problemCounts map[Severity]int
+}
+
+// String returns the file's name, and the first line of the document if others precede it.
+func (d *document) String() string {
+	if d.lineOffset == 0 {
+		return d.file.name
+	}
+	return fmt.Sprintf("%s:%d", d.file.name, d.lineOffset+1)
 }
 
 // splitDocuments splits text without parsing it, so that a syntax error affects only one document.
@@ -39,7 +45,7 @@ func (f *file) splitDocuments(text []byte) ([]*document, error) {
 	documents := make([]*document, len(ends))
 	start, offset := 0, 0
 	for i, end := range ends {
-		documents[i] = &document{file: f, text: text[start:end], lineOffset: offset, findingCounts: map[Severity]int{}}
+		documents[i] = &document{file: f, text: text[start:end], lineOffset: offset, problemCounts: map[Severity]int{}}
 		start, offset = end, offset+bytes.Count(text[start:end], []byte("\n"))
 	}
 	return documents, nil
@@ -78,6 +84,9 @@ func yamlEndOffsets(text []byte) (ends []int) {
 }
 
 func (d *document) load(batch *yamlread.Batch, cfg Config) {
+	if !d.file.namedByUser && !mayBeTekton(d.text) {
+		return
+	}
 	content, err := batch.Read(d.text, d.lineOffset)
 	var value any
 	if err == nil {
@@ -88,13 +97,14 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 		return
 	}
 	before := len(d.file.objects)
-	d.addObjects(value, "", cfg)
+	d.addObjects(value, "", nil, cfg)
 	if len(d.file.objects) == before {
 		return
 	}
+	d.file.documents = append(d.file.documents, d)
 	// Duplicate keys are only warnings, because kubectl also keeps the last value.
 	for _, ignored := range content.Ignored {
-		d.addFinding(&yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, Warning, "", ignored.Message)
+		d.addFinding(&yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, ruleDuplicateKey, Warning, "", ignored.Message)
 	}
 }
 
@@ -102,15 +112,16 @@ func (d *document) reportParseError(err error) {
 	if !d.file.shouldReportParseError(d.text) || len(d.text) <= yamlread.MaxBytes && onlyDirectivesAndComments.Match(d.text) {
 		return
 	}
-	problem, ok := errors.AsType[*yamlread.Error](err)
+	located, ok := errors.AsType[*yamlread.Error](err)
 	if !ok {
-		problem = &yamlread.Error{Message: err.Error()}
+		located = &yamlread.Error{Message: err.Error()}
 	}
-	d.addFinding(&yamlv3.Node{Line: problem.Line, Column: problem.Column}, Error, "", problem.Message)
+	d.addFinding(&yamlv3.Node{Line: located.Line, Column: located.Column}, ruleSyntax, Error, "", located.Message)
 }
 
-// addObjects validates and records value if it is a Tekton object, or its items if it is a List.
-func (d *document) addObjects(value any, pathPrefix string, cfg Config) {
+// addObjects validates and records value if it is a Tekton object, or the objects in it if it is a
+// List or has Triggers' resource templates. in is the enclosing template, or nil.
+func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate, cfg Config) {
 	fields, _ := value.(map[string]any)
 	kind, _ := fields["kind"].(string)
 	apiVersion, _ := fields["apiVersion"].(string)
@@ -119,27 +130,22 @@ func (d *document) addObjects(value any, pathPrefix string, cfg Config) {
 			if untyped, ok := item.(map[string]any); ok && untyped["kind"] == nil && untyped["apiVersion"] == nil {
 				untyped["kind"], untyped["apiVersion"] = strings.TrimSuffix(kind, "List"), apiVersion
 			}
-			d.addObjects(item, fmt.Sprintf("%sitems[%d].", pathPrefix, i), cfg)
+			d.addObjects(item, fmt.Sprintf("%sitems[%d].", pathPrefix, i), in, cfg)
 		}
 		return
 	}
 	group, _, _ := strings.Cut(apiVersion, "/")
-	lacksGroup := !strings.Contains(apiVersion, "/") && newTypedObject(kind) != nil && fields["spec"] != nil
-	if group == crds.Group || group == crds.GroupResolution || lacksGroup {
-		o := &Object{document: d, pathPrefix: pathPrefix, Kind: kind}
+	isTektonKind := newTypedObject(kind) != nil
+	lacksGroup := isTektonKind && !strings.Contains(apiVersion, "/") && fields["spec"] != nil
+	switch {
+	case group == crds.Group, group == crds.GroupResolution, lacksGroup, isTektonKind && resemblesTektonGroup(group):
+		o := &Object{document: d, pathPrefix: pathPrefix, Kind: kind, passedParams: map[string]bool{}}
 		d.file.objects = append(d.file.objects, o)
+		if in != nil {
+			in.render(o, fields)
+		}
 		o.admit(apiVersion, fields, cfg)
+	case group == triggersGroup && in == nil:
+		d.addResourceTemplates(fields, pathPrefix, cfg)
 	}
-}
-
-func (d *document) addFindingAtPath(path string, severity Severity, displayedField, message string) {
-	if d.findingCounts[severity]++; d.findingCounts[severity] <= maxFindings {
-		d.addFinding(d.locate(path), severity, displayedField, message)
-	} else if d.findingCounts[severity] == maxFindings+1 {
-		d.addFinding(d.syntaxTree(), severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity))
-	}
-}
-
-func (d *document) addFinding(at *yamlv3.Node, severity Severity, field, message string) {
-	d.file.findings = append(d.file.findings, Finding{d.file.name, d.lineOffset + max(at.Line, 1), max(at.Column, 1), severity, field, message})
 }

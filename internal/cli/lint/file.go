@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
@@ -27,13 +26,12 @@ const (
 
 type file struct {
 	name        string
-	namedByUser bool // named by the user, not found in a directory
+	namedByUser bool     // named by the user, not found in a directory
+	directories []string // the elements of the directory's absolute path
+	disabled    map[Rule]bool
+	documents   []*document // only those that have objects
 	objects     []*Object
 	findings    []Finding
-
-	// cachedRoot is the syntax tree of cachedDocument. Trees are large, so only one is cached.
-	cachedDocument *document
-	cachedRoot     *yaml.Node
 }
 
 // findFiles expands directories and lists each file once.
@@ -42,7 +40,7 @@ func findFiles(paths []string) ([]*file, error) {
 	seen := map[string]bool{}
 	add := func(name string, explicit bool) {
 		if absolute, err := filepath.Abs(name); err != nil || !seen[absolute] {
-			seen[absolute], files = true, append(files, &file{name: name, namedByUser: explicit})
+			seen[absolute], files = true, append(files, &file{name: name, namedByUser: explicit, directories: directoriesOf(name)})
 		}
 	}
 	for _, path := range paths {
@@ -81,19 +79,19 @@ func walkManifests(dir string, found func(name string)) error {
 
 // load reads the file and validates each object. References between objects are checked later.
 func (f *file) load(stdin io.Reader, batch *yamlread.Batch, cfg Config) {
+	f.disabled = cfg.Disabled
 	documents, err := f.readDocuments(stdin)
 	if err != nil {
-		f.findings = append(f.findings, Finding{File: f.name, Line: 1, Column: 1, Severity: Error, Message: err.Error()})
+		f.addFinding(Finding{Line: 1, Column: 1, Severity: Error, Message: err.Error(), Rule: ruleSyntax})
 	}
 	for _, d := range documents {
 		d.load(batch, cfg)
-		f.dropCachedTree()
 	}
 }
 
 func (f *file) readDocuments(stdin io.Reader) (documents []*document, err error) {
 	text, err := f.readText(stdin)
-	if err != nil {
+	if err != nil || len(text) == 0 {
 		return nil, err
 	}
 	if yamlread.Indicators(text) > maxYAMLIndicatorsPerFile {
@@ -113,7 +111,8 @@ func (f *file) shouldReportParseError(text []byte) bool {
 	return f.namedByUser || bytes.Contains(text, []byte(crds.Group+"/v"))
 }
 
-// readText returns the file's content as UTF-8 with LF line endings.
+// readText returns the file's content as UTF-8 with LF line endings. It returns nil for a file
+// in a directory that cannot have a Tekton object.
 func (f *file) readText(from io.Reader) ([]byte, error) {
 	var buffer bytes.Buffer
 	if f.name != stdinName {
@@ -127,15 +126,16 @@ func (f *file) readText(from io.Reader) ([]byte, error) {
 		}
 		from = opened
 	}
-	_, err := buffer.ReadFrom(io.LimitReader(transform.NewReader(from, unicode.BOMOverride(unicode.UTF8.NewDecoder())), maxFileSize+1))
+	from = transform.NewReader(from, unicode.BOMOverride(unicode.UTF8.NewDecoder()))
+	_, err := buffer.ReadFrom(io.LimitReader(from, maxFileSize+1))
 	text := buffer.Bytes()
 	switch {
 	case err != nil:
 		return nil, err
-	case !f.namedByUser && !bytes.Contains(text, []byte("kind")):
-		return nil, nil
-	case len(text) > maxFileSize:
+	case len(text) > maxFileSize && (f.namedByUser || streamMayBeTekton(io.MultiReader(&buffer, from))):
 		return nil, fmt.Errorf("the file is larger than %d MiB: split it", maxFileSize>>20)
+	case len(text) > maxFileSize, !f.namedByUser && !mayBeTekton(text):
+		return nil, nil
 	}
 	// Normalize line breaks, and remove the byte order marks that concatenating files leaves
 	// behind.

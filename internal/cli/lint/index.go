@@ -1,70 +1,124 @@
 package lint
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/validation/field"
-
-	"millrace/crds"
 )
 
-// An objectIndex holds the objects of all files, by kind and name.
-type objectIndex map[string]map[string][]*Object
+// An objectIndex finds the definition that a name refers to. It is not safe for concurrent use.
+type objectIndex struct {
+	kinds   map[string]bool
+	byName  map[nameKey][]*Object
+	byPlace map[placeKey][]*Object
+	matches map[placeKey]match // results of find, by the referrer's place
+}
 
-func newObjectIndex(files []*file) objectIndex {
-	x := objectIndex{}
-	for _, f := range files {
-		for _, o := range f.objects {
-			if x[o.Kind] == nil {
-				x[o.Kind] = map[string][]*Object{}
-			}
-			x[o.Kind][o.Name] = append(x[o.Kind][o.Name], o)
-		}
+type nameKey struct{ kind, name string }
+
+type placeKey struct {
+	nameKey
+
+	file      *file
+	namespace string
+}
+
+// A match is the result of looking up a name.
+type match struct {
+	// nearest holds the definitions that are equally near. Identical copies count as one.
+	nearest []*Object
+	// likeliest is the only one of nearest, a guess among several, or nil.
+	likeliest *Object
+}
+
+func newObjectIndex(objects []*Object) *objectIndex {
+	x := &objectIndex{map[string]bool{}, map[nameKey][]*Object{}, map[placeKey][]*Object{}, map[placeKey]match{}}
+	for _, o := range objects {
+		name := nameKey{o.Kind, o.Name}
+		place := placeKey{name, o.document.file, o.Namespace}
+		x.kinds[o.Kind], x.byName[name], x.byPlace[place] = true, append(x.byName[name], o), append(x.byPlace[place], o)
 	}
 	return x
 }
 
-// findDefinition returns the decoded Task, Pipeline or StepAction that referrer names, or nil if it
-// is missing or ambiguous. An object without a namespace matches every namespace.
-func (x objectIndex) findDefinition(referrer *Object, kind, name string, resolver crds.ResolverRef, at *field.Path) any {
-	if name == "" || resolver.Resolver != "" || strings.Contains(name, "$(") || len(x[kind]) == 0 {
-		return nil
+func (x *objectIndex) find(referrer *Object, kind, name string) match {
+	place := placeKey{nameKey{kind, name}, referrer.document.file, referrer.Namespace}
+	m, known := x.matches[place]
+	if known {
+		return m
 	}
-	found := x.nearest(referrer, kind, name)
-	switch len(found) {
-	case 1:
-		return found[0].Typed
-	case 0:
-		referrer.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
-	default:
-		referrer.addFinding(Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
-			kind, name, found[0].document.file.name, found[1].document.file.name))
+	if m.nearest = x.byPlace[place]; len(m.nearest) == 0 {
+		m.nearest = nearest(referrer, x.byName[place.nameKey])
+	}
+	if len(m.nearest) > 0 {
+		m.nearest = collapseCopies(m.nearest)
+		m.likeliest = likeliest(m.nearest)
+	}
+	x.matches[place] = m
+	return m
+}
+
+// nearest returns the candidates that are closest to referrer. An object without a namespace matches
+// every namespace.
+func nearest(referrer *Object, candidates []*Object) []*Object {
+	from := referrer.document.file
+	found := slices.DeleteFunc(slices.Clone(candidates), func(o *Object) bool {
+		return o.Namespace != referrer.Namespace && o.Namespace != "" && referrer.Namespace != ""
+	})
+	found = prefer(found, func(o *Object) bool { return o.document.file == from })
+	found = prefer(found, func(o *Object) bool { return o.Namespace == referrer.Namespace })
+	// Search the referrer's directory, then its subdirectories, then likewise for each parent.
+	for depth := len(from.directories); depth >= 0; depth-- {
+		below := func(o *Object) bool {
+			path := o.document.file.directories
+			return len(path) >= depth && slices.Equal(path[:depth], from.directories[:depth])
+		}
+		if slices.ContainsFunc(found, below) {
+			return prefer(prefer(found, below), func(o *Object) bool { return len(o.document.file.directories) == depth })
+		}
 	}
 	return nil
 }
 
-func filterObjects(objects []*Object, keep func(*Object) bool) []*Object {
-	return slices.DeleteFunc(slices.Clone(objects), func(o *Object) bool { return !keep(o) })
+// likeliest guesses which of several equally near definitions is installed. It prefers the least
+// deeply nested, which excludes samples and tests, and then the latest version.
+func likeliest(candidates []*Object) *Object {
+	depth := func(o *Object) int { return len(o.document.file.directories) }
+	least := depth(slices.MinFunc(candidates, func(a, b *Object) int { return depth(a) - depth(b) }))
+	found := prefer(candidates, func(o *Object) bool { return depth(o) == least })
+	if !slices.ContainsFunc(found, func(o *Object) bool { return o.version == nil }) {
+		latest := found[0].version
+		for _, o := range found {
+			if o.version.GreaterThan(latest) {
+				latest = o.version
+			}
+		}
+		found = prefer(found, func(o *Object) bool { return o.version.EqualTo(latest) })
+	}
+	if found = collapseCopies(found); len(found) > 1 {
+		return nil
+	}
+	return found[0]
 }
 
-// nearest returns the definitions of a name that are closest to referrer.
-func (x objectIndex) nearest(referrer *Object, kind, name string) []*Object {
-	found := filterObjects(x[kind][name], func(o *Object) bool {
-		return o.Namespace == referrer.Namespace || o.Namespace == "" || referrer.Namespace == ""
-	})
-	for _, isCloser := range []func(*Object) bool{
-		func(o *Object) bool { return o.document.file == referrer.document.file },
-		func(o *Object) bool { return o.Namespace == referrer.Namespace },
-		func(o *Object) bool {
-			return filepath.Dir(o.document.file.name) == filepath.Dir(referrer.document.file.name)
-		},
-	} {
-		if closer := filterObjects(found, isCloser); len(closer) > 0 {
-			found = closer
-		}
+// prefer returns the objects that satisfy wanted, or all of them if none does.
+func prefer(objects []*Object, wanted func(*Object) bool) []*Object {
+	if !slices.ContainsFunc(objects, wanted) {
+		return objects
 	}
-	return found
+	return slices.DeleteFunc(slices.Clone(objects), func(o *Object) bool { return !wanted(o) })
+}
+
+// collapseCopies removes the objects that are identical to the first.
+func collapseCopies(objects []*Object) []*Object {
+	first := objects[0]
+	return prefer(objects, func(o *Object) bool { return o == first || o.digest != first.digest })
+}
+
+// directoriesOf splits the absolute path of a file's directory.
+func directoriesOf(name string) []string {
+	if absolute, err := filepath.Abs(name); err == nil {
+		name = absolute
+	}
+	return strings.FieldsFunc(filepath.Dir(name), func(r rune) bool { return r == filepath.Separator })
 }

@@ -16,23 +16,23 @@ func aliasedTask(size int) string {
 
 func TestLimits(t *testing.T) {
 	const duplicate = "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: &a t}\nspec: {steps: [{image: *a}]}\nkind: Task\n"
-	const warning = `<stdin>:%d:1: warning: the key "kind" replaces the one on line %d: remove one of them`
+	const warning = `<stdin>:%d:1: warning: the key "kind" replaces the one on line %d: remove one of them [duplicate-key]`
 	for name, c := range map[string]struct {
 		input   string
 		objects int
 		want    []string
 	}{
 		"aliases hide no other document": {aliasedTask(200_000) + duplicate, 1, []string{
-			"<stdin>:5:1: the document expands to more than 4 MiB: use fewer aliases, or split it", fmt.Sprintf(warning, 11, 8),
+			"<stdin>:5:1: the document expands to more than 4 MiB: use fewer aliases, or split it [syntax]", fmt.Sprintf(warning, 11, 8),
 		}},
 		"documents share the expansion limit": {aliasedTask(3000) + aliasedTask(3000) + duplicate, 2, []string{
-			"<stdin>:6:1: together with other documents, this one expands to more than 4 MiB: use fewer aliases", fmt.Sprintf(warning, 16, 13),
+			"<stdin>:6:1: together with other documents, this one expands to more than 4 MiB: use fewer aliases [syntax]", fmt.Sprintf(warning, 16, 13),
 		}},
-		"large JSON value": {`{} "` + strings.Repeat("x", 9<<20) + `"`, 0, []string{"<stdin>:1:1: the document is larger than 4 MiB: split it"}},
-		"YAML documents":   {strings.Repeat("---\n", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it"}},
-		"JSON documents":   {strings.Repeat("{}", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it"}},
+		"large JSON value": {`{} "` + strings.Repeat("x", 9<<20) + `"`, 0, []string{"<stdin>:1:1: the document is larger than 4 MiB: split it [syntax]"}},
+		"YAML documents":   {strings.Repeat("---\n", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it [syntax]"}},
+		"JSON documents":   {strings.Repeat("{}", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it [syntax]"}},
 		"dense documents": {strings.Repeat("--- ["+strings.Repeat("a,", 90_000)+"]\n", 6), 0, []string{
-			"<stdin>:1:1: the file has more than 500000 YAML indicators (, : ? [ { # -): split it",
+			"<stdin>:1:1: the file has more than 500000 YAML indicators (, : ? [ { # -): split it [syntax]",
 		}},
 	} {
 		report := check(t, c.input, "-")
@@ -48,7 +48,7 @@ func TestLimits(t *testing.T) {
 
 func TestFindingsOfADocumentAreLimited(t *testing.T) {
 	report := check(t, "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec: {steps: [{image: i, args: ["+strings.Repeat("1,", 150)+"]}]}", "-")
-	const want = "<stdin>:1:1: the document has more than 100 errors: fix these to see the rest"
+	const want = "<stdin>:1:1: the document has more than 100 errors: fix these to see the rest [admission]"
 	if report.Errors != 101 || report.Findings[0].String() != want {
 		t.Errorf("%d errors, starting with %s", report.Errors, report.Findings[0])
 	}

@@ -7,13 +7,11 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"runtime"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
+	"sync"
 
 	"millrace/crds/validation"
 	"millrace/internal/yamlread"
@@ -22,38 +20,9 @@ import (
 // Config holds the cluster settings to assume. The zero value is Tekton's defaults.
 type Config struct {
 	Admission        validation.Options
-	DefaultWorkspace bool // whether default-task-run-workspace-binding is set
-	Strict           bool // reject unknown fields, as kubectl does
-}
-
-// Severity is Error or Warning.
-type Severity string
-
-// The severities of a finding. Only an Error makes millrace lint fail.
-const (
-	Error   Severity = "error"
-	Warning Severity = "warning"
-)
-
-// A Finding is a problem at a position in a file. Lines and columns start at 1.
-type Finding struct {
-	File     string   `json:"file"`
-	Line     int      `json:"line"`
-	Column   int      `json:"column"`
-	Severity Severity `json:"severity"`
-	Field    string   `json:"field,omitempty"`
-	Message  string   `json:"message"`
-}
-
-func (f Finding) String() string {
-	text := f.Message
-	if f.Field != "" {
-		text = f.Field + ": " + text
-	}
-	if f.Severity == Warning {
-		text = "warning: " + text
-	}
-	return fmt.Sprintf("%s:%d:%d: %s", f.File, f.Line, f.Column, text)
+	DefaultWorkspace bool          // whether default-task-run-workspace-binding is set
+	Strict           bool          // reject unknown fields, as kubectl does
+	Disabled         map[Rule]bool // the rules whose findings are dropped
 }
 
 // A Report is the result of a check.
@@ -61,22 +30,27 @@ type Report struct {
 	Objects  int       `json:"objects"` // the number of Tekton objects that were checked
 	Errors   int       `json:"errors"`
 	Findings []Finding `json:"findings"`
+
+	// These count the taskRefs and pipelineRefs that could not be compared with a definition.
+	UncheckedTasks     int `json:"uncheckedTasks"`
+	UncheckedPipelines int `json:"uncheckedPipelines"`
 }
 
 // Inputs are the Tekton objects of some files, and the result of checking them.
 type Inputs struct {
-	Objects []*Object // in the order of the files and their documents
+	Objects []*Object // in the order of the files and their documents, without resource templates
 	Report  Report
 
-	index objectIndex
+	index *objectIndex
 }
 
 // Resolve returns the Task, Pipeline or StepAction that a reference by name in referrer was checked
-// against. It returns nil if the inputs have none, and an error if several are equally near.
+// against. It returns nil if the inputs have none, and an error if several are equally near,
+// even where the check guessed one.
 func (in *Inputs) Resolve(referrer *Object, kind, name string) (*Object, error) {
-	switch found := in.index.nearest(referrer, kind, name); len(found) {
+	switch found := in.index.find(referrer, kind, name).nearest; len(found) {
 	case 0:
-		return nil, nil
+		return nil, nil //nolint:nilnil // a definition that is only in the cluster is not an error
 	case 1:
 		return found[0], nil
 	default:
@@ -100,33 +74,45 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		return nil, err
 	}
 	var batch yamlread.Batch
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
+	forEachFile(files, func(f *file) { f.load(stdin, &batch, cfg) })
+	var all []*Object
 	for _, f := range files {
-		group.Go(func() error {
-			f.load(stdin, &batch, cfg)
-			return nil
+		all = append(all, f.objects...)
+	}
+	in := &Inputs{Report: Report{Objects: len(all), Findings: []Finding{}}}
+	in.Objects = slices.DeleteFunc(slices.Clone(all), func(o *Object) bool { return o.templated != nil })
+	in.index = newObjectIndex(in.Objects)
+
+	markInlined(all, in.index)
+	for _, o := range all {
+		referenceChecker{o, in.index, &in.Report, cfg.DefaultWorkspace}.check()
+	}
+	for _, o := range all {
+		checkConcurrencyGroup(o, in.index) // needs the params of all references
+	}
+
+	forEachFile(files, (*file).finishFindings)
+	for _, f := range files {
+		in.Report.Findings = append(in.Report.Findings, f.findings...)
+	}
+	for _, f := range in.Report.Findings {
+		if f.Severity == Error {
+			in.Report.Errors++
+		}
+	}
+	return in, nil
+}
+
+// forEachFile calls do for several files at a time, and waits for all calls.
+func forEachFile(files []*file, do func(*file)) {
+	var group sync.WaitGroup
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+	for _, f := range files {
+		slots <- struct{}{}
+		group.Go(func() {
+			do(f)
+			<-slots
 		})
 	}
-	if err := group.Wait(); err != nil {
-		return nil, err
-	}
-	report, index := Report{Findings: []Finding{}}, newObjectIndex(files)
-	var objects []*Object
-	for _, f := range files {
-		objects = append(objects, f.objects...)
-		for _, o := range f.objects {
-			referenceChecker{o, index, cfg.DefaultWorkspace}.check()
-		}
-		f.dropCachedTree()
-		slices.SortStableFunc(f.findings, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
-		report.Objects += len(f.objects)
-		report.Findings = append(report.Findings, slices.Compact(f.findings)...)
-	}
-	for _, f := range report.Findings {
-		if f.Severity == Error {
-			report.Errors++
-		}
-	}
-	return &Inputs{objects, report, index}, nil
+	group.Wait()
 }

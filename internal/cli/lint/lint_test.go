@@ -61,7 +61,7 @@ func TestFindings(t *testing.T) {
 		for _, f := range report.Findings {
 			fmt.Fprintln(&out, f)
 		}
-		return fmt.Sprintf("%sobjects=%d errors=%d", &out, report.Objects, report.Errors)
+		return fmt.Sprintf("%sobjects=%d errors=%d unchecked tasks=%d pipelines=%d", &out, report.Objects, report.Errors, report.UncheckedTasks, report.UncheckedPipelines)
 	})
 }
 
@@ -75,9 +75,9 @@ func TestDirectories(t *testing.T) {
 	} {
 		write(t, name, []byte(text))
 	}
-	want := Report{Objects: 4, Errors: 1, Findings: []Finding{
-		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`},
-		{"run.yaml", 4, 18, Warning, "spec.taskRef.name", `Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`},
+	want := Report{Objects: 4, Errors: 1, UncheckedTasks: 1, Findings: []Finding{
+		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, ruleMissingParam},
+		{"run.yaml", 4, 18, Warning, "spec.taskRef.name", `Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
 	}}
 	if diff := cmp.Diff(want, check(t, "", ".", "./.tekton/task.YML")); diff != "" {
 		t.Error(diff)

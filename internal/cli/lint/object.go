@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"millrace/crds"
 	"millrace/crds/conversion"
@@ -30,11 +32,20 @@ type Object struct {
 
 	document   *document
 	pathPrefix string // the object's field path within a List, such as "items[0]."
+
+	digest            [sha256.Size]byte // equal for identical copies
+	version           *version.Version  // from labelVersion, or nil
+	requestedVersions map[string]string // taskRef.version, by the path of the pipeline task
+	signature         *signature        // nil unless the object is a definition
+	usedParams        map[string]bool   // the params that any of its strings refers to
+	passedParams      map[string]bool   // the params that any reference to it passes
+	inlinedWith       *propagation      // not nil if Pipelines-as-Code inlines the object or its references
+	templated         map[string]bool   // not nil in a resource template: the dotted paths that have its variables
 }
 
 // Position returns the object's file and first line, as FILE:LINE.
 func (o *Object) Position() string {
-	at := o.document.locate(o.pathPrefix)
+	at := locate(o.document.syntaxTree(), o.pathPrefix)
 	return fmt.Sprintf("%s:%d", o.document.file.name, o.document.lineOffset+max(at.Line, 1))
 }
 
@@ -65,17 +76,24 @@ func newTypedObject(kind string) metav1.Object {
 // admit applies the API server's steps for a create: schema validation, conversion and admission.
 func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	value := newTypedObject(o.Kind)
-	if !strings.Contains(apiVersion, "/") {
-		o.addFinding(Error, "apiVersion", "specify the group and version, such as "+crds.APIVersion)
+	switch group, _, hasGroup := strings.Cut(apiVersion, "/"); {
+	case !hasGroup:
+		o.report(ruleAdmission, Error, "apiVersion", "specify the group and version, such as "+crds.APIVersion)
 		return
-	} else if value == nil {
+	case group != crds.Group && group != crds.GroupResolution:
+		o.report(ruleAdmission, Error, "apiVersion", fmt.Sprintf("the group %q has no %s: check its spelling, as in %s", group, o.Kind, crds.APIVersion))
+		return
+	case value == nil:
 		o.reportErrors(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling"))
 		return
 	}
 	delete(fields, "status") // the API server ignores status on create
 	metadata, _ := fields["metadata"].(map[string]any)
-	o.Namespace, _ = metadata["namespace"].(string)
+	if namespace, ok := metadata["namespace"].(string); ok && !o.templated["metadata.namespace."] {
+		o.Namespace = namespace
+	}
 	o.Name, _ = metadata["name"].(string)
+	o.requestedVersions = requestedVersions(fields) // before unknown fields are dropped
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.Kind)
 	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
 	for _, warning := range shape.Warnings {
@@ -96,20 +114,21 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	}
 	raw, err := json.Marshal(fields)
 	if err != nil {
-		o.addFinding(Error, "", err.Error())
+		o.report(ruleAdmission, Error, "", err.Error())
 		return
 	}
 	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.Kind), raw, cfg.Admission)
 	o.reportErrors(errs...)
-	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { // skip fields that admission has already reported
-		return slices.ContainsFunc(errs, func(other *field.Error) bool { return other.Field == e.Field })
-	})...)
+	reported := namesOf(errs, func(e *field.Error) string { return e.Field })
+	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { return reported[e.Field] })...)
 	for _, warning := range warnings {
 		o.reportFieldMessage(Warning, warning)
 	}
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
 		o.Typed = value
 		o.reportErrors(validateMetadata(value)...)
+		o.digest, o.version, o.signature = sha256.Sum256(raw), parseVersion(value.GetLabels()[labelVersion]), newSignature(o)
+		o.scanVariables(fields)
 	}
 }
 
@@ -128,7 +147,8 @@ func validateMetadata(meta metav1.Object) field.ErrorList {
 
 func (o *Object) reportErrors(errs ...*field.Error) {
 	for _, err := range errs {
-		o.addFinding(Error, err.Field, err.ErrorBody())
+		message := err.ErrorBody()
+		o.report(admissionRule(err.Field, message), Error, err.Field, message)
 	}
 }
 
@@ -138,9 +158,5 @@ func (o *Object) reportFieldMessage(severity Severity, text string) {
 	if !ok {
 		path, message = "", text
 	}
-	o.addFinding(severity, path, message)
-}
-
-func (o *Object) addFinding(severity Severity, path, message string) {
-	o.document.addFindingAtPath(o.pathPrefix+path, severity, path, message)
+	o.report(admissionRule(path, message), severity, path, message)
 }

@@ -11,22 +11,23 @@ import (
 
 // syntaxTree returns the document's syntax tree, or an empty node if it cannot be parsed.
 func (d *document) syntaxTree() *yaml.Node {
-	if d.file.cachedDocument != d {
-		d.file.cachedDocument, d.file.cachedRoot = d, &yaml.Node{}
-		if root, err := yamlread.Tree(d.text); err == nil {
-			d.file.cachedRoot = root
-		}
+	root, err := yamlread.Tree(d.text)
+	if err != nil || root == nil {
+		return &yaml.Node{}
 	}
-	return d.file.cachedRoot
+	return root
 }
 
-func (f *file) dropCachedTree() { f.cachedDocument, f.cachedRoot = nil, nil }
+// dottedPath writes each element of a field path with a trailing dot, as in "spec.steps.0.".
+func dottedPath(path string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(path, "[", "."), "]", "") + "."
+}
 
 // locate returns the YAML node of the key or list item that a field path names. If the field is
 // absent, it returns the node of the closest enclosing field.
-func (d *document) locate(path string) *yaml.Node {
-	at, value := d.syntaxTree(), d.syntaxTree()
-	path = strings.NewReplacer("[", ".", "]", "").Replace(path) + "."
+func locate(root *yaml.Node, path string) *yaml.Node {
+	at, value := root, root
+	path = dottedPath(path)
 	for path != "" {
 		key, child, rest := findChild(value, path)
 		if key == nil {

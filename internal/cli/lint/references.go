@@ -3,25 +3,22 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/crds/reference"
-	"millrace/reconcile/variables"
 )
 
 // A referenceChecker checks an object against the Tasks, Pipelines and StepActions that it names.
 // The admission webhook sees one object at a time, so a cluster finds these errors only in a run.
 type referenceChecker struct {
 	referrer            *Object
-	index               objectIndex
+	index               *objectIndex
+	totals              *Report // counts the tasks and pipelines that are not checked
 	hasDefaultWorkspace bool
-}
-
-func (r referenceChecker) errorf(at *field.Path, format string, args ...any) {
-	r.referrer.addFinding(Error, at.String(), fmt.Sprintf(format, args...))
 }
 
 func (r referenceChecker) check() {
@@ -30,30 +27,61 @@ func (r referenceChecker) check() {
 	case *crds.Task:
 		r.checkSteps(v.Spec.Steps, at)
 	case *crds.Pipeline:
-		r.checkPipeline(&v.Spec, nil, at)
+		r.checkPipeline(&v.Spec, at)
 	case *crds.TaskRun:
-		if v.Spec.TaskSpec != nil {
-			r.checkSteps(v.Spec.TaskSpec.Steps, at.Child("taskSpec"))
-		}
-		if task := r.findTask(v.Spec.TaskRef, at); task != nil {
-			r.checkParams(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, v.Spec.Params, nil, at)
-			bound := workspaceNames(v.Spec.Workspaces)
-			r.checkRequiredWorkspaces(task, bound, at)
-			for i, name := range bound {
-				r.checkWorkspaceBinding(task, name, false, at.Child("workspaces").Index(i))
-			}
-		}
+		r.checkTaskRun(&v.Spec, at)
 	case *crds.PipelineRun:
-		r.checkPipelineRun(&v.Spec, at)
+		r.checkPipelineRun(v, at)
 	}
 }
 
-func (r referenceChecker) findTask(ref *crds.TaskRef, at *field.Path) *crds.Task {
-	if ref == nil || ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "") {
-		return nil // no reference, or a custom task, which lint cannot check
+// find returns the definition that a reference names, or nil if it is remote, missing or ambiguous.
+func (r referenceChecker) find(kind, name string, resolver crds.ResolverRef, at *field.Path) *use {
+	checkResolverParams(r.referrer, resolver, at)
+	if name == "" || resolver.Resolver != "" || strings.Contains(name, "$(") || !r.index.kinds[kind] {
+		return nil
 	}
-	task, _ := r.index.findDefinition(r.referrer, crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef")).(*crds.Task)
+	switch m := r.index.find(r.referrer, kind, name); {
+	case len(m.nearest) == 0:
+		r.referrer.report(ruleMissingDefinition, Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
+	case m.likeliest == nil:
+		r.referrer.report(ruleAmbiguousDefinition, Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
+			kind, name, m.nearest[0].document, m.nearest[1].document))
+	case m.likeliest.signature != nil:
+		return &use{signature: m.likeliest.signature, referrer: r.referrer, definition: m.likeliest, guessed: len(m.nearest) > 1}
+	}
+	return nil
+}
+
+func (r referenceChecker) findTask(ref *crds.TaskRef, at *field.Path) (task *use) {
+	if ref == nil {
+		return nil
+	}
+	if !isCustomTask(ref) {
+		task = r.find(crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef"))
+	}
+	if task != nil && !task.definition.hasVersion(r.referrer.requestedVersions[at.String()]) {
+		task = nil
+	}
+	if task == nil {
+		r.totals.UncheckedTasks++
+	}
 	return task
+}
+
+func isCustomTask(ref *crds.TaskRef) bool {
+	return ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "")
+}
+
+func (r referenceChecker) findPipeline(ref *crds.PipelineRef, at *field.Path) *use {
+	if ref == nil {
+		return nil
+	}
+	pipeline := r.find(crds.KindPipeline, ref.Name, ref.ResolverRef, at.Child("pipelineRef"))
+	if pipeline == nil {
+		r.totals.UncheckedPipelines++
+	}
+	return pipeline
 }
 
 func (r referenceChecker) checkSteps(steps []crds.Step, spec *field.Path) {
@@ -62,151 +90,120 @@ func (r referenceChecker) checkSteps(steps []crds.Step, spec *field.Path) {
 			continue
 		}
 		at := spec.Child("steps").Index(i)
-		action, ok := r.index.findDefinition(r.referrer, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")).(*crds.StepAction)
-		if !ok {
-			continue
-		}
-		r.checkParams(fmt.Sprintf("StepAction %q", action.Name), action.Spec.Params, nil, step.Params, at)
-		for j, param := range step.Params {
-			if !slices.ContainsFunc(action.Spec.Params, func(p crds.ParamSpec) bool { return p.Name == param.Name }) {
-				r.errorf(at.Child("params").Index(j), "StepAction %q has no param %q: remove it, or declare it there", action.Name, param.Name)
-			}
+		if action := r.find(crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")); action != nil {
+			action.checkParams(step.Params, nil, at)
 		}
 	}
 }
 
-func (r referenceChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
-	bound := workspaceNames(run.Workspaces)
-	if run.PipelineSpec != nil {
-		r.checkPipeline(run.PipelineSpec, bound, at.Child("pipelineSpec"))
+func (r referenceChecker) checkTaskRun(run *crds.TaskRunSpec, at *field.Path) {
+	if run.TaskSpec != nil {
+		r.checkSteps(run.TaskSpec.Steps, at.Child("taskSpec"))
+		checkEmbeddedParams(r.referrer, run.TaskSpec.Params, run.Params, at)
 	}
-	if run.PipelineRef == nil {
+	task := r.findTask(run.TaskRef, at)
+	if task == nil {
 		return
 	}
-	pipeline, ok := r.index.findDefinition(r.referrer, crds.KindPipeline, run.PipelineRef.Name, run.PipelineRef.ResolverRef, at.Child("pipelineRef")).(*crds.Pipeline)
-	if !ok {
-		return
+	task.checkParams(run.Params, nil, at)
+	if !r.hasDefaultWorkspace {
+		task.checkRequiredWorkspaces(boundWorkspaces(run.Workspaces), at)
 	}
-	r.checkParams(fmt.Sprintf("Pipeline %q", pipeline.Name), pipeline.Spec.Params, run.Params, nil, at)
-	for _, w := range pipeline.Spec.Workspaces {
-		if !w.Optional && !slices.Contains(bound, w.Name) {
-			r.errorf(at.Child("workspaces"), "Pipeline %q requires the workspace %q: bind it", pipeline.Name, w.Name)
-		}
-	}
-	tasks := slices.Concat(pipeline.Spec.Tasks, pipeline.Spec.Finally)
-	for i, spec := range run.TaskRunSpecs {
-		if !slices.ContainsFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == spec.PipelineTaskName }) {
-			r.errorf(at.Child("taskRunSpecs").Index(i), "Pipeline %q has no task %q: correct pipelineTaskName", pipeline.Name, spec.PipelineTaskName)
-		}
+	for i, w := range run.Workspaces {
+		task.checkWorkspaceBinding(w.Name, false, at.Child("workspaces").Index(i))
 	}
 }
 
-// checkPipeline checks the references in a Pipeline spec. propagated lists the workspaces that an
-// embedded spec inherits from its run.
-func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []string, at *field.Path) {
-	eachTask := func(visit func(*crds.PipelineTask, *field.Path)) {
-		for i := range spec.Tasks {
-			visit(&spec.Tasks[i], at.Child("tasks").Index(i))
-		}
-		for i := range spec.Finally {
-			visit(&spec.Finally[i], at.Child("finally").Index(i))
+func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path) {
+	if spec := run.Spec.PipelineSpec; spec != nil {
+		r.checkPipeline(spec, at.Child("pipelineSpec"))
+		checkEmbeddedParams(r.referrer, spec.Params, run.Spec.Params, at)
+	}
+	pipeline := r.findPipeline(run.Spec.PipelineRef, at)
+	if pipeline == nil {
+		return
+	}
+	pipeline.checkParams(run.Spec.Params, nil, at)
+	pipeline.checkRequiredWorkspaces(boundWorkspaces(run.Spec.Workspaces), at)
+	for i, spec := range run.Spec.TaskRunSpecs {
+		if !pipeline.tasks[spec.PipelineTaskName] {
+			pipeline.errorf(ruleUnknownTask, at.Child("taskRunSpecs").Index(i), "%s has no task %q: correct pipelineTaskName", pipeline.title, spec.PipelineTaskName)
 		}
 	}
-	tasks := map[string]*crds.Task{}
-	eachTask(func(t *crds.PipelineTask, at *field.Path) {
-		tasks[t.Name] = r.checkPipelineTask(spec, t, propagated, at)
+	pipeline.checkMatrixLimits(run.Annotations)
+}
+
+func eachTask(spec *crds.PipelineSpec, at *field.Path, visit func(*crds.PipelineTask, *field.Path)) {
+	for i := range spec.Tasks {
+		visit(&spec.Tasks[i], at.Child("tasks").Index(i))
+	}
+	for i := range spec.Finally {
+		visit(&spec.Finally[i], at.Child("finally").Index(i))
+	}
+}
+
+func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path) {
+	optionalWorkspaces := map[string]bool{}
+	for _, w := range spec.Workspaces {
+		optionalWorkspaces[w.Name] = w.Optional
+	}
+	tasks := map[string]*use{}
+	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
+		tasks[t.Name] = r.checkPipelineTask(t, optionalWorkspaces, at)
 	})
-	eachTask(func(t *crds.PipelineTask, at *field.Path) {
-		graph.Texts(t, at, func(text graph.Text) { r.checkResults(tasks, crds.NewString(text.Text), text.At) })
+	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
+		graph.Texts(t, at, func(text graph.Text) { checkResults(tasks, crds.NewString(text.Text), text.At) })
 	})
 	for i, result := range spec.Results {
-		r.checkResults(tasks, result.Value, at.Child("results").Index(i).Child("value"))
+		checkResults(tasks, result.Value, at.Child("results").Index(i).Child("value"))
 	}
 }
 
 // checkPipelineTask checks one pipeline task, and returns the Task that it refers to, or nil.
-func (r referenceChecker) checkPipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagatedWorkspaces []string, at *field.Path) *crds.Task {
-	bound := slices.Clone(propagatedWorkspaces)
-	for _, w := range t.Workspaces {
-		bound = append(bound, w.Name)
-	}
-	if t.TaskSpec != nil {
+func (r referenceChecker) checkPipelineTask(t *crds.PipelineTask, optionalWorkspaces map[string]bool, at *field.Path) *use {
+	bound := namesOf(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) string { return w.Name })
+	if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
 		r.checkSteps(t.TaskSpec.Steps, at.Child("taskSpec"))
+		checkEmbeddedParams(r.referrer, t.TaskSpec.Params, t.Params, at)
 	}
 	if t.PipelineSpec != nil {
-		r.checkPipeline(t.PipelineSpec, bound, at.Child("pipelineSpec"))
+		r.checkPipeline(t.PipelineSpec, at.Child("pipelineSpec"))
+		checkEmbeddedParams(r.referrer, t.PipelineSpec.Params, t.Params, at)
+	}
+	if pipeline := r.findPipeline(t.PipelineRef, at); pipeline != nil {
+		pipeline.checkParams(t.Params, t.Matrix, at)
+		pipeline.checkRequiredWorkspaces(bound, at)
 	}
 	task := r.findTask(t.TaskRef, at)
 	if task == nil {
 		return nil
 	}
-	var matrix crds.Params
-	if t.Matrix != nil {
-		matrix = slices.Clone(t.Matrix.Params)
-		for _, include := range t.Matrix.Include {
-			matrix = append(matrix, include.Params...)
-		}
+	if task.propagated = r.referrer.inlinedWith; task.propagated != nil {
+		task.definition.inlinedWith = task.propagated
 	}
-	r.checkParams(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, t.Params, matrix, at)
-	r.checkRequiredWorkspaces(task, bound, at)
+	task.checkParams(t.Params, t.Matrix, at)
+	if !r.hasDefaultWorkspace {
+		task.checkRequiredWorkspaces(bound, at)
+	}
 	for i, w := range t.Workspaces {
-		optional := slices.ContainsFunc(spec.Workspaces, func(d crds.PipelineWorkspaceDeclaration) bool { return d.Optional && d.Name == w.Workspace })
-		r.checkWorkspaceBinding(task, w.Name, optional, at.Child("workspaces").Index(i))
+		task.checkWorkspaceBinding(w.Name, optionalWorkspaces[w.Workspace], at.Child("workspaces").Index(i))
 	}
 	return task
 }
 
-// checkParams checks that every required param has a value of the declared type. Params in
-// presenceOnly, such as matrix params, count as present and are not type-checked.
-func (r referenceChecker) checkParams(definitionName string, declared crds.ParamSpecs, given, presenceOnly crds.Params, at *field.Path) {
-	for _, spec := range declared {
-		named := func(p crds.Param) bool { return p.Name == spec.Name }
-		if i := slices.IndexFunc(given, named); i >= 0 {
-			if err := variables.Check(crds.ParamSpecs{spec}, given[i:i+1]); err != nil {
-				r.errorf(at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", definitionName, err)
-			}
-		} else if spec.Default == nil && !slices.ContainsFunc(presenceOnly, named) {
-			r.errorf(at.Child("params"), "%s requires the param %q: pass it, or give it a default", definitionName, spec.Name)
-		}
-	}
-}
-
-func (r referenceChecker) checkRequiredWorkspaces(task *crds.Task, boundWorkspaces []string, at *field.Path) {
-	for _, w := range task.Spec.Workspaces {
-		if !w.Optional && !r.hasDefaultWorkspace && !slices.Contains(boundWorkspaces, w.Name) {
-			r.errorf(at.Child("workspaces"), "Task %q requires the workspace %q: bind it", task.Name, w.Name)
-		}
-	}
-}
-
-// checkWorkspaceBinding checks a pipeline task's binding against the workspaces that task declares.
-func (r referenceChecker) checkWorkspaceBinding(task *crds.Task, workspace string, optionalInPipeline bool, at *field.Path) {
-	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == workspace }); {
-	case i < 0 && !optionalInPipeline:
-		r.errorf(at, "Task %q has no workspace %q: remove the binding, or declare it there", task.Name, workspace)
-	case i >= 0 && optionalInPipeline && !task.Spec.Workspaces[i].Optional:
-		r.errorf(at, "Task %q requires the workspace %q, but the Pipeline's is optional: make both optional or both required", task.Name, workspace)
-	}
-}
-
 // checkResults checks that each task result that value refers to is declared by its Task.
-func (r referenceChecker) checkResults(tasks map[string]*crds.Task, value crds.ParamValue, at *field.Path) {
+func checkResults(tasks map[string]*use, value crds.ParamValue, at *field.Path) {
 	var names []string
 	reference.EachOf(value, func(name string) { names = append(names, name) })
 	slices.Sort(names)
 	for _, name := range names {
 		ref, ok := reference.OfTask(name)
-		if task := tasks[ref.Task]; ok && ref.Result != "" && task != nil &&
-			!slices.ContainsFunc(task.Spec.Results, func(result crds.TaskResult) bool { return result.Name == ref.Result }) {
-			r.errorf(at, "Task %q has no result %q: correct the name, or declare it there", task.Name, ref.Result)
+		if task := tasks[ref.Task]; ok && ref.Result != "" && task != nil && !task.results[ref.Result] {
+			task.errorf(ruleUnknownResult, at, "%s has no result %q: correct the name, or declare it there", task.title, ref.Result)
 		}
 	}
 }
 
-func workspaceNames(bindings []crds.WorkspaceBinding) []string {
-	names := make([]string, len(bindings))
-	for i, b := range bindings {
-		names[i] = b.Name
-	}
-	return names
+func boundWorkspaces(bindings []crds.WorkspaceBinding) map[string]bool {
+	return namesOf(bindings, func(b crds.WorkspaceBinding) string { return b.Name })
 }

@@ -1,0 +1,105 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// maxFindings limits the findings per document and severity.
+const maxFindings = 100
+
+// Severity is Error or Warning.
+type Severity string
+
+// The severities of a finding. Only an Error makes millrace lint fail.
+const (
+	Error   Severity = "error"   // the object is rejected, or its runs fail
+	Warning Severity = "warning" // probably a mistake
+)
+
+// A Finding is a problem at a position in a file. Lines and columns start at 1.
+type Finding struct {
+	File     string   `json:"file"`
+	Line     int      `json:"line"`
+	Column   int      `json:"column"`
+	Severity Severity `json:"severity"`
+	Field    string   `json:"field,omitempty"`
+	Message  string   `json:"message"`
+	Rule     Rule     `json:"rule"`
+}
+
+func (f Finding) String() string {
+	text := f.Message
+	if f.Field != "" {
+		text = f.Field + ": " + text
+	}
+	if f.Severity == Warning {
+		text = "warning: " + text
+	}
+	return fmt.Sprintf("%s:%d:%d: %s [%s]", f.File, f.Line, f.Column, text, f.Rule)
+}
+
+// A problem is a finding whose position is not known yet. Positions need a second parse of the
+// document, so they are all computed together, after the last check.
+type problem struct {
+	object   *Object // nil for the whole document
+	rule     Rule
+	severity Severity
+	field    string
+	message  string
+}
+
+// report records a problem with a field of the object. It returns false if further problems of this
+// rule and severity would be dropped, so that the caller can stop looking for them.
+func (o *Object) report(rule Rule, severity Severity, field, message string) bool {
+	d := o.document
+	switch {
+	case d.file.disabled[rule], d.problemCounts[severity] > maxFindings:
+		return false
+	case o.templated[dottedPath(field)] && rule != ruleUnknownField && rule != ruleUnknownVariable:
+		return true // the field's real value is not known
+	}
+	p := problem{o, rule, severity, field, message}
+	if d.problemCounts[severity]++; d.problemCounts[severity] > maxFindings {
+		p = problem{nil, rule, severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity)}
+	}
+	d.problems = append(d.problems, p)
+	return true
+}
+
+// locateProblems turns the document's problems into findings.
+func (d *document) locateProblems() {
+	if len(d.problems) == 0 {
+		return
+	}
+	root := d.syntaxTree()
+	for _, p := range d.problems {
+		at := root
+		if p.object != nil {
+			at, p = locate(root, p.object.pathPrefix+p.field), excuseIfPropagated(p)
+		}
+		d.addFinding(at, p.rule, p.severity, p.field, p.message)
+	}
+}
+
+func (d *document) addFinding(at *yaml.Node, rule Rule, severity Severity, field, message string) {
+	d.file.addFinding(Finding{Line: d.lineOffset + max(at.Line, 1), Column: max(at.Column, 1), Severity: severity, Field: field, Message: message, Rule: rule})
+}
+
+func (f *file) addFinding(finding Finding) {
+	if finding.File = f.name; !f.disabled[finding.Rule] {
+		f.findings = append(f.findings, finding)
+	}
+}
+
+// finishFindings completes the file's findings and sorts them by position.
+func (f *file) finishFindings() {
+	for _, d := range f.documents {
+		d.locateProblems()
+	}
+	slices.SortStableFunc(f.findings, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
+	f.findings = slices.Compact(f.findings)
+}

@@ -1,0 +1,75 @@
+package lint
+
+import (
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+)
+
+const pipelinesAsCodePrefix = "pipelinesascode.tekton.dev/"
+
+// A propagation holds the params and workspaces of a PipelineRun of Pipelines-as-Code. That tool
+// replaces pipelineRef and taskRef with embedded specs, which then inherit both from the run.
+// A nil propagation has none.
+type propagation struct {
+	params, workspaces map[string]bool
+}
+
+func (p *propagation) hasParam(name string) bool     { return p != nil && p.params[name] }
+func (p *propagation) hasWorkspace(name string) bool { return p != nil && p.workspaces[name] }
+
+// markInlined sets inlinedWith on the runs of Pipelines-as-Code and on their Pipelines. A Pipeline
+// with several runs gets the params and workspaces of all.
+func markInlined(objects []*Object, index *objectIndex) {
+	for _, o := range objects {
+		run, ok := o.Typed.(*crds.PipelineRun)
+		if !ok || !isPipelinesAsCode(run) {
+			continue
+		}
+		holder, spec := o, run.Spec.PipelineSpec
+		if ref := run.Spec.PipelineRef; ref != nil {
+			if holder = index.find(o, crds.KindPipeline, ref.Name).likeliest; holder == nil {
+				continue
+			}
+			if pipeline, decoded := holder.Typed.(*crds.Pipeline); decoded {
+				spec = &pipeline.Spec
+			}
+		}
+		if holder.inlinedWith == nil {
+			holder.inlinedWith = &propagation{params: map[string]bool{}, workspaces: map[string]bool{}}
+			if spec != nil {
+				holder.inlinedWith.params = namesOf(spec.Params, func(p crds.ParamSpec) string { return p.Name })
+			}
+		}
+		for _, param := range run.Spec.Params {
+			holder.inlinedWith.params[param.Name] = true
+		}
+		for _, w := range run.Spec.Workspaces {
+			holder.inlinedWith.workspaces[w.Name] = true
+		}
+	}
+}
+
+func isPipelinesAsCode(run *crds.PipelineRun) bool {
+	for name := range run.Annotations {
+		if strings.HasPrefix(name, pipelinesAsCodePrefix) {
+			return true
+		}
+	}
+	return false
+}
+
+// excuseIfPropagated turns admission's error about an undeclared param into a warning, if the
+// definition is inlined and gets that param. Such a definition never reaches admission on its own.
+func excuseIfPropagated(p problem) problem {
+	o := p.object
+	if p.severity != Error || o.inlinedWith == nil || o.signature == nil || !strings.Contains(p.message, "non-existent variable") {
+		return p
+	}
+	_, name, _, found := reference.Next(p.message)
+	if v, ok := reference.Of("params", name); found && ok && (o.passedParams[v.Name] || o.inlinedWith.hasParam(v.Name)) {
+		p.severity, p.message = Warning, p.message+" (valid only where Pipelines-as-Code inlines it)"
+	}
+	return p
+}

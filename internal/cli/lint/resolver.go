@@ -1,0 +1,52 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+)
+
+// resolverParams returns the params of a built-in resolver, which ignores all others. It returns nil
+// for any other resolver.
+func resolverParams(resolver string) (required, optional []string) {
+	switch resolver {
+	case crds.ResolverCluster:
+		return []string{"name"}, []string{"kind", "namespace", "cache"}
+	case "bundles":
+		return []string{"bundle", "name"}, []string{"kind", "secret", "serviceAccount", "cache"}
+	case "http":
+		return []string{"url"}, []string{"digest", "http-username", "http-password-secret", "http-password-secret-key", "kind", "cache"}
+	case "hub":
+		return []string{"name", "version"}, []string{"kind", "catalog", "type", "url", "cache"}
+	case "git":
+		return []string{"pathInRepo"}, []string{
+			"url", "revision", "org", "repo", "scmType", "serverURL", "token", "tokenKey", "gitToken", "gitTokenKey", "configKey", "kind", "cache",
+		}
+	default:
+		return nil, nil
+	}
+}
+
+// checkResolverParams checks the names of the params in the reference at a path.
+func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
+	required, optional := resolverParams(ref.Resolver)
+	if required == nil {
+		return
+	}
+	known := slices.Concat(required, optional)
+	for i, param := range ref.Params {
+		if !slices.Contains(known, param.Name) {
+			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(), fmt.Sprintf("the %s resolver has no param %q, so the value is ignored: %s",
+				ref.Resolver, param.Name, suggest(param.Name, known, "use one of "+strings.Join(known, ", "))))
+		}
+	}
+	for _, name := range required {
+		if !slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == name }) {
+			o.report(ruleResolverParam, Error, at.Child("params").String(), fmt.Sprintf("the %s resolver requires the param %q: pass it", ref.Resolver, name))
+		}
+	}
+}

@@ -1,0 +1,65 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+)
+
+// A Rule names a kind of finding. Users write these names in scripts, so they must not change.
+type Rule string
+
+const (
+	ruleSyntax              Rule = "syntax"
+	ruleDuplicateKey        Rule = "duplicate-key"
+	ruleUnknownField        Rule = "unknown-field"
+	ruleAdmission           Rule = "admission"
+	ruleScriptInjection     Rule = "script-injection"
+	ruleDeprecated          Rule = "deprecated"
+	ruleAnnotation          Rule = "annotation"
+	ruleUnknownVariable     Rule = "unknown-variable"
+	ruleResolverParam       Rule = "resolver-param"
+	ruleMissingParam        Rule = "missing-param"
+	ruleUnknownParam        Rule = "unknown-param"
+	ruleParamType           Rule = "param-type"
+	ruleWorkspace           Rule = "workspace"
+	ruleUnknownResult       Rule = "unknown-result"
+	ruleUnknownTask         Rule = "unknown-task"
+	ruleMissingDefinition   Rule = "missing-definition"
+	ruleAmbiguousDefinition Rule = "ambiguous-definition"
+)
+
+func allRules() []Rule {
+	return []Rule{
+		ruleSyntax, ruleDuplicateKey, ruleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
+		ruleUnknownVariable, ruleResolverParam, ruleMissingParam, ruleUnknownParam, ruleParamType, ruleWorkspace,
+		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition,
+	}
+}
+
+// ParseRule returns the rule of the given name.
+func ParseRule(name string) (Rule, error) {
+	var names []string
+	for _, rule := range allRules() {
+		if string(rule) == name {
+			return rule, nil
+		}
+		names = append(names, string(rule))
+	}
+	return "", fmt.Errorf("unknown rule %q: %s", name, suggest(name, names, "use one of "+strings.Join(names, ", ")))
+}
+
+// admissionRule classifies one of admission's errors or warnings, which have only a field and a text.
+func admissionRule(path, message string) Rule {
+	switch {
+	case strings.Contains(path, "annotations[millrace.dev/"):
+		return ruleAnnotation
+	case strings.Contains(message, `unknown field "`):
+		return ruleUnknownField
+	case strings.Contains(message, "in a script allows command injection"):
+		return ruleScriptInjection
+	case strings.Contains(message, "deprecated syntax"), strings.Contains(message, "does not exist in v1"):
+		return ruleDeprecated
+	default:
+		return ruleAdmission
+	}
+}

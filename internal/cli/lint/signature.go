@@ -1,0 +1,74 @@
+package lint
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+)
+
+// A signature is what a Task, Pipeline or StepAction declares, indexed so that checking a reference
+// takes time in proportion to the reference and not to the definition.
+type signature struct {
+	title              string // such as Task "build"
+	params             map[string]crds.ParamSpec
+	paramNames         []string
+	requiredParams     []string
+	workspaceOptional  map[string]bool // has a key for each workspace
+	requiredWorkspaces []string
+	results            map[string]bool // of a Task
+	tasks              map[string]bool // of a Pipeline
+}
+
+// newSignature returns nil unless the object is a definition that could be decoded.
+func newSignature(o *Object) *signature {
+	s := &signature{title: fmt.Sprintf("%s %q", o.Kind, o.Name)}
+	switch v := o.Typed.(type) {
+	case *crds.StepAction:
+		s.addParams(v.Spec.Params)
+	case *crds.Task:
+		s.addParams(v.Spec.Params)
+		for _, w := range v.Spec.Workspaces {
+			s.addWorkspace(w.Name, w.Optional)
+		}
+		s.results = namesOf(v.Spec.Results, func(r crds.TaskResult) string { return r.Name })
+	case *crds.Pipeline:
+		s.addParams(v.Spec.Params)
+		for _, w := range v.Spec.Workspaces {
+			s.addWorkspace(w.Name, w.Optional)
+		}
+		s.tasks = map[string]bool{}
+		eachTask(&v.Spec, nil, func(t *crds.PipelineTask, _ *field.Path) { s.tasks[t.Name] = true })
+	default:
+		return nil
+	}
+	return s
+}
+
+func (s *signature) addParams(specs crds.ParamSpecs) {
+	s.params = make(map[string]crds.ParamSpec, len(specs))
+	for _, spec := range specs {
+		s.params[spec.Name], s.paramNames = spec, append(s.paramNames, spec.Name)
+		if spec.Default == nil {
+			s.requiredParams = append(s.requiredParams, spec.Name)
+		}
+	}
+}
+
+func (s *signature) addWorkspace(name string, optional bool) {
+	if s.workspaceOptional == nil {
+		s.workspaceOptional = map[string]bool{}
+	}
+	if s.workspaceOptional[name] = optional; !optional {
+		s.requiredWorkspaces = append(s.requiredWorkspaces, name)
+	}
+}
+
+func namesOf[T any](items []T, name func(T) string) map[string]bool {
+	names := make(map[string]bool, len(items))
+	for _, item := range items {
+		names[name(item)] = true
+	}
+	return names
+}
