@@ -45,7 +45,7 @@ var scenarios = map[string]func(c *cluster){
 			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: `Back-off pulling image "golang:9"`}}}}
 		p.task("sidecar", 0).scheduled(0).running(4).pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "sidecar-db"}}
 		p.task("quota", 0).reports("Unknown", "ExceededResourceQuota", "exceeded quota: compute")
-		p.task("flaky", 0).scheduled(0).ran(4, 40, 75).toBeRetried("retry 1 starts at 09:02:40")
+		p.task("flaky", 0).scheduled(0).ran(4, 40, 75).toBeRetried(`"step-main" exited with code 75; retry 1 of 2 starts at 2026-03-02T09:02:40Z`)
 		p.task("resolve", 0).reports("Unknown", "ResolvingTaskRef", "awaiting remote resource")
 		p.custom("approve", 0)
 	},
@@ -60,7 +60,7 @@ var scenarios = map[string]func(c *cluster){
 	},
 	"limited-matrix": func(c *cluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: test, matrix: {params: [{name: shard, value: "$(params.shards[*])"}]}}]}`)
-		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", annotationCombinations + "test": "256"}
+		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", rerun.AnnotationCombinations + "test": "256"}
 		for i := range 18 {
 			start := i / 2 * 10
 			p.task(fmt.Sprint("test#", i), start).scheduled(start).ran(start+3, start+10, map[int]int32{11: 1}[i])

@@ -91,7 +91,7 @@ func nameCombinations(combinations []*Task) {
 // countCombinations returns the size of a matrix. The controller records it if a limit applies.
 // Otherwise all combinations start together, and a lower bound is enough.
 func (p *pipeline) countCombinations(node *graph.Node) int {
-	if n, err := strconv.Atoi(p.run.Status.Annotations[annotationCombinations+node.Name]); err == nil {
+	if n := rerun.Combinations(p.run, node.Name); n > 0 {
 		return n
 	}
 	const limit = 1 << 20 // far above any allowed size; prevents overflow

@@ -19,7 +19,6 @@ import (
 // The controller sets these annotations. Tekton does not.
 const (
 	annotationFailedFirst   = "millrace.dev/failed-first"   // in the status: the task that triggered fail fast
-	annotationCombinations  = "millrace.dev/combinations."  // in the status, plus a task's name: the size of its matrix
 	annotationStatusMessage = "millrace.dev/status-message" // why a nested run was cancelled
 )
 
