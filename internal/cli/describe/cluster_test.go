@@ -57,6 +57,7 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T) *cluster {
+	t.Helper()
 	c := &cluster{t: t, objects: map[string][]metav1.Object{}, errors: map[string]*apierrors.StatusError{}, log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
 	server := httptest.NewServer(c)
 	t.Cleanup(server.Close)
@@ -86,7 +87,7 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var body any = map[string]any{"items": matches}
 	switch failure := c.errors[resource]; {
 	case failure == nil && resource == "pods/log":
-		io.WriteString(w, c.log)
+		_, _ = io.WriteString(w, c.log) // the client may stop reading
 		return
 	case failure != nil || name != "" && len(matches) == 0:
 		status := cmp.Or(failure, apierrors.NewNotFound(schema.GroupResource{Resource: resource}, name)).Status()
@@ -96,7 +97,9 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case name != "":
 		body = matches[0]
 	}
-	json.NewEncoder(w).Encode(body)
+	if err := json.NewEncoder(w).Encode(body); err != nil {
+		c.t.Error(err)
+	}
 }
 
 func (c *cluster) forbid(resource string) {

@@ -120,6 +120,7 @@ var scenarios = map[string]func(c *cluster){
 }
 
 func scenario(t *testing.T, name string) *cluster {
+	t.Helper()
 	c := newCluster(t)
 	scenarios[name](c)
 	return c
@@ -149,7 +150,9 @@ func TestRunsRecordedFromTekton(t *testing.T) {
 	c := newCluster(t)
 	for _, item := range items {
 		var meta metav1.TypeMeta
-		json.Unmarshal(item, &meta)
+		if err := json.Unmarshal(item, &meta); err != nil {
+			t.Fatal(err)
+		}
 		object := map[string]metav1.Object{"PipelineRun": &crds.PipelineRun{}, "TaskRun": &crds.TaskRun{}, "Pod": &corev1.Pod{}}[meta.Kind]
 		if err := json.Unmarshal(item, object); err != nil {
 			t.Fatal(err)
@@ -189,6 +192,19 @@ func TestChildThatTheStatusDoesNotListYetIsShown(t *testing.T) {
 	p.Status.ChildReferences = nil
 	if got := c.summary("run", 10).Tasks[0]; got.State != Running || *got.Seconds != (Seconds{1, 2, 7}) {
 		t.Errorf("got %s and %+v, want running for 1, 2 and 7 seconds", got.State, got.Seconds)
+	}
+}
+
+func TestStepThatWasStoppedWhileWaitingForASidecarNeverRan(t *testing.T) {
+	c := newCluster(t)
+	f := c.pipelineRun("run", `{tasks: [{name: a}]}`).task("a", 0).scheduled(0).ran(3, 60, 1).reports("False", "TaskRunTimeout", "")
+	f.Status.Sidecars, f.Status.Steps[0].Terminated.ContainerID = []crds.SidecarState{{Name: "db"}}, ""
+	if got := *c.summary("run-a", 100).Seconds; got != (Seconds{0, 60, 0}) {
+		t.Errorf("the pod never became ready: got %+v", got)
+	}
+	f.pod.Annotations = map[string]string{crds.AnnotationReady: crds.ReadyValue}
+	if got := *c.summary("run-a", 100).Seconds; got != (Seconds{0, 3, 57}) {
+		t.Errorf("the pod became ready: got %+v", got)
 	}
 }
 
@@ -333,11 +349,12 @@ func TestTextFromRunsCannotSendEscapeCodes(t *testing.T) {
 				v.SetString(hostile + v.String())
 			}
 		})
-		var out strings.Builder
-		writeLines(&out, slices.Concat(render(s, Options{}, 0), (&watcher{}).changes(s)))
+		out := strings.Join(slices.Concat(render(s, Options{}, 0), (&watcher{}).changes(s)), "\n")
 		var encoded strings.Builder
-		writeJSON(&encoded, s, "")
-		if text := out.String() + encoded.String(); strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
+		if err := writeJSON(&encoded, s, ""); err != nil {
+			t.Fatal(err)
+		}
+		if text := out + encoded.String(); strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
 			t.Errorf("%s: the output has control characters: %q", name, text)
 		}
 		var decoded Summary
@@ -351,7 +368,7 @@ func TestOutputFitsTheScreenAndColourAddsNoInformation(t *testing.T) {
 	for name := range scenarios {
 		s := scenario(t, name).summary("run", 100)
 		for _, task := range s.Tasks {
-			task.Name += strings.Repeat("構築-", 9)
+			task.Name += strings.Repeat("\u69cb\u7bc9-", 9) // two wide characters
 		}
 		for width := minWidth; width <= maxWidth; width += 10 {
 			bare := render(s, Options{Width: width}, 0)

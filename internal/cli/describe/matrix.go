@@ -77,7 +77,7 @@ func nameCombinations(combinations []*Task) {
 		uses[c.DisplayName]++
 	}
 	for _, c := range combinations {
-		var values []string
+		values := make([]string, 0, len(c.Matrix))
 		for _, name := range slices.Sorted(maps.Keys(c.Matrix)) {
 			values = append(values, name+"="+c.Matrix[name])
 		}

@@ -17,7 +17,7 @@ type stateStyle struct {
 }
 
 // stateStyles is ordered by how much attention a state needs.
-var stateStyles = []stateStyle{
+var stateStyles = []stateStyle{ //nolint:gochecknoglobals // a constant table
 	{Failed, "✗", "failed", red},
 	{Retrying, "↻", "retrying", yellow},
 	{Queued, "○", "queued", yellow},
@@ -40,7 +40,7 @@ func styleOf(state State) stateStyle {
 	return stateStyle{icon: " "}
 }
 
-var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "█", Unknown: " "}
+var phaseGlyphs = map[PhaseKind]string{Queueing: "·", PodStart: "░", Steps: "█", Unknown: " "} //nolint:gochecknoglobals // a constant table
 
 // The table's dimensions, in terminal columns.
 const (
@@ -199,8 +199,10 @@ func (r *renderer) fit(rows []row, height int) []string {
 			if row.state != style.state {
 				continue
 			}
-			if lines := r.row(row); len(lines) <= room {
-				kept[i], room = lines, room-len(lines)
+			if room > 0 {
+				lines := r.row(row)
+				kept[i] = lines[:min(len(lines), room)]
+				room -= len(kept[i])
 			} else {
 				omitted = append(omitted, &Task{State: row.state})
 			}
@@ -244,7 +246,7 @@ func (r *renderer) row(row row) []string {
 	} else if len(details) > 0 {
 		line, details = line+r.paint(dim, details[0]), details[1:]
 	}
-	lines := []string{strings.TrimRight(line, " ")}
+	lines := append(make([]string, 0, 1+len(details)), strings.TrimRight(line, " "))
 	for _, detail := range details {
 		lines = append(lines, indent+r.paint(dim, detail))
 	}
@@ -336,7 +338,7 @@ func (r *renderer) failure(f *Failure) []string {
 }
 
 func (r *renderer) warnings() []string {
-	var lines []string
+	lines := make([]string, 0, len(r.Warnings))
 	for _, warning := range r.Warnings {
 		lines = append(lines, r.wrapped(yellow, "", plain(warning), 6)...)
 	}

@@ -137,6 +137,10 @@ func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1
 		if started.Unix() <= 0 || first.ImageID == "" && first.Terminated.ContainerID == "" && started.Equal(&tr.CreationTimestamp) {
 			return time.Time{}
 		}
+		// The controller stopped the step while it was still waiting for the sidecars.
+		if first.Terminated.ContainerID == "" && len(attempt.Sidecars) > 0 && pod != nil && pod.Annotations[crds.AnnotationReady] == "" {
+			return time.Time{}
+		}
 		return started.Time
 	case first.Running != nil && unreadySidecar(pod) == "":
 		start := first.Running.StartedAt.Time
@@ -167,7 +171,7 @@ func unreadySidecar(pod *corev1.Pod) string {
 // steps returns the steps of an attempt whose commands ran from start to end. start is zero if none
 // ran. All step containers start together, so a step's state also depends on the step before it.
 func steps(attempt crds.TaskRunStatus, outcome State, start, end time.Time) []*Step {
-	var all []*Step
+	all := make([]*Step, 0, len(attempt.Steps))
 	blocked := start.IsZero() // an earlier step is running or has stopped the task
 	for _, status := range attempt.Steps {
 		step := &Step{Name: status.Name, State: Waiting, container: status.Container}
@@ -277,7 +281,7 @@ func customRun(cr *crds.CustomRun, ready, now time.Time) *Task {
 	end := endOf(cr.Succeeded(), cr.Status.CompletionTime, now)
 	kind := "custom task"
 	if ref := cr.Spec.CustomRef; ref != nil {
-		kind += " " + string(ref.Kind)
+		kind += " " + ref.Kind
 	} else if spec := cr.Spec.CustomSpec; spec != nil {
 		kind += " " + spec.Kind
 	}

@@ -38,6 +38,7 @@ func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, err
 
 // progressing returns a run and the events that complete it. One poll sees no change.
 func progressing(t *testing.T) (*cluster, []func()) {
+	t.Helper()
 	c := newCluster(t)
 	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}], finally: [{name: last}]}`)
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
