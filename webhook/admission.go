@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"unicode/utf8"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 )
 
 // admissionRequest holds the parts of an AdmissionReview that the webhook uses.
@@ -117,4 +119,20 @@ func (req admissionRequest) canSkipChecks() bool {
 		return true
 	}
 	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
+}
+
+// maySetInvalidAnnotation reports whether an update adds or changes one of Millrace's annotations
+// in a way that validation may reject. Such an update is validated even if its spec is unchanged.
+func (req admissionRequest) maySetInvalidAnnotation() bool {
+	var updated, old metav1.PartialObjectMetadata
+	if json.Unmarshal(req.object, &updated) != nil || updated.DeletionTimestamp != nil || json.Unmarshal(req.oldObject, &old) != nil {
+		return false
+	}
+	changed := updated.Annotations
+	maps.DeleteFunc(changed, func(name, value string) bool {
+		before, ok := old.Annotations[name]
+		return ok && before == value
+	})
+	_, mayNameTasks := changed[crds.AnnotationMatrixMaxParallel] // only the spec shows whether they exist
+	return mayNameTasks || len(validation.Annotations(req.kind.Kind, changed)) > 0
 }

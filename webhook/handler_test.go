@@ -227,6 +227,27 @@ func TestDeletesAndSubresourcesAreAllowed(t *testing.T) {
 	}
 }
 
+func TestStoredRunMayKeepAMisspeltControl(t *testing.T) {
+	h := NewHandler(Config{})
+	stored := strings.Replace(good, `"name":"build"`, `"name":"build","annotations":{"millrace.dev/retry":"1"}`, 1)
+	cancelled := strings.Replace(stored, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
+	for name, test := range map[string]struct {
+		request review
+		allowed bool
+	}{
+		"create": {review{operation: admissionv1.Create, object: stored}, false},
+		"add":    {review{operation: admissionv1.Update, object: stored, old: good}, false},
+		"cancel": {review{operation: admissionv1.Update, object: cancelled, old: stored}, true},
+		"label":  {review{operation: admissionv1.Update, object: strings.Replace(stored, `"annotations"`, `"labels":{"a":"b"},"annotations"`, 1), old: stored}, true},
+		"remove": {review{operation: admissionv1.Update, object: good, old: stored}, true},
+		"delete": {review{operation: admissionv1.Delete, old: stored}, true},
+	} {
+		if r := ask(t, h, PathValidate, test.request); r.Allowed != test.allowed {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
 func TestUpdateMayKeepExistingErrors(t *testing.T) {
 	h := NewHandler(Config{})
 	changed := strings.Replace(bad, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)

@@ -246,7 +246,7 @@ func (t kindTable) validate(req admissionRequest, o validation.Options) admissio
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
-	if req.canSkipChecks() {
+	if req.canSkipChecks() && !req.maySetInvalidAnnotation() {
 		return admissionResult{}
 	}
 	return k.validate(req, o)
