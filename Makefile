@@ -281,6 +281,10 @@ bench-scale: ## measure throughput and memory on a temporary cluster with kwok n
 bench-queue: ## time from a free slot to the next start with 5,000 queued runs, on a cluster of its own
 	@test/e2e/nodes.sh -run '^$$' -bench '^BenchmarkQueue$$' -benchtime 1x
 
+.PHONY: bench-controls
+bench-controls: ## time fail fast, and count the running children of a limited 256-way matrix, on the cluster in KUBECONFIG
+	@$(GO) test -count=1 -tags e2e ./test/e2e -run '^$$' -bench '^Benchmark(FailFast|MatrixLimit)$$' -benchtime 1x
+
 .PHONY: bench-shards
 bench-shards: ## measure one, two and four shards with 200 namespaces (RUNS=2000, KEEP=1)
 	@SHARDS=1 test/scale/scale.sh

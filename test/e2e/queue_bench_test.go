@@ -71,6 +71,19 @@ spec: {%s, taskSpec: {steps: [{image: busybox, script: "true"}]}}`, i, onKwok)
 // watchTaskRuns returns a function that waits for a run to have a reason, or any reason but Queued.
 func watchTaskRuns(b *testing.B, ns, version string) func(name, reason string) time.Time {
 	b.Helper()
+	next := taskRunEvents(b, ns, version)
+	return func(name, reason string) time.Time {
+		for {
+			if r := next(); r.Metadata.Name == name && r.reason() != "Queued" && strings.HasPrefix(r.reason(), reason) {
+				return time.Now()
+			}
+		}
+	}
+}
+
+// taskRunEvents starts a watch, and returns a function that waits for the run of its next event.
+func taskRunEvents(b *testing.B, ns, version string) func() run {
+	b.Helper()
 	watch := exec.CommandContext(b.Context(), "kubectl", "get", "--raw",
 		"/apis/tekton.dev/v1/namespaces/"+ns+"/taskruns?watch=true&timeoutSeconds=300&resourceVersion="+version)
 	out, err := watch.StdoutPipe()
@@ -83,16 +96,12 @@ func watchTaskRuns(b *testing.B, ns, version string) func(name, reason string) t
 	b.Cleanup(func() { _ = watch.Wait() })
 	time.Sleep(2 * time.Second) // events from before the watch connects would arrive together
 	events := json.NewDecoder(out)
-	return func(name, reason string) time.Time {
-		for {
-			var event struct{ Object run }
-			if err := events.Decode(&event); err != nil {
-				b.Fatalf("waiting for %s %s: %v", name, reason, err)
-			}
-			if r := event.Object; r.Metadata.Name == name && r.reason() != "Queued" && strings.HasPrefix(r.reason(), reason) {
-				return time.Now()
-			}
+	return func() run {
+		var event struct{ Object run }
+		if err := events.Decode(&event); err != nil {
+			b.Fatalf("watching TaskRuns: %v", err)
 		}
+		return event.Object
 	}
 }
 
