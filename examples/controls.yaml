@@ -23,9 +23,11 @@ spec:
         steps:
         - name: test
           image: busybox
+          env:
+          - {name: SUITE, value: $(params.suite)}
           script: |
-            if [ "$(params.suite) $(context.task.retry-count)" = "integration 0" ]; then
+            if [ "$SUITE $(context.task.retry-count)" = "integration 0" ]; then
               echo "the database is not ready"
               exit 75
             fi
-            echo "$(params.suite) passed"
+            echo "$SUITE passed"

@@ -69,16 +69,17 @@ func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.C
 // get a new pod. For a retry or an uncached pod, stop comes first, because no later reconcile would
 // see that pod.
 func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
+	policy := retryPolicyOf(&pl.Observation)
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	if retried {
-		if unlisted := pl.unlistedFailure(condition); unlisted != "" {
+		if unlisted := policy.unlistedFailure(condition); unlisted != "" {
 			retried = false
 			condition.Message += "; not retried: " + crds.AnnotationRetryOn + " does not list " + unlisted
 		}
 	}
 	var p Plan
 	if retried {
-		p = pl.withInheritedRetryPolicy(pl.retryAttempt(runStatus, condition))
+		p = policy.withInheritance(pl.retryAttempt(runStatus, condition))
 		if pl.Waiting != nil && !NeedsRead(p) && !pl.waitingPodIsLeaving() {
 			stop = discard(pl.Waiting, "only the first attempt can adopt it")
 		}
@@ -119,7 +120,8 @@ func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Cond
 		runStatus.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
 	}
 	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = stepStatesForRetry(runStatus.Steps), nil, nil, nil
-	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, pl.toBeRetried(runStatus)))
+	waiting := retryPolicyOf(&pl.Observation).toBeRetried(runStatus)
+	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, waiting))
 	p.Requeue = time.Millisecond
 	return p
 }

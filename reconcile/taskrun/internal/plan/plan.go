@@ -78,7 +78,7 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case run.IsPending() && !run.HasStarted():
 		pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", run.Name))
 		return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(run.Status, pending))
-	case pl.inRetryBackoff():
+	case retryPolicyOf(&pl.Observation).inBackoff(now):
 		return pl.awaitRetry()
 	case o.GroupWait != nil:
 		return pl.awaitConcurrencySlot()

@@ -27,7 +27,7 @@ func (pl planner) updateStatusFromPod() Plan {
 		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
 			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
 		}
-		if wait := pl.retryDecisionWait(); wait > 0 {
+		if wait := retryPolicyOf(&pl.Observation).decisionWait(pl.clock.now); wait > 0 {
 			return Plan{Why: "a step was killed, and the retry depends on whether the pod reports an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
 		}
 		return pl.reportCompleted(runStatus)
