@@ -84,3 +84,13 @@ func TestLogsAndRunArguments(t *testing.T) {
 	s.record("millrace logs ci --last")
 	s.compareWith("testdata/logs/failing.txt")
 }
+
+func TestLogsOfRunsWithControls(t *testing.T) {
+	t.Parallel()
+	s := newLogsSession(t)
+	s.must("create", "-f", "testdata/logs/controls.yaml")
+	s.record("millrace logs -f flaky --exit-status")
+	s.record("millrace logs -f gradual | sort") // combinations do not depend on each other
+	s.record("millrace logs -f fast --failed")
+	s.compareWith("testdata/logs/controls.txt")
+}
