@@ -113,6 +113,25 @@ func TestControlsAreFrozenWhenTheRunStarts(t *testing.T) {
 	c.wantUnfinished("b")
 }
 
+func TestRunOfAnEarlierReleaseHasNoControls(t *testing.T) {
+	c := startControlledRun(t, "", `pipelineSpec: {tasks: [{name: a, STEPS}, {name: m, runAfter: [a], MATRIX, STEPS}]}`)
+	c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/max-parallel":"1"}}}`) // that release ignored it
+	c.restart()
+	c.finish("Succeeded", "a")
+	c.wantUnfinished("m-0 m-1 m-2 m-3")
+}
+
+func TestHasControlsOnlyWhileTheRunIsRunning(t *testing.T) {
+	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}]}`
+	has := func(c *cluster) bool { return c.rec.HasControls(runKey) }
+	completed, deleted := startControlledRun(t, failFast, spec), startControlledRun(t, twoAtATime, spec)
+	wantText(t, text([]bool{has(completed), has(deleted), has(startControlledRun(t, "", spec))}), "[true,true,false]")
+	completed.finish("Succeeded", "a")
+	deleted.Remove(crds.ResourcePipelineRuns, "run")
+	must(deleted.rec.Reconcile(t.Context(), runKey))
+	wantText(t, text([]bool{has(completed), has(deleted)}), "[false,false]")
+}
+
 func TestOnlyNestedPipelinesInheritAControl(t *testing.T) {
 	c := startControlledRun(t, failFast+`, millrace.dev/max-parallel: "9", millrace.dev/matrix-max-parallel: "9", millrace.dev/retry-on: "75"`, `pipelineSpec: {tasks: [
 		{name: a, STEPS}, {name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: nested, pipelineSpec: {tasks: [{name: a, STEPS}]}}]}`)

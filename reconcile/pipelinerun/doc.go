@@ -10,7 +10,7 @@
 //
 //	planner    an observation ──▶ a Plan
 //	check      validation before the start
-//	dag        task states, when expressions, skips, what can start
+//	dag        task states, when expressions, skips, parallelism limits, what can start
 //	children   a pipeline task ──▶ a TaskRun, CustomRun or nested PipelineRun
 //	runstatus  conditions, messages and pipeline results
 //	scope      a run's params and their substitution
@@ -37,6 +37,10 @@
 //  9. A nested pipeline is a PipelineRun that ends with its parent. A cycle fails the run.
 //  10. Prestart never changes what a run creates or reports. An upcoming TaskRun equals the
 //     real one, apart from the values that running tasks have yet to produce.
+//  11. With fail fast, the first failure that is not ignored is stored in the status, and then
+//     every unfinished child is cancelled, except those of finally tasks.
+//  12. A child is created only while a parallelism limit has a free slot, counting the children
+//     of a previous leader. A matrix with unstarted combinations never succeeds and has no results.
 //
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.

@@ -16,6 +16,7 @@ const threeAndFinally = `pipelineSpec: {
 	tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, onError: continue, STEPS}, {name: d, params: [{name: p, value: $(tasks.c.results.r)}], STEPS}],
 	finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.a.reason) $(tasks.b.reason)}], STEPS}, {name: g, STEPS}]}`
 
+// Guarantee 11: a failure cancels the other tasks, but not finally.
 func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	for _, fault := range []fakeapi.Fault{fakeapi.LostReply, fakeapi.LostRequest} {
 		for call := range 6 {
@@ -36,6 +37,7 @@ func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	}
 }
 
+// Guarantee 11: the first failure is stored.
 func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
 	c := startControlledRun(t, failFast, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.finish("Failed", "c", "b")
@@ -71,6 +73,17 @@ func TestWhatMakesARunFailFast(t *testing.T) {
 			wantText(t, c.run().Status.Annotations["millrace.dev/failed-first"], tc.failedFirst)
 		})
 	}
+}
+
+func TestRerunAfterFailingFastRunsTheCancelledTasks(t *testing.T) {
+	c := newObjectCluster(t, "", controlledRun(failFast, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`))
+	c.settle(nil)
+	c.finish("Succeeded", "a")
+	c.finish("Failed", "b")
+	c.finish("TaskRunCancelled", "c")
+	c.Remove(crds.ResourceTaskRuns, "run-b") // the run's message proves that it failed
+	c.rerun("run", "again")
+	wantText(t, c.step("again"), "again-b again-c")
 }
 
 func TestFailedCombinationFailsFast(t *testing.T) {

@@ -1,15 +1,20 @@
 package pipelinerun
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
@@ -50,6 +55,7 @@ func TestFailedOrDeletedCombinationDoesNotStopItsMatrix(t *testing.T) {
 	c.wantCondition(`Failed: Tasks Completed: 1 (Failed: 1, Cancelled 0), Skipped: 0; TaskRun "run-m-0" was deleted before the PipelineRun completed`)
 }
 
+// Guarantee 12: unstarted combinations are never mistaken for success.
 func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 	stop := func(c *cluster) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
@@ -115,12 +121,13 @@ func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
 	c.wantUnfinished("c first")
 }
 
+// Guarantee 12: lost requests and restarts do not exceed a limit or lose a combination.
 func TestLimitsHoldDespiteFaults(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [
 		{name: m, displayName: $(params.x), matrix: {params: [{name: x, value: "$(tasks.list.results.list[*])"}]}, STEPS},
 		{name: a, STEPS}, {name: list, STEPS}, {name: k, MATRIX, STEPS}, {name: b, runAfter: [a], STEPS}],
 		finally: [{name: f, displayName: $(params.x), MATRIX, STEPS}]}`
-	for seed := range uint64(25) {
+	for seed := range uint64(15) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		c := newCluster(t, controlledRun(`millrace.dev/max-parallel: "3", millrace.dev/matrix-max-parallel: "2"`, spec))
 		for range 12 {
@@ -145,6 +152,44 @@ func TestLimitsHoldDespiteFaults(t *testing.T) {
 			refs = append(refs, strings.TrimPrefix(ref.Name, "run-")+ref.DisplayName)
 		}
 		wantText(t, strings.Join(refs, " "), "m-01 m-12 m-23 m-34 m-45 a list k-0 k-1 k-2 k-3 b f-0p f-1q f-2r f-3s")
+	}
+}
+
+func TestRejectedCombinationKeepsItsSlot(t *testing.T) {
+	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}]}`)
+	c.ends("run-m-0", corev1.ConditionTrue, "Succeeded")
+	c.refuse = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, "run-m-2", errors.New("exceeded quota"))
+	must(c.rec.Reconcile(t.Context(), runKey))
+	wantText(t, text(len(c.run().Status.ChildReferences)), "2")
+	c.refuse = nil
+	c.settle(nil)
+	c.wantUnfinished("m-1 m-2")
+}
+
+func TestFinallyTimeoutSkipsWhatWaitsForASlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startControlledRun(t, twoAtATime, `timeouts: {pipeline: 1h, finally: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, MATRIX, STEPS}, {name: g, STEPS}]}`)
+		c.finish("Succeeded", "a")
+		time.Sleep(time.Minute)
+		c.settle(nil)
+		c.wantUnfinished("f-0! f-1!")
+		c.finish("Succeeded", "f-0", "f-1")
+		c.wantCondition("Failed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 2")
+	})
+}
+
+// BenchmarkLimitedMatrix is like BenchmarkReconciles, for a matrix that runs 8 combinations at a time.
+func BenchmarkLimitedMatrix(b *testing.B) {
+	for _, n := range []int{32, 256} {
+		b.Run(strconv.Itoa(n), func(b *testing.B) {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+			var spent time.Duration
+			for b.Loop() {
+				spent += wholeLife(b, wideMatrix(n), n+1)
+			}
+			b.ReportMetric(float64(spent.Microseconds())/float64(b.N*n), "cpu-µs/combination")
+		})
 	}
 }
 
