@@ -120,8 +120,8 @@ func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Fai
 	if !d.loadInputsAgain(t) {
 		return nil
 	}
-	combinations, f := d.Scope.Combinations(t.Node)
-	if f != nil || len(combinations) != t.size || len(d.unresolvedRefs(t.Refs)) > 0 {
+	combinations := d.combinationsOf(t)
+	if len(combinations) != t.size {
 		return t.Reject(failure.New(crds.PipelineRunReasonCreateRunFailed,
 			"pipeline task %q: cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered", t.Name))
 	}
@@ -131,20 +131,19 @@ func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Fai
 		position[r.Name] = i
 	}
 	vars := d.Scope.ForTask(t.Node)
-	for i, combination := range combinations {
-		name := runinfo.ChildName(d.Scope.Run, t.Name, i, t.size)
-		at, exists := position[name]
+	for _, c := range combinations {
+		at, exists := position[c.childName]
 		if exists && t.Runs[at].alreadyInStatus || !exists && free == 0 {
 			continue
 		}
-		ref := t.childReference(t.Kind(), name)
-		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(vars, t.PipelineTask, combination), t.EvaluatedWhen
+		ref := t.childReference(t.Kind(), c.childName)
+		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(vars, t.PipelineTask, c.params), t.EvaluatedWhen
 		if exists {
 			t.Runs[at].ChildStatusReference = ref
 			continue
 		}
 		free, d.usedSlots = free-1, d.usedSlots+1 // a postponed child keeps its slot, so that none overtakes it
-		if planned, f := create(name, combination); f != nil {
+		if planned, f := create(c.childName, c.params); f != nil {
 			return f
 		} else if planned {
 			t.Runs = append(t.Runs, Run{ChildStatusReference: ref})
@@ -154,4 +153,33 @@ func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Fai
 		return t.Reject(failure.Invalid("%v", err))
 	}
 	return nil
+}
+
+type combination struct {
+	childName string
+	params    crds.Params
+}
+
+// combinationsOf expands a limited matrix, or returns nil if it cannot. The Index keeps the result,
+// because expanding the matrix again for each completed child would take quadratic time.
+func (d *DAG) combinationsOf(t *Task) []combination {
+	if len(d.unresolvedRefs(t.Refs)) > 0 {
+		return nil
+	}
+	if kept, ok := d.index.limitedMatrices[t.Name]; ok {
+		return kept
+	}
+	all, f := d.Scope.Combinations(t.Node)
+	if f != nil || d.Scope.Vars.Overspent() != nil {
+		return nil
+	}
+	combinations := make([]combination, len(all))
+	for i, params := range all {
+		combinations[i] = combination{runinfo.ChildName(d.Scope.Run, t.Name, i, len(all)), params}
+	}
+	if d.index.limitedMatrices == nil {
+		d.index.limitedMatrices = map[string][]combination{}
+	}
+	d.index.limitedMatrices[t.Name] = combinations
+	return combinations
 }
