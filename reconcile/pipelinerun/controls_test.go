@@ -104,6 +104,21 @@ func TestControlsComeFromThePipelineUnlessTheRunSetsThem(t *testing.T) {
 	startControlledRun(t, `millrace.dev/max-parallel: "2"`, "pipelineRef: {name: p}", pipeline).wantUnfinished("a b")
 }
 
+func TestInvalidControlOfAPipelineFailsTheRunBeforeItStarts(t *testing.T) {
+	for annotation, want := range map[string]string{
+		`millrace.dev/max-parallel: "0"`:        `metadata.annotations[millrace.dev/max-parallel]: Invalid value: "0"`,
+		`millrace.dev/failfast: "true"`:         `metadata.annotations[millrace.dev/failfast]`,
+		`millrace.dev/matrix-max-parallel: a=2`: `the pipeline has no task "a" with a matrix`,
+	} {
+		c := startControlledRun(t, "", "pipelineRef: {name: p}",
+			`{kind: Pipeline, metadata: {name: p, annotations: {`+annotation+`}}, spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}}`)
+		c.wantUnfinished("")
+		if got := c.run().Succeeded(); got.Reason != "PipelineValidationFailed" || !strings.Contains(got.Message, want) {
+			t.Errorf("%s: got %+v, want a failure with %s", annotation, got, want)
+		}
+	}
+}
+
 func TestControlsAreFrozenWhenTheRunStarts(t *testing.T) {
 	c := startControlledRun(t, `millrace.dev/max-parallel: "2"`, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/max-parallel":"many","millrace.dev/fail-fast":"true"}}}`)

@@ -49,7 +49,7 @@ func newChecker(s *scope.Scope, definitions Definitions, options Options) *check
 // Run validates the run and its unsubstituted pipeline. It repeats admission's rules.
 func Run(s *scope.Scope, options Options) *failure.Failure {
 	c := newChecker(s, Definitions{}, options)
-	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs} {
+	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs, c.checkMatrixLimits} {
 		if f := check(s.Spec); f != nil {
 			return f
 		}
@@ -104,6 +104,15 @@ func (c *checker) checkTaskRunSpecs(spec *crds.PipelineSpec) *failure.Failure {
 		if _, ok := byName[override.PipelineTaskName]; !ok {
 			return failure.New(crds.PipelineRunReasonInvalidTaskRunSpec, "PipelineRun %s doesn't define taskRunSpecs correctly: PipelineRun's taskrunSpecs defined wrong taskName: %q, does not exist in Pipeline", runinfo.Key(c.run), override.PipelineTaskName)
 		}
+	}
+	return nil
+}
+
+// checkMatrixLimits validates the task names in matrix-max-parallel, which admission cannot do for a
+// referenced Pipeline.
+func (c *checker) checkMatrixLimits(spec *crds.PipelineSpec) *failure.Failure {
+	if errs := validation.MatrixLimits(c.run.Annotations, spec); len(errs) > 0 {
+		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(c.run), failure.Summarize(errs))
 	}
 	return nil
 }
