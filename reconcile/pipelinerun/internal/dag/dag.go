@@ -42,7 +42,7 @@ type DAG struct {
 	neededResults      map[string]bool // children whose results are missing from Results
 	runIsStopping      bool            // a task has failed, so only finally tasks may start
 	statusVariablesSet bool            // the $(tasks.*.status) variables have been defined
-	usedSlots          int             // the run's unfinished children; counted only if it has a limit
+	slots              slots           // set by Restore
 }
 
 // Load applies in to the DAG. Until then, task states reflect only the child runs.
@@ -57,7 +57,7 @@ func (d *DAG) Load(in Input) *failure.Failure {
 		}
 	}
 	d.Controls = runinfo.ControlsOf(d.Scope.Run)
-	d.loadFailedFirst()
+	loadFailedFirst(d)
 	if !rerun.IsRerun(d.Scope.Run) {
 		return nil
 	}
@@ -123,13 +123,13 @@ type CreateFunc func(name string, combination crds.Params) (planned bool, _ *fai
 // completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 	if t.size > 0 {
-		return d.continueMatrix(t, create)
+		return limitedMatrix{d, t}.start(create)
 	}
 	if len(t.Runs) > 0 { // some children exist, but status.childReferences does not list them yet
 		if !d.loadInputsAgain(t) {
 			return nil
 		}
-	} else if free, _ := d.freeSlots(t); free == 0 {
+	} else if free, _ := d.slots.free(t); free == 0 {
 		t.Hold = Hold{Children: 1}
 		return nil
 	}
@@ -152,7 +152,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		if existing[name].Child != nil {
 			continue
 		}
-		d.usedSlots++
+		d.slots.used++
 		planned, f := create(name, combination)
 		if f != nil {
 			return f

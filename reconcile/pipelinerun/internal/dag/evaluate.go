@@ -22,8 +22,10 @@ import (
 // provisional. If a task becomes Invalid, the run starts stopping, so Evaluate makes another pass.
 // It never changes a Skipped task, because the skip reason decides whether dependents run.
 func (d *DAG) Evaluate() *failure.Failure {
+	// Fail fast stops the run without waiting for the other combinations of a failed matrix.
+	hasFailure := func() bool { return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun) }
 	for {
-		d.runIsStopping = d.hasFailure()
+		d.runIsStopping = hasFailure()
 		before := d.runIsStopping
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
 			evaluate := d.evaluateTask
@@ -34,16 +36,10 @@ func (d *DAG) Evaluate() *failure.Failure {
 				return f
 			}
 		}
-		if after := d.hasFailure(); after == before {
+		if after := hasFailure(); after == before {
 			return nil
 		}
 	}
-}
-
-// hasFailure reports whether a failure stops the run. Fail fast does not wait for the other
-// combinations of a matrix to complete.
-func (d *DAG) hasFailure() bool {
-	return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
 }
 
 // evaluateTask sets the state of a task whose dependencies have been evaluated. It marks a task
@@ -54,7 +50,7 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	}
 	switch {
 	case t.isStartedMatrix():
-		d.evaluateStartedMatrix(t)
+		limitedMatrix{d, t}.evaluate()
 		return nil
 	case t.Recorded, t.Rejection != nil, t.State == Invalid, t.State == Skipped:
 		return nil
@@ -215,7 +211,7 @@ func (d *DAG) timeoutSkipReason(t *Task) crds.SkippingReason {
 func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
-	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || from.isStartedMatrix() && from.unstarted() > 0 || d.cancelledByFailFast(from, t))
+	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || from.isStartedMatrix() && from.unstarted() > 0 || cancelledByFailFast(d, from, t))
 	if expected {
 		t.skip(crds.SkippingReasonMissingResults)
 		return

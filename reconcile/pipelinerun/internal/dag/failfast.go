@@ -7,7 +7,7 @@ import (
 )
 
 // loadFailedFirst restores the decision to fail fast from the run's status.
-func (d *DAG) loadFailedFirst() {
+func loadFailedFirst(d *DAG) {
 	d.FailedFirst = d.Scope.Run.Status.Annotations[runinfo.AnnotationFailedFirst]
 	if d.FailedFirst == "" {
 		return
@@ -22,7 +22,7 @@ func (d *DAG) loadFailedFirst() {
 
 // FirstFailure returns the task that must make the run fail fast now, or nil. Call it after
 // Evaluate. A run that was cancelled or has timed out already cancels its children, for that reason.
-func (d *DAG) FirstFailure() (first *Task) {
+func FirstFailure(d *DAG) (first *Task) {
 	if !d.Controls.FailFast || d.FailedFirst != "" || d.Scope.Run.IsGracefullyCancelled() || d.Expired.Pipeline || d.Expired.Tasks {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (t *Task) firstFailedRun() int {
 
 // cancelledByFailFast reports whether from lacks results that t needs only because fail fast
 // cancelled it. That does not make t invalid.
-func (d *DAG) cancelledByFailFast(from, t *Task) bool {
+func cancelledByFailFast(d *DAG, from, t *Task) bool {
 	return d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, func(r Run) bool {
 		return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "")
 	})

@@ -21,7 +21,7 @@ type Index struct {
 	hasDuplicateRef bool   // childRefs lists a child twice, which happens only if another client edits the status
 	dagTaskBuffer   []Task // storage for the tasks of the latest DAG
 
-	limitedMatrices map[string][]combination // by task; see DAG.combinationsOf
+	limitedMatrices map[string][]combination // by task; see limitedMatrix.combinations
 }
 
 // maxIncrementalChanges is the number of changes above which rebuilding the Index is faster.

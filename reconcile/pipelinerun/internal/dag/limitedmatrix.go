@@ -12,19 +12,23 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// A limited matrix is one whose combinations start a few at a time, so its children do not show
+// A limitedMatrix is a task whose combinations start a few at a time, so its children do not show
 // whether it is complete. The run's status therefore stores the number of combinations before the
 // first child is created. The task stays Ready until every combination has a child.
+type limitedMatrix struct {
+	dag  *DAG
+	task *Task
+}
 
 // UnstoredMatrixSizes returns the status annotations to store before Start is called. Call it after
 // Evaluate.
-func (d *DAG) UnstoredMatrixSizes() (annotations map[string]string) {
+func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
 	if !d.Controls.HasLimits() {
 		return nil
 	}
 	annotations = map[string]string{}
 	for _, t := range d.Tasks {
-		limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.matrixLimit(t) > 0)
+		limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.slots.matrixLimit(t) > 0)
 		if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
 			continue
 		}
@@ -35,7 +39,7 @@ func (d *DAG) UnstoredMatrixSizes() (annotations map[string]string) {
 	return annotations
 }
 
-func (d *DAG) loadMatrixSizes() {
+func loadMatrixSizes(d *DAG) {
 	for _, t := range d.Tasks {
 		if t.Matrix != nil {
 			t.size = rerun.Combinations(d.Scope.Run, t.Name)
@@ -44,7 +48,7 @@ func (d *DAG) loadMatrixSizes() {
 }
 
 // restoreStartedMatrices corrects the state that the Index derived from the children alone.
-func (d *DAG) restoreStartedMatrices() {
+func restoreStartedMatrices(d *DAG) {
 	for _, t := range d.Tasks {
 		if !t.isStartedMatrix() {
 			continue
@@ -62,14 +66,15 @@ func (t *Task) isStartedMatrix() bool { return t.size > 0 && len(t.Runs) > 0 && 
 // unstarted returns how many combinations of a limited matrix are not in Runs.
 func (t *Task) unstarted() int { return max(t.size-len(t.Runs), 0) }
 
-// evaluateStartedMatrix decides whether a limited matrix continues. If the run is stopping, a
+// evaluate decides whether a started matrix continues. If the run is stopping, a
 // matrix with unstarted combinations is Skipped where it would otherwise have succeeded.
-func (d *DAG) evaluateStartedMatrix(t *Task) {
+func (m limitedMatrix) evaluate() {
+	d, t := m.dag, m.task
 	if t.continued { // Runs now includes children that are only planned
 		return
 	}
 	t.State = t.stateFromRuns()
-	switch reason := d.reasonToAbandon(t); {
+	switch reason := m.reasonToAbandon(); {
 	case reason == "" && (t.unstarted() > 0 || t.hasUnlistedChild()):
 		t.State = d.resumeState(t)
 	case t.unstarted() > 0 && t.State == Succeeded:
@@ -81,8 +86,9 @@ func (t *Task) hasUnlistedChild() bool {
 	return slices.ContainsFunc(t.Runs, func(r Run) bool { return !r.alreadyInStatus })
 }
 
-// reasonToAbandon returns why no more combinations of t may start, or "".
-func (d *DAG) reasonToAbandon(t *Task) crds.SkippingReason {
+// reasonToAbandon returns why no more combinations may start, or "".
+func (m limitedMatrix) reasonToAbandon() crds.SkippingReason {
+	d, t := m.dag, m.task
 	reason := cmp.Or(d.StopReason(t), d.timeoutSkipReason(t))
 	if reason == "" && !t.Final && d.Scope.Run.Status.FinallyStartTime != nil {
 		return crds.SkippingReasonStopping // the user cleared spec.status too late
@@ -90,16 +96,17 @@ func (d *DAG) reasonToAbandon(t *Task) crds.SkippingReason {
 	return reason
 }
 
-// continueMatrix is Start for a limited matrix. It starts combinations in index order while slots
+// start is Start for a limited matrix. It starts combinations in index order while slots
 // are free, and never recreates a deleted child.
-func (d *DAG) continueMatrix(t *Task, create CreateFunc) *failure.Failure {
+func (m limitedMatrix) start(create CreateFunc) *failure.Failure {
+	d, t := m.dag, m.task
 	if !t.Recorded {
 		t.Runs = t.reusedRuns
 	}
-	free, byMatrixLimit := d.freeSlots(t)
+	free, byMatrixLimit := d.slots.free(t)
 	t.Hold = Hold{Children: max(t.unstarted()-free, 0), ByMatrixLimit: byMatrixLimit}
 	if free > 0 || t.hasUnlistedChild() {
-		if f := d.addCombinations(t, free, create); f != nil {
+		if f := m.addCombinations(free, create); f != nil {
 			return f
 		}
 	}
@@ -116,11 +123,12 @@ func (d *DAG) continueMatrix(t *Task, create CreateFunc) *failure.Failure {
 }
 
 // addCombinations plans up to free children, and completes the references of adopted ones.
-func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Failure {
+func (m limitedMatrix) addCombinations(free int, create CreateFunc) *failure.Failure {
+	d, t := m.dag, m.task
 	if !d.loadInputsAgain(t) {
 		return nil
 	}
-	combinations := d.combinationsOf(t)
+	combinations := m.combinations()
 	if len(combinations) != t.size {
 		return t.Reject(failure.New(crds.PipelineRunReasonCreateRunFailed,
 			"pipeline task %q: cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered", t.Name))
@@ -142,7 +150,7 @@ func (d *DAG) addCombinations(t *Task, free int, create CreateFunc) *failure.Fai
 			t.Runs[at].ChildStatusReference = ref
 			continue
 		}
-		free, d.usedSlots = free-1, d.usedSlots+1 // a postponed child keeps its slot, so that none overtakes it
+		free, d.slots.used = free-1, d.slots.used+1 // a postponed child keeps its slot, so that none overtakes it
 		if planned, f := create(c.childName, c.params); f != nil {
 			return f
 		} else if planned {
@@ -160,9 +168,10 @@ type combination struct {
 	params    crds.Params
 }
 
-// combinationsOf expands a limited matrix, or returns nil if it cannot. The Index keeps the result,
+// combinations expands the matrix, or returns nil if it cannot. The Index keeps the result,
 // because expanding the matrix again for each completed child would take quadratic time.
-func (d *DAG) combinationsOf(t *Task) []combination {
+func (m limitedMatrix) combinations() []combination {
+	d, t := m.dag, m.task
 	if len(d.unresolvedRefs(t.Refs)) > 0 {
 		return nil
 	}

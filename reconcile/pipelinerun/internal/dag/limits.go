@@ -1,6 +1,10 @@
 package dag
 
-import "math"
+import (
+	"math"
+
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+)
 
 // A Hold says how many children of a Ready task wait for a slot, and under which limit.
 type Hold struct {
@@ -19,31 +23,37 @@ func (t *Task) unfinishedChildren() (n int) {
 	return n
 }
 
-// countUsedSlots counts the unfinished children of the run. Start adds those that it plans.
-func (d *DAG) countUsedSlots() {
-	if d.Controls.MaxParallel == 0 {
-		return
+// slots applies the parallelism limits during one plan.
+type slots struct {
+	limits runinfo.Controls
+	used   int // the run's unfinished children, including those that Start has planned
+}
+
+func countSlots(limits runinfo.Controls, tasks []*Task) slots {
+	s := slots{limits: limits}
+	if limits.MaxParallel > 0 {
+		for _, t := range tasks {
+			s.used += t.unfinishedChildren()
+		}
 	}
-	for _, t := range d.Tasks {
-		d.usedSlots += t.unfinishedChildren()
-	}
+	return s
 }
 
 // matrixLimit returns the limit of t's matrix, or 0 if it has none.
-func (d *DAG) matrixLimit(t *Task) int {
+func (s *slots) matrixLimit(t *Task) int {
 	if t.Matrix == nil {
 		return 0
 	}
-	return d.Controls.MatrixLimits.For(t.Name)
+	return s.limits.MatrixLimits.For(t.Name)
 }
 
-// freeSlots returns how many more children t may start now, and which limit is the stricter one.
-func (d *DAG) freeSlots(t *Task) (free int, byMatrixLimit bool) {
+// free returns how many more children t may start now, and which limit is the stricter one.
+func (s *slots) free(t *Task) (free int, byMatrixLimit bool) {
 	free = math.MaxInt
-	if limit := d.Controls.MaxParallel; limit > 0 {
-		free = limit - d.usedSlots
+	if limit := s.limits.MaxParallel; limit > 0 {
+		free = limit - s.used
 	}
-	if limit := d.matrixLimit(t); limit > 0 {
+	if limit := s.matrixLimit(t); limit > 0 {
 		if left := limit - t.unfinishedChildren(); left <= free {
 			free, byMatrixLimit = left, true
 		}
@@ -53,7 +63,7 @@ func (d *DAG) freeSlots(t *Task) (free int, byMatrixLimit bool) {
 
 // withinLimits sets how many children of each upcoming task will get a slot as soon as the task is
 // ready, and drops the tasks that may get none. It prefers predicting too few to too many.
-func (d *DAG) withinLimits(upcoming []Upcoming) (allowed []Upcoming) {
+func withinLimits(d *DAG, upcoming []Upcoming) (allowed []Upcoming) {
 	if !d.Controls.HasLimits() {
 		return upcoming
 	}
@@ -61,14 +71,14 @@ func (d *DAG) withinLimits(upcoming []Upcoming) (allowed []Upcoming) {
 	for _, u := range upcoming {
 		predicted[u.Task] = u
 	}
-	used := d.usedSlots
+	used := d.slots.used
 	for _, t := range d.Tasks { // slots are given out in this order
 		u, ok := predicted[t]
-		if !ok && !d.mayStartNext(t) {
+		if !ok && !mayStartNext(d, t) {
 			continue
 		}
 		wanted := d.Scope.MaxChildren(t.Node)
-		if limit := d.matrixLimit(t); limit > 0 {
+		if limit := d.slots.matrixLimit(t); limit > 0 {
 			wanted = min(wanted, limit)
 		}
 		u.MaxChildren = wanted
@@ -84,7 +94,7 @@ func (d *DAG) withinLimits(upcoming []Upcoming) (allowed []Upcoming) {
 }
 
 // mayStartNext reports whether t waits for a slot, or only for tasks that have started.
-func (d *DAG) mayStartNext(t *Task) bool {
+func mayStartNext(d *DAG, t *Task) bool {
 	unstarted := func(other *Task) bool { return other.State == Waiting }
 	return t.State == Ready || t.State == Waiting && !t.Final && !d.anyDependency(t, unstarted)
 }

@@ -23,13 +23,13 @@ func (d *DAG) Restore() (missing []string) {
 			t.State, t.SkipReason, t.EvaluatedWhen = Skipped, skip.Reason, skip.WhenExpressions
 		}
 	}
-	d.loadMatrixSizes()
+	loadMatrixSizes(d)
 	if slices.Contains(d.index.refIndexByChild, -1) {
 		d.adoptUnrecordedChildren()
 	}
 	d.loadRejectedCreates()
-	d.restoreStartedMatrices()
-	d.countUsedSlots()
+	restoreStartedMatrices(d)
+	d.slots = countSlots(d.Controls, d.Tasks)
 	return missing
 }
 

@@ -105,7 +105,7 @@ type Task struct {
 	continueOnError bool  // onError is continue after substitution
 	failingFast     bool  // the run fails fast, so cancelled combinations must not hide a failed one
 	size            int   // the number of combinations of a limited matrix, or 0; see limitedmatrix.go
-	continued       bool  // continueMatrix has handled the task in this plan
+	continued       bool  // limitedMatrix.start has handled the task in this plan
 }
 
 // A Run pairs an entry of status.childReferences with the child run that it names.

@@ -48,7 +48,7 @@ func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming
 			upcoming = append(upcoming, Upcoming{t, after, limit})
 		}
 	}
-	return d.withinLimits(upcoming)
+	return withinLimits(d, upcoming)
 }
 
 // A predictor holds the state of one call to Upcoming.

@@ -6,6 +6,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/pipelinerun/internal/runstatus"
 )
@@ -14,10 +15,10 @@ import (
 // is cancelled or created. The children alone would not tell a restarted process which task failed
 // first, or that a matrix has more combinations.
 func (p *planner) unstoredDecisions() map[string]string {
-	if t := p.dag.FirstFailure(); t != nil {
+	if t := dag.FirstFailure(p.dag); t != nil {
 		return map[string]string{runinfo.AnnotationFailedFirst: t.Name}
 	}
-	return p.dag.UnstoredMatrixSizes()
+	return dag.UnstoredMatrixSizes(p.dag)
 }
 
 // storeThenAdvance plans to write status annotations, followed by the actions that they lead to.
