@@ -212,6 +212,19 @@ func (r *Reconciler) cancelChild(ctx context.Context, key types.NamespacedName, 
 	}
 }
 
+// cancelRemainingChildren performs the cancellations among actions after an earlier one has failed
+// with a conflict. Otherwise each child that has just changed would delay all later ones by a
+// backoff. It drops errors, because the caller retries the whole plan.
+func (r *Reconciler) cancelRemainingChildren(ctx context.Context, key types.NamespacedName, actions []planner.Action) {
+	for _, action := range actions {
+		if a, ok := action.(planner.CancelChild); ok {
+			if err := r.cancelChild(ctx, key, a); err != nil && !apierrors.IsConflict(err) {
+				return
+			}
+		}
+	}
+}
+
 // cleanUpObject deletes a PVC or StatefulSet. If the delete is rejected, it only emits an event.
 func (r *Reconciler) cleanUpObject(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
 	switch err := r.pvcsAndAssistants.delete(ctx, run, a); {

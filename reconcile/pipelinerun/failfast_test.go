@@ -47,6 +47,20 @@ func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
 	c.wantCondition(`Failed: Tasks Completed: 3 (Failed: 3, Cancelled 0), Skipped: 0; fail-fast: task "c" failed first`)
 }
 
+func TestChangedChildDoesNotDelayTheCancellationOfOthers(t *testing.T) {
+	c := startControlledRun(t, failFast, threeAndFinally)
+	c.ends("run-b", corev1.ConditionFalse, "Failed")
+	c.frozen = true
+	c.ends("run-a", corev1.ConditionUnknown, "Running")
+	if result := must(c.rec.Reconcile(t.Context(), runKey)); !result.Requeue {
+		t.Fatalf("got %+v, want a requeue after the conflict", result)
+	}
+	c.wantUnfinished("a c!")
+	c.thaw()
+	c.settle(nil)
+	c.wantUnfinished("a! c!")
+}
+
 func TestWhatMakesARunFailFast(t *testing.T) {
 	setStatus := func(c *cluster, status string) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"`+status+`"}}`)

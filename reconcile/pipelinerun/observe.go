@@ -30,6 +30,10 @@ type observation struct {
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
 
+func (o *observation) failsFast() bool {
+	return o.Run.Status.Annotations[runinfo.AnnotationFailedFirst] != ""
+}
+
 // updateIndex matches the run's children to its tasks, if the run is in progress.
 func (o *observation) updateIndex() {
 	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
@@ -165,8 +166,11 @@ func (r *Reconciler) planAndAct(ctx context.Context, key types.NamespacedName, o
 // replan is true if a response changed the observation, so that a new plan is needed.
 func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
-	for _, action := range p.Actions {
+	for i, action := range p.Actions {
 		if replan, err = r.performAction(ctx, key, o, action); err != nil {
+			if _, cancels := action.(planner.CancelChild); cancels && apierrors.IsConflict(err) && o.failsFast() {
+				r.cancelRemainingChildren(ctx, key, p.Actions[i+1:])
+			}
 			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
 			return false, result, err
 		}
