@@ -123,10 +123,15 @@ func (s *Scope) Work(ctx context.Context) error {
 		s.runPruner(ctx)
 		return nil
 	})
-	for _, pool := range s.workerPools() {
-		group.Go(func() error { return pool.Run(ctx) })
+	pools := s.workerPools()
+	errs := make([]error, len(pools))
+	for i, pool := range pools {
+		group.Go(func() error {
+			errs[i] = pool.Run(ctx)
+			return errs[i]
+		})
 	}
-	err := group.Wait()
+	_ = group.Wait() // it returns only the first error, but the drain timeouts of all pools expire together
 	stopSending()
-	return errors.Join(err, sender.Wait())
+	return errors.Join(errors.Join(errs...), sender.Wait())
 }
