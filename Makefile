@@ -179,6 +179,10 @@ sim-features: ## make sim for concurrency groups, reruns and cleanup: with a lea
 sim-prestart: ## make sim for pipelines that create their pods early
 	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)
 
+.PHONY: sim-controls
+sim-controls: ## make sim for fail fast, parallelism limits and retry policies
+	@WORKLOAD=controls $(MAKE) sim FROM=$(FROM)
+
 .PHONY: sim-plans
 sim-plans: ## a crash at every write, and a sample (by FROM) of stale caches and missed events (PLANS=every: all; ONLY=pipeline)
 	@echo FROM=$(FROM); FROM=$(FROM) PLANS=$(or $(PLANS),all) ONLY='$(ONLY)' $(call SIMULATION,SystematicFaults)

@@ -21,7 +21,7 @@ import (
 // a simulation comes to use is to be taken out of here.
 func unused() map[string]string {
 	return map[string]string{
-		"create customruns.tekton.dev": "no Pipeline of a simulation has a custom task",
+		"create customruns.tekton.dev": "only the controls workload has custom tasks, and this test does not run it",
 		"get customruns.tekton.dev":    "likewise",
 		"patch customruns.tekton.dev":  "likewise",
 		"get pipelines.tekton.dev":     "asked when the cache has not come to a Pipeline that was made with its run",

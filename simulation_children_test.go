@@ -36,6 +36,7 @@ type summary struct {
 	Faults     map[string]int
 	Fired      []string
 	Prestart   simulation.PrestartCounts
+	Controls   simulation.ControlCounts
 	Crashes    int
 	Failovers  int
 	Violations []simulation.Violation
@@ -45,7 +46,7 @@ func played(r *simulation.Result) summary {
 	s := summary{
 		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
 		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations, Prestart: r.Facts.Prestart,
-		Crashes: r.Facts.Crashes(), Failovers: r.Facts.Failovers,
+		Controls: r.Facts.Controls, Crashes: r.Facts.Crashes(), Failovers: r.Facts.Failovers,
 	}
 	switch {
 	case r.Plan.Crash != nil:
@@ -60,6 +61,7 @@ func (s *summary) add(o summary) {
 	s.Plans, s.Lasted, s.Requests = s.Plans+o.Plans, s.Lasted+o.Lasted, s.Requests+o.Requests
 	s.Violations = append(s.Violations, o.Violations...)
 	s.Prestart.Add(o.Prestart)
+	s.Controls.Add(o.Controls)
 	s.Crashes, s.Failovers = s.Crashes+o.Crashes, s.Failovers+o.Failovers
 	if s.Faults == nil {
 		s.Faults = map[string]int{}

@@ -40,6 +40,7 @@ import (
 //	SEEDS=500 [FROM=1]        the storms of many seeds
 //	WORKLOAD=features         storms of the opt-in features instead
 //	WORKLOAD=prestart         storms of pipelines that create their pods early
+//	WORKLOAD=controls         storms of fail fast, parallelism limits and retry policies
 //	REPLAYS=20 [SEEDS, FROM]  the storms of some seeds, so many times each
 //	PLANS=all                 systematic plans: all crashes, of the rest a sample chosen by FROM;
 //	                          PLANS=every: all; PLANS=10: so many of each kind
@@ -92,12 +93,12 @@ func play(t *testing.T, p simulation.Plan) *simulation.Result {
 	return playWith(t, p, program, grants)
 }
 
-// installedFor returns the program and its permissions. The features and prestart workloads
-// also get those of manifests/components/pruning.
+// installedFor returns the program and its permissions. The features, prestart and controls
+// workloads also get those of manifests/components/pruning.
 func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
 	t.Helper()
 	grants := granted(t)
-	if p.Workload == simulation.Features || p.Workload == simulation.Prestart {
+	if slices.Contains([]string{simulation.Features, simulation.Prestart, simulation.Controls}, p.Workload) {
 		flags = append(flags, "--prune-interval=23s")
 		grants = append(grants, []simulation.Grant{
 			{Verb: "delete", Group: "tekton.dev", Resource: "taskruns"},
@@ -206,8 +207,11 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	for _, one := range playAll(t, seeds(fewStorms)) {
 		s.add(one)
 	}
-	if stormOf(0).Workload == simulation.Prestart {
+	switch stormOf(0).Workload {
+	case simulation.Prestart:
 		checkPrestartCoverage(t, s)
+	case simulation.Controls:
+		checkControlsCoverage(t, s)
 	}
 	fmt.Printf("seeds=%d virtual_hours=%.0f requests=%d faults=%d least_hit=%s violations=%d\n",
 		s.Plans, s.Lasted.Hours(), s.Requests, s.all(), s.least(), len(s.Violations))
@@ -215,15 +219,39 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 
 func TestPrestartBreaksNoInvariant(t *testing.T) {
 	onlyIf(t)
+	checkPrestartCoverage(t, playFirstSeeds(t, simulation.Prestart, fewPrestartStorms))
+}
+
+func TestControlsBreakNoInvariant(t *testing.T) {
+	onlyIf(t)
+	checkControlsCoverage(t, playFirstSeeds(t, simulation.Controls, fewControlsStorms))
+}
+
+// playFirstSeeds runs seeds 1 to n of a workload with random faults.
+func playFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summary) {
+	t.Helper()
 	var plans []simulation.Plan
-	for seed := range schedule.Seed(fewPrestartStorms) {
-		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: simulation.Prestart, Chaos: 1})
+	for seed := range n {
+		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: workload, Chaos: 1})
 	}
-	var s summary
 	for _, one := range playAll(t, plans) {
 		s.add(one)
 	}
-	checkPrestartCoverage(t, s)
+	return s
+}
+
+// fewControlsStorms are enough for every control to have an effect.
+const fewControlsStorms = 4
+
+// checkControlsCoverage fails if the invariants held only because a control had no effect.
+func checkControlsCoverage(t *testing.T, s summary) {
+	t.Helper()
+	c := s.Controls
+	fmt.Printf("failed_fast=%d run_full=%d matrix_full=%d delayed_retries=%d not_retried=%d crashes=%d failovers=%d\n",
+		c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers)
+	if s.Plans >= fewControlsStorms && min(c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers) == 0 {
+		t.Error("want an effect of each control, crashes and failovers")
+	}
 }
 
 // fewPrestartStorms are enough for every fate of a waiting pod.

@@ -37,6 +37,9 @@ type Facts struct {
 	Prestart   PrestartCounts
 	prestarted map[types.UID]*prestartedPod
 
+	Controls   ControlCounts
+	customRuns map[types.UID]*Run
+
 	Failovers int    // how often another replica took over the writes
 	writer    string // the replica that wrote last
 
@@ -92,6 +95,10 @@ type Expect struct {
 	Runs map[string]int `json:"runs,omitempty"`
 	// TaskWork is the Work of each TaskRun of a PipelineRun, if that is more than a few seconds.
 	TaskWork time.Duration `json:"taskWork,omitempty"`
+	// Partial is true if a failure stops the run at a point that depends on timing. Runs is then an upper bound.
+	Partial bool `json:"partial,omitempty"`
+	// Controls are nil unless the invariants of the controls apply to the run.
+	Controls *ExpectedControls `json:"controls,omitempty"`
 }
 
 // An Outage is a period in which the API server is unavailable.
@@ -112,6 +119,7 @@ func newFacts(w *World) *Facts {
 		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
 		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, exited: map[string]bool{},
 		prestarted:    map[types.UID]*prestartedPod{},
+		customRuns:    map[types.UID]*Run{},
 		RenewDeadline: w.setting.RenewDeadline, RetryPeriod: w.setting.RetryPeriod,
 		FaultFacts: FaultFacts{Grants: w.setting.Grants, Used: map[Grant]int{}},
 	}
@@ -144,6 +152,8 @@ func (f *Facts) see(e apiserver.Exchange) {
 		f.seeChild(e, isDone[crds.TaskRun])
 	case "pipelineruns":
 		f.seePipelineRun(e)
+	case "customruns":
+		f.seeCustomRun(e)
 	}
 }
 
@@ -151,7 +161,7 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	if e.Before == nil {
 		run := newRun(e)
 		if p := f.parent(e.After); p != nil {
-			run.Expect = Expect{Work: p.Expect.TaskWork} // what its annotations tell is of the PipelineRun, which has handed them down
+			run.Expect = Expect{Work: p.Expect.TaskWork, Controls: p.Expect.Controls.inherited()} // what its annotations tell is of the PipelineRun, which has handed them down
 		}
 		f.Runs[e.After.GetUID()] = &run
 		return

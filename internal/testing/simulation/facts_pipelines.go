@@ -20,7 +20,7 @@ type PipelineRun struct {
 	watched
 }
 
-// A Child is a TaskRun of a PipelineRun, or a PipelineRun within it.
+// A Child is a TaskRun or CustomRun of a PipelineRun, or a PipelineRun within it.
 type Child struct {
 	Key  types.NamespacedName
 	Task string // of the pipeline
@@ -28,6 +28,7 @@ type Child struct {
 	Late bool   // it was on its way to the server when the PipelineRun ended
 
 	making
+	childHistory
 }
 
 // made counts a PipelineRun's runs by task, but for those of which nobody knows any more.
@@ -55,7 +56,7 @@ func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 	if e.Before == nil {
 		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{}, watched: watched{shownTo: map[string]bool{}}}
 		if run.Parent != nil {
-			run.Expect = Expect{} // what its annotations tell is of the one around it, which has handed them down
+			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // what its annotations tell is of the one around it, which has handed them down
 		}
 		f.PipelineRuns[e.After.GetUID()] = run
 	} else if run := f.PipelineRuns[e.Before.GetUID()]; run != nil {
@@ -77,7 +78,10 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 			p.shownTo[e.Actor] = true
 			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
 			f.forgetUnseenBy(p, e.Actor)
-			p.Children[e.After.GetUID()] = &Child{Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"], making: making{by: e.Actor, unheard: e.Lost}}
+			p.Children[e.After.GetUID()] = &Child{
+				Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"],
+				making: making{by: e.Actor, unheard: e.Lost}, childHistory: childHistory{created: e.At},
+			}
 		}
 		return
 	}
@@ -88,6 +92,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 				p.fails(c, e)
 			}
 			c.Done = c.Done || over
+			c.record(e)
 			if e.After == nil {
 				f.forgets(p, c)
 			}
@@ -104,7 +109,7 @@ func (f *Facts) troubled(p *PipelineRun) bool {
 			troubled = troubled || within.Deleted || f.troubled(within)
 			continue
 		}
-		child := f.Runs[uid]
+		child := f.leafRun(uid)
 		troubled = troubled || child.Deleted || len(child.Disturbances) > 0
 	}
 	return troubled
@@ -122,7 +127,7 @@ func (f *Facts) allowanceOf(p *PipelineRun) time.Duration {
 			own += time.Duration(len(within.Children))*startOfPod + f.allowanceOf(within)
 			continue
 		}
-		own += f.Runs[uid].lostTime()
+		own += f.leafRun(uid).lostTime()
 	}
 	return own
 }

@@ -206,7 +206,7 @@ func updates(r apiserver.Request) bool {
 func IsWorkloadWrite(r apiserver.Request) bool { return work(r) }
 
 func work(r apiserver.Request) bool {
-	return r.IsWrite() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns"}, r.Resource)
+	return r.IsWrite() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns", "customruns"}, r.Resource)
 }
 
 func createsPod(r apiserver.Request) bool { return r.Verb == "create" && r.Resource == "pods" }

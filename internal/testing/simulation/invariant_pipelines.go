@@ -48,7 +48,7 @@ func noPipelineLost(f *Facts, report report) Check {
 // of its matrix, and none before those have ended that it follows.
 func eachTaskOnceInItsTurn(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if e.Resource != "taskruns" && e.Resource != "pipelineruns" || !e.Committed() || e.Before != nil {
+		if !isRunResource(e.Resource) || !e.Committed() || e.Before != nil {
 			return
 		}
 		run := f.parent(e.After)
@@ -165,10 +165,13 @@ func failedValidation(run *crds.PipelineRun) bool {
 	}, crds.PipelineRunReason(run.Succeeded().Reason))
 }
 
-// stopping reports whether a TaskRun or PipelineRun is cancelled or being deleted.
+// stopping reports whether a child is cancelled or being deleted.
 func (f *Facts) stopping(uid types.UID) bool {
 	if p := f.PipelineRuns[uid]; p != nil {
 		return apiserver.As[crds.PipelineRun](p.Last).IsCancelled() || p.Last.GetDeletionTimestamp() != nil
+	}
+	if run := f.customRuns[uid]; run != nil {
+		return stateOf("customruns", run.Last).cancelled
 	}
 	last := f.Runs[uid].Last
 	return apiserver.As[crds.TaskRun](last).IsCancelled() || last.GetDeletionTimestamp() != nil
@@ -199,7 +202,7 @@ func (p *PipelineRun) compare(last *crds.PipelineRun, report report) {
 		report("ended with %s (%s), and ends with %s without faults", c.Reason, c.Message, p.Expect.Reason)
 	}
 	late := p.Expect.Reason == string(crds.PipelineRunReasonTimedOut) // and may have been before its first task
-	if got, want := fmt.Sprint(p.made()), fmt.Sprint(p.expected()); got != want && !(late && len(p.Children) == 0) {
+	if got, want := fmt.Sprint(p.made()), fmt.Sprint(p.expected()); got != want && !p.Expect.Partial && !(late && len(p.Children) == 0) {
 		report("has had TaskRuns made by task %s, and %s without faults", got, want)
 	}
 	results := make([]string, 0, len(last.Status.Results))

@@ -27,7 +27,7 @@ func reusedOnce(f *Facts, report report) Check {
 				done[run.UID] = f.succeededWork(types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]}, done)
 			}
 		}
-		for _, resource := range []string{"taskruns", "pipelineruns"} {
+		for _, resource := range []string{"taskruns", "pipelineruns", "customruns"} {
 			if parent, ok := born(e, resource); ok && len(done[parent]) > 0 {
 				p := f.PipelineRuns[parent]
 				if w := f.workOf(p, e.After.GetUID()); done[parent][w] && !announces(p, w.task) {
@@ -73,6 +73,9 @@ func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[t
 // hasSucceededWork reports whether a TaskRun, or any in a nested PipelineRun, has succeeded.
 func (f *Facts) hasSucceededWork(uid types.UID) bool {
 	p := f.PipelineRuns[uid]
+	if run := f.customRuns[uid]; run != nil {
+		return apiserver.As[crds.CustomRun](run.Last).Succeeded().Reason == succeeded
+	}
 	if p == nil {
 		return apiserver.As[crds.TaskRun](f.Runs[uid].Last).Succeeded().Reason == succeeded
 	}

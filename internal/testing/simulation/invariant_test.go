@@ -27,6 +27,7 @@ type tale struct {
 	found  []string
 	deaf   bool          // whoever asks does not hear the answer
 	sent   time.Duration // and asked that long ago
+	later  time.Duration // is added to the time of each exchange
 }
 
 const leader = "millrace-0.1"
@@ -43,7 +44,7 @@ func tell(t *testing.T, id string) *tale {
 		}
 	}
 	l.server = apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) {
-		e.Lost, e.Sent = e.Lost || l.deaf, e.Sent.Add(-l.sent)
+		e.Lost, e.Sent, e.At = e.Lost || l.deaf, e.Sent.Add(l.later-l.sent), e.At.Add(l.later)
 		l.facts.see(e)
 		if l.check.OnExchange != nil {
 			l.check.OnExchange(e)
@@ -432,8 +433,8 @@ func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, i := range Invariants() {
-		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID])
-		if len(planted[i.ID])+len(plantedInPrestart[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
+		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID], plantedInControls[i.ID])
+		if len(planted[i.ID])+len(plantedInPrestart[i.ID])+len(plantedInControls[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
 			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Description)
 		}
 		for n, story := range stories {

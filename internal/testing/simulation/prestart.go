@@ -44,9 +44,7 @@ func prestartUsers(w *World) {
 		w.cleansUp(at("tidy"), ns, "tidy", optedIn(nil))
 	case 3:
 		w.account(expiring)
-		w.configMap(namespace, "tekton-pruner-default-spec", map[string]string{
-			"global-config": fmt.Sprintf("namespaces: {%s: {ttlSecondsAfterFinished: %d}}", expiring, cleanupTTL/time.Second),
-		})
+		w.expiresRuns()
 		w.prestarts(at("expires"), expiring, "expires", cleanedUp)
 	}
 	limit := []func(*World) scarcity{(*World).limitsQuota, (*World).limitsNode}[seed.Below(2, "scarcity")](w)
@@ -56,6 +54,13 @@ func prestartUsers(w *World) {
 	w.competesWithWaitingPod(prestartDuration-time.Second, limit)
 	w.crashesNearWaitingPod(at("crash"), 0)
 	w.crashesNearWaitingPod(at("failover")/2, time.Minute)
+}
+
+// expiresRuns sets a cleanup policy for the namespace expiring.
+func (w *World) expiresRuns() {
+	w.configMap(namespace, "tekton-pruner-default-spec", map[string]string{
+		"global-config": fmt.Sprintf("namespaces: {%s: {ttlSecondsAfterFinished: %d}}", expiring, cleanupTTL/time.Second),
+	})
 }
 
 // prestartWorkloads are short enough for a fault at every write.
@@ -125,8 +130,14 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 	written := func(e apiserver.Exchange) bool {
 		return e.Resource == "pods" && program(e.Actor) && e.Committed() && (isWaiting(e.Before) || isWaiting(e.After))
 	}
+	w.killsAfter(written, at, w.Plan.Seed.Between(0, 3*time.Second, kind, name), kind, downtime)
+}
+
+// killsAfter may kill the process that makes the first matching write from a time on, after a delay.
+func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time.Duration, kind string, downtime time.Duration) {
+	name := "down for " + downtime.String()
 	w.Agenda.After(at, func() {
-		w.afterNext(written, w.Plan.Seed.Between(0, 3*time.Second, kind, name), func(e apiserver.Exchange) {
+		w.afterNext(written, delay, func(e apiserver.Exchange) {
 			pod, _, _ := strings.Cut(e.Actor, ".")
 			if p := w.alive[pod]; p != nil && time.Since(w.begun)+downtime < w.workload.Duration && w.ledger.happens(kind, 0.7, name) {
 				p.downtime = downtime

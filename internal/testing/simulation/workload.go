@@ -35,7 +35,7 @@ func (l Workload) replicas(p Plan) int {
 	switch {
 	case l.Replicas > 0:
 		return l.Replicas
-	case p.Chaos > 0 && p.Seed.Happens(0.3, "two replicas"), l.Name == Prestart && p.Seed.Happens(0.3, "failover"):
+	case p.Chaos > 0 && p.Seed.Happens(0.3, "two replicas"), (l.Name == Prestart || l.Name == Controls) && p.Seed.Happens(0.3, "failover"):
 		return 2
 	default:
 		return 1
@@ -61,6 +61,9 @@ func workload(name string) Workload {
 	}
 	if name == Prestart {
 		return Workload{Name: Prestart, Duration: prestartDuration, Users: prestartUsers}
+	}
+	if name == Controls {
+		return controlsWorkload()
 	}
 	for _, l := range Workloads() {
 		if l.Name == name {
@@ -231,5 +234,5 @@ func Workloads() []Workload {
 				w.creates(first, "green", fmt.Sprint("a", i), withResults)
 			}
 		}},
-	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads())...)
+	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads(), controlWorkloads())...)
 }

@@ -1,0 +1,200 @@
+package simulation
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// ExpectedControls are the controls that must be in force for a run. The workload states them
+// beside the annotations, so the invariants do not depend on the controller's parsing or inheritance.
+type ExpectedControls struct {
+	FailFast          bool        `json:"failFast,omitempty"`
+	MaxParallel       int         `json:"maxParallel,omitempty"`
+	MatrixMaxParallel int         `json:"matrixMaxParallel,omitempty"`
+	Retry             RetryPolicy `json:"retry,omitzero"` // of the run, or of its task with retries
+}
+
+// inherited returns the controls of a child, which has no limits of its own.
+func (c *ExpectedControls) inherited() *ExpectedControls {
+	if c == nil {
+		return nil
+	}
+	return &ExpectedControls{FailFast: c.FailFast, Retry: c.Retry}
+}
+
+// A RetryPolicy specifies which failures are retried, and when.
+type RetryPolicy struct {
+	On      []string      `json:"on,omitempty"` // reasons and exit codes; empty for all
+	Backoff time.Duration `json:"backoff,omitempty"`
+}
+
+func (p RetryPolicy) retries(causes ...string) bool {
+	return len(p.On) == 0 || slices.ContainsFunc(causes, func(cause string) bool { return slices.Contains(p.On, cause) })
+}
+
+func (p RetryPolicy) annotations() map[string]string {
+	all := map[string]string{}
+	if len(p.On) > 0 {
+		all[crds.AnnotationRetryOn] = strings.Join(p.On, ", ")
+	}
+	if p.Backoff > 0 {
+		all[crds.AnnotationRetryBackoff] = p.Backoff.String()
+	}
+	return all
+}
+
+// ControlCounts counts how often each control had an effect. The invariants maintain them.
+type ControlCounts struct {
+	FailedFast int // children that fail fast cancelled
+	RunFull    int // children that took the last slot of their run
+	MatrixFull int // children that took the last slot of their matrix
+	Delayed    int // retries after a backoff
+	NotRetried int // failures that a retry policy did not list
+}
+
+// Add adds other's counts.
+func (c *ControlCounts) Add(other ControlCounts) {
+	c.FailedFast += other.FailedFast
+	c.RunFull += other.RunFull
+	c.MatrixFull += other.MatrixFull
+	c.Delayed += other.Delayed
+	c.NotRetried += other.NotRetried
+}
+
+func isRunResource(resource string) bool {
+	return resource == "taskruns" || resource == "pipelineruns" || resource == "customruns"
+}
+
+// A runState is what the three kinds of run have in common.
+type runState struct {
+	done, failed bool
+	cancelled    bool   // spec.status asks it to stop
+	why          string // the message of that request
+}
+
+func stateOf(resource string, o *apiserver.Object) (s runState) {
+	var c crds.Condition
+	switch {
+	case o == nil:
+		return s
+	case resource == "taskruns":
+		run := apiserver.As[crds.TaskRun](o)
+		c, s.cancelled, s.why = run.Succeeded(), run.IsCancelled(), string(run.Spec.StatusMessage)
+	case resource == "customruns":
+		run := apiserver.As[crds.CustomRun](o)
+		c, s.cancelled, s.why = run.Succeeded(), run.IsCancelled(), string(run.Spec.StatusMessage)
+	default:
+		run := apiserver.As[crds.PipelineRun](o)
+		c, s.cancelled, s.why = run.Succeeded(), run.Spec.Status != "", run.Annotations["millrace.dev/status-message"]
+	}
+	s.failed = c.Status == corev1.ConditionFalse
+	s.done = s.failed || c.Status == corev1.ConditionTrue
+	return s
+}
+
+// A childHistory records when things happened to a child in the API server. Times are zero until then.
+type childHistory struct {
+	created   time.Time
+	cancelled time.Time // by the controller
+	ended     time.Time // it completed or was deleted
+	failed    bool      // it completed with a failure, or as cancelled
+	stopped   bool      // anyone had cancelled it by then
+}
+
+func (h *childHistory) record(e apiserver.Exchange) {
+	was, is := stateOf(e.Resource, e.Before), stateOf(e.Resource, e.After)
+	if is.cancelled && !was.cancelled && program(e.Actor) {
+		h.cancelled = e.At
+	}
+	if h.ended.IsZero() && (is.done || e.After == nil) {
+		h.ended, h.failed, h.stopped = e.At, is.failed, is.cancelled
+	}
+}
+
+// unfinishedAfter reports whether the child had not ended by that time.
+func (h *childHistory) unfinishedAfter(t time.Time) bool { return h.ended.IsZero() || h.ended.After(t) }
+
+// recoveredBy reports whether no fault can delay the controller at that time or later.
+func (f *Facts) recoveredBy(t time.Time) bool {
+	return !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > healing
+}
+
+// controlledRuns returns the PipelineRuns that state their controls, ordered by UID.
+func (f *Facts) controlledRuns() (all []*PipelineRun) {
+	for _, uid := range slices.Sorted(maps.Keys(f.PipelineRuns)) {
+		if p := f.PipelineRuns[uid]; p.Expect.Controls != nil {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// controlledChild returns the child that an exchange changes, if its parent states its controls.
+func (f *Facts) controlledChild(e apiserver.Exchange) (*PipelineRun, *Child) {
+	if !isRunResource(e.Resource) || !e.Committed() || e.After == nil {
+		return nil, nil
+	}
+	if p := f.parent(e.After); p != nil && p.Expect.Controls != nil {
+		return p, p.Children[e.After.GetUID()]
+	}
+	return nil, nil
+}
+
+// orderedChildren returns the children in the order of their creation.
+func (p *PipelineRun) orderedChildren() []*Child {
+	return slices.SortedFunc(maps.Values(p.Children), func(a, b *Child) int {
+		return cmp.Or(a.created.Compare(b.created), byName(a.Key, b.Key))
+	})
+}
+
+// task returns a pipeline task and its position. finally tasks come last.
+func (p *PipelineRun) task(name string) (t crds.PipelineTask, position int) {
+	spec := specOf(p)
+	for i, t := range slices.Concat(spec.Tasks, spec.Finally) {
+		if t.Name == name {
+			return t, i
+		}
+	}
+	return t, -1
+}
+
+func (p *PipelineRun) isFinally(task string) bool {
+	_, position := p.task(task)
+	return position >= len(specOf(p).Tasks)
+}
+
+// interruptedBy reports whether the run may have been cancelled, stopped, deleted or out of time by then.
+func (p *PipelineRun) interruptedBy(t time.Time) bool {
+	run := apiserver.As[crds.PipelineRun](p.Last)
+	if p.Deleted && p.Completed.IsZero() || run.Spec.Status != "" {
+		return true
+	}
+	limits := run.Spec.Timeouts
+	if limits == nil || run.Status.StartTime == nil {
+		return false
+	}
+	limit := cmp.Or(limits.Tasks, limits.Pipeline)
+	return limit != nil && limit.Duration > 0 && t.Sub(run.Status.StartTime.Time) >= limit.Duration
+}
+
+// leafRun returns a TaskRun or a CustomRun.
+func (f *Facts) leafRun(uid types.UID) *Run { return cmp.Or(f.Runs[uid], f.customRuns[uid]) }
+
+func (f *Facts) seeCustomRun(e apiserver.Exchange) {
+	done := func(o *apiserver.Object) bool { return stateOf(e.Resource, o).done }
+	if e.Before == nil {
+		f.customRuns[e.After.GetUID()] = new(newRun(e))
+	} else if run := f.customRuns[e.Before.GetUID()]; run != nil {
+		run.see(e, done)
+	}
+	f.seeChild(e, done)
+}

@@ -1,0 +1,173 @@
+package simulation
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+var (
+	fastFailure = ExpectedControls{FailFast: true}
+	oneAtATime  = ExpectedControls{MaxParallel: 1}
+	twoAtATime  = ExpectedControls{MaxParallel: 2}
+	onlyOn75    = ExpectedControls{Retry: RetryPolicy{On: []string{"75"}}}
+	onEviction  = ExpectedControls{Retry: RetryPolicy{On: []string{"PodEvicted"}}}
+	tenSeconds  = ExpectedControls{Retry: RetryPolicy{Backoff: 10 * time.Second}}
+)
+
+// failedFast is a trace in which a fails and b is cancelled.
+const failedFast = "create a; create b; fail a; cancel b a; fail b; "
+
+// plantedInControls are traces in the language of tale.controlled. Where the two traces of a pair
+// differ, the text has {correct|violation}.
+var plantedInControls = map[string][]twins{
+	"I26": {
+		choice(fastFailure, "create a; create b; {fail|succeed} a; cancel b a"),
+		choice(fastFailure, "create {a|ignored}; create b; fail {a|ignored}; cancel b {a|ignored}"),
+		choice(ExpectedControls{}, "create a; create b; fail a; {succeed b|cancel b a}"),
+		choice(fastFailure, "create a; create b; fail a; cancel b {a|b}"),
+		choice(fastFailure, "create a; create b; fail a; wait {500ms|2s}; cancel b a"),
+		choice(fastFailure, "create a; create b; fail a; {cancel b a|wait 2s}"),
+		choice(fastFailure, failedFast+"create {f-report Failed|ignored}"),
+		choice(fastFailure, failedFast+"create f-report {Failed|Completed}"),
+		choice(fastFailure, failedFast+"create f-report Failed; {succeed f-report|cancel f-report a}"),
+		choice(fastFailure, failedFast+"{create f-report Failed|wait 1s}; end Failed a"),
+		choice(fastFailure, failedFast+"create f-report Failed; end {Failed|Cancelled} a"),
+		choice(fastFailure, failedFast+"create f-report Failed; end Failed {a|b}"),
+	},
+	"I27": {
+		choice(oneAtATime, "create a; {succeed a|wait 1s}; create b"),
+		choice(oneAtATime, "create a; cancel a a; {fail a|wait 1s}; create f-report Failed"),
+		choice(ExpectedControls{MatrixMaxParallel: 1}, "create t-matrix-0; create {a|t-matrix-1}"),
+	},
+	"I27b": {
+		choice(oneAtATime, "create a; wait 1m; succeed a; wait {1s|5s}; create b"),
+		choice(twoAtATime, "create a; wait {1s|1m}; succeed a; create b"),
+		choice(oneAtATime, "create {a|b}; wait 1m; succeed {a|b}; create {b|a}"),
+		choice(oneAtATime, "create t-matrix-{0|1}; wait 1m; succeed t-matrix-{0|1}; create t-matrix-{1|0}"),
+	},
+	"I27c": {
+		choice(oneAtATime, "create t-matrix-0; create {t-matrix-1|a}; end Succeeded"),
+		choice(oneAtATime, "create t-matrix-0; create f-report Failed {Failed|Succeeded}"),
+		choice(oneAtATime, "create t-matrix-0; fail t-matrix-0; create {t-matrix-1|a}; end Failed"),
+		choice(oneAtATime, "create t-gather {x x|x}"),
+	},
+	"I28": {
+		choice(onlyOn75, "create a; retry a StepFailed {75|1}"),
+		choice(onlyOn75, "create a; fail a StepFailed {1|75}"),
+		choice(onEviction, "create a; fail a {StepFailed|PodDeleted} 143"),
+		choice(onEviction, "create a; retry a {PodEvicted|StepOOM} 137"),
+		choice(onEviction, "create a; fail a {StepOOM|PodEvicted} 137"),
+		choice(onlyOn75, "create a; {wait 1s|cancel a a}; retry a StepFailed 75"),
+	},
+	"I28b": {
+		choice(tenSeconds, "create a; retry a StepFailed 1; wait {10s|7s}; pod a"),
+		choice(tenSeconds, "create a; retry a StepFailed 1; wait {10s|15s}; pod a"),
+		choice(tenSeconds, "create a; retry a StepFailed 1; wait 10s; pod a; retry a StepFailed 1; wait {20s|10s}; pod a"),
+		choice(tenSeconds, "create a; retry a StepFailed 1; wait {10s|1s}; start a"),
+		choice(tenSeconds, "create a; retry a StepFailed 1; cancel a a; wait {100ms|9s}; fail a"),
+	},
+}
+
+// choice returns the two traces that a text with {correct|violation} stands for.
+func choice(controls ExpectedControls, trace string) twins {
+	var traces [2]string
+	for rest := trace; rest != ""; {
+		var common, options string
+		common, rest, _ = strings.Cut(rest, "{")
+		options, rest, _ = strings.Cut(rest, "}")
+		correct, violation, _ := strings.Cut(options, "|")
+		traces[0], traces[1] = traces[0]+common+correct, traces[1]+common+violation
+	}
+	return twins{func(l *tale) { l.controlled(controls, traces[0]) }, func(l *tale) { l.controlled(controls, traces[1]) }}
+}
+
+// controlled creates a PipelineRun after the faults, and plays events of the form VERB CHILD ARGUMENTS.
+func (l *tale) controlled(controls ExpectedControls, trace string) {
+	l.Helper()
+	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)
+	ignored := pipelineTask("ignored")
+	ignored.OnError = crds.PipelineTaskContinue
+	l.must(l.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
+		ObjectMeta: runMeta("blue", "p", Expect{Runs: map[string]int{matrixTask: 2}, Controls: &controls}),
+		Spec: executes(crds.PipelineSpec{
+			Tasks:   []crds.PipelineTask{pipelineTask("a"), pipelineTask("b"), ignored, matrixOf("0", "1"), pipelineTask(gatherTask)},
+			Finally: []crds.PipelineTask{pipelineTask(reportTask)},
+		}),
+	}))
+	for event := range strings.SplitSeq(trace, ";") {
+		words := strings.Fields(event)
+		l.controlEvent(words[0], words[1], words[2:])
+	}
+}
+
+func (l *tale) controlEvent(verb, subject string, args []string) {
+	l.Helper()
+	controller, key := l.server.Actor(leader), types.NamespacedName{Namespace: "blue", Name: "p-" + subject}
+	now := metav1.NewTime(time.Now().Add(l.later))
+	switch verb {
+	case "wait":
+		d, _ := time.ParseDuration(subject)
+		l.later += d
+	case "create":
+		l.must(controller.Create("taskruns", l.controlledChild(subject, args)))
+	case "cancel":
+		l.must(controller.Patch("taskruns", "", key, fmt.Sprintf(`{"spec":{"status":"TaskRunCancelled","statusMessage":"task \"%s\" failed"}}`, args[0])))
+	case "pod":
+		run, _ := l.server.Object("taskruns", key)
+		l.pod(podOf(run).Name, run)
+	case "end":
+		status := crds.PipelineRunStatus{Conditions: conditions(map[bool]string{true: "True", false: "False"}[subject == succeeded], subject)}
+		status.Conditions[0].Message = fmt.Sprintf("task %q failed", strings.Join(args, ""))
+		l.must(controller.Patch("pipelineruns", "status", aPipelineRun, `{"status":`+text(status)+`}`))
+	default:
+		l.must(apiserver.Change(controller, "taskruns", "status", key, func(run *crds.TaskRun) { changeAttempt(&run.Status, verb, args, now) }))
+	}
+}
+
+func (l *tale) controlledChild(name string, values []string) *crds.TaskRun {
+	child := l.childOf(name)
+	child.Spec.Retries = 2
+	child.Spec.Params = crds.Params{{Name: "p", Value: crds.NewString(strings.Join(values, " "))}}
+	switch {
+	case name == gatherTask:
+		child.Spec.Params[0].Value = crds.NewArray(values...)
+	case strings.HasPrefix(name, matrixTask):
+		child.Labels["tekton.dev/pipelineTask"], child.Spec.Params[0].Value = matrixTask, crds.NewString(name)
+	}
+	return child
+}
+
+// changeAttempt starts, completes or retries an attempt. A failure may have a reason and an exit code.
+func changeAttempt(status *crds.TaskRunStatus, verb string, args []string, now metav1.Time) {
+	failure := crds.TaskRunStatus{Conditions: conditions("False", failed), CompletionTime: &now}
+	if len(args) > 0 {
+		code, _ := strconv.ParseInt(args[1], 10, 32)
+		failure.Conditions[0].Reason, failure.Steps = args[0], make([]crds.StepState, 1)
+		failure.Steps[0].Terminated = &corev1.ContainerStateTerminated{ExitCode: int32(code)}
+	}
+	switch verb {
+	case "start":
+		status.StartTime = &now
+	case "succeed":
+		status.Conditions = conditions("True", succeeded)
+	case "fail":
+		status.Conditions, status.Steps = failure.Conditions, failure.Steps
+	case "retry":
+		status.Conditions, status.RetriesStatus = conditions("Unknown", "ToBeRetried"), append(status.RetriesStatus, failure)
+	default:
+		panic("unknown event " + verb)
+	}
+}
+
+func conditions(status, reason string) crds.Conditions {
+	return crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionStatus(status), Reason: reason}}
+}

@@ -1,0 +1,171 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// promptly is how soon a recovered controller must react to a failure or a cancellation.
+const promptly = time.Second
+
+// failures returns the children that fail a run, in the order in which they ended. A deleted child
+// counts, but not one that the controller cancelled, an ignored failure or a finally task.
+func (f *Facts) failures(p *PipelineRun) (all []*Child) {
+	for _, c := range p.orderedChildren() {
+		t, _ := p.task(c.Task)
+		if !p.isFinally(c.Task) && (c.deleted || c.failed && c.cancelled.IsZero() && t.OnError != crds.PipelineTaskContinue) {
+			all = append(all, c)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Child) int { return a.ended.Compare(b.ended) })
+	return all
+}
+
+// firstFailure returns the first child that completed with a failure that must stop the run, or nil.
+// A user's cancellation of a child is not one.
+func (f *Facts) firstFailure(p *PipelineRun) *Child {
+	for _, c := range f.failures(p) {
+		if t, _ := p.task(c.Task); c.failed && !c.stopped && t.OnError != crds.PipelineTaskContinue && !c.forgotten {
+			return c
+		}
+	}
+	return nil
+}
+
+// namedFailure returns the task that a message names. It is empty unless the message names
+// exactly one task, and that task has failed.
+func (f *Facts) namedFailure(p *PipelineRun, message string) string {
+	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !strings.Contains(message, `"`+t.Name+`"`) })
+	if len(named) != 1 || !slices.ContainsFunc(f.failures(p), func(c *Child) bool { return c.Task == named[0].Name }) {
+		return ""
+	}
+	return named[0].Name
+}
+
+// failsFast is I26.
+func failsFast(f *Facts, report report) Check {
+	check := failFastCheck{f, report, map[types.UID]failFastStart{}}
+	return Check{
+		OnExchange: func(e apiserver.Exchange) {
+			switch p, c := f.controlledChild(e); {
+			case c == nil || !program(e.Actor):
+			case e.Before == nil:
+				check.creation(p, c, e)
+			case stateOf(e.Resource, e.After).cancelled && !stateOf(e.Resource, e.Before).cancelled:
+				check.cancellation(p, c, e)
+			}
+			if before, after, ok := changesOf(e); ok && !before.IsDone() && after.IsDone() {
+				check.completion(f.PipelineRuns[after.UID], after)
+			}
+		},
+		OnEnd: func() {
+			for _, p := range f.controlledRuns() {
+				check.promptness(p)
+			}
+		},
+	}
+}
+
+type failFastCheck struct {
+	*Facts
+
+	report  report
+	started map[types.UID]failFastStart // by PipelineRun
+}
+
+// A failFastStart is the first cancellation that fail fast caused in a run.
+type failFastStart struct {
+	at    time.Time
+	actor string
+}
+
+// cancellation requires a reason for it: a failure with fail fast, or the end of the run.
+func (k failFastCheck) cancellation(p *PipelineRun, c *Child, e apiserver.Exchange) {
+	if p.interruptedBy(e.At) || !p.Completed.IsZero() {
+		return
+	}
+	why := stateOf(e.Resource, e.After).why
+	switch {
+	case !p.Expect.Controls.FailFast:
+		k.report("%s is cancelled although its run does not fail fast: %s", c.Key, why)
+	case p.isFinally(c.Task):
+		k.report("%s is a finally task and is cancelled: %s", c.Key, why)
+	case k.namedFailure(p, why) == "":
+		k.report("%s is cancelled with a message that names no failed task: %s", c.Key, why)
+	}
+	k.Controls.FailedFast++
+	if _, ok := k.started[p.Last.GetUID()]; !ok {
+		k.started[p.Last.GetUID()] = failFastStart{e.At, e.Actor}
+	}
+}
+
+// creation checks that only finally tasks start after a failure, and that they see it.
+func (k failFastCheck) creation(p *PipelineRun, c *Child, e apiserver.Exchange) {
+	first := k.firstFailure(p)
+	if !p.Expect.Controls.FailFast || first == nil {
+		return
+	}
+	start := k.started[p.Last.GetUID()]
+	known := start.actor == e.Actor && e.Sent.After(start.at) || k.recoveredBy(e.At.Add(-promptly)) && e.At.Sub(first.ended) > promptly
+	if known && !p.isFinally(c.Task) {
+		k.report("%s is created after %s has failed", c.Key, first.Key)
+	}
+	if all, _ := statusesSeenBy(c, e); all != "" && all != "Failed" {
+		k.report("%s gets $(tasks.status) %s after %s has failed", c.Key, all, first.Key)
+	}
+}
+
+// statusesSeenBy returns the status of all tasks and of the matrix, if the new child is reportTask.
+func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
+	if c.Task != reportTask {
+		return "", ""
+	}
+	all, matrix, _ = strings.Cut(apiserver.As[crds.TaskRun](e.After).Spec.Params[0].Value.StringVal, " ")
+	return all, matrix
+}
+
+// completion checks that finally has run, and that the run is Failed and names the first failure.
+func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
+	if p.Expect.Controls == nil || !p.Expect.Controls.FailFast || p.interruptedBy(p.Completed) || failedValidation(run) {
+		return
+	}
+	first, c := k.firstFailure(p), run.Succeeded()
+	if first == nil {
+		return
+	}
+	for _, t := range specOf(p).Finally {
+		if p.made()[t.Name] == 0 {
+			k.report("%s has failed fast without its finally task %s", p.Key, t.Name)
+		}
+	}
+	named := k.namedFailure(p, c.Message)
+	if c.Reason != string(crds.PipelineRunReasonFailed) || named == "" {
+		k.report("%s has failed fast, and ends with %s: %s", p.Key, c.Reason, c.Message)
+		return
+	}
+	// Failures within about a second have the same timestamp.
+	asEarly := func(c *Child) bool { return c.Task == named && c.ended.Sub(first.ended) < 2*promptly }
+	if k.recoveredBy(p.Created) && !slices.ContainsFunc(k.failures(p), asEarly) {
+		k.report("%s names %s, but %s failed first", p.Key, named, first.Task)
+	}
+}
+
+// promptness checks that a recovered controller cancels the other tasks at once.
+func (k failFastCheck) promptness(p *PipelineRun) {
+	first := k.firstFailure(p)
+	if !p.Expect.Controls.FailFast || first == nil || !k.recoveredBy(first.ended) || p.interruptedBy(first.ended.Add(promptly)) {
+		return
+	}
+	due := first.ended.Add(promptly)
+	for _, c := range p.orderedChildren() {
+		if !p.isFinally(c.Task) && c.unfinishedAfter(due) && (c.cancelled.IsZero() || c.cancelled.After(due)) {
+			k.report("%s is not cancelled within %s of the failure of %s", c.Key, promptly, first.Key)
+		}
+	}
+}

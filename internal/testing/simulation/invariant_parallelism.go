@@ -1,0 +1,159 @@
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// slotsTaken counts the children that were unfinished at some time from since to the creation of
+// c, apart from c: all of them, and those of c's task.
+func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) {
+	for _, other := range p.Children {
+		if other != c && !other.created.After(c.created) && other.unfinishedAfter(since) {
+			inRun++
+			if other.Task == c.Task {
+				inTask++
+			}
+		}
+	}
+	return inRun, inTask
+}
+
+// withinParallelism is I27. Only a creation can raise the number of unfinished children.
+func withinParallelism(f *Facts, report report) Check {
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		p, c := f.controlledChild(e)
+		if c == nil || e.Before != nil {
+			return
+		}
+		check := func(what string, others, limit int, full *int) {
+			switch {
+			case limit == 0:
+			case others >= limit:
+				report("%s is unfinished child %d of its %s, whose limit is %d", c.Key, others+1, what, limit)
+			case others == limit-1:
+				*full++
+			}
+		}
+		inRun, inTask := p.slotsTaken(c, c.created)
+		check("run", inRun, p.Expect.Controls.MaxParallel, &f.Controls.RunFull)
+		if c.Task == matrixTask {
+			check("matrix", inTask, p.Expect.Controls.MatrixMaxParallel, &f.Controls.MatrixFull)
+		}
+	}}
+}
+
+// noIdleSlot is I27b. It also shows that a nested pipeline has no limit. I2 and I16 detect a task
+// that never starts.
+func noIdleSlot(f *Facts, report report) Check {
+	const patience = 2 * time.Second
+	below := func(n, limit int) bool { return limit == 0 || n < limit }
+	return Check{OnEnd: func() {
+		for _, p := range f.controlledRuns() {
+			children, limits := p.orderedChildren(), p.Expect.Controls
+			for i, c := range children {
+				since := c.created.Add(-patience)
+				if !f.recoveredBy(since) || children[0].created.After(since) || !p.readyAt(c.Task, since) || p.interruptedBy(c.created) {
+					continue
+				}
+				if inRun, inTask := p.slotsTaken(c, since); below(inRun, limits.MaxParallel) && below(inTask, limits.MatrixMaxParallel) {
+					report("%s waited for over %s although a slot was free", c.Key, patience)
+				}
+				if j := slices.IndexFunc(children[:i], func(other *Child) bool { return f.overtook(p, other, c) }); j >= 0 {
+					report("%s started before %s, which is earlier in the pipeline", children[j].Key, c.Key)
+				}
+			}
+		}
+	}}
+}
+
+// readyAt reports whether the predecessors of a task had ended by then.
+func (p *PipelineRun) readyAt(task string, t time.Time) bool {
+	predecessors := follows(specOf(p), task)
+	for _, other := range p.Children {
+		if slices.Contains(predecessors, other.Task) && other.unfinishedAfter(t) {
+			return false
+		}
+	}
+	return true
+}
+
+// overtook reports whether first took a slot that c was entitled to.
+func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
+	before := first.created.Add(-promptly)
+	if !f.recoveredBy(before) || c.created.Sub(first.created) < promptly || !p.readyAt(c.Task, before) {
+		return false
+	}
+	if first.Task == c.Task {
+		return c.Key.Name < first.Key.Name // the names end with a one-digit index
+	}
+	_, position := p.task(c.Task)
+	_, positionOfFirst := p.task(first.Task)
+	return position < positionOfFirst && (c.Task != matrixTask || p.Expect.Controls.MatrixMaxParallel == 0)
+}
+
+// wholeMatrices is I27c.
+func wholeMatrices(f *Facts, report report) Check {
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		if p, c := f.controlledChild(e); c != nil && e.Before == nil {
+			f.checkUseOfMatrix(p, c, e, report)
+		}
+		before, after, ok := changesOf(e)
+		if !ok || before.IsDone() || !after.IsDone() {
+			return
+		}
+		p := f.PipelineRuns[after.UID]
+		switch missing := f.missingCombinations(p); {
+		case missing == 0:
+		case after.Succeeded().Status == corev1.ConditionTrue:
+			report("%s succeeds without %d combinations of its matrix", p.Key, missing)
+		case !p.Expect.Controls.FailFast && !p.interruptedBy(e.At) && !failedValidation(after) && f.onlyMatrixFailed(p):
+			report("%s does not fail fast, but a failed combination has kept %d others from starting", p.Key, missing)
+		}
+	}}
+}
+
+// checkUseOfMatrix checks what a new child is given of the matrix's results and status.
+func (f *Facts) checkUseOfMatrix(p *PipelineRun, c *Child, e apiserver.Exchange, report report) {
+	if all, matrix := statusesSeenBy(c, e); (all == succeeded || matrix == succeeded) && f.missingCombinations(p) > 0 && p.made()[matrixTask] > 0 {
+		report("%s gets the statuses %s and %s although the matrix has only partly started", c.Key, all, matrix)
+	}
+	if c.Task != gatherTask {
+		return
+	}
+	if got, want := len(apiserver.As[crds.TaskRun](e.After).Spec.Params[0].Value.ArrayVal), p.Expect.Runs[matrixTask]; got != want {
+		report("%s gets %d results of a matrix of %d", c.Key, got, want)
+	}
+}
+
+// missingCombinations counts the combinations that neither have a child nor succeeded in the
+// source of a rerun.
+func (f *Facts) missingCombinations(p *PipelineRun) int {
+	source := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.Last.GetAnnotations()[crds.AnnotationRerunOf]}
+	started := map[taskKey]bool{}
+	for _, run := range f.controlledRuns() {
+		for uid, c := range run.Children {
+			if c.Task == matrixTask && (run == p || run.Key == source && c.reusable(p)) {
+				started[f.workOf(run, uid)] = true
+			}
+		}
+	}
+	return p.Expect.Runs[matrixTask] - len(started)
+}
+
+// reusable reports whether a rerun may keep the outcome of this child of its source.
+func (c *Child) reusable(rerun *PipelineRun) bool {
+	t, _ := rerun.task(c.Task)
+	return !c.failed || t.OnError == crds.PipelineTaskContinue && c.cancelled.IsZero()
+}
+
+func (f *Facts) onlyMatrixFailed(p *PipelineRun) bool {
+	failures := f.failures(p)
+	return len(failures) > 0 && !slices.ContainsFunc(failures, func(c *Child) bool { return c.Task != matrixTask || c.deleted })
+}

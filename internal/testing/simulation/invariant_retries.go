@@ -1,0 +1,126 @@
+package simulation
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// retryPolicyOf returns the policy of a TaskRun that states its controls.
+func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
+	if run := f.Runs[uid]; run != nil && run.Expect.Controls != nil {
+		return run.Expect.Controls.Retry, true
+	}
+	return RetryPolicy{}, false
+}
+
+// causesOf returns what a retry policy can list to match a failed attempt: its reason, and the exit
+// code of its failed step. PodEvicted also stands for a deleted pod.
+func causesOf(attempt crds.TaskRunStatus) []string {
+	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+	causes := []string{c.Reason}
+	switch crds.TaskRunReason(c.Reason) {
+	case crds.TaskRunReasonPodDeleted:
+		return append(causes, string(crds.TaskRunReasonPodEvicted))
+	case crds.TaskRunReasonStepFailed:
+		if i := slices.IndexFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.ExitCode != 0 }); i >= 0 {
+			return append(causes, strconv.Itoa(int(attempt.Steps[i].Terminated.ExitCode)))
+		}
+	}
+	return causes
+}
+
+// retriesListedCauses is I28.
+func retriesListedCauses(f *Facts, report report) Check {
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		before, after, ok := changes(e)
+		if !ok {
+			return
+		}
+		policy, ok := f.retryPolicyOf(after.UID)
+		if !ok {
+			return
+		}
+		switch n := len(before.Status.RetriesStatus); {
+		case len(after.Status.RetriesStatus) > n:
+			if causes := causesOf(after.Status.RetriesStatus[n]); before.IsCancelled() || !policy.retries(causes...) {
+				report("%s is retried after %q; it retries on %q, and is cancelled: %t", e.Key, causes, policy.On, before.IsCancelled())
+			}
+		case !before.IsDone() && stateOf(e.Resource, e.After).failed && n < after.Spec.Retries && !after.IsCancelled():
+			if causes := causesOf(after.Status); policy.retries(causes...) {
+				report("%s is not retried after %q; it retries on %q", e.Key, causes, policy.On)
+			}
+			f.Controls.NotRetried++
+		}
+	}}
+}
+
+// A backoff is the wait before the current attempt of a TaskRun.
+type backoff struct {
+	due       time.Time
+	cancelled time.Time // zero unless the run was cancelled in it
+}
+
+// retriesAfterBackoff is I28b. Timestamps have whole seconds, so a retry may be a second early.
+func retriesAfterBackoff(f *Facts, report report) Check {
+	waits := map[types.UID]*backoff{}
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		if uid, ok := born(e, "pods"); ok && waits[uid] != nil && e.Key == podOf(f.Runs[uid].Last) {
+			f.checkStartOfRetry(e, f.Runs[uid], waits[uid].due, report)
+			delete(waits, uid)
+		}
+		if e.Resource != "taskruns" || !e.Committed() || e.Before == nil || e.After == nil {
+			return
+		}
+		before, after := apiserver.As[crds.TaskRun](e.Before), apiserver.As[crds.TaskRun](e.After)
+		policy, _ := f.retryPolicyOf(after.UID)
+		if n := len(before.Status.RetriesStatus); len(after.Status.RetriesStatus) > n && policy.Backoff > 0 {
+			waits[after.UID] = &backoff{due: e.Sent.Add(policy.Backoff << n)}
+			if !f.recoveredBy(e.Sent) { // a fault may have delayed the write
+				waits[after.UID].due = earlier(e.Sent, after.Status.RetriesStatus[n].CompletionTime.Time).Add(policy.Backoff << n)
+			}
+		}
+		if wait := waits[after.UID]; wait != nil {
+			wait.check(f, e, after, report)
+		}
+	}}
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func (f *Facts) checkStartOfRetry(e apiserver.Exchange, run *Run, due time.Time, report report) {
+	f.Controls.Delayed++
+	late := e.At.Sub(due)
+	queues := run.Last.GetAnnotations()[crds.AnnotationConcurrencyGroup] != ""
+	if late < -backoffPrecision || late > backoffPrecision && f.recoveredBy(due) && !queues && len(run.Disturbances) == 0 {
+		report("%s is created %s after the end of the backoff", e.Key, late)
+	}
+}
+
+// backoffPrecision allows for timestamps in whole seconds, and for the latency of a write.
+const backoffPrecision = 1500 * time.Millisecond
+
+// check requires a waiting run to report the wait, to keep its timeout, and to be cancellable.
+func (b *backoff) check(f *Facts, e apiserver.Exchange, run *crds.TaskRun, report report) {
+	if run.IsCancelled() && b.cancelled.IsZero() {
+		b.cancelled = e.At
+	}
+	switch c := run.Succeeded(); {
+	case run.IsCancelled():
+		if took := e.At.Sub(b.cancelled); took > promptly && f.recoveredBy(b.cancelled) && !isDone[crds.TaskRun](e.Before) {
+			report("%s is still in its backoff %s after its cancellation", e.Key, took)
+		}
+	case b.due.Sub(e.At) > backoffPrecision && (c.Reason != string(crds.TaskRunReasonToBeRetried) || run.Status.StartTime != nil):
+		report("%s is in its backoff, but has the reason %s and the start time %v", e.Key, c.Reason, run.Status.StartTime)
+	}
+}
