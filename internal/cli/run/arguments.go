@@ -34,12 +34,7 @@ func (d declarations) bind(params *crds.Params, bindings *[]crds.WorkspaceBindin
 }
 
 func (d declarations) bindParams(params *crds.Params, assignments []string) error {
-	specs := slices.Clone(d.params)
-	for _, p := range *params { // a run may pass undeclared params, which propagate to embedded tasks
-		if findParam(specs, p.Name) == nil {
-			specs = append(specs, crds.ParamSpec{Name: p.Name, Type: defaulting.ValueType(p.Value)})
-		}
-	}
+	specs := visibleParams(d.params, *params)
 	seen := map[string]bool{}
 	for _, assignment := range assignments {
 		name, text, ok := strings.Cut(assignment, "=")
@@ -200,6 +195,26 @@ func (d declarations) unknown(what string, known []string) error {
 	default:
 		return fmt.Errorf("%s has no such %s; use %s", d.owner, what, strings.Join(known, ", "))
 	}
+}
+
+// visibleParams returns the declared params, and a declaration for each other passed param, because
+// an embedded spec can use those too.
+func visibleParams(declared crds.ParamSpecs, passed crds.Params) crds.ParamSpecs {
+	specs := slices.Clone(declared)
+	for _, p := range passed {
+		if findParam(specs, p.Name) != nil {
+			continue
+		}
+		spec := crds.ParamSpec{Name: p.Name, Type: defaulting.ValueType(p.Value)}
+		if spec.Type == crds.ParamTypeObject {
+			spec.Properties = map[string]crds.PropertySpec{}
+			for key := range p.Value.ObjectVal {
+				spec.Properties[key] = crds.PropertySpec{}
+			}
+		}
+		specs = append(specs, spec)
+	}
+	return specs
 }
 
 func findParam(specs crds.ParamSpecs, name string) *crds.ParamSpec {

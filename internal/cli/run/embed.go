@@ -32,7 +32,7 @@ type embedder struct {
 
 // A scope holds what a pipeline propagates into the specs that it embeds.
 type scope struct {
-	params      map[string]bool   // of this pipeline and the enclosing ones
+	params      crds.ParamSpecs   // of this pipeline, and then of the enclosing ones
 	bound       map[string]bool   // whether each of the pipeline's workspaces has a binding
 	annotations map[string]string // of the top-level run
 	enclosing   []*lint.Object    // the Pipelines that nest this one, outermost first
@@ -40,14 +40,8 @@ type scope struct {
 
 // enter returns the scope of a pipeline that gets the passed params. No workspace is bound yet.
 func (s scope) enter(spec *crds.PipelineSpec, passed crds.Params) scope {
-	inner := scope{params: map[string]bool{}, bound: map[string]bool{}, annotations: s.annotations, enclosing: s.enclosing}
-	maps.Copy(inner.params, s.params)
-	for _, p := range spec.Params {
-		inner.params[p.Name] = true
-	}
-	for _, p := range passed {
-		inner.params[p.Name] = true
-	}
+	inner := s
+	inner.params, inner.bound = append(visibleParams(spec.Params, passed), s.params...), map[string]bool{}
 	for _, w := range spec.Workspaces {
 		inner.bound[w.Name] = false
 	}
@@ -64,7 +58,7 @@ func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.Re
 	}
 	local, err := e.inputs.Resolve(referrer, kind, name)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; leave one of the files out", referrer.Position(), err)
+		return nil, fmt.Errorf("%s: %w", referrer.Position(), err)
 	}
 	if local == nil {
 		appendOnce(&e.run.External, fmt.Sprintf("%s %q", kind, name))
@@ -92,7 +86,7 @@ func (e *embedder) embedInPipeline(referrer *lint.Object, spec *crds.PipelineSpe
 		var err error
 		switch {
 		case t.TaskSpec != nil:
-			err = e.inlineStepActions(referrer, &t.TaskSpec.TaskSpec)
+			err = e.inlineStepActions(referrer, t.TaskSpec.Steps, append(visibleParams(t.TaskSpec.Params, t.Params), s.params...))
 		case t.TaskRef != nil && t.TaskRef.APIVersion == "": // only a custom task has an apiVersion
 			err = e.embedTask(referrer, t, s)
 		case t.PipelineRef != nil || t.PipelineSpec != nil:
@@ -114,7 +108,7 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 	if err := checkPassedParams(local, task.Spec.Params, t); err != nil {
 		return err
 	}
-	if err := e.inlineStepActions(local, &task.Spec); err != nil {
+	if err := e.inlineStepActions(local, task.Spec.Steps, task.Spec.Params); err != nil {
 		return err
 	}
 	var meta metav1.ObjectMeta
@@ -155,11 +149,11 @@ func renameShadowedParams(t *crds.PipelineTask, s scope) {
 		old := specs[i]
 		alwaysPassed := hasParam(t.Params, old.Name) || t.Matrix != nil && hasParam(t.Matrix.Params, old.Name)
 		isObject := defaulting.ParamType(old) == crds.ParamTypeObject // a passed object takes its missing keys from the default
-		if !s.params[old.Name] || old.Default == nil || alwaysPassed && !isObject {
+		if findParam(s.params, old.Name) == nil || old.Default == nil || alwaysPassed && !isObject {
 			continue
 		}
 		name := old.Name
-		for s.params[name] || findParam(specs, name) != nil {
+		for findParam(s.params, name) != nil || findParam(specs, name) != nil {
 			name = "task-" + strings.ReplaceAll(name, ".", "-")
 		}
 		rename := func(variable string) (string, bool) {
@@ -212,16 +206,10 @@ func (s scope) passedWorkspaces(t *crds.PipelineTask) map[string]bool {
 // warnOfPipelineVariables reports the variables that only embedding expands. There is no way to
 // escape them.
 func (e *embedder) warnOfPipelineVariables(local *lint.Object, t *crds.PipelineTask, s scope) {
-	var undeclared crds.ParamSpecs
-	for name := range s.params {
-		if findParam(t.TaskSpec.Params, name) == nil && !hasParam(t.Params, name) {
-			undeclared = append(undeclared, crds.ParamSpec{Name: name, Type: crds.ParamTypeObject}) // an object matches every selector
-		}
-	}
 	body := t.TaskSpec.WithoutDescriptions()
 	eachReference([]any{body.Steps, body.StepTemplate, body.Sidecars, body.Volumes, body.Workspaces}, func(name string) {
-		own, _ := referencedParam(body.Params, name)
-		outer, _ := referencedParam(undeclared, name)
+		own, _ := referencedParam(visibleParams(body.Params, t.Params), name)
+		outer, _ := referencedParam(s.params, name)
 		if own == nil && outer != nil || strings.HasPrefix(name, "context.pipeline") || strings.HasPrefix(name, "tasks.") {
 			e.warnf("%s uses $(%s), which is expanded only because the Task is embedded; pass it as a param", describe(local), name)
 		}

@@ -131,3 +131,10 @@ func TestStepActionBecomesAStep(t *testing.T) {
 	_, err := build(t, task(`{name: list, value: ["$(params.items[*])"]}`), "", Arguments{})
 	expectError(t, err, `cannot embed StepAction "act": $(params.list[0]) has no value before the run starts; check the step's param "list", or apply the StepAction to the cluster and leave its file out`)
 }
+
+func TestStepActionTakesMissingKeysOfAPropagatedObjectFromItsDefault(t *testing.T) {
+	r := mustBuild(t, withSpec("StepAction", "act", `image: i, args: ["$(params.obj.k) $(params.obj.l)"], params: [{name: obj, properties: {k: {}, l: {}}, default: {k: dk, l: dl}}]`)+
+		withSpec("PipelineRun", "r", `params: [{name: o, value: {k: v}}],
+  pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{ref: {name: act}, params: [{name: obj, value: "$(params.o[*])"}]}]}}]}`), Arguments{})
+	expect(t, firstTask(r).TaskSpec.Steps[0].Args, `[$(params.o.k) dl]`)
+}

@@ -132,7 +132,7 @@ func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args A
 	if err := declared.bind(&run.Spec.Params, &run.Spec.Workspaces, args); err != nil || spec == nil {
 		return err
 	}
-	if err := e.inlineStepActions(cmp.Or(local, target), spec); err != nil || local == nil {
+	if err := e.inlineStepActions(cmp.Or(local, target), spec.Steps, visibleParams(spec.Params, run.Spec.Params)); err != nil || local == nil {
 		return err
 	}
 	name := constants{varTaskName: local.Name}.replace

@@ -3,7 +3,6 @@ package run
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,10 +14,10 @@ import (
 )
 
 // inlineStepActions replaces each reference to a local StepAction with an ordinary step, because a
-// step cannot embed a StepAction. referrer contains task.
-func (e *embedder) inlineStepActions(referrer *lint.Object, task *crds.TaskSpec) error {
-	for i := range task.Steps {
-		step := &task.Steps[i]
+// step cannot embed a StepAction. referrer contains the steps, which can use taskParams.
+func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, taskParams crds.ParamSpecs) error {
+	for i := range steps {
+		step := &steps[i]
 		if step.Ref == nil {
 			continue
 		}
@@ -31,7 +30,7 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, task *crds.TaskSpec)
 		}
 		action := definition[crds.StepAction](local)
 		defaulting.Defaults{}.StepAction(action) // unlike a step's, a StepAction's results default to strings
-		if err := inlineStepAction(step, action.Spec, task.Params); err != nil {
+		if err := inlineStepAction(step, action.Spec, taskParams); err != nil {
 			return fmt.Errorf("cannot embed %s: %w", describe(local), err)
 		}
 	}
@@ -122,12 +121,21 @@ func (p *actionParams) selectValue(spec *crds.ParamSpec, v reference.Variable) (
 	source, whole := reference.Whole(value.StringVal)
 	source = strings.TrimSuffix(source, "[*]")
 	if key, ok := v.Key(); ok && spec.Default != nil {
-		passed, _ := referencedParam(p.taskParams, source)
-		if text, ok := spec.Default.ObjectVal[key]; ok && passed != nil && !slices.Contains(slices.Collect(maps.Keys(passed.Properties)), key) {
+		if text, ok := spec.Default.ObjectVal[key]; ok && p.lacksKey(source, key) {
 			return text, true
 		}
 	}
 	return "$(" + source + cmp.Or(v.Rest, "[*]") + ")", whole
+}
+
+// lacksKey reports whether a variable is an object param of the Task that does not have the key.
+func (p *actionParams) lacksKey(variable, key string) bool {
+	spec, _ := referencedParam(p.taskParams, variable)
+	if spec == nil || spec.Properties == nil {
+		return false
+	}
+	_, ok := spec.Properties[key]
+	return !ok
 }
 
 // isArrayReference reports whether an element expands to an unknown number of elements.
