@@ -26,10 +26,11 @@ import (
 type runOptions struct {
 	runFlags
 
-	getenv func(string) string
-	files  []string
-	args   run.Arguments
-	dryRun bool
+	getenv        func(string) string
+	files         []string
+	args          run.Arguments
+	disabledRules []string
+	dryRun        bool
 }
 
 func runCommand(getenv func(string) string) *cobra.Command {
@@ -58,7 +59,8 @@ func runCommand(getenv func(string) string) *cobra.Command {
 	c.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "file, directory, or - for stdin; repeatable")
 	c.Flags().StringArrayVarP(&o.args.Params, "param", "p", nil, "NAME=VALUE; an array is a,b or JSON, and an object is NAME.KEY=VALUE or JSON; repeatable")
 	c.Flags().StringArrayVarP(&o.args.Workspaces, "workspace", "w", nil, "NAME=SOURCE[,subPath=DIR], where SOURCE is "+run.WorkspaceSources+"; repeatable")
-	for _, name := range []string{"filename", "param", "workspace"} {
+	c.Flags().StringSliceVar(&o.disabledRules, "disable", nil, "lint rules to switch off, separated by commas")
+	for _, name := range []string{"filename", "param", "workspace", "disable"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help
 	}
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "print the run as YAML, without contacting the cluster")
@@ -68,7 +70,11 @@ func runCommand(getenv func(string) string) *cobra.Command {
 
 // build lints the files and returns the run to create. It reports its problems on stderr.
 func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
-	in, err := run.Load(o.files, c.InOrStdin())
+	disabled, err := parseLintRules(o.disabledRules)
+	if err != nil {
+		return nil, &usageError{err}
+	}
+	in, err := run.Load(o.files, c.InOrStdin(), disabled)
 	if err != nil {
 		return nil, &usageError{err}
 	}
@@ -157,7 +163,8 @@ func (o *runOptions) follow(ctx context.Context, c *cobra.Command, rc *rest.Conf
 	if err != nil {
 		return crds.Condition{}, err
 	}
-	fmt.Fprintln(out)
+	_, err = fmt.Fprintln(out)
+	warn(err)
 	options := describeOptions(o.getenv, out)
 	warn(describe.Print(ctx, rc, describe.Target{Kind: r.Kind, Namespace: key.Namespace, Name: key.Name}, options, out))
 	return condition, nil

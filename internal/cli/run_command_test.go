@@ -58,7 +58,7 @@ func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
 	for want, args := range map[string][]string{
 		"put -f before each file":                         {valid},
 		"no such file":                                    {"-f", valid + ".missing"},
-		"input.yaml:6:22: spec.steps[0].scirpt":           {"-f", writeInput(t, strings.Replace(localTask, "image: i", "image: i, scirpt: s", 1))},
+		"input.yaml:6:22: spec.steps[0].scrypt":           {"-f", writeInput(t, strings.Replace(localTask, "image: i", "image: i, scrypt: s", 1))},
 		`millrace: -p \x1bb: Task "t" has no such param;`: {"-f", valid, "-p", "\x1bb=1"},
 	} {
 		code, out, errOut := called(t, nil, append([]string{"run", "--kubeconfig=/nowhere"}, args...)...)
@@ -75,10 +75,10 @@ func TestRunExitsWithTheResult(t *testing.T) {
 			w.Header().Set("Content-Type", "application/json")
 			if !strings.Contains(r.URL.Path, "/namespaces/ci/taskruns") {
 				w.WriteHeader(http.StatusForbidden)
-				io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"denied"}`)
+				_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"denied"}`)
 				return
 			}
-			fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
+			_, _ = fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
 				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
 		}))
 		kubeconfig := writeInput(t, fmt.Sprintf(`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
@@ -87,5 +87,16 @@ func TestRunExitsWithTheResult(t *testing.T) {
 		if code != want || !strings.HasPrefix(errOut, "Created TaskRun ci/t-1\nmillrace: warning: ") || !strings.Contains(out, "TaskRun ci/t-1") {
 			t.Errorf("Succeeded=%s: exit code %d, want %d; stderr %q, stdout %q", status, code, want, errOut, out)
 		}
+	}
+}
+
+func TestRunCanDisableALintRule(t *testing.T) {
+	input := writeInput(t, localTask+`---
+{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}, params: [{name: b, value: v}]}}`)
+	if _, _, errOut := called(t, nil, "run", "-f", input, "--dry-run"); !strings.Contains(errOut, "[unknown-param]") {
+		t.Errorf("stderr %q lacks the finding", errOut)
+	}
+	if code, _, errOut := called(t, nil, "run", "-f", input, "--dry-run", "--disable=unknown-param"); code != 0 || errOut != "" {
+		t.Errorf("exit code %d, stderr %q", code, errOut)
 	}
 }

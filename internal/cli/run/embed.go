@@ -54,7 +54,7 @@ func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.Re
 	if remote.Resolver != "" || name == "" {
 		values := names(remote.Params, func(p crds.Param) string { return p.Name + "=" + p.Value.StringVal })
 		appendOnce(&e.run.External, fmt.Sprintf("%s from the %s resolver (%s)", kind, cmp.Or(remote.Resolver, "default"), strings.Join(values, " ")))
-		return nil, nil
+		return nil, nil //nolint:nilnil // an external definition is not an error
 	}
 	local, err := e.inputs.Resolve(referrer, kind, name)
 	if err != nil {
@@ -237,12 +237,11 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 	return e.embedInPipeline(referrer, t.PipelineSpec, inner)
 }
 
-// inheritedByNestedRuns lists the annotations of a run that override those of its nested Pipelines.
-var inheritedByNestedRuns = []string{crds.AnnotationPrestart, crds.AnnotationFailFast, crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
-
 // checkNestedMetadata reports the labels and annotations that a nested Pipeline loses, because
 // pipelineSpec has no metadata. Losing one that controls the run is an error.
 func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
+	// A nested run inherits these annotations from the top-level run, whose values take precedence.
+	inheritedByNestedRuns := []string{crds.AnnotationPrestart, crds.AnnotationFailFast, crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
 	labels, annotations := resolution.Inherited(local.Typed, &metav1.ObjectMeta{})
 	lost := slices.Sorted(maps.Keys(labels))
 	for _, name := range slices.Sorted(maps.Keys(annotations)) {

@@ -19,8 +19,9 @@ var checkedByNew = regexp.MustCompile(`^spec\.(params|workspaces): .* requires t
 // Load reads and lints the files. An unknown field is an error, because the run would silently lack
 // it. Every optional feature counts as enabled, because the cluster checks those when it admits the
 // run.
-func Load(paths []string, stdin io.Reader) (*lint.Inputs, error) {
+func Load(paths []string, stdin io.Reader, disabled map[lint.Rule]bool) (*lint.Inputs, error) {
 	in, err := lint.Load(paths, stdin, lint.Config{
+		Disabled:  disabled,
 		Strict:    true,
 		Admission: validation.Options{Alpha: true, Artifacts: true, ParamEnum: true, CEL: true, MaxMatrix: math.MaxInt32},
 	})

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
@@ -27,17 +26,17 @@ const echo = `steps: [{name: s, image: i}]`
 // build does what the command does before it creates a run. The run must pass admission.
 func build(t *testing.T, files, choice string, args Arguments) (*Run, error) {
 	t.Helper()
-	in, err := Load([]string{"-"}, strings.NewReader(files))
+	in, err := Load([]string{"-"}, strings.NewReader(files), nil)
 	if err != nil || in.Report.Errors > 0 {
 		t.Fatalf("lint: %v %v", err, in.Report.Findings)
 	}
-	before, _ := json.Marshal(in.Objects)
+	before, _ := yaml.Marshal(in.Objects)
 	target, err := Select(in, choice)
 	if err != nil {
 		return nil, err
 	}
 	r, err := New(in, target, args)
-	if after, _ := json.Marshal(in.Objects); string(before) != string(after) {
+	if after, _ := yaml.Marshal(in.Objects); string(before) != string(after) {
 		t.Errorf("New modified its inputs:\n%s\n%s", before, after)
 	}
 	if err != nil {
@@ -186,7 +185,7 @@ func TestFlagsCompleteARunInTheFiles(t *testing.T) {
 		withSpec("Task", "t", declared+echo) + withSpec("TaskRun", "r", `taskRef: {name: t}, params: [{name: a, value: old}]`),
 		withSpec("TaskRun", "r", `taskSpec: {`+declared+echo+`}, params: [{name: a, value: old}]`),
 	} {
-		if in, _ := Load([]string{"-"}, strings.NewReader(files)); len(in.Report.Findings) > 0 {
+		if in, _ := Load([]string{"-"}, strings.NewReader(files), nil); len(in.Report.Findings) > 0 {
 			t.Errorf("lint reports what the flags supply: %v", in.Report.Findings)
 		}
 		var got struct {
