@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"html"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,11 +12,8 @@ import (
 	"testing"
 )
 
-var (
-	// pageBlock matches a fenced block, and the file name that ends the paragraph before it, if any.
-	pageBlock = regexp.MustCompile("(?s)(?:`([\\w.]+)`:\n\n)?```(\\w*)\n(.*?)```\n")
-	svgText   = regexp.MustCompile(`<text[^>]*>([^<]*)</text>`)
-)
+// pageBlock matches a fenced block, and the file name that ends the paragraph before it, if any.
+var pageBlock = regexp.MustCompile("(?s)(?:`([\\w.]+)`:\n\n)?```(\\w*)\n(.*?)```\n")
 
 // TestGettingStarted follows the page. It saves yaml blocks, runs sh blocks, and compares the
 // output of console blocks. The page's indented setup block is left to the caller, who provides
@@ -32,7 +28,6 @@ func TestGettingStarted(t *testing.T) {
 		space{t: t}.kubectl("delete", "namespace", "tutorial", "--ignore-not-found", "--wait=false")
 	})
 
-	var transcript string
 	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "getting-started.md"), -1) {
 		switch file, language, text := block[1], block[2], block[3]; language {
 		case "yaml":
@@ -43,21 +38,8 @@ func TestGettingStarted(t *testing.T) {
 			shell.run(text)
 		case "console":
 			shell.compare(text)
-			transcript += text
 		default:
 			t.Fatalf("a block has the language %q, want yaml, sh or console", language)
-		}
-	}
-
-	// The README's picture quotes the page.
-	lines := svgText.FindAllStringSubmatch(readDoc(t, "pictures/rerun.svg"), -1)
-	if len(lines) == 0 {
-		t.Error("rerun.svg has no text")
-	}
-	for _, line := range lines {
-		var found bool
-		if _, transcript, found = strings.Cut(transcript, html.UnescapeString(line[1])+"\n"); !found {
-			t.Fatalf("rerun.svg shows %q, which is not among the page's remaining output", line[1])
 		}
 	}
 }
@@ -91,14 +73,13 @@ func (s pageShell) run(script string) string {
 	return string(out)
 }
 
-// compare runs each line that starts with "$ ", and expects the lines below it as the output.
-// An ellipsis stands for a generated part of a name.
+// compare runs each line that starts with "$ ", and expects the lines below it as the output, apart
+// from generated names and times. A command's exit code is ignored, so that it can show a failure.
 func (s pageShell) compare(session string) {
 	s.t.Helper()
 	for entry := range strings.SplitSeq(strings.TrimPrefix(session, "$ "), "\n$ ") {
 		command, want, _ := strings.Cut(strings.TrimSpace(entry), "\n")
-		pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", `[\w-]+`) + "$")
-		if got := strings.TrimSpace(s.run(command)); !pattern.MatchString(got) {
+		if got := s.run(command + " || true"); stableOutput(got) != stableOutput(want) {
 			s.t.Errorf("%s printed:\n%s\nthe page shows:\n%s", command, got, want)
 		}
 	}

@@ -1,0 +1,197 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// variableOutput lists what differs between two runs of the same pipeline, with its replacement.
+var variableOutput = []struct {
+	pattern     *regexp.Regexp
+	replacement string
+}{
+	{regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`), "-xxxxx"}, // the suffix of a generated name
+	{regexp.MustCompile(`(?m)^-- .* is waiting.*\n`), ""},
+	{regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [\w+-]+(, after \w+ in the queue)?`), "DATE"},
+	{regexp.MustCompile(`\b(\d+m)?\d+s\b`), "Ns"},
+	{regexp.MustCompile(`(?m) +[·░█]+$`), ""},
+	{regexp.MustCompile(` +`), " "},
+}
+
+// stableOutput replaces the generated names, times and timeline bars in a command's output.
+func stableOutput(text string) string {
+	for _, v := range variableOutput {
+		text = v.pattern.ReplaceAllString(text, v.replacement)
+	}
+	return strings.TrimSpace(text)
+}
+
+// expectOutput compares a command's output with want, in which the test's namespace is NS.
+func (s space) expectOutput(got, want string) {
+	s.t.Helper()
+	if got = stableOutput(strings.ReplaceAll(got, s.ns, "NS")); got != stableOutput(want) {
+		s.t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+// runCommand returns `millrace run` in the test's namespace, with stdin as its input.
+func (s space) runCommand(cli, stdin string, args ...string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	s.t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, cli, append([]string{"run", "-n", s.ns}, args...)...)
+	cmd.Stdin = strings.NewReader(stdin)
+	return cmd
+}
+
+// expectExit runs cmd and returns its stdout and stderr, interleaved.
+func (s space) expectExit(cmd *exec.Cmd, code int) string {
+	s.t.Helper()
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code {
+		s.t.Fatalf("%s: %v, want exit code %d:\n%s", cmd, err, code, out)
+	}
+	return string(out)
+}
+
+func TestRunCommand(t *testing.T) {
+	t.Parallel()
+	cli := program(t)
+	for name, test := range map[string]func(space, string){
+		"Embed": space.embeddedBehavesLikeReferenced, "Rerun": space.failedRunCanBeRerun, "CtrlC": space.interruptLeavesTheRunRunning, "Picture": space.pictureShowsRealOutput,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newSpace(t), cli)
+		})
+	}
+}
+
+func (s space) embeddedBehavesLikeReferenced(cli string) {
+	const definitions = "local/definitions.yaml"
+	const logs = `[only : print] params: task v-task a=1 task
+[only : print] action: ["action 4 release 1,0 x,y z"]
+[only : print] workspaces: true false [] source
+[only : print] names: report ci report release
+`
+	s.expectOutput(s.expectExit(s.runCommand(cli, "", "-f", definitions), 2), `
+millrace: Pipeline "release" requires the param "version"; pass -p version=VALUE
+Pipeline "release" requires the param "words"; pass -p words=VALUE
+Pipeline "release" requires the workspace "cache"; pass -w cache=SOURCE, where SOURCE is emptyDir, pvc:NAME, new-pvc:SIZE, configMap:NAME or secret:NAME`)
+
+	cmd := s.runCommand(cli, "", "-f", definitions, "-p", "version=1,0", "-p", `words=["x,y","z"]`, "-p", "repo.url=a=1", "-w", "cache=new-pvc:1Mi")
+	s.expectOutput(s.expectExit(cmd, 0), "Created PipelineRun NS/release-xxxxx\n"+logs+`
+PipelineRun NS/release-xxxxx ✓ succeeded after Ns
+started DATE
+Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 0
+
+  TASK     STATE        QUEUE  POD  STEPS  Ns  Ns
+* └─ only  ✓ succeeded     Ns   Ns     Ns
+  * critical path  · queueing  ░ pod start  █ steps
+
+Critical path: Ns queueing, Ns pod start, Ns steps`)
+	s.expectOutput(s.must("get", "pipelineruns,pipelines,tasks,stepactions", "-o", "name"), "pipelinerun.tekton.dev/release-xxxxx")
+
+	// The same definitions, applied and referenced, print the same.
+	s.must("apply", "-f", definitions)
+	referenced := s.expectExit(s.runCommand(cli, `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: referenced}
+spec:
+  pipelineRef: {name: release}
+  params: [{name: version, value: "1,0"}, {name: words, value: ["x,y", z]}, {name: repo, value: {url: a=1}}]
+  workspaces: [{name: cache, emptyDir: {}}]`, "-f", "-"), 0)
+	referenced, _, _ = strings.Cut(referenced, "\n\n")
+	s.expectOutput(referenced, "Read by the cluster, not from the files: Pipeline \"release\"\nCreated PipelineRun NS/referenced-xxxxx\n"+logs)
+}
+
+func (s space) failedRunCanBeRerun(cli string) {
+	t := s.t
+	out := s.expectExit(s.runCommand(cli, "", "-f", "../../examples/rerun.yaml"), 1)
+	s.expectOutput(out, `
+Created PipelineRun NS/flaky-xxxxx
+-- TaskRun NS/flaky-xxxxx-upload has failed: StepFailed: "step-upload" exited with code 1: Error
+-- PipelineRun NS/flaky-xxxxx has failed: Failed: Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
+
+PipelineRun NS/flaky-xxxxx ✗ failed after Ns
+started DATE
+Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 0
+
+  TASK       STATE        QUEUE  POD  STEPS  Ns  Ns
+* ├─ build   ✓ succeeded     Ns   Ns     Ns
+* └─ upload  ✗ failed        Ns   Ns     Ns
+  * critical path  · queueing  ░ pod start  █ steps
+
+Critical path: Ns queueing, Ns pod start, Ns steps
+
+✗ upload failed in step upload with exit code 1
+  StepFailed: "step-upload" exited with code 1: Error`)
+	out, err := millrace(t, cli, "rerun", strings.Fields(out)[2], "--failed", "-f")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.expectOutput(out, "NS/flaky-xxxxx-r-xxxxx\n[upload : upload] built by flaky-xxxxx-build")
+}
+
+// interruptLeavesTheRunRunning also uses the commands that are printed after Ctrl-C.
+func (s space) interruptLeavesTheRunRunning(cli string) {
+	t := s.t
+	cmd := s.runCommand(cli, `
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: slow}
+spec: {steps: [{name: wait, image: busybox, script: "echo started; sleep 3600"}]}`, "-f", "-")
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	interruptAfterFirstLine(t, cmd, "[wait] started\n")
+	if code := cmd.ProcessState.ExitCode(); code != 130 {
+		t.Errorf("exit code %d, want 130", code)
+	}
+	s.expectOutput(stderr.String(), `
+Created TaskRun NS/slow-xxxxx
+
+TaskRun NS/slow-xxxxx keeps running.
+To reattach:
+  millrace logs taskrun/slow-xxxxx -n NS -f
+To cancel:
+  kubectl patch taskrun/slow-xxxxx -n NS --type=merge -p '{"spec":{"status":"TaskRunCancelled"}}'`)
+	if t.Failed() {
+		return
+	}
+
+	lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
+	reattach, cancel := lines[len(lines)-3], lines[len(lines)-1]
+	_, name, _ := strings.Cut(lines[0], "/")
+	s.untilReason(name, "Running")
+	interruptAfterFirstLine(t, exec.CommandContext(t.Context(), cli, strings.Fields(reattach)[1:]...), "[wait] started\n")
+	s.expectExit(exec.CommandContext(t.Context(), "bash", "-c", cancel), 0)
+	s.untilReason(name, "TaskRunCancelled")
+}
+
+// interruptAfterFirstLine starts cmd, sends it SIGINT once it has printed a line, and waits for it.
+func interruptAfterFirstLine(t *testing.T, cmd *exec.Cmd, want string) {
+	t.Helper()
+	stdout, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if line, err := bufio.NewReader(stdout).ReadString('\n'); line != want {
+		t.Errorf("%s printed %q (%v), want %q", cmd, line, err, want)
+	}
+	if err := cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Error(err)
+	}
+	_, _ = io.Copy(io.Discard, stdout)
+	_ = cmd.Wait() // the caller checks the exit code
+}
