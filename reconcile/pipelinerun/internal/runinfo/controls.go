@@ -2,8 +2,10 @@ package runinfo
 
 import "millrace/crds"
 
-// controlAnnotations are the annotations behind Controls.
-var controlAnnotations = []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
+// controlAnnotations returns the annotations behind Controls.
+func controlAnnotations() []string {
+	return []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
+}
 
 // AnnotationFailedFirst is a status annotation. It names the task that made a run fail fast.
 const AnnotationFailedFirst = "millrace.dev/failed-first"
@@ -19,7 +21,7 @@ type Controls struct {
 // run starts. Later edits therefore have no effect, and a run that an older release started has no
 // controls.
 func FreezeControls(run *crds.PipelineRun) {
-	for _, name := range controlAnnotations {
+	for _, name := range controlAnnotations() {
 		if value, ok := run.Annotations[name]; ok {
 			run.Status.Annotations[name] = value
 		}
@@ -49,7 +51,7 @@ func (c Controls) HasLimits() bool {
 // InheritControls corrects the annotations that a child of the given kind copied from run. Only a
 // nested PipelineRun inherits a control, and only fail fast.
 func InheritControls(annotations map[string]string, kind string, run *crds.PipelineRun) {
-	for _, name := range controlAnnotations {
+	for _, name := range controlAnnotations() {
 		delete(annotations, name)
 	}
 	if value, ok := run.Status.Annotations[crds.AnnotationFailFast]; ok && kind == crds.KindPipelineRun {
