@@ -39,6 +39,7 @@ type Facts struct {
 
 	Controls   ControlCounts
 	customRuns map[types.UID]*Run
+	faultless  bool // the plan injects no fault
 
 	Failovers int    // how often another replica took over the writes
 	writer    string // the replica that wrote last
@@ -120,6 +121,7 @@ func newFacts(w *World) *Facts {
 		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, exited: map[string]bool{},
 		prestarted:    map[types.UID]*prestartedPod{},
 		customRuns:    map[types.UID]*Run{},
+		faultless:     w.Plan.Chaos == 0 && w.Plan.Crash == nil && w.Plan.StaleRestart == nil && w.Plan.MissedEvent == nil,
 		RenewDeadline: w.setting.RenewDeadline, RetryPeriod: w.setting.RetryPeriod,
 		FaultFacts: FaultFacts{Grants: w.setting.Grants, Used: map[Grant]int{}},
 	}

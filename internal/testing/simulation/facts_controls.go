@@ -125,7 +125,7 @@ func (h *childHistory) unfinishedAfter(t time.Time) bool { return h.ended.IsZero
 
 // recoveredBy reports whether no fault can delay the controller at that time or later.
 func (f *Facts) recoveredBy(t time.Time) bool {
-	return !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > healing
+	return f.faultless || !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > healing
 }
 
 // controlledRuns returns the PipelineRuns that state their controls, ordered by UID.

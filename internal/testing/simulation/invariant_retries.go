@@ -24,10 +24,10 @@ func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
 func causesOf(attempt crds.TaskRunStatus) []string {
 	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 	causes := []string{c.Reason}
-	switch crds.TaskRunReason(c.Reason) {
-	case crds.TaskRunReasonPodDeleted:
+	switch c.Reason {
+	case string(crds.TaskRunReasonPodDeleted):
 		return append(causes, string(crds.TaskRunReasonPodEvicted))
-	case crds.TaskRunReasonStepFailed:
+	case failed:
 		if i := slices.IndexFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.ExitCode != 0 }); i >= 0 {
 			return append(causes, strconv.Itoa(int(attempt.Steps[i].Terminated.ExitCode)))
 		}

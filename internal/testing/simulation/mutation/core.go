@@ -421,7 +421,7 @@ func Mutations() []Mutation {
 	f.mu.Lock()
 `,
 		},
-	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations(), prestartMutations())...)
+	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations(), prestartMutations(), controlMutations())...)
 }
 
 // distinctPlans returns the plans of all the mutations, without duplicates.

@@ -1,0 +1,74 @@
+package mutation
+
+import (
+	"millrace/internal/testing/simulation"
+	"millrace/internal/testing/simulation/schedule"
+)
+
+// controlPlans returns the first seeds of the controls workload, without random faults.
+func controlPlans() (plans []simulation.Plan) {
+	for seed := range schedule.Seed(3) {
+		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: simulation.Controls})
+	}
+	return plans
+}
+
+func controlMutations() []Mutation {
+	return []Mutation{
+		{
+			Name: "fail-fast-cancels-none", Description: "fail fast lets the other tasks run on", CaughtBy: "I26",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: fail fast"),
+			Old: `case !t.Final && d.FailedFirst != "":`,
+			New: `case !t.Final && d.FailedFirst != "" && !mutated("fail-fast-cancels-none"):`,
+		},
+		{
+			Name: "fail-fast-always", Description: "a run fails fast without the annotation", CaughtBy: "I26",
+			Dir: "reconcile/pipelinerun", Plans: controlPlans(),
+			Old: `if !d.Controls.FailFast ||`,
+			New: `if !d.Controls.FailFast && !mutated("fail-fast-always") ||`,
+		},
+		{
+			Name: "run-limit-exceeded", Description: "a run gets one child more than max-parallel", CaughtBy: "I27",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
+			Old: "free = limit - s.used\n",
+			New: "free = limit - s.used\nif mutated(\"run-limit-exceeded\") { free++ }\n",
+		},
+		{
+			Name: "matrix-limit-exceeded", Description: "the limit of a matrix ignores its running combinations", CaughtBy: "I27",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
+			Old: `left := limit - t.unfinishedChildren();`,
+			New: `left := limit - map[bool]int{false: t.unfinishedChildren()}[mutated("matrix-limit-exceeded")];`,
+		},
+		{
+			Name: "idle-slot", Description: "a limited run starts no child while another is unfinished", CaughtBy: "I27b",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
+			Old: `return max(free, 0), byMatrixLimit`,
+			New: "if mutated(\"idle-slot\") && s.limits.MaxParallel > 0 { free = min(free, 1-s.used) }\nreturn max(free, 0), byMatrixLimit",
+		},
+		{
+			Name: "partial-matrix-succeeds", Description: "a limited matrix succeeds when its started combinations have", CaughtBy: "I27c",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
+			Old: `case reason == "" && (t.unstarted() > 0 ||`,
+			New: `case mutated("partial-matrix-succeeds") && t.State == Succeeded:
+	case reason == "" && (t.unstarted() > 0 ||`,
+		},
+		{
+			Name: "retry-on-ignored", Description: "a failure is retried although retry-on does not list it", CaughtBy: "I28",
+			Dir: "reconcile/taskrun", Plans: controlPlans(),
+			Old: `case slices.Contains(on.Reasons, cause.Reason),`,
+			New: `case mutated("retry-on-ignored"), slices.Contains(on.Reasons, cause.Reason),`,
+		},
+		{
+			Name: "retry-on-no-codes", Description: "retry-on never matches an exit code", CaughtBy: "I28",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: retry policy"),
+			Old: `slices.Contains(on.ExitCodes, cause.ExitCode)`,
+			New: `slices.Contains(on.ExitCodes, cause.ExitCode) && !mutated("retry-on-no-codes")`,
+		},
+		{
+			Name: "backoff-constant", Description: "the backoff does not double", CaughtBy: "I28b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: retry policy"),
+			Old: `crds.RetryDelay(backoff, n)`,
+			New: `crds.RetryDelay(backoff, map[bool]int{false: n, true: 1}[mutated("backoff-constant")])`,
+		},
+	}
+}
