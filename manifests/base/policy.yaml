@@ -7,9 +7,11 @@ metadata:
   name: millrace-sidecars
 spec:
   failurePolicy: Fail
-  matchConstraints:
+  matchConstraints: # spells out the defaults, or every kubectl apply reports a change
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     resourceRules:
-    - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE], scope: "*"}
     # The selector of the webhook.
     objectSelector:
       matchExpressions:
