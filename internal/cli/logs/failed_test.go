@@ -46,7 +46,7 @@ func TestFailedSelectsTasks(t *testing.T) {
 			}
 			s.setPipeline(nil, corev1.ConditionUnknown, "ok", "a", "b")
 			var want []string
-			for _, task := range strings.SplitSeq(test.want, "") {
+			for task := range strings.SplitSeq(test.want, "") {
 				want = append(want, "["+task+" : bad] output", "-- TaskRun ci/build-"+task+" has failed: "+s.taskRuns["build-"+task].Succeeded().Reason+": m")
 			}
 			same(t, printed(t, s, Config{Failed: true}), want...)
