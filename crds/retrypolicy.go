@@ -20,13 +20,15 @@ const (
 // MaxRetryBackoff is the longest delay before a retry.
 const MaxRetryBackoff = time.Hour
 
-// retryReasons are the reasons that AnnotationRetryOn can list.
-var retryReasons = []TaskRunReason{
-	TaskRunReasonPodEvicted, TaskRunReasonPodDeleted, TaskRunReasonTimedOut, TaskRunReasonImagePullFailed,
-	TaskRunReasonStepFailed, TaskRunReasonStepOOM, TaskRunReasonSidecarFailed, TaskRunReasonSidecarOOM,
-	TaskRunReasonInitContainerFailed, TaskRunReasonInitContainerOOM, TaskRunReasonFailed,
-	TaskRunReasonPodCreationFailed, TaskRunReasonPodAdmissionFailed, TaskRunReasonCreateContainerConfigError,
-	TaskRunReasonCouldntCreateWorkspacePVC, TaskRunReasonFailedResolution,
+// retryReasons returns the reasons that AnnotationRetryOn can list.
+func retryReasons() []TaskRunReason {
+	return []TaskRunReason{
+		TaskRunReasonPodEvicted, TaskRunReasonPodDeleted, TaskRunReasonTimedOut, TaskRunReasonImagePullFailed,
+		TaskRunReasonStepFailed, TaskRunReasonStepOOM, TaskRunReasonSidecarFailed, TaskRunReasonSidecarOOM,
+		TaskRunReasonInitContainerFailed, TaskRunReasonInitContainerOOM, TaskRunReasonFailed,
+		TaskRunReasonPodCreationFailed, TaskRunReasonPodAdmissionFailed, TaskRunReasonCreateContainerConfigError,
+		TaskRunReasonCouldntCreateWorkspacePVC, TaskRunReasonFailedResolution,
+	}
 }
 
 // RetryOn is a parsed AnnotationRetryOn.
@@ -43,10 +45,10 @@ func ParseRetryOn(value string) (RetryOn, error) {
 		item = strings.TrimSpace(item)
 		if code, err := strconv.ParseUint(item, 10, 8); err == nil && code > 0 {
 			on.ExitCodes = append(on.ExitCodes, int32(code))
-		} else if slices.Contains(retryReasons, TaskRunReason(item)) {
+		} else if slices.Contains(retryReasons(), TaskRunReason(item)) {
 			on.Reasons = append(on.Reasons, TaskRunReason(item))
 		} else {
-			return RetryOn{}, fmt.Errorf("%.80q is not an exit code or a reason that can be retried; list, separated by commas, exit codes from 1 to 255 or any of %v", item, retryReasons)
+			return RetryOn{}, fmt.Errorf("%.80q is not an exit code or a reason that can be retried; list, separated by commas, exit codes from 1 to 255 or any of %v", item, retryReasons())
 		}
 	}
 	return on, nil

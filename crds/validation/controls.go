@@ -11,14 +11,13 @@ import (
 	"millrace/crds/fields"
 )
 
-var (
-	pipelineControls = []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
-	retryControls    = []string{crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
-	controls         = slices.Concat(pipelineControls, retryControls)
-)
+func pipelineControls() []string {
+	return []string{crds.AnnotationFailFast, crds.AnnotationMaxParallel, crds.AnnotationMatrixMaxParallel}
+}
 
-// controlWords mark a name under millrace.dev/ as an attempt to set a control.
-var controlWords = []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff"}
+func retryControls() []string { return []string{crds.AnnotationRetryOn, crds.AnnotationRetryBackoff} }
+
+func controls() []string { return slices.Concat(pipelineControls(), retryControls()) }
 
 // resemblesControl reports whether an annotation is a control, or was probably meant as one. Under
 // Tekton's prefix only a near match counts, because other tools define annotations there.
@@ -28,10 +27,11 @@ func resemblesControl(annotation string) bool {
 	if !ours && prefix != crds.Group {
 		return false
 	}
+	controlWords := []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff"}
 	if prefix == "millrace.dev" && slices.ContainsFunc(controlWords, func(word string) bool { return strings.Contains(name, word) }) {
 		return true
 	}
-	return slices.ContainsFunc(controls, func(control string) bool {
+	return slices.ContainsFunc(controls(), func(control string) bool {
 		return fields.Resembles(name, strings.ReplaceAll(strings.TrimPrefix(control, "millrace.dev/"), "-", ""))
 	})
 }
@@ -50,10 +50,10 @@ func (r *validationReport) validateControl(kind, name, value string, fldPath *fi
 	case crds.AnnotationRetryBackoff:
 		_, err = crds.ParseRetryBackoff(value)
 	default:
-		r.addForbiddenf(fldPath, "unknown annotation; use one of %s", strings.Join(controls, ", "))
+		r.addForbiddenf(fldPath, "unknown annotation; use one of %s", strings.Join(controls(), ", "))
 		return
 	}
-	if slices.Contains(pipelineControls, name) && kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+	if slices.Contains(pipelineControls(), name) && kind != crds.KindPipeline && kind != crds.KindPipelineRun {
 		r.addForbiddenf(fldPath, "the annotation applies to a whole pipeline; move it to the Pipeline or PipelineRun")
 	} else if err != nil {
 		r.addInvalidf(fldPath, value, "%v", err)
@@ -86,7 +86,7 @@ func (r *validationReport) validateMatrixLimits(annotations map[string]string, s
 
 // rejectRetryPolicy rejects the retry annotations of an embedded custom task.
 func (r *validationReport) rejectRetryPolicy(annotations map[string]string, parent *field.Path) {
-	for _, name := range retryControls {
+	for _, name := range retryControls() {
 		if _, ok := annotations[name]; ok {
 			r.addForbiddenf(annotationPath(parent, name), "a custom task's own controller retries it; remove the annotation")
 		}
@@ -94,7 +94,7 @@ func (r *validationReport) rejectRetryPolicy(annotations map[string]string, pare
 }
 
 func (r *validationReport) warnRetryPolicyWithoutRetries(run *crds.TaskRun) {
-	for _, name := range retryControls {
+	for _, name := range retryControls() {
 		if _, ok := run.Annotations[name]; ok && run.Spec.Retries == 0 && len(run.OwnerReferences) == 0 { // a child inherits its pipeline's policy
 			r.warnf(annotationPath(nil, name), "has no effect without retries: set spec.retries")
 		}
