@@ -130,9 +130,10 @@ func (s *Scope) readResolutionRequest(ctx context.Context, ref crds.ResolverRef)
 	if err != nil {
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	data, err := resolvedData(request, s.Now, s.resolutionTimeout())
+	requested := requestTime(request, s.Run)
+	data, err := resolvedData(request, s.Now.Sub(requested), s.resolutionTimeout())
 	if errors.Is(err, ErrPending) {
-		return nil, Outcome{Pending: true, Requested: request.CreationTimestamp.Time}, nil
+		return nil, Outcome{Pending: true, Requested: requested}, nil
 	}
 	return data, Outcome{Source: refSourceOf(request.Status), Err: err}, nil
 }

@@ -68,7 +68,7 @@ var ErrPending = errors.New("no resolver has answered yet")
 // Read returns the resolved object and its source. Every error except ErrPending is permanent. An
 // unanswered request fails once it is older than [Patience].
 func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*T, *crds.RefSource, error) {
-	data, err := resolvedData(request, now, Patience)
+	data, err := resolvedData(request, now.Sub(request.CreationTimestamp.Time), Patience)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -80,9 +80,21 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 	return object, refSourceOf(request.Status), nil
 }
 
+// requestTime returns when the run began to wait for a request. The API server's clock may be
+// behind, so the result is not before the controller reported that the run is resolving.
+func requestTime(request *crds.ResolutionRequest, run metav1.Object) time.Time {
+	created := request.CreationTimestamp.Time
+	if run, ok := run.(interface{ Succeeded() crds.Condition }); ok {
+		if c := run.Succeeded(); strings.HasPrefix(c.Reason, "Resolving") && created.Before(c.LastTransitionTime.Time) {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return created
+}
+
 // resolvedData returns the document in a ResolutionRequest's status. It does not require a
 // Succeeded condition, because Tekton's resolvers set only the data.
-func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
+func resolvedData(request *crds.ResolutionRequest, waited, timeout time.Duration) ([]byte, error) {
 	switch condition := request.Succeeded(); {
 	case condition.Status == "False":
 		return nil, fmt.Errorf("error requesting remote resource: %s", condition.Message)
@@ -92,7 +104,7 @@ func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.D
 			return nil, fmt.Errorf("the resolver returned invalid base64: %w", err)
 		}
 		return data, nil
-	case now.Sub(request.CreationTimestamp.Time) >= timeout:
+	case waited >= timeout:
 		return nil, fmt.Errorf("ResolutionRequest %q was not resolved within %s: check that the %q resolver is installed", request.Name, timeout, request.Labels[crds.LabelResolver])
 	default:
 		return nil, ErrPending
