@@ -120,10 +120,10 @@ func resolving(resource string, o *apiserver.Object) bool {
 // noStarvation is I18: once the faults have stopped, a free slot is used promptly.
 func noStarvation(f *Facts, report report) Check {
 	freed := map[string]time.Time{}
-	resolved := map[string]time.Time{} // by namespace: when a run that might join a group last stopped resolving
+	resolved := map[string]time.Time{} // by namespace: the last write to a resolving run, which might join a group
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if e.Committed() && resolving(e.Resource, e.Before) && !resolving(e.Resource, e.After) {
+			if e.Committed() && resolving(e.Resource, e.Before) { // the run joins its group before its status changes
 				resolved[e.Key.Namespace] = e.At
 			}
 			switch was, is := asGroupRun(e.Resource, e.Before), asGroupRun(e.Resource, e.After); {
