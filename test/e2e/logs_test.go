@@ -71,7 +71,7 @@ func TestLogsAndRunArguments(t *testing.T) {
 	s.record("millrace logs -f endless | head -n 1")
 	s.must("delete", "taskrun", "endless")
 
-	s.must("create", "-f", "testdata/logs/failing.yaml")
+	s.must("create", "-f", "local/logs-failing.yaml")
 	s.record("millrace logs -f --last --exit-status")
 	s.record("millrace logs pipelinerun/ci --failed")
 	s.record("millrace logs --last --failed --exit-status")
@@ -88,7 +88,7 @@ func TestLogsAndRunArguments(t *testing.T) {
 func TestLogsOfRunsWithControls(t *testing.T) {
 	t.Parallel()
 	s := newLogsSession(t)
-	s.must("create", "-f", "testdata/logs/controls.yaml")
+	s.must("create", "-f", "local/logs-controls.yaml")
 	s.record("millrace logs -f flaky --exit-status")
 	s.record("millrace logs -f gradual | sort") // combinations do not depend on each other
 	s.record("millrace logs -f fast --failed")
