@@ -74,12 +74,12 @@ func (s pageShell) run(script string) string {
 }
 
 // compare runs each line that starts with "$ ", and expects the lines below it as the output, apart
-// from generated names and times. A command's exit code is ignored, so that it can show a failure.
+// from generated names and times.
 func (s pageShell) compare(session string) {
 	s.t.Helper()
 	for entry := range strings.SplitSeq(strings.TrimPrefix(session, "$ "), "\n$ ") {
 		command, want, _ := strings.Cut(strings.TrimSpace(entry), "\n")
-		if got := s.run(command + " || true"); stableOutput(got) != stableOutput(want) {
+		if got := s.run(command); stableOutput(got) != stableOutput(want) {
 			s.t.Errorf("%s printed:\n%s\nthe page shows:\n%s", command, got, want)
 		}
 	}
