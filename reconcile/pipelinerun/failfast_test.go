@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
 )
@@ -139,12 +141,24 @@ func TestTimeoutAndCancellationKeepTheirReasonAfterFailingFast(t *testing.T) {
 }
 
 func TestFailFastCancelsChildrenWhenAnErrorEndsTheRun(t *testing.T) {
+	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, runAfter: [a], STEPS}]}`
+	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
+		c := startControlledRun(t, annotations, spec)
+		c.refuse = apierrors.NewBadRequest("the TaskRun is invalid")
+		c.finish("Succeeded", "a")
+		wantText(t, c.run().Succeeded().Reason, "CreateRunFailed")
+		c.wantUnfinished(want)
+	}
+}
+
+func TestFailFastCancelsChildrenAfterAResultThatIsTooShort(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, params: [{name: p, value: "$(tasks.a.results.list[5])"}], STEPS}]}`
 	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
 		c := startControlledRun(t, annotations, spec)
 		c.emitsList("run-a")
 		c.settle(nil)
-		wantText(t, c.run().Succeeded().Reason, "PipelineValidationFailed")
 		c.wantUnfinished(want)
+		c.finish("Succeeded", "b")
+		wantText(t, c.run().Succeeded().Reason, "PipelineValidationFailed")
 	}
 }

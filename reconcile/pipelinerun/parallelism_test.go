@@ -174,7 +174,7 @@ func TestFinallyTimeoutSkipsWhatWaitsForASlot(t *testing.T) {
 		c.settle(nil)
 		c.wantUnfinished("f-0! f-1!")
 		c.finish("Succeeded", "f-0", "f-1")
-		c.wantCondition("Failed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 2")
+		c.wantCondition(`Failed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 2; timeouts.finally: finally tasks failed to finish within "1m0s"`)
 	})
 }
 

@@ -151,3 +151,31 @@ spec:
 		t.Errorf("got %s", text(status))
 	}
 }
+
+func TestTasksTimeoutStopsCountingWhenTheTasksComplete(t *testing.T) {
+	for _, timeouts := range []string{"{pipeline: 10m, tasks: 1m}", "{pipeline: 10m, finally: 9m}"} {
+		w := newWorld(t, parse(t, controlledRun("", `timeouts: `+timeouts+`, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
+		w.reconcile()
+		w.end("run-a", "Succeeded")
+		w.reconcile()
+		w.now = w.now.Add(5 * time.Minute)
+		w.run.Status.Conditions[0].Reason = string(crds.PipelineRunReasonTimeoutRunningFinally) // as 0.3.0 stored it
+		w.reconcile()
+		w.wantCondition("Unknown Running: Tasks Completed: 1 (Failed: 0, Cancelled 0), Incomplete: 1, Skipped: 0")
+		w.end("run-f", "Succeeded")
+		w.reconcile()
+		w.wantCondition("True Succeeded: Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0")
+	}
+}
+
+func TestTaskThatIgnoresItsCancellationStillExceedsTheTasksTimeout(t *testing.T) {
+	w := newWorld(t, parse(t, controlledRun("", `timeouts: {tasks: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
+	w.reconcile()
+	w.now = w.now.Add(time.Minute)
+	for _, child := range []string{"run-a", "run-f"} {
+		w.reconcile()
+		w.end(child, "Succeeded")
+	}
+	w.reconcile()
+	w.wantCondition(`False PipelineRunTimeout: PipelineRun "run" failed due to tasks failed to finish within "1m0s"`)
+}

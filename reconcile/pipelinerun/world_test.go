@@ -127,7 +127,7 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 		o.Gone[name] = w.deleted[name]
 	}
 	if len(p.Kinds) > 0 {
-		o.ChildrenListed = true // and all were in the cache
+		o.ChildrenListed, o.AllChildrenKnown = true, true // and all were in the cache
 	}
 }
 

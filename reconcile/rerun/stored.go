@@ -24,7 +24,8 @@ const (
 const AnnotationClaimOf = "millrace.dev/pvc."
 
 // AnnotationCombinations plus a task name is the key of a status annotation. Its value is the number
-// of combinations of a matrix that has a parallelism limit, including those that never started.
+// of combinations of a matrix, including those that never started. It is set if the matrix has a
+// parallelism limit, or if the run stopped while the matrix was being created.
 const AnnotationCombinations = "millrace.dev/combinations."
 
 // Combinations returns the value of a task's AnnotationCombinations, or 0 if it has none.

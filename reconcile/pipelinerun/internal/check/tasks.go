@@ -239,7 +239,7 @@ func (c *checker) checkCycle(key types.NamespacedName, enclosing []types.Namespa
 }
 
 // MistypedResults returns a status annotation for each task that passes a result to a param of
-// another type. The annotation fails the run later, when the result is emitted, as Tekton does.
+// another type. The annotation fails the task later, if it is not skipped.
 func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string {
 	c, annotations := newChecker(s, definitions, Options{}), map[string]string{}
 	for _, t := range c.tasks {

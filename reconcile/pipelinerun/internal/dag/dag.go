@@ -89,25 +89,39 @@ func AllDone(tasks []*Task) bool {
 	return !slices.ContainsFunc(tasks, func(t *Task) bool { return !t.State.Done() })
 }
 
-// FinallyStarted reports whether a finally task has a child or was skipped by its when expressions.
+// FinallyStarted reports whether a finally task has a child, waits for the API server to accept
+// one, or was skipped by its when expressions.
 func (d *DAG) FinallyStarted() bool {
-	return slices.ContainsFunc(d.Finally(), func(t *Task) bool { return t.Recorded || t.SkipReason == crds.SkippingReasonWhen })
+	return slices.ContainsFunc(d.Finally(), func(t *Task) bool {
+		return t.Recorded || t.State == Ready || t.SkipReason == crds.SkippingReasonWhen
+	})
 }
 
 // PipelineTimedOut reports whether timeouts.pipeline expired before the tasks completed.
 func (d *DAG) PipelineTimedOut() bool {
 	return d.Expired.Pipeline && slices.ContainsFunc(d.Tasks, func(t *Task) bool {
-		return !t.State.Done() || t.State == TimedOut || t.State == Skipped && t.SkipReason == crds.SkippingReasonPipelineTimedOut
+		return !t.State.Done() || t.State == TimedOut || t.SkipReason == crds.SkippingReasonPipelineTimedOut
 	})
 }
 
-// TasksTimedOut reports whether timeouts.tasks expired before the run, including finally,
-// completed. A run that completed in time does not fail because the controller noticed late.
+// TasksTimedOut reports whether timeouts.tasks expired before the non-finally tasks completed.
+// Tasks that completed in time stay so, however long finally takes or the controller is down.
 func (d *DAG) TasksTimedOut() bool {
-	return d.Expired.Tasks && (d.Scope.Run.Succeeded().Reason == string(crds.PipelineRunReasonTimeoutRunningFinally) ||
-		slices.ContainsFunc(d.Tasks, func(t *Task) bool {
-			return !t.State.Done() || !t.Final && t.State == TimedOut || t.State == Skipped && t.SkipReason == crds.SkippingReasonTasksTimedOut
-		}))
+	return d.Expired.Tasks && slices.ContainsFunc(d.Order, func(t *Task) bool {
+		return !t.State.Done() || t.cutShortBy(crds.SkippingReasonTasksTimedOut)
+	})
+}
+
+// FinallyTimedOut reports whether timeouts.finally made a finally task fail or kept it from starting.
+func (d *DAG) FinallyTimedOut() bool {
+	return d.Expired.Finally && slices.ContainsFunc(d.Finally(), func(t *Task) bool {
+		return t.State == TimedOut || t.SkipReason == crds.SkippingReasonFinallyTimedOut
+	})
+}
+
+// HasUnstartedCombinations reports whether a matrix has started only some of its combinations.
+func (d *DAG) HasUnstartedCombinations() bool {
+	return slices.ContainsFunc(d.Tasks, func(t *Task) bool { return t.isStartedMatrix() && t.unstarted() > 0 })
 }
 
 // EndsEarly reports whether a failure, a timeout or a cancellation keeps tasks from starting.
@@ -122,6 +136,9 @@ type CreateFunc func(name string, combination crds.Params) (planned bool, _ *fai
 // waits for a slot, the task becomes Running, or done if all its children already exist and have
 // completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
+	if mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]; mistyped != "" {
+		return t.Reject(failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, mistyped))
+	}
 	if t.size > 0 {
 		return limitedMatrix{d, t}.start(create)
 	}

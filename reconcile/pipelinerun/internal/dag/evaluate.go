@@ -1,6 +1,7 @@
 package dag
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,11 +29,10 @@ func (d *DAG) Evaluate() *failure.Failure {
 		d.runIsStopping = hasFailure()
 		before := d.runIsStopping
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
-			evaluate := d.evaluateTask
 			if t.Final && !AllDone(d.Order) {
-				evaluate = d.checkResultIndexesAndTypes
+				break
 			}
-			if f := evaluate(t); f != nil {
+			if f := d.evaluateTask(t); f != nil {
 				return f
 			}
 		}
@@ -56,15 +56,12 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		return nil
 	case len(t.Runs) > 0: // children exist, but status.childReferences does not list them yet
 		t.State = d.resumeState(t)
-		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing children will not be created
-			t.Recorded, t.State = true, t.stateFromRuns()
+		if d.reasonToAbandon(t) != "" {
+			d.recordWithoutStarting(t)
 		}
 		return nil
 	}
 	t.State, t.SkipReason, t.EvaluatedWhen = Waiting, "", nil
-	if f := d.checkResultIndexesAndTypes(t); f != nil {
-		return f
-	}
 	stopReason := d.StopReason(t)
 	if !d.anyDependency(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
 		f := d.evaluateAfterDependencies(t)
@@ -89,6 +86,37 @@ func (d *DAG) resumeState(t *Task) State {
 		return Running
 	}
 	return Ready
+}
+
+// recordWithoutStarting handles a task whose children are unlisted when the run stops. A quota or a
+// crash may have left its matrix incomplete, so a matrix first has its size stored, and is then
+// evaluated as a limitedMatrix. If the size is unknown, the task stays Ready and Start rejects it.
+func (d *DAG) recordWithoutStarting(t *Task) {
+	size := 1
+	if t.Matrix != nil {
+		if t.State != Ready || !d.loadReferencedResults(t) {
+			return
+		}
+		combinations, f := d.Scope.Combinations(t.Node)
+		if f != nil {
+			return
+		}
+		size = len(combinations)
+	}
+	if size > 1 {
+		t.unstoredSize = size
+		return
+	}
+	t.Recorded, t.State = true, t.stateFromRuns()
+}
+
+// reasonToAbandon returns why a task that has children may not create any more, or "".
+func (d *DAG) reasonToAbandon(t *Task) crds.SkippingReason {
+	reason := cmp.Or(d.StopReason(t), d.timeoutSkipReason(t))
+	if reason == "" && !t.Final && d.Scope.Run.Status.FinallyStartTime != nil {
+		return crds.SkippingReasonStopping // the user cleared spec.status too late
+	}
+	return reason
 }
 
 func (d *DAG) evaluateAfterDependencies(t *Task) *failure.Failure {
@@ -221,29 +249,9 @@ func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	if from != nil && from.State == Succeeded && d.IsResultMissing(first) {
 		t.Problem = fmt.Sprintf("task %q completed successfully but did not emit the result %q, which is referenced by task %q", first.Task, first.Result, t.Name)
 	}
-}
-
-// checkResultIndexesAndTypes fails the run if a task indexes past the end of a result, or passes a result to a
-// param of another type. As in Tekton, the check waits until all referenced results exist, and
-// finally tasks do not run.
-func (d *DAG) checkResultIndexesAndTypes(t *Task) *failure.Failure {
-	mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]
-	if mistyped == "" && !slices.ContainsFunc(t.Refs, hasArrayIndex) && !slices.ContainsFunc(t.WhenRefs, hasArrayIndex) {
-		return nil
+	if array, ok := d.Scope.Vars.Arrays[expand.ResultName(first)]; ok && hasArrayIndex(first) {
+		t.Problem = fmt.Sprintf("task %q refers to $(%s), which is out of bound of size %d", t.Name, first.Name, len(array))
 	}
-	refs := slices.Concat(t.WhenRefs, t.Refs)
-	if !d.LoadResults(refs) || slices.ContainsFunc(refs, d.IsResultMissing) {
-		return nil
-	}
-	for _, r := range d.unresolvedRefs(refs) {
-		if array, ok := d.Scope.Vars.Arrays[expand.ResultName(r)]; ok && hasArrayIndex(r) {
-			return failure.Invalid("PipelineRun %s can't be Run; couldn't resolve all references: task %q refers to $(%s), which is out of bound of size %d", runinfo.Key(d.Scope.Run), t.Name, r.Name, len(array))
-		}
-	}
-	if mistyped != "" {
-		return failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, mistyped)
-	}
-	return nil
 }
 
 func hasArrayIndex(r reference.Task) bool {

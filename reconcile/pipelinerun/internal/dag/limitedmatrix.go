@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"millrace/crds"
+	"millrace/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
@@ -15,6 +16,9 @@ import (
 // A limitedMatrix is a task whose combinations start a few at a time, so its children do not show
 // whether it is complete. The run's status therefore stores the number of combinations before the
 // first child is created. The task stays Ready until every combination has a child.
+//
+// Any other matrix is listed in the status only when all of its children exist. If the run stops
+// before that, the matrix gets a stored size too, so one rule covers every incomplete matrix.
 type limitedMatrix struct {
 	dag  *DAG
 	task *Task
@@ -23,20 +27,22 @@ type limitedMatrix struct {
 // UnstoredMatrixSizes returns the status annotations to store before Start is called. Call it after
 // Evaluate.
 func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
-	if !d.Controls.HasLimits() {
-		return nil
-	}
-	annotations = map[string]string{}
 	for _, t := range d.Tasks {
-		limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.slots.matrixLimit(t) > 0)
-		if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
-			continue
-		}
-		if combinations, f := d.Scope.Combinations(t.Node); f == nil && len(combinations) > 1 { // Start reports the failure
-			annotations[rerun.AnnotationCombinations+t.Name] = strconv.Itoa(len(combinations))
+		if size := cmp.Or(t.unstoredSize, unstoredLimitedSize(d, t)); size > 1 {
+			annotations = pure.Merged(annotations, map[string]string{rerun.AnnotationCombinations + t.Name: strconv.Itoa(size)})
 		}
 	}
 	return annotations
+}
+
+// unstoredLimitedSize returns the size of a matrix that is about to start under a limit, or 0.
+func unstoredLimitedSize(d *DAG, t *Task) int {
+	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.slots.matrixLimit(t) > 0)
+	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
+		return 0
+	}
+	combinations, _ := d.Scope.Combinations(t.Node) // Start reports a failure
+	return len(combinations)
 }
 
 func loadMatrixSizes(d *DAG) {
@@ -66,34 +72,26 @@ func (t *Task) isStartedMatrix() bool { return t.size > 0 && len(t.Runs) > 0 && 
 // unstarted returns how many combinations of a limited matrix are not in Runs.
 func (t *Task) unstarted() int { return max(t.size-len(t.Runs), 0) }
 
-// evaluate decides whether a started matrix continues. If the run is stopping, a
-// matrix with unstarted combinations is Skipped where it would otherwise have succeeded.
+// evaluate decides whether a started matrix continues. If the run is stopping, a matrix with
+// unstarted combinations gets a SkipReason, and is Skipped where it would otherwise have succeeded.
 func (m limitedMatrix) evaluate() {
 	d, t := m.dag, m.task
 	if t.continued { // Runs now includes children that are only planned
 		return
 	}
 	t.State = t.stateFromRuns()
-	switch reason := m.reasonToAbandon(); {
+	switch reason := d.reasonToAbandon(t); {
 	case reason == "" && (t.unstarted() > 0 || t.hasUnlistedChild()):
 		t.State = d.resumeState(t)
 	case t.unstarted() > 0 && t.State == Succeeded:
 		t.skip(reason)
+	case t.unstarted() > 0:
+		t.SkipReason = reason
 	}
 }
 
 func (t *Task) hasUnlistedChild() bool {
 	return slices.ContainsFunc(t.Runs, func(r Run) bool { return !r.alreadyInStatus })
-}
-
-// reasonToAbandon returns why no more combinations may start, or "".
-func (m limitedMatrix) reasonToAbandon() crds.SkippingReason {
-	d, t := m.dag, m.task
-	reason := cmp.Or(d.StopReason(t), d.timeoutSkipReason(t))
-	if reason == "" && !t.Final && d.Scope.Run.Status.FinallyStartTime != nil {
-		return crds.SkippingReasonStopping // the user cleared spec.status too late
-	}
-	return reason
 }
 
 // start is Start for a limited matrix. It starts combinations in index order while slots

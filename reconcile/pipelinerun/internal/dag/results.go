@@ -162,6 +162,8 @@ func (d *DAG) setStatusVariables() {
 		case t.State.Unsuccessful():
 			status = string(crds.TaskRunReasonFailed)
 			aggregate = crds.PipelineRunReasonFailed
+		case t.State == Invalid: // the task did not run, but it fails the run
+			aggregate = crds.PipelineRunReasonFailed
 		case t.State == Skipped && aggregate == crds.PipelineRunReasonSuccessful:
 			aggregate = crds.PipelineRunReasonCompleted
 		}

@@ -94,7 +94,7 @@ type Task struct {
 	State         State
 	Runs          []Run                // the task's child runs, in creation order
 	Recorded      bool                 // Runs lists all of the task's children so far and can be written to status.childReferences
-	SkipReason    crds.SkippingReason  // set if the state is Skipped
+	SkipReason    crds.SkippingReason  // why the task is Skipped, or why some of its combinations will not start
 	EvaluatedWhen crds.WhenExpressions // the when expressions, with variables replaced
 	Problem       string               // why the task is Invalid
 	Rejection     *failure.Failure     // why the children cannot be created
@@ -105,6 +105,7 @@ type Task struct {
 	continueOnError bool  // onError is continue after substitution
 	failingFast     bool  // the run fails fast, so cancelled combinations must not hide a failed one
 	size            int   // the number of combinations of a limited matrix, or 0; see limitedmatrix.go
+	unstoredSize    int   // set by recordWithoutStarting
 	continued       bool  // limitedMatrix.start has handled the task in this plan
 }
 
@@ -181,6 +182,12 @@ func (t *Task) failedState() State {
 		return Ignored
 	}
 	return Failed
+}
+
+// cutShortBy reports whether a timeout, identified by its skip reason, cancelled a child of the task
+// or kept one from starting.
+func (t *Task) cutShortBy(timeout crds.SkippingReason) bool {
+	return t.SkipReason == timeout || slices.ContainsFunc(t.Runs, func(r Run) bool { return r.Child != nil && r.Child.TimedOut })
 }
 
 // stopsRun reports whether the task has failed in a way that lets only finally tasks start.

@@ -58,11 +58,11 @@ func countTasks(d *dag.DAG) taskCounts {
 			n.invalid++
 		case dag.Skipped:
 			n.skipped++
-			if isTimeoutSkipReason(t.SkipReason) {
-				n.skippedByTimeout++
-			}
 		default:
 			n.incomplete++
+		}
+		if isTimeoutSkipReason(t.SkipReason) {
+			n.skippedByTimeout++
 		}
 	}
 	return n
@@ -122,10 +122,10 @@ func (b *Builder) finalCondition(n taskCounts) crds.Condition {
 	case b.DAG.TasksTimedOut():
 		return conditionForFailure(b.TasksTimedOut())
 	case n.failed > 0 || n.skippedByTimeout > 0 || b.DAG.FailedFirst != "":
-		return failedCondition(crds.PipelineRunReasonFailed, message+b.describeDeletedChildren())
+		return failedCondition(crds.PipelineRunReasonFailed, message+b.describeDeletedChildren()+b.describeFinallyTimeout())
 	case runinfo.IsEndingGracefully(b.Run):
 		return conditionForFailure(b.Cancelled())
-	case n.cancelled > 0:
+	case n.cancelled > 0 || b.DAG.HasUnstartedCombinations():
 		return failedCondition(crds.PipelineRunReasonCancelled, message)
 	case n.skipped > 0:
 		return succeededCondition(crds.PipelineRunReasonCompleted, message)
@@ -151,6 +151,13 @@ func (b *Builder) describeInvalidTasks() string {
 		}
 	}
 	return " (" + strings.TrimPrefix(out.String(), "; ") + ")"
+}
+
+func (b *Builder) describeFinallyTimeout() string {
+	if !b.DAG.FinallyTimedOut() {
+		return ""
+	}
+	return fmt.Sprintf("; timeouts.finally: finally tasks failed to finish within %q", runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Finally)
 }
 
 func (b *Builder) describeDeletedChildren() string {

@@ -13,7 +13,7 @@ end: {run-a: {reason: Succeeded}}
 ---
 kind: Moment
 at: 100s
-say: timeouts.tasks expires during finally
+say: timeouts.tasks does not count during finally
 ---
 kind: Moment
 at: 110s
