@@ -119,22 +119,17 @@ pipelineSpec:
 		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " + claim + ": " + err.Error())
 	}
 
-	for _, err := range []error{forbidden("exceeded quota: q"), forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`)} {
+	for _, err := range []error{
+		forbidden("exceeded quota: q"), forbidden("status unknown for quota: q"), forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`),
+		apierrors.NewInternalError(errors.New(`failed calling webhook "storage.example.com"`)),
+	} {
 		w, claim := start(err)
+		w.now = w.now.Add(10 * time.Minute)
+		w.reconcile()
 		w.wantCondition("Unknown PipelineRunPending: Waiting for PVC creation to succeed: PVC creation error, retryable for " + claim + ": " + err.Error())
 		clear(w.refuse)
 		w.reconcile()
 		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
 	}
 
-	for err, want := range map[error]string{
-		forbidden("exceeded quota: q"): "PipelineRunPending",
-		forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`): "CouldntCreateWorkspacePVC",
-	} {
-		w, _ := start(err)
-		w.now = w.now.Add(5*time.Second + time.Second)
-		if w.reconcile(); w.run.Succeeded().Reason != want {
-			t.Errorf("%v: after the grace period the reason is %s, want %s", err, w.run.Succeeded().Reason, want)
-		}
-	}
 }

@@ -199,7 +199,7 @@ func (p *planner) checkRejectedCreates() (blocked runstatus.Blocked, retry time.
 		switch err := rejection.Err; {
 		case apierrors.IsAlreadyExists(err):
 			continue // a name conflict fails only the task; see startTask
-		case isPVC && !rejection.shouldRetryPVC(p.Run, p.now):
+		case isPVC && !rejection.shouldRetryPVC():
 			return blocked, 0, failure.New(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", runinfo.Key(p.Run), name, err)
 		case isPVC:
 			blocked.PVCMessage = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
@@ -217,20 +217,13 @@ func childCreationFailure(name string, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
 }
 
-const pvcRetryPeriod = 5 * time.Second
-
-// shouldRetryPVC reports whether to retry a rejected PVC create. Like Tekton, it retries an
-// exceeded quota or a conflict. It retries an uninitialized quota, missing RBAC permissions or an
-// unavailable webhook only for pvcRetryPeriod.
-func (r Rejection) shouldRetryPVC(run *crds.PipelineRun, now time.Time) bool {
-	forbidden := func(phrase string) bool {
+// shouldRetryPVC reports whether a rejected PVC create is caused by the state of the cluster and
+// not by the PVC. The run's timeouts limit the wait.
+func (r Rejection) shouldRetryPVC() bool {
+	temporary := slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "being terminated", "cannot create resource"}, func(phrase string) bool {
 		return apierrors.IsForbidden(r.Err) && strings.Contains(r.Err.Error(), phrase)
-	}
-	if forbidden("exceeded quota") || forbidden("being terminated") || apierrors.IsConflict(r.Err) {
-		return true
-	}
-	transient := forbidden("status unknown for quota") || forbidden("cannot create resource") || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable
-	return transient && !runinfo.HasElapsed(run.Status.StartTime, pvcRetryPeriod, now)
+	})
+	return temporary || apierrors.IsConflict(r.Err) || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable
 }
 
 func backoffSinceLastTransition(run *crds.PipelineRun, now time.Time) time.Duration {
