@@ -39,7 +39,7 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 	case planner.PatchStatus:
 		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
 	case planner.CreateClaim:
-		return o.handleCreateResult(a.Claim.Name, r.parts.Client.CreateClaim(ctx, a.Claim))
+		return r.pvcsAndAssistants.createPVC(ctx, o, a.Claim)
 	case planner.CreateRequest:
 		err := r.parts.Client.CreateRequest(ctx, a.Request)
 		if apierrors.IsAlreadyExists(err) { // the existing request belongs to an earlier PipelineRun of the same name

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -65,6 +66,22 @@ func (m pvcAndAssistantManager) delete(ctx context.Context, run *crds.PipelineRu
 		return nil
 	}
 	return m.parts.Objects.PatchObject(ctx, object, map[string]any{"finalizers": slices.Delete(object.Finalizers, i, i+1)})
+}
+
+// createPVC creates a PVC. After a rejection it checks whether the PVC already exists, because the
+// API server checks quota before it detects a duplicate name.
+func (m pvcAndAssistantManager) createPVC(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
+	err = m.parts.Client.CreateClaim(ctx, claim)
+	if m.parts.Objects != nil && apierrors.IsForbidden(err) {
+		existing, found, getErr := m.findFirstExisting(ctx, planner.KindPVC, claim.Namespace, claim.Name)
+		if found && existing.DeletionTimestamp == nil {
+			return false, nil
+		}
+		if getErr != nil && !apierrors.IsForbidden(getErr) { // without RBAC permissions, report the rejected create
+			return false, getErr
+		}
+	}
+	return o.handleCreateResult(claim.Name, err)
 }
 
 func (m pvcAndAssistantManager) createAssistant(ctx context.Context, o *observation, set *appsv1.StatefulSet) (replan bool, err error) {

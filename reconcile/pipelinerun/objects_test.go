@@ -43,6 +43,9 @@ func (c objectCluster) restart() {
 func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.Objects[kind])) }
 
 func (c objectCluster) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	if c.ClaimError != nil {
+		return c.ClaimError
+	}
 	claim.Finalizers = []string{pvcProtectionFinalizer}
 	return c.CreateObject(ctx, planner.KindPVC, claim)
 }
@@ -80,4 +83,17 @@ func (c objectCluster) PatchObject(_ context.Context, object *metav1.PartialObje
 
 func (c objectCluster) DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error {
 	return c.PatchObject(ctx, object, map[string]any{"deletionTimestamp": metav1.Now()})
+}
+
+func TestOwnPVCThatFillsTheQuotaDoesNotBlockTheRun(t *testing.T) {
+	c := newObjectCluster(t, "", withClaim)
+	c.refuse = overQuota("taskruns") // so that the next reconcile creates the PVC again
+	if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || len(c.names(planner.KindPVC)) != 1 {
+		t.Fatalf("got the PVCs %v and the error %v, want one PVC", c.names(planner.KindPVC), err)
+	}
+	c.refuse, c.ClaimError = nil, overQuota("persistentvolumeclaims")
+	c.settle(nil)
+	if !slices.Equal(c.made, []string{"run-a"}) {
+		t.Errorf("created the TaskRuns %v, want run-a; the run reports %q", c.made, c.run().Succeeded().Message)
+	}
 }
