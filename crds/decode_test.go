@@ -20,19 +20,20 @@ func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
 		{new(TaskRun), `spec: {podTemplate: {securityContext: {runasuser: 9007199254740993}}}`, `"runAsUser":9007199254740993`},
 		{new(Pipeline), `spec: {tasks: [{taskSpec: {steps: [{workingdir: /tmp}]}}]}`, `"workingDir":"/tmp"`},
 		{new(Task), `spec: {steps: [{image: i, description: d}, {image: j, resources: {}}]}`, `"steps":[{"image":"i"},{"image":"j"}]`},
+		{new(TaskRun), `spec: {taskSpec: {steps: [{image: i, hue: 1}]}}`, `"steps":[{"image":"i"}]`},
 
 		{new(PipelineRun), `spec: {pipelineSpec: {tasks: [{conditions: [{}]}]}}`, `spec.pipelineSpec.tasks[0].conditions: Forbidden`},
-		{new(TaskRun), `spec: {taskSpec: {steps: [{hue: 1}]}}`, `spec.taskSpec.steps[0].hue: Forbidden`},
+		{new(TaskRun), `spec: {taskSpec: {steps: [{imge: i}]}}`, `spec.taskSpec.steps[0].imge: Forbidden`},
 		{new(TaskRun), `spec: {taskSpec: {steps: [{script: a, Script: b}]}}`, `steps[0].script: Forbidden: "script" overrides "Script"`},
 		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
 		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
 		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
 		// The run has failed for this field, and must not be rerun without it.
-		{new(PipelineRun), `{spec: {pipelineSpec: {hue: 1}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.hue: Forbidden`},
+		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.task: Forbidden`},
 
 		// Runs in flight, and what earlier releases admitted.
-		{new(PipelineRun), `{spec: {pipelineSpec: {hue: 1}}, status: {pipelineSpec: {description: d, hue: 1}}}`, `"pipelineSpec":{"description":"d"}`},
-		{new(TaskRun), `{spec: {taskSpec: {hue: 1}}, status: {taskSpec: {description: d}}}`, `"taskSpec":{"description":"d"}`},
+		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {pipelineSpec: {description: d, hue: 1}}}`, `"pipelineSpec":{"description":"d"}`},
+		{new(TaskRun), `{spec: {taskSpec: {step: []}}, status: {taskSpec: {description: d}}}`, `"taskSpec":{"description":"d"}`},
 		{new(TaskRun), `spec: {hue: 1, taskSpec: {steps: [{workspaces: [{name: w, mountpath: /w, readOnly: true}]}]}}`, `[{"name":"w","mountPath":"/w"}]`},
 	} {
 		raw, err := yaml.YAMLToJSON([]byte(c.object))

@@ -75,9 +75,7 @@ func (conv converter) convertTaskRunSpec(spec map[string]any) {
 func (conv converter) convertStepAndSidecarOverrides(m map[string]any) {
 	for beta, v1 := range map[string]string{"stepOverrides": "stepSpecs", "sidecarOverrides": "sidecarSpecs"} {
 		visitList(m, beta, conv.convertComputeResources)
-		if !conv.toV1 {
-			visitList(m, v1, conv.convertComputeResources)
-		}
+		visitList(m, v1, conv.convertComputeResources)
 		conv.renameField(m, beta, v1)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -31,16 +32,27 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		}
 		// Warn only about dropped fields. A field that was converted to a v1 field still has an
 		// effect.
-		if len(c.RoundTripped) == 0 && len(c.Original) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
-			warnings = append(warnings, noEffectWarning(formatPath(c.Path), slices.Sorted(maps.Keys(c.Original))...))
+		if len(c.RoundTripped) > 0 || len(c.Path) == 0 || c.Path[0] != "spec" {
+			continue
+		}
+		var dropped []string
+		for _, name := range slices.Sorted(maps.Keys(c.Original)) {
+			if slices.Contains([]string{"computeResources", "stepSpecs", "sidecarSpecs", "taskRunTemplate", "serviceAccountName", "podTemplate"}, name) {
+				warnings = append(warnings, fmt.Sprintf("%s.%s: this v1 field is empty, or its v1beta1 form overrides it: remove it", formatPath(c.Path), name))
+			} else {
+				dropped = append(dropped, name)
+			}
+		}
+		if len(dropped) > 0 {
+			warnings = append(warnings, noEffectWarning(formatPath(c.Path), dropped...))
 		}
 	}
 	return warnings
 }
 
 // Removed returns errors for the preserved v1beta1 fields that are unsafe to ignore, because a task
-// would run without its conditions or with another ServiceAccount. It also rejects a run that sets
-// both timeout and timeouts, because conversion would overwrite timeouts.
+// would run without its conditions or with another ServiceAccount. It also rejects a run whose
+// timeout overwrites a value in timeouts.
 func Removed(raw []byte) field.ErrorList {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
@@ -53,13 +65,23 @@ func Removed(raw []byte) field.ErrorList {
 				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
 			}
 		}
-		// Detect a run that set both timeout and timeouts. Converting timeout to v1 and back adds
-		// timeouts, which the diff records as added unless the original already had it.
-		if _, added := c.RoundTripped["timeouts"]; object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec" && c.Original["timeout"] != nil && !added {
+		if object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec.timeouts" && losesTimeout(c) {
 			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
 		}
 	}
 	return errs
+}
+
+// losesTimeout reports whether a diff of spec.timeouts has a limit that conversion replaced.
+func losesTimeout(c fieldDiff) bool {
+	for name, value := range c.Original {
+		written, err := time.ParseDuration(fmt.Sprint(value))
+		converted, convertedErr := time.ParseDuration(fmt.Sprint(c.RoundTripped[name]))
+		if value != nil && (err != nil || convertedErr != nil || written != converted) {
+			return true
+		}
+	}
+	return false
 }
 
 func noEffectWarning(path string, fields ...string) string {

@@ -20,6 +20,10 @@ func TestWithoutEffectNamesBetaOnlyFields(t *testing.T) {
 			"spec.steps[0].stdin: this field does not exist in v1 and has no effect: remove it",
 		}},
 		{"not what has its effect under another name", "{kind: PipelineRun, spec: {timeout: 1h, pipelineRef: {name: a, bundle: b}, serviceAccountName: s}}", nil},
+		{"not a v1 field", "{kind: PipelineRun, spec: {taskRunTemplate: {podTemplate: {}}, serviceAccountName: s}}", nil},
+		{"a v1 field beside its v1beta1 form", "{kind: Task, spec: {steps: [{name: a, resources: {}, computeResources: {limits: {cpu: 1}}}]}}", []string{
+			"spec.steps[a].computeResources: this v1 field is empty, or its v1beta1 form overrides it: remove it",
+		}},
 		{"not of a status", "{kind: TaskRun, spec: {taskRef: {name: a}}, status: {cloudEvents: [], provenance: {configSource: {}}}}", nil},
 	}
 	for _, c := range cases {
@@ -40,16 +44,18 @@ func TestWithoutEffectNamesBetaOnlyFields(t *testing.T) {
 	}
 }
 
-func TestTimeoutWithTimeoutsIsRejected(t *testing.T) {
+func TestTimeoutMayNotOverwriteTimeouts(t *testing.T) {
 	const rejected = "spec.timeout: Forbidden: must not be set together with timeouts: move it to timeouts.pipeline"
 	for spec, want := range map[string]string{
-		"{timeout: 1m, timeouts: {pipeline: 2m}}": rejected,
-		"{timeout: 1m, timeouts: {pipeline: 1m}}": rejected,
-		"{timeout: 1m, timeouts: {tasks: 30s}}":   rejected,
-		"{timeout: 1m}":                           "",
-		"{timeout: 1m, timeouts: null}":           "",
-		"{timeout: null, timeouts: {tasks: 30s}}": "",
-		"{timeouts: {pipeline: 2m}}":              "",
+		"{timeout: 1m, timeouts: {pipeline: 2m}}":  rejected,
+		"{timeout: 1m, timeouts: {pipeline: 1m}}":  "",
+		"{timeout: 1m, timeouts: {pipeline: 60s}}": "",
+		"{timeout: 1m, timeouts: {}}":              "",
+		"{timeout: 1m, timeouts: {tasks: 30s}}":    rejected,
+		"{timeout: 1m}":                            "",
+		"{timeout: 1m, timeouts: null}":            "",
+		"{timeout: null, timeouts: {tasks: 30s}}":  "",
+		"{timeouts: {pipeline: 2m}}":               "",
 	} {
 		object := read(t, "{kind: PipelineRun, metadata: {name: x}, spec: "+spec+"}")
 		object["apiVersion"] = V1Beta1

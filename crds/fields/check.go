@@ -3,6 +3,7 @@ package fields
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -22,6 +23,9 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
+	// Remote means that a resolver delivered the object, so the API server has not pruned it. The
+	// rules for a spec apply to the whole object, and embedded specs are case-sensitive too.
+	Remote bool
 	// Existing holds the unknown fields that the object had before this update (Report.Unknown of
 	// the old object). These fields are kept, with a warning.
 	Existing map[string]bool
@@ -37,12 +41,14 @@ type Report struct {
 	Changed bool
 	// Unknown holds the path of each unknown field, whether kept, dropped or rejected.
 	Unknown map[string]bool
-	// Removed holds the path of each field that Tekton has removed from v1beta1.
+	// Removed holds the path of each removed v1beta1 field that is unsafe to ignore.
 	Removed map[string]bool
 	// Rejected has the unknown and removed fields that make the object invalid.
 	Rejected field.ErrorList
 	// Warnings have the form "FIELD: TEXT".
 	Warnings []string
+	// Nonportable lists the accepted fields that Tekton rejects or drops, in the form of Warnings.
+	Nonportable []string
 	// Malformed lists invalid durations and quantities, and unquoted strings. Schema validation
 	// also rejects these, but with unclear messages.
 	Malformed field.ErrorList
@@ -56,7 +62,11 @@ type Report struct {
 // unknown and null fields, and rewrites input that Tekton accepts but the schemas do not.
 func Check(object map[string]any, t reflect.Type, o Options) Report {
 	c := fieldChecker{Options: o}
-	c.checkStruct(object, t, nil, unknownPruned)
+	policy := unknownPruned
+	if o.Remote {
+		policy = unknownDropped
+	}
+	c.checkStruct(object, t, nil, policy)
 	return c.Report
 }
 
@@ -107,20 +117,27 @@ func (c *fieldChecker) hasCustomJSON(t reflect.Type) bool {
 
 func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	s := structInfoFor(t, c.V1Beta1)
+	ignoreCase := policy == unknownEmbedded && !c.Remote || t.Name() == workspaceUsageType
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
-		canonical := s.canonicalName(name, policy == unknownRejected)
+		canonical := s.canonicalName(name, ignoreCase)
 		switch m := s.jsonFields[canonical]; {
 		case canonical == "":
 			c.handleUnknownField(members, name, t, fldPath.Child(name), policy)
 		case members[name] == nil:
 			delete(members, name)
 			c.Changed = true
-		case m.removedMessage != "":
-			c.checkRemovedField(members[name], m, fldPath.Child(name))
-			miscased = miscased || name != canonical
 		default:
+			if m.isTaskResources {
+				c.rejectResourceOrdering(members[name], fldPath.Child(name))
+			}
+			if m.portableForm != "" && !isEmpty(members[name]) {
+				c.addNonportable(fldPath.Child(name), m.portableForm)
+			}
+			if name != canonical && policy != unknownEmbedded {
+				c.addNonportable(fldPath.Child(name), fmt.Sprintf("Tekton does not accept this spelling: write %q", canonical))
+			}
 			members[name] = c.checkValue(members[name], m.goType, fldPath.Child(name), max(policy, m.unknownPolicy))
 			miscased = miscased || name != canonical
 		}
@@ -216,6 +233,12 @@ func (c *fieldChecker) addMalformed(fldPath *field.Path, value any, detail strin
 func (c *fieldChecker) warn(fldPath *field.Path, text string) {
 	if len(c.Warnings) < cmp.Or(c.Limit, defaultReportLimit) {
 		c.Warnings = append(c.Warnings, fldPath.String()+": "+text)
+	}
+}
+
+func (c *fieldChecker) addNonportable(fldPath *field.Path, text string) {
+	if len(c.Nonportable) < cmp.Or(c.Limit, defaultReportLimit) {
+		c.Nonportable = append(c.Nonportable, fldPath.String()+": "+text)
 	}
 }
 

@@ -5,9 +5,9 @@
 //	Field                     In an embedded spec   Elsewhere in spec
 //	differs only in case      renamed               rejected
 //	resembles a known field   rejected              rejected
-//	any other unknown field   rejected              dropped with a warning
+//	any other unknown field   dropped with a warning, in both
 //
-// The webhook and lint call [Check]. The controller reads stored objects with [Decode],
+// The webhook, lint and the resolvers call [Check]. The controller reads stored objects with [Decode],
 // because they may have bypassed the webhook.
 //
 // Package crds imports this package, so the tables here identify its types by name.

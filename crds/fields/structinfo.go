@@ -15,7 +15,7 @@ type unknownFieldPolicy int
 const (
 	unknownPruned   unknownFieldPolicy = iota // the API server removes unknown fields before admission
 	unknownDropped                            // Tekton's schema drops unknown fields
-	unknownRejected                           // Tekton's webhook ignores case and rejects unknown fields
+	unknownEmbedded                           // Tekton's webhook ignores case and rejects unknown fields
 )
 
 // unknownFieldPolicyOf returns the policy for the contents of a field, given as TYPE.NAME.
@@ -26,7 +26,7 @@ func unknownFieldPolicyOf(field string) unknownFieldPolicy {
 	case "TaskRunSpec.taskSpec", "PipelineRunSpec.pipelineSpec", "PipelineTask.taskSpec", "PipelineTask.pipelineSpec",
 		"TaskSpec.volumes", "PodTemplate.affinity", "PodTemplate.securityContext", "PodTemplate.volumes",
 		"WorkspaceBinding.volumeClaimTemplate":
-		return unknownRejected
+		return unknownEmbedded
 	default:
 		return unknownPruned
 	}
@@ -47,10 +47,11 @@ func isRequired(field, tagOptions string) bool {
 }
 
 type jsonField struct {
-	goType         reflect.Type
-	unknownPolicy  unknownFieldPolicy
-	required       bool
-	removedMessage string // the error message, if Tekton rejects this v1beta1 field
+	goType          reflect.Type
+	unknownPolicy   unknownFieldPolicy
+	required        bool
+	portableForm    string // what to write instead, if Tekton lacks this v1beta1 field
+	isTaskResources bool   // the PipelineResources of a v1beta1 pipeline task
 }
 
 // A structInfo lists the JSON fields of a struct, including inlined fields.

@@ -14,6 +14,12 @@ const maxUnknownFields = 1000
 // handleUnknownField drops, rejects or keeps a field that the struct type t does not have.
 func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	if SignedByTkn(t.Name(), name, members[name]) {
+		if c.Remote { // a remote document is verified as it was delivered
+			delete(members, name)
+			c.Changed = true
+		} else {
+			c.addNonportable(fldPath, "tkn wrote this v1beta1 field, which Tekton rejects in v1: sign a v1beta1 file instead")
+		}
 		return // tkn signed the object with this field, so removing it would break the signature
 	}
 	if len(c.Unknown) == maxUnknownFields {
@@ -27,14 +33,20 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 	c.Unknown[path] = true
 	advice, harmful := c.suggestFix(name, members[name], t)
 	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
+	isWorkspaceUsage := t.Name() == workspaceUsageType // its schema has always allowed any field, even under strict validation
 	switch {
 	case c.Existing[path]:
 		c.warn(fldPath, "already present before this update: "+detail)
 		return
-	case c.Strict, policy == unknownRejected, policy == unknownDropped && harmful:
+	case c.Strict && !isWorkspaceUsage, harmful && policy != unknownPruned:
 		c.addError(&c.Rejected, field.Forbidden(fldPath, detail))
+	case c.Remote, isWorkspaceUsage:
+		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped: %s", name, advice))
 	default:
 		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
+	}
+	if policy == unknownEmbedded && !harmful {
+		c.addNonportable(fldPath, "Tekton rejects an unknown field here from every client: remove it")
 	}
 	delete(members, name)
 	c.Changed = true

@@ -8,64 +8,82 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// adjustFieldsForV1Beta1 changes the field list of a v1 type into that of its v1beta1 form. It
-// mirrors the rules in package conversion.
+// adjustFieldsForV1Beta1 adds the v1beta1 fields to the field list of a v1 type. It mirrors the
+// rules in package conversion. The v1 fields remain, because conversion passes them through.
 func adjustFieldsForV1Beta1(typeName string, members map[string]jsonField) {
-	rename := func(v1, beta string) {
-		members[beta] = members[v1]
-		delete(members, v1)
+	markV1Only := func(v1, instead string) {
+		m := members[v1]
+		m.portableForm = "Tekton has this field only in v1: use " + instead + ", or change apiVersion to tekton.dev/v1"
+		members[v1] = m
 	}
-	add := func(names ...string) { // adds fields that accept any value
+	alias := func(v1, beta string) {
+		members[beta] = members[v1]
+		markV1Only(v1, beta)
+	}
+	add := func(portableForm string, names ...string) { // adds fields that accept any value
 		for _, name := range names {
-			members[name] = jsonField{goType: reflect.TypeFor[any]()}
+			members[name] = jsonField{goType: reflect.TypeFor[any](), portableForm: portableForm}
 		}
 	}
-	removeResources := func() {
-		members["resources"] = jsonField{removedMessage: "PipelineResources were removed: use workspaces and params"}
-	}
+	const noResources = "Tekton rejects PipelineResources: use workspaces and params"
 	switch typeName {
-	case "TaskSpec", "PipelineSpec", "PipelineTask":
-		removeResources()
+	case "TaskSpec", "PipelineSpec":
+		add(noResources, "resources")
+	case "PipelineTask":
+		members["resources"] = jsonField{goType: reflect.TypeFor[any](), portableForm: noResources, isTaskResources: true}
 	case "Step", "StepTemplate":
-		rename("computeResources", "resources")
-		add("ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
+		alias("computeResources", "resources")
+		add("", "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
 			"terminationMessagePath", "terminationMessagePolicy", "stdin", "stdinOnce", "tty")
 		if typeName == "StepTemplate" {
-			add("name")
+			add("", "name")
 		}
 	case "Sidecar", "TaskRunStepSpec", "TaskRunSidecarSpec":
-		rename("computeResources", "resources")
+		alias("computeResources", "resources")
 	case "TaskRunSpec":
-		removeResources()
-		rename("stepSpecs", "stepOverrides")
-		rename("sidecarSpecs", "sidecarOverrides")
+		add(noResources, "resources")
+		alias("stepSpecs", "stepOverrides")
+		alias("sidecarSpecs", "sidecarOverrides")
+	case "TaskRunDebug":
+		add("Tekton has removed this field: use breakpoints", "breakpoint")
 	case "PipelineRunSpec":
-		removeResources()
+		add(noResources, "resources")
 		maps.Copy(members, structInfoFor(members["taskRunTemplate"].goType, true).jsonFields)
-		delete(members, "taskRunTemplate")
+		markV1Only("taskRunTemplate", "spec.serviceAccountName and spec.podTemplate")
 		members["timeout"] = jsonField{goType: reflect.TypeFor[metav1.Duration]()}
 	case "PipelineTaskRunSpec":
-		rename("serviceAccountName", "taskServiceAccountName")
-		rename("podTemplate", "taskPodTemplate")
-		rename("stepSpecs", "stepOverrides")
-		rename("sidecarSpecs", "sidecarOverrides")
+		alias("serviceAccountName", "taskServiceAccountName")
+		alias("podTemplate", "taskPodTemplate")
+		alias("stepSpecs", "stepOverrides")
+		alias("sidecarSpecs", "sidecarOverrides")
 	case "TaskRef", "PipelineRef":
-		members["bundle"] = jsonField{removedMessage: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
+		members["bundle"] = jsonField{goType: reflect.TypeFor[string](), portableForm: "Tekton rejects bundle: use resolver: bundles with the params bundle, name and kind"}
 	case "ResolverRef":
-		members["resource"] = members["params"]
+		members["resource"] = jsonField{goType: members["params"].goType, portableForm: "Tekton has renamed this field: use params"}
 	}
 }
 
-// checkRemovedField rejects a removed v1beta1 field, unless it is empty or the old object had it too.
-func (c *fieldChecker) checkRemovedField(value any, m jsonField, fldPath *field.Path) {
-	if list, isList := value.([]any); value == "" || isList && len(list) == 0 {
-		return
+// rejectResourceOrdering rejects "from" in a pipeline task's PipelineResources, unless the old
+// object had it too. PipelineResources have no effect, so the task would start too early.
+func (c *fieldChecker) rejectResourceOrdering(value any, fldPath *field.Path) {
+	resources, _ := value.(map[string]any)
+	inputs, _ := resources["inputs"].([]any)
+	for i, item := range inputs {
+		if input, _ := item.(map[string]any); isEmpty(input["from"]) {
+			continue
+		}
+		from := fldPath.Child("inputs").Index(i).Child("from")
+		if c.Removed == nil {
+			c.Removed = map[string]bool{}
+		}
+		if c.Removed[from.String()] = true; !c.ExistingRemoved[from.String()] {
+			c.addError(&c.Rejected, field.Forbidden(from, "PipelineResources were removed, so from does not order tasks: use runAfter and a workspace"))
+		}
 	}
-	if c.Removed == nil {
-		c.Removed = map[string]bool{}
-	}
-	c.Removed[fldPath.String()] = true
-	if !c.ExistingRemoved[fldPath.String()] {
-		c.addError(&c.Rejected, field.Forbidden(fldPath, m.removedMessage))
-	}
+}
+
+// isEmpty reports whether a JSON value is null, "" or [].
+func isEmpty(value any) bool {
+	list, isList := value.([]any)
+	return value == nil || value == "" || isList && len(list) == 0
 }

@@ -81,7 +81,7 @@ func TestStrayFieldsAreDroppedWithAWarning(t *testing.T) {
 		t.Errorf("with strict validation: %v: %s", err, out)
 	}
 	out := s.createLax(objects)
-	for _, field := range []string{"params[0].required", "steps[0].description", "tasks[0].serviceAccountName", "taskRunTemplate", "podTemplate.labels"} {
+	for _, field := range []string{"params[0].required", "steps[0].description", "tasks[0].serviceAccountName", "podTemplate.labels"} {
 		if !strings.Contains(out, "Warning: spec."+field+": unknown field") {
 			t.Errorf("no warning for %s: %s", field, out)
 		}

@@ -21,21 +21,32 @@
 - {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"securityContext":{"runAsGroup":2,"runAsUser":1}', spec: {taskSpec: {steps: [{image: i, securityContext: {runAsUser: 1}, securitycontext: {runAsGroup: 2}}]}}}
 - {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"env":[{"name":"B","value":"a"}]', spec: {taskSpec: {steps: [{image: i, Env: [{name: A, value: a}, {name: C}], env: [{name: B}]}]}}}
 
-# Embedded specs have no unknown fields.
+# An embedded spec drops a stray field too, but not a typo or a guard.
 - {kind: PipelineRun, verdicts: rejected rejected, want: 'use when instead', spec: {pipelineSpec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}}
-- {kind: TaskRun, verdicts: rejected rejected, want: 'spec.taskSpec.steps[0].description: Forbidden', spec: {taskSpec: {steps: [{image: i, description: d}]}}}
-- {kind: TaskRun, verdicts: rejected rejected, want: 'workspaces[0].readOnly: Forbidden', spec: {taskSpec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, readOnly: true}]}]}}}
-- {kind: Task, verdicts: rejected rejected, want: 'spec.volumes[0].size: Forbidden', spec: {steps: [{image: i}], volumes: [{name: v, size: 1}]}}
-- {kind: TaskRun, verdicts: rejected rejected, want: 'securityContext.privileged: Forbidden', spec: {taskRef: {name: t}, podTemplate: {securityContext: {privileged: false}}}}
-- {kind: TaskRun, verdicts: rejected rejected, want: 'another API version', spec: {taskSpec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}}
-- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'another API version', spec: {taskSpec: {steps: [{image: i, computeResources: {limits: {cpu: 1}}}]}}}
+- {kind: TaskRun, verdicts: rejected rejected, want: 'did you mean "script"?', spec: {taskSpec: {steps: [{image: i, scrpt: s}]}}}
+- {kind: PipelineRun, verdicts: rejected rejected, want: 'runAfter has no effect here', spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {runAfter: [b], steps: [{image: i}]}}]}}}
+- {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'spec.taskSpec.steps[0].description: unknown field', gone: description, spec: {taskSpec: {steps: [{image: i, description: d}]}}}
+- {kind: Task, verdicts: warned rejected, tekton: rejected rejected, want: 'spec.volumes[0].size: unknown field', gone: size, spec: {steps: [{image: i}], volumes: [{name: v, size: 1}]}}
+- {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'securityContext.privileged: unknown field', gone: privileged, spec: {taskRef: {name: t}, podTemplate: {securityContext: {privileged: false}}}}
+- {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'another API version', gone: limits, spec: {taskSpec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}}
+
+# A step's workspaces ignore case and stray fields everywhere.
+- {kind: TaskRun, verdicts: warned warned, tekton: rejected rejected, want: 'workspaces[0].readOnly: unknown field', gone: readOnly, spec: {taskSpec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, readOnly: true}]}]}, workspaces: [{name: w, emptyDir: {}}]}}
+- {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"mountPath":"/w"', spec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, mountpath: /w}]}]}}
+
+# v1 fields take effect in a v1beta1 object.
+- {kind: TaskRun, beta: true, verdicts: stored stored, tekton: rejected rejected, want: '"computeResources":{"limits":{"cpu":1}}', spec: {taskSpec: {steps: [{image: i, computeResources: {limits: {cpu: 1}}}]}}}
+- {kind: Task, beta: true, verdicts: stored stored, tekton: warned rejected, want: '"stepTemplate":{"computeResources":{"limits":{"cpu":"500m"}}}', spec: {stepTemplate: {computeResources: {limits: {cpu: 0.5}}}, steps: [{image: i}]}}
+- {kind: PipelineRun, beta: true, verdicts: stored stored, tekton: warned rejected, want: '"taskRunTemplate":{"serviceAccountName":"robot"}', spec: {pipelineRef: {name: p}, taskRunTemplate: {serviceAccountName: robot}}}
+- {kind: PipelineRun, beta: true, verdicts: stored stored, tekton: warned rejected, want: '"taskRunSpecs":[{"pipelineTaskName":"a","podTemplate":{"hostNetwork":true},"serviceAccountName":"robot"}]', spec: {pipelineRef: {name: p}, taskRunSpecs: [{pipelineTaskName: a, serviceAccountName: robot, podTemplate: {hostNetwork: true}}]}}
+- {kind: TaskRun, beta: true, verdicts: stored stored, tekton: warned rejected, want: '"sidecarSpecs":[{"computeResources":{"limits":{"cpu":2}},"name":"c"}],"stepSpecs":[{"computeResources":{"limits":{"cpu":1}},"name":"s"}]', spec: {taskRef: {name: t}, stepSpecs: [{name: s, computeResources: {limits: {cpu: 1}}}], sidecarSpecs: [{name: c, resources: {limits: {cpu: 2}}}]}}
+- {kind: PipelineRun, beta: true, verdicts: warned warned, tekton: warned rejected, want: '"taskRunTemplate":{"serviceAccountName":"beta"}', spec: {pipelineRef: {name: p}, serviceAccountName: beta, taskRunTemplate: {serviceAccountName: robot}}}
 
 # Elsewhere, a stray field is dropped.
 - {kind: Task, verdicts: warned rejected, want: '"steps":[{', gone: description, spec: {steps: [{image: i, description: d}]}}
 - {kind: Task, beta: true, verdicts: warned rejected, want: 'spec.params[0].required', gone: required, spec: {params: [{name: p, required: false}], steps: [{image: i}]}}
 - {kind: Task, verdicts: warned rejected, want: 'spec.steps[0].resources', gone: limits, spec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}
 - {kind: Pipeline, beta: true, verdicts: warned rejected, want: 'spec.tasks[0].serviceAccountName', gone: robot, spec: {tasks: [{name: a, taskRef: {name: t}, serviceAccountName: robot}]}}
-- {kind: PipelineRun, beta: true, verdicts: warned rejected, want: 'spec.taskRunTemplate', gone: robot, spec: {pipelineRef: {name: p}, taskRunTemplate: {serviceAccountName: robot}}}
 - {kind: PipelineRun, verdicts: warned rejected, want: 'spec.serviceAccountName', gone: robot, spec: {pipelineRef: {name: p}, serviceAccountName: robot}}
 - {kind: PipelineRun, beta: true, verdicts: warned rejected, want: 'spec.podTemplate.labels', gone: robot, spec: {pipelineRef: {name: p}, podTemplate: {labels: {a: robot}}}}
 - {kind: Pipeline, verdicts: warned rejected, want: 'spec.tasks[0].conditions', gone: conditions, spec: {tasks: [{name: a, taskRef: {name: t}, conditions: []}]}}
@@ -50,7 +61,6 @@
 - {kind: PipelineRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'use taskRunSpecs instead', spec: {pipelineRef: {name: p}, serviceAccountNames: [{taskName: a, serviceAccountName: s}]}}
 - {kind: PipelineRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "timeouts"?', spec: {pipelineRef: {name: p}, timeout: 1m}}
 - {kind: TaskRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "nodeSelector"?', spec: {taskRef: {name: t}, podTemplate: {nodeselector: {a: b}}}}
-- {kind: Task, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "mountPath"?', spec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, mountpath: /w}]}]}}
 
 # What Go clients and tkn write.
 - {kind: Pipeline, verdicts: stored stored, want: '"steps":[{', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, computeResources: {}}]}}]}}
@@ -59,13 +69,15 @@
 - {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"resources":{}', spec: {stepTemplate: {name: "", resources: {}}, steps: [{name: "", image: i, resources: {}}], sidecars: [{name: s, image: i, resources: {}}]}}
 - {kind: Pipeline, verdicts: stored stored, tekton: rejected rejected, want: '"resources":{}', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, resources: {}}]}}]}}
 
-# v1beta1 fields that Tekton rejects.
-- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'spec.taskRef.bundle: Forbidden: bundle was removed', spec: {taskRef: {name: t, bundle: registry.test/b}}}
-- {kind: PipelineRun, beta: true, verdicts: rejected rejected, want: 'spec.pipelineRef.bundle', spec: {pipelineRef: {name: p, bundle: registry.test/b}}}
-- {kind: Pipeline, beta: true, verdicts: rejected rejected, want: 'spec.tasks[0].taskRef.bundle', spec: {tasks: [{name: a, taskRef: {name: t, bundle: registry.test/b}}]}}
-- {kind: Task, beta: true, verdicts: rejected rejected, want: 'spec.resources: Forbidden: PipelineResources were removed', spec: {resources: {}, steps: [{image: i}]}}
-- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'spec.taskSpec.resources', spec: {taskSpec: {resources: {inputs: [{name: src, type: git}]}, steps: [{image: i}]}}}
-- {kind: Pipeline, beta: true, verdicts: rejected rejected, want: 'spec.tasks[0].resources', spec: {tasks: [{name: a, resources: {inputs: [{name: a, resource: b}]}, taskRef: {name: t}}]}}
+# v1beta1 fields that Tekton has removed.
+- {kind: TaskRun, beta: true, verdicts: stored stored, tekton: rejected rejected, want: '"params":[{"name":"bundle","value":"registry.test/b"},{"name":"name","value":"t"},{"name":"kind","value":"Task"}],"resolver":"bundles"', spec: {taskRef: {name: t, bundle: registry.test/b}}}
+- {kind: PipelineRun, beta: true, verdicts: stored stored, tekton: rejected rejected, want: '{"name":"kind","value":"Pipeline"}],"resolver":"bundles"', spec: {pipelineRef: {name: p, bundle: registry.test/b}}}
+- {kind: Pipeline, beta: true, verdicts: stored stored, tekton: rejected rejected, want: '{"name":"kind","value":"Task"}],"resolver":"bundles"', spec: {tasks: [{name: a, taskRef: {name: t, bundle: registry.test/b}}]}}
+- {kind: Task, beta: true, verdicts: warned warned, tekton: rejected rejected, want: 'spec.resources: this field does not exist in v1', spec: {resources: {}, steps: [{image: i}]}}
+- {kind: TaskRun, beta: true, verdicts: warned warned, tekton: rejected rejected, want: 'spec.taskSpec.resources', spec: {taskSpec: {resources: {inputs: [{name: src, type: git}]}, steps: [{image: i}]}}}
+- {kind: Pipeline, beta: true, verdicts: warned warned, tekton: rejected rejected, want: 'spec.tasks[a].resources', spec: {tasks: [{name: a, resources: {inputs: [{name: a, resource: b}]}, taskRef: {name: t}}]}}
+- {kind: Pipeline, beta: true, verdicts: rejected rejected, want: 'spec.tasks[0].resources.inputs[0].from: Forbidden', spec: {tasks: [{name: a, resources: {inputs: [{name: a, resource: b, from: [c]}]}, taskRef: {name: t}}]}}
 - {kind: PipelineRun, beta: true, verdicts: warned warned, tekton: stored stored, want: 'has no effect', spec: {resources: [], pipelineRef: {name: p}}}
 - {kind: TaskRun, beta: true, verdicts: warned warned, tekton: stored stored, want: 'has no effect', spec: {taskRef: {name: t, bundle: ""}}}
-- {kind: TaskRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "breakpoints"?', spec: {taskRef: {name: t}, debug: {breakpoint: [onFailure]}}}
+# debug.breakpoint is known, but debug itself is an alpha field.
+- {kind: TaskRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'set enable-api-fields to "alpha"', spec: {taskRef: {name: t}, debug: {breakpoint: [onFailure]}}}
