@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"encoding/json"
-	"maps"
 	"net/http"
 	"unicode/utf8"
 
@@ -121,18 +120,17 @@ func (req admissionRequest) canSkipChecks() bool {
 	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
 }
 
-// maySetInvalidAnnotation reports whether an update adds or changes one of Millrace's annotations
-// in a way that validation may reject. Such an update is validated even if its spec is unchanged.
-func (req admissionRequest) maySetInvalidAnnotation() bool {
+// setsCheckedAnnotation reports whether an update adds or changes an annotation that validation may
+// reject or warn about. Such an update is validated even if its spec is unchanged.
+func (req admissionRequest) setsCheckedAnnotation() bool {
 	var updated, old metav1.PartialObjectMetadata
 	if json.Unmarshal(req.object, &updated) != nil || updated.DeletionTimestamp != nil || json.Unmarshal(req.oldObject, &old) != nil {
 		return false
 	}
-	changed := updated.Annotations
-	maps.DeleteFunc(changed, func(name, value string) bool {
-		before, ok := old.Annotations[name]
-		return ok && before == value
-	})
-	_, mayNameTasks := changed[crds.AnnotationMatrixMaxParallel] // only the spec shows whether they exist
-	return mayNameTasks || len(validation.Annotations(req.kind.Kind, changed)) > 0
+	for name, value := range updated.Annotations {
+		if before, ok := old.Annotations[name]; (!ok || before != value) && validation.ChecksAnnotation(name) {
+			return true
+		}
+	}
+	return false
 }

@@ -227,9 +227,9 @@ func TestDeletesAndSubresourcesAreAllowed(t *testing.T) {
 	}
 }
 
-func TestStoredRunMayKeepAMisspeltControl(t *testing.T) {
+func TestStoredRunMayKeepAnInvalidControl(t *testing.T) {
 	h := NewHandler(Config{})
-	stored := strings.Replace(good, `"name":"build"`, `"name":"build","annotations":{"millrace.dev/retry":"1"}`, 1)
+	stored := strings.Replace(good, `"name":"build"`, `"name":"build","annotations":{"millrace.dev/retry-on":"always"}`, 1)
 	cancelled := strings.Replace(stored, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
 	for name, test := range map[string]struct {
 		request review
@@ -256,8 +256,8 @@ func TestUpdateMayKeepExistingErrors(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	worse := strings.Replace(changed, `"busybox"`, `""`, 1)
-	if r = ask(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 2 {
-		t.Errorf("with a missing image, in a field that cannot change: %+v", r)
+	if r = ask(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 1 {
+		t.Errorf("with a missing image: %+v", r)
 	}
 }
 

@@ -246,7 +246,7 @@ func (t kindTable) validate(req admissionRequest, o validation.Options) admissio
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
-	if req.canSkipChecks() && !req.maySetInvalidAnnotation() {
+	if req.canSkipChecks() && !req.setsCheckedAnnotation() {
 		return admissionResult{}
 	}
 	return k.validate(req, o)

@@ -36,7 +36,7 @@ func admitReview(t *testing.T, document string, r review) string {
 		t.Fatal(err)
 	}
 	r.kind, r.requestVersion, r.object = meta.Kind, meta.GroupVersionKind().Version, string(raw)
-	h := NewHandler(Config{Options: func() validation.Options { return validation.Options{Resolver: func(string) bool { return false }} }})
+	h := NewHandler(Config{Options: func() validation.Options { return validation.Options{Resolver: func(name string) bool { return name == "bundles" }} }})
 	var warnings []string
 	for _, path := range []string{PathDefault, PathValidate} {
 		answer := ask(t, h, path, r)
@@ -123,7 +123,7 @@ func TestUpdateKeepsRemovedFieldsThatPredateIt(t *testing.T) {
 	for _, c := range []struct{ version, kind, spec, edit string }{
 		{"v1beta1", "TaskRun", `"taskRef":{"name":"t","bundle":"registry.test/b"},"resources":{"inputs":[{"name":"src"}]}`, `"status":"TaskRunCancelled"`},
 		{"v1beta1", "Task", `"resources":{"inputs":[{"name":"src"}]},"steps":[{"image":"i"}]`, `"description":"new"`},
-		{"v1", "Task", `"workspaces":[{"name":"w"}],"steps":[{"image":"i","workspaces":[{"name":"w","mountpath":"/w"}]}]`, `"description":"new"`},
+		{"v1beta1", "Pipeline", `"tasks":[{"name":"a","taskRef":{"name":"t"},"resources":{"inputs":[{"name":"src","from":["b"]}]}}]`, `"description":"new"`},
 	} {
 		object := func(spec string) string {
 			return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":%q,"metadata":{"name":"x"},"spec":{%s}}`, c.version, c.kind, spec)
@@ -135,6 +135,16 @@ func TestUpdateKeepsRemovedFieldsThatPredateIt(t *testing.T) {
 		got := admitReview(t, object(c.spec+","+c.edit), review{operation: "UPDATE", old: string(old), fieldValidation: metav1.FieldValidationStrict})
 		if !strings.HasPrefix(got, "warned") || !strings.Contains(got, c.edit) {
 			t.Errorf("%s: got %s, want a warning and %s", c.spec, got, c.edit)
+		}
+	}
+}
+
+func TestUnknownAnnotationOnlyWarns(t *testing.T) {
+	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r","annotations":{%s}},"spec":{"taskRef":{"name":"t"}}}`
+	const want = "warned: metadata.annotations[millrace.dev/retry]: unknown annotation has no effect: did you mean millrace.dev/retry-on?"
+	for _, r := range []review{{}, {operation: "UPDATE", old: fmt.Sprintf(run, "")}} {
+		if got := admitReview(t, fmt.Sprintf(run, `"millrace.dev/retry":"3"`), r); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %s, want %s", r.operation, got, want)
 		}
 	}
 }

@@ -1,10 +1,13 @@
 package validation
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -15,11 +18,54 @@ import (
 const maxConcurrencyGroupBytes = 1024
 
 // Annotations validates the concurrency, rerun, prestart and control annotations of an object of
-// the given kind.
+// the given kind. An unknown annotation is not an error.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
 	r := &validationReport{}
 	r.validateAnnotations(kind, annotations, nil)
 	return r.errs
+}
+
+// ValidAnnotations returns annotations without those that [Annotations] rejects. It does not modify
+// the map.
+func ValidAnnotations(kind string, annotations map[string]string) map[string]string {
+	for _, name := range knownAnnotations() {
+		if value, ok := annotations[name]; ok && len(Annotations(kind, map[string]string{name: value})) > 0 {
+			annotations = maps.Clone(annotations)
+			delete(annotations, name)
+		}
+	}
+	return annotations
+}
+
+// ChecksAnnotation reports whether validation may reject an annotation or warn about it.
+func ChecksAnnotation(name string) bool {
+	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) || resemblesControl(name) ||
+		strings.HasPrefix(name, "millrace.dev/") && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
+}
+
+type runWithCondition interface {
+	metav1.Object
+	Succeeded() crds.Condition
+	HasStarted() bool
+}
+
+// InFlight reports whether a run is a child of a PipelineRun, has started, or has waited to start.
+// A release that did not know an annotation may have admitted such a run or its parent, so an
+// invalid annotation must not fail it.
+func InFlight(object metav1.Object) bool {
+	if parent := metav1.GetControllerOfNoCopy(object); parent != nil && parent.Kind == crds.KindPipelineRun {
+		return true
+	}
+	run, ok := object.(runWithCondition)
+	if !ok {
+		return false
+	}
+	reason := run.Succeeded().Reason
+	return run.HasStarted() || reason == crds.ReasonQueued || strings.HasSuffix(reason, "RunPending") || strings.HasPrefix(reason, "Resolving")
+}
+
+func knownAnnotations() []string {
+	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
 }
 
 // validateAnnotations checks the annotations that Annotations does. parent is the path of the
@@ -27,18 +73,46 @@ func Annotations(kind string, annotations map[string]string) field.ErrorList {
 func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
-		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) || resemblesControl(name) {
+		if ChecksAnnotation(name) {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		if fldPath := annotationPath(parent, name); resemblesControl(name) {
+		switch fldPath := annotationPath(parent, name); {
+		case !slices.Contains(knownAnnotations(), name):
+			r.warnf(fldPath, "%s: did you mean %s?", UnknownAnnotation, closestAnnotation(name))
+		case r.IgnoreInvalidAnnotations:
+		case slices.Contains(controls(), name):
 			r.validateControl(kind, name, annotations[name], fldPath)
-		} else {
+		default:
 			r.validateAnnotation(kind, name, annotations[name], fldPath)
 		}
 	}
+}
+
+// UnknownAnnotation is part of the warning about an annotation that resembles one of Millrace's.
+const UnknownAnnotation = "unknown annotation has no effect"
+
+// closestAnnotation returns the known annotation whose name, without its prefix, shares the largest
+// proportion of letter pairs with that of annotation.
+func closestAnnotation(annotation string) string {
+	pairs := func(annotation string) map[string]bool {
+		name := strings.ToLower(strings.ReplaceAll(annotation[strings.Index(annotation, "/")+1:], "-", ""))
+		found := map[string]bool{}
+		for i := 1; i < len(name); i++ {
+			found[name[i-1:i+1]] = true
+		}
+		return found
+	}
+	written := pairs(annotation)
+	similarity := func(known string) float64 {
+		shared := pairs(known)
+		total := len(shared) + len(written)
+		maps.DeleteFunc(shared, func(pair string, _ bool) bool { return !written[pair] })
+		return float64(len(shared)) / float64(total)
+	}
+	return slices.MaxFunc(knownAnnotations(), func(a, b string) int { return cmp.Compare(similarity(a), similarity(b)) })
 }
 
 func annotationPath(parent *field.Path, name string) *field.Path {
@@ -75,9 +149,6 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		} else if known := []string{"true", "false"}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}
-	default:
-		r.addForbiddenf(fldPath, "unknown annotation; use %s, %s, %s, %s or %s",
-			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
 	}
 }
 

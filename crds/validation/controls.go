@@ -49,9 +49,6 @@ func (r *validationReport) validateControl(kind, name, value string, fldPath *fi
 		_, err = crds.ParseRetryOn(value)
 	case crds.AnnotationRetryBackoff:
 		_, err = crds.ParseRetryBackoff(value)
-	default:
-		r.addForbiddenf(fldPath, "unknown annotation; use one of %s", strings.Join(controls(), ", "))
-		return
 	}
 	if slices.Contains(pipelineControls(), name) && kind != crds.KindPipeline && kind != crds.KindPipelineRun {
 		r.addForbiddenf(fldPath, "the annotation applies to a whole pipeline; move it to the Pipeline or PipelineRun")
@@ -70,7 +67,7 @@ func MatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) field.
 
 func (r *validationReport) validateMatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) {
 	value, ok := annotations[crds.AnnotationMatrixMaxParallel]
-	if !ok {
+	if !ok || r.IgnoreInvalidAnnotations {
 		return
 	}
 	limits, _ := crds.ParseMatrixMaxParallel(value) // validateControl reports the error
@@ -87,7 +84,7 @@ func (r *validationReport) validateMatrixLimits(annotations map[string]string, s
 // rejectRetryPolicy rejects the retry annotations of an embedded custom task.
 func (r *validationReport) rejectRetryPolicy(annotations map[string]string, parent *field.Path) {
 	for _, name := range retryControls() {
-		if _, ok := annotations[name]; ok {
+		if _, ok := annotations[name]; ok && !r.IgnoreInvalidAnnotations {
 			r.addForbiddenf(annotationPath(parent, name), "a custom task's own controller retries it; remove the annotation")
 		}
 	}

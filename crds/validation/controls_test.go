@@ -12,7 +12,7 @@ import (
 )
 
 func TestControlAnnotations(t *testing.T) {
-	const unknown, wrongKind = "unknown annotation; use one of millrace.dev/fail-fast, ", "move it to the Pipeline or PipelineRun"
+	const wrongKind = "move it to the Pipeline or PipelineRun"
 	for annotation, want := range map[string]struct{ onPipeline, onTask string }{
 		"millrace.dev/fail-fast=true":            {"", wrongKind},
 		"millrace.dev/fail-fast=yes":             {`use "true" or "false"`, wrongKind},
@@ -24,21 +24,6 @@ func TestControlAnnotations(t *testing.T) {
 		"millrace.dev/retry-on=Evicted":          {`"Evicted" is not an exit code`, "[PodEvicted "},
 		"millrace.dev/retry-backoff=10s":         {},
 		"millrace.dev/retry-backoff=10":          {"use a duration", "use a duration"},
-
-		"millrace.dev/failfast=true":     {unknown, unknown},
-		"millrace.dev/FailFast=true":     {unknown, unknown},
-		"millrace.dev/fail-fsat=true":    {unknown, unknown},
-		"millrace.dev/max-parallelism=2": {unknown, unknown},
-		"millrace.dev/parallelism=2":     {unknown, unknown},
-		"millrace.dev/max-concurrency=2": {unknown, unknown},
-		"millrace.dev/retry=1":           {unknown, unknown},
-		"millrace.dev/retries=1":         {unknown, unknown},
-		"millrace.dev/rety-on=1":         {unknown, unknown},
-		"millrace.dev/backoff=1s":        {unknown, unknown},
-		"milrace.dev/fail-fast=true":     {unknown, unknown},
-		"millrace.io/retry-on=1":         {unknown, unknown},
-		"tekton.dev/fail-fast=true":      {unknown, unknown},
-		"tekton.dev/maxParallel=2":       {unknown, unknown},
 
 		"example.com/fail-fast=x": {}, "fail-fast=x": {}, "tekton.dev/retry-count=x": {}, "millrace.dev/status-message=x": {},
 	} {

@@ -27,6 +27,14 @@ type Options struct {
 	CheckResolver func(name string) error
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
+	// IgnoreInvalidAnnotations accepts invalid values of Millrace's annotations; see [InFlight].
+	IgnoreInvalidAnnotations bool
+	// Remote accepts what only admission rejects, and a run can use: an object param without
+	// properties, a dotted param name without brackets, and a StepAction's literal volume name.
+	Remote bool
+	// Supplied holds "params.NAME" and "workspaces.NAME" for each value that the referrer of a remote
+	// definition passes. The definition may use these without declaring them.
+	Supplied map[string]bool
 	// Defaults supplies the values of unset fields.
 	Defaults defaulting.Defaults
 }

@@ -94,7 +94,7 @@ func (r *validationReport) validateProperties(properties map[string]crds.Propert
 
 func (r *validationReport) requireObjectProperties(specs crds.ParamSpecs, fldPath *field.Path) {
 	for i, spec := range specs {
-		if defaulting.ParamType(spec) == crds.ParamTypeObject && spec.Properties == nil {
+		if defaulting.ParamType(spec) == crds.ParamTypeObject && spec.Properties == nil && !r.Remote {
 			r.addRequiredf(fldPath.Index(i).Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 		}
 	}

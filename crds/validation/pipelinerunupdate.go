@@ -6,7 +6,7 @@ import (
 	"millrace/crds"
 )
 
-// PipelineRunUpdate is like [TaskRunUpdate], but only spec.status may change.
+// PipelineRunUpdate is like [TaskRunUpdate], but only spec.status of a started run may change.
 func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorList {
 	r := &validationReport{Options: o}
 	r.validateImmutable(changedFields(updated, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), updatePolicy{
@@ -16,6 +16,7 @@ func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorLis
 		becomesPending: updated.IsPending() && !old.IsPending(),
 		cancelStatus:   string(crds.PipelineRunSpecStatusCancelled),
 	})
+	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
 	r.validateRerunUnchanged(updated, old)
 	return r.errs
 }

@@ -20,7 +20,7 @@ func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipel
 		if w.Workspace != "" {
 			name = w.Workspace
 		}
-		if !declared[name] {
+		if !declared[name] && !r.Supplied["workspaces."+name] {
 			r.addInvalidf(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
 		}
 	}
@@ -77,7 +77,7 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	var first *refProblem
 	name := ""
 	reference.Each(text, func(refName string) {
-		if !strings.HasPrefix(refName, "params.") && !strings.HasPrefix(refName, "params[") {
+		if !strings.HasPrefix(refName, "params.") && !strings.HasPrefix(refName, "params[") || r.isRemoteParam(known, refName) {
 			return
 		}
 		if f := known.checkPipelineParam(refName, text, position); f != nil && (first == nil || f.isError && !first.isError) {

@@ -42,7 +42,7 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 func (r *validationReport) validateActionMounts(spec *crds.StepActionSpec, fldPath *field.Path) {
 	for i, mount := range spec.VolumeMounts {
 		name, whole := reference.Whole(mount.Name)
-		if _, isParam := reference.Of("params", name); !whole || !isParam {
+		if _, isParam := reference.Of("params", name); (!whole || !isParam) && !r.Remote {
 			r.addInvalidf(fldPath.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
 		}
 	}

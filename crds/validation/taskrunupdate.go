@@ -6,8 +6,8 @@ import (
 	"millrace/crds"
 )
 
-// TaskRunUpdate rejects spec changes, except to status and statusMessage before the run completes.
-// It compares the specs after defaulting, so omitting a default is not a change.
+// TaskRunUpdate rejects spec changes once the run has started, except to status and statusMessage
+// before it completes. It compares the specs after defaulting, so omitting a default is not a change.
 func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
 	r := &validationReport{Options: o}
 	r.validateImmutable(changedFields(updated, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), updatePolicy{
@@ -17,5 +17,6 @@ func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
 		becomesPending: updated.IsPending() && !old.IsPending(),
 		cancelStatus:   string(crds.TaskRunSpecStatusCancelled),
 	})
+	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
 	return r.errs
 }

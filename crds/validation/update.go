@@ -8,6 +8,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/reference"
 )
 
 // updatePolicy describes a run's progress and the spec changes that it allows.
@@ -18,8 +21,7 @@ type updatePolicy struct {
 	cancelStatus       string   // the spec.status value that cancels the run
 }
 
-// validateImmutable rejects changes to immutable spec fields, even in a pending run, as Tekton
-// does.
+// validateImmutable rejects changes to the spec of a run that has started. managedBy never changes.
 func (r *validationReport) validateImmutable(changed []string, policy updatePolicy) {
 	fldPath := field.NewPath("spec")
 	for _, name := range changed {
@@ -30,13 +32,28 @@ func (r *validationReport) validateImmutable(changed []string, policy updatePoli
 			r.addForbiddenf(fldPath, "the run has completed and cannot be changed: create a new run")
 		case policy.started && !slices.Contains(policy.mutableFields, name):
 			r.addForbiddenf(fldPath, "the run has started and only %s can be changed: create a new run", strings.Join(policy.mutableFields, " and "))
-		case !slices.Contains(policy.mutableFields, name):
-			r.addForbiddenf(fldPath, "only %s can be changed, even before the run starts: create a new run", strings.Join(policy.mutableFields, " and "))
 		}
 	}
 	if policy.started && !policy.completed && policy.becomesPending {
 		r.addForbiddenf(fldPath.Child("status"), "a run that has started cannot become pending: to stop it, use %s", policy.cancelStatus)
 	}
+}
+
+// validateGroupParamsUnchanged rejects a change to a param in the name of a queued run's concurrency
+// group. The run would hold a slot of the old group, and overlap with the members of the new one.
+func (r *validationReport) validateGroupParamsUnchanged(run runWithCondition, updated, old crds.Params) {
+	if run.Succeeded().Reason != crds.ReasonQueued {
+		return
+	}
+	reference.Each(run.GetAnnotations()[crds.AnnotationConcurrencyGroup], func(name string) {
+		v, ok := reference.Of("params", strings.TrimPrefix(name, "inputs."))
+		only := func(params crds.Params) crds.Params {
+			return slices.DeleteFunc(slices.Clone(params), func(p crds.Param) bool { return p.Name != v.Name && p.Name != v.Name+v.Rest })
+		}
+		if ok && !equality.Semantic.DeepEqual(only(updated), only(old)) {
+			r.addForbiddenf(field.NewPath("spec", "params"), "$(%s) names the concurrency group in which the run is queued: create a new run", truncate(name))
+		}
+	})
 }
 
 // changedFields returns the sorted JSON names of the spec fields that differ after defaulting.

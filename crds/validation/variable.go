@@ -142,7 +142,7 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 			f = checkArtifactPlacement(name, rules)
 		}
 		switch {
-		case f == nil || rejected || s.alwaysValidRefs[name]:
+		case f == nil || rejected || s.alwaysValidRefs[name] || r.isRemoteParam(s, name):
 		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
 			r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
