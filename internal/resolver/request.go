@@ -50,11 +50,8 @@ func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request,
 	if err != nil {
 		return nil, err
 	}
-	switch r.resolver {
-	case "git":
+	if r.resolver == "git" {
 		r.settings, err = r.settings.profile(cmp.Or(r.params["configKey"], "default"))
-	case "bundles", "hub":
-		err = resolution.CheckDefaultKind(q.Ref, q.Kind, r.settings.get("default-kind"), r.settings.configMapName)
 	}
 	return r, err
 }

@@ -1,6 +1,7 @@
 package resolver
 
 import (
+	"context"
 	"crypto/sha256"
 	"crypto/sha512"
 	"fmt"
@@ -10,8 +11,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/crds"
 	"millrace/internal/testing/remotes"
 	"millrace/reconcile/resolution"
 )
@@ -172,14 +175,40 @@ func TestSettings(t *testing.T) {
 	f.configure("cluster-resolver-config", "default-namespace=a allowed-namespaces=a,b blocked-namespaces=*")
 	p, err := f.clusterPolicy(t.Context())
 	equal(t, "cluster policy", fmt.Sprintln(p.Disabled != nil, p.DefaultNamespace, p.Allowed, p.Blocked, err), "true a [a b] [*] <nil>\n")
-	f.configure("cluster-resolver-config", "default-namespace= default-kind=task")
-	p, err = f.clusterPolicy(t.Context())
-	equal(t, "Tekton's cluster policy", fmt.Sprintln(p.RequireNamespace, p.DefaultKind, err), "true task <nil>\n")
-	f.configure("bundleresolver-config", "default-kind=pipeline")
-	f.fails(bundleRef, `default-kind in bundleresolver-config is "pipeline": set kind to task`)
-	f.configure("hubresolver-config", "default-kind=pipeline")
-	f.fails("hub name=build version=1", `default-kind in hubresolver-config is "pipeline": set kind to task`)
 	equal(t, "requests", f.requests.Load(), 0)
+}
+
+func TestClusterReferenceBesideTektonsConfigMap(t *testing.T) {
+	f := newFixture(t, reply("task"))
+	f.configure("cluster-resolver-config", "default-namespace= default-kind=task blocked-namespaces=secret")
+	ref := crds.ResolverRef{Resolver: "cluster", Params: crds.Params{{Name: "name", Value: crds.NewString("p")}}}
+	for namespace, want := range map[string]string{"team": "team/p", "secret": "namespace secret is blocked"} {
+		s := &resolution.Scope{Hooks: resolution.Hooks{ClusterPolicy: f.clusterPolicy}, Run: &metav1.ObjectMeta{Namespace: namespace}}
+		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, ref, func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
+			return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+		})
+		got := fmt.Sprint(out.Err, err)
+		if found != nil {
+			got = found.Namespace + "/" + found.Name
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestOmittedKindIgnoresDefaultKind(t *testing.T) {
+	f := newFixture(t, reply("task"))
+	f.configure("bundleresolver-config", "default-kind=task")
+	f.configure("hubresolver-config", "default-kind=task")
+	for _, resolver := range []string{"bundles", "hub"} {
+		for kind, want := range map[string]string{"Task": "task", "Pipeline": "pipeline", "StepAction": "stepaction"} {
+			r, err := f.newRequest(t.Context(), resolution.Query{Run: &metav1.ObjectMeta{Namespace: "team"}, Kind: kind, Ref: crds.ResolverRef{Resolver: resolver}})
+			if err != nil || r.kind != want {
+				t.Errorf("%s %s: got %+v, %v", resolver, kind, r, err)
+			}
+		}
+	}
 }
 
 func TestProvenanceAndErrorsHaveNoCredentials(t *testing.T) {

@@ -121,12 +121,9 @@ func (s *Service) readClusterPolicy(ctx context.Context) (resolution.ClusterPoli
 		return resolution.ClusterPolicy{}, err
 	}
 	own, err := s.loadSettings(ctx, "cluster-resolver-config")
-	_, hasDefault := own.data["default-namespace"]
 	return resolution.ClusterPolicy{
 		Disabled:         checkEnabled(flags, resolution.ClusterResolver),
-		DefaultKind:      own.get("default-kind"),
 		DefaultNamespace: own.get("default-namespace"),
-		RequireNamespace: hasDefault,
 		Allowed:          own.getList("allowed-namespaces"),
 		Blocked:          own.getList("blocked-namespaces"),
 	}, err

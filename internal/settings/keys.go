@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -89,7 +90,7 @@ func (v *Values) bindKeys() []Key {
 		{defaults, "default-max-matrix-combinations-count", NextTask, "maximum runs per matrix", option.Number(&v.MaxMatrix, 256, 1, math.MaxInt32)},
 		{defaults, "default-imagepullbackoff-timeout", AtOnce, "how long to wait after the first image pull failure; 0 fails immediately", durationOptionDefaultZero(&v.ImagePullBackOffTimeout)},
 		{defaults, "default-create-container-error-timeout", AtOnce, "how long to wait after a container creation error; 0 fails immediately", durationOptionDefaultZero(&v.CreateContainerErrorTimeout)},
-		{defaults, "default-maximum-resolution-timeout", AtOnce, "time limit for resolving one reference", nonNegativeDuration(&v.ResolutionTimeout, time.Minute)},
+		{defaults, "default-maximum-resolution-timeout", AtOnce, "time limit for resolving one reference; if unset, external resolvers get `2m`", resolutionTimeout(&v.ResolutionTimeout)},
 		{defaults, "default-resolver-type", Created, "resolver for references without a name or resolver", option.Text(&v.DefaultResolver, "")},
 		{defaults, "default-forbidden-env", NextPod, "comma-separated environment variables that pod templates must not set", option.Of(&v.ForbiddenEnv, nil, "list", parseList, formatList)},
 		{defaults, "default-pod-template", NextPod, "defaults for fields that a run's pod template omits", yamlOption(&v.PodTemplate)},
@@ -104,17 +105,22 @@ func (v *Values) bindKeys() []Key {
 const resultSizeLimit = 1572864
 
 func durationOptionDefaultZero(field *time.Duration) option.Value {
-	return nonNegativeDuration(field, 0)
+	return nonNegativeDuration(field, time.Duration.String)
 }
 
-func nonNegativeDuration(field *time.Duration, defaultValue time.Duration) option.Value {
-	return option.Of(field, defaultValue, "duration", func(text string) (time.Duration, error) {
+// resolutionTimeout leaves an unset timeout at 0, because the default depends on the resolver.
+func resolutionTimeout(field *time.Duration) option.Value {
+	return nonNegativeDuration(field, func(d time.Duration) string { return cmp.Or(d, time.Minute).String() })
+}
+
+func nonNegativeDuration(field *time.Duration, format func(time.Duration) string) option.Value {
+	return option.Of(field, 0, "duration", func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
 			return 0, errors.New("want a duration of 0 or more, as 90s or 1h30m")
 		}
 		return d, nil
-	}, time.Duration.String)
+	}, format)
 }
 
 // parseMinutes parses a timeout. It maps "0" to -1, which the reconcilers treat as no timeout.

@@ -18,6 +18,7 @@ type converter struct {
 	linesBefore int   // the number of lines before this document in its file
 	path        []any // the keys and indexes that lead to the current node
 	warnings    []*Error
+	lostLists   map[string]int
 }
 
 // parseAndConvert parses data and checks it against t. A nil t accepts any value.
@@ -38,7 +39,7 @@ func (c *converter) convert(parsed syntaxTree, t reflect.Type) (Document, error)
 		return Document{}, err
 	}
 	raw, err := json.Marshal(value)
-	return Document{JSON: raw, Ignored: c.warnings}, wrapJSONError(err)
+	return Document{JSON: raw, Ignored: c.warnings, LostLists: c.lostLists}, wrapJSONError(err)
 }
 
 func (c *converter) convertValue(n *yaml.Node, t reflect.Type) (any, error) {
@@ -96,14 +97,22 @@ func (c *converter) addMembers(object map[string]any, n *yaml.Node, t reflect.Ty
 		if err != nil {
 			return err
 		}
-		if earlier := seen[name]; earlier != nil {
+		earlier := seen[name]
+		if earlier != nil {
 			c.addWarning(key, "a key appears twice: remove one of them", func() string {
 				return fmt.Sprintf("the key %.63q replaces the one on line %d: remove one of them", written, c.linesBefore+earlier.Line)
 			})
 		}
 		seen[name] = key
+		replaced, _ := object[written].([]any)
 		if object[written], err = c.convertChild(written, value, memberType); err != nil {
 			return err
+		}
+		if earlier != nil && len(replaced) > 0 && !reflect.DeepEqual(replaced, object[written]) {
+			if c.lostLists == nil {
+				c.lostLists = map[string]int{}
+			}
+			c.lostLists[written] = c.linesBefore + earlier.Line
 		}
 	}
 	return nil

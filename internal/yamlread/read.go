@@ -22,6 +22,8 @@ type Document struct {
 	// Ignored lists the first few parts of the input that were left out of the JSON field:
 	// overridden duplicate keys, and a second document.
 	Ignored []*Error
+	// LostLists has the line of each key whose non-empty list a different duplicate overrides.
+	LostLists map[string]int
 }
 
 // Read is like ToJSON, but reports duplicate keys and extra documents in Ignored instead of

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,32 +35,77 @@ func (s *Scope) setDefaults(definition any) {
 	}
 }
 
-// validateDefinition applies the admission webhook's validation rules. As in Tekton, it does not
-// validate the definition's name.
-func (s *Scope) validateDefinition(definition any) error {
+// Supplied returns the value of Reference.Supplied for a referrer that passes these params and
+// binds these workspaces.
+func Supplied(params crds.Params, workspaces []crds.WorkspaceBinding) map[string]bool {
+	supplied := map[string]bool{}
+	for _, param := range params {
+		supplied["params."+param.Name] = true
+	}
+	for _, binding := range workspaces {
+		supplied["workspaces."+binding.Name] = true
+	}
+	return supplied
+}
+
+// validateDefinition applies the admission webhook's validation rules. An error that does not keep
+// this run from using the definition is only a warning.
+func (s *Scope) validateDefinition(kind string, definition any, supplied map[string]bool) error {
 	if s.Rules == nil {
 		return nil
 	}
-	var errs field.ErrorList
+	errs, warnings := validateAsStored(definition, *s.Rules)
+	warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, validation.UnknownAnnotation) })
+	if len(errs) > 0 {
+		lenient := *s.Rules
+		lenient.Remote, lenient.Supplied = true, supplied
+		lenient.IgnoreInvalidAnnotations = metav1.GetControllerOfNoCopy(s.Run) != nil && validation.InFlight(s.Run)
+		if fatal, _ := validateAsStored(definition, lenient); len(fatal) > 0 {
+			return fmt.Errorf("%w %.253s: %s", ErrInvalid, metadataOf(definition).GetName(), summarize(fatal))
+		}
+		warnings = append(warnings, summarize(errs))
+	}
+	s.warn(kind, definition, warnings)
+	return nil
+}
+
+// validateAsStored validates a definition, except for its name, as Tekton does.
+func validateAsStored(definition any, rules validation.Options) (field.ErrorList, []string) {
 	switch d := definition.(type) {
 	case *crds.Task:
-		errs, _ = validation.Task(&crds.Task{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
+		return validation.Task(&crds.Task{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, rules)
 	case *crds.Pipeline:
-		errs, _ = validation.Pipeline(&crds.Pipeline{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
+		return validation.Pipeline(&crds.Pipeline{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, rules)
 	case *crds.StepAction:
-		errs, _ = validation.StepAction(&crds.StepAction{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
+		return validation.StepAction(&crds.StepAction{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, rules)
+	default:
+		return nil, nil
 	}
-	if len(errs) == 0 {
-		return nil
+}
+
+// warnAboutInvalidAnnotations reports the annotations that [Inherited] leaves out.
+func (s *Scope) warnAboutInvalidAnnotations(kind string, definition any) {
+	if errs := validation.Annotations(kind, metadataOf(definition).GetAnnotations()); len(errs) > 0 && kind != crds.KindStepAction {
+		s.warn(kind, definition, []string{"the run ignores " + summarize(errs)})
 	}
+}
+
+func (s *Scope) warn(kind string, definition any, warnings []string) {
+	if s.Warn != nil && len(warnings) > 0 {
+		s.Warn(fmt.Sprintf("%s %.253q: %s", kind, metadataOf(definition).GetName(), summarize(warnings)))
+	}
+}
+
+// summarize joins the first few errors or warnings.
+func summarize[P any](problems []P) string {
 	var messages []string
-	for _, err := range errs[:min(len(errs), maxReportedErrors)] {
-		messages = append(messages, err.Error())
+	for _, problem := range problems[:min(len(problems), maxReportedErrors)] {
+		messages = append(messages, fmt.Sprint(problem))
 	}
-	if more := len(errs) - maxReportedErrors; more > 0 {
+	if more := len(problems) - maxReportedErrors; more > 0 {
 		messages = append(messages, fmt.Sprintf("and %d more", more))
 	}
-	return fmt.Errorf("%w %.253s: %s", ErrInvalid, metadataOf(definition).GetName(), strings.Join(messages, "; "))
+	return strings.Join(messages, "; ")
 }
 
 func metadataForValidation(definition metav1.Object) metav1.ObjectMeta {

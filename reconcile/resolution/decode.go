@@ -2,42 +2,86 @@ package resolution
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds"
 	"millrace/crds/conversion"
+	"millrace/crds/fields"
 	"millrace/internal/yamlread"
 )
 
-// decodeDocument parses a resolved document. It returns the v1 object and the unconverted JSON.
-// Like Tekton, it matches field names exactly and rejects unknown and duplicate fields.
+// A decodedDocument is a resolver's output as a v1 object.
+type decodedDocument[T any] struct {
+	object   *T
+	raw      []byte   // the unconverted JSON
+	warnings []string // the parts of the document that have no effect
+}
+
+// decodeDocument parses a resolved document. It drops a stray field, an overridden key and a second
+// document with a warning, but rejects a misspelt field and a guard that would be lost.
 //
 // Errors quote the document only if it is a Tekton object. Otherwise they could leak the response
 // of any server that the controller can reach.
-func decodeDocument[T any](data []byte, kind string) (object *T, raw []byte, err error) {
-	raw, err = yamlread.ToJSON(data)
+func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err error) {
+	read, err := yamlread.Read(data)
 	if invalid, ok := errors.AsType[*yamlread.Error](err); ok {
-		return nil, nil, fmt.Errorf("cannot read the resolved document: %s", invalid.Redacted())
+		return d, fmt.Errorf("cannot read the resolved document: %s", invalid.Redacted())
 	} else if err != nil {
+		return d, err
+	}
+	version, err := checkKind(read.JSON, kind)
+	if err != nil {
+		return d, err
+	}
+	for _, guard := range []string{"when", "runAfter"} {
+		if line, lost := read.LostLists[guard]; lost {
+			return d, fmt.Errorf("cannot read the resolved document: line %d: a second %s replaces this one: merge the two lists", line, guard)
+		}
+	}
+	current, warnings, err := toCurrentVersion(read.JSON, reflect.TypeFor[T](), kind, version)
+	object := new(T)
+	if err == nil {
+		err = cmp.Or[error](conversion.Removed(current).ToAggregate(), yamlread.DecodeJSON(current, object))
+	}
+	if err != nil {
+		return d, fmt.Errorf("decode the resolved object: %w", err)
+	}
+	for _, ignored := range read.Ignored {
+		warnings = append(warnings, ignored.Error())
+	}
+	return decodedDocument[T]{object, read.JSON, warnings}, nil
+}
+
+// toCurrentVersion removes stray fields from a document whose Go type is t, and converts it to the
+// API version that package crds implements.
+func toCurrentVersion(raw []byte, t reflect.Type, kind, version string) (current []byte, warnings []string, err error) {
+	var tree map[string]any
+	if err := kjson.Unmarshal(raw, &tree); err != nil {
 		return nil, nil, err
 	}
-	version, err := checkKind(raw, kind)
-	if err != nil {
+	isCurrent := version == crds.Version || kind == crds.KindStepAction && (version == "v1alpha1" || version == crds.VersionStepActions)
+	report := fields.Check(tree, t, fields.Options{V1Beta1: !isCurrent, Remote: true})
+	if len(report.Rejected) > 0 {
+		return nil, nil, errors.New(summarize(report.Rejected))
+	}
+	if isCurrent {
+		current, err = json.Marshal(tree)
+		return current, report.Warnings, err
+	}
+	if tree["metadata"] == nil {
+		tree["metadata"] = map[string]any{}
+	}
+	if tree, err = conversion.Convert(tree, conversion.V1); err != nil {
 		return nil, nil, err
 	}
-	current, err := toCurrentVersion(raw, kind, version)
-	if err != nil {
-		return nil, nil, fmt.Errorf("convert the resolved object: %w", err)
-	}
-	object = new(T)
-	if err := cmp.Or[error](conversion.Removed(current).ToAggregate(), yamlread.DecodeJSON(current, object)); err != nil {
-		return nil, nil, fmt.Errorf("decode the resolved object: %w", err)
-	}
-	return object, raw, nil
+	current, err = json.Marshal(tree)
+	return current, append(report.Warnings, conversion.WithoutEffect(current)...), err
 }
 
 // checkKind verifies that the document has the expected kind, and returns its API version.

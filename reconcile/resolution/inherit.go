@@ -6,11 +6,13 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/conversion"
+	"millrace/crds/validation"
 	"millrace/reconcile/variables"
 )
 
 // Inherited returns the labels and annotations that a run takes from its definition and
-// does not have yet. The run's own values take precedence.
+// does not have yet. The run's own values take precedence. It leaves out invalid annotations, which
+// a release that did not know them may have stored.
 func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
 	for name, value := range definition.GetLabels() {
@@ -18,7 +20,11 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 			labels[name] = value
 		}
 	}
-	for name, value := range definition.GetAnnotations() {
+	kind := crds.KindTask
+	if _, ok := definition.(*crds.Pipeline); ok {
+		kind = crds.KindPipeline
+	}
+	for name, value := range validation.ValidAnnotations(kind, definition.GetAnnotations()) {
 		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) {
 			annotations[name] = value
 		}

@@ -25,6 +25,8 @@ type Reference[T any] struct {
 	// PinnedBy is the optional UID of a PipelineRun. If that run stored a copy of the document for
 	// Remote (see [NewPin]), Load uses the copy and does not call the resolver.
 	PinnedBy types.UID
+	// Supplied holds the params and workspaces that the referrer passes; see [Supplied].
+	Supplied map[string]bool
 }
 
 // Load returns the Task, Pipeline or StepAction that ref refers to, with defaults set.
@@ -47,9 +49,10 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 	// Skip the checks if the definition did not come from a resolver. It passed admission when it
 	// was created, and has no source that a VerificationPolicy could match.
 	if out.Document == nil {
+		s.warnAboutInvalidAnnotations(kind, definition)
 		return definition, out, nil
 	}
-	if out.Err = s.validateDefinition(definition); out.Err != nil {
+	if out.Err = s.validateDefinition(kind, definition, ref.Supplied); out.Err != nil {
 		return nil, out, nil //nolint:nilerr // the error fails the run, not the reconcile
 	}
 	if out.Verdict, err = s.verifyDocument(ctx, *out.Document); err != nil || out.Rejected != nil {
@@ -87,10 +90,11 @@ func loadFromResolver[T any](ctx context.Context, s *Scope, kind string, ref Ref
 	if err != nil || out.Pending || out.Err != nil {
 		return nil, out, err
 	}
-	definition, raw, invalid := decodeDocument[T](data, kind)
-	s.resolvedBytes += len(raw)
-	out.Document, out.Err = &Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: raw, Source: out.Source}, invalid
-	return definition, out, nil
+	decoded, invalid := decodeDocument[T](data, kind)
+	s.resolvedBytes += len(decoded.raw)
+	s.warn(kind, decoded.object, decoded.warnings)
+	out.Document, out.Err = &Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: decoded.raw, Source: out.Source}, invalid
+	return decoded.object, out, nil
 }
 
 func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], find Finder[T]) ([]byte, Outcome, error) {

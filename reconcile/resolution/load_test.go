@@ -2,6 +2,7 @@ package resolution_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -18,25 +19,23 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-func TestRemoteDocumentsAreDecodedStrictly(t *testing.T) {
+func TestRemoteDocumentsWithTyposOrLostGuardsAreRejected(t *testing.T) {
 	const task = "taskSpec: {steps: [{image: x}]}"
 	for _, test := range []struct{ version, tasks, want string }{
 		{"v1", "{name: a, " + task + "}, {name: b, runafter: [a], " + task + "}", "spec.tasks[1].runafter"},
 		{"v1beta1", "{name: a, " + task + "}, {name: b, runafter: [a], " + task + "}", "spec.tasks[1].runafter"},
 		{"v1", "{name: a, taskSpec: {steps: [{image: x, workingdir: /tmp}]}}", "spec.tasks[0].taskSpec.steps[0].workingdir"},
-		{"v1", "{name: a, taskSpec: {when: [], steps: [{image: x}]}}", "spec.tasks[0].taskSpec.when"},
+		{"v1", "{name: a, taskSpec: {when: [{input: a}], steps: [{image: x}]}}", "spec.tasks[0].taskSpec.when"},
 		{"v1", "{name: a, pipelineSpec: {tasks: [{name: b, whne: [], " + task + "}]}}", "spec.tasks[0].pipelineSpec.tasks[0].whne"},
 		{"v1", "{name: a, conditions: [{conditionRef: c}], " + task + "}", "spec.tasks[0].conditions"},
 		{"v1beta1", "{name: a, conditions: [{conditionRef: c}], " + task + "}", "use when instead"},
-		{"v1", "{name: a, taskSpec: {steps: [{image: x, resources: {limits: {cpu: 1}}}]}}", "spec.tasks[0].taskSpec.steps[0].resources"},
+		{"v1", "{name: a, runAfter: [b], runAfter: [c], " + task + "}", "a second runAfter replaces this one"},
+		{"v1", "{name: a, when: [{input: a}], when: [], " + task + "}", "a second when replaces this one"},
+		{"v1beta1", "{name: a, resources: {inputs: [{name: a, from: [b]}]}, " + task + "}", "spec.tasks[0].resources.inputs[0].from"},
+		{"v1", "{name: a, params: [{name: p, value: $(params.unknown)}], " + task + "}", "non-existent variable"},
+		{"v1", "{name: a, taskSpec: {metadata: {annotations: {millrace.dev/retry-on: never}}, steps: [{image: x}]}}", "annotations[millrace.dev/retry-on]"},
 		{"v1", "{name: a, retries: twice, " + task + "}", "spec.tasks[0].retries"},
-		{"v1", "{name: a, name: b, " + task + "}", "appears twice"},
-		{"v1", "{name: a, " + task + "}]}}\n---\n{spec: {tasks: [", "document"},
 		{"v1", "{name: a, taskSpec: {steps: [{name: s}]}}", "validation failed for referenced object p: spec.tasks[0].taskSpec.steps[0].image"},
-		{"v1beta1", "{name: a, resources: {inputs: [{name: a, resource: b}]}, " + task + "}", "validation failed for referenced object: spec.tasks[0].resources"},
-		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, resources: {}, computeResources: {}}]}}", "spec.tasks[0].taskSpec.steps[0].computeResources"},
-		{"v1beta1", "{name: a, taskRef: {name: t, bundle: registry.test/b}}", "validation failed for referenced object: spec.tasks[0].taskRef.bundle"},
-		{"v1", "{name: a, taskSpec: {workspaces: [{name: w}], steps: [{image: x, workspaces: [{name: w, mountpath: /w}]}]}}", `steps[0].workspaces[0]: unknown field "mountpath"`},
 		{"v1", "{name: a, taskSpec: {steps: [{image: x, env: [{name: PORT, value: 80}]}]}}", "steps[0].env[0].value"},
 		{"v1", "{name: a, taskSpec: {params: [{name: p, default: 5}], results: null, steps: [{image: x}]}}", "<nil>"},
 		// What Go clients and tkn's sign commands write.
@@ -51,6 +50,67 @@ func TestRemoteDocumentsAreDecodedStrictly(t *testing.T) {
 				t.Errorf("%s %s by %s: got %v, %v, want %s", test.version, test.tasks, resolver, out.Err, err, test.want)
 			}
 		}
+	}
+}
+
+// loadRemote returns the JSON of a remote definition, or else its error, and its warnings.
+func loadRemote[T any](t *testing.T, s *resolution.Scope, kind string) (got, warnings string) {
+	t.Helper()
+	s.Rules, s.Warn = &validation.Options{}, func(message string) { warnings += message }
+	ref := resolution.Reference[T]{
+		Remote:   crds.ResolverRef{Resolver: "git"},
+		Supplied: resolution.Supplied(crds.Params{{Name: "passed"}}, []crds.WorkspaceBinding{{Name: "bound"}}),
+	}
+	definition, out, err := resolution.Load(t.Context(), s, kind, ref, nil)
+	if definition == nil {
+		return fmt.Sprint(out.Err, err), warnings
+	}
+	raw, err := json.Marshal(definition)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(raw), warnings
+}
+
+func TestUsableRemoteDocumentsLoadWithAWarning(t *testing.T) {
+	loaders := map[string]func(*testing.T, *resolution.Scope, string) (string, string){
+		"Task": loadRemote[crds.Task], "Pipeline": loadRemote[crds.Pipeline], "StepAction": loadRemote[crds.StepAction],
+	}
+	for _, c := range []struct{ version, kind, body, want, warning string }{
+		{"v1", "Task", "spec: {steps: [{image: x, description: d}]}", `"steps":[{"image":"x"}]`, `Task "": spec.steps[0].description: unknown field "description" is dropped`},
+		{"v1", "Task", "x-image: &i x\nspec: {steps: [{image: *i}]}", `"steps":[{"image":"x"}]`, `unknown field "x-image"`},
+		{"v1", "Task", "spec: {steps: [{image: first, image: last}]}", `"steps":[{"image":"last"}]`, `the key "image" replaces`},
+		{"v1", "Task", "spec: {steps: [{image: x}]}\n---\nkind: TaskRun", `"steps":[{"image":"x"}]`, "a second YAML document"},
+		{"v1", "Task", "spec: {workspaces: [{name: w}], steps: [{image: x, workspaces: [{name: w, mountpath: /w}]}]}", `"mountPath":"/w"`, ""},
+		{"v1", "Task", "metadata: {annotations: {millrace.dev/retry: a}}\nspec: {steps: [{image: x}]}", `"image":"x"`, "did you mean millrace.dev/retry-on?"},
+		{"v1", "Task", "spec: {steps: [{image: $(params.passed)}]}", `"image":"$(params.passed)"`, "non-existent variable"},
+		{"v1", "Task", "spec: {params: [{name: a.b}], steps: [{image: $(params.a.b)}]}", `"image":"$(params.a.b)"`, "needs brackets"},
+		{"v1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t}, params: [{name: p, value: $(params.passed)}], workspaces: [{name: bound}]}]}", `"workspaces":[{"name":"bound"}]`, "undeclared workspace"},
+		{"v1beta1", "Task", "spec: {steps: [{image: x, computeResources: {limits: {cpu: 2}}}]}", `"computeResources":{"limits":{"cpu":"2"}}`, ""},
+		{"v1beta1", "Task", "spec: {resources: {inputs: [{name: src}]}, steps: [{image: x}]}", `"spec":{"steps":[{"image":"x"}]}`, "spec.resources: this field does not exist in v1"},
+		{"v1beta1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t, bundle: b}}]}", `"resolver":"bundles","params":[{"name":"bundle","value":"b"},{"name":"name","value":"t"}`, ""},
+		{"v1beta1", "StepAction", "spec: {image: x, hue: 1}", `"spec":{"image":"x"}`, `unknown field "hue"`},
+		{"v1beta1", "StepAction", "spec: {image: $(params.passed), volumeMounts: [{name: cache, mountPath: /c}]}", `{"name":"cache","mountPath":"/c"}`, "volume names from params"},
+	} {
+		got, warnings := loaders[c.kind](t, scopeWith(fmt.Sprintf("apiVersion: tekton.dev/%s\nkind: %s\n%s", c.version, c.kind, c.body)), c.kind)
+		if !strings.Contains(got, c.want) || !strings.Contains(warnings, c.warning) || (warnings == "") != (c.warning == "") {
+			t.Errorf("%s\ngot  %s with %q\nwant %s with %q", c.body, got, warnings, c.want, c.warning)
+		}
+	}
+}
+
+func TestInvalidAnnotationOfARemoteTaskDoesNotFailAChild(t *testing.T) {
+	s := scopeWith("{apiVersion: tekton.dev/v1, kind: Task, metadata: {annotations: {a: b, millrace.dev/max-parallel: '2'}}, spec: {steps: [{image: x}]}}")
+	if got, _ := loadRemote[crds.Task](t, s, crds.KindTask); !strings.Contains(got, "move it to the Pipeline") {
+		t.Errorf("a new run: got %s", got)
+	}
+	s.Run.SetOwnerReferences([]metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}})
+	task, out := lookup(t, s, "git")
+	if task == nil {
+		t.Fatal(out.Err)
+	}
+	if _, inherited := resolution.Inherited(task, s.Run); fmt.Sprint(inherited) != "map[a:b]" {
+		t.Errorf("the child inherits %v", inherited)
 	}
 }
 

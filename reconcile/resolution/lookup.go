@@ -22,6 +22,9 @@ import (
 // maxResolvedBytes limits the total JSON size of the definitions that one run resolves.
 const maxResolvedBytes = 16 << 20
 
+// EventDefinitionWarning is the reason of the Event that reports a message of Scope.Warn.
+const EventDefinitionWarning = "DefinitionWarning"
+
 // A Scope holds the run, the settings and the hooks that all lookups in one reconcile share.
 type Scope struct {
 	Hooks
@@ -31,10 +34,12 @@ type Scope struct {
 	Watched    string                     // the only namespace that may be read; empty for all
 	External   func(resolver string) bool // reports whether a resolver is called through a ResolutionRequest; may be nil
 	GetRequest func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error)
-	Timeout    time.Duration // time limit for resolving one reference; default: one minute
+	Timeout    time.Duration // time limit for resolving one reference; default: one minute, or Patience for an external resolver
 	Now        time.Time
 	// Rules holds the cluster's defaults and validation options. Nil skips validation.
 	Rules *validation.Options
+	// Warn reports a problem in a definition that does not fail the run. It may be nil.
+	Warn func(message string)
 
 	resolvedBytes int
 }
@@ -131,7 +136,7 @@ func (s *Scope) readResolutionRequest(ctx context.Context, ref crds.ResolverRef)
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
 	requested := requestTime(request, s.Run)
-	data, err := resolvedData(request, s.Now.Sub(requested), s.resolutionTimeout())
+	data, err := resolvedData(request, s.Now.Sub(requested), cmp.Or(s.Timeout, Patience))
 	if errors.Is(err, ErrPending) {
 		return nil, Outcome{Pending: true, Requested: requested}, nil
 	}

@@ -126,7 +126,7 @@ func TestUnansweredRequestFailsAtTheResolutionTimeout(t *testing.T) {
 	s := scopeWith("")
 	s.External = resolution.IsCustom
 	s.GetRequest = func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) { return request, nil }
-	for configured, limit := range map[time.Duration]time.Duration{0: time.Minute, 10 * time.Second: 10 * time.Second, time.Hour: time.Hour} {
+	for configured, limit := range map[time.Duration]time.Duration{0: 2 * time.Minute, time.Minute: time.Minute, 10 * time.Second: 10 * time.Second, time.Hour: time.Hour} {
 		s.Timeout, s.Now = configured, request.CreationTimestamp.Add(limit-time.Second)
 		if _, out := lookup(t, s, "vault"); !out.Pending {
 			t.Errorf("before %s: got %+v, want a pending outcome", limit, out)

@@ -15,8 +15,8 @@ import (
 	"millrace/crds"
 )
 
-// Patience is how long [Read] allows a ResolutionRequest to stay unanswered. [Load] uses
-// Scope.Timeout instead.
+// Patience is how long [Read] allows a ResolutionRequest to stay unanswered. It is also the
+// limit for [Load], unless Scope.Timeout is set.
 const Patience = 2 * time.Minute
 
 // RequestPath returns the API path of a ResolutionRequest, or of the collection if name is empty.
@@ -72,12 +72,12 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	object, _, err := decodeDocument[T](data, kind)
+	decoded, err := decodeDocument[T](data, kind)
 	if err != nil {
 		return nil, refSourceOf(request.Status), err
 	}
-	new(Scope).setDefaults(object)
-	return object, refSourceOf(request.Status), nil
+	new(Scope).setDefaults(decoded.object)
+	return decoded.object, refSourceOf(request.Status), nil
 }
 
 // requestTime returns when the run began to wait for a request. The API server's clock may be
