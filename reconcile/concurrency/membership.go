@@ -66,8 +66,14 @@ func Joined(run metav1.Object) bool {
 // [Groups.Arrival].
 func Join(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error) {
 	runAnnotations := run.GetAnnotations()
+	if Joined(run) {
+		return nil, nil, nil
+	}
+	if validation.InFlight(run) {
+		runAnnotations = validation.ValidAnnotations(kind, runAnnotations)
+	}
 	groupTemplate := runAnnotations[crds.AnnotationConcurrencyGroup]
-	if err := validation.Annotations(kind, runAnnotations).ToAggregate(); err != nil || groupTemplate == "" || Joined(run) {
+	if err := validation.Annotations(kind, runAnnotations).ToAggregate(); err != nil || groupTemplate == "" {
 		return nil, nil, err
 	}
 	group, err := expandGroupName(groupTemplate, vars())

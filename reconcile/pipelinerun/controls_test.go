@@ -104,19 +104,36 @@ func TestControlsComeFromThePipelineUnlessTheRunSetsThem(t *testing.T) {
 	startControlledRun(t, `millrace.dev/max-parallel: "2"`, "pipelineRef: {name: p}", pipeline).wantUnfinished("a b")
 }
 
-func TestInvalidControlOfAPipelineFailsTheRunBeforeItStarts(t *testing.T) {
+func TestInvalidControlFailsANewRunBeforeItStarts(t *testing.T) {
 	for annotation, want := range map[string]string{
 		`millrace.dev/max-parallel: "0"`:        `metadata.annotations[millrace.dev/max-parallel]: Invalid value: "0"`,
-		`millrace.dev/failfast: "true"`:         `metadata.annotations[millrace.dev/failfast]`,
 		`millrace.dev/matrix-max-parallel: a=2`: `the pipeline has no task "a" with a matrix`,
 	} {
-		c := startControlledRun(t, "", "pipelineRef: {name: p}",
-			`{kind: Pipeline, metadata: {name: p, annotations: {`+annotation+`}}, spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}}`)
+		c := startControlledRun(t, annotation, "pipelineRef: {name: p}",
+			`{kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}}`)
 		c.wantUnfinished("")
 		if got := c.run().Succeeded(); got.Reason != "PipelineValidationFailed" || !strings.Contains(got.Message, want) {
 			t.Errorf("%s: got %+v, want a failure with %s", annotation, got, want)
 		}
 	}
+}
+
+func TestInvalidAnnotationsOfAStoredPipelineAreIgnored(t *testing.T) {
+	c := startControlledRun(t, `millrace.dev/failfast: "true"`, "pipelineRef: {name: p}", `{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: one}},
+		spec: {tasks: [{name: a, taskSpec: &task {metadata: {annotations: {millrace.dev/retry-on: always}}, steps: [{image: x}]}}, {name: b, taskSpec: *task}]}}`)
+	c.wantUnfinished("a b")
+	const want = `Warning DefinitionWarning: Pipeline "p": the run ignores metadata.annotations[millrace.dev/max-parallel]`
+	if events := strings.Join(c.events, "\n"); !strings.Contains(events, want) {
+		t.Errorf("events:\n%s\nwant %s", events, want)
+	}
+}
+
+func TestInvalidAnnotationDoesNotFailARunThatWasPending(t *testing.T) {
+	c := startControlledRun(t, `millrace.dev/max-parallel: one`, `status: PipelineRunPending, pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}]}`)
+	c.wantUnfinished("")
+	c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":null}}`)
+	c.settle(nil)
+	c.wantUnfinished("a b")
 }
 
 func TestControlsAreFrozenWhenTheRunStarts(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,7 +22,10 @@ import (
 )
 
 // A definitionLoader reads the Pipelines and Tasks that a run refers to.
-type definitionLoader struct{ parts *Parts }
+type definitionLoader struct {
+	parts       *Parts
+	recordEvent func(run *crds.PipelineRun, eventType, reason, message string)
+}
 
 func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	rules := o.config.validationOptions()
@@ -28,6 +33,9 @@ func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	return &resolution.Scope{
 		Hooks: l.parts.Resolution, Run: o.Run, Owner: runinfo.OwnerReference(o.Run), GetRequest: l.parts.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
+		Warn: func(message string) {
+			l.recordEvent(o.Run, corev1.EventTypeWarning, resolution.EventDefinitionWarning, message)
+		},
 	}
 }
 
@@ -49,6 +57,7 @@ func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err
 	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
 	case ref.Name != "" || shouldResolvePipeline(run):
 		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.storedPipelineOwnerUID()}
+		from.Supplied = resolution.Supplied(run.Spec.Params, run.Spec.Workspaces)
 		o.Pipeline, o.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, l.getPipeline)
 	}
 	return err
@@ -108,16 +117,17 @@ func (l definitionLoader) getPipeline(ctx context.Context, key types.NamespacedN
 // loadRemoteDefinitions resolves each distinct reference once, and keeps the worst verification result.
 func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observation, refs []planner.RemoteRef) (err error) {
 	s, resolved := l.resolutionScope(o), map[string]check.Remote{}
+	supplied := o.suppliedByReference(refs)
 	for _, ref := range refs {
-		id := fmt.Sprintf("%s %#v", ref.Kind, ref.Ref)
+		id := referenceID(ref)
 		remote, ok := resolved[id]
 		var task *crds.Task
 		switch {
 		case ok:
 		case ref.Kind == crds.KindPipeline:
-			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID()}, l.getPipeline)
+			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getPipeline)
 		default:
-			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID()}, l.getTask)
+			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getTask)
 		}
 		if err != nil {
 			return err
@@ -132,6 +142,39 @@ func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observat
 		}
 	}
 	return nil
+}
+
+func referenceID(ref planner.RemoteRef) string { return fmt.Sprintf("%s %#v", ref.Kind, ref.Ref) }
+
+// suppliedByReference returns, by referenceID, what the tasks with that reference pass to it.
+func (o *observation) suppliedByReference(refs []planner.RemoteRef) map[string]map[string]bool {
+	spec := o.Run.Spec.PipelineSpec
+	if o.Pipeline != nil {
+		spec = &o.Pipeline.Spec
+	}
+	if spec == nil {
+		return nil
+	}
+	tasks := runinfo.ByName(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) string { return t.Name })
+	supplied := map[string]map[string]bool{}
+	for _, ref := range refs {
+		t := tasks[ref.Task]
+		params := slices.Clone(t.Params)
+		if t.Matrix != nil {
+			params = append(params, t.Matrix.Params...)
+			for _, include := range t.Matrix.Include {
+				params = append(params, include.Params...)
+			}
+		}
+		var workspaces []crds.WorkspaceBinding
+		for _, w := range t.Workspaces {
+			workspaces = append(workspaces, crds.WorkspaceBinding{Name: w.Name})
+		}
+		id, passed := referenceID(ref), resolution.Supplied(params, workspaces)
+		maps.Copy(passed, supplied[id])
+		supplied[id] = passed
+	}
+	return supplied
 }
 
 // ancestorPipelines returns the Pipeline key of each PipelineRun that encloses run, nearest first.

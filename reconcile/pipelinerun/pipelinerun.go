@@ -11,6 +11,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/internal/pure"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
@@ -103,7 +104,7 @@ type Reconciler struct {
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
-	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts}, pvcAndAssistantManager{&r.parts}
+	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts, r.runClient.Event}, pvcAndAssistantManager{&r.parts}
 	r.rerunSources = rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
@@ -218,7 +219,9 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 // computePlan calls the planner and reports the plan to the log and the trace hooks.
 func (r *Reconciler) computePlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
 	o.updateIndex()
-	p := planner.Next(o.Observation, time.Now(), o.config.plannerConfig())
+	config := o.config.plannerConfig()
+	config.Check.Rules.IgnoreInvalidAnnotations = o.Run != nil && validation.InFlight(o.Run)
+	p := planner.Next(o.Observation, time.Now(), config)
 	noop := len(p.Actions) == 0 && !p.HasLookups()
 	if noop && p.Requeue == 0 && o.Run.IsDone() && !o.HasRunningChildren() {
 		r.completedRuns.Add(key, o.Run.ResourceVersion)

@@ -236,9 +236,10 @@ func TestPrestartAnnotationIsInherited(t *testing.T) {
 		{pipeline: on, upcoming: "b<a", nested: "true"},
 		{pipeline: on, run: off, nested: "false"},
 		{pipeline: off, run: on, upcoming: "b<a", nested: "true"},
-		{pipeline: `millrace.dev/prestart: "yes"`, failure: `metadata.annotations[millrace.dev/prestart]`},
-		{run: `milrace.dev/prestart: "true"`, failure: `metadata.annotations[milrace.dev/prestart]`},
-		{run: `tekton.dev/prestart: "true"`, failure: `metadata.annotations[tekton.dev/prestart]`},
+		{pipeline: `millrace.dev/prestart: "yes"`},
+		{run: `millrace.dev/prestart: "yes"`, failure: `metadata.annotations[millrace.dev/prestart]`},
+		{run: `milrace.dev/prestart: "true"`},
+		{run: `tekton.dev/prestart: "true"`},
 	} {
 		c := newCluster(t, fmt.Sprintf(pipeline, test.pipeline),
 			`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {`+test.run+`}}, spec: {pipelineRef: {name: p}}}`)

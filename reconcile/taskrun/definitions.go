@@ -3,8 +3,10 @@ package taskrun
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -15,7 +17,10 @@ import (
 )
 
 // A definitionLoader loads the Task and the StepActions of a run.
-type definitionLoader struct{ deps *Parts }
+type definitionLoader struct {
+	deps        *Parts
+	recordEvent func(run *crds.TaskRun, eventType, reason, message string)
+}
 
 // observeTask loads the Task of a run that has no status.taskSpec yet. A new Task may reach its
 // cache after the run does, so a cache miss is confirmed with the API server.
@@ -32,7 +37,9 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 		return nil //nolint:nilerr // the planner reports an invalid reference, and a pending or cancelled run needs no Task
 	}
 	scope := l.resolutionScope(o)
-	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, taskspec.Reference(run), l.getTask)
+	from := taskspec.Reference(run)
+	from.Supplied = resolution.Supplied(run.Spec.Params, nil)
+	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, from, l.getTask)
 	if o.TaskLookup = outcome; task == nil {
 		return err
 	}
@@ -64,6 +71,11 @@ func (l definitionLoader) observeRemoteStepActions(ctx context.Context, o *obser
 		return nil
 	}
 	refs, refsErr := taskspec.StepResolverRefs(o.Run, o.Task)
+	taskParams := slices.Clone(o.Run.Spec.Params) // a StepAction sees the Task's params
+	for _, declared := range spec.Params {
+		taskParams = append(taskParams, crds.Param{Name: declared.Name})
+	}
+	supplied := resolution.Supplied(taskParams, nil)
 	for i, step := range spec.Steps {
 		if !taskspec.UsesResolver(step) {
 			continue
@@ -71,7 +83,8 @@ func (l definitionLoader) observeRemoteStepActions(ctx context.Context, o *obser
 		lookup := taskspec.ActionLookup{Outcome: resolution.Outcome{Err: refsErr}}
 		if refsErr == nil {
 			var err error
-			if lookup.Action, lookup.Outcome, err = resolution.Lookup(ctx, scope, crds.KindStepAction, refs[i], l.getStepAction); err != nil {
+			from := resolution.Reference[crds.StepAction]{Remote: refs[i], Supplied: supplied}
+			if lookup.Action, lookup.Outcome, err = resolution.Load(ctx, scope, crds.KindStepAction, from, l.getStepAction); err != nil {
 				return err
 			}
 		}
@@ -86,6 +99,9 @@ func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	return &resolution.Scope{
 		Hooks: l.deps.Resolution, Run: o.Run, Owner: layout.Owner(o.Run), GetRequest: l.deps.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
+		Warn: func(message string) {
+			l.recordEvent(o.Run, corev1.EventTypeWarning, resolution.EventDefinitionWarning, message)
+		},
 	}
 }
 

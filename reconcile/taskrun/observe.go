@@ -90,7 +90,7 @@ func (r *Reconciler) observePodInputs(ctx context.Context, key types.NamespacedN
 	if err := r.observeConcurrencySlot(ctx, o); err != nil || o.GroupWait != nil {
 		return err
 	}
-	if err := (definitionLoader{&r.deps}).observeTask(ctx, o); err != nil {
+	if err := (definitionLoader{&r.deps, r.runClient.Event}).observeTask(ctx, o); err != nil {
 		return err
 	}
 	if o.Pod != nil || o.Run.IsDone() {

@@ -260,7 +260,7 @@ func TestRetryPolicyBeforeThePodExists(t *testing.T) {
 		"rejected pod, not listed": {"PodEvicted", step, 0, "PodCreationFailed", "does not list PodCreationFailed"},
 		"missing StepAction":       {"TaskRunResolutionFailed", "{ref: {name: missing}}", 1, "ToBeRetried", inTenSeconds},
 		"rejected resolution":      {"TaskRunResolutionFailed", "{ref: {resolver: git}}", 1, "ToBeRetried", inTenSeconds},
-		"invalid policy":           {"Evicted", step, 2, "TaskRunValidationFailed", "TaskRunResolutionFailed]"},
+		"invalid policy, ignored":  {"Evicted", step, 1, "ToBeRetried", inTenSeconds},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

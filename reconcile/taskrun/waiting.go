@@ -64,7 +64,7 @@ func observePredictedRun(ctx context.Context, r *Reconciler, run *crds.TaskRun, 
 	o.Run.CreationTimestamp, o.Predicted = metav1.Now(), true
 	mode, _ := r.modeSelector.selectMode(o.config.Mode, run.Namespace, time.Now())
 	o.ImageVolume, o.Images = mode == ModeImageVolume, map[string]pod.ImageLookup{}
-	if err := (definitionLoader{&r.deps}).observeTask(ctx, o); err != nil {
+	if err := (definitionLoader{&r.deps, func(*crds.TaskRun, string, string, string) {}}).observeTask(ctx, o); err != nil {
 		return err
 	}
 	r.observePreviousNode(o)

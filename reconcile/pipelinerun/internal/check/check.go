@@ -87,7 +87,11 @@ func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
 	if rerun.IsRerun(c.run) {
 		return nil // a rerun copies its source run's pipeline, which is already validated
 	}
-	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), c.options.Rules); len(errs) > 0 {
+	rules := c.options.Rules
+	if c.run.Spec.PipelineSpec == nil { // a release that did not know an annotation may have stored the Pipeline
+		rules.IgnoreInvalidAnnotations = true
+	}
+	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), rules); len(errs) > 0 {
 		return c.invalidSpecFailure("%s", failure.Summarize(errs))
 	}
 	for _, t := range c.tasks {

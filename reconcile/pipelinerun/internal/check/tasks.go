@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,6 +55,7 @@ func Resolved(s *scope.Scope, definitions Definitions) (pending []resolution.Out
 		switch remote := definitions.Remote[t.Name]; {
 		case remote.Rejected != nil:
 			return nil, failure.New(crds.PipelineRunReasonResourceVerificationFailed, "pipeline task %q: %v", t.Name, remote.Rejected)
+		case remote.Err != nil && failsOnlyItsTask(remote, t):
 		case remote.Err != nil && runinfo.RunsPipeline(t.PipelineTask):
 			return nil, failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: pipeline task %q: %v", runinfo.QualifiedPipelineName(s.Run), t.Name, remote.Err)
 		case remote.Err != nil:
@@ -63,6 +65,14 @@ func Resolved(s *scope.Scope, definitions Definitions) (pending []resolution.Out
 		}
 	}
 	return pending, nil
+}
+
+// failsOnlyItsTask reports whether a failed lookup is left to the task's own run, because the
+// pipeline can succeed without that task. It applies to an invalid definition, and to any error of
+// a resolver that is not built in.
+func failsOnlyItsTask(remote Remote, t graph.Node) bool {
+	isOptional := len(t.When) > 0 || t.OnError == crds.PipelineTaskContinue
+	return isOptional && (errors.Is(remote.Err, resolution.ErrInvalid) || resolution.IsCustom(remote.Ref.Resolver))
 }
 
 // Tasks validates the substituted pipeline against the definitions that it refers to.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/status"
 )
 
@@ -20,7 +21,8 @@ func retryPolicyOf(o *Observation) retryPolicy { return retryPolicy{o} }
 func (r retryPolicy) annotation(name string) string {
 	value, ok := r.Run.Annotations[name]
 	if !ok && r.Task != nil {
-		return r.Task.Annotations[name]
+		_, inherited := resolution.Inherited(r.Task, r.Run)
+		return inherited[name]
 	}
 	return value
 }
