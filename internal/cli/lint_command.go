@@ -116,7 +116,11 @@ func lintConfig(assignments []string) (lint.Config, error) {
 	if invalid := s.Complaints(); len(invalid) > 0 {
 		return lint.Config{}, fmt.Errorf("--set %s=%s: %s", invalid[0].Key, invalid[0].Value, invalid[0].Wants)
 	}
-	return lint.Config{Admission: manager.AdmissionOptions(config.Config{}, s.Now()), DefaultWorkspace: s.Now().WorkspaceBinding != nil}, nil
+	values := s.Now()
+	return lint.Config{
+		Admission: manager.AdmissionOptions(config.Config{}, values), DefaultWorkspace: values.WorkspaceBinding != nil,
+		NativeSidecars: values.NativeSidecars, SeveralPVCs: values.Coschedule != settings.New(settings.Trace{}).Now().Coschedule,
+	}, nil
 }
 
 func printFindings(out io.Writer, format string, report lint.Report) error {

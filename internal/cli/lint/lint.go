@@ -21,6 +21,8 @@ import (
 type Config struct {
 	Admission        validation.Options
 	DefaultWorkspace bool          // whether default-task-run-workspace-binding is set
+	NativeSidecars   bool          // whether enable-kubernetes-sidecar is set
+	SeveralPVCs      bool          // whether coschedule is not workspaces
 	Strict           bool          // reject unknown fields, as kubectl does
 	Disabled         map[Rule]bool // the rules whose findings are dropped
 }
@@ -86,6 +88,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	markInlined(all, in.index)
 	for _, o := range all {
 		referenceChecker{o, in.index, &in.Report, cfg.DefaultWorkspace}.check()
+		portabilityChecker{o, in.index, cfg}.check()
 	}
 	for _, o := range all {
 		checkConcurrencyGroup(o, in.index) // needs the params of all references

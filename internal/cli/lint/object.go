@@ -96,15 +96,13 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	o.requestedVersions = requestedVersions(fields) // before unknown fields are dropped
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.Kind)
 	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
-	for _, warning := range shape.Warnings {
-		o.reportFieldMessage(Warning, warning)
-	}
-	o.reportErrors(shape.Rejected...)
+	o.reportFields(shape)
 	if len(shape.Mistyped) > 0 {
 		o.reportErrors(slices.Concat(shape.Mistyped, shape.Missing)...)
 		return
 	}
 	if beta {
+		o.checkBetaTimeout(fields)
 		converted, err := conversion.Convert(fields, conversion.V1)
 		if err != nil {
 			o.reportFieldMessage(Error, err.Error())
@@ -129,6 +127,23 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 		o.reportErrors(validateMetadata(value)...)
 		o.digest, o.version, o.signature = sha256.Sum256(raw), parseVersion(value.GetLabels()[labelVersion]), newSignature(o)
 		o.scanVariables(fields)
+	}
+}
+
+func (o *Object) reportFields(shape crdfields.Report) {
+	for _, warning := range shape.Warnings {
+		o.reportFieldMessage(Warning, warning)
+	}
+	for _, text := range shape.Nonportable {
+		path, message, _ := strings.Cut(text, ": ")
+		o.report(RulePortability, Warning, path, message)
+	}
+	o.reportErrors(shape.Rejected...)
+}
+
+func (o *Object) checkBetaTimeout(fields map[string]any) {
+	if spec, _ := fields["spec"].(map[string]any); spec["timeout"] != nil && spec["timeouts"] != nil {
+		o.report(RulePortability, Warning, "spec.timeout", "Tekton rejects timeout beside timeouts: use only timeouts")
 	}
 }
 

@@ -3,6 +3,8 @@ package lint
 import (
 	"fmt"
 	"strings"
+
+	"millrace/crds/validation"
 )
 
 // A Rule names a kind of finding. Users write these names in scripts, so they must not change.
@@ -26,13 +28,16 @@ const (
 	ruleUnknownTask         Rule = "unknown-task"
 	ruleMissingDefinition   Rule = "missing-definition"
 	ruleAmbiguousDefinition Rule = "ambiguous-definition"
+
+	// RulePortability finds YAML that runs only on Millrace. Its findings are always warnings.
+	RulePortability Rule = "portability"
 )
 
 func allRules() []Rule {
 	return []Rule{
 		ruleSyntax, ruleDuplicateKey, ruleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
 		ruleUnknownVariable, ruleResolverParam, ruleMissingParam, ruleUnknownParam, ruleParamType, ruleWorkspace,
-		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition,
+		ruleUnknownResult, ruleUnknownTask, ruleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
 	}
 }
 
@@ -51,7 +56,7 @@ func ParseRule(name string) (Rule, error) {
 // admissionRule classifies one of admission's errors or warnings, which have only a field and a text.
 func admissionRule(path, message string) Rule {
 	switch {
-	case strings.Contains(path, "annotations[millrace.dev/"):
+	case strings.Contains(path, "annotations[millrace.dev/"), strings.Contains(message, validation.UnknownAnnotation):
 		return ruleAnnotation
 	case strings.Contains(message, `unknown field "`):
 		return ruleUnknownField

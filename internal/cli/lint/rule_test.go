@@ -40,3 +40,17 @@ func TestDisabledFindingsDoNotCountAgainstTheLimit(t *testing.T) {
 		t.Errorf("%v, %v", report.Findings, err)
 	}
 }
+
+func TestSettingsMakeFieldsPortable(t *testing.T) {
+	const input = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {
+  workspaces: [{name: a, volumeClaimTemplate: {}}, {name: b, volumeClaimTemplate: {}}],
+  taskSpec: {sidecars: [{name: s, image: i, restartPolicy: Always}], steps: [{image: i, stderrConfig: {path: /err}}]}}}`
+	if report := check(t, input, "-"); len(report.Findings) != 3 || report.Errors != 0 {
+		t.Errorf("default settings: got %v, want three warnings", report)
+	}
+	cfg := Config{NativeSidecars: true, SeveralPVCs: true}
+	cfg.Admission.Alpha = true
+	if report, err := Check([]string{"-"}, strings.NewReader(input), cfg); err != nil || len(report.Findings) != 0 {
+		t.Errorf("with the settings: %v, %v", report.Findings, err)
+	}
+}

@@ -25,6 +25,7 @@ func (o *Object) scanVariables(fields map[string]any) {
 func (o *Object) scanValue(value any, at *field.Path) {
 	switch value := value.(type) {
 	case string:
+		o.checkPortableVariables(value, at)
 		reference.Each(value, func(name string) {
 			o.recordParam(name)
 			if advice := variableAdvice(name); advice != "" {

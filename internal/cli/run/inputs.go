@@ -18,7 +18,7 @@ var checkedByNew = regexp.MustCompile(`^spec\.(params|workspaces): .* requires t
 
 // Load reads and lints the files. An unknown field is an error, because the run would silently lack
 // it. Every optional feature counts as enabled, because the cluster checks those when it admits the
-// run.
+// run. Portability to Tekton does not matter here.
 func Load(paths []string, stdin io.Reader, disabled map[lint.Rule]bool) (*lint.Inputs, error) {
 	in, err := lint.Load(paths, stdin, lint.Config{
 		Disabled:  disabled,
@@ -29,7 +29,7 @@ func Load(paths []string, stdin io.Reader, disabled map[lint.Rule]bool) (*lint.I
 		return nil, err
 	}
 	in.Report.Findings = slices.DeleteFunc(in.Report.Findings, func(f lint.Finding) bool {
-		drop := checkedByNew.MatchString(f.Field + ": " + f.Message)
+		drop := f.Rule == lint.RulePortability || checkedByNew.MatchString(f.Field + ": " + f.Message)
 		if drop && f.Severity == lint.Error {
 			in.Report.Errors--
 		}

@@ -1,0 +1,221 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+)
+
+// A portabilityChecker warns about YAML that runs on Millrace, but fails or differs on Tekton with
+// its default settings. See also checkPortableVariables.
+type portabilityChecker struct {
+	object *Object
+	index  *objectIndex
+	config Config
+}
+
+func (c portabilityChecker) check() {
+	at := field.NewPath("spec")
+	switch v := c.object.Typed.(type) {
+	case *crds.StepAction:
+		c.checkWorkingDir(v.Spec.WorkingDir, at)
+	case *crds.Task:
+		c.checkTask(&v.Spec, at)
+	case *crds.Pipeline:
+		c.checkPipeline(&v.Spec, at)
+	case *crds.TaskRun:
+		if v.Spec.TaskSpec != nil {
+			c.checkTask(v.Spec.TaskSpec, at.Child("taskSpec"))
+		}
+		if ref := v.Spec.TaskRef; ref != nil {
+			c.checkResolver(ref.ResolverRef, crds.KindTask, at.Child("taskRef"))
+		}
+		if claims := c.claimsByWorkspace(v.Spec.Workspaces); countDistinct(slices.Collect(maps.Values(claims))) > 1 {
+			c.warnf(at.Child("workspaces"), "the run %s", severalPVCs)
+		}
+	case *crds.PipelineRun:
+		c.checkPipelineRun(&v.Spec, at)
+	}
+}
+
+func (c portabilityChecker) warnf(at *field.Path, format string, args ...any) {
+	c.object.report(RulePortability, Warning, at.String(), fmt.Sprintf(format, args...))
+}
+
+func (c portabilityChecker) checkTask(spec *crds.TaskSpec, at *field.Path) {
+	c.checkDefaults(spec.Params, at.Child("params"))
+	if spec.StepTemplate != nil {
+		c.checkWorkingDir(spec.StepTemplate.WorkingDir, at.Child("stepTemplate"))
+	}
+	for i, step := range spec.Steps {
+		at := at.Child("steps").Index(i)
+		c.checkWorkingDir(step.WorkingDir, at)
+		c.checkOutputConfig(step.StdoutConfig, at.Child("stdoutConfig"))
+		c.checkOutputConfig(step.StderrConfig, at.Child("stderrConfig"))
+		if step.Ref != nil {
+			c.checkResolver(step.Ref.ResolverRef, crds.KindStepAction, at.Child("ref"))
+		}
+	}
+	for i, sidecar := range spec.Sidecars {
+		if sidecar.RestartPolicy != nil && !c.config.NativeSidecars {
+			c.warnf(at.Child("sidecars").Index(i).Child("restartPolicy"), "Tekton sets this on a regular container, which Kubernetes rejects or keeps restarting: remove it, or set enable-kubernetes-sidecar")
+		}
+	}
+}
+
+func (c portabilityChecker) checkWorkingDir(dir string, container *field.Path) {
+	if dir != "" && !strings.HasPrefix(dir, "/") && !strings.HasPrefix(dir, "$(") {
+		c.warnf(container.Child("workingDir"), "on Tekton, the container runtime rejects a relative path: use an absolute one, such as %.80q", path.Join("/workspace", dir))
+	}
+}
+
+func (c portabilityChecker) checkOutputConfig(config *crds.StepOutputConfig, at *field.Path) {
+	if config != nil && !c.config.Admission.Alpha {
+		c.warnf(at, "Tekton rejects this alpha field: redirect the output in the script, or set enable-api-fields to alpha")
+	}
+}
+
+// checkDefaults checks a Task's defaults. Tekton expands only a string default that refers to one
+// param, and uses that param's default.
+func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path) {
+	required := map[string]bool{}
+	for _, spec := range specs {
+		required[spec.Name] = spec.Default == nil
+	}
+	for i, spec := range specs {
+		if spec.Default == nil {
+			continue
+		}
+		var used []string
+		reference.EachOf(*spec.Default, func(name string) {
+			if v, ok := reference.Of("params", name); ok {
+				used = append(used, v.Name)
+			}
+		})
+		problem := ""
+		switch {
+		case len(used) == 0:
+			continue
+		case spec.Default.Type == crds.ParamTypeArray || spec.Default.Type == crds.ParamTypeObject:
+			problem = "params in an array or object default"
+		case countDistinct(used) > 1:
+			problem = "a default that refers to several params"
+		case required[used[0]]:
+			problem = "a default that refers to a param without a default"
+		default:
+			continue
+		}
+		c.warnf(at.Index(i).Child("default"), "Tekton does not expand %s: pass the value, or use the variables in the step", problem)
+	}
+}
+
+func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path) {
+	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
+		if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
+			c.checkTask(&t.TaskSpec.TaskSpec, at.Child("taskSpec"))
+		}
+		if t.PipelineSpec != nil {
+			c.checkPipeline(t.PipelineSpec, at.Child("pipelineSpec"))
+		}
+		if t.TaskRef != nil {
+			c.checkResolver(t.TaskRef.ResolverRef, crds.KindTask, at.Child("taskRef"))
+		}
+		if t.PipelineRef != nil {
+			c.checkResolver(t.PipelineRef.ResolverRef, crds.KindPipeline, at.Child("pipelineRef"))
+		}
+	})
+}
+
+func (c portabilityChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
+	if run.PipelineSpec != nil {
+		c.checkPipeline(run.PipelineSpec, at.Child("pipelineSpec"))
+	}
+	if run.PipelineRef != nil {
+		c.checkResolver(run.PipelineRef.ResolverRef, crds.KindPipeline, at.Child("pipelineRef"))
+	}
+	claims := c.claimsByWorkspace(run.Workspaces)
+	if len(claims) < 2 {
+		return
+	}
+	spec := run.PipelineSpec
+	if ref := run.PipelineRef; ref != nil && ref.Name != "" {
+		if found := c.index.find(c.object, crds.KindPipeline, ref.Name).likeliest; found != nil && found.signature != nil {
+			pipeline, _ := found.Typed.(*crds.Pipeline)
+			spec = &pipeline.Spec
+		}
+	}
+	if spec != nil {
+		c.checkClaims(spec, claims, at.Child("workspaces"))
+	}
+}
+
+const severalPVCs = "binds several PVCs, which Tekton rejects with coschedule: workspaces: use one PVC with subPaths, or set coschedule to pipelineruns"
+
+// checkClaims reports each task that binds several of a run's PVCs, at the run's bindings.
+func (c portabilityChecker) checkClaims(spec *crds.PipelineSpec, claims map[string]string, bindings *field.Path) {
+	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+		bound := map[string]string{}
+		for _, w := range t.Workspaces {
+			if claim, ok := claims[cmp.Or(w.Workspace, w.Name)]; ok {
+				bound[w.Name] = claim
+			}
+		}
+		switch {
+		case t.PipelineSpec != nil:
+			c.checkClaims(t.PipelineSpec, bound, bindings)
+		case t.PipelineRef != nil, t.TaskRef != nil && isCustomTask(t.TaskRef), t.TaskSpec != nil && t.TaskSpec.IsCustom():
+		case countDistinct(slices.Collect(maps.Values(bound))) > 1:
+			c.warnf(bindings, "task %q %s", t.Name, severalPVCs)
+		}
+	})
+}
+
+// claimsByWorkspace returns an identifier of the PVC of each binding that has one. It returns nil if
+// the coschedule setting lets a task bind several.
+func (c portabilityChecker) claimsByWorkspace(bindings []crds.WorkspaceBinding) map[string]string {
+	if c.config.SeveralPVCs {
+		return nil
+	}
+	claims := map[string]string{}
+	for _, b := range bindings {
+		if b.PersistentVolumeClaim != nil {
+			claims[b.Name] = b.PersistentVolumeClaim.ClaimName
+		} else if b.VolumeClaimTemplate != nil {
+			claims[b.Name] = "template/" + b.Name
+		}
+	}
+	return claims
+}
+
+func countDistinct(names []string) int {
+	return len(namesOf(names, func(name string) string { return name }))
+}
+
+// checkResolver checks a reference to an object of the given kind against the defaults in Tekton's
+// resolver ConfigMaps: default-kind is task, and default-namespace is empty.
+func (c portabilityChecker) checkResolver(ref crds.ResolverRef, kind string, at *field.Path) {
+	if !slices.Contains([]string{crds.ResolverCluster, "bundles", "hub"}, ref.Resolver) {
+		return
+	}
+	given := map[string]string{}
+	for _, param := range ref.Params {
+		given[param.Name] = param.Value.StringVal
+	}
+	switch want := strings.ToLower(kind); {
+	case given["kind"] == "" && kind != crds.KindTask:
+		c.warnf(at.Child("params"), "without the param kind, Tekton looks for a Task: set kind to %s", want)
+	case ref.Resolver != "bundles" && given["kind"] != want && strings.EqualFold(given["kind"], want):
+		c.warnf(at.Child("params"), "Tekton needs the param kind in lower case: set kind to %s", want)
+	}
+	if _, ok := given["namespace"]; !ok && ref.Resolver == crds.ResolverCluster {
+		c.warnf(at.Child("params"), "Tekton does not default to the run's namespace: set the param namespace")
+	}
+}

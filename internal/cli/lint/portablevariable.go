@@ -1,0 +1,81 @@
+package lint
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+)
+
+// The patterns for fields match paths without list indexes.
+var (
+	listIndex      = regexp.MustCompile(`\[\d+\]`)
+	tektonVariable = regexp.MustCompile(`^(params|inputs\.params|context|workspaces|results|credentials|steps?|tasks)[.\[]`)
+	statusVariable = regexp.MustCompile(`^tasks\.(status|[^.]+\.(status|reason))$`)
+
+	// taskField captures the enclosing specs, the part of a task, and the field within that part.
+	taskField = regexp.MustCompile(`^spec((?:\.(?:pipelineSpec|tasks|finally|taskSpec))*)\.(steps|stepTemplate|sidecars|volumes)\.(.+)$`)
+
+	// These match the fields in which Tekton and Millrace treat variables alike.
+	portableContainerField = regexp.MustCompile(`^(name|displayName|image|imagePullPolicy|command|args|script|workingDir|onError|std(out|err)Config\.path` +
+		`|env\.(value|valueFrom\.(secret|configMap)KeyRef\.(name|key))|envFrom\.(prefix|(secret|configMap)Ref\.name)` +
+		`|volumeMounts\.(name|mountPath|subPath)|(when|params|ref|results)\..*)$`)
+	portableVolumeField = regexp.MustCompile(`^(name|configMap\.name|secret\.secretName|(configMap|secret)\.items\.(key|path)|persistentVolumeClaim\.claimName` +
+		`|projected\.sources\.((configMap|secret)\.name|serviceAccountToken\.audience)|csi\.(nodePublishSecretRef\.name|volumeAttributes\..*))$`)
+)
+
+// checkPortableVariables warns about the first variable in a string that only Millrace expands.
+func (o *Object) checkPortableVariables(text string, at *field.Path) {
+	if !strings.Contains(text, "$(") {
+		return
+	}
+	place := newVariablePlace(o.Kind, listIndex.ReplaceAllString(at.String(), ""))
+	found := false
+	reference.Each(text, func(name string) {
+		if advice := place.portableForm(name); advice != "" && !found {
+			found = true
+			o.report(RulePortability, Warning, at.String(), fmt.Sprintf("Tekton does not expand $(%.80s) in this field: %s", name, advice))
+		}
+	})
+}
+
+// A variablePlace specifies which variables Tekton leaves as text in one field.
+type variablePlace struct{ noVariables, noContext, noTaskStatus bool }
+
+func newVariablePlace(kind, path string) variablePlace {
+	if kind == crds.KindStepAction {
+		path = strings.Replace(path, "spec.", "spec.steps.", 1)
+	}
+	match := taskField.FindStringSubmatch(path)
+	if match == nil {
+		return variablePlace{noContext: kind == crds.KindTaskRun && strings.HasPrefix(path, "spec.workspaces.")}
+	}
+	enclosing, part, name := match[1], match[2], match[3]
+	portable := portableContainerField
+	if part == "volumes" {
+		portable = portableVolumeField
+	}
+	return variablePlace{
+		noVariables:  !portable.MatchString(name),
+		noContext:    (kind == crds.KindTaskRun || kind == crds.KindTask) && strings.HasPrefix(name, "ref."),
+		noTaskStatus: strings.HasSuffix(enclosing, ".finally.taskSpec"),
+	}
+}
+
+// portableForm returns what to write instead of a variable, or "" if Tekton expands it here.
+func (p variablePlace) portableForm(name string) string {
+	switch {
+	case p.noVariables && tektonVariable.MatchString(name):
+		return "write the value itself"
+	case p.noContext && strings.HasPrefix(name, "context."):
+		return "use a param, or write the value itself"
+	case p.noTaskStatus && statusVariable.MatchString(name):
+		return "pass it to the task as a param"
+	default:
+		return ""
+	}
+}
