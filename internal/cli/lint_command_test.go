@@ -27,7 +27,7 @@ func TestLintAndPruneExitCodes(t *testing.T) {
 		{"lint . --set nonsense=1", 2, "nonsense"},
 		{"lint . -o json", 1, `"rule": "admission"`},
 		{"lint . --disable admission", 0, "or remove it [unknown-field]\n"},
-		{"lint . --disable admission,unknown-field -o json", 0, `"findings": []`},
+		{"lint . --disable admission,unknown-field,portability -o json", 0, `"findings": []`},
 		{"lint . --disable admision", 2, `unknown rule "admision": did you mean "admission"?`},
 		{"lint . --disable all", 2, "use one of syntax, "},
 		{"lint .", 1, "note: 2 tasks and 1 pipeline could not be checked"},

@@ -119,12 +119,12 @@ spec:
 	s.untilReason("r-busy", "TaskRunCancelled")
 }
 
-func TestMisspeltControlIsRejectedByName(t *testing.T) {
+func TestInvalidControlIsRejectedByName(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create("{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskRef: {name: t}}]}}")
 	for annotation, want := range map[string]string{
-		"millrace.dev/failfast=true":           "metadata.annotations[millrace.dev/failfast]: Forbidden: unknown annotation",
+		"millrace.dev/fail-fast=yes":           "metadata.annotations[millrace.dev/fail-fast]: Invalid value",
 		"millrace.dev/matrix-max-parallel=a=2": `no task "a" with a matrix`,
 	} {
 		if _, err := kubectl("", "-n", s.ns, "annotate", "pipeline", "p", annotation); err == nil || !strings.Contains(err.Error(), want) {
