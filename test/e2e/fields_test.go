@@ -77,7 +77,7 @@ func TestUnknownGuardsAreRejected(t *testing.T) {
 func TestStrayFieldsAreDroppedWithAWarning(t *testing.T) {
 	s := newSpace(t)
 	objects := s.input("v1beta1-unknown-field")
-	if out, err := s.says(objects, "create", "-f", "-"); err == nil || strings.Contains(out, "created") {
+	if out, err := s.says(objects, "create", "--dry-run=server", "-f", "-"); err == nil || strings.Count(out, "created") != 1 || !strings.Contains(out, "/r created") {
 		t.Errorf("with strict validation: %v: %s", err, out)
 	}
 	out := s.createLax(objects)

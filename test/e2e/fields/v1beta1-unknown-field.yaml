@@ -1,5 +1,5 @@
 # v1beta1 objects with a stray field, created without strict validation (Helm, Argo CD, Triggers, client-go)
-# Right: all four objects are admitted with a warning and both runs succeed
+# Right: the stray fields get a warning, the v1 field of r takes effect, and both runs succeed
 apiVersion: tekton.dev/v1beta1
 kind: Task
 metadata:
