@@ -1,6 +1,10 @@
 package cli
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"millrace/internal/cli/preflight"
@@ -13,12 +17,16 @@ func preflightCommand() *cobra.Command {
 	var options preflight.Options
 	c := &cobra.Command{
 		Use:   "preflight [flags]",
-		Short: "check whether Millrace can replace Tekton on a cluster",
+		Short: "check whether Millrace can replace Tekton on a cluster, or be rolled back",
 		Long: "millrace preflight reads a cluster's Tekton installation, settings, definitions and runs, and\n" +
 			"reports what would block a migration or change after it, each with its fix. It writes nothing.\n" +
+			"With --rollback-to, it names the runs that must finish before a rollback instead.\n" +
 			"The exit code is 1 if there is a blocker.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if known := preflight.RollbackReleases(); c.Flags().Changed("rollback-to") && !slices.Contains(known, options.RollbackTo) {
+				return fmt.Errorf("--rollback-to: %q is not an older release; use one of %s", options.RollbackTo, strings.Join(known, ", "))
+			}
 			rc, err := cluster.restConfig()
 			if err != nil {
 				return err
@@ -41,6 +49,7 @@ func preflightCommand() *cobra.Command {
 	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "text, json or yaml")
 	c.Flags().Var(option.Text(&options.Namespace, "tekton-pipelines"), "namespace", "namespace where Millrace will be installed")
 	c.Flags().StringSliceVar(&options.Resolvers, "resolvers", nil, "external resolvers that the controller's --resolvers will list (default: none)")
+	c.Flags().StringVar(&options.RollbackTo, "rollback-to", "", "check a rollback to this release: "+strings.Join(preflight.RollbackReleases(), ", "))
 	cluster.addFlags(c.Flags())
 	return c
 }

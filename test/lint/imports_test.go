@@ -105,7 +105,7 @@ var table = map[string][]string{
 	"internal/cli/lint":         {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/testing/cputime", "internal/yamlread", "reconcile/variables", "webhook"},
 	"internal/cli/logs":         {"crds", "crds/graph", "internal/cli/terminal"},
 	"internal/cli/man":          {},
-	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/resolver/git", "internal/settings", "reconcile/resolution"},
+	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/resolver/git", "internal/settings", "reconcile/rerun", "reconcile/resolution"},
 	"internal/cli/rerun":        {"crds", "crds/defaulting", "internal/cli/terminal", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
 	"internal/cli/run":          {"crds", "crds/defaulting", "crds/reference", "crds/validation", "internal/cli/lint", "reconcile/call", "reconcile/resolution", "reconcile/variables"},
 	"internal/cli/terminal":     {},

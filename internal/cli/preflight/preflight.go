@@ -1,5 +1,5 @@
 // Package preflight reports what would block or change if Millrace replaced Tekton on a
-// cluster. It sends only GET requests, and uses the controller's own settings parser and
+// cluster, or what would block a rollback to an older release. It sends only GET requests, and uses the controller's own settings parser and
 // validation.
 package preflight
 
@@ -21,6 +21,8 @@ import (
 type Options struct {
 	Namespace string
 	Resolvers []string // the names of resolvers that run outside Millrace
+
+	RollbackTo string // one of RollbackReleases, to check a rollback instead of a migration
 }
 
 type checker struct {
@@ -46,11 +48,15 @@ func Check(ctx context.Context, rc *rest.Config, options Options) (*Report, erro
 	if err := c.checkVersion(ctx); err != nil {
 		return nil, fmt.Errorf("read the Kubernetes version: %w", err)
 	}
-	c.checkNodes(ctx)
-	c.checkInstallation(ctx)
-	c.checkCRDs(ctx)
-	c.checkSettings(ctx)
-	c.checkObjects(ctx)
+	if options.RollbackTo != "" {
+		c.checkRollback(ctx)
+	} else {
+		c.checkNodes(ctx)
+		c.checkInstallation(ctx)
+		c.checkCRDs(ctx)
+		c.checkSettings(ctx)
+		c.checkObjects(ctx)
+	}
 	c.report.sort()
 	return &c.report, nil
 }

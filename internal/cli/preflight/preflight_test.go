@@ -31,9 +31,11 @@ func readYAML(t *testing.T, file string, into any) {
 	must(t, yaml.Unmarshal(raw, into))
 }
 
-func TestReport(t *testing.T) {
+// serve answers GET requests from a file that maps paths to responses or status codes.
+func serve(t *testing.T, file string) *rest.Config {
+	t.Helper()
 	var responses map[string]any
-	readYAML(t, "testdata/cluster.yaml", &responses)
+	readYAML(t, file, &responses)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet {
 			t.Errorf("%s %s: want only GET", r.Method, r.URL)
@@ -49,9 +51,31 @@ func TestReport(t *testing.T) {
 			}
 		}
 	}))
-	defer server.Close()
+	t.Cleanup(server.Close)
+	return &rest.Config{Host: server.URL, QPS: -1}
+}
 
-	report, err := Check(t.Context(), &rest.Config{Host: server.URL, QPS: -1}, Options{Namespace: "tekton-pipelines", Resolvers: []string{"listed"}})
+func TestRollbackNamesTheRunsThatMustFinish(t *testing.T) {
+	cluster := serve(t, "testdata/rollback.yaml")
+	for release, want := range map[string]string{
+		"0.3.0": "prestarted",
+		"0.2.0": "abandoned edited limited queued rejected | prestarted | reuses-failure",
+		"0.1.0": "abandoned edited limited no-matrix prestarted queued rejected reuses-failure reuses-success unlimited task",
+	} {
+		report, err := Check(t.Context(), cluster, Options{RollbackTo: release})
+		must(t, err)
+		var findings []string
+		for _, f := range report.Findings {
+			findings = append(findings, strings.NewReplacer("PipelineRun ci/", "", "TaskRun ci/", "").Replace(strings.Join(f.Objects, " ")))
+		}
+		if got := strings.Join(findings, " | "); got != want || report.Blockers != len(findings) {
+			t.Errorf("%s: got %d blockers: %s\nwant %s", release, report.Blockers, got, want)
+		}
+	}
+}
+
+func TestReport(t *testing.T) {
+	report, err := Check(t.Context(), serve(t, "testdata/cluster.yaml"), Options{Namespace: "tekton-pipelines", Resolvers: []string{"listed"}})
 	must(t, err)
 	var got strings.Builder
 	must(t, report.Print(&got))

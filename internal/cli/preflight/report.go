@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -32,6 +33,7 @@ type Finding struct {
 type Report struct {
 	Kubernetes string         `json:"kubernetes"`
 	Tekton     string         `json:"tekton,omitempty"`
+	RollbackTo string         `json:"rollbackTo,omitempty"`
 	Checked    map[string]int `json:"checked"` // the number of objects checked, by kind
 	Blockers   int            `json:"blockers"`
 	Findings   []*Finding     `json:"findings"` // sorted with blockers first
@@ -62,12 +64,17 @@ func (r *Report) sort() {
 
 // Print writes the report as text, with the first few objects of each finding.
 func (r *Report) Print(out io.Writer) error {
-	const shown = 5
+	shown := 5
 	var text strings.Builder
 	line := func(format string, args ...any) {
 		text.WriteString(terminal.Plain(fmt.Sprintf(format, args...), "") + "\n")
 	}
-	line("Kubernetes %s, Tekton Pipelines %s", r.Kubernetes, cmp.Or(r.Tekton, "not found"))
+	if r.RollbackTo != "" {
+		shown = math.MaxInt // the operator has to act on each run
+		line("Kubernetes %s, rollback to Millrace %s", r.Kubernetes, r.RollbackTo)
+	} else {
+		line("Kubernetes %s, Tekton Pipelines %s", r.Kubernetes, cmp.Or(r.Tekton, "not found"))
+	}
 	line("")
 	for _, f := range r.Findings {
 		line("%s  %s", strings.ToUpper(string(f.Severity)), f.Problem)

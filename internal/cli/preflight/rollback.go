@@ -1,0 +1,96 @@
+package preflight
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/rerun"
+)
+
+const (
+	firstRelease = "0.1.0"
+	// releaseWithoutControls takes any matrix that status.childReferences lists for complete.
+	releaseWithoutControls = "0.2.0"
+
+	// annotationRejected starts the key of a status annotation for a task whose children cannot be created.
+	annotationRejected = "millrace.dev/rejected."
+)
+
+// RollbackReleases returns the values of Options.RollbackTo, oldest first.
+func RollbackReleases() []string { return []string{firstRelease, releaseWithoutControls, "0.3.0"} }
+
+// A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
+type rollbackRun struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Status struct {
+		CompletionTime *metav1.Time
+		Annotations    map[string]string
+		PipelineSpec   *struct{ Tasks, Finally []rollbackTask }
+	}
+}
+
+type rollbackTask struct{ Matrix *struct{} }
+
+// checkRollback adds a blocker for each unfinished run that the older release would get wrong.
+func (c *checker) checkRollback(ctx context.Context) {
+	c.report.RollbackTo = c.RollbackTo
+	check := func(kind, resource string) {
+		forEachObject(ctx, c, "/apis/"+crds.APIVersion+"/"+resource, "", func(run *rollbackRun) {
+			c.report.Checked[kind]++
+			if problem := run.problemIn(c.RollbackTo); problem != "" {
+				c.report.addFinding(Blocker, kind+" "+run.Namespace+"/"+run.Name, problem, "wait for these runs or cancel them, then run this check again")
+			}
+		})
+	}
+	check(crds.KindPipelineRun, crds.ResourcePipelineRuns)
+	if c.RollbackTo == firstRelease {
+		check(crds.KindTaskRun, crds.ResourceTaskRuns)
+	}
+}
+
+// problemIn says what the release would do wrong with the run, or returns "".
+func (r *rollbackRun) problemIn(release string) string {
+	switch {
+	case r.Status.CompletionTime != nil:
+		return ""
+	case release == firstRelease:
+		return release + " cannot start or stop newer sidecars, and names some matrix children differently"
+	case release == releaseWithoutControls && r.mayHaveIncompleteMatrix():
+		return release + " would report a partly started matrix as succeeded, and run the tasks after it"
+	case release == releaseWithoutControls && r.reusesFailure():
+		return release + " would report an ignored failure that a rerun reuses as succeeded"
+	case r.Annotations[crds.AnnotationPrestart] == "true":
+		return release + " may not adopt or delete the pods that this release prestarts"
+	default:
+		return ""
+	}
+}
+
+// mayHaveIncompleteMatrix includes matrices that have not started, because they can start before
+// the rollback is complete.
+func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
+	if spec := r.Status.PipelineSpec; spec != nil && !slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.Matrix != nil }) {
+		return false
+	}
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(r.Annotations)), maps.Keys(r.Status.Annotations))
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return key == crds.AnnotationMaxParallel || key == crds.AnnotationMatrixMaxParallel ||
+			strings.HasPrefix(key, rerun.AnnotationCombinations) || strings.HasPrefix(key, annotationRejected)
+	})
+}
+
+func (r *rollbackRun) reusesFailure() bool {
+	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}}) // every release fails a rerun whose record is unreadable
+	for _, children := range plan.Reused {
+		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {
+			return true
+		}
+	}
+	return false
+}
