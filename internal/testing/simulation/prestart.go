@@ -156,7 +156,7 @@ type scarcity struct{ template *crds.PodTemplate }
 
 func (w *World) limitsQuota() scarcity {
 	w.account(tight)
-	w.Server.LimitPods(tight, kubelet.SmallNodePods)
+	w.Server.SetQuota(tight, "pods", kubelet.SmallNodePods)
 	return scarcity{}
 }
 

@@ -26,8 +26,9 @@
 //
 // # Not modelled
 //
-// Admission, except for namespaces, ServiceAccounts and injected rejections; tables; managedFields
-// and server-side apply; PVC protection; most built-in validation; aggregation; OpenAPI; HTTP/2.
+// Admission, except for namespaces, ServiceAccounts, object count quotas and injected rejections;
+// tables; managedFields and server-side apply; PVC protection; most built-in validation;
+// aggregation; OpenAPI; HTTP/2.
 //
 // # Guarantees
 //

@@ -68,6 +68,10 @@ type Exchange struct {
 	At     time.Time // when the server acted
 	Code   int       // of the answer that the server gave, or would have given; 0: it never acted
 	Reason string    // the reason in that answer, if it is a refusal
+	// Message is that of a rejected write.
+	Message string
+	// Owner is the controller of the object in a create that the store rejected.
+	Owner types.UID
 	// Fault is what went wrong, in the words of who made it go wrong.
 	Fault string
 	// Lost: the answer never reached whoever had asked.

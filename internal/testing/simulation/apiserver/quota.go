@@ -2,40 +2,55 @@ package apiserver
 
 import (
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// LimitPods acts as a ResourceQuota on the number of pods in a namespace that have not completed.
-func (s *Server) LimitPods(namespace string, limit int) {
+type quotaKey struct{ namespace, resource string }
+
+// SetQuota acts as a ResourceQuota on the number of objects of a resource in a namespace. Unlike a
+// cluster, the model frees quota at once, and does not charge for a create that fails later.
+func (s *Server) SetQuota(namespace, resource string, limit int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.podLimits == nil {
-		s.podLimits = map[string]int{}
+	if s.quotas == nil {
+		s.quotas = map[quotaKey]int{}
 	}
-	s.podLimits[namespace] = limit
+	s.quotas[quotaKey{namespace, resource}] = limit
 }
 
-// checkQuotaLocked rejects a pod that exceeds its namespace's limit. As in a real server, this
-// happens before a duplicate name is detected.
+// checkQuotaLocked rejects a create that exceeds its namespace's limit. As in a real server, this
+// happens after validation and before a duplicate name is detected.
 func (s *Server) checkQuotaLocked(w write) *apierrors.StatusError {
-	limit, limited := s.podLimits[w.Key.Namespace]
-	if !limited || w.Resource != "pods" {
+	limit, limited := s.quotas[quotaKey{w.Key.Namespace, w.Resource}]
+	if !limited {
 		return nil
 	}
 	used := 0
-	for key, o := range s.objects["pods"] {
-		if key.Namespace != w.Key.Namespace {
-			continue
-		}
-		if phase := As[corev1.Pod](o).Status.Phase; phase != corev1.PodSucceeded && phase != corev1.PodFailed {
+	for key, o := range s.objects[w.Resource] {
+		if key.Namespace == w.Key.Namespace && (w.Resource != "pods" || usesQuota(As[corev1.Pod](o), time.Now().Add(s.clock))) {
 			used++
 		}
 	}
 	if used < limit {
 		return nil
 	}
-	return apierrors.NewForbidden(w.resource.GroupResource(), w.Key.Name,
-		fmt.Errorf("exceeded quota: pods, requested: pods=1, used: pods=%d, limited: pods=%d", used, limit))
+	resource := w.resource.GroupResource()
+	name := resource.String()
+	if resource.Group != "" {
+		name = "count/" + name
+	}
+	return apierrors.NewForbidden(resource, w.object.GetName(),
+		fmt.Errorf("exceeded quota: %s, requested: %[2]s=1, used: %[2]s=%[3]d, limited: %[2]s=%[4]d", w.Resource, name, used, limit))
+}
+
+// usesQuota reports whether a pod counts. It does not once it has completed, or is stuck terminating.
+func usesQuota(pod *corev1.Pod, now time.Time) bool {
+	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+		return false
+	}
+	deleted, grace := pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds
+	return deleted == nil || grace == nil || !now.After(deleted.Add(time.Duration(*grace)*time.Second))
 }

@@ -175,7 +175,11 @@ func (s *Server) at(m Phase, r *http.Request, a ask) {
 func (s *Server) note(a ask, code int, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seenLocked(Exchange{Request: a.Request, Sent: a.sent, At: time.Now(), Code: code, Reason: why, Fault: a.verdict.Fault, Lost: a.lost()})
+	e := Exchange{Request: a.Request, Sent: a.sent, At: time.Now(), Code: code, Reason: why, Fault: a.verdict.Fault, Lost: a.lost()}
+	if a.verdict.Reject != nil {
+		e.Message = a.verdict.Reject.ErrStatus.Message
+	}
+	s.seenLocked(e)
 }
 
 func (a ask) lost() bool {

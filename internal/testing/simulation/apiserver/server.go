@@ -55,7 +55,7 @@ type Server struct {
 	uids      int
 	objects   map[string]map[types.NamespacedName]*Object // by resource; each resource is there
 	removed   map[string]bool                             // resources whose CRD is not there
-	podLimits map[string]int                              // by namespace
+	quotas    map[quotaKey]int
 	history   []change
 	compacted uint64          // watches and lists from before that version are refused
 	asked     map[Request]int // how often, for Request.Nth

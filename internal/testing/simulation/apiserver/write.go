@@ -58,7 +58,12 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 	out := outcome{object: before, created: before == nil, gone: err == nil && steps.gone}
 	switch {
 	case err != nil:
-		e.Code, e.Reason = int(err.ErrStatus.Code), string(err.ErrStatus.Reason)
+		e.Code, e.Reason, e.Message = int(err.ErrStatus.Code), string(err.ErrStatus.Reason), err.ErrStatus.Message
+		if w.Verb == "create" {
+			if owner := metav1.GetControllerOf(w.object); owner != nil {
+				e.Owner = owner.UID
+			}
+		}
 	case w.dryRun:
 		if steps.after != nil {
 			out.object = steps.after
@@ -174,9 +179,6 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 	if err := s.admittedLocked(w, u); err != nil {
 		return nil, err
 	}
-	if err := s.checkQuotaLocked(w); err != nil {
-		return nil, err
-	}
 	s.uids++
 	u.SetUID(types.UID(fmt.Sprintf("%08x-0000-4000-8000-%012x", s.uids, s.uids)))
 	u.SetCreationTimestamp(metav1.NewTime(time.Now().Add(s.clock).Truncate(time.Second)))
@@ -198,6 +200,9 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 		u = untype(r, object)
 	}
 	if err := wellBorn(w, u); err != nil {
+		return nil, err
+	}
+	if err := s.checkQuotaLocked(w); err != nil {
 		return nil, err
 	}
 	if u.GetResourceVersion() != "" {
