@@ -40,7 +40,7 @@ import (
 //	SEEDS=500 [FROM=1]        the storms of many seeds
 //	WORKLOAD=features         storms of the opt-in features instead
 //	WORKLOAD=prestart         storms of pipelines that create their pods early
-//	WORKLOAD=controls         storms of fail fast, parallelism limits and retry policies
+//	WORKLOAD=controls         storms of fail fast, parallelism limits, retry policies and quotas
 //	REPLAYS=20 [SEEDS, FROM]  the storms of some seeds, so many times each
 //	PLANS=all                 systematic plans: all crashes, of the rest a sample chosen by FROM;
 //	                          PLANS=every: all; PLANS=10: so many of each kind
@@ -243,12 +243,19 @@ func playFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summary) 
 // fewControlsStorms are enough for every control to have an effect.
 const fewControlsStorms = 4
 
+// fewQuotaStorms are enough for each kind of quota to be reached, whatever the first seed.
+const fewQuotaStorms = 50
+
 // checkControlsCoverage fails if the invariants held only because a control had no effect.
 func checkControlsCoverage(t *testing.T, s summary) {
 	t.Helper()
 	c := s.Controls
 	fmt.Printf("failed_fast=%d run_full=%d matrix_full=%d delayed_retries=%d not_retried=%d crashes=%d failovers=%d\n",
 		c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers)
+	fmt.Printf("over_quota: taskruns=%d pods=%d pvcs=%d\n", c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota)
+	if s.Plans >= fewQuotaStorms && min(c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota) == 0 {
+		t.Error("want rejections by each kind of quota")
+	}
 	if s.Plans >= fewControlsStorms && min(c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers) == 0 {
 		t.Error("want an effect of each control, crashes and failovers")
 	}
@@ -318,6 +325,8 @@ func TestRegressionPlans(t *testing.T) {
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
 		// A pod must not be recreated if the watch shows its start and deletion during the reconcile.
 		`seed=6352222 workload="storm" chaos=1`,
+		// A PipelineRun must not wait for the quota that its own PVC uses.
+		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,
 		// A conflict on the patch that stops sidecars must not count as success.
 		`seed=45 workload="storm" chaos=1 only="conflict: millrace-0.1 patch pods/blue/run-21-pod #2" only="user run: blue/run-21"`,
 		// A step killed by the timeout must not be reported as StepFailed.

@@ -14,7 +14,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// Controls is the randomized workload of fail fast, the parallelism limits and the retry policy.
+// Controls is the randomized workload of fail fast, the parallelism limits, the retry policy and quotas.
 const Controls = "controls"
 
 const (
@@ -56,6 +56,16 @@ func controlWorkloads() []Workload {
 			Expect{Reason: "Failed", Runs: map[string]int{"t-endless": 1, firstTask: 1, failingTask: 1, reportTask: 1}, Controls: &ExpectedControls{FailFast: true}},
 			map[string]string{crds.AnnotationFailFast: "true"},
 		)},
+		{Name: "controls: fail fast for a missing result", Users: one(
+			crds.PipelineSpec{Tasks: []crds.PipelineTask{
+				pipelineTask("t-endless", "sleep=30m"), pipelineTask(firstTask, "sleep=2s"), withParam(pipelineTask("t-invalid"), "$(tasks."+firstTask+".results.r)"),
+			}, Finally: report},
+			Expect{
+				Reason: string(crds.PipelineRunReasonFailedValidation), Runs: map[string]int{"t-endless": 1, firstTask: 1, reportTask: 1},
+				Controls: &ExpectedControls{FailFast: true, Invalid: "t-invalid"},
+			},
+			map[string]string{crds.AnnotationFailFast: "true"},
+		)},
 		{Name: "controls: parallelism", Users: one(
 			crds.PipelineSpec{Tasks: []crds.PipelineTask{matrixOf("sleep=1s", "sleep=2s", "sleep=3s"), pipelineTask("t-second", "sleep=2s"), pipelineTask("t-third")}},
 			Expect{Reason: succeeded, Runs: map[string]int{matrixTask: 3, "t-second": 1, "t-third": 1}, Controls: &ExpectedControls{MaxParallel: 2, MatrixMaxParallel: 1}},
@@ -93,6 +103,8 @@ func controlUsers(w *World) {
 	for i, name := range []string{"evicted", "retried"} {
 		w.createsRetried(bursts[(i+seed.Below(3, "retried"))%3], ns, name)
 	}
+	w.createsUnderQuota(bursts[seed.Below(2, "quota")], "quota-0")
+	w.createsUnderQuota(bursts[2], "quota-1")
 	w.crashesAfter("killed after a child's creation", createsChild, bursts[0], 0)
 	w.crashesAfter("killed after a failure", recordsFailure, bursts[1], time.Minute)
 }

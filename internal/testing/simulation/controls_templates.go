@@ -51,13 +51,17 @@ type controlledPipeline struct {
 	alwaysFails bool              // false if only a task with retries fails, which an eviction can change
 }
 
-// drawControlled returns a random pipeline with random controls. If endless is set, a pipeline
-// that must fail fast may have a task that only a cancellation ends.
-func drawControlled(d dice, endless bool) controlledPipeline {
-	p := controlledPipeline{
+func newControlledPipeline() controlledPipeline {
+	return controlledPipeline{
 		spec: executes(crds.PipelineSpec{}), controls: map[string]string{}, annotations: map[string]string{},
 		expect: Expect{Reason: succeeded, Work: controlledWork, TaskWork: controlledWork, Runs: map[string]int{}, Controls: &ExpectedControls{}},
 	}
+}
+
+// drawControlled returns a random pipeline with random controls. If endless is set, a pipeline
+// that must fail fast may have a task that only a cancellation ends.
+func drawControlled(d dice, endless bool) controlledPipeline {
+	p := newControlledPipeline()
 	p.drawLimits(d)
 	if d.happens(0.5, firstTask) {
 		p.add(d, pipelineTask(firstTask, d.sleeps(4*time.Second, firstTask)), false)
@@ -69,7 +73,7 @@ func drawControlled(d dice, endless bool) controlledPipeline {
 		p.addRetried(d)
 	}
 	if d.happens(0.7, matrixTask) || len(p.expect.Runs) == 0 {
-		p.addMatrix(d)
+		p.addMatrix(d, 0.6)
 	}
 	p.addOtherKinds(d)
 	if endless && p.alwaysFails && p.expect.Controls.FailFast && d.happens(0.6, "endless") {
@@ -162,7 +166,7 @@ func matrixOf(words ...string) crds.PipelineTask {
 }
 
 // addMatrix adds a matrix, in which one combination may fail, and maybe a task that uses its results.
-func (p *controlledPipeline) addMatrix(d dice) {
+func (p *controlledPipeline) addMatrix(d dice, chanceOfLimit float64) {
 	words := make([]string, 3+d.below(2, "combinations"))
 	for i := range words {
 		words[i] = sleeping(time.Duration(i+1)*time.Millisecond + time.Duration(d.below(6, fmt.Sprint("combination ", i)))*time.Second) // all differ
@@ -176,7 +180,7 @@ func (p *controlledPipeline) addMatrix(d dice) {
 		t.TaskSpec.Metadata.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: "combinations"}
 	}
 	p.add(d, t, fails)
-	if d.happens(0.6, "matrix is limited") {
+	if d.happens(chanceOfLimit, "matrix is limited") {
 		p.expect.Controls.MatrixMaxParallel = 1 + d.below(2, "matrix limit")
 		form := []string{"%d", matrixTask + "=%d", "9, " + matrixTask + "=%d"}[d.below(3, "form of the matrix limit")]
 		p.controls[crds.AnnotationMatrixMaxParallel] = fmt.Sprintf(form, p.expect.Controls.MatrixMaxParallel)
@@ -210,12 +214,14 @@ func (p *controlledPipeline) addOtherKinds(d dice) {
 }
 
 // addFinally may add finally tasks. The first gets the status of all tasks, and that of the matrix.
+// The second gets the reason of the matrix.
 func (p *controlledPipeline) addFinally(d dice) {
-	status := "$(tasks.status)"
+	status, notify := "$(tasks.status)", pipelineTask("f-notify", "sleep=6s")
 	if p.expect.Runs[matrixTask] > 0 {
 		status += " $(tasks." + matrixTask + ".status)"
+		notify = withParam(notify, "$(tasks."+matrixTask+".reason)")
 	}
-	all := []crds.PipelineTask{withParam(pipelineTask(reportTask, "sleep=1s"), status), pipelineTask("f-notify", "sleep=6s")}
+	all := []crds.PipelineTask{withParam(pipelineTask(reportTask, "sleep=1s"), status), notify}
 	p.spec.PipelineSpec.Finally = all[:[]int{0, 1, 1, 2}[d.below(4, "finally")]]
 	for _, t := range p.spec.PipelineSpec.Finally {
 		p.expect.Runs[t.Name] = 1
@@ -231,11 +237,20 @@ func (p *controlledPipeline) drawRunSettings(d dice) {
 	case 1:
 		p.spec.Timeouts, p.expect.Reason = &crds.TimeoutFields{Pipeline: &metav1.Duration{Duration: time.Hour}, Tasks: limit}, ""
 	}
-	tasks := p.spec.PipelineSpec.Tasks
-	if i := slices.IndexFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == matrixTask }); i >= 0 && d.happens(0.15, "PVC") {
-		tasks[i].Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
-		p.spec.PipelineSpec.Workspaces = []crds.PipelineWorkspaceDeclaration{{Name: "w"}}
-		p.spec.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: aGibibyte()}}}
-		p.annotations[crds.AnnotationAutoCleanupPVC] = "true"
+	if p.expect.Runs[matrixTask] > 0 && d.happens(0.15, "PVC") {
+		p.addPVC()
 	}
+}
+
+func (p *controlledPipeline) matrix() *crds.PipelineTask {
+	tasks := p.spec.PipelineSpec.Tasks
+	return &tasks[slices.IndexFunc(tasks, hasName(matrixTask))]
+}
+
+// addPVC gives the matrix a PVC that is deleted at the end of the run.
+func (p *controlledPipeline) addPVC() {
+	p.matrix().Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
+	p.spec.PipelineSpec.Workspaces = []crds.PipelineWorkspaceDeclaration{{Name: "w"}}
+	p.spec.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: aGibibyte()}}}
+	p.annotations[crds.AnnotationAutoCleanupPVC] = "true"
 }

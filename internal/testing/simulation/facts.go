@@ -130,6 +130,7 @@ func newFacts(w *World) *Facts {
 // see follows the runs.
 func (f *Facts) see(e apiserver.Exchange) {
 	f.shown(e)
+	f.seeQuotaRejection(e)
 	if !e.Committed() {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -21,6 +22,8 @@ type ExpectedControls struct {
 	MaxParallel       int         `json:"maxParallel,omitempty"`
 	MatrixMaxParallel int         `json:"matrixMaxParallel,omitempty"`
 	Retry             RetryPolicy `json:"retry,omitzero"` // of the run, or of its task with retries
+	// Invalid names a task that needs a result that its predecessors do not provide.
+	Invalid string `json:"invalid,omitempty"`
 }
 
 // inherited returns the controls of a child, which has no limits of its own.
@@ -59,6 +62,8 @@ type ControlCounts struct {
 	MatrixFull int // children that took the last slot of their matrix
 	Delayed    int // retries after a backoff
 	NotRetried int // failures that a retry policy did not list
+
+	TaskRunsOverQuota, PodsOverQuota, PVCsOverQuota int // rejected creates
 }
 
 // Add adds other's counts.
@@ -68,6 +73,9 @@ func (c *ControlCounts) Add(other ControlCounts) {
 	c.MatrixFull += other.MatrixFull
 	c.Delayed += other.Delayed
 	c.NotRetried += other.NotRetried
+	c.TaskRunsOverQuota += other.TaskRunsOverQuota
+	c.PodsOverQuota += other.PodsOverQuota
+	c.PVCsOverQuota += other.PVCsOverQuota
 }
 
 func isRunResource(resource string) bool {
@@ -182,8 +190,14 @@ func (p *PipelineRun) interruptedBy(t time.Time) bool {
 	if limits == nil || run.Status.StartTime == nil {
 		return false
 	}
-	limit := cmp.Or(limits.Tasks, limits.Pipeline)
-	return limit != nil && limit.Duration > 0 && t.Sub(run.Status.StartTime.Time) >= limit.Duration
+	expired := func(since *metav1.Time, limit *metav1.Duration) bool {
+		return since != nil && limit != nil && limit.Duration > 0 && t.Sub(since.Time) >= limit.Duration
+	}
+	forTasks := cmp.Or(limits.Tasks, limits.Pipeline)
+	if limits.Tasks == nil && limits.Pipeline != nil && limits.Finally != nil {
+		forTasks = duration(limits.Pipeline.Duration - limits.Finally.Duration)
+	}
+	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
 // leafRun returns a TaskRun or a CustomRun.

@@ -17,6 +17,8 @@ type PipelineRun struct {
 	Parent   *PipelineRun // the one that it was made for; nil for a user's
 	Children map[types.UID]*Child
 
+	quotaRejections []quotaRejection
+
 	watched
 }
 

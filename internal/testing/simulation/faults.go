@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -16,6 +17,8 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 	"millrace/internal/testing/simulation/schedule"
 )
+
+var errModified = errors.New("the object has been modified; please apply your changes to the latest version and try again")
 
 // A requestFault is one that befalls a request. To add one, add a line.
 type requestFault struct {
@@ -52,7 +55,7 @@ func requestFaults() []requestFault {
 		{"504", 0.005, all, code(504, metav1.StatusReasonTimeout, "request did not complete within the allotted timeout")},
 		{"etcd changes its leader", 0.005, all, code(500, "", "etcdserver: leader changed")},
 		{"conflict", 0.01, updates, func(_ schedule.Seed, r apiserver.Request) apiserver.Verdict {
-			return apiserver.Verdict{Reject: apierrors.NewConflict(metav1.SchemeGroupVersion.WithResource(r.Resource).GroupResource(), r.Key.Name, fmt.Errorf("the object has been modified; please apply your changes to the latest version and try again"))}
+			return apiserver.Verdict{Reject: apierrors.NewConflict(metav1.SchemeGroupVersion.WithResource(r.Resource).GroupResource(), r.Key.Name, errModified)}
 		}},
 
 		{"connection breaks before the server acts", 0.006, all, just(apiserver.Verdict{Lose: apiserver.BeforeActing})},
@@ -244,9 +247,15 @@ func FaultKinds() []string {
 // its pod or PVC. An exhausted quota counts only for a PVC, because a run must wait
 // for room for its pod.
 func failedForRejection(c crds.Condition) bool {
-	final := []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated", "cannot create resource"}
-	if c.Reason == string(crds.TaskRunReasonCouldntCreateWorkspacePVC) {
-		final = append(final, "exceeded quota")
-	}
-	return strings.HasPrefix(c.Message, "failed to create ") && slices.ContainsFunc(final, func(text string) bool { return strings.Contains(c.Message, text) })
+	overQuota := c.Reason == string(crds.TaskRunReasonCouldntCreateWorkspacePVC) && strings.Contains(c.Message, "exceeded quota")
+	return strings.HasPrefix(c.Message, "failed to create ") && (overQuota || containsAny(c.Message, finalRejections()))
+}
+
+// finalRejections identify the injected rejections that may fail an attempt.
+func finalRejections() []string {
+	return []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated", "cannot create resource"}
+}
+
+func containsAny(message string, parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(message, part) })
 }

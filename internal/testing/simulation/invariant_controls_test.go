@@ -12,10 +12,12 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/testing/simulation/kubelet"
 )
 
 var (
 	fastFailure = ExpectedControls{FailFast: true}
+	invalidB    = ExpectedControls{FailFast: true, Invalid: "b"}
 	oneAtATime  = ExpectedControls{MaxParallel: 1}
 	twoAtATime  = ExpectedControls{MaxParallel: 2}
 	onlyOn75    = ExpectedControls{Retry: RetryPolicy{On: []string{"75"}}}
@@ -25,6 +27,9 @@ var (
 
 // failedFast is a trace in which a fails and b is cancelled.
 const failedFast = "create a; create b; fail a; cancel b a; fail b; "
+
+// allButMatrix is a trace in which the tasks that do not depend on the matrix run, and half of the matrix.
+const allButMatrix = "run a; run b; run ignored; run t-matrix-0; "
 
 // plantedInControls are traces in the language of tale.controlled. Where the two traces of a pair
 // differ, the text has {correct|violation}.
@@ -42,6 +47,10 @@ var plantedInControls = map[string][]twins{
 		choice(fastFailure, failedFast+"{create f-report Failed|wait 1s}; end Failed a"),
 		choice(fastFailure, failedFast+"create f-report Failed; end {Failed|Cancelled} a"),
 		choice(fastFailure, failedFast+"create f-report Failed; end Failed {a|b}"),
+		choice(fastFailure, failedFast+"create f-report Failed; end {Failed|PipelineValidationFailed} a"),
+		choice(invalidB, "create a; create ignored; {succeed a|wait 1s}; cancel ignored b"),
+		choice(invalidB, "create a; succeed a; {create f-report Failed|wait 1s}; end PipelineValidationFailed b"),
+		choice(invalidB, "create a; succeed a; create f-report Failed; end PipelineValidationFailed {b|a}"),
 	},
 	"I27": {
 		choice(oneAtATime, "create a; {succeed a|wait 1s}; create b"),
@@ -53,12 +62,32 @@ var plantedInControls = map[string][]twins{
 		choice(twoAtATime, "create a; wait {1s|1m}; succeed a; create b"),
 		choice(oneAtATime, "create {a|b}; wait 1m; succeed {a|b}; create {b|a}"),
 		choice(oneAtATime, "create t-matrix-{0|1}; wait 1m; succeed t-matrix-{0|1}; create t-matrix-{1|0}"),
+		choice(oneAtATime, "create a; succeed a; reject b; wait {30s|1m}; create b"),
 	},
 	"I27c": {
 		choice(oneAtATime, "create t-matrix-0; create {t-matrix-1|a}; end Succeeded"),
 		choice(oneAtATime, "create t-matrix-0; create f-report Failed {Failed|Succeeded}"),
 		choice(oneAtATime, "create t-matrix-0; fail t-matrix-0; create {t-matrix-1|a}; end Failed"),
 		choice(oneAtATime, "create t-gather {x x|x}"),
+	},
+	"I29": {
+		choice(ExpectedControls{}, "run t-matrix-0; {run|create} t-matrix-1; create t-gather"),
+		choice(ExpectedControls{}, "run t-matrix-0; run t-matrix-{1|0-again}; create t-gather"),
+		choice(ExpectedControls{}, "run t-matrix-0; create t-matrix-1; {run|fail} t-matrix-1; create t-gather"),
+		choice(ExpectedControls{}, "run t-matrix-0; create f-report Failed {None|Succeeded}"),
+		choice(ExpectedControls{}, allButMatrix+"run t-matrix-1; {run|create} t-gather; create f-report Succeeded"),
+		choice(ExpectedControls{}, allButMatrix+"run f-report; skip t-gather; {run t-matrix-1|wait 1s}; end Succeeded"),
+		choice(ExpectedControls{}, allButMatrix+"run t-matrix-1; run f-report; {skip|create} t-gather; end Succeeded"),
+		choice(ExpectedControls{}, allButMatrix+"run f-report; skip t-gather t-matrix; end {Failed|Succeeded}"),
+		choice(ExpectedControls{}, "run t-matrix-0; create t-matrix-1; {fail t-matrix-1|wait 1s}; result all; end Failed"),
+		// Only the failure of its own child excuses a combination of a task with onError: continue.
+		choice(ExpectedControls{}, "run a; run b; run t-matrix-0; run t-matrix-1; run t-gather; run f-report; create ignored; {fail ignored|wait 1s}; end Succeeded"),
+		// A rerun may reuse what its source ran.
+		choice(ExpectedControls{}, "{run|create} t-matrix-0; end Failed; rerun p; run t-matrix-1; create t-gather"),
+	},
+	"I30": {
+		choice(ExpectedControls{}, "finally-timeout 10s; create f-report; wait {10s|20s}; end Failed"),
+		choice(ExpectedControls{}, "finally-timeout 10s; reject f-report; wait {10s|20s}; end Failed"),
 	},
 	"I28": {
 		choice(onlyOn75, "create a; retry a StepFailed {75|1}"),
@@ -96,11 +125,16 @@ func (l *tale) controlled(controls ExpectedControls, trace string) {
 	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)
 	ignored := pipelineTask("ignored")
 	ignored.OnError = crds.PipelineTaskContinue
+	b := pipelineTask("b")
+	if controls.Invalid != "" {
+		b = after(b, "a")
+	}
 	l.must(l.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
-		ObjectMeta: runMeta("blue", "p", Expect{Runs: map[string]int{matrixTask: 2}, Controls: &controls}),
+		ObjectMeta: runMeta("blue", "p", Expect{Runs: map[string]int{"a": 1, matrixTask: 2}, Controls: &controls}),
 		Spec: executes(crds.PipelineSpec{
-			Tasks:   []crds.PipelineTask{pipelineTask("a"), pipelineTask("b"), ignored, matrixOf("0", "1"), pipelineTask(gatherTask)},
-			Finally: []crds.PipelineTask{pipelineTask(reportTask)},
+			Tasks:   []crds.PipelineTask{pipelineTask("a"), b, ignored, matrixOf("0", "1"), after(pipelineTask(gatherTask), matrixTask)},
+			Finally: []crds.PipelineTask{withParam(pipelineTask(reportTask), "$(tasks.status) $(tasks."+matrixTask+".status)")},
+			Results: resultsOfMatrix(),
 		}),
 	}))
 	for event := range strings.SplitSeq(trace, ";") {
@@ -119,6 +153,27 @@ func (l *tale) controlEvent(verb, subject string, args []string) {
 		l.later += d
 	case "create":
 		l.must(controller.Create("taskruns", l.controlledChild(subject, args)))
+	case "reject":
+		l.server.SetQuota(key.Namespace, "taskruns", 0)
+		_, _ = controller.Create("taskruns", l.controlledChild(subject, args))
+		l.server.SetQuota(key.Namespace, "taskruns", ampleQuota)
+	case "run":
+		l.runsStep(key, subject)
+	case "skip":
+		var status crds.PipelineRunStatus
+		for _, name := range append(args, subject) {
+			status.SkippedTasks = append(status.SkippedTasks, crds.SkippedTask{Name: name})
+		}
+		l.must(controller.Patch("pipelineruns", "status", aPipelineRun, `{"status":`+text(status)+`}`))
+	case "result":
+		l.must(controller.Patch("pipelineruns", "status", aPipelineRun, fmt.Sprintf(`{"status":{"results":[{"name":%q,"value":["x"]}]}}`, subject)))
+	case "finally-timeout":
+		l.must(l.server.Actor("user").Patch("pipelineruns", "", aPipelineRun, fmt.Sprintf(`{"spec":{"timeouts":{"finally":%q}}}`, subject)))
+	case "rerun":
+		source, _ := l.server.Object("pipelineruns", aPipelineRun)
+		l.rerun = l.must(l.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
+			ObjectMeta: runMeta("blue", "again", Expect{}, map[string]string{crds.AnnotationRerunOf: subject}), Spec: apiserver.As[crds.PipelineRun](source).Spec,
+		}))
 	case "cancel":
 		l.must(controller.Patch("taskruns", "", key, fmt.Sprintf(`{"spec":{"status":"TaskRunCancelled","statusMessage":"task \"%s\" failed"}}`, args[0])))
 	case "pod":
@@ -141,9 +196,24 @@ func (l *tale) controlledChild(name string, values []string) *crds.TaskRun {
 	case name == gatherTask:
 		child.Spec.Params[0].Value = crds.NewArray(values...)
 	case strings.HasPrefix(name, matrixTask):
-		child.Labels["tekton.dev/pipelineTask"], child.Spec.Params[0].Value = matrixTask, crds.NewString(name)
+		child.Labels["tekton.dev/pipelineTask"] = matrixTask
+		child.Spec.Params[0] = crds.Param{Name: "word", Value: crds.NewString(strings.Split(name, "-")[2])}
+	}
+	if l.rerun != nil {
+		child.OwnerReferences[0].UID = l.rerun.GetUID()
 	}
 	return child
+}
+
+// runsStep creates a child, if necessary, and starts the command of its pod.
+func (l *tale) runsStep(key types.NamespacedName, name string) {
+	l.Helper()
+	run, ok := l.server.Object("taskruns", key)
+	if !ok {
+		run = l.must(l.server.Actor(leader).Create("taskruns", l.controlledChild(name, nil)))
+	}
+	pod := l.must(l.server.Actor(leader).Create("pods", podFor(podOf(run).Name, run)))
+	l.check.OnStep(kubelet.StepStart{Pod: pod.Key(), UID: pod.GetUID(), Words: []string{"sim", apiserver.As[crds.TaskRun](run).Spec.Params[0].Value.StringVal}})
 }
 
 // changeAttempt starts, completes or retries an attempt. A failure may have a reason and an exit code.

@@ -38,15 +38,34 @@ func (f *Facts) firstFailure(p *PipelineRun) *Child {
 	return nil
 }
 
+// invalidTask returns the task that the workload made invalid, once its predecessors have succeeded.
+func (f *Facts) invalidTask(p *PipelineRun) string {
+	task := p.Expect.Controls.Invalid
+	for _, predecessor := range follows(specOf(p), task) {
+		succeeded := 0
+		for _, c := range p.Children {
+			if c.Task == predecessor && c.Done && !c.failed && !c.deleted {
+				succeeded++
+			}
+		}
+		if succeeded < p.Expect.Runs[predecessor] {
+			return ""
+		}
+	}
+	return task
+}
+
 // namedFailure returns the task that a message names. It is empty unless the message names
 // exactly one task, and that task has failed.
 func (f *Facts) namedFailure(p *PipelineRun, message string) string {
-	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !strings.Contains(message, `"`+t.Name+`"`) })
+	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(f.failures(p), func(c *Child) bool { return c.Task == named[0].Name }) {
 		return ""
 	}
 	return named[0].Name
 }
+
+func mentions(message, task string) bool { return task != "" && strings.Contains(message, `"`+task+`"`) }
 
 // failsFast is I26.
 func failsFast(f *Facts, report report) Check {
@@ -96,7 +115,7 @@ func (k failFastCheck) cancellation(p *PipelineRun, c *Child, e apiserver.Exchan
 		k.report("%s is cancelled although its run does not fail fast: %s", c.Key, why)
 	case p.isFinally(c.Task):
 		k.report("%s is a finally task and is cancelled: %s", c.Key, why)
-	case k.namedFailure(p, why) == "":
+	case k.namedFailure(p, why) == "" && !mentions(why, k.invalidTask(p)):
 		k.report("%s is cancelled with a message that names no failed task: %s", c.Key, why)
 	}
 	k.Controls.FailedFast++
@@ -131,18 +150,25 @@ func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
 }
 
 // completion checks that finally has run, and that the run is Failed and names the first failure.
+// An invalid task changes only the reason and the task that is named.
 func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
-	if p.Expect.Controls == nil || !p.Expect.Controls.FailFast || p.interruptedBy(p.Completed) || failedValidation(run) {
+	if p.Expect.Controls == nil || !p.Expect.Controls.FailFast || p.interruptedBy(p.Completed) {
 		return
 	}
-	first, c := k.firstFailure(p), run.Succeeded()
-	if first == nil {
+	first, invalid, c := k.firstFailure(p), k.invalidTask(p), run.Succeeded()
+	if first == nil && invalid == "" {
 		return
 	}
 	for _, t := range specOf(p).Finally {
 		if p.made()[t.Name] == 0 {
 			k.report("%s has failed fast without its finally task %s", p.Key, t.Name)
 		}
+	}
+	if invalid != "" {
+		if c.Reason != string(crds.PipelineRunReasonFailedValidation) || !mentions(c.Message, invalid) {
+			k.report("%s has the invalid task %s, and ends with %s: %s", p.Key, invalid, c.Reason, c.Message)
+		}
+		return
 	}
 	named := k.namedFailure(p, c.Message)
 	if c.Reason != string(crds.PipelineRunReasonFailed) || named == "" {

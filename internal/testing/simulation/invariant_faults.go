@@ -28,11 +28,11 @@ func silenceIsNoticed(f *Facts, report report) Check {
 	}}
 }
 
-// waitsForOthers is of fault 17: an exhausted quota fails no run, and another rejection of its
-// pod fails it only with that rejection in the message.
-func waitsForOthers(_ *Facts, report report) Check {
-	passes := mayPass()
-	refused := map[types.NamespacedName]string{} // runs whose pod was refused last, by what
+// rejectionsAreAwaitedOrReported is the invariant of fault 17. While its pod is rejected, a TaskRun
+// may be cancelled or time out. Otherwise it may fail only with a rejection other than a quota in
+// its message. I2 detects a run that is never retried.
+func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
+	refused := map[types.NamespacedName]string{} // the last rejection of each run that has no pod
 	pods := map[types.NamespacedName]int{}       // that there are, by run
 	hadPod := map[types.NamespacedName]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -45,8 +45,8 @@ func waitsForOthers(_ *Facts, report report) Check {
 			delete(refused, run)
 		case e.Resource == "pods" && e.Committed() && e.After == nil:
 			pods[run]--
-		case createsPod(e.Request) && passes[e.Fault] && pods[run] == 0:
-			refused[run] = e.Fault
+		case createsPod(e.Request) && pods[run] == 0 && (exceedsQuota(e) || containsAny(e.Message, finalRejections())):
+			refused[run] = e.Message
 		}
 		before, after, ok := changes(e)
 		if !ok || refused[e.Key] == "" || before.IsDone() || !after.IsDone() || failedForRejection(after.Succeeded()) {
@@ -59,21 +59,9 @@ func waitsForOthers(_ *Facts, report report) Check {
 		case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
 		case crds.TaskRunReasonPodDeleted: // an earlier pod, which had begun
 		default:
-			report("%s ends with %s, and all that was wrong was %s", e.Key, after.Succeeded().Reason, refused[e.Key])
+			report("%s ends with %s, but its only problem was this rejection of its pod: %s", e.Key, condition(e.After), refused[e.Key])
 		}
 	}}
-}
-
-// mayPass are the faults by which a pod is refused and may be taken later.
-func mayPass() map[string]bool {
-	kinds := map[string]bool{}
-	for _, d := range refusals() {
-		kinds[d.kind] = true
-	}
-	for _, f := range refusedOnce() {
-		kinds[f.kind] = true
-	}
-	return kinds
 }
 
 // bounded is I10: what a process holds is bounded by what there is, and by what

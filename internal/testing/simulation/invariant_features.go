@@ -106,25 +106,48 @@ func withinLimit(f *Facts, report report) Check {
 	}}
 }
 
-func resolving(resource string, o *apiserver.Object) bool {
-	switch {
-	case o == nil:
+// mayStillJoin reports whether a run is resolving a definition, and either names the group or may
+// inherit it from that definition.
+func mayStillJoin(resource string, o *apiserver.Object, group string) bool {
+	if o == nil || o.GetDeletionTimestamp() != nil || stateOf(resource, o).cancelled {
 		return false
-	case resource == "taskruns":
-		return strings.HasPrefix(apiserver.As[crds.TaskRun](o).Succeeded().Reason, "Resolving")
-	default:
-		return resource == "pipelineruns" && strings.HasPrefix(apiserver.As[crds.PipelineRun](o).Succeeded().Reason, "Resolving")
 	}
+	var reason string
+	inherits := true
+	if resource == "taskruns" {
+		reason = apiserver.As[crds.TaskRun](o).Succeeded().Reason
+	} else {
+		reason = apiserver.As[crds.PipelineRun](o).Succeeded().Reason
+		inherits = reason == string(crds.PipelineRunReasonResolvingPipelineRef) // not from its Tasks
+	}
+	named := o.GetAnnotations()[crds.AnnotationConcurrencyGroup]
+	return strings.HasPrefix(reason, "Resolving") && (named == "" && inherits || named == group)
 }
 
-// noStarvation is I18: once the faults have stopped, a free slot is used promptly.
+// releases reports whether a write to an older run ends a queued run's wait for it: the older run
+// joins a group, or can no longer join this one. It joins before its status changes.
+func releases(e apiserver.Exchange, queued groupRun) bool {
+	const label = "millrace.dev/queue"
+	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]
+	if e.Key.Namespace != queued.GetNamespace() || e.Before.GetUID() == queued.GetUID() ||
+		e.Before.GetCreationTimestamp().After(queued.GetCreationTimestamp().Time) || !mayStillJoin(e.Resource, e.Before, group) {
+		return false
+	}
+	return !mayStillJoin(e.Resource, e.After, group) || e.Before.GetLabels()[label] != e.After.GetLabels()[label]
+}
+
+// noStarvation is I18: once the faults have stopped, a queued run starts promptly when a slot is
+// freed, or when it no longer has to wait for an older run that was resolving.
 func noStarvation(f *Facts, report report) Check {
+	const patience = 10 * time.Second
 	freed := map[string]time.Time{}
-	resolved := map[string]time.Time{} // by namespace: the last write to a resolving run, which might join a group
+	var recent []apiserver.Exchange // the changes of runs within patience
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if e.Committed() && resolving(e.Resource, e.Before) { // the run joins its group before its status changes
-				resolved[e.Key.Namespace] = e.At
+			if e.Committed() && e.Before != nil && (e.Resource == "taskruns" || e.Resource == "pipelineruns") {
+				for recent = append(recent, e); e.At.Sub(recent[0].At) > patience; {
+					recent = recent[1:]
+				}
 			}
 			switch was, is := asGroupRun(e.Resource, e.Before), asGroupRun(e.Resource, e.After); {
 			case !e.Committed():
@@ -134,9 +157,9 @@ func noStarvation(f *Facts, report report) Check {
 				}
 			case was.running && !is.running:
 				freed[was.group] = e.At
-			case was.waiting && is.running && !f.FaultsEnd.IsZero() && e.At.Sub(f.FaultsEnd) > healing &&
-				e.At.Sub(freed[is.group]) > 10*time.Second && e.At.Sub(resolved[e.Key.Namespace]) > 10*time.Second:
-				report("%s started %s after a slot became free", e.Key, e.At.Sub(freed[is.group]))
+			case was.waiting && is.running && f.recoveredBy(e.At) && e.At.Sub(freed[is.group]) > patience &&
+				!slices.ContainsFunc(recent, func(write apiserver.Exchange) bool { return releases(write, is) }):
+				report("%s started over %s after a slot became free", e.Key, patience)
 			}
 		},
 		OnEnd: func() {

@@ -59,7 +59,7 @@ func noIdleSlot(f *Facts, report report) Check {
 			children, limits := p.orderedChildren(), p.Expect.Controls
 			for i, c := range children {
 				since := c.created.Add(-patience)
-				if !f.recoveredBy(since) || children[0].created.After(since) || !p.readyAt(c.Task, since) || p.interruptedBy(c.created) {
+				if !f.recoveredBy(since) || children[0].created.After(since) || !p.readyAt(c.Task, since) || p.interruptedBy(c.created) || p.waitedForQuota(c) {
 					continue
 				}
 				if inRun, inTask := p.slotsTaken(c, since); below(inRun, limits.MaxParallel) && below(inTask, limits.MatrixMaxParallel) {
@@ -113,7 +113,7 @@ func wholeMatrices(f *Facts, report report) Check {
 		case missing == 0:
 		case after.Succeeded().Status == corev1.ConditionTrue:
 			report("%s succeeds without %d combinations of its matrix", p.Key, missing)
-		case !p.Expect.Controls.FailFast && !p.interruptedBy(e.At) && !failedValidation(after) && f.onlyMatrixFailed(p):
+		case !p.Expect.Controls.FailFast && !p.interruptedBy(e.At) && f.onlyMatrixFailed(p):
 			report("%s does not fail fast, but a failed combination has kept %d others from starting", p.Key, missing)
 		}
 	}}

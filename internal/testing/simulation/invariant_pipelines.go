@@ -146,9 +146,6 @@ func pipelinesEndLast(f *Facts, report report) Check {
 			report("%s had ended, and is written by %s", e.Key, e.Request)
 			return
 		}
-		if failedValidation(after) {
-			return
-		}
 		for uid, c := range f.PipelineRuns[after.UID].Children {
 			if after.IsDone() && !c.Done && (!after.IsFailed() || !f.stopping(uid)) {
 				report("%s has ended before %s of its task %s, and has not cancelled it", e.Key, c.Key, c.Task)
@@ -157,12 +154,20 @@ func pipelinesEndLast(f *Facts, report report) Check {
 	}}
 }
 
-// failedValidation reports whether a run failed in a way that leaves its children running,
-// as on Tekton.
-func failedValidation(run *crds.PipelineRun) bool {
-	return slices.Contains([]crds.PipelineRunReason{
-		crds.PipelineRunReasonFailedValidation, crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed,
-	}, crds.PipelineRunReason(run.Succeeded().Reason))
+// finallyTimesOut is I30. The time counts from the first attempt, because a quota may reject them all.
+func finallyTimesOut(f *Facts, report report) Check {
+	const slack = 3 * promptly // for timestamps in whole seconds, and the cancellation of the children
+	return Check{OnEnd: func() {
+		for _, p := range f.PipelineRuns {
+			limits := apiserver.As[crds.PipelineRun](p.Last).Spec.Timeouts
+			if limits == nil || limits.Finally == nil || limits.Finally.Duration == 0 || p.Completed.IsZero() { // I2 reports a run that never completes
+				continue
+			}
+			if start := p.finallyStart(); !start.IsZero() && f.recoveredBy(start) && p.Completed.Sub(start) > limits.Finally.Duration+slack {
+				report("%s completed %s after finally was due to start, but timeouts.finally is %s", p.Key, p.Completed.Sub(start), limits.Finally.Duration)
+			}
+		}
+	}}
 }
 
 // stopping reports whether a child is cancelled or being deleted.

@@ -25,9 +25,10 @@ type tale struct {
 	facts  *Facts
 	check  Check
 	found  []string
-	deaf   bool          // whoever asks does not hear the answer
-	sent   time.Duration // and asked that long ago
-	later  time.Duration // is added to the time of each exchange
+	deaf   bool              // whoever asks does not hear the answer
+	sent   time.Duration     // and asked that long ago
+	later  time.Duration     // is added to the time of each exchange
+	rerun  *apiserver.Object // if set, it owns new children
 }
 
 const leader = "millrace-0.1"
@@ -286,12 +287,15 @@ var planted = map[string][]twins{
 		func(l *tale) { l.silence(2 * time.Minute) },
 	}},
 	"fault 17": {{
-		func(l *tale) { l.run(); l.refusedPod("quota exceeded"); l.pod("a-pod", l.stored()); l.succeeds() },
+		func(l *tale) { l.run(); l.refusedPod(quotaExceeded()); l.pod("a-pod", l.stored()); l.succeeds() },
 		func(l *tale) {
 			l.run()
-			l.refusedPod("quota exceeded")
-			l.status(`{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed"}]}`)
+			l.refusedPod(quotaExceeded())
+			l.creationFails(quotaExceeded().Error())
 		},
+	}, {
+		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails(limitRange().Error()) },
+		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails("forbidden") },
 	}},
 	"I11": {{
 		func(l *tale) { l.refused(20) },
@@ -410,8 +414,13 @@ func (l *tale) silence(lasts time.Duration) {
 	l.facts.SilentWatches = []SilentWatch{{From: l.facts.Start, To: l.facts.Start.Add(lasts)}}
 }
 
-func (l *tale) refusedPod(fault string) {
-	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod}, Code: 403, Fault: fault})
+func (l *tale) creationFails(why string) {
+	l.Helper()
+	l.status(`{"conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed","message":` + text("failed to create a pod: "+why) + `}]}`)
+}
+
+func (l *tale) refusedPod(err error) {
+	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod}, Code: 403, Message: err.Error()})
 }
 
 func (l *tale) stored() *apiserver.Object {
@@ -433,7 +442,7 @@ func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, i := range Invariants() {
-		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID], plantedInControls[i.ID])
+		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID], plantedInControls[i.ID], plantedInGroups[i.ID])
 		if len(planted[i.ID])+len(plantedInPrestart[i.ID])+len(plantedInControls[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
 			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Description)
 		}

@@ -81,6 +81,8 @@ func pipelineStories() []pipelineStory {
 	matrix := pipelineTask("each", "sleep=2s", "result=r=$(params.os)")
 	matrix.TaskSpec.Params = crds.ParamSpecs{{Name: "os"}}
 	matrix.Matrix = &crds.Matrix{Params: crds.Params{{Name: "os", Value: crds.NewArray("linux", "mac", "bsd")}}}
+	list := pipelineTask("list", "sleep=2s", `result=r=["a","b"]`)
+	list.TaskSpec.Results[0].Type = crds.ParamTypeArray
 	guarded := pipelineTask("guarded", "sleep=1s")
 	guarded.When = crds.WhenExpressions{{Input: "$(tasks.top.results.r)", Operator: crds.WhenIn, Values: []string{"other"}}}
 	cancels := func(how crds.PipelineRunSpecStatus) func(*World, time.Duration) {
@@ -119,6 +121,10 @@ func pipelineStories() []pipelineStory {
 			Tasks:   []crds.PipelineTask{matrix, withParam(pipelineTask("gather", "sleep=1s"), "$(tasks.each.results.r[*])")},
 			Results: []crds.PipelineResult{{Name: "all", Value: crds.NewString("$(tasks.each.results.r[1])")}},
 		}, expect: Expect{Reason: succeeded, Runs: map[string]int{"each": 3, "gather": 1}, Results: "all=mac"}},
+		{name: "a result is too short", spec: crds.PipelineSpec{
+			Tasks:   []crds.PipelineTask{pipelineTask("slow", "sleep=20s"), list, withParam(pipelineTask("third"), "$(tasks.list.results.r[2])")},
+			Finally: []crds.PipelineTask{pipelineTask("clean")},
+		}, expect: Expect{Reason: string(crds.PipelineRunReasonFailedValidation), Runs: map[string]int{"slow": 1, "list": 1, "clean": 1}}},
 		{name: "cancel", spec: crds.PipelineSpec{
 			Tasks:   []crds.PipelineTask{pipelineTask("a", "sleep=30m"), pipelineTask("b", "sleep=30m"), after(pipelineTask("c"), "a")},
 			Finally: []crds.PipelineTask{pipelineTask("clean", "sleep=1s")},

@@ -74,6 +74,9 @@ var plantedInPipelines = map[string][]twins{
 		func(l *tale) { l.pipeline("run", "a", "a ends", "ends") },
 		func(l *tale) { l.pipeline("run", "a", "ends") },
 	}, {
+		func(l *tale) { l.pipeline("run", "a", "a ends", "is invalid") },
+		func(l *tale) { l.pipeline("run", "a", "is invalid") },
+	}, {
 		func(l *tale) { l.pipeline("run", "told", "ends") },
 		func(l *tale) { l.pipeline("run", "ends", "told") },
 	}},
@@ -253,6 +256,7 @@ var pipelineStatus = map[string]string{
 	"ends":         `{"completionTime":"2026-01-01T00:00:09Z","results":[{"name":"r","value":"1"}],"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 	"ends before":  `{"completionTime":"2026-01-01T00:00:04Z","conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 	"ends without": `{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
+	"is invalid":   `{"conditions":[{"type":"Succeeded","status":"False","reason":"PipelineValidationFailed"}]}`,
 	"fails":        `{"completionTime":"2026-01-01T00:00:09Z","results":[{"name":"r","value":"1"}],"conditions":[{"type":"Succeeded","status":"False","reason":"Failed"}]}`,
 }
 

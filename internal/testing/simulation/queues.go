@@ -30,6 +30,12 @@ func queueWorkloads() []Workload {
 			w.joinsAfterResolving(soon, "blue", "old", slowRun{policy: crds.ConcurrencyQueue, inherits: true, delay: 12 * time.Second})
 			w.joins(soon+2*time.Second, "blue", "new", false, group(1, crds.ConcurrencyQueue))
 		}},
+		{Name: "concurrency group: slow resolver in another group", Users: func(w *World) {
+			w.account("blue")
+			w.resolvesSlowly()
+			w.joinsAfterResolving(soon, "blue", "old", slowRun{policy: crds.ConcurrencyCancel, delay: 30 * time.Second})
+			w.joins(soon+2*time.Second, "blue", "new", false, group(1, crds.ConcurrencyQueue))
+		}},
 		{Name: "concurrency group: tasks of one run", Users: func(w *World) {
 			w.account("blue")
 			w.createsPipeline(soon, "blue", "p", matrixInGroup)

@@ -234,5 +234,5 @@ func Workloads() []Workload {
 				w.creates(first, "green", fmt.Sprint("a", i), withResults)
 			}
 		}},
-	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads(), controlWorkloads())...)
+	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads(), controlWorkloads(), quotaWorkloads())...)
 }

@@ -1,0 +1,62 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// longestBackoff is how long the controller may wait before it repeats a rejected create.
+const longestBackoff = 30 * time.Second
+
+// A quotaRejection is a create of a PipelineRun's child or PVC that exceeded a quota.
+type quotaRejection struct {
+	at   time.Time
+	name string
+}
+
+func exceedsQuota(e apiserver.Exchange) bool { return strings.Contains(e.Message, "exceeded quota") }
+
+func (f *Facts) seeQuotaRejection(e apiserver.Exchange) {
+	if e.Owner == "" || !exceedsQuota(e) {
+		return
+	}
+	switch e.Resource {
+	case "pods":
+		f.Controls.PodsOverQuota++
+		return
+	case "taskruns":
+		f.Controls.TaskRunsOverQuota++
+	default:
+		f.Controls.PVCsOverQuota++
+	}
+	if p := f.PipelineRuns[e.Owner]; p != nil {
+		p.quotaRejections = append(p.quotaRejections, quotaRejection{e.At, e.Key.Name})
+	}
+}
+
+// waitedForQuota reports whether a quota rejected this child, or a create that had to precede it,
+// so recently that the run was still backing off.
+func (p *PipelineRun) waitedForQuota(c *Child) bool {
+	return slices.ContainsFunc(p.quotaRejections, func(r quotaRejection) bool {
+		return !r.at.After(c.created) && c.created.Sub(r.at) < longestBackoff+promptly
+	})
+}
+
+// finallyStart returns when the controller first tried to create a finally task's child, or zero.
+func (p *PipelineRun) finallyStart() (first time.Time) {
+	consider := func(task string, at time.Time) {
+		if slices.ContainsFunc(specOf(p).Finally, hasName(task)) && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	for _, c := range p.Children {
+		consider(c.Task, c.created)
+	}
+	for _, r := range p.quotaRejections {
+		consider(strings.TrimPrefix(r.name, p.Key.Name+"-"), r.at)
+	}
+	return first
+}
