@@ -18,6 +18,11 @@ func concurrencyMutations() []Mutation {
 			Old: `>= 0 || !matchesPattern(`, New: `>= 0 || mutated("newcomer-overtaken") || !matchesPattern(`,
 		},
 		{
+			Name: "waits-for-other-group", Description: "a run waits for a resolving run that names another group", CaughtBy: "I18",
+			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: slow resolver in another group"),
+			Old: `return slices.Contains(pattern, group)`, New: `return slices.Contains(pattern, group) || mutated("waits-for-other-group") && len(pattern) > 0`,
+		},
+		{
 			Name: "sibling-superseded", Description: "a task cancels another task of its PipelineRun", CaughtBy: "I17c",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: tasks of one run"),
 			Old: `&& m.rootRunUID != newest.rootRunUID {`, New: `&& (m.rootRunUID != newest.rootRunUID || mutated("sibling-superseded")) {`,

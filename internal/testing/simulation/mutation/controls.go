@@ -28,6 +28,17 @@ func controlMutations() []Mutation {
 			New: `if !d.Controls.FailFast && !mutated("fail-fast-always") ||`,
 		},
 		{
+			Name: "invalid-skips-finally", Description: "a run that fails fast for an invalid task does not run finally", CaughtBy: "I26",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: fail fast for a missing result"),
+			Old: `	plan := cancelStoppedTasks(p.dag)
+`,
+			New: `	if t := p.dag.Task(p.dag.FailedFirst); mutated("invalid-skips-finally") && t != nil && t.State == dag.Invalid {
+		return p.failRun(failure.Invalid("%s", t.Problem))
+	}
+	plan := cancelStoppedTasks(p.dag)
+`,
+		},
+		{
 			Name: "run-limit-exceeded", Description: "a run gets one child more than max-parallel", CaughtBy: "I27",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
 			Old: "free = limit - s.used\n",
@@ -48,9 +59,8 @@ func controlMutations() []Mutation {
 		{
 			Name: "partial-matrix-succeeds", Description: "a limited matrix succeeds when its started combinations have", CaughtBy: "I27c",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
-			Old: `case reason == "" && (t.unstarted() > 0 ||`,
-			New: `case mutated("partial-matrix-succeeds") && t.State == Succeeded:
-	case reason == "" && (t.unstarted() > 0 ||`,
+			Old: `func (t *Task) unstarted() int {`,
+			New: `func (t *Task) unstarted() int { if mutated("partial-matrix-succeeds") && len(t.Runs) > 0 { return 0 };`,
 		},
 		{
 			Name: "retry-on-ignored", Description: "a failure is retried although retry-on does not list it", CaughtBy: "I28",

@@ -266,6 +266,12 @@ func Mutations() []Mutation {
 			New: `orDefault(c.SilenceTimeout, map[bool]time.Duration{false: 90 * time.Second, true: 24 * time.Hour}[mutated("deaf-watch")])`,
 		},
 		{
+			Name: "slow-to-reconnect", Description: "an idle watch is dropped after twice its timeout", CaughtBy: "fault 5",
+			Dir: "reflector", Plans: workloadOnly("watches fall silent"),
+			Old: `s.idleTimer.Reset(s.idleTimeout)`,
+			New: `s.idleTimer.Reset(s.idleTimeout * map[bool]time.Duration{false: 1, true: 2}[mutated("slow-to-reconnect")])`,
+		},
+		{
 			Name: "impatient-reflector", Description: "the reflector retries a failed request without backoff", CaughtBy: "I11",
 			Dir: "reflector", Plans: workloadOnly("server in trouble"),
 			Old: `	return max(retryAfter, step) + jitter
@@ -383,6 +389,34 @@ func Mutations() []Mutation {
 			New: `	return !mutated("pod-outlives-run") && !ended && !stopped &&`,
 		},
 		{
+			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("sidecars"),
+			Old: `condition, StopPod{pl.Pod.Name, pl.Pod.UID})`,
+			New: `condition, map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID}, true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")])`,
+		},
+		{
+			Name: "invalid-ends-early", Description: "an invalid task completes its PipelineRun while other tasks run", CaughtBy: "I5",
+			Dir: "reconcile/pipelinerun", Plans: workloadOnly("pipeline: a result is too short"),
+			Old: `func (p *planner) scheduleTasks() Plan {
+`,
+			New: `func (p *planner) scheduleTasks() Plan {
+	if mutated("invalid-ends-early") && slices.ContainsFunc(p.dag.Tasks, func(t *dag.Task) bool { return t.State == dag.Invalid }) {
+		return p.writeStatus("", p.statusBuilder().Failed(failure.Invalid("a task is invalid"), p.Run.Status.ChildReferences))
+	}
+`,
+		},
+		{
+			Name: "lists-secrets", Description: "the controller lists a namespace's Secrets before it creates a pod", CaughtBy: "I13",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
+			Old: `	created := &corev1.Pod{}
+`,
+			New: `	if mutated("lists-secrets") {
+		c.coreClient.Get().Namespace(pod.Namespace).Resource("secrets").Do(ctx)
+	}
+	created := &corev1.Pod{}
+`,
+		},
+		{
 			Name: "busy", Description: "a waiting run is reconciled ten times per second", CaughtBy: "I6b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
 			Old: `	if o.isFinalPlan(p) {
@@ -421,7 +455,7 @@ func Mutations() []Mutation {
 	f.mu.Lock()
 `,
 		},
-	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations(), prestartMutations(), controlMutations())...)
+	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations(), prestartMutations(), controlMutations(), quotaMutations())...)
 }
 
 // distinctPlans returns the plans of all the mutations, without duplicates.

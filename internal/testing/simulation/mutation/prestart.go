@@ -11,6 +11,23 @@ func prestartMutations() []Mutation {
 			New: `ResourceVersion: map[bool]*string{false: &pod.ResourceVersion}[mutated("discard-adopted")]}`,
 		},
 		{
+			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("prestart: results"),
+			Old: `	adopted, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
+`,
+			New: `	adopted, err := client.AdoptPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, patch)
+	if mutated("adopted-pod-replaced") && err == nil {
+		<-mutatedAfter("adopted-pod-replaced", 3e9)
+		podKey := types.NamespacedName{Namespace: key.Namespace, Name: a.Name}
+		if current, err := r.deps.Client.GetPod(ctx, podKey); err == nil && client.DiscardPod(ctx, podKey, a.UID, current.ResourceVersion) == nil {
+			adopted.UID, adopted.ResourceVersion, adopted.Spec.NodeName = "", "", ""
+			_, err = r.deps.Client.CreatePod(ctx, adopted)
+			return false, err
+		}
+	}
+`,
+		},
+		{
 			Name: "no-sweep", Description: "a completed PipelineRun keeps its waiting pods", CaughtBy: "I24",
 			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: a failure"),
 			Old: `len(upcoming) == 0 && !m.HasPods(run.UID) {`,
