@@ -100,7 +100,6 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.PodTemplate = v.PodTemplate
 	c.ContainerResources = v.ContainerResources
 	c.WorkspaceBinding = v.WorkspaceBinding
-	c.SinglePVC = v.Coschedule == coschedule.Workspaces
 }
 
 // PipelineRuns copies the settings into the PipelineRun reconciler's configuration.

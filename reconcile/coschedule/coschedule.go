@@ -33,8 +33,9 @@ const (
 	AnnotationAssistant = "pipeline.tekton.dev/affinity-assistant"
 )
 
-// AnnotationSeveralPVCs lets a child TaskRun bind several PVCs in the mode Workspaces. It is set if
-// the PipelineRun was started by an older release that allowed several PVCs.
+// AnnotationSeveralPVCs is neither set nor read.
+//
+// Deprecated: A TaskRun may bind several PVCs without it.
 const AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
 
 // Group returns the value of LabelGroup for the pods of a run that mount claim.

@@ -85,7 +85,7 @@ func (c *Config) plannerConfig() *planner.Config {
 			ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Inherit: concurrency.Inherit,
 			Coschedule: children.Coschedule{
 				Disabled: c.Coschedule.Mode == coschedule.Disabled, PerRun: c.Coschedule.PerRun(),
-				LabelGroup: coschedule.LabelGroup, AnnotationAssistant: coschedule.AnnotationAssistant, AnnotationSeveralPVCs: coschedule.AnnotationSeveralPVCs,
+				LabelGroup: coschedule.LabelGroup, AnnotationAssistant: coschedule.AnnotationAssistant,
 				Group: coschedule.Group, ClaimName: coschedule.ClaimName, AssistantName: coschedule.AssistantName, Assistant: c.Coschedule.Assistant,
 			},
 		},

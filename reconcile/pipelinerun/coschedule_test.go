@@ -136,24 +136,3 @@ spec:
 		}
 	}
 }
-
-func TestOnlyRunsInFlightAtAnUpgradeMayCombinePVCs(t *testing.T) {
-	for _, inFlight := range []bool{false, true} {
-		w := worldOf(t, `
-workspaces: [{name: one, persistentVolumeClaim: {claimName: x}}, {name: two, persistentVolumeClaim: {claimName: z}}]
-pipelineSpec:
-  workspaces: [{name: one}, {name: two}]
-  tasks:
-  - {name: a, taskSpec: {steps: [{image: x}]}}
-  - {name: b, runAfter: [a], workspaces: [{name: one}, {name: two}], taskSpec: {steps: [{image: x}]}}`)
-		w.reconcile()
-		if inFlight {
-			delete(w.run.Status.Annotations, runinfo.AnnotationOnePVC)
-		}
-		w.end("r-a", "Succeeded")
-		w.reconcile()
-		if _, allowed := w.taskRuns["r-b"].Annotations[coschedule.AnnotationSeveralPVCs]; allowed != inFlight {
-			t.Errorf("in flight: %t, but several PVCs allowed: %t", inFlight, allowed)
-		}
-	}
-}

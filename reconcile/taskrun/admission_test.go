@@ -96,5 +96,5 @@ func someActions() taskspec.Actions {
 }
 
 func (c Config) taskConfig(run *crds.TaskRun) taskspec.Config {
-	return c.planConfig(c.workspaceConfig(run, false)).Task
+	return c.planConfig(c.workspaceConfig(false)).Task
 }

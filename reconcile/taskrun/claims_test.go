@@ -14,7 +14,6 @@ import (
 	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/coschedule"
 	"millrace/reconcile/taskrun/internal/plan"
-	"millrace/reconcile/taskrun/internal/workspace"
 )
 
 func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
@@ -189,13 +188,5 @@ spec:
 				t.Errorf("it waits, %s: without its own claim it is %s", name, reason)
 			}
 		})
-	}
-}
-
-func TestChildOfAnEarlierReleaseMayBindSeveralPVCs(t *testing.T) {
-	run := parseRun(t, "workspaces: [{name: v, volumeClaimTemplate: {}}, {name: w, volumeClaimTemplate: {}}]\ntaskSpec: {}")
-	run.Annotations = map[string]string{coschedule.AnnotationSeveralPVCs: "true"}
-	if refused := workspace.CheckSinglePVC(run, run.Spec.TaskSpec, (Config{SinglePVC: true}).workspaceConfig(run, false)); refused != nil {
-		t.Errorf("rejected: %v", refused)
 	}
 }

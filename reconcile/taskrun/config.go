@@ -74,7 +74,9 @@ type Config struct {
 	ContainerResources map[string]corev1.ResourceRequirements
 	// WorkspaceBinding is the default for required workspaces. Its Name field is ignored.
 	WorkspaceBinding *crds.WorkspaceBinding
-	// SinglePVC fails a run that binds more than one PVC (coschedule: workspaces).
+	// SinglePVC has no effect.
+	//
+	// Deprecated: A run may bind several PVCs in every coscheduling mode.
 	SinglePVC bool
 	// ParamEnum enforces the enum lists of params. Without it, a task with an enum is rejected.
 	ParamEnum bool
@@ -177,12 +179,8 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 	}
 }
 
-func (c Config) workspaceConfig(run *crds.TaskRun, useTektonPVCNames bool) workspace.Config {
-	w := workspace.Config{
-		DefaultBinding: c.WorkspaceBinding,
-		SinglePVC:      c.SinglePVC && run.Annotations[coschedule.AnnotationSeveralPVCs] == "",
-		ClaimName:      coschedule.ClaimName,
-	}
+func (c Config) workspaceConfig(useTektonPVCNames bool) workspace.Config {
+	w := workspace.Config{DefaultBinding: c.WorkspaceBinding, ClaimName: coschedule.ClaimName}
 	if useTektonPVCNames {
 		w.ClaimName = coschedule.TektonClaimName
 	}

@@ -209,7 +209,7 @@ func (r *Reconciler) observeConcurrencySlot(ctx context.Context, o *observation)
 
 // detectTektonPVCs checks whether Tekton created the run's PVCs. If so, new pods mount those.
 func (r *Reconciler) detectTektonPVCs(ctx context.Context, o *observation) (err error) {
-	if claims := taskspec.Claims(o.Run, o.config.workspaceConfig(o.Run, true)); len(claims) > 0 {
+	if claims := taskspec.Claims(o.Run, o.config.workspaceConfig(true)); len(claims) > 0 {
 		o.usesTektonPVCNames, err = r.deps.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})
 	}
 	return err

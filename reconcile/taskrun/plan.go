@@ -26,7 +26,7 @@ func makePlan(o observation, now time.Time, c Config) plan.Plan {
 	if !c.managesRun(o.Run) {
 		o.OtherManager = managerOf(o.Run)
 	}
-	p := plan.New(o.Observation, now, c.planConfig(c.workspaceConfig(o.Run, o.usesTektonPVCNames)))
+	p := plan.New(o.Observation, now, c.planConfig(c.workspaceConfig(o.usesTektonPVCNames)))
 	applyCoscheduling(p, o.Run, o.previousNode)
 	return p
 }

@@ -54,7 +54,7 @@ type Builder struct {
 	taskRunSpecs             map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
 	mergedRunSpecs           map[string]crds.PipelineTaskRunSpec // cached results of mergedRunSpec, by task; tasks without an override share the key ""
 	pvcNameVariables         *variables.Set
-	anyTaskMountsSeveralPVCs *bool // caches the return value of CombinesClaims
+	anyTaskMountsSeveralPVCs *bool // caches the return value of combinesClaims
 }
 
 // NewBuilder returns a Builder for the children of s.Run.

@@ -30,7 +30,7 @@ const annotationPipelinePVCs = "millrace.dev/pipeline-claims"
 type Coschedule struct {
 	Disabled, PerRun bool
 
-	LabelGroup, AnnotationAssistant, AnnotationSeveralPVCs string
+	LabelGroup, AnnotationAssistant string
 
 	Group         func(run types.UID, claim string) string
 	ClaimName     func(run types.UID, b crds.WorkspaceBinding) string
@@ -97,16 +97,12 @@ func (b *Builder) setCoschedulingMetadata(child *metav1.ObjectMeta, workspaces [
 		}
 	}
 	claims := b.ClaimNames(workspaces)
-	delete(child.Annotations, c.AnnotationSeveralPVCs)
-	if len(claims) > 1 && run.Status.Annotations[runinfo.AnnotationOnePVC] == "" {
-		child.Annotations[c.AnnotationSeveralPVCs] = "true"
-	}
 	_, uid := rerun.Origin(run) // use the original run's UID, because its reruns share its PVCs
 	switch inherited := run.Labels[c.LabelGroup]; {
 	case len(claims) == 0, c.Disabled, child.Annotations[c.AnnotationAssistant] != "":
 	case inherited != "" && runinfo.IsNested(run):
 		child.Labels[c.LabelGroup] = inherited
-	case b.CombinesClaims():
+	case b.combinesClaims():
 		child.Labels[c.LabelGroup] = c.Group(uid, "")
 	default:
 		child.Labels[c.LabelGroup] = c.Group(uid, claims[0])
@@ -139,9 +135,9 @@ func (b *Builder) allPVCNames() []string {
 	return b.ClaimNames(all)
 }
 
-// CombinesClaims reports whether any task mounts two PVCs. All pods with a PVC then share one
+// combinesClaims reports whether any task mounts two PVCs. All pods with a PVC then share one
 // coscheduling group, because a pod can be in only one group.
-func (b *Builder) CombinesClaims() bool {
+func (b *Builder) combinesClaims() bool {
 	if b.anyTaskMountsSeveralPVCs == nil {
 		b.anyTaskMountsSeveralPVCs = new(len(b.allPVCNames()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
 			workspaces := t.Workspaces

@@ -56,9 +56,6 @@ func (p *planner) startRun() Plan {
 		return plan
 	}
 	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
-	if started.childBuilder.CombinesClaims() {
-		started.Run.Status.Annotations[runinfo.AnnotationOnePVC] = "true"
-	}
 	plan := started.advanceRun()
 	plan.Why = "the run has not started"
 	plan.Actions = slices.Concat(started.storeDefinitionActions(), started.afterStatusWrite(plan.Actions))

@@ -36,7 +36,6 @@ const (
 const (
 	AnnotationSubstituted = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
 	AnnotationAssistants  = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
-	AnnotationOnePVC      = "millrace.dev/one-pvc-per-task"    // set if each task may mount only one PVC; runs started by older releases lack it
 	AnnotationRejected    = "millrace.dev/rejected."           // key prefix before a task name; the value says why the task's children cannot be created
 	AnnotationMistyped    = "millrace.dev/mistyped."           // key prefix before a task name; the value describes a result whose type does not match a param
 )

@@ -51,9 +51,6 @@ func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*cr
 	if failed := checkEnums(spec.Params, run.Spec.Params, c); failed != nil {
 		return nil, failed
 	}
-	if failed := workspace.CheckSinglePVC(run, spec, c.Workspaces); failed != nil {
-		return nil, failed
-	}
 	resolved, failed := substituteTask(run, task, actions, c)
 	if failed != nil {
 		return nil, failed

@@ -75,7 +75,6 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 		pvc      = "persistentVolumeClaim: {claimName: c}"
 	)
 	config := testConfig(validation.Options{})
-	config.Workspaces.SinglePVC = true
 	for _, test := range []struct{ action, run, want string }{
 		{"params: [{name: p}]", ref, "TaskRunResolutionFailed"},
 		{"params: [{name: p, default: $(params.q)}]", ref, "TaskRunResolutionFailed"},
@@ -85,8 +84,8 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 		{"", "taskSpec: {params: [{name: p, default: ignore}], steps: [{image: x, script: x, onError: $(params.p)}]}", "PodCreationFailed"},
 		{"", "taskSpec: {params: [{name: p, default: ''}], steps: [{image: $(params.p), script: x}]}", "PodCreationFailed"},
 		{"", "taskSpec: {steps: [{image: x, script: x, computeResources: {requests: {cpu: 2}, limits: {cpu: 1}}}]}", "TaskRunValidationFailed"},
-		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + template + "}]" + task, "TaskRunValidationFailed"},
-		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + pvc + "}]" + task, "TaskRunValidationFailed"},
+		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + template + "}]" + task, ""},
+		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + pvc + "}]" + task, ""},
 		{"", "workspaces: [{name: v, " + pvc + "}, {name: w, " + pvc + "}]" + task, ""},
 	} {
 		var action crds.StepAction

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
 )
@@ -24,7 +23,6 @@ import (
 // Config holds the settings for binding workspaces.
 type Config struct {
 	DefaultBinding *crds.WorkspaceBinding // the binding for required workspaces that a run leaves unbound; may be nil
-	SinglePVC      bool                   // reject a run that binds several PVCs
 	// ClaimName returns the name of the PVC for a volumeClaimTemplate.
 	ClaimName func(run types.UID, b crds.WorkspaceBinding) string
 }
@@ -289,27 +287,6 @@ func bindVolumeClaimTemplates(run types.UID, bindings []crds.WorkspaceBinding, c
 		bound[i] = b
 	}
 	return bound
-}
-
-// CheckSinglePVC rejects a run that binds several PVCs. As in Tekton, it compares the
-// names before substitution, and counts each template as one PVC.
-func CheckSinglePVC(run *crds.TaskRun, spec *crds.TaskSpec, c Config) *failure.Error {
-	if !c.SinglePVC {
-		return nil
-	}
-	pvcs := map[string]bool{}
-	for _, b := range withDefaultBindings(spec.Workspaces, run.Spec.Workspaces, c) {
-		switch {
-		case b.PersistentVolumeClaim != nil:
-			pvcs[b.PersistentVolumeClaim.ClaimName] = true
-		case b.VolumeClaimTemplate != nil:
-			pvcs[b.Name] = true
-		}
-	}
-	if len(pvcs) < 2 {
-		return nil
-	}
-	return failure.Invalid(`more than one PersistentVolumeClaim is bound: bind one PVC with a subPath per workspace, or set coschedule to "pipelineruns" or "disabled" in the feature-flags ConfigMap`)
 }
 
 // Claims returns the PVCs to create for volumeClaimTemplates. The run owns them.
