@@ -33,8 +33,8 @@
 //     Anything but a regular file or a symlink into a -workspace fails the step. Values are exact,
 //     including a trailing newline, except that invalid UTF-8 becomes U+FFFD.
 //  9. The termination message is limited to -max_message bytes (default 4096). Oversized results fail
-//     the step and are named, never truncated. The kubelet keeps only 12 KiB per pod, so a pod with
-//     more than three containers needs a lower limit.
+//     the step, even with -on_error continue, and are named, never truncated. The kubelet keeps only
+//     12 KiB per pod, so a pod with more than three containers needs a lower limit.
 //  10. A command may write declared results to the termination message, but no internal entries.
 //  11. The command runs in the container's working directory, which `entrypoint mkdir` can create.
 //  12. The post file is written after the message and the exit code. If it cannot be written, the

@@ -96,7 +96,7 @@ func TestHugeResultIsNotLoadedIntoMemory(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("truncate -s 1G "+p.path("results", "r"), "-results", "r")
 	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"r" has 1073741824 bytes (a step can report 4096 bytes, JSON included)`)
-	equal(t, "posted", c.posted(), "out")
+	equal(t, "posted", c.posted(), "out.err")
 	if rss := c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss; rss > 64<<10 && !raceEnabled {
 		t.Errorf("took %d KiB of memory", rss)
 	}
@@ -110,7 +110,18 @@ func TestCombinedResultsOverLimitFailStep(t *testing.T) {
 	}
 	c := p.sh(fill("a", "3000")+fill("b", "2000"), "-results", "a,b", "-on_error", "continue")
 	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"a" has 3000 bytes, "b" has 2000 bytes (a step can report 4096 bytes, JSON included)`)
-	equal(t, "posted", c.posted(), "out")
+	equal(t, "posted", c.posted(), "out.err")
+}
+
+func TestNoStepRunsAfterAnOversizedResult(t *testing.T) {
+	for flag, dir := range map[string]string{"-results": "results", "-step_results": "steps/step-0/results"} {
+		for _, onError := range []string{"stopAndFail", "continue"} {
+			p := newPod(t)
+			p.sh("printf %5000s > "+p.path(dir, "r"), flag, "r", "-on_error", onError).wants(exitFailed).says(tektonsWords)
+			later := p.sh("echo deployed").wants(exitFailed).tells("3/Reason", "Skipped")
+			equal(t, "output of the later step", later.stdout.String(), "")
+		}
+	}
 }
 
 // 4096 bytes are allowed, the 4097th is not.

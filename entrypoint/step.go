@@ -109,14 +109,10 @@ func (s stepRunner) createStepFiles() error {
 func (s stepRunner) recordExit(exit stepExit) int {
 	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
-	// As in Tekton, oversized results fail this step but do not skip the next one.
-	_, tooLarge := errors.AsType[*messageTooLargeError](err)
-	recorded := err == nil || tooLarge
-	if recorded && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
-		codeErr := overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
-		recorded, err = codeErr == nil, errors.Join(err, codeErr)
+	if err == nil && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
+		err = overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
 	}
-	if postErr := s.writePostFile(runNext && recorded || s.continuesAfterFailureInDebug(exit)); postErr != nil {
+	if postErr := s.writePostFile(runNext && err == nil || s.continuesAfterFailureInDebug(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
 		// Try to write the post file with the ".err" suffix. If that fails too, the next step would
 		// wait forever, so report a reason that makes the controller stop the pod.
