@@ -36,7 +36,8 @@
 //     the step, even with -on_error continue, and are named, never truncated. The kubelet keeps only
 //     12 KiB per pod, so a pod with more than three containers needs a lower limit.
 //  10. A command may write declared results to the termination message, but no internal entries.
-//  11. The command runs in the container's working directory, which `entrypoint mkdir` can create.
+//  11. The command runs at the path of the container's working directory, which is recreated if an
+//     earlier step deleted it. `entrypoint mkdir` creates such directories, writable by every user.
 //  12. The post file is written after the message and the exit code. If it cannot be written, the
 //     step reports NextStepNotTold and the controller stops the pod.
 //  13. -when is evaluated after the wait. If it is false, the step reports Skipped and exits with 0,

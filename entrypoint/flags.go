@@ -52,6 +52,7 @@ type stepRunner struct {
 
 	script     resultTemplate // written to scriptFile just before the command runs
 	scriptFile string
+	workingDir string   // the directory in which the container started
 	command    []string // the executable and its arguments; never empty
 }
 

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"slices"
 )
 
 // The entrypoint's exit codes. As in Tekton, a command that cannot start gives exitFailed.
@@ -23,7 +22,8 @@ func main() {
 		case "init":
 			os.Exit(runInstall(args[1:]))
 		case "mkdir":
-			os.Exit(runMkdir(args[1:]))
+			createWorkingDirs(args[1:])
+			return
 		case "sidecar":
 			os.Exit(runSupervisor(args[1:]))
 		case "results":
@@ -48,27 +48,13 @@ func runStep(args []string, signals <-chan os.Signal) int {
 }
 
 func runInstall(args []string) int {
-	var dirs []string
-	if i := slices.Index(args, "--"); i >= 0 {
-		args, dirs = args[:i], args[i+1:]
-	}
 	if len(args) == 0 || len(args)%2 != 0 {
-		logf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]... [-- DIRECTORY...]")
+		logf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]...")
 		return exitUsage
 	}
 	for ; len(args) > 0; args = args[2:] {
 		if err := installBinary(args[0], args[1]); err != nil {
 			logf("copying the entrypoint: %v", err)
-			return exitFailed
-		}
-	}
-	return runMkdir(dirs)
-}
-
-func runMkdir(dirs []string) int {
-	for _, dir := range dirs {
-		if err := os.MkdirAll(dir, 0o755); err != nil {
-			logf("creating a working directory: %v", err)
 			return exitFailed
 		}
 	}

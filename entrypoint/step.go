@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"syscall"
 	"time"
 )
 
@@ -37,6 +38,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
+	s.workingDir, _ = syscall.Getwd() // empty if unknown; read it before any step can run
 	if err := errors.Join(s.credentials.writeFiles(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(exitForWaitError(err))
@@ -70,6 +72,7 @@ func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error
 	if err := s.createStepFiles(); err != nil {
 		return stepExit{}, err
 	}
+	reenterWorkingDir(s.workingDir)
 	path, err := lookPath(s.command[0], os.Getenv("PATH"))
 	if err != nil {
 		return stepExit{}, err

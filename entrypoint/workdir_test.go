@@ -7,23 +7,36 @@ import (
 	"testing"
 )
 
-func TestMkdirCreatesWorkingDirectories(t *testing.T) {
+func TestMkdirMakesOnlyMissingDirectoriesWritableByAll(t *testing.T) {
 	p := newPod(t)
-	p.must(exec.Command(program, "mkdir", p.path("workspace", "a", "b"), p.path("workspace", "a"), p.path("workspace", "c")).Run())
-	equal(t, "directories", p.sh("find . -type d | sort").wants(0).stdout.String(), ".\n./a\n./a/b\n./c\n")
+	p.must(os.Mkdir(p.path("workspace", "old"), 0o700))
+	p.must(exec.Command(program, "mkdir", p.path("workspace", "old"), p.path("workspace", "old", "a", "b")).Run())
+	equal(t, "modes", p.sh("stat -c '%n %a' old old/a old/a/b").wants(0).stdout.String(), "old 700\nold/a 777\nold/a/b 777\n")
 }
 
-func TestMkdirReportsConflictingFile(t *testing.T) {
+func TestMkdirContinuesAfterAnError(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "file"), nil, 0o644))
-	out, err := exec.Command(program, "mkdir", p.path("workspace", "file")).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "not a directory") {
+	out, err := exec.Command(program, "mkdir", p.path("workspace", "file"), p.path("workspace", "dir")).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "not a directory") {
 		t.Errorf("%v: %s", err, out)
 	}
+	p.sh("test -d dir").wants(0)
 }
 
-func TestInitAlsoCreatesWorkingDirectories(t *testing.T) {
-	p := newPod(t)
-	p.must(exec.Command(program, "init", program, p.path("workspace", "copy"), "--", p.path("workspace", "a", "b"), p.path("workspace", "c")).Run())
-	equal(t, "files", p.sh("find . | sort").wants(0).stdout.String(), ".\n./a\n./a/b\n./c\n./copy\n")
+func TestStepEntersAWorkingDirThatAnEarlierStepChanged(t *testing.T) {
+	for change, want := range map[string]string{
+		"rmdir src":                         "777\n",
+		"rmdir src; mkdir src; touch src/f": "755\nf\n",
+		"rmdir src; mkdir -m 700 other; touch other/g; ln -s other src": "700\ng\n",
+	} {
+		p := newPod(t)
+		p.must(os.Mkdir(p.path("workspace", "src"), 0o755))
+		first, second := p.sh("umask 022; "+change), p.sh("stat -c %a .; ls")
+		second.Dir = p.path("workspace", "src")
+		second.start().waits()
+		first.wants(0)
+		equal(t, "exit status", second.exit(), 0)
+		equal(t, change, second.stdout.String(), want)
+	}
 }

@@ -34,6 +34,8 @@ const (
 	ResultsSidecarName = SidecarPrefix + "tekton-log-results" // the results sidecar, which prints results to its log and exits after the steps
 	VolumePrefix       = "tekton-internal-"
 	BinVolume          = VolumePrefix + "bin" // the volume that holds the entrypoint binary
+
+	WorkingDirInitializer = "working-dir-initializer" // further ones have a numeric suffix
 )
 
 // Parts of the entrypoint's command line. Package status looks for them in a pod's spec.

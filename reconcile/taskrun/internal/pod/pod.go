@@ -132,8 +132,10 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		ObjectMeta: b.objectMeta(),
 		Spec:       b.podSpec(inputs.template),
 	}
+	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
+	steps := b.stepContainers(inputs)
 	native, regular := b.sidecarContainers(inputs.workspaces)
-	pod.Spec.InitContainers = append(b.initContainer(inputs), native...)
+	pod.Spec.InitContainers = slices.Concat(b.initContainer(inputs), workingDirInitializers(steps, pod.Spec.Volumes), native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
@@ -144,11 +146,13 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	if b.needsResultsSidecar() {
 		containerCount++
 	}
-	pod.Spec.Containers = append(b.stepContainers(inputs, terminationMessageLimit(containerCount)), regular...)
+	for i, step := range inputs.steps {
+		steps[i].Args = append(b.stepPathFlags(inputs, i), b.entrypointArgs(step, steps[i].Env, i, terminationMessageLimit(containerCount))...)
+	}
+	pod.Spec.Containers = slices.Concat(steps, regular)
 	if b.needsResultsSidecar() {
 		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs.template))
 	}
-	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
@@ -203,47 +207,35 @@ func (b podBuilder) podSpec(t crds.PodTemplate) corev1.PodSpec {
 	return spec
 }
 
-// initContainer returns the init container that copies the entrypoint and creates working
-// directories, if either is needed. One container does both, because the kubelet takes up to a
-// second to notice that an init container has exited.
+// initContainer returns the init container that copies the entrypoint, if the pod needs one.
 func (b podBuilder) initContainer(inputs resolvedPodInputs) []corev1.Container {
-	dirs := workingDirsToCreate(inputs.steps)
-	c := corev1.Container{
+	if b.ImageVolume {
+		return nil
+	}
+	command := []string{entrypointPathInImage, "init", entrypointPathInImage, layout.Entrypoint}
+	if needsCELEvaluator(b.Spec) {
+		command = append(command, celEvaluatorPath, crds.PathBin+celEvaluatorPath)
+	}
+	return []corev1.Container{{
+		Name:            "prepare",
 		Image:           b.Config.EntrypointImage,
 		ImagePullPolicy: b.Config.EntrypointPullPolicy,
 		WorkingDir:      "/",
+		Command:         command,
+		VolumeMounts:    []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin}},
 		SecurityContext: b.securityContext(inputs.template),
-	}
-	switch {
-	case !b.ImageVolume:
-		c.Name, c.Command = "prepare", []string{entrypointPathInImage, "init", entrypointPathInImage, layout.Entrypoint}
-		c.VolumeMounts = []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin}}
-		if needsCELEvaluator(b.Spec) {
-			c.Command = append(c.Command, celEvaluatorPath, crds.PathBin+celEvaluatorPath)
-		}
-		if len(dirs) > 0 {
-			c.Command = append(c.Command, "--")
-		}
-	case len(dirs) > 0:
-		c.Name, c.Command = "working-dir-initializer", []string{entrypointPathInImage, "mkdir"}
-	default:
-		return nil
-	}
-	if len(dirs) > 0 {
-		c.Args = dirs
-		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces})
-	}
-	return []corev1.Container{c}
+	}}
 }
 
-func (b podBuilder) stepContainers(inputs resolvedPodInputs, maxMessageSize int) []corev1.Container {
+// stepContainers returns the containers of the steps, without the entrypoint's arguments.
+func (b podBuilder) stepContainers(inputs resolvedPodInputs) []corev1.Container {
 	containers := make([]corev1.Container, 0, len(inputs.steps))
 	for i, step := range inputs.steps {
 		c := step.container
 		c.Name = layout.StepContainer(step.Step, i)
 		c.Env = append(slices.Clip(c.Env), b.allowedEnv(inputs.template.Env)...)
-		c.Args = append(b.stepPathFlags(inputs, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
 		c.Command = []string{layout.Entrypoint}
+		c.WorkingDir = absoluteWorkingDir(c.WorkingDir)
 		c.TerminationMessagePath = crds.PathTermination
 		c.VolumeMounts = appendMissingMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)

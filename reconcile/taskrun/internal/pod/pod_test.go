@@ -175,33 +175,6 @@ func TestEntrypointInstallerIsRestricted(t *testing.T) {
 	}
 }
 
-func TestWorkingDirInWorkspaceVolumeIsCreated(t *testing.T) {
-	for dir, want := range map[string]struct{ container, initializer string }{
-		"":                  {"", ""},
-		"/":                 {"/", ""},
-		"/workspace":        {"/workspace", ""},
-		"/workspaces/x":     {"/workspaces/x", ""},
-		"/workspace/../etc": {"/workspace/../etc", ""},
-		"/workspace/x":      {"/workspace/x", "/workspace/x"},
-		"sub/dir":           {"sub/dir", ""},
-		"/workspace/w":      {"/workspace/w", ""},
-		"/workspace/w/repo": {"/workspace/w/repo", ""},
-		"/workspace/w2":     {"/workspace/w2", "/workspace/w2"},
-	} {
-		pod := podOf(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: '"+dir+"'}]}")
-		created := ""
-		for _, c := range pod.Spec.InitContainers {
-			created += strings.Join(c.Args, " ")
-			if !*c.SecurityContext.RunAsNonRoot || c.SecurityContext.RunAsUser != nil {
-				t.Errorf("%q: the initializer must run as the pod's non-root user: %v", dir, c.SecurityContext)
-			}
-		}
-		if got := pod.Spec.Containers[0].WorkingDir; got != want.container || created != want.initializer {
-			t.Errorf("%q: container in %q, initializer creates %q, want %+v", dir, got, created, want)
-		}
-	}
-}
-
 // flagOf is the value of a flag of the step's entrypoint, empty if it is not there.
 func flagOf(step corev1.Container, name string) string {
 	if i := slices.Index(step.Args, name); i >= 0 {
@@ -318,20 +291,4 @@ func text(v any) string {
 		panic(err)
 	}
 	return string(raw)
-}
-
-func TestOneInitContainerCopiesTheEntrypointAndCreatesWorkingDirs(t *testing.T) {
-	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x, workingDir: /workspace/a}, {image: x, script: x, workingDir: /workspace/b}]}")
-	built := must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Config: Config{EntrypointImage: "entry"}}))
-	var got []string
-	for _, c := range built.Pod.Spec.InitContainers {
-		got = slices.Concat(got, []string{c.Name}, c.Command, c.Args)
-		for _, mount := range c.VolumeMounts {
-			got = append(got, "mount:"+mount.MountPath)
-		}
-	}
-	const want = "prepare /entrypoint init /entrypoint /tekton/bin/entrypoint -- /workspace/a /workspace/b mount:/tekton/bin mount:/workspace"
-	if got := strings.Join(got, " "); got != want {
-		t.Errorf("init containers: %s\nwant: %s", got, want)
-	}
 }

@@ -50,7 +50,7 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 		Image:                    s.Image,
 		Command:                  s.Command,
 		Args:                     s.Args,
-		WorkingDir:               s.WorkingDir,
+		WorkingDir:               absoluteWorkingDir(s.WorkingDir),
 		Ports:                    s.Ports,
 		EnvFrom:                  s.EnvFrom,
 		Env:                      s.Env,

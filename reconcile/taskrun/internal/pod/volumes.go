@@ -124,26 +124,3 @@ func appendMissingMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMoun
 func isBelowWorkspaceDir(dir string) bool { return isSubdirectory(dir, crds.PathWorkspaces) }
 
 func isSubdirectory(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir), parent+"/") }
-
-// workingDirInWorkspaceVolume reports whether a step's workingDir is below /workspace and outside
-// all of the step's own mounts.
-func workingDirInWorkspaceVolume(c corev1.Container) bool {
-	dir := path.Clean(c.WorkingDir)
-	return isBelowWorkspaceDir(dir) && !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
-		mountPath := validation.InContainer(m.MountPath)
-		return dir == mountPath || isSubdirectory(dir, mountPath)
-	})
-}
-
-// workingDirsToCreate returns the steps' working directories below /workspace, which the init
-// container creates as the pod's user. As in Tekton, the container runtime creates any others as
-// root.
-func workingDirsToCreate(steps []mergedStep) []string {
-	var dirs []string
-	for _, step := range steps {
-		if workingDirInWorkspaceVolume(step.container) {
-			dirs = appendIfMissing(dirs, escapeDollars(path.Clean(step.container.WorkingDir)))
-		}
-	}
-	return dirs
-}

@@ -52,9 +52,25 @@ func stuckContainers(pod *corev1.Pod) []stuckContainer {
 		}
 	}
 	for _, status := range initContainerStatuses(pod) {
-		add("init container", status.Name, status)
+		if step := stepOfInitializer(pod, status); step != "" {
+			add("step", step, status)
+		} else {
+			add("init container", status.Name, status)
+		}
 	}
 	return waitingList
+}
+
+// stepOfInitializer returns the name of the first step whose image a working directory initializer
+// runs, or "" for another container. Errors name that step, because the user can correct only it.
+func stepOfInitializer(pod *corev1.Pod, status corev1.ContainerStatus) string {
+	image := imageFromSpec(pod, status)
+	for _, c := range pod.Spec.Containers {
+		if strings.HasPrefix(status.Name, layout.WorkingDirInitializer) && layout.IsStep(c.Name) && c.Image == image {
+			return strings.TrimPrefix(c.Name, layout.StepPrefix)
+		}
+	}
+	return ""
 }
 
 // imageFromSpec returns the image from the pod's spec, because the status lacks it after a failed pull.
@@ -245,7 +261,7 @@ func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) s
 			return w.reason + ": " + w.message
 		}
 	}
-	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod)) {
+	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod), initContainerStatuses(pod)) {
 		if t := lastTermination(status); t != nil && !ranBeforeTerminating(t) && strings.Contains(t.Message, layout.Entrypoint) {
 			return t.Reason + ": " + t.Message
 		}

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"os"
+	"syscall"
+)
+
+// makeSharedDir creates dir and its missing parents, writable by every user like an emptyDir. It
+// does not change an existing directory. Unlike chmod, clearing the umask keeps an inherited setgid
+// bit.
+func makeSharedDir(dir string) error {
+	defer syscall.Umask(syscall.Umask(0))
+	return os.MkdirAll(dir, 0o777)
+}
+
+// createWorkingDirs creates the working directories that the current user is allowed to create.
+func createWorkingDirs(dirs []string) {
+	for _, dir := range dirs {
+		if err := makeSharedDir(dir); err != nil {
+			logf("leaving the working directory to the container runtime: %v", err)
+		}
+	}
+}
+
+// reenterWorkingDir enters dir by its path, because an earlier step may have deleted or replaced the
+// directory in which the container started. If that fails, the command runs in the old directory.
+func reenterWorkingDir(dir string) {
+	if dir == "" {
+		return
+	}
+	err := makeSharedDir(dir)
+	if err == nil {
+		err = os.Chdir(dir)
+	}
+	if _, unlinked := syscall.Getwd(); err != nil && unlinked != nil {
+		logf("an earlier step deleted the working directory, and it cannot be recreated: %v", err)
+	}
+}

@@ -1,0 +1,101 @@
+package pod
+
+import (
+	"path"
+	"reflect"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// absoluteWorkingDir resolves a relative workingDir against /workspace.
+func absoluteWorkingDir(dir string) string {
+	if dir == "" || path.IsAbs(dir) {
+		return dir
+	}
+	return path.Join(crds.PathWorkspaces, dir)
+}
+
+// workingDirInitializers returns the init containers that create the steps' missing working
+// directories in volumes. The container runtime would create them as root with mode 0755.
+//
+// Each directory is created with the image and security context of its first step, because only
+// that step's user may be able to write to the parent, and git requires it as the owner. Steps that
+// agree in both share a container. The runtime still creates a directory that this user cannot.
+func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
+	type location struct{ volume, subPath, dir string }
+	seen := map[location]bool{}
+	var initializers []corev1.Container
+	for _, step := range steps {
+		dir := path.Clean(step.WorkingDir)
+		mount, ok := mountAbove(dir, step.VolumeMounts)
+		at := location{mount.Name, mount.SubPath + mount.SubPathExpr, dir}
+		if !ok || mount.ReadOnly || isAlwaysReadOnly(mount.Name, volumes) || seen[at] {
+			continue
+		}
+		seen[at] = true
+		i := slices.IndexFunc(initializers, func(c corev1.Container) bool { return canCreateFor(c, step, mount) })
+		if i < 0 {
+			i, initializers = len(initializers), append(initializers, newWorkingDirInitializer(step, len(initializers)))
+		}
+		c := &initializers[i]
+		c.Args = append(c.Args, escapeDollars(dir))
+		c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{mount})
+		if mount.SubPathExpr != "" {
+			c.Env, c.EnvFrom = step.Env, step.EnvFrom
+		}
+	}
+	return initializers
+}
+
+func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {
+	name := layout.WorkingDirInitializer
+	if i > 0 {
+		name += "-" + strconv.Itoa(i)
+	}
+	return corev1.Container{
+		Name:            name,
+		Image:           step.Image,
+		ImagePullPolicy: step.ImagePullPolicy,
+		SecurityContext: step.SecurityContext,
+		Resources:       step.Resources, // satisfies the same quotas, and does not raise the pod's requests
+		WorkingDir:      "/",
+		Command:         []string{layout.Entrypoint, "mkdir"},
+		VolumeMounts:    []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}},
+	}
+}
+
+// canCreateFor reports whether an initializer runs as the step's user and can have the step's mount.
+func canCreateFor(initializer, step corev1.Container, mount corev1.VolumeMount) bool {
+	conflicts := func(m corev1.VolumeMount) bool {
+		return validation.InContainer(m.MountPath) == validation.InContainer(mount.MountPath) && !reflect.DeepEqual(m, mount)
+	}
+	return initializer.Image == step.Image && reflect.DeepEqual(initializer.SecurityContext, step.SecurityContext) &&
+		mount.SubPathExpr == "" && !slices.ContainsFunc(initializer.VolumeMounts, conflicts)
+}
+
+// mountAbove returns the innermost mount that contains dir. ok is false if there is none, or if dir
+// is a mount point and therefore exists.
+func mountAbove(dir string, mounts []corev1.VolumeMount) (mount corev1.VolumeMount, ok bool) {
+	longest := 0
+	for _, m := range mounts {
+		switch at := validation.InContainer(m.MountPath); {
+		case at == dir:
+			return corev1.VolumeMount{}, false
+		case isSubdirectory(dir, at) && len(at) > longest:
+			mount, longest = m, len(at)
+		}
+	}
+	return mount, longest > 0
+}
+
+func isAlwaysReadOnly(name string, volumes []corev1.Volume) bool {
+	return slices.ContainsFunc(volumes, func(v corev1.Volume) bool {
+		return v.Name == name && (v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil || v.Image != nil)
+	})
+}

@@ -1,0 +1,84 @@
+package pod
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// initializers describes each init container after the first, which copies the entrypoint.
+func initializers(pod *corev1.Pod) string {
+	var all []string
+	for _, c := range pod.Spec.InitContainers[1:] {
+		text := c.Name + " " + c.Image
+		if c.SecurityContext != nil {
+			text += fmt.Sprint(" as ", *c.SecurityContext.RunAsUser)
+		}
+		for _, mount := range c.VolumeMounts[1:] {
+			text += " mounts " + mount.MountPath
+		}
+		for _, variable := range c.Env {
+			text += " with " + variable.Name
+		}
+		all = append(all, text+": "+strings.Join(c.Args, " "))
+	}
+	return strings.Join(all, "; ")
+}
+
+func podWithWorkspaces(t *testing.T, fields string) *corev1.Pod {
+	t.Helper()
+	run := parseRun(t, `workspaces: [{name: w, emptyDir: {}}, {name: ro, emptyDir: {}}, {name: cm, configMap: {name: c}}, {name: data, persistentVolumeClaim: {claimName: c}}]
+taskSpec: {workspaces: [{name: w}, {name: ro, readOnly: true}, {name: cm}, {name: data, mountPath: /data}], `+fields+`}`)
+	return must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod
+}
+
+func TestWorkingDirInAWritableVolumeIsCreated(t *testing.T) {
+	const mounts = "working-dir-initializer x mounts "
+	for dir, want := range map[string]struct{ container, initializers string }{
+		"":                  {"", ""},
+		"/":                 {"/", ""},
+		".":                 {"/workspace", ""},
+		"/workspaces/x":     {"/workspaces/x", ""},
+		"/workspace/../etc": {"/workspace/../etc", ""},
+		"/workspace/w/":     {"/workspace/w/", ""},
+		"/workspace/ro/a":   {"/workspace/ro/a", ""},
+		"/workspace/cm/a":   {"/workspace/cm/a", ""},
+		"/workspace/w2":     {"/workspace/w2", mounts + "/workspace: /workspace/w2"},
+		"sub/dir":           {"/workspace/sub/dir", mounts + "/workspace: /workspace/sub/dir"},
+		"./w/repo":          {"/workspace/w/repo", mounts + "/workspace/w: /workspace/w/repo"},
+		"/data/a/$b":        {"/data/a/$b", mounts + "/data: /data/a/$$b"},
+	} {
+		pod := podWithWorkspaces(t, "steps: [{image: x, script: x, workingDir: '"+dir+"'}]")
+		if got := pod.Spec.Containers[0].WorkingDir; got != want.container || initializers(pod) != want.initializers {
+			t.Errorf("%q: container in %q, initializers %q, want %+v", dir, got, initializers(pod), want)
+		}
+	}
+}
+
+func TestWorkingDirIsCreatedAsTheUserOfItsFirstStep(t *testing.T) {
+	pod := podWithWorkspaces(t, `volumes: [{name: v, emptyDir: {}}], stepTemplate: {workingDir: src, image: x}, steps: [
+  {script: x},
+  {script: x, securityContext: {runAsUser: 1000}},
+  {script: x, securityContext: {runAsUser: 1000}, workingDir: /data/a},
+  {script: x, workingDir: /data/b},
+  {script: x, image: other, workingDir: /data/c},
+  {script: x, workingDir: /data/b, volumeMounts: [{name: v, mountPath: /data}]},
+  {script: x, workingDir: /v/d, env: [{name: E, value: e}], volumeMounts: [{name: v, mountPath: /v, subPathExpr: $(E)}]}]`)
+	const want = "working-dir-initializer x mounts /workspace mounts /data: /workspace/src /data/b; " +
+		"working-dir-initializer-1 x as 1000 mounts /data: /data/a; " +
+		"working-dir-initializer-2 other mounts /data: /data/c; " +
+		"working-dir-initializer-3 x mounts /data: /data/b; " +
+		"working-dir-initializer-4 x mounts /v with E: /v/d"
+	if got := initializers(pod); got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+}
+
+func TestRelativeWorkingDirOfASidecar(t *testing.T) {
+	pod := podWithWorkspaces(t, "steps: [{image: x, script: x}], sidecars: [{image: x, script: x, workingDir: w/db}]")
+	if got := pod.Spec.Containers[1].WorkingDir; got != "/workspace/w/db" {
+		t.Errorf("workingDir = %q", got)
+	}
+}
