@@ -45,7 +45,8 @@
 //  14. -arg and -env substitute results of earlier steps, without recursion. A reference to an
 //     unwritten result stays as text. A result of the wrong type fails the step.
 //  15. With -stay, a native sidecar's script that succeeds keeps the container alive until a signal
-//     arrives. After a failure, the restarted container runs the script again.
+//     arrives. After a failure, the restarted container runs the script again. -min_lifetime
+//     instead delays any exit, so that the kubelet sees the sidecar running.
 //  16. Credentials are written to /tekton/creds and a writable HOME before any step runs, readable
 //     only by the step's user. Their contents never reach the log or the termination message.
 //  17. -compress compresses a message that would not fit. Alternatively, `entrypoint results` prints

@@ -48,6 +48,7 @@ type stepRunner struct {
 
 	credentials           credentialConfig
 	keepAliveAfterSuccess bool // for a native sidecar: keep running after success until a signal arrives
+	minLifetime time.Duration // for a native sidecar: do not exit earlier, unless a signal arrives
 	replaceProcess        bool // regular sidecar: replace this process with the command
 
 	script     resultTemplate // written to scriptFile just before the command runs
@@ -98,6 +99,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
+	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "how long to keep running if the command exits earlier")
 	c := &s.credentials
 	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")

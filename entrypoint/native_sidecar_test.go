@@ -22,11 +22,30 @@ func TestNativeSidecarStaysAliveAfterSuccess(t *testing.T) {
 }
 
 func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
+	for _, mode := range []string{"-stay", "-min_lifetime=1ms"} {
+		p := newPod(t)
+		flags := []string{mode, "-script", "#!/bin/sh\nexit 3\n", "-script_file", p.path("scripts", "sidecar")}
+		p.step(flags, p.path("scripts", "sidecar")).wants(3)
+		p.must(os.RemoveAll(p.path("run", "0")))
+		again := p.step(flags, p.path("scripts", "sidecar"))
+		again.Args = append(again.Args[:1:1], again.Args[3:]...) // it waits for nobody
+		again.wants(3)
+	}
+}
+
+func TestMinLifetimeDelaysTheExit(t *testing.T) {
+	const lifetime = 200 * time.Millisecond
+	start := time.Now()
+	newPod(t).sh("exit 3", "-min_lifetime", lifetime.String()).wants(3)
+	if took := time.Since(start); took < lifetime {
+		t.Errorf("exited after %v", took)
+	}
+}
+
+func TestSignalEndsTheMinLifetime(t *testing.T) {
 	p := newPod(t)
-	flags := []string{"-stay", "-script", "#!/bin/sh\nexit 3\n", "-script_file", p.path("scripts", "sidecar")}
-	p.step(flags, p.path("scripts", "sidecar")).wants(3)
-	p.must(os.RemoveAll(p.path("run", "0")))
-	again := p.step(flags, p.path("scripts", "sidecar"))
-	again.Args = append(again.Args[:1:1], again.Args[3:]...) // it waits for nobody
-	again.wants(3)
+	c := p.sh("exit 3", "-min_lifetime", "1h").start()
+	p.appears("run", "0", "out.err")
+	p.must(c.Process.Signal(syscall.SIGTERM))
+	equal(t, "exit status", c.exit(), 3)
 }

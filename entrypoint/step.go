@@ -44,19 +44,29 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 		return s.recordExit(exitForWaitError(err))
 	}
 	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
-	status := s.recordExit(s.runWithBreakpoints(signals))
-	if s.keepAliveAfterSuccess && status == 0 {
-		waitForTermination(signals)
+	earliestExit := time.Now().Add(s.minLifetime)
+	exit := s.runWithBreakpoints(signals)
+	status := s.recordExit(exit)
+	switch {
+	case s.keepAliveAfterSuccess && status == 0:
+		waitForTermination(signals, nil)
+	case s.minLifetime > 0 && !exit.signalled:
+		waitForTermination(signals, time.After(time.Until(earliestExit)))
 	}
 	return status
 }
 
-// waitForTermination blocks until a terminating signal arrives. This keeps a finished native
-// sidecar alive, which the kubelet would otherwise restart.
-func waitForTermination(signals <-chan os.Signal) {
-	for sig := range signals {
-		if isTerminatingSignal(signalNumber(sig)) {
+// waitForTermination blocks until a terminating signal or the optional timeout arrives. This keeps a
+// finished native sidecar alive, which the kubelet would otherwise restart.
+func waitForTermination(signals <-chan os.Signal, timeout <-chan time.Time) {
+	for {
+		select {
+		case <-timeout:
 			return
+		case sig := <-signals:
+			if isTerminatingSignal(signalNumber(sig)) {
+				return
+			}
 		}
 	}
 }
@@ -99,7 +109,7 @@ func (s stepRunner) createStepFiles() error {
 	if s.scriptFile == "" {
 		return nil
 	}
-	if s.keepAliveAfterSuccess || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
+	if s.keepAliveAfterSuccess || s.minLifetime > 0 || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
 		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}

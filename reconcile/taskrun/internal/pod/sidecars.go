@@ -30,7 +30,7 @@ func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1
 		if b.Config.CannotMarkPodReady {
 			c.StartupProbe = startupProbe(sidecar)
 		}
-		if b.Config.NativeSidecars { // as in Tekton, a sidecar's own restartPolicy does not make it a native sidecar
+		if b.runsAsNativeSidecar(sidecar) {
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 			native = append(native, c)
 		} else {
@@ -38,6 +38,10 @@ func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1
 		}
 	}
 	return native, regular
+}
+
+func (b podBuilder) runsAsNativeSidecar(s crds.Sidecar) bool {
+	return b.Config.NativeSidecars || alwaysRestarts(s)
 }
 
 func alwaysRestarts(s crds.Sidecar) bool {
@@ -85,14 +89,21 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 	return &probe
 }
 
+// minSidecarLifetime keeps a script that exits at once from blocking the steps. The kubelet starts
+// them only after it has seen each native sidecar running.
+const minSidecarLifetime = "5s"
+
 // wrapSidecarScript makes the entrypoint write the sidecar's script to a file and run it.
 func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int) {
 	file := crds.PathScripts + "/sidecar-script-" + strconv.Itoa(i)
-	mode := "-exec"
-	if b.Config.NativeSidecars && !alwaysRestarts(s) {
-		mode = "-stay"
+	mode := []string{"-exec"}
+	switch {
+	case b.Config.NativeSidecars && !alwaysRestarts(s):
+		mode = []string{"-stay"}
+	case !b.Config.NativeSidecars && alwaysRestarts(s):
+		mode = []string{"-min_lifetime", minSidecarLifetime}
 	}
-	args := append([]string{mode, "-termination_path", ""}, scriptFlags(s.Script)...)
+	args := slices.Concat(mode, []string{"-termination_path", ""}, scriptFlags(s.Script))
 	args = append(args, "-script_file", file, "-entrypoint", file, "--")
 	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
 	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{
@@ -117,7 +128,7 @@ func stopSignal(image Image) (number int, known bool) {
 // never pulled, because the node's image may differ from the registry's.
 func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 	kubeletStops := s.Lifecycle != nil && (s.Lifecycle.PreStop != nil || s.Lifecycle.StopSignal != nil)
-	return s.Script == "" && len(s.Command) == 0 && !b.Config.NativeSidecars &&
+	return s.Script == "" && len(s.Command) == 0 && !b.runsAsNativeSidecar(s) &&
 		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
 }
 
