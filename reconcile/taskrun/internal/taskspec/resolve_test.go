@@ -77,7 +77,8 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 	config := testConfig(validation.Options{})
 	for _, test := range []struct{ action, run, want string }{
 		{"params: [{name: p}]", ref, "TaskRunResolutionFailed"},
-		{"params: [{name: p, default: $(params.q)}]", ref, "TaskRunResolutionFailed"},
+		{"params: [{name: p, default: $(params.q)}]\nargs: [$(params.p)]", ref, "TaskRunResolutionFailed"},
+		{"params: [{name: p, default: $(params.q)}]", ref, ""},
 		{"", refWith, "TaskRunResolutionFailed"},
 		{"params: [{name: p, type: array, default: [x]}]", refWith, "TaskRunResolutionFailed"},
 		{"params: [{name: p, type: array}]", refWith, "PodCreationFailed"},

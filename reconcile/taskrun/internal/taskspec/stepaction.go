@@ -1,6 +1,7 @@
 package taskspec
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -105,6 +106,9 @@ func (s taskSubstituter) inlineStepAction(step crds.Step, action crds.StepAction
 	if err != nil {
 		return step, err
 	}
+	if err := checkUsedDefaults(action.Params, passed, body); err != nil {
+		return step, stepActionError{err, crds.TaskRunReasonFailedResolution}
+	}
 	if err := checkStepActionReferences(s.Params.Faults); err != nil {
 		return step, stepActionError{err, crds.TaskRunReasonPodCreationFailed}
 	}
@@ -132,7 +136,6 @@ func stepActionToStep(spec crds.StepActionSpec) crds.Step {
 // checkStepAction validates a StepAction and its passed params, in case admission did not run.
 func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	extra := variables.Values(nil, passed)
-	unknown := undeclaredParamsInDefaults(action.Params, extra)
 	var missing []string
 	for _, spec := range action.Params {
 		if _, ok := extra[spec.Name]; !ok && spec.Default == nil {
@@ -149,11 +152,27 @@ func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 		return fmt.Errorf("non-existent params in Step: %v", missing)
 	case len(extra) > 0:
 		return fmt.Errorf("extra params passed by Step to StepAction: %v", slices.Sorted(maps.Keys(extra)))
-	case len(unknown) > 0:
-		return fmt.Errorf("a default references non-existent parameters %v: declare them in the StepAction, or pass the value from the step", unknown)
 	default:
 		return nil
 	}
+}
+
+// checkUsedDefaults rejects a default that leaves a reference to an undeclared param in the
+// substituted step. A default that the step does not use is harmless.
+func checkUsedDefaults(specs crds.ParamSpecs, passed crds.Params, substituted crds.Step) error {
+	unknown := undeclaredParamsInDefaults(specs, variables.Values(nil, passed))
+	if len(unknown) == 0 {
+		return nil
+	}
+	raw, err := json.Marshal(substituted)
+	if err != nil {
+		return err
+	}
+	unknown = slices.DeleteFunc(unknown, func(name string) bool { return !strings.Contains(string(raw), "$("+name+")") })
+	if len(unknown) > 0 {
+		return fmt.Errorf("a default references non-existent parameters %v: declare them in the StepAction, or pass the value from the step", unknown)
+	}
+	return nil
 }
 
 // undeclaredParamsInDefaults returns the undeclared params that non-overridden defaults refer to.
