@@ -47,9 +47,9 @@ type stepRunner struct {
 	pauseBeforeStep  bool
 
 	credentials           credentialConfig
-	keepAliveAfterSuccess bool // for a native sidecar: keep running after success until a signal arrives
-	minLifetime time.Duration // for a native sidecar: do not exit earlier, unless a signal arrives
-	replaceProcess        bool // regular sidecar: replace this process with the command
+	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
+	minLifetime           time.Duration // for a native sidecar: do not exit earlier, unless a signal arrives
+	replaceProcess        bool          // regular sidecar: replace this process with the command
 
 	script     resultTemplate // written to scriptFile just before the command runs
 	scriptFile string

@@ -136,7 +136,7 @@ func TestConditionNamesALostResult(t *testing.T) {
 	}{
 		{0, `[{"key":"digest","value":"000`, crds.TaskRunReasonResultLargerThanAllowedLimit},
 		{0, `tknz:AAA`, crds.TaskRunReasonResultLargerThanAllowedLimit},
-		{1, `[{"key":"TooLarge","value":"\"digest\" has 5000 bytes","type":3}]`, crds.TaskRunReasonStepFailed},
+		{1, `[{"key":"TooLarge","value":"\"digest\" has 5000 bytes","type":3}]`, crds.TaskRunReasonResultLargerThanAllowedLimit},
 		{1, `[{"key":"ResultError","value":"result \"digest\" cannot be read","type":3}]`, crds.TaskRunReasonStepFailed},
 	} {
 		c := newCluster(t, oneStep+"    results: [{name: digest}]\n")
