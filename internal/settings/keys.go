@@ -79,7 +79,7 @@ func (v *Values) bindKeys() []Key {
 		{flags, "disable-inline-spec", NextRun, "reject embedded specs in these kinds: taskrun, pipelinerun, pipeline", option.Of(&v.DisableInlineSpec, nil, "list", parseLowercaseList, formatList)},
 		{flags, "enable-artifacts", NextRun, "allow artifacts", option.Boolean(&v.Artifacts, false)},
 		{flags, "enable-provenance-in-status", NextRun, "record feature flags and the resolved source in status.provenance", option.Boolean(&v.ProvenanceInStatus, true)},
-		{flags, "keep-status-spec-descriptions", NextRun, "keep descriptions in status.taskSpec and status.pipelineSpec", option.Boolean(&v.KeepDescriptions, false)},
+		{flags, "keep-status-spec-descriptions", NextRun, "false strips descriptions from status.taskSpec, status.pipelineSpec and child runs", v.descriptionsOption()},
 		{flags, "enable-param-enum", NextRun, "allow and enforce enum on params", option.Boolean(&v.ParamEnum, false)},
 		{flags, "enable-cel-in-whenexpression", NextRun, "allow CEL in when expressions", option.Boolean(&v.CEL, false)},
 		{flags, "enable-informer-cache-transforms", Restart, "strip managedFields and kubectl's last-applied annotation before caching", option.Boolean(&v.CacheTransforms, true)},
@@ -103,6 +103,19 @@ func (v *Values) bindKeys() []Key {
 // resultSizeLimit is the size limit of a Kubernetes object. As in Tekton, max-result-size must be
 // less.
 const resultSizeLimit = 1572864
+
+// descriptionsOption binds keep-status-spec-descriptions. Provenance records it only if it is set,
+// so that the default feature flags match Tekton's.
+func (v *Values) descriptionsOption() option.Value {
+	return option.Of(&v.KeepDescriptions, true, "boolean", func(text string) (bool, error) {
+		keep, err := strconv.ParseBool(text)
+		if err != nil {
+			return false, errors.New("want true or false")
+		}
+		v.recordKeepDescriptions = keep
+		return keep, nil
+	}, strconv.FormatBool)
+}
 
 func durationOptionDefaultZero(field *time.Duration) option.Value {
 	return nonNegativeDuration(field, time.Duration.String)

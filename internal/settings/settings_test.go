@@ -324,14 +324,15 @@ func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 }
 
 func TestKeepStatusSpecDescriptionsReachesBothReconcilers(t *testing.T) {
-	for _, keep := range []bool{false, true} {
+	for _, value := range []string{"", "true", "false"} {
 		flags := map[string]string{}
-		if keep {
-			flags["keep-status-spec-descriptions"] = "true"
+		if value != "" {
+			flags["keep-status-spec-descriptions"] = value
 		}
 		c, p, _ := of(flags, nil)
-		if recorded := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true; c.KeepDescriptions != keep || p.KeepDescriptions != keep || recorded != keep {
-			t.Errorf("%v: TaskRuns %v, PipelineRuns %v, provenance %v", flags, c.KeepDescriptions, p.KeepDescriptions, recorded)
+		recorded, omit := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true, value == "false"
+		if c.OmitDescriptions != omit || p.OmitDescriptions != omit || recorded != (value == "true") {
+			t.Errorf("%v: TaskRuns %v, PipelineRuns %v, provenance %v", flags, c.OmitDescriptions, p.OmitDescriptions, recorded)
 		}
 	}
 }

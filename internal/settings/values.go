@@ -40,6 +40,8 @@ type Values struct {
 	NoMatchPolicy      trust.NoMatchPolicy
 	CacheTransforms    bool
 
+	recordKeepDescriptions bool // keep-status-spec-descriptions is explicitly true
+
 	// Set by the config-defaults ConfigMap.
 	DefaultTimeout              time.Duration // negative disables the timeout
 	DefaultServiceAccount       string
@@ -90,7 +92,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.Artifacts = v.Artifacts
 	c.DisableInlineSpec = v.DisableInlineSpec
 	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
-	c.KeepDescriptions = v.KeepDescriptions
+	c.OmitDescriptions = !v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.DefaultServiceAccount = v.DefaultServiceAccount
 	c.ManagedByLabel = v.ManagedByLabel
@@ -112,7 +114,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.Artifacts = v.Artifacts
 	c.DisableInlineSpec = v.DisableInlineSpec
 	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
-	c.KeepDescriptions = v.KeepDescriptions
+	c.OmitDescriptions = !v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.Coschedule.Mode, c.Coschedule.Template = v.Coschedule, v.AssistantTemplate
 	c.MaxMatrix = v.MaxMatrix
@@ -144,7 +146,7 @@ func (v *Values) provenance() *crds.Provenance {
 		"enableParamEnum":                     v.ParamEnum,
 		"enableProvenanceInStatus":            true,
 		"enableTerminationMessageCompression": v.CompressMessages,
-		"keepStatusSpecDescriptions":          v.KeepDescriptions,
+		"keepStatusSpecDescriptions":          v.recordKeepDescriptions,
 		"maxResultSize":                       v.MaxResultSize,
 		"resultExtractionMethod":              string(v.ResultsFrom),
 		"runningInEnvWithInjectedSidecars":    v.InjectedSidecars,

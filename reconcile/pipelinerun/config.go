@@ -50,7 +50,11 @@ type Config struct {
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
-	// KeepDescriptions keeps the descriptions of a pipeline in status.pipelineSpec.
+	// OmitDescriptions strips the descriptions of a pipeline from status.pipelineSpec and from child runs.
+	OmitDescriptions bool
+	// KeepDescriptions has no effect.
+	//
+	// Deprecated: Descriptions are kept unless OmitDescriptions is set.
 	KeepDescriptions bool
 
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
@@ -77,7 +81,7 @@ func (c *Config) validationOptions() validation.Options {
 func (c *Config) plannerConfig() *planner.Config {
 	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 	return &planner.Config{
-		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256), KeepDescriptions: c.KeepDescriptions,
+		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256), KeepDescriptions: !c.OmitDescriptions,
 		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanStoreDefinitions: c.canStoreDefinitions, CanManageObjects: c.hasObjectClient,
 		Check:       check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
 		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},

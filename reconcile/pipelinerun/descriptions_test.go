@@ -19,11 +19,14 @@ spec:
     params: [{name: p, default: x}]
     tasks: [{name: a, description: prose, taskSpec: {description: prose, steps: [{image: $(params.p)}]}}]
 `)
-		cl.rec = New(Config{KeepDescriptions: keep}, Parts{Caches: cl.cachesOf(), Client: cl.server, Gate: cl.gate, Recorder: cl})
+		cl.rec = New(Config{OmitDescriptions: !keep}, Parts{Caches: cl.cachesOf(), Client: cl.server, Gate: cl.gate, Recorder: cl})
 		cl.settleAll()
 		run := cl.pipelineRun("run")
 		if got := strings.Count(text(run.Status.PipelineSpec), "prose"); got != want {
 			t.Errorf("keep %v: %d descriptions in the status, want %d", keep, got, want)
+		}
+		if got := cl.taskRun("run-a").Spec.TaskSpec.Description; (got == "prose") != keep {
+			t.Errorf("keep %v: the child's description is %q", keep, got)
 		}
 		defaulting.Defaults{}.PipelineSpec(run.Spec.PipelineSpec)
 		if !RanPipeline(run, &crds.Pipeline{Spec: *run.Spec.PipelineSpec}) {

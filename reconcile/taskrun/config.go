@@ -113,7 +113,11 @@ type Config struct {
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
-	// KeepDescriptions keeps the descriptions of a task in status.taskSpec.
+	// OmitDescriptions strips the descriptions of a task from status.taskSpec.
+	OmitDescriptions bool
+	// KeepDescriptions has no effect.
+	//
+	// Deprecated: Descriptions are kept unless OmitDescriptions is set.
 	KeepDescriptions bool
 }
 
@@ -157,7 +161,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 	return plan.Config{
 		Task: taskspec.Config{
 			Validation: c.validationOptions(), Artifacts: c.Artifacts, Namespace: c.Namespace,
-			Workspaces: workspaces, ResolverEnabled: c.resolverEnabled, KeepDescriptions: c.KeepDescriptions,
+			Workspaces: workspaces, ResolverEnabled: c.resolverEnabled, KeepDescriptions: !c.OmitDescriptions,
 		},
 		Pod: pod.Config{
 			EntrypointImage: c.EntrypointImage, EntrypointPullPolicy: cmp.Or(c.EntrypointPullPolicy, corev1.PullIfNotPresent),
