@@ -12,25 +12,28 @@ import (
 
 const missingAccount = `pods "p" is forbidden: error looking up service account default/x: serviceaccount "x" not found`
 
-func TestPermanentRejectionFailsTheRun(t *testing.T) {
+func TestLastingRejection(t *testing.T) {
 	for _, test := range []struct {
 		claim bool
 		err   error
 		want  string
 	}{
-		{false, statusError(403, "Forbidden", missingAccount), "PodCreationFailed after 5s"},
-		{false, statusError(403, "Forbidden", "no PriorityClass with name high was found"), "PodCreationFailed after 5s"},
-		{false, statusError(500, "InternalError", `failed calling webhook "w"`), "PodCreationFailed after 5s"},
-		{false, statusError(403, "Forbidden", "failed quota: q: must specify limits.memory for: step-s"), "PodCreationFailed after 0s"},
-		{false, statusError(403, "Forbidden", "maximum cpu usage per Pod is 1, but limit is 2"), "PodCreationFailed after 0s"},
-		{false, statusError(400, "BadRequest", `admission webhook "w" denied the request: no`), "PodCreationFailed after 0s"},
+		{false, statusError(403, "Forbidden", missingAccount), "PodCreationFailed after 1m0s"},
+		{false, statusError(403, "Forbidden", "no PriorityClass with name high was found"), "PodCreationFailed after 1m0s"},
+		{false, statusError(500, "InternalError", `failed calling webhook "w"`), "Pending after 2m0s"},
+		{false, statusError(403, "Forbidden", "failed quota: q: must specify limits.memory for: step-s"), "PodCreationFailed after 1m0s"},
+		{false, statusError(403, "Forbidden", "maximum cpu usage per Pod is 1, but limit is 2"), "PodCreationFailed after 1m0s"},
+		{false, statusError(400, "BadRequest", `admission webhook "w" denied the request: no`), "PodCreationFailed after 1m0s"},
 		{false, statusError(403, "Forbidden", `violates PodSecurity "restricted:latest"`), "PodAdmissionFailed after 0s"},
 		{true, statusError(422, "Invalid", "spec.accessModes: Required value"), "CouldntCreateWorkspacePVC after 0s"},
-		{false, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 1m0s"},
-		{true, statusError(403, "Forbidden", "exceeded quota: q"), "CouldntCreateWorkspacePVC after 0s"},
-		{false, statusError(403, "Forbidden", `User "u" cannot create resource "pods"`), "PodCreationFailed after 5s"},
-		{true, statusError(403, "Forbidden", `User "u" cannot create resource "persistentvolumeclaims"`), "CouldntCreateWorkspacePVC after 5s"},
-		{false, statusError(401, "Unauthorized", "Unauthorized"), "Pending after 1m0s"},
+		{false, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 2m0s"},
+		{true, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 2m0s"},
+		{true, statusError(403, "Forbidden", "maximum storage usage per PersistentVolumeClaim is 1Mi"), "CouldntCreateWorkspacePVC after 1m0s"},
+		{false, statusError(403, "Forbidden", "status unknown for quota: q"), "Pending after 2m0s"},
+		{false, statusError(422, "Invalid", "spec.containers[0].ports: Invalid value"), "PodCreationFailed after 0s"},
+		{false, statusError(403, "Forbidden", `User "u" cannot create resource "pods"`), "Pending after 2m0s"},
+		{true, statusError(403, "Forbidden", `User "u" cannot create resource "persistentvolumeclaims"`), "Pending after 2m0s"},
+		{false, statusError(401, "Unauthorized", "Unauthorized"), "Pending after 2m0s"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")
@@ -40,7 +43,7 @@ func TestPermanentRejectionFailsTheRun(t *testing.T) {
 				c.server.refuse = test.err
 			}
 			start := time.Now()
-			for c.reconcile(); !c.server.run.IsDone() && time.Since(start) < time.Minute; c.reconcile() {
+			for c.reconcile(); !c.server.run.IsDone() && time.Since(start) < 2*time.Minute; c.reconcile() {
 				time.Sleep(time.Second)
 			}
 			got := c.server.run.Succeeded()
@@ -51,19 +54,31 @@ func TestPermanentRejectionFailsTheRun(t *testing.T) {
 	}
 }
 
+// The grace period starts with the rejection, also if the run has waited for something else first.
 func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, oneStep)
-		c.server.refuse = statusError(403, "Forbidden", missingAccount)
-		for range 4 {
-			c.reconcile()
+	for _, earlier := range []error{nil, statusError(403, "Forbidden", "exceeded quota: q"), statusError(500, "InternalError", `failed calling webhook "w"`)} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, oneStep)
+			if c.server.refuse = earlier; earlier != nil {
+				c.reconcile()
+				time.Sleep(10 * time.Minute)
+			}
+			c.server.refuse = statusError(403, "Forbidden", missingAccount)
+			want := "pod creation was rejected and will be retried until " + time.Now().Add(time.Minute).UTC().Format(time.RFC3339) + ": " + missingAccount
+			for range 59 {
+				c.reconcile()
+				if got := c.server.run.Succeeded(); got.Reason != "Pending" || got.Message != want {
+					t.Fatalf("after %v: got %+v, want %s", earlier, got, want)
+				}
+				time.Sleep(time.Second)
+			}
+			c.server.refuse = nil
 			time.Sleep(time.Second)
-		}
-		c.server.refuse = nil
-		if c.settle(nil); c.pod() == nil || c.server.run.IsDone() {
-			t.Errorf("got %+v", c.server.run.Succeeded())
-		}
-	})
+			if c.reconcile(); c.pod() == nil || c.server.run.IsDone() {
+				t.Errorf("after %v: got %+v", earlier, c.server.run.Succeeded())
+			}
+		})
+	}
 }
 
 // The wanted values are Tekton's. A retry must not skip the validation that failed.

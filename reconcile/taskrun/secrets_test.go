@@ -83,16 +83,16 @@ func TestForbiddenSecretIsReported(t *testing.T) {
 	}
 }
 
-func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
+func TestRunWaitsForPermissionToReadASecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
 		c.server.Faults[0] = fakeapi.Forbidden
 		c.reconcile()
-		time.Sleep((5 * time.Second))
+		time.Sleep(10 * time.Minute)
 		c.server.Faults[len(c.server.Calls)+1] = fakeapi.Forbidden // the call after the read of the run
 		c.reconcile()
-		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "RBAC permission") {
+		if got := c.server.run.Succeeded(); got.Reason != "Pending" || !strings.Contains(got.Message, "RBAC permission") {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -113,10 +113,6 @@ func (c runClock) retryDelay() time.Duration {
 	return pure.Pause(c.now.Sub(since))
 }
 
-func (c runClock) inRejectionGracePeriod(runStatus crds.TaskRunStatus) bool {
-	return runStatus.StartTime != nil && c.now.Sub(runStatus.StartTime.Time) < rejectionGracePeriod
-}
-
 // pendingReportTime returns when the run starts to report why its pod is pending. The delay saves
 // status writes for pods that start quickly. It ignores a pod creation time that is in the future,
 // and that of a prestarted pod.

@@ -17,8 +17,13 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// rejectionGracePeriod is how long a new attempt retries a pod rejection that may be transient.
-const rejectionGracePeriod = 5 * time.Second
+const (
+	// rejectionGracePeriod is how long an attempt waits for a user to lift a rejection, for example by
+	// creating the ServiceAccount. It is limited, because the cause is often a mistake in the run.
+	rejectionGracePeriod = time.Minute
+	// maxGraceRetryDelay limits the delay between creates during the grace period.
+	maxGraceRetryDelay = 5 * time.Second
+)
 
 // A ClaimError is the API server's rejection of a workspace's PVC.
 type ClaimError struct {
@@ -31,26 +36,31 @@ func (e *ClaimError) Error() string {
 }
 func (e *ClaimError) Unwrap() error { return e.Err }
 
-// handlePodRejection handles a rejected pod or PVC. As in Tekton, the run waits if the pod exceeds
-// a quota. Other rejections fail the attempt, unless they may be transient.
+// handlePodRejection handles a rejected pod or PVC. The run waits for quota and for the end of an
+// outage. Any other rejection fails the attempt, after a grace period if it may be lifted.
 func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
-	err := pl.CreateErr
+	err, kind := pl.CreateErr, "pod"
 	_, isClaim := errors.AsType[*ClaimError](err)
+	if isClaim {
+		kind = "PVC"
+	}
+	failAt := pl.clock.rejectionDeadline()
 	switch {
 	case isQuotaConflict(err):
 		p := pl.patchStatus("the quota is being updated", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
 		p.Requeue = time.Second
 		return p
-	case isQuotaExceeded(err) && !isClaim:
+	case isQuotaExceeded(err):
 		return pl.awaitQuota(runStatus, err)
-	case apierrors.IsUnauthorized(err): // the controller's token is invalid, which is not the run's fault
-		return pl.retryRejectedCreate("pod", runStatus, pl.clock.retryDelay())
-	case rejectionMayBeTransient(err, pl.WebhookUnavailable) && pl.clock.inRejectionGracePeriod(runStatus):
-		return pl.retryRejectedCreate("pod", runStatus, time.Second)
-	case isClaim:
-		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
+	case pl.WebhookUnavailable, isOutage(err):
+		return pl.retryRejectedCreate(kind, runStatus, pl.clock.retryDelay())
 	case isPodSecurityViolation(err):
 		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
+	case pl.CreateErrRetriable && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) && pl.clock.now.Before(failAt):
+		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
+		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.clock.retryDelay(), maxGraceRetryDelay, failAt.Sub(pl.clock.now)))
+	case isClaim:
+		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
 	default:
 		return pl.failAttempt(failure.PodCreation(pl.Run, err))
 	}
@@ -63,28 +73,44 @@ func (pl planner) handleResolutionRequestRejection() Plan {
 	return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
 }
 
-const createRejectedText = " creation was rejected and will be retried: "
+const (
+	createRejectedText = " creation was rejected and will be retried: "
+	retriedUntilText   = " creation was rejected and will be retried until "
+)
 
 func (pl planner) reportsRejectedRequest() bool {
 	return strings.HasPrefix(pl.Run.Succeeded().Message, "ResolutionRequest"+createRejectedText)
 }
 
 func (pl planner) retryRejectedCreate(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
-	message := kind + createRejectedText + pl.CreateErr.Error()
+	return pl.reportRejectedCreate(kind, kind+createRejectedText+pl.CreateErr.Error(), runStatus, after)
+}
+
+func (pl planner) reportRejectedCreate(kind, message string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
 	p := pl.patchStatus("the "+kind+" is refused for now", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
 	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), after)
 	return p
 }
 
-// rejectionMayBeTransient reports whether a pod or PVC was rejected because something is missing
-// that may appear soon: a ServiceAccount, PriorityClass, RuntimeClass, quota status, RBAC
-// permission or webhook server.
-func rejectionMayBeTransient(err error, webhookUnavailable bool) bool {
-	if !apierrors.IsForbidden(err) {
-		return webhookUnavailable || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
+// rejectionDeadline returns the end of the grace period, which starts with the first rejection. The
+// run's condition stores the deadline, so a restart does not move it.
+func (c runClock) rejectionDeadline() time.Time {
+	if condition := c.run.Succeeded(); condition.Reason == string(crds.TaskRunReasonPending) {
+		_, rest, _ := strings.Cut(condition.Message, retriedUntilText)
+		text, _, _ := strings.Cut(rest, ": ")
+		if deadline, err := time.Parse(time.RFC3339, text); err == nil {
+			return deadline
+		}
 	}
-	return slices.ContainsFunc([]string{"not found", "was found", "status unknown for quota", "cannot create resource"},
-		func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
+	return c.now.Add(rejectionGracePeriod + time.Second - 1).Truncate(time.Second)
+}
+
+// isOutage reports whether a rejection is caused by the cluster or the controller's permissions, and
+// says nothing about the run.
+func isOutage(err error) bool {
+	return apierrors.IsUnauthorized(err) || apierrors.IsConflict(err) || apierrors.IsForbidden(err) &&
+		slices.ContainsFunc([]string{"status unknown for quota", "cannot create resource", "not yet ready to handle request"},
+			func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
 }
 
 // awaitQuota clears the start time, so that waiting for quota does not count against the timeout.

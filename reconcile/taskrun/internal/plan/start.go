@@ -104,9 +104,6 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	if wait := pl.NotBefore.Sub(pl.clock.now); wait > 0 {
 		return Plan{Why: "the pod was refused a moment ago", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
 	}
-	if pl.SecretErr != nil && !pl.clock.inRejectionGracePeriod(runStatus) {
-		return pl.failAfterActions(preceding, runStatus, failure.PodCreation(pl.Run, pl.SecretErr))
-	}
 	if pl.SecretErr != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, pl.SecretErr)
 	}

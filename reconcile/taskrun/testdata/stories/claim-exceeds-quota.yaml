@@ -1,4 +1,4 @@
-# A PVC that exceeds a quota fails the run, as in Tekton.
+# The run waits while its PVC exceeds a quota.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: no-claim}

@@ -1,4 +1,4 @@
-# A missing ServiceAccount is waited for briefly. A denial fails the run.
+# A missing ServiceAccount and a denial share one grace period, after which the run fails.
 kind: TaskRun
 metadata: {name: refused}
 spec:
@@ -16,4 +16,9 @@ refuse: {code: 403, reason: Forbidden, message: 'pods "refused-pod" is forbidden
 kind: Moment
 at: 2s
 say: a webhook says No
+refuse: {code: 400, reason: BadRequest, message: 'admission webhook "policy.example.com" denied the request: no latest tags'}
+---
+kind: Moment
+at: 61s
+say: the grace period is over
 refuse: {code: 400, reason: BadRequest, message: 'admission webhook "policy.example.com" denied the request: no latest tags'}
