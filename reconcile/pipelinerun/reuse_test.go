@@ -179,28 +179,49 @@ func resultNames(results []crds.PipelineRunResult) string {
 	return strings.Join(names, " ")
 }
 
-func TestRerunWithholdsReusedSubjects(t *testing.T) {
+// rerunWithImageResults completes a rerun that reuses an image. It first applies a patch to the
+// source "src" or to the rerun "run".
+func rerunWithImageResults(t *testing.T, name, patch string) *crds.PipelineRun {
+	t.Helper()
 	c := rerunInput(t, "chains-rerun")
 	c.step("src")
 	c.succeeds("src-build", "IMAGE_URL", "IMAGE_DIGEST", "CHAINS-GIT_URL", "CHAINS-GIT_COMMIT")
 	c.complete("src", "test")
 	wantText(t, resultNames(c.pipelineRun("src").Status.Results), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
 	c.rerun("src", "run")
+	c.patch(crds.ResourcePipelineRuns, name, patch)
 	wantText(t, c.complete("run"), "test")
-	run := c.run()
-	var withheld []crds.PipelineRunResult
-	mustSucceed(json.Unmarshal([]byte(run.Status.Annotations[rerun.AnnotationWithheld]), &withheld))
-	wantText(t, resultNames(run.Status.Results)+run.Annotations["chains.tekton.dev/signed"], "")
-	wantText(t, resultNames(withheld), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
-	wantText(t, run.Succeeded().Message, `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "src": build; `+
-		`results moved to status.annotations[millrace.dev/withheld-results] because their provenance would lack the reused tasks: IMAGE_URL, IMAGE_DIGEST`)
+	return c.run()
+}
+
+func TestRerunWithoutChainsKeepsSubjectsAndCannotBeSignedLater(t *testing.T) {
+	run := rerunWithImageResults(t, "src", `{"metadata":{"finalizers":["results.tekton.dev/pipelinerun"],"annotations":{"chains.tekton.dev/signed":"failed"}}}`)
+	wantText(t, resultNames(run.Status.Results), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
+	wantText(t, run.Status.Annotations[rerun.AnnotationWithheld]+run.Annotations["chains.tekton.dev/signed"], "failed")
+	wantText(t, run.Succeeded().Message, `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "src": build`)
+}
+
+func TestRerunWithholdsReusedSubjectsFromChains(t *testing.T) {
+	const finalizer = `{"metadata":{"finalizers":["chains.tekton.dev/pipelinerun"]}}`
+	for _, run := range []*crds.PipelineRun{
+		rerunWithImageResults(t, "run", finalizer),
+		rerunWithImageResults(t, "src", finalizer),
+		rerunWithImageResults(t, "src", `{"metadata":{"annotations":{"chains.tekton.dev/signed":"true"}}}`),
+	} {
+		var withheld []crds.PipelineRunResult
+		mustSucceed(json.Unmarshal([]byte(run.Status.Annotations[rerun.AnnotationWithheld]), &withheld))
+		wantText(t, resultNames(run.Status.Results)+run.Annotations["chains.tekton.dev/signed"], "")
+		wantText(t, resultNames(withheld), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
+		wantText(t, run.Succeeded().Message, `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "src": build; `+
+			`results moved to status.annotations[millrace.dev/withheld-results] because their provenance would lack the reused tasks: IMAGE_URL, IMAGE_DIGEST`)
+	}
 }
 
 func TestSubjectsDownstreamOfReusedTasks(t *testing.T) {
 	for emitted, signed := range map[string]string{"r": "", "IMAGES": "failed"} {
 		c := newObjectCluster(t, "", `
 kind: PipelineRun
-metadata: {name: first}
+metadata: {name: first, finalizers: [chains.tekton.dev/pipelinerun]}
 spec:
   pipelineSpec:
     results:

@@ -3,7 +3,6 @@ package rerun
 import (
 	"encoding/json"
 	"maps"
-	"regexp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,6 +30,9 @@ func Annotations(source *crds.PipelineRun, plan Plan, leaveGroup func(labels, an
 	}
 	name, uid := Origin(source)
 	annotations := map[string]string{AnnotationOrigin: name + "/" + string(uid)}
+	if ChainsWatches(source) {
+		annotations[annotationChains] = "true"
+	}
 	values := map[string]any{AnnotationPipeline: stored, AnnotationReused: plan.Reused}
 	if repeats := plan.Repeats(); len(repeats) > 0 {
 		values[AnnotationRepeated] = repeats
@@ -102,13 +104,3 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 	}
 	return ""
 }
-
-// AnnotationWithheld is a status annotation that holds the artifact results that a rerun omits from
-// status.results. Tekton Chains would sign them with incomplete provenance, because it reads only
-// childReferences, which omit the reused tasks.
-const AnnotationWithheld = "millrace.dev/withheld-results"
-
-var chainsArtifactResultPattern = regexp.MustCompile(`^IMAGES$|(IMAGE_URL|IMAGE_DIGEST|ARTIFACT_URI|ARTIFACT_DIGEST|ARTIFACT_OUTPUTS)$`)
-
-// IsSubject reports whether Tekton Chains treats a result of this name as an artifact to sign.
-func IsSubject(result string) bool { return chainsArtifactResultPattern.MatchString(result) }

@@ -56,11 +56,20 @@ const annotationChainsSigned = "chains.tekton.dev/signed"
 
 // withSigningDisabled stops Tekton Chains from signing a rerun in which a TaskRun built an artifact
 // from reused tasks. Omitting the artifact from status.results is not enough, because Chains can
-// also read the TaskRuns' results. The TaskRun itself is still signed.
+// also read the TaskRuns' results. The TaskRun itself is still signed. It also covers a rerun that
+// keeps its artifact results, because Chains signs completed runs if it is installed later.
 func (p *planner) withSigningDisabled(plan Plan) Plan {
 	last := plan.completionActionIndex()
 	if last < 0 || p.dag == nil || len(p.dag.Rerun.Reused) == 0 || p.Run.Annotations[annotationChainsSigned] != "" {
 		return plan
+	}
+	disable := func() Plan {
+		plan.Actions = slices.Insert(plan.Actions, last, Action(PatchMetadata{Annotations: map[string]string{annotationChainsSigned: "failed"}}))
+		return plan
+	}
+	completion, _ := plan.Actions[last].(PatchStatus)
+	if !rerun.ChainsWatches(p.Run) && slices.ContainsFunc(completion.Status.Results, func(r crds.PipelineRunResult) bool { return rerun.IsSubject(r.Name) }) {
+		return disable()
 	}
 	affected := p.dag.AffectedByReuse()
 	var unread []string
@@ -73,8 +82,7 @@ func (p *planner) withSigningDisabled(plan Plan) Plan {
 			unread = append(unread, c.Name)
 		}
 		if slices.ContainsFunc(results, func(r crds.TaskRunResult) bool { return rerun.IsSubject(r.Name) }) {
-			plan.Actions = slices.Insert(plan.Actions, last, Action(PatchMetadata{Annotations: map[string]string{annotationChainsSigned: "failed"}}))
-			return plan
+			return disable()
 		}
 	}
 	if len(unread) > 0 {

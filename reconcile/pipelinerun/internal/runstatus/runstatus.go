@@ -208,7 +208,7 @@ func (b *Builder) isMissingResultAnError(r reference.Task) bool {
 
 // shouldWithholdResult reports whether a result names an artifact that depends on reused tasks.
 func (b *Builder) shouldWithholdResult(result string, refs []reference.Task) bool {
-	if len(b.DAG.Rerun.Reused) == 0 || !rerun.IsSubject(result) {
+	if len(b.DAG.Rerun.Reused) == 0 || !rerun.IsSubject(result) || !rerun.ChainsWatches(b.Run) {
 		return false
 	}
 	affected := b.DAG.AffectedByReuse()
