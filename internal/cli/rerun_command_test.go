@@ -162,16 +162,12 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 }
 
 func TestRerunDryRunFailsIfTheRerunWould(t *testing.T) {
-	for deleted, want := range map[string]string{
-		"taskruns/a-clone":              `TaskRun "a-clone" of task "clone" has been deleted and may have succeeded`,
-		"persistentvolumeclaims/shared": `PVC "shared" of workspace "w" has been deleted`,
-	} {
-		c, _ := sharedPVC(t)
-		delete(c.objects, deleted)
-		code, out, errOut := called(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
-		if code != exitFailed || out != "" || errOut != `millrace: RerunUnavailable: cannot reuse PipelineRun "a": `+want+"; rerun all tasks instead\n" {
-			t.Errorf("exit %d\n%s%s", code, out, errOut)
-		}
+	c, _ := sharedPVC(t)
+	delete(c.objects, "persistentvolumeclaims/shared")
+	code, out, errOut := called(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
+	const want = `millrace: RerunUnavailable: cannot reuse PipelineRun "a": PVC "shared" of workspace "w" has been deleted; rerun all tasks instead` + "\n"
+	if code != exitFailed || out != "" || errOut != want {
+		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
 }
 

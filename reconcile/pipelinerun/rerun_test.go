@@ -133,15 +133,24 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 	}
 }
 
+func TestRerunRepeatsACombinationWhoseRecordIsGone(t *testing.T) {
+	c := failedRelease(t)
+	c.Remove(crds.ResourceTaskRuns, "first-test-0")
+	c.apply(releaseRun("run", "first"))
+	wantText(t, c.complete("run"), "deploy lint notify report test-0 test-1")
+	wantText(t, text(c.run().Status.Results[0].Value), `["run-test-0","run-test-1","first-test-2"]`)
+	if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue || !strings.Contains(got.Message, "test (its TaskRun first-test-0 has been deleted and may have succeeded)") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 	patch := func(name, patch string) func(objectCluster) {
 		return func(c objectCluster) { c.patch(crds.ResourcePipelineRuns, name, patch) }
 	}
 	for want, change := range map[string]func(objectCluster){
-		"does not exist":                                  func(c objectCluster) { c.Remove(crds.ResourcePipelineRuns, "first") },
-		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.Objects[planner.KindPVC]) },
-		`"clone" has been deleted and may have succeeded`: func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-clone") },
-		`"test" has been deleted and may have succeeded`:  func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-test-0") },
+		"does not exist":                 func(c objectCluster) { c.Remove(crds.ResourcePipelineRuns, "first") },
+		`workspace "w" has been deleted`: func(c objectCluster) { clear(c.Objects[planner.KindPVC]) },
 		`"report" has not completed`: func(c objectCluster) {
 			c.patch(crds.ResourceTaskRuns, "first-report", `{"status":{"conditions":null}}`)
 		},

@@ -125,7 +125,8 @@ func TestRerunNeedsNoRecordOfAProvenFailure(t *testing.T) {
 	wantText(t, c.complete("second"), "test")
 	c.Remove(crds.ResourceTaskRuns, "src-build")
 	c.rerun("src", "run")
-	wantText(t, c.complete("run")+c.run().Succeeded().Reason, "RerunUnavailable")
+	wantText(t, c.complete("run"), "build test")
+	wantText(t, c.run().Succeeded().Reason, "Succeeded")
 }
 
 func TestCopyOfARerunRunsEveryTask(t *testing.T) {

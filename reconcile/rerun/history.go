@@ -38,7 +38,9 @@ type taskHistory struct {
 	combinations                        int  // see AnnotationCombinations
 }
 
-func (o *taskHistory) started() bool { return len(o.succeededChildren)+len(o.failedChildren) > 0 }
+func (o *taskHistory) started() bool {
+	return len(o.succeededChildren)+len(o.failedChildren)+len(o.deletedChildren) > 0
+}
 
 func (o *taskHistory) cancelled() bool {
 	return slices.ContainsFunc(o.failedChildren, func(c Child) bool { return strings.HasSuffix(c.Reason, "Cancelled") })
@@ -89,8 +91,8 @@ func Check(source *crds.PipelineRun) error {
 	return nil
 }
 
-// readTaskHistories reads the children of each task, in the order of g.Nodes. It fails if it cannot
-// tell whether a task succeeded.
+// readTaskHistories reads the children of each task, in the order of g.Nodes. It fails if one
+// is still running.
 func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]*task, error) {
 	earlier, err := Stored(source)
 	if err != nil {
@@ -120,11 +122,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 	}
 	inferDeletedChildFailures(source, tasks)
 	for _, t := range tasks {
-		switch {
-		case t.Final:
-		case len(t.deletedChildren) > 0:
-			return nil, UnavailableError(fmt.Sprintf("%s %q of task %q has been deleted and may have succeeded", t.deletedChildren[0].Kind, t.deletedChildren[0].Name, t.Name) + RerunAll)
-		case len(t.unfinishedChildren) > 0:
+		if !t.Final && len(t.unfinishedChildren) > 0 {
 			return nil, UnavailableError(fmt.Sprintf("%s %q of task %q has not completed; wait for it or cancel it", t.unfinishedChildren[0].Kind, t.unfinishedChildren[0].Name, t.Name))
 		}
 	}

@@ -119,6 +119,10 @@ func (t *task) decideAction(tasks []*task) []Child {
 		t.inputChanged = true
 		t.setActionf(Repeat, "it succeeded, but %s", changedInput)
 		return nil
+	case len(t.deletedChildren) > 0:
+		t.inputChanged = true
+		t.setActionf(Repeat, "its %s %s has been deleted and may have succeeded", t.deletedChildren[0].Kind, t.deletedChildren[0].Name)
+		return t.succeededCombinations()
 	case len(t.failedChildren) == 0 && !t.hasUnstartedCombinations():
 		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
 		return t.succeededChildren
@@ -128,6 +132,11 @@ func (t *task) decideAction(tasks []*task) []Child {
 	}
 	t.inputChanged = changedInput != ""
 	t.decideFailedTask()
+	return t.succeededCombinations()
+}
+
+// succeededCombinations returns the children to reuse for a task that runs again.
+func (t *task) succeededCombinations() []Child {
 	kept := slices.Clone(t.succeededChildren)
 	for i := range kept {
 		kept[i].Partial = true

@@ -64,9 +64,11 @@ func TestDecide(t *testing.T) {
 	message := func(m string) string {
 		return `, conditions: [{type: Succeeded, status: "False", reason: Failed, message: 'Tasks Completed: 2 (Failed: 1, Cancelled 0), Skipped: 1` + m + `'}]`
 	}
-	deleted := func(name string) string {
-		return fmt.Sprintf("TaskRun %q of task %q has been deleted and may have succeeded; rerun all tasks instead", name, name[:1])
-	}
+	const (
+		aGone = "a repeat: its TaskRun a-0 has been deleted and may have succeeded|"
+		bGone = "b repeat: its TaskRun b-1 has been deleted and may have succeeded|c run: it did not start"
+		bRuns = "b run: it failed|c run: it did not start"
+	)
 	for name, test := range map[string]struct{ status, children, want string }{
 		"failure":                 {chain, "a=ok b=Failed", okA + "b run: it failed|c run: it did not start"},
 		"cancelled":               {chain, "a=ok b=stopping", okA + "b run: it was cancelled|c run: it did not start"},
@@ -77,12 +79,13 @@ func TestDecide(t *testing.T) {
 		"ignored in a matrix":     {matrix, "a=ok a=Failed a=ok b=ok", kept},
 		"matrix":                  {matrix, "a=ok a=Failed a=ok", "a run: 1 of its combinations failed; the 2 that succeeded will be reused|b run: it did not start"},
 		"matrix cut short":        {matrix, "a=ok", "a run: some of its combinations did not start; the 1 that succeeded will be reused|b run: it did not start"},
-		"success deleted":         {chain + message(""), "a=gone b=Failed", deleted("a-0")},
-		"name taken":              {chain + message(""), "a=foreign b=Failed", deleted("a-0")},
-		"both deleted":            {chain + message(""), "a=gone b=gone", deleted("a-0")},
+		"success deleted":         {chain + message(""), "a=gone b=Failed", aGone + bRuns},
+		"input deleted":           {chain, "a=gone b=ok c=Failed", aGone + "b repeat: it succeeded, but it follows a, which runs again|c run: it failed"},
+		"name taken":              {chain + message(""), "a=foreign b=Failed", aGone + bRuns},
+		"both deleted":            {chain + message(""), "a=gone b=gone", aGone + bGone},
 		"proven failure deleted":  {chain + message(""), "a=ok b=gone", okA + "b run: it failed|c run: it did not start"},
-		"deleted during the run":  {chain + message(`; TaskRun "b-1" was deleted before the PipelineRun completed`), "a=ok b=gone", deleted("b-1")},
-		"deleted without a count": {chain, "a=ok b=gone", deleted("b-1")},
+		"deleted during the run":  {chain + message(`; TaskRun "b-1" was deleted before the PipelineRun completed`), "a=ok b=gone", okA + bGone},
+		"deleted without a count": {chain, "a=ok b=gone", okA + bGone},
 		"result of an ignored failure": {
 			`pipelineSpec: {tasks: [{name: a}, {name: b, ` + usesA + `}, {name: c, runAfter: [b], ` + usesA + `}]}`, "a=wrote b=ok", kept + "|c run: it did not start",
 		},
