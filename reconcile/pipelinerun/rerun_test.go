@@ -137,7 +137,7 @@ func TestRerunRepeatsACombinationWhoseRecordIsGone(t *testing.T) {
 	c := failedRelease(t)
 	c.Remove(crds.ResourceTaskRuns, "first-test-0")
 	c.apply(releaseRun("run", "first"))
-	wantText(t, c.complete("run"), "deploy lint notify report test-0 test-1")
+	wantText(t, c.complete("run"), "deploy notify test-0 test-1")
 	wantText(t, text(c.run().Status.Results[0].Value), `["run-test-0","run-test-1","first-test-2"]`)
 	if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue || !strings.Contains(got.Message, "test (its TaskRun first-test-0 has been deleted and may have succeeded)") {
 		t.Errorf("got %+v", got)
