@@ -28,11 +28,16 @@ func Scenarios() []Workload {
 	}
 	all := make([]Workload, 0, len(refusals)+7)
 	for _, r := range refusals {
-		judge := failsAndSaysWhy(r.says)
-		if r.kind == "quota" {
-			judge = waitsAndSaysWhy(r.says)
+		judge, lasts := waitsAndSaysWhy(r.says), time.Minute
+		switch r.kind {
+		case "ServiceAccount": // lifted within the grace period
+			lasts = 45 * time.Second
+		case "LimitRange", "webhook":
+			judge, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
+		case "namespace":
+			judge = failsAndSaysWhy(r.says, 0)
 		}
-		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err), judge: judge})
+		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err, lasts), judge: judge})
 	}
 	return append(all,
 		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, judge: fairToTheSmall},
@@ -160,13 +165,13 @@ func refersToNothing(w *World) {
 	})
 }
 
-// refusedFor creates a run, whose pod is refused for a minute.
-func refusedFor(err *apierrors.StatusError) func(*World) {
+// refusedFor creates a run, whose pod is rejected for the given time.
+func refusedFor(err *apierrors.StatusError, lasts time.Duration) func(*World) {
 	return func(w *World) {
 		w.account("blue")
 		end := w.forbid("refused", createsPod, apiserver.Verdict{Reject: err})
 		w.creates(soon, "blue", "a", oneStep)
-		w.Agenda.After(soon+time.Minute, end)
+		w.Agenda.After(soon+lasts, end)
 	}
 }
 
@@ -187,13 +192,14 @@ func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 	}
 }
 
-// failsAndSaysWhy checks that a lasting rejection of its pod fails a run within ten seconds.
-func failsAndSaysWhy(why string) func(*Facts, report) Check {
+// failsAndSaysWhy checks that a lasting rejection of its pod fails a run within ten seconds after the
+// grace period.
+func failsAndSaysWhy(why string, grace time.Duration) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		return Check{OnEnd: func() {
 			for _, run := range f.Runs {
 				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
-				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took > 10*time.Second {
+				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took < grace || took > grace+10*time.Second {
 					report("the pod was rejected, and after %s the run reported %s: %s", took, c.Reason, c.Message)
 				}
 			}
