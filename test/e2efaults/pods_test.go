@@ -160,37 +160,17 @@ func limitRange(s *stage) {
 	}, metav1.CreateOptions{})
 	s.must(err)
 	s.pass(2 * time.Second) // the server's admission hears of it by a watch
-	s.rejectedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
-}
-
-// rejectedPod checks that a lasting rejection fails a run, and that the next run succeeds
-// after lift.
-func (s *stage) rejectedPod(code int, says string, lift func()) {
-	s.t.Helper()
-	from := time.Now()
-	s.create("a", quick)
-	s.answered(from, code)
-	s.failsToCreatePod("a", says)
-	lift()
-	s.create("b", quick)
-	s.succeeds("b")
-	s.recovered()
-}
-
-func (s *stage) failsToCreatePod(name, says string) {
-	s.t.Helper()
-	s.eventually("the run to fail", func() bool { _, over := reason(s.mustGet(name)); return over })
-	run := s.mustGet(name)
-	if c := run.Succeeded(); c.Reason != "PodCreationFailed" || !strings.Contains(c.Message, says) {
-		s.fatalf("got %+v, want PodCreationFailed with %q", c, says)
-	}
+	s.refusedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
 }
 
 func noServiceAccount(s *stage) {
 	s.start()
-	s.create("early", `serviceAccountName: builder, `+quick)
-	s.failsToCreatePod("early", "builder")
 	s.create("a", `serviceAccountName: builder, `+quick)
+	s.pass(10 * time.Second)
+	run := s.mustGet("a")
+	if c := run.Succeeded(); c.Reason != "Pending" || !strings.Contains(c.Message, "builder") {
+		s.fatalf("got %+v, want a pending run that names its ServiceAccount", c)
+	}
 	_, err := s.cluster.core.ServiceAccounts(s.ns).Create(s.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "builder"}}, metav1.CreateOptions{})
 	s.must(err)
 	s.succeeds("a")

@@ -115,12 +115,12 @@ func (s *stage) answered(from time.Time, code int) {
 	})
 }
 
-// withoutCreatingPods checks that a run fails, as on Tekton, and that later runs succeed.
+// withoutCreatingPods checks that a run waits for the permission, and then succeeds.
 func withoutCreatingPods(s *stage) {
 	s.start()
 	giveBack := s.take("pods", "create")
 	s.pass(2 * time.Second) // the server's authorizer hears of it by a watch
-	s.rejectedPod(403, "cannot create resource", func() {
+	s.refusedPod(403, "cannot create resource", func() {
 		giveBack()
 		s.pass(2 * time.Second)
 	})

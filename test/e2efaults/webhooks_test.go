@@ -32,7 +32,7 @@ func createsPods() admissionregistrationv1.RuleWithOperations {
 func webhookRefusesPods(s *stage) {
 	f := s.foreign("not on a Friday", createsPods())
 	s.start()
-	s.rejectedPod(403, "not on a Friday", func() { f.answers("", 0) })
+	s.refusedPod(403, "not on a Friday", func() { f.answers("", 0) })
 }
 
 // webhookRefusesStatuses: of a run that is at work. It works on, and is told of when
@@ -77,7 +77,7 @@ func webhookAway(s *stage) {
 	f.moves(away.Addr().String())
 	s.must(away.Close()) // nobody is there
 	s.start()
-	s.rejectedPod(500, "failed calling webhook", func() {
+	s.refusedPod(500, "failed calling webhook", func() {
 		l, err := s.cluster.listen(away.Addr().String())
 		s.must(err)
 		f.serve(l)
@@ -89,14 +89,14 @@ func webhookSilent(s *stage) {
 	f := s.foreign("", createsPods())
 	f.answers("", 5*time.Second)
 	s.start()
-	s.rejectedPod(500, "failed calling webhook", func() { f.answers("", 0) })
+	s.refusedPod(500, "failed calling webhook", func() { f.answers("", 0) })
 }
 
 func webhookExpired(s *stage) {
 	f := s.foreign("", createsPods())
 	f.certify(time.Now().Add(-time.Minute))
 	s.start()
-	s.rejectedPod(500, "certificate has expired", func() { f.certify(time.Now().Add(time.Hour)) })
+	s.refusedPod(500, "certificate has expired", func() { f.certify(time.Now().Add(time.Hour)) })
 }
 
 // webhookOfAnotherAuthority: its authority was changed, and the caBundle not yet.
@@ -106,5 +106,5 @@ func webhookOfAnotherAuthority(s *stage) {
 	s.must(err)
 	f.believes(another)
 	s.start()
-	s.rejectedPod(500, "unknown authority", func() { f.believes(f.authority) })
+	s.refusedPod(500, "unknown authority", func() { f.believes(f.authority) })
 }

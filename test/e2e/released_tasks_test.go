@@ -1,0 +1,98 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"path"
+	"strings"
+	"testing"
+)
+
+func TestRunWaitsForItsServiceAccount(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(runYAML("TaskRun", "r", "serviceAccountName: late, taskSpec: {steps: [{image: busybox, script: echo}]}"))
+	s.untilMessage("taskrun/r", `serviceaccount "late" not found`)
+	s.wantField("taskrun/r", ".status.conditions[0].reason", "Pending")
+	s.must("create", "serviceaccount", "late")
+	s.untilReason("r", "Succeeded")
+}
+
+func TestRunWaitsWhileAQuotaDemandsLimits(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
+	eventually(t, "the quota to apply", func() bool {
+		out, _ := s.says("", "run", "probe", "--image=busybox", "--dry-run=server")
+		return strings.Contains(out, "must specify limits.memory")
+	})
+	s.create(runYAML("TaskRun", "r", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
+	s.untilMessage("taskrun/r", "must specify limits.memory")
+	s.must("delete", "quota", "q")
+	s.untilReason("r", "Succeeded")
+}
+
+func TestDescriptionsAndImageResultsSurviveARerun(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: first}
+spec:
+  pipelineSpec:
+    description: the pipeline
+    results: [{name: IMAGE_URL, value: $(tasks.build.results.url)}]
+    tasks:
+    - name: build
+      taskSpec:
+        description: the task
+        results: [{name: url, description: the result}]
+        steps: [{image: busybox, script: "printf example/app >$(results.url.path)"}]
+    - name: deploy
+      runAfter: [build]
+      taskSpec: {steps: [{image: busybox, script: "test $(context.taskRun.name) != first-deploy"}]}
+`)
+	cli := program(t)
+	s.untilPipelineRun("first", "Failed")
+	s.wantField("taskrun/first-build", ".spec.taskSpec.description", "the task")
+	s.wantField("taskrun/first-build", ".status.taskSpec.results[0].description", "the result")
+	out, err := millrace(t, cli, "rerun", s.ns+"/first", "--failed")
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	name := path.Base(strings.Fields(out)[0])
+	s.untilPipelineRun(name, "Succeeded")
+	s.wantField("pipelinerun/"+name, ".status.pipelineSpec.description", "the pipeline")
+	s.wantField("pipelinerun/"+name, ".status.results[0].value", "example/app")
+	s.wantField("pipelinerun/"+name, `.metadata.annotations.chains\.tekton\.dev/signed`, "failed")
+}
+
+// The second task needs its own user to create a directory in the first task's, and the runtime to
+// create one in root's.
+func TestStepsOfDifferentUsersShareMissingWorkingDirs(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r}
+spec:
+  workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}]
+  pipelineSpec:
+    tasks:
+    - name: a
+      taskSpec: {steps: [{image: busybox, script: "cd $(workspaces.w.path); mkdir -m 755 root user; chown 1000 user"}]}
+    - name: b
+      runAfter: [a]
+      taskSpec:
+        results: [{name: modes}]
+        stepTemplate: {image: busybox, workingDir: $(workspaces.w.path)/user/a/b, securityContext: {runAsUser: 1000}}
+        steps:
+        - {script: touch one}
+        - {script: touch two ../three, securityContext: {runAsUser: 2000}}
+        - {script: "echo -n $(stat -c %u:%a . ../../user ../../user/a/b) >$(results.modes.path)", workingDir: w/root/scan}
+`)
+	s.untilPipelineRun("r", "Succeeded")
+	s.wantField("taskrun/r-b", ".status.results[0].value", "0:755 1000:755 1000:777")
+}
