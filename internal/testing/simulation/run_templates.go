@@ -44,7 +44,7 @@ func recipes() []recipe { //nolint:ireturn // functions
 	return []recipe{
 		oneStep, failingMiddle, withResults, fromTask, tooSlow, carriesOn, slowStep, scripted, stepResults, fromAction,
 		thirdTime, inVain, twiceTooSlow, secondTimeInTime,
-		withSidecar, failingSidecar("exit=1", "ready=500ms"), failingSidecar("exit=4", "ready=never"), failingSidecar("oom", "ready=never"), stubbornSidecar,
+		withSidecar, sidecarThatRecovers, sidecarThatNeverComes, sidecarOutOfMemory, stubbornSidecar,
 		ownClaim, sharedClaim,
 	}
 }
@@ -184,7 +184,7 @@ func beside(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
 	return spec
 }
 
-// restarting adds a sidecar that the kubelet restarts if enable-kubernetes-sidecar is set.
+// restarting adds a native sidecar, which the kubelet restarts.
 func restarting(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
 	spec = beside(spec, words...)
 	spec.TaskSpec.Sidecars[0].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
@@ -199,15 +199,16 @@ func withSidecar(draw draw) (crds.TaskRunSpec, Expect) {
 	return spec, Expect{Reason: succeeded, Work: 2*work + ready + 2*time.Second}
 }
 
-// failingSidecar has a sidecar that fails at once, which does not fail the run.
-func failingSidecar(words ...string) recipe {
-	return func(draw draw) (crds.TaskRunSpec, Expect) {
-		work := draw(0, 4*time.Second, "work")
-		return restarting(embedded(stepOf("only", sleeping(work))), words...), Expect{Reason: succeeded, Work: work + 2*time.Second}
-	}
+// sidecarThatRecovers fails twice before its steps start.
+func sidecarThatRecovers(draw draw) (crds.TaskRunSpec, Expect) {
+	work := draw(0, 4*time.Second, "work")
+	return restarting(embedded(stepOf("only", sleeping(work))), "exit=1", "until=2", "ready=500ms"), Expect{Reason: succeeded, Work: work + 20*time.Second}
 }
 
-// sidecarThatNeverComes needs enable-kubernetes-sidecar.
+func sidecarOutOfMemory(draw draw) (crds.TaskRunSpec, Expect) {
+	return restarting(embedded(stepOf("never")), "oom", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarOOM), Work: 45 * time.Second}
+}
+
 func sidecarThatNeverComes(draw draw) (crds.TaskRunSpec, Expect) {
 	return restarting(embedded(stepOf("never")), "exit=4", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarFailed), Work: 45 * time.Second}
 }
