@@ -36,7 +36,9 @@ func admitReview(t *testing.T, document string, r review) string {
 		t.Fatal(err)
 	}
 	r.kind, r.requestVersion, r.object = meta.Kind, meta.GroupVersionKind().Version, string(raw)
-	h := NewHandler(Config{Options: func() validation.Options { return validation.Options{Resolver: func(name string) bool { return name == "bundles" }} }})
+	h := NewHandler(Config{Options: func() validation.Options {
+		return validation.Options{Resolver: func(name string) bool { return name == "bundles" }}
+	}})
 	var warnings []string
 	for _, path := range []string{PathDefault, PathValidate} {
 		answer := ask(t, h, path, r)

@@ -100,7 +100,7 @@ func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path)
 				used = append(used, v.Name)
 			}
 		})
-		problem := ""
+		var problem string
 		switch {
 		case len(used) == 0:
 			continue

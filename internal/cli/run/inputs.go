@@ -29,7 +29,7 @@ func Load(paths []string, stdin io.Reader, disabled map[lint.Rule]bool) (*lint.I
 		return nil, err
 	}
 	in.Report.Findings = slices.DeleteFunc(in.Report.Findings, func(f lint.Finding) bool {
-		drop := f.Rule == lint.RulePortability || checkedByNew.MatchString(f.Field + ": " + f.Message)
+		drop := f.Rule == lint.RulePortability || checkedByNew.MatchString(f.Field+": "+f.Message)
 		if drop && f.Severity == lint.Error {
 			in.Report.Errors--
 		}
