@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -56,7 +57,8 @@ func (s *logsSession) record(command string) {
 func (s *logsSession) compareWith(golden string) {
 	s.t.Helper()
 	want, err := os.ReadFile(golden)
-	if got := strings.ReplaceAll(s.text.String(), s.ns, "NS"); err != nil || got != string(want) {
+	got := regexp.MustCompile(`until \S+Z`).ReplaceAllString(strings.ReplaceAll(s.text.String(), s.ns, "NS"), "until TIME")
+	if err != nil || got != string(want) {
 		s.t.Errorf("the session differs from %s (%v):\n%s", golden, err, got)
 	}
 }

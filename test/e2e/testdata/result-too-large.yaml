@@ -1,4 +1,4 @@
-# expect: Succeeded=False reason=StepFailed message="\"a\" has 5000 bytes"
+# expect: Succeeded=False reason=TaskRunResultLargerThanAllowedLimit message="\"a\" has 5000 bytes"
 # a result of 5000 bytes
 # Right: fails, and the condition says that a result was too large
 apiVersion: tekton.dev/v1
