@@ -17,10 +17,8 @@ type quotaRejection struct {
 	name string
 }
 
-func exceedsQuota(e apiserver.Exchange) bool { return strings.Contains(e.Message, "exceeded quota") }
-
 func (f *Facts) seeQuotaRejection(e apiserver.Exchange) {
-	if e.Owner == "" || !exceedsQuota(e) {
+	if e.Owner == "" || !strings.Contains(e.Message, "exceeded quota") {
 		return
 	}
 	switch e.Resource {
@@ -37,8 +35,8 @@ func (f *Facts) seeQuotaRejection(e apiserver.Exchange) {
 	}
 }
 
-// waitedForQuota reports whether a quota rejected this child, or a create that had to precede it,
-// so recently that the run was still backing off.
+// waitedForQuota reports whether a quota rejected one of the run's creates so shortly before this
+// child's creation that the run was still backing off.
 func (p *PipelineRun) waitedForQuota(c *Child) bool {
 	return slices.ContainsFunc(p.quotaRejections, func(r quotaRejection) bool {
 		return !r.at.After(c.created) && c.created.Sub(r.at) < longestBackoff+promptly

@@ -243,17 +243,19 @@ func FaultKinds() []string {
 	return slices.Compact(kinds)
 }
 
-// failedForRejection reports whether an attempt has failed for an injected rejection of
-// its pod or PVC. An exhausted quota counts only for a PVC, because a run must wait
-// for room for its pod.
+// failedForRejection reports whether an attempt has failed for one of the finalRejections.
 func failedForRejection(c crds.Condition) bool {
-	overQuota := c.Reason == string(crds.TaskRunReasonCouldntCreateWorkspacePVC) && strings.Contains(c.Message, "exceeded quota")
-	return strings.HasPrefix(c.Message, "failed to create ") && (overQuota || containsAny(c.Message, finalRejections()))
+	return strings.HasPrefix(c.Message, "failed to create ") && containsAny(c.Message, finalRejections())
 }
 
-// finalRejections identify the injected rejections that may fail an attempt.
+// finalRejections identify the rejections of a pod or PVC that may fail an attempt.
 func finalRejections() []string {
-	return []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated", "cannot create resource"}
+	return []string{limitRange().Error(), webhookSaysNo().Error(), noServiceAccount().Error(), "because it is being terminated"}
+}
+
+// awaitedRejections identify those that say nothing about the run, so it must wait.
+func awaitedRejections() []string {
+	return []string{"exceeded quota", webhookAway().Error(), "cannot create resource"}
 }
 
 func containsAny(message string, parts []string) bool {

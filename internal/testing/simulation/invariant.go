@@ -63,7 +63,7 @@ func Invariants() []Invariant {
 		{"I29", "a task that a user can see as succeeded ran every combination in the user's spec", noFalseSuccess},
 		{"I30", "timeouts.finally expires on time, even if a quota blocks the finally tasks", finallyTimesOut},
 		{"fault 5", "a silent watch is dropped within 90 s", silenceIsNoticed},
-		{"fault 17", "a pod that exceeds a quota never fails its TaskRun; any other rejection that does is in the message", rejectionsAreAwaitedOrReported},
+		{"fault 17", "a TaskRun waits while a quota, RBAC or an unavailable webhook blocks its pod, and fails for another rejection only with that in its message", rejectionsAreAwaitedOrReported},
 		{"I4b", "timestamps match state changes, results appear at completion, and no timeout fires early", inItsTime},
 		{"I5b", "the pod of a completed run stops", nothingGoesOn},
 		{"I5c", "a started pod and its logs are kept unless the run is cancelled or times out", logsStay},

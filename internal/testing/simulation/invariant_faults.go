@@ -29,7 +29,7 @@ func silenceIsNoticed(f *Facts, report report) Check {
 }
 
 // rejectionsAreAwaitedOrReported is the invariant of fault 17. While its pod is rejected, a TaskRun
-// may be cancelled or time out. Otherwise it may fail only with a rejection other than a quota in
+// may be cancelled or time out. Otherwise it may fail only with one of the finalRejections in
 // its message. I2 detects a run that is never retried.
 func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 	refused := map[types.NamespacedName]string{} // the last rejection of each run that has no pod
@@ -45,7 +45,7 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 			delete(refused, run)
 		case e.Resource == "pods" && e.Committed() && e.After == nil:
 			pods[run]--
-		case createsPod(e.Request) && pods[run] == 0 && (exceedsQuota(e) || containsAny(e.Message, finalRejections())):
+		case createsPod(e.Request) && pods[run] == 0 && (containsAny(e.Message, awaitedRejections()) || containsAny(e.Message, finalRejections())):
 			refused[run] = e.Message
 		}
 		before, after, ok := changes(e)

@@ -296,6 +296,9 @@ var planted = map[string][]twins{
 	}, {
 		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails(limitRange().Error()) },
 		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails("forbidden") },
+	}, {
+		func(l *tale) { l.run(); l.refusedPod(webhookSaysNo()); l.creationFails(webhookSaysNo().Error()) },
+		func(l *tale) { l.run(); l.refusedPod(webhookAway()); l.creationFails(webhookAway().Error()) },
 	}},
 	"I11": {{
 		func(l *tale) { l.refused(20) },
