@@ -15,7 +15,10 @@ import (
 	"millrace/crds/fields"
 )
 
-const maxConcurrencyGroupBytes = 1024
+const (
+	annotationDomain         = "millrace.dev/"
+	maxConcurrencyGroupBytes = 1024
+)
 
 // Annotations validates the concurrency, rerun, prestart and control annotations of an object of
 // the given kind. An unknown annotation is not an error.
@@ -37,10 +40,10 @@ func ValidAnnotations(kind string, annotations map[string]string) map[string]str
 	return annotations
 }
 
-// ChecksAnnotation reports whether validation may reject an annotation or warn about it.
+// ChecksAnnotation reports whether an annotation is one that users set for Millrace, or resembles one.
 func ChecksAnnotation(name string) bool {
 	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) || resemblesControl(name) ||
-		strings.HasPrefix(name, "millrace.dev/") && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
+		strings.HasPrefix(name, annotationDomain) && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
 }
 
 type runWithCondition interface {
@@ -68,18 +71,28 @@ func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
 }
 
+// writtenByController reports whether the controller or the CLI puts an annotation on runs, so that
+// copies and exports of a run have it too.
+func writtenByController(name string) bool {
+	return slices.Contains([]string{
+		"legacy-params", "literals", "parent-queues", "pipeline-claims", "queue-ticket", "reuse-request", "several-pvcs", "status-message",
+	}, strings.TrimPrefix(name, annotationDomain))
+}
+
 // validateAnnotations checks the annotations that Annotations does. parent is the path of the
 // embedded object that has them, or nil for the top-level object.
 func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
-		if ChecksAnnotation(name) {
+		if ChecksAnnotation(name) || strings.HasPrefix(name, annotationDomain) && !writtenByController(name) {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
 		switch fldPath := annotationPath(parent, name); {
+		case !ChecksAnnotation(name):
+			r.warnf(fldPath, "%s: remove it, or use a prefix of your own", UnknownAnnotation)
 		case !slices.Contains(knownAnnotations(), name):
 			r.warnf(fldPath, "%s: did you mean %s?", UnknownAnnotation, closestAnnotation(name))
 		case r.IgnoreInvalidAnnotations:
@@ -91,7 +104,7 @@ func (r *validationReport) validateAnnotations(kind string, annotations map[stri
 	}
 }
 
-// UnknownAnnotation is part of the warning about an annotation that resembles one of Millrace's.
+// UnknownAnnotation is part of the warning about an annotation that Millrace does not read.
 const UnknownAnnotation = "unknown annotation has no effect"
 
 // closestAnnotation returns the known annotation whose name, without its prefix, shares the largest

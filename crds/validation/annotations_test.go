@@ -79,6 +79,19 @@ func TestUnknownAnnotationsGetAWarningWithAHint(t *testing.T) {
 	}
 }
 
+func TestOnlyUnknownAnnotationsInOurDomainWarnWithoutAHint(t *testing.T) {
+	for name, want := range map[string]string{
+		"millrace.dev/team": "[] [metadata.annotations[millrace.dev/team]: unknown annotation has no effect: remove it, or use a prefix of your own]",
+		"example.com/team":  "[] []", crds.AnnotationReuseRequest: "[] []", "millrace.dev/queue-ticket": "[] []",
+	} {
+		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}
+		run.Annotations = map[string]string{name: "x"}
+		if got := fmt.Sprint(validation.PipelineRun(run, validation.Options{})); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
 func TestInFlight(t *testing.T) {
 	for text, want := range map[string]bool{
 		"{}": false,

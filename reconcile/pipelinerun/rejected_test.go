@@ -131,5 +131,4 @@ pipelineSpec:
 		w.reconcile()
 		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
 	}
-
 }
