@@ -36,6 +36,16 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 		wants(exitFailed).tells("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).says("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
+func TestCompressUpToCompressesOnlyMessagesBelowItsLimit(t *testing.T) {
+	p := newPod(t)
+	write := func(size string) string { return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r") }
+	flags := []string{"-results", "r", "-max_message", "3072", "-compress_up_to", "4096"}
+	raw, err := os.ReadFile(p.sh(write("3900"), flags...).wants(0).message)
+	p.must(err)
+	equal(t, "compressed", strings.HasPrefix(string(raw), compressedPrefix), true)
+	p.sh(write("4100"), flags...).wants(exitFailed).tells("3/TooLarge", `"r" has 4100 bytes (a step can report 3072 bytes, JSON included)`)
+}
+
 // collector runs `entrypoint results` in the pod.
 func (p *pod) collector(flags ...string) *exec.Cmd {
 	p.t.Helper()

@@ -100,7 +100,8 @@ func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEn
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
 func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
-	if s.compressionEnabled && len(plain) > s.maxMessageBytes && len(plain) <= maxUncompressedSize {
+	allowed := s.compressionEnabled && len(plain) <= maxUncompressedSize || len(plain) <= s.maxCompressedInput
+	if allowed && len(plain) > s.maxMessageBytes {
 		return compressMessage(plain)
 	}
 	return plain

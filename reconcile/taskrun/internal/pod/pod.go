@@ -135,7 +135,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, inputs.workspaces.Volumes(), inputs.template.Volumes)
 	steps := b.stepContainers(inputs)
 	native, regular := b.sidecarContainers(inputs.workspaces)
-	pod.Spec.InitContainers = slices.Concat(b.initContainer(inputs), workingDirInitializers(steps, pod.Spec.Volumes), native)
+	initializers := workingDirInitializers(steps, pod.Spec.Volumes)
+	pod.Spec.InitContainers = slices.Concat(b.initContainer(inputs), initializers, native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
@@ -147,7 +148,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		containerCount++
 	}
 	for i, step := range inputs.steps {
-		steps[i].Args = append(b.stepPathFlags(inputs, i), b.entrypointArgs(step, steps[i].Env, i, terminationMessageLimit(containerCount))...)
+		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), compressionFlags(containerCount, len(initializers)),
+			b.entrypointArgs(step, steps[i].Env, i, terminationMessageLimit(containerCount)))
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular)
 	if b.needsResultsSidecar() {
