@@ -116,6 +116,11 @@ pipelineSpec:
 	}
 	for _, err := range []error{apierrors.NewInvalid(schema.GroupKind{Kind: planner.KindPVC}, "c", nil), forbidden("maximum storage usage per PersistentVolumeClaim is 1Mi")} {
 		w, claim := start(err)
+		if apierrors.IsForbidden(err) {
+			wantText(t, w.run.Succeeded().Reason, "PipelineRunPending")
+			w.now = w.now.Add(time.Minute)
+			w.reconcile()
+		}
 		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " + claim + ": " + err.Error())
 	}
 

@@ -120,7 +120,7 @@ func (d *DAG) FinallyTimedOut() bool {
 }
 
 // HasUnstartedCombinations reports whether a matrix has started only some of its combinations.
-func (d *DAG) HasUnstartedCombinations() bool {
+func HasUnstartedCombinations(d *DAG) bool {
 	return slices.ContainsFunc(d.Tasks, func(t *Task) bool { return t.isStartedMatrix() && t.unstarted() > 0 })
 }
 

@@ -56,8 +56,8 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		return nil
 	case len(t.Runs) > 0: // children exist, but status.childReferences does not list them yet
 		t.State = d.resumeState(t)
-		if d.reasonToAbandon(t) != "" {
-			d.recordWithoutStarting(t)
+		if reasonToAbandon(d, t) != "" {
+			recordWithoutStarting(d, t)
 		}
 		return nil
 	}
@@ -91,7 +91,7 @@ func (d *DAG) resumeState(t *Task) State {
 // recordWithoutStarting handles a task whose children are unlisted when the run stops. A quota or a
 // crash may have left its matrix incomplete, so a matrix first has its size stored, and is then
 // evaluated as a limitedMatrix. If the size is unknown, the task stays Ready and Start rejects it.
-func (d *DAG) recordWithoutStarting(t *Task) {
+func recordWithoutStarting(d *DAG, t *Task) {
 	size := 1
 	if t.Matrix != nil {
 		if t.State != Ready || !d.loadReferencedResults(t) {
@@ -111,7 +111,7 @@ func (d *DAG) recordWithoutStarting(t *Task) {
 }
 
 // reasonToAbandon returns why a task that has children may not create any more, or "".
-func (d *DAG) reasonToAbandon(t *Task) crds.SkippingReason {
+func reasonToAbandon(d *DAG, t *Task) crds.SkippingReason {
 	reason := cmp.Or(d.StopReason(t), d.timeoutSkipReason(t))
 	if reason == "" && !t.Final && d.Scope.Run.Status.FinallyStartTime != nil {
 		return crds.SkippingReasonStopping // the user cleared spec.status too late

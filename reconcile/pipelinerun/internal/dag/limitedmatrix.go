@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"millrace/crds"
-	"millrace/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
@@ -29,7 +28,10 @@ type limitedMatrix struct {
 func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
 	for _, t := range d.Tasks {
 		if size := cmp.Or(t.unstoredSize, unstoredLimitedSize(d, t)); size > 1 {
-			annotations = pure.Merged(annotations, map[string]string{rerun.AnnotationCombinations + t.Name: strconv.Itoa(size)})
+			if annotations == nil {
+				annotations = map[string]string{}
+			}
+			annotations[rerun.AnnotationCombinations+t.Name] = strconv.Itoa(size)
 		}
 	}
 	return annotations
@@ -80,7 +82,7 @@ func (m limitedMatrix) evaluate() {
 		return
 	}
 	t.State = t.stateFromRuns()
-	switch reason := d.reasonToAbandon(t); {
+	switch reason := reasonToAbandon(d, t); {
 	case reason == "" && (t.unstarted() > 0 || t.hasUnlistedChild()):
 		t.State = d.resumeState(t)
 	case t.unstarted() > 0 && t.State == Succeeded:

@@ -199,7 +199,7 @@ func (p *planner) checkRejectedCreates() (blocked runstatus.Blocked, retry time.
 		switch err := rejection.Err; {
 		case apierrors.IsAlreadyExists(err):
 			continue // a name conflict fails only the task; see startTask
-		case isPVC && !rejection.shouldRetryPVC():
+		case isPVC && !rejection.shouldRetryPVC(p.Run, p.now):
 			return blocked, 0, failure.New(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", runinfo.Key(p.Run), name, err)
 		case isPVC:
 			blocked.PVCMessage = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
@@ -217,13 +217,17 @@ func childCreationFailure(name string, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
 }
 
-// shouldRetryPVC reports whether a rejected PVC create is caused by the state of the cluster and
-// not by the PVC. The run's timeouts limit the wait.
-func (r Rejection) shouldRetryPVC() bool {
+// pvcGracePeriod is how long a run waits for a user to lift a PVC's rejection, as a TaskRun does.
+const pvcGracePeriod = time.Minute
+
+// shouldRetryPVC reports whether to retry a rejected PVC create. Only the run's timeouts limit the
+// wait for quota or for the end of an outage. A LimitRange or a policy gets pvcGracePeriod.
+func (r Rejection) shouldRetryPVC(run *crds.PipelineRun, now time.Time) bool {
 	temporary := slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "being terminated", "cannot create resource"}, func(phrase string) bool {
 		return apierrors.IsForbidden(r.Err) && strings.Contains(r.Err.Error(), phrase)
 	})
-	return temporary || apierrors.IsConflict(r.Err) || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable
+	return temporary || apierrors.IsConflict(r.Err) || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable ||
+		r.Retryable && !runinfo.HasElapsed(run.Status.StartTime, pvcGracePeriod, now)
 }
 
 func backoffSinceLastTransition(run *crds.PipelineRun, now time.Time) time.Duration {

@@ -125,7 +125,7 @@ func (b *Builder) finalCondition(n taskCounts) crds.Condition {
 		return failedCondition(crds.PipelineRunReasonFailed, message+b.describeDeletedChildren()+b.describeFinallyTimeout())
 	case runinfo.IsEndingGracefully(b.Run):
 		return conditionForFailure(b.Cancelled())
-	case n.cancelled > 0 || b.DAG.HasUnstartedCombinations():
+	case n.cancelled > 0 || dag.HasUnstartedCombinations(b.DAG):
 		return failedCondition(crds.PipelineRunReasonCancelled, message)
 	case n.skipped > 0:
 		return succeededCondition(crds.PipelineRunReasonCompleted, message)
