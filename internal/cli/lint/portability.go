@@ -66,7 +66,7 @@ func (c portabilityChecker) checkTask(spec *crds.TaskSpec, at *field.Path) {
 	}
 	for i, sidecar := range spec.Sidecars {
 		if sidecar.RestartPolicy != nil && !c.config.NativeSidecars {
-			c.warnf(at.Child("sidecars").Index(i).Child("restartPolicy"), "Tekton sets this on a regular container, which Kubernetes rejects or keeps restarting: remove it, or set enable-kubernetes-sidecar")
+			c.warnf(at.Child("sidecars").Index(i).Child("restartPolicy"), "Tekton does not restart this sidecar: remove the field, or set enable-kubernetes-sidecar")
 		}
 	}
 }
