@@ -350,7 +350,7 @@ func Mutations() []Mutation {
 			New: `	return status.Status().Code >= http.StatusInternalServerError && !mutated("transient-is-fatal") ||`,
 		},
 		{
-			Name: "quota-is-fatal", Description: "an exceeded quota fails the run", CaughtBy: "I16",
+			Name: "quota-is-fatal", Description: "an exceeded quota fails the run", CaughtBy: "fault 17",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
 			Old: `		return pl.awaitQuota(runStatus, err)
 `,

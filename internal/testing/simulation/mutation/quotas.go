@@ -17,15 +17,6 @@ func quotaMutations() []Mutation {
 			New: `t.Recorded || t.State == Ready && !mutated("finally-waits-for-quota") ||`,
 		},
 		{
-			Name: "quota-unrecognized", Description: "an exceeded pod quota is treated like any other rejection", CaughtBy: "fault 17",
-			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
-			Old: `func isQuotaExceeded(err error) bool {`,
-			New: `func isQuotaExceeded(err error) bool {
-	if mutated("quota-unrecognized") {
-		return false
-	}`,
-		},
-		{
 			Name: "rejection-unreported", Description: "a run fails for a rejected pod without the rejection in its message", CaughtBy: "fault 17",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("refused: namespace"),
 			Old: `	hint := "invalid TaskSpec"

@@ -16,9 +16,10 @@ func rerunMutations() []Mutation {
 			New: `len(kept) > 0 && !(mutated("repeat-after-ignored") && slices.ContainsFunc(t.Needs, func(i int) bool { return len(tasks[i].failedChildren) > 0 })) {`,
 		},
 		{
-			Name: "repeat-deleted", Description: "a rerun repeats a task whose TaskRun was deleted", CaughtBy: "I19",
+			Name: "repeat-deleted", Description: "a rerun does not report that it repeats a task whose TaskRun was deleted", CaughtBy: "I19",
 			Dir: "reconcile/rerun", Plans: workloadOnly(simulation.Features),
-			Old: `case len(t.deletedChildren) > 0:`, New: `case len(t.deletedChildren) > 0 && !mutated("repeat-deleted"):`,
+			Old: `t.setActionf(Repeat, "its %s %s has been deleted`,
+			New: `t.setActionf(map[bool]Action{false: Repeat, true: Run}[mutated("repeat-deleted")], "its %s %s has been deleted`,
 		},
 		{
 			Name: "repeat-nested", Description: "a rerun does not report the tasks that it repeats in a nested pipeline", CaughtBy: "I19",
