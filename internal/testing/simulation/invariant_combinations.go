@@ -86,7 +86,7 @@ func (k successCheck) newRequestedRun(run *crds.PipelineRun) *requestedRun {
 		return r
 	}
 	if ref := run.Spec.PipelineRef; ref != nil {
-		r.ref = definitionKey{run.Namespace, string(ref.Resolver), ref.Name}
+		r.ref = definitionKey{run.Namespace, ref.Resolver, ref.Name}
 		if len(ref.Params) > 0 {
 			r.ref.name = ref.Params[0].Value.StringVal
 		}

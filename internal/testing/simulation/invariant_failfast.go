@@ -65,7 +65,9 @@ func (f *Facts) namedFailure(p *PipelineRun, message string) string {
 	return named[0].Name
 }
 
-func mentions(message, task string) bool { return task != "" && strings.Contains(message, `"`+task+`"`) }
+func mentions(message, task string) bool {
+	return task != "" && strings.Contains(message, `"`+task+`"`)
+}
 
 // failsFast is I26.
 func failsFast(f *Facts, report report) Check {
