@@ -28,8 +28,9 @@ export CGO_ENABLED ?= 0
 # With -trimpath, tests, tools and the image share one build cache, also between
 # checkouts. make lint runs vet, so go test need not.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
-# The releases whose exported Go API must keep working, and that make e2e-install upgrades from.
-RELEASED := 383e0e7 a227d94
+# The releases whose Go API and recorded runs must keep working, and that make e2e-install upgrades from.
+RELEASED := 383e0e7 a227d94 08948e1
+FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 
 ##@ Start here
 
@@ -51,6 +52,7 @@ verify: ## make test plus the slow suites: simulations, fuzzing, fault injection
 	$(MAKE) sim SEEDS=500
 	$(MAKE) sim-features SEEDS=500
 	$(MAKE) sim-prestart SEEDS=500
+	$(MAKE) sim-controls SEEDS=500
 	$(MAKE) sim-plans
 	$(MAKE) sim-planted
 	$(MAKE) fuzz
@@ -180,7 +182,7 @@ sim-prestart: ## make sim for pipelines that create their pods early
 	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)
 
 .PHONY: sim-controls
-sim-controls: ## make sim for fail fast, parallelism limits and retry policies
+sim-controls: ## make sim for fail fast, parallelism limits, retry policies and quotas
 	@WORKLOAD=controls $(MAKE) sim FROM=$(FROM)
 
 .PHONY: sim-plans
@@ -218,7 +220,12 @@ e2e-nodes: ## coscheduling with the real scheduler and three kwok nodes, on a cl
 
 .PHONY: e2e-install
 e2e-install: ## run the documented install, upgrade and uninstall commands on a temporary cluster, from each release (or FROM=COMMIT)
-	@FROM='$(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))' test/operate/operate.sh install
+	@FROM='$(FROM_RELEASES)' test/operate/operate.sh install
+	@test/parity/releases.sh upgrade $(filter $(RELEASED),$(FROM_RELEASES))
+
+.PHONY: record-releases
+record-releases: ## record what each release (or FROM=COMMIT) does with new inputs, for make parity (ONLY=pattern: record these again)
+	@ONLY='$(ONLY)' test/parity/releases.sh record $(FROM_RELEASES)
 
 .PHONY: e2e-release
 e2e-release: ## the part of e2e-install that installs, upgrades and uninstalls from the files of make release
@@ -257,8 +264,8 @@ acceptance: ## apply each file of DIR (or those that LIST names) and report whet
 	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
 
 .PHONY: parity
-parity: ## compare results, logs and skips with those recorded from Tekton: test/parity, or PARITY_DIR (ONLY=pattern, PRESTART=1)
-	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
+parity: ## compare results, logs and skips with those recorded from Tekton and the releases, or in each PARITY_DIR (ONLY=pattern, PRESTART=1)
+	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' -dirs '$(abspath $(PARITY_DIR))' $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
 
 .PHONY: acceptance-validation
 acceptance-validation: ## check that the cluster accepts and rejects the objects in CASES as expected

@@ -4,8 +4,7 @@
 # and the end-to-end tests. Ends the cluster that it started; KEEP=1 leaves it.
 #   ACCEPTANCE_DIR, ACCEPTANCE_LIST   more YAML to try, as make acceptance does
 #   ACCEPTANCE_CASES                  more verdicts to compare, as make acceptance-validation does
-#   PARITY_DIR                        a folder with an expected.json, as for make parity
-#   OUTCOMES_DIR                      another such folder, with runs that fail or stop
+#   PARITY_DIR                        folders with an expected.json, as for make parity
 #   EXTRA=1                           also test/parity and the slower end-to-end tests; .ci/run sets it
 #   FULL=1                            EXTRA=1 and the slowest suites; make verify sets it
 set -euo pipefail
@@ -94,8 +93,7 @@ step "cluster (built once)" cluster
 [ -z "${FULL:-}" ] || step "the server beside its model" go test -count=1 -timeout 1h -tags e2e -run '^TestTheServerAnswersAsRecorded$' -v ./internal/testing/simulation/conformance
 step "image and install" install
 step "examples and bad input" examples
-[ -z "${PARITY_DIR:-}" ] || step "Tekton's examples, by value" make parity PARITY_DIR="$PARITY_DIR"
-[ -z "${OUTCOMES_DIR:-}" ] || step "failures and stops, by value" make parity PARITY_DIR="$OUTCOMES_DIR"
+[ -z "${PARITY_DIR:-}" ] || step "given samples, by value" make parity PARITY_DIR="$PARITY_DIR"
 [ -z "${EXTRA:-}${FULL:-}" ] || step "test/parity, by value" make parity PARITY_DIR=
 step "verdicts of admission" verdicts
 slow='OverlaysAreApplied|CrashLoopingNativeSidecar|Kill9RightAfterCreate|APipelineSurvivesKill9'

@@ -187,6 +187,7 @@ func (p *play) upgraded() {
 	kustomization := p.new.take(installPage, "Install", "apiVersion:")
 	install := p.new.take(installPage, "Install", "kubectl apply")
 	upgrade := p.new.take(upgradePage, "Upgrade", "kubectl diff")
+	preflight := p.new.take(upgradePage, "Roll back", "millrace preflight")
 	p.writes(p.new, kustomization)
 	for i, old := range p.old {
 		if i > 0 {
@@ -195,7 +196,7 @@ func (p *play) upgraded() {
 		}
 		p.writes(old, kustomization)
 		old.play(install)
-		p.upgradedFrom(old, upgrade)
+		p.upgradedFrom(old, upgrade, preflight)
 	}
 	p.stands("-k ../mine", 1)
 

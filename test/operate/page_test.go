@@ -68,7 +68,7 @@ const (
 var chapters = map[string][]string{
 	readme:       {"Try it", "Install it"},
 	installPage:  {"Install"},
-	upgradePage:  {"Upgrade", "Uninstall"},
+	upgradePage:  {"Upgrade", "Roll back", "Uninstall"},
 	shardingPage: {"Enable or disable sharding", "Shard assignments", "Change the replica count"},
 }
 

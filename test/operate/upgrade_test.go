@@ -12,12 +12,14 @@ import (
 const (
 	// firstRelease has no concurrency groups or reruns, and prefers a task's default to a pipeline's param.
 	firstRelease = "383e0e7"
+	// secondRelease accepts YAML that its successor rejected, and has no parallelism limits.
+	secondRelease = "a227d94"
 	// heldNamespace has the runs that wait in a step, or in a queue, until the upgrade is complete.
 	heldNamespace = "held"
 )
 
 // upgradedFrom upgrades an installed older version under load, rolls back, and upgrades again.
-func (p *play) upgradedFrom(old reader, upgrade string) {
+func (p *play) upgradedFrom(old reader, upgrade, preflight string) {
 	p.t.Helper()
 	ns := "upgrade-" + old.tag
 	sayf("%s is installed, and has work", old.tag)
@@ -27,6 +29,9 @@ func (p *play) upgradedFrom(old reader, upgrade string) {
 	checks := []func(){p.holdParamRun(old)}
 	if old.tag != firstRelease {
 		checks = append(checks, p.holdQueuedRun(), p.holdRerun(old))
+	}
+	if old.tag == secondRelease {
+		checks = append(checks, p.holdGatedRuns(), func() { p.checkRollbackPreflight(preflight) })
 	}
 	enough := begin(p.t, w)
 	more := func() {

@@ -29,7 +29,7 @@ type run struct {
 
 	Spec   struct{ Params []json.RawMessage }
 	Status struct {
-		Conditions    []struct{ Status, Reason string }
+		Conditions    []struct{ Status, Reason, Message string }
 		PodName       string
 		Steps         []crds.StepState
 		Sidecars      []struct{}
@@ -80,6 +80,9 @@ func (o *outcome) add(r run, path string) {
 	o.values[path+" succeeded"], o.values[path+" results"] = r.succeeded(), results
 	if len(r.Status.Conditions) > 0 {
 		o.values[path+" reason"] = r.Status.Conditions[0].Reason
+	}
+	if r.Labels["tekton.dev/memberOf"] == "finally" {
+		o.values[path+" finally"] = true
 	}
 	if r.Kind == crds.KindTaskRun {
 		o.values[path+" retries"] = len(r.Status.RetriesStatus)

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"flag"
-	"regexp"
 	"testing"
 	"time"
 
@@ -19,11 +18,7 @@ import (
 	"millrace/crds"
 )
 
-var (
-	prestart = flag.Bool("prestart", false, "turn prestart on in every PipelineRun, and skip the files that have none")
-
-	documentSeparator = regexp.MustCompile(`(?m)^---.*$`)
-)
+var prestart = flag.Bool("prestart", false, "turn prestart on in every PipelineRun, and skip the files that have none")
 
 // withPrestart adds the prestart annotation to each PipelineRun in a file. It skips the test if
 // there is none.

@@ -1,0 +1,159 @@
+//go:build e2e
+
+package parity_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+var (
+	timeout = flag.Duration("run-timeout", 10*time.Minute, "how long to wait for the runs of one file")
+
+	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
+	defaultNamespace = regexp.MustCompile(`namespace:\s*default\b`)
+	createdRunLine   = regexp.MustCompile(`(?m)^(taskrun|pipelinerun)\.\S+/(\S+)$`)
+)
+
+func newClient(t *testing.T) *kubernetes.Clientset {
+	t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
+	check(t, err)
+	config.QPS = -1
+	client, err := kubernetes.NewForConfig(config)
+	check(t, err)
+	return client
+}
+
+// An execution is one input file in a namespace of its own.
+type execution struct {
+	client    *kubernetes.Clientset
+	namespace string
+	text      []byte
+	lax       bool
+
+	rejected bool
+	created  []createdRun // in the order of the file
+	runs     []run        // as last listed, including children
+}
+
+type createdRun struct{ path, kind, name string }
+
+func (c createdRun) is(r run) bool { return strings.EqualFold(r.Kind, c.kind) && r.Name == c.name }
+
+// newExecution reads the file and creates its namespace.
+func newExecution(t *testing.T, client *kubernetes.Clientset, file string) *execution {
+	t.Helper()
+	text, err := os.ReadFile(fromRoot(file))
+	check(t, err)
+	e := &execution{client: client, lax: bytes.Contains(text, []byte("# lax:"))}
+	if *prestart {
+		text = withPrestart(t, text)
+	}
+	core := client.CoreV1()
+	// The recorded namespaces had 11 characters too, which matters where names are truncated.
+	ns, err := core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity"}}, metav1.CreateOptions{})
+	check(t, err)
+	check(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
+		_, err := core.ServiceAccounts(ns.Name).Get(ctx, "default", metav1.GetOptions{})
+		return err == nil, nil
+	}))
+	e.namespace = ns.Name
+	e.text = defaultNamespace.ReplaceAll(imageDigest.ReplaceAll(text, []byte("$1")), []byte("namespace: "+ns.Name))
+	return e
+}
+
+func (e *execution) deleteNamespace(t *testing.T) {
+	t.Helper()
+	check(t, e.client.CoreV1().Namespaces().Delete(t.Context(), e.namespace, metav1.DeleteOptions{}))
+}
+
+// create creates the file's objects. It returns an error if one of them is rejected.
+func (e *execution) create(t *testing.T) error {
+	t.Helper()
+	validate := "--validate=strict"
+	if e.lax {
+		validate = "--validate=ignore"
+	}
+	create := exec.CommandContext(t.Context(), "kubectl", "-n", e.namespace, "create", validate, "-f", "-", "-o", "name")
+	create.Stdin = bytes.NewReader(e.text)
+	out, err := create.CombinedOutput()
+	if exit := new(exec.ExitError); errors.As(err, &exit) {
+		e.rejected = true
+		return fmt.Errorf("kubectl create: %w\n%s", err, out)
+	}
+	check(t, err)
+	for i, match := range createdRunLine.FindAllStringSubmatch(string(out), -1) {
+		e.created = append(e.created, createdRun{fmt.Sprint("run", i), match[1], match[2]})
+	}
+	return nil
+}
+
+// await waits until the given runs and all child runs have completed.
+func (e *execution) await(t *testing.T, awaited []createdRun) error {
+	t.Helper()
+	if e.rejected {
+		return nil
+	}
+	return e.poll(t, func(r run) bool {
+		ignored := len(r.OwnerReferences) == 0 && !slices.ContainsFunc(awaited, func(c createdRun) bool { return c.is(r) })
+		return ignored || r.succeeded() != "Unknown"
+	})
+}
+
+// poll lists the runs until ready is true for each of them.
+func (e *execution) poll(t *testing.T, ready func(run) bool) error {
+	t.Helper()
+	return wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, false, func(context.Context) (bool, error) {
+		e.runs = listRuns(t, e.client, e.namespace)
+		return !slices.ContainsFunc(e.runs, func(r run) bool { return !ready(r) }), nil
+	})
+}
+
+// outcome describes the runs as last listed. want tells it which slow values are needed.
+func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
+	t.Helper()
+	if e.rejected {
+		return map[string]any{"created": false}
+	}
+	o := outcome{t: t, pods: e.client.CoreV1().Pods(e.namespace), runs: e.runs, want: want, values: map[string]any{"created": true}, paths: map[string]string{}}
+	for _, c := range e.created {
+		if i := slices.IndexFunc(e.runs, c.is); i >= 0 {
+			o.add(e.runs[i], c.path)
+		}
+	}
+	if *prestart {
+		checkWaitingPods(t, o.pods)
+	}
+	return o.normalized(e.namespace)
+}
+
+// listRuns lists parents first, so that a completed PipelineRun comes with all its children.
+func listRuns(t *testing.T, client *kubernetes.Clientset, namespace string) (runs []run) {
+	t.Helper()
+	for _, resource := range []string{"pipelineruns", "taskruns"} {
+		raw, err := client.RESTClient().Get().AbsPath("/apis/tekton.dev/v1/namespaces", namespace, resource).DoRaw(t.Context())
+		check(t, err)
+		var list struct{ Items []run }
+		check(t, json.Unmarshal(raw, &list))
+		runs = append(runs, list.Items...)
+	}
+	return runs
+}

@@ -1,0 +1,74 @@
+package parity_test
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+)
+
+const root = "../.."
+
+var documentSeparator = regexp.MustCompile(`(?m)^---.*$`)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// fromRoot resolves a path that is absolute or relative to the repository's root.
+func fromRoot(path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(root, path)
+}
+
+// repositoryInputs returns every file that a user could create in a new namespace to start a run.
+// It leaves out bench and crds, whose runs are samples for encoding and refer to made-up servers.
+func repositoryInputs(t *testing.T) (files []string) {
+	t.Helper()
+	check(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && path != "." && (path[0] == '.' || slices.Contains([]string{"bench", "crds", "devcluster", "dist"}, path)):
+			return fs.SkipDir
+		case strings.HasSuffix(path, ".yaml") && slices.ContainsFunc(kindsIn(t, path), isRunKind):
+			files = append(files, path)
+		}
+		return nil
+	}))
+	return files
+}
+
+func isRunKind(kind string) bool { return kind == crds.KindTaskRun || kind == crds.KindPipelineRun }
+
+// kindsIn returns the kinds of a file's objects. It returns nil if a document is not a Kubernetes
+// object, as in the planners' golden tests, or needs a particular namespace.
+func kindsIn(t *testing.T, file string) (kinds []string) {
+	t.Helper()
+	text, err := os.ReadFile(fromRoot(file))
+	check(t, err)
+	for _, document := range documentSeparator.Split(string(text), -1) {
+		var object *metav1.PartialObjectMetadata
+		switch err := yaml.Unmarshal([]byte(document), &object); {
+		case err == nil && object == nil:
+		case err != nil, object.APIVersion == "", object.Namespace != "" && object.Namespace != metav1.NamespaceDefault:
+			return nil
+		default:
+			kinds = append(kinds, object.Kind)
+		}
+	}
+	return kinds
+}

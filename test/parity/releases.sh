@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Installs each given release on a temporary cluster and runs this repository's inputs on it.
+#   releases.sh record COMMIT…    record new inputs in releases/COMMIT.txt (ONLY=pattern: record these again)
+#   releases.sh upgrade COMMIT…   pause the recorded inputs between tasks, and upgrade to this checkout
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. test/e2e/lib.sh
+unset KUBECONFIG KEEP
+export NAME=${NAME:-releases} PORT=${PORT:-16445} AUDIT=0
+root=$PWD
+
+# install_tree DIR builds and installs the checkout in DIR, and waits until it is the only controller.
+install_tree() (
+  cd "$1"
+  make image PLATFORM="linux/$(go env GOARCH)"
+  install_millrace "$("$root/devcluster/load-image.sh" "$PWD/.build/image")" REGISTRY_MIRROR=http://10.99.0.1:5000
+  until [ "$(kubectl -n tekton-pipelines get pods -o name | wc -l)" = 1 ]; do sleep 1; done
+)
+
+case ${1:-} in
+  record) test=(-run '^TestRecordRelease$' -run-timeout 4m) ;;
+  upgrade) test=(-run '^TestUpgradeBetweenTasks$' -upgrade "$root/test/parity/releases.sh install") ;;
+  install) eval "$(devcluster/env.sh)" && install_tree . && exit ;;
+  *) die "usage: releases.sh record|upgrade COMMIT…" ;;
+esac
+shift
+
+trap devcluster/down.sh EXIT
+for release in "$@"; do
+  title "$release"
+  git cat-file -e "$release" || die "commit $release is missing; run git fetch --unshallow"
+  tree=.build/releases/$release
+  rm -rf "$tree" && mkdir -p "$tree"
+  git archive "$release" | tar -x -C "$tree"
+  devcluster/down.sh
+  devcluster/up.sh
+  eval "$(devcluster/env.sh)"
+  VERSION=$release install_tree "$tree"
+  go test -count=1 -timeout 2h -tags e2e -parallel 16 -v ./test/parity "${test[@]}" -release "$release" -only "${ONLY:-}" | grep -v '^=== [RPC]'
+done

@@ -1,0 +1,211 @@
+package parity_test
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// A recording lists, for each input, facts such as "run0 succeeded". Its file has one line per
+// input: the path, a colon, and the facts separated by commas.
+type recording map[string][]string
+
+// releases returns the commits in the Makefile's RELEASED.
+func releases(t *testing.T) []string {
+	t.Helper()
+	text, err := os.ReadFile(fromRoot("Makefile"))
+	check(t, err)
+	match := regexp.MustCompile(`(?m)^RELEASED := (.+)$`).FindSubmatch(text)
+	if match == nil {
+		t.Fatal("the Makefile does not set RELEASED")
+	}
+	return strings.Fields(string(match[1]))
+}
+
+func recordingPath(release string) string { return "releases/" + release + ".txt" }
+
+// readLines returns the lines of a file without comments, or none if the file does not exist.
+func readLines(t *testing.T, path string) []string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if !errors.Is(err, fs.ErrNotExist) {
+		check(t, err)
+	}
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+}
+
+func loadRecording(t *testing.T, release string) recording {
+	t.Helper()
+	recorded := recording{}
+	for _, line := range readLines(t, recordingPath(release)) {
+		file, facts, _ := strings.Cut(line, ": ")
+		recorded[file] = strings.Split(facts, ", ")
+	}
+	return recorded
+}
+
+// parentPath returns the path of the run that a step or child belongs to, or "".
+func parentPath(path string) string { return path[:max(strings.LastIndex(path, "/"), 0)] }
+
+// factsOf summarizes an outcome for a recording.
+func factsOf(values map[string]any) (facts []string) {
+	if values["created"] == false {
+		return []string{"rejected"}
+	}
+	taskRuns := 0
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		path, property, _ := strings.Cut(key, " ")
+		parent := parentPath(path)
+		switch value := values[key]; {
+		case property == "retries":
+			taskRuns++
+		case property == "succeeded" && value == "True" && (parent == "" || values[path+" finally"] == true):
+			facts = append(facts, path+" succeeded")
+		case property == "succeeded" && value == "False" && parent == "":
+			facts = append(facts, fmt.Sprintf("%s failed (%s)", path, values[path+" reason"]))
+		case property == "succeeded" && parent == "":
+			facts = append(facts, path+" unfinished")
+		case property == "skipped" && value == true && values[parent+" succeeded"] == "False":
+			facts = append(facts, path+" skipped")
+		}
+	}
+	return append(facts, fmt.Sprint("TaskRuns ", taskRuns))
+}
+
+// A promise is a recorded fact that must stay true.
+type promise struct{ release, fact string }
+
+func isPromise(fact string) bool {
+	return strings.HasSuffix(fact, " succeeded") || strings.HasSuffix(fact, " skipped")
+}
+
+// run returns the path of the run that the file itself creates, such as run0.
+func (p promise) run() string { return p.fact[:strings.IndexAny(p.fact, "/ ")] }
+
+// loadWrong returns the facts that need not stay true, as "FILE: FACT". The file has the lines of a
+// recording, in groups that each end with an indented reason.
+func loadWrong(t *testing.T) map[string]bool {
+	t.Helper()
+	wrong, unexplained := map[string]bool{}, ""
+	for _, line := range readLines(t, "releases/wrong.txt") {
+		if unexplained = ""; line[0] == ' ' {
+			continue
+		}
+		file, facts, _ := strings.Cut(line, ": ")
+		for fact := range strings.SplitSeq(facts, ", ") {
+			wrong[file+": "+fact], unexplained = true, file
+		}
+	}
+	if unexplained != "" {
+		t.Fatalf("releases/wrong.txt: %s: add an indented line that says why the release was wrong", unexplained)
+	}
+	return wrong
+}
+
+// loadPromises returns the promises of all releases, by input.
+func loadPromises(t *testing.T) map[string][]promise {
+	t.Helper()
+	promises, wrong := map[string][]promise{}, loadWrong(t)
+	for _, release := range releases(t) {
+		for file, facts := range loadRecording(t, release) {
+			for _, fact := range facts {
+				if isPromise(fact) && !wrong[file+": "+fact] {
+					promises[file] = append(promises[file], promise{release, fact})
+				}
+			}
+		}
+	}
+	return promises
+}
+
+// brokenPromises describes each promise that an outcome does not keep.
+func brokenPromises(promises []promise, values map[string]any) (problems []string) {
+	for _, p := range promises {
+		path, property, _ := strings.Cut(p.fact, " ")
+		// A skipped step may run if the failure before it is fixed, so that its TaskRun succeeds.
+		ranAfterFailure := values[path+" log"] != nil && values[parentPath(path)+" succeeded"] != "True"
+		if property == "succeeded" && values[p.fact] != "True" || property == "skipped" && ranAfterFailure {
+			problems = append(problems, fmt.Sprintf("on release %s, %s; now: %s", p.release, p.fact, strings.Join(factsOf(values), ", ")))
+		}
+	}
+	return problems
+}
+
+func TestEveryInputIsRecordedForEveryRelease(t *testing.T) {
+	inputs := repositoryInputs(t)
+	slices.Sort(inputs)
+	for _, release := range releases(t) {
+		if diff := cmp.Diff(inputs, slices.Sorted(maps.Keys(loadRecording(t, release)))); diff != "" {
+			t.Errorf("%s is out of date; run make record-releases (-inputs +recorded):\n%s", recordingPath(release), diff)
+		}
+	}
+}
+
+func TestWrongListsOnlyRecordedPromises(t *testing.T) {
+	unused := loadWrong(t)
+	for _, release := range releases(t) {
+		for file, facts := range loadRecording(t, release) {
+			for _, fact := range slices.DeleteFunc(facts, func(fact string) bool { return !isPromise(fact) }) {
+				delete(unused, file+": "+fact)
+			}
+		}
+	}
+	for entry := range unused {
+		t.Errorf("releases/wrong.txt lists %q, which no release promised; remove it", entry)
+	}
+}
+
+func TestBrokenPromises(t *testing.T) {
+	before := map[string]any{
+		"run0 succeeded": "True", "run0 retries": 0, "run0/guarded skipped": true,
+		"run1 succeeded": "False", "run1 reason": "Failed", "run1 skipped": []any{"deploy"},
+		"run1/a#1 succeeded": "False", "run1/a#1 retries": 0, "run1/a#1/first log": []any{}, "run1/a#1/second skipped": true,
+		"run1/b#1 succeeded": "True", "run1/b#1 retries": 0,
+		"run1/f#1 succeeded": "True", "run1/f#1 retries": 0, "run1/f#1 finally": true,
+		"run2 succeeded": "Unknown",
+	}
+	facts := factsOf(before)
+	want := []string{"run0 succeeded", "run1 failed (Failed)", "run1/a#1/second skipped", "run1/f#1 succeeded", "run2 unfinished", "TaskRuns 4"}
+	if diff := cmp.Diff(want, facts); diff != "" {
+		t.Fatalf("facts (-want +got):\n%s", diff)
+	}
+	var promises []promise
+	for _, fact := range facts {
+		if isPromise(fact) {
+			promises = append(promises, promise{"old", fact})
+		}
+	}
+	for name, test := range map[string]struct {
+		key    string
+		value  any
+		broken int
+	}{
+		"a failure becomes a success":  {"run1 succeeded", "True", 0},
+		"a success becomes a failure":  {"run0 succeeded", "False", 1},
+		"a finally task does not run":  {"run1/f#1 succeeded", nil, 1},
+		"a step runs after a failure":  {"run1/a#1/second log", []any{}, 1},
+		"a sibling task fails instead": {"run1/b#1 succeeded", "False", 0},
+	} {
+		after := maps.Clone(before)
+		after[test.key] = test.value
+		if got := brokenPromises(promises, after); len(got) != test.broken {
+			t.Errorf("%s: got %q, want %d broken promises", name, got, test.broken)
+		}
+	}
+	fixed := maps.Clone(before)
+	fixed["run1/a#1 succeeded"], fixed["run1/a#1/second log"] = "True", []any{}
+	if got := brokenPromises(promises, fixed); len(got) > 0 {
+		t.Errorf("a step that runs because its TaskRun succeeds: got %q, want none", got)
+	}
+	if got := brokenPromises(promises, map[string]any{"created": false}); len(got) != 2 {
+		t.Errorf("a rejected file: got %q, want both successes reported", got)
+	}
+}
