@@ -38,7 +38,9 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 
 func TestCompressUpToCompressesOnlyMessagesBelowItsLimit(t *testing.T) {
 	p := newPod(t)
-	write := func(size string) string { return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r") }
+	write := func(size string) string {
+		return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r")
+	}
 	flags := []string{"-results", "r", "-max_message", "3072", "-compress_up_to", "4096"}
 	raw, err := os.ReadFile(p.sh(write("3900"), flags...).wants(0).message)
 	p.must(err)
