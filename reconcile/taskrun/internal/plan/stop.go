@@ -13,7 +13,9 @@ import (
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	message += previousStatusSuffix(pl.Run.Succeeded())
 	finish := pl.completeRun
-	if reason != crds.TaskRunReasonCancelled {
+	// Another owner's pod may be this run's with the owner reference removed. Nothing stops it, so a
+	// retry would run beside it.
+	if reason != crds.TaskRunReasonCancelled && podOwnership(pl.Pod, pl.Run) != ownedByOther {
 		finish = func(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 			return pl.completeAttempt(runStatus, condition, nil)
 		}
