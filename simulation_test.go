@@ -300,6 +300,10 @@ func TestOnePlan(t *testing.T) {
 func TestRegressionPlans(t *testing.T) {
 	onlyIf(t)
 	for _, text := range []string{
+		// A run timed out just after its pod lost its owner reference, and was retried beside that pod.
+		`seed=462 workload="storm" chaos=1`,
+		// A pod that a webhook denied was retried too often during the grace period.
+		`seed=211 workload="storm" chaos=1`,
 		// A pod was deleted on the word of a run from before it had waited for quota.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
 		// A child that had ended was asked to stop, on an old view of it.

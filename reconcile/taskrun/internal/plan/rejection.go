@@ -17,13 +17,9 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-const (
-	// rejectionGracePeriod is how long an attempt waits for a user to lift a rejection, for example by
-	// creating the ServiceAccount. It is limited, because the cause is often a mistake in the run.
-	rejectionGracePeriod = time.Minute
-	// maxGraceRetryDelay limits the delay between creates during the grace period.
-	maxGraceRetryDelay = 5 * time.Second
-)
+// rejectionGracePeriod is how long an attempt waits for a user to lift a rejection, for example by
+// creating the ServiceAccount. It is limited, because the cause is often a mistake in the run.
+const rejectionGracePeriod = time.Minute
 
 // A ClaimError is the API server's rejection of a workspace's PVC.
 type ClaimError struct {
@@ -58,7 +54,7 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
 	case pl.CreateErrRetriable && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) && pl.clock.now.Before(failAt):
 		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
-		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.clock.retryDelay(), maxGraceRetryDelay, failAt.Sub(pl.clock.now)))
+		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.clock.retryDelay(), failAt.Sub(pl.clock.now)))
 	case isClaim:
 		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
 	default:
