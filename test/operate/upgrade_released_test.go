@@ -61,7 +61,7 @@ func (p *play) loadStrayBundle() {
 	dir, err := layout.Write(p.t.TempDir(), empty.Index)
 	must(p.t, err)
 	must(p.t, dir.AppendImage(bundle))
-	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" localhost/bundle:1")
+	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" bundle:1")
 }
 
 // checkRollbackPreflight checks that the documented command names a run with a limited matrix until
