@@ -68,8 +68,8 @@ spec:
 	s.wantField("pipelinerun/"+name, `.metadata.annotations.chains\.tekton\.dev/signed`, "failed")
 }
 
-// The second task needs its own user to create a directory in the first task's, and the runtime to
-// create one in root's.
+// The second task needs its own user to create a directory in the first task's, and the image's
+// user to create one in root's.
 func TestStepsOfDifferentUsersShareMissingWorkingDirs(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -91,8 +91,8 @@ spec:
         steps:
         - {script: touch one}
         - {script: touch two ../three, securityContext: {runAsUser: 2000}}
-        - {script: "echo -n $(stat -c %u:%a . ../../user ../../user/a/b) >$(results.modes.path)", workingDir: w/root/scan}
+        - {script: "touch four; echo -n $(stat -c %u:%a . ../../user ../../user/a/b) >$(results.modes.path)", workingDir: w/root/scan}
 `)
 	s.untilPipelineRun("r", "Succeeded")
-	s.wantField("taskrun/r-b", ".status.results[0].value", "0:755 1000:755 1000:777")
+	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }

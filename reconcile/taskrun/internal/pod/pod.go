@@ -136,6 +136,9 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	steps := b.stepContainers(inputs)
 	native, regular := b.sidecarContainers(inputs.workspaces)
 	initializers := workingDirInitializers(steps, pod.Spec.Volumes)
+	if inputs.template.SecurityContext == nil && !b.Config.SetSecurityContext {
+		initializers = withImageUserFallbacks(initializers, pod.Spec.Volumes)
+	}
 	pod.Spec.InitContainers = slices.Concat(b.initContainer(inputs), initializers, native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)

@@ -26,7 +26,8 @@ func absoluteWorkingDir(dir string) string {
 //
 // Each directory is created with the image and security context of its first step, because only
 // that step's user may be able to write to the parent, and git requires it as the owner. Steps that
-// agree in both share a container. The runtime still creates a directory that this user cannot.
+// agree in both share a container. See withImageUserFallbacks for a directory that this user cannot
+// create.
 func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	type location struct{ volume, subPath, dir string }
 	seen := map[location]bool{}
@@ -49,6 +50,26 @@ func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) [
 		if mount.SubPathExpr != "" {
 			c.Env, c.EnvFrom = step.Env, step.EnvFrom
 		}
+	}
+	return initializers
+}
+
+// withImageUserFallbacks repeats, as the image's own user, each initializer whose runAsUser may be
+// unable to write to a volume. The root of a new PVC often belongs to root. Call it only for a pod
+// that sets no security context beyond those of its steps, so that no restriction is bypassed.
+func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Volume) []corev1.Container {
+	mayBelongToRoot := func(m corev1.VolumeMount) bool {
+		return !m.ReadOnly && !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name && v.EmptyDir != nil })
+	}
+	for _, c := range initializers {
+		sc := c.SecurityContext
+		if sc == nil || sc.RunAsUser == nil || *sc.RunAsUser == 0 || sc.RunAsNonRoot != nil && *sc.RunAsNonRoot || !slices.ContainsFunc(c.VolumeMounts, mayBelongToRoot) {
+			continue
+		}
+		fallback := *c.DeepCopy()
+		fallback.Name = layout.WorkingDirInitializer + "-" + strconv.Itoa(len(initializers))
+		fallback.SecurityContext.RunAsUser = nil
+		initializers = append(initializers, fallback)
 	}
 	return initializers
 }

@@ -14,7 +14,7 @@ func initializers(pod *corev1.Pod) string {
 	var all []string
 	for _, c := range pod.Spec.InitContainers[1:] {
 		text := c.Name + " " + c.Image
-		if c.SecurityContext != nil {
+		if c.SecurityContext != nil && c.SecurityContext.RunAsUser != nil {
 			text += fmt.Sprint(" as ", *c.SecurityContext.RunAsUser)
 		}
 		for _, mount := range c.VolumeMounts[1:] {
@@ -71,7 +71,8 @@ func TestWorkingDirIsCreatedAsTheUserOfItsFirstStep(t *testing.T) {
 		"working-dir-initializer-1 x as 1000 mounts /data: /data/a; " +
 		"working-dir-initializer-2 other mounts /data: /data/c; " +
 		"working-dir-initializer-3 x mounts /data: /data/b; " +
-		"working-dir-initializer-4 x mounts /v with E: /v/d"
+		"working-dir-initializer-4 x mounts /v with E: /v/d; " +
+		"working-dir-initializer-5 x mounts /data: /data/a"
 	if got := initializers(pod); got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
@@ -95,6 +96,22 @@ func TestStepsCompressResultsThatAnInitializerWouldDisplace(t *testing.T) {
 		args := strings.Join(podWithWorkspaces(t, "steps: ["+steps+"]").Spec.Containers[0].Args, " ")
 		if got := strings.Join(regexp.MustCompile(`-(compress_up_to|max_message) \d+`).FindAllString(args, -1), " "); got != want {
 			t.Errorf("%s: got %q, want %q", steps, got, want)
+		}
+	}
+}
+
+func TestImageUserCreatesAWorkingDirThatTheStepsUserMayNot(t *testing.T) {
+	const asUser = "working-dir-initializer x as 1000 mounts /data: /data/build"
+	for _, c := range []struct{ run, binding, context, want string }{
+		{"", "persistentVolumeClaim: {claimName: c}", "runAsUser: 1000", asUser + "; working-dir-initializer-1 x mounts /data: /data/build"},
+		{"", "persistentVolumeClaim: {claimName: c}", "runAsUser: 1000, runAsNonRoot: true", asUser},
+		{"podTemplate: {securityContext: {runAsNonRoot: true}}\n", "persistentVolumeClaim: {claimName: c}", "runAsUser: 1000", asUser},
+		{"", "emptyDir: {}", "runAsUser: 1000", asUser},
+	} {
+		run := parseRun(t, c.run+`workspaces: [{name: data, `+c.binding+`}]
+taskSpec: {workspaces: [{name: data, mountPath: /data}], steps: [{image: x, script: a, workingDir: /data/build, securityContext: {`+c.context+`}}]}`)
+		if got := initializers(must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }
