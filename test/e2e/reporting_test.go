@@ -37,3 +37,15 @@ func TestMistakesAreReportedAsByTekton(t *testing.T) {
 		})
 	}
 }
+
+func TestQuotaThatDemandsLimitsFailsTheRun(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
+	eventually(t, "the quota to apply", func() bool {
+		out, _ := s.says("", "run", "probe", "--image=busybox", "--dry-run=server")
+		return strings.Contains(out, "must specify limits.memory")
+	})
+	s.create(runYAML("TaskRun", "r", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
+	s.completes("taskrun/r", "", "PodCreationFailed", "must specify limits.memory")
+}
