@@ -28,7 +28,7 @@ func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
 		p.step(flags, p.path("scripts", "sidecar")).wants(3)
 		p.must(os.RemoveAll(p.path("run", "0")))
 		again := p.step(flags, p.path("scripts", "sidecar"))
-		again.Args = append(again.Args[:1:1], again.Args[3:]...) // it waits for nobody
+		again.Args = append(again.Args[:1:1], again.Args[3:]...) // drop the flag that waits for an earlier step
 		again.wants(3)
 	}
 }

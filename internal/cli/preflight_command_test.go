@@ -22,3 +22,11 @@ func TestPreflightExitsWithOneOnABlocker(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflightRejectsAnUnknownRollbackRelease(t *testing.T) {
+	var out strings.Builder
+	code := App{}.Execute(t.Context(), []string{"preflight", "--rollback-to", "0.2"}, func(string) string { return "" }, &out, &out)
+	if want := `--rollback-to: "0.2" is not an older release; use one of 0.1.0, 0.2.0, 0.3.0`; code == 0 || !strings.Contains(out.String(), want) {
+		t.Errorf("exit code %d, output %q, want an error with %q", code, out.String(), want)
+	}
+}

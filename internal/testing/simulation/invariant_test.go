@@ -25,8 +25,8 @@ type tale struct {
 	facts  *Facts
 	check  Check
 	found  []string
-	deaf   bool              // whoever asks does not hear the answer
-	sent   time.Duration     // and asked that long ago
+	deaf   bool              // the client does not receive the response
+	sent   time.Duration     // how long ago the request was sent
 	later  time.Duration     // is added to the time of each exchange
 	rerun  *apiserver.Object // if set, it owns new children
 }
