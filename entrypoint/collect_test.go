@@ -36,15 +36,20 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 		wants(exitFailed).tells("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).says("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
-func TestCompressUpToCompressesOnlyMessagesBelowItsLimit(t *testing.T) {
+func TestOverflowingMessageIsCompressedOrLogged(t *testing.T) {
 	p := newPod(t)
 	write := func(size string) string {
 		return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r")
 	}
-	flags := []string{"-results", "r", "-max_message", "3072", "-compress_up_to", "4096"}
+	flags := []string{"-results", "r", "-max_message", "3072", "-overflow_up_to", "4096"}
 	raw, err := os.ReadFile(p.sh(write("3900"), flags...).wants(0).message)
 	p.must(err)
 	equal(t, "compressed", strings.HasPrefix(string(raw), compressedPrefix), true)
+	random := p.sh("head -c 2925 /dev/urandom | base64 -w0 > "+p.path("results", "r"), flags...).wants(0)
+	raw, err = os.ReadFile(random.message)
+	p.must(err)
+	equal(t, "the message of an incompressible result", string(raw), messageInLog)
+	random.says("entrypoint: termination message: " + compressedPrefix)
 	p.sh(write("4100"), flags...).wants(exitFailed).tells("3/TooLarge", `"r" has 4100 bytes (a step can report 3072 bytes, JSON included)`)
 }
 

@@ -51,6 +51,7 @@
 //     only by the step's user. Their contents never reach the log or the termination message.
 //  17. -compress compresses a message that would not fit. Alternatively, `entrypoint results` prints
 //     all results after the last step, or only the size of a result that exceeds -max_size.
+//     With -overflow_up_to, a message that still does not fit goes to the log.
 //  18. `entrypoint sidecar` runs a sidecar's command and stops it after the last step. It then exits
 //     with 0 and reports the command's exit code in the termination message.
 //  19. `entrypoint await FILE N` runs step N of a prestarted pod. Until FILE has content, it only

@@ -31,7 +31,7 @@ type stepRunner struct {
 	continueOnError    bool
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
-	maxCompressedInput int           // without compressionEnabled, still compress a message of up to this size
+	maxOverflowBytes   int           // a message of up to this size is compressed, and then logged, if it does not fit
 	resultsInSidecar   bool          // the collector sidecar reports the results
 	maxMessageBytes    int           // termination message limit, in bytes
 	stdoutPath         string        // receives a copy of stdout
@@ -82,7 +82,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "how many `bytes` of termination message kubelet keeps")
 	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message where it would be too large")
-	f.IntVar(&s.maxCompressedInput, "compress_up_to", 0, "like -compress, but only for a message of at most this many `bytes`")
+	f.IntVar(&s.maxOverflowBytes, "overflow_up_to", 0, "compress a message of at most this many `bytes`, and log it if it still exceeds -max_message")
 	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")

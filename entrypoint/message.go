@@ -21,6 +21,10 @@ const maxCommandMessageBytes = 16 * maxMessageBytes
 // maxUncompressedSize is the largest message that the controller decompresses.
 const maxUncompressedSize = 1 << 20
 
+// messageInLog replaces a termination message that the step printed to its log. It is not JSON, so a
+// controller that does not read the log fails the run instead of losing the results.
+const messageInLog = "see the log"
+
 // entryType classifies an entry of the termination message. The values match Tekton's.
 type entryType int
 
@@ -91,7 +95,7 @@ func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEn
 		return nil, err
 	}
 	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, statusEntries))
-	if len(s.encodeMessage(all)) > s.maxMessageBytes {
+	if len(s.encodeMessage(all)) > max(s.maxMessageBytes, s.maxOverflowBytes) {
 		return nil, s.tooLargeError(all)
 	}
 	return all, nil
@@ -100,7 +104,7 @@ func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEn
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
 func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
-	allowed := s.compressionEnabled && len(plain) <= maxUncompressedSize || len(plain) <= s.maxCompressedInput
+	allowed := s.compressionEnabled && len(plain) <= maxUncompressedSize || len(plain) <= s.maxOverflowBytes
 	if allowed && len(plain) > s.maxMessageBytes {
 		return compressMessage(plain)
 	}
@@ -111,7 +115,12 @@ func (s stepRunner) writeEntries(entries []messageEntry) error {
 	if s.terminationPath == "" {
 		return nil
 	}
-	if err := overwriteFile(s.terminationPath, string(s.encodeMessage(entries))); err != nil {
+	message := string(s.encodeMessage(entries))
+	if len(message) > s.maxMessageBytes && s.maxOverflowBytes > 0 {
+		logf("termination message: %s", message)
+		message = messageInLog
+	}
+	if err := overwriteFile(s.terminationPath, message); err != nil {
 		return fmt.Errorf("writing the termination message: %w", err)
 	}
 	return nil

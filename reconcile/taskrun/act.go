@@ -21,11 +21,6 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-const maxLogBytes = 4 << 20
-
-// logRetryPeriod is how long a failed read of the results log is retried after the steps finish.
-const logRetryPeriod = time.Hour
-
 // performPlannedRead does the read that p requests: images, results log, pod events or pod.
 func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
@@ -64,19 +59,6 @@ func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName
 	}
 	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
 	r.runStates.updateActiveState(key, func(a *activeRun) { a.lastEventCheck = o.Events })
-	return nil
-}
-
-// readResultsLog reads the log of the results sidecar. A transient error is retried for
-// logRetryPeriod, because the node may come back. Any other error means that the results are lost.
-func (r *Reconciler) readResultsLog(ctx context.Context, o *observation) error {
-	log, err := r.deps.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, layout.ResultsSidecarName, maxLogBytes)
-	transient := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
-	if transient && time.Since(status.FinishedAt(o.Pod)) < logRetryPeriod {
-		return fmt.Errorf("read the log of the results: %w", err)
-	}
-	o.ResultsLogErr = err
-	o.ResultsLog = append([]byte{}, log...)
 	return nil
 }
 

@@ -3,6 +3,7 @@ package taskrun
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -81,6 +82,44 @@ func TestUnreadableResultsLogEventuallyFailsTheRun(t *testing.T) {
 			t.Error(c)
 		}
 	})
+}
+
+func TestTerminationMessageIsReadFromTheStepLog(t *testing.T) {
+	const line = `entrypoint: termination message: [{"key":"r","value":"%s","type":1}]` + "\n"
+	for log, want := range map[string]string{
+		fmt.Sprintf(line+"no newline"+line+"background process", "printed by the command", "last"): "Succeeded last",
+		"rotated away": "TaskRunResultLargerThanAllowedLimit",
+	} {
+		o := collecting(t, corev1.ContainerState{})
+		o.Pod.Spec.Containers, o.Pod.Status.ContainerStatuses, o.ResultsLog = o.Pod.Spec.Containers[:1], o.Pod.Status.ContainerStatuses[:1], nil
+		o.Pod.Status.ContainerStatuses[0].State.Terminated.Message = "see the log"
+		if p := makePlan(*o, time.Now(), Config{}); !p.ReadLog {
+			t.Fatal(p)
+		}
+		if err := New(Config{}, Parts{Client: fixedLog{log: log}}).readResultsLog(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		p := makePlan(*o, time.Now(), Config{})
+		got := conclusion(t, p).Reason
+		for _, action := range p.Actions {
+			if patch, ok := action.(plan.PatchStatus); ok && len(patch.Status.Results) > 0 {
+				got += " " + patch.Status.Results[0].Value.StringVal
+			}
+		}
+		if got != want {
+			t.Errorf("log %q: got %q, want %q", log, got, want)
+		}
+	}
+}
+
+type fixedLog struct {
+	Client
+
+	log string
+}
+
+func (c fixedLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]byte, error) {
+	return []byte(c.log), nil
 }
 
 type noLog struct{ Client }

@@ -96,3 +96,19 @@ spec:
 	s.untilPipelineRun("r", "Succeeded")
 	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }
+
+// Without the initializer, the pod has at most three containers, so a step can report 4 KiB.
+func TestWorkingDirDoesNotLowerTheResultLimit(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(runYAML("TaskRun", "r", `taskSpec: {results: [{name: r}], steps: [
+    {name: a, image: busybox, workingDir: a, script: "head -c 2850 /dev/urandom | base64 -w0 | tee copy >$(results.r.path); exit 3", onError: continue},
+    {name: b, image: busybox, workingDir: b, script: "cat ../a/copy", securityContext: {runAsUser: 1000}}]}`))
+	s.untilReason("r", "Succeeded")
+	want := s.must("logs", "r-pod", "-c", "step-b")
+	if len(want) != 3800 {
+		t.Fatalf("the result has %d bytes, want 3800", len(want))
+	}
+	s.wantField("taskrun/r", ".status.results[0].value", want)
+	s.wantField("taskrun/r", ".status.steps[0].terminated.exitCode", "3")
+}

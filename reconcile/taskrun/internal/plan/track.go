@@ -91,7 +91,7 @@ func (pl planner) statusForPod() crds.TaskRunStatus {
 }
 
 func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
-	if status.HasResultsSidecar(pl.Pod) && pl.ResultsLog == nil {
+	if pl.ResultsLog == nil && (status.HasResultsSidecar(pl.Pod) || len(status.LoggedMessages(pl.Pod)) > 0) {
 		return Plan{Why: "the results are in a log", ReadLog: true}
 	}
 	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)

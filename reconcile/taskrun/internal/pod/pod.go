@@ -151,7 +151,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 		containerCount++
 	}
 	for i, step := range inputs.steps {
-		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), compressionFlags(containerCount, len(initializers)),
+		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containerCount, len(initializers)),
 			b.entrypointArgs(step, steps[i].Env, i, terminationMessageLimit(containerCount)))
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular)

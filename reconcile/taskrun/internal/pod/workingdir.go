@@ -74,14 +74,14 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	return initializers
 }
 
-// compressionFlags lets a step compress the results that would fit in its termination message if
+// overflowFlags lets a step report the results that would fit in its termination message if
 // the pod had no initializers. The kubelet divides a pod's limit among all of its containers.
-func compressionFlags(containers, initializers int) []string {
+func overflowFlags(containers, initializers int) []string {
 	without := min(terminationMessageLimit(containers-initializers), maxTerminationMessageBytes)
 	if terminationMessageLimit(containers) >= without {
 		return nil
 	}
-	return []string{"-compress_up_to", strconv.Itoa(without)}
+	return []string{"-overflow_up_to", strconv.Itoa(without)}
 }
 
 func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {

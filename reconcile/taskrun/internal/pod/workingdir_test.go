@@ -85,16 +85,16 @@ func TestRelativeWorkingDirOfASidecar(t *testing.T) {
 	}
 }
 
-func TestStepsCompressResultsThatAnInitializerWouldDisplace(t *testing.T) {
+func TestStepsMayReportResultsThatAnInitializerWouldDisplace(t *testing.T) {
 	const plain, inSubdirectory = "{image: x, script: a}", "{image: x, script: a, workingDir: sub}"
 	for steps, want := range map[string]string{
 		inSubdirectory:                             "",
 		plain + "," + plain + "," + plain:          "-max_message 3072",
-		inSubdirectory + "," + plain:               "-compress_up_to 4096 -max_message 3072",
-		inSubdirectory + "," + plain + "," + plain: "-compress_up_to 3072 -max_message 2457",
+		inSubdirectory + "," + plain:               "-overflow_up_to 4096 -max_message 3072",
+		inSubdirectory + "," + plain + "," + plain: "-overflow_up_to 3072 -max_message 2457",
 	} {
 		args := strings.Join(podWithWorkspaces(t, "steps: ["+steps+"]").Spec.Containers[0].Args, " ")
-		if got := strings.Join(regexp.MustCompile(`-(compress_up_to|max_message) \d+`).FindAllString(args, -1), " "); got != want {
+		if got := strings.Join(regexp.MustCompile(`-(overflow_up_to|max_message) \d+`).FindAllString(args, -1), " "); got != want {
 			t.Errorf("%s: got %q, want %q", steps, got, want)
 		}
 	}

@@ -1,0 +1,35 @@
+package status
+
+import (
+	"bytes"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// A step prints its termination message to its log if only the working directory initializers
+// keep the message from fitting. See the entrypoint's -overflow_up_to.
+const (
+	messageInLog        = "see the log"
+	loggedMessagePrefix = "entrypoint: termination message: "
+)
+
+// LoggedMessages returns the states of the steps whose termination message is in their log, by
+// container name. The states point into pod.
+func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated {
+	states := map[string]*corev1.ContainerStateTerminated{}
+	for _, status := range stepStatuses(pod) {
+		if terminated := status.State.Terminated; terminated != nil && terminated.Message == messageInLog {
+			states[status.Name] = terminated
+		}
+	}
+	return states
+}
+
+// RestoreMessage sets the state's message to the last one in the step's log. If there is none, the
+// state stays as it is, and the run fails as it does for a truncated message.
+func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
+	if i := bytes.LastIndex(log, []byte(loggedMessagePrefix)); i >= 0 {
+		message, _, _ := bytes.Cut(log[i+len(loggedMessagePrefix):], []byte("\n"))
+		state.Message = string(message)
+	}
+}
