@@ -3,6 +3,7 @@ package webhook
 import (
 	"encoding/json"
 	"net/http"
+	"strings"
 	"unicode/utf8"
 
 	admissionv1 "k8s.io/api/admission/v1"
@@ -118,6 +119,12 @@ func (req admissionRequest) canSkipChecks() bool {
 		return true
 	}
 	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
+}
+
+// isNamedAfterSpec reports whether the object has the name that validation.UnmutatedName gives its spec.
+func (req admissionRequest) isNamedAfterSpec() bool {
+	var object partialObject
+	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil && req.name == validation.UnmutatedName(object.Spec)
 }
 
 // setsCheckedAnnotation reports whether an update adds or changes an annotation that validation may

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +81,17 @@ const (
 func TestValidObjectIsAllowed(t *testing.T) {
 	if r := ask(t, NewHandler(Config{}), PathValidate, review{object: good}); !r.Allowed || r.Result != nil || len(r.Patch) > 0 {
 		t.Errorf("got %+v", r)
+	}
+}
+
+func TestOnlyAnUnmutatedSpecMatchesItsName(t *testing.T) {
+	name := validation.UnmutatedName([]byte(`{"taskSpec": {"steps": [{"script": "true", "image": "busybox"}]}}`))
+	for object, want := range map[string]bool{good: true, strings.Replace(good, "busybox", "mirror/busybox", 1): false} {
+		body := strings.ReplaceAll(review{object: object}.body(), `"build"`, `"`+name+`"`)
+		r := answerOf(t, post(NewHandler(Config{}), PathValidate, body))
+		if got := slices.Contains(r.Warnings, validation.UnmutatedWarning); got != want || !r.Allowed {
+			t.Errorf("%s: got %+v", object, r)
+		}
 	}
 }
 

@@ -147,6 +147,9 @@ func buildKindHandler[T any](
 			d.errs, d.warnings = validate(object, o)
 			d.errs = slices.Concat(current.Rejected, conversion.Removed(current.raw), d.errs)
 			d.warnings = slices.Concat(current.Warnings, d.warnings, conversion.WithoutEffect(current.raw))
+			if req.isNamedAfterSpec() {
+				d.warnings = append([]string{validation.UnmutatedWarning}, d.warnings...)
+			}
 			if !req.isUpdate {
 				return d
 			}

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,9 +17,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/cache"
+	"k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
 )
@@ -81,6 +84,9 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 	// exist.
 	definition.Metadata.Name = uuid.NewSHA1(uuid.Nil, append([]byte(id.runUID), id.digest[:]...)).String()
 	changed, err := a.createDryRun(ctx, resource, definition)
+	if isOverQuota(err) && a.isUnmutated(ctx, resource, definition) {
+		err = nil // the quota is checked after every policy, and nothing is stored
+	}
 	switch {
 	case err == nil:
 		if len(changed) <= maxCachedSpecBytes {
@@ -107,14 +113,18 @@ func resourceOf(kind string) (apiVersion, resource string) {
 	}
 }
 
+func (a *Admitter) newRequest(resource string, definition definitionObject) (*rest.Request, error) {
+	body, err := json.Marshal(definition)
+	return a.api.Post().AbsPath("/apis", definition.APIVersion).Namespace(definition.Metadata.Namespace).Resource(resource).
+		Param("dryRun", metav1.DryRunAll).SetHeader("Content-Type", runtime.ContentTypeJSON).Body(body), err
+}
+
 // createDryRun returns the spec that the API server would store, or nil if admission left it as is.
 func (a *Admitter) createDryRun(ctx context.Context, resource string, definition definitionObject) ([]byte, error) {
-	body, err := json.Marshal(definition)
+	request, err := a.newRequest(resource, definition)
 	if err != nil {
 		return nil, err
 	}
-	request := a.api.Post().AbsPath("/apis", definition.APIVersion).Namespace(definition.Metadata.Namespace).Resource(resource).
-		Param("dryRun", metav1.DryRunAll).SetHeader("Content-Type", runtime.ContentTypeJSON).Body(body)
 	admitted, err := call.Get[definitionObject](ctx, request, definition.Kind)
 	if err != nil {
 		return nil, err
@@ -124,6 +134,22 @@ func (a *Admitter) createDryRun(ctx context.Context, resource string, definition
 		return nil, nil
 	}
 	return admitted.Spec, nil
+}
+
+// isUnmutated reports whether admission accepts the spec unchanged, apart from any quota.
+func (a *Admitter) isUnmutated(ctx context.Context, resource string, definition definitionObject) bool {
+	definition.Metadata.Name = validation.UnmutatedName(definition.Spec)
+	request, err := a.newRequest(resource, definition)
+	if err != nil {
+		return false
+	}
+	result := request.MaxRetries(0).WarningHandler(rest.NoWarnings{}).Do(ctx)
+	return (result.Error() == nil || isOverQuota(result.Error())) &&
+		slices.ContainsFunc(result.Warnings(), func(w net.WarningHeader) bool { return w.Text == validation.UnmutatedWarning })
+}
+
+func isOverQuota(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "is forbidden: exceeded quota") && !isDenial(err)
 }
 
 // isDenial reports whether the schema or a policy rejected the definition. It also checks the

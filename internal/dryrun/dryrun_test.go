@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest/fake"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/resolution"
 )
 
@@ -24,6 +25,7 @@ import (
 type server struct {
 	code     int
 	message  string
+	warning  string
 	requests []string
 }
 
@@ -36,7 +38,8 @@ func (s *server) admitter() *Admitter {
 			reason := map[int]metav1.StatusReason{500: metav1.StatusReasonInternalError}[code]
 			body, err = json.Marshal(metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: "Failure", Code: int32(code), Reason: reason, Message: s.message})
 		}
-		return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(body))}, err
+		header := http.Header{"Content-Type": {"application/json"}, "Warning": {fmt.Sprintf("299 - %q", s.warning)}}
+		return &http.Response{StatusCode: code, Header: header, Body: io.NopCloser(bytes.NewReader(body))}, err
 	})})
 }
 
@@ -109,5 +112,19 @@ func TestRejections(t *testing.T) {
 				t.Errorf("%+v: the rejection was cached", test)
 			}
 		})
+	}
+}
+
+func TestQuotaIsIgnoredOnlyForAnUnmutatedSpec(t *testing.T) {
+	const overQuota = `tasks.tekton.dev "x" is forbidden: exceeded quota: q`
+	for _, test := range []struct{ message, warning, want string }{
+		{overQuota, validation.UnmutatedWarning, "accepted"},
+		{overQuota, "another warning", "pending"},
+		{`admission webhook "w" denied the request: ` + overQuota, validation.UnmutatedWarning, "denied"},
+	} {
+		s := &server{code: http.StatusForbidden, message: test.message, warning: test.warning}
+		if got := admit(t, s.admitter(), "a", crds.KindTask, "x"); !strings.HasPrefix(got, test.want) {
+			t.Errorf("%+v: got %s", test, got)
+		}
 	}
 }

@@ -140,7 +140,10 @@ webhooks:
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [tekton-pipelines, kube-system]}
   matchConditions:
+  # With such a dry run, the controller asks whether a policy changed a remote definition.
   - name: not-by-the-controller
-    expression: request.userInfo.username != 'system:serviceaccount:tekton-pipelines:millrace-controller'
+    expression: >-
+      request.userInfo.username != 'system:serviceaccount:tekton-pipelines:millrace-controller' ||
+      request.dryRun && request.name.startsWith('unmutated-')
   - name: not-being-deleted
     expression: "request.operation == 'CREATE' || !has(object.metadata.deletionTimestamp)"

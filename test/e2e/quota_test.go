@@ -2,7 +2,10 @@
 
 package e2e
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // limitTaskRuns creates a quota on TaskRuns and waits until the API server enforces it.
 func (s space) limitTaskRuns(limit string) {
@@ -58,4 +61,16 @@ spec:
 	s.untilPipelineRun("r", "Failed")
 	s.wantField("pipelinerun/r", ".status.conditions[0].message",
 		`Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1; timeouts.finally: finally tasks failed to finish within "2s"`)
+}
+
+func TestQuotaOnTasksDoesNotBlockARemoteTask(t *testing.T) {
+	t.Parallel()
+	s, files := newSpace(t), serveFiles(t)
+	s.must("create", "quota", "tasks", "--hard=count/tasks.tekton.dev=0")
+	eventually(t, "the quota to apply", func() bool {
+		out, _ := s.says(remoteTask, "create", "--dry-run=server", "-f", "-")
+		return strings.Contains(out, "exceeded quota")
+	})
+	s.create(runYAML("TaskRun", "r", "taskRef: "+files.serve("task", remoteTask)))
+	s.completes("taskrun/r", "", "Succeeded")
 }

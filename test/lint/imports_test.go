@@ -112,7 +112,7 @@ var table = map[string][]string{
 	"internal/cli/why":          {"internal/cli/terminal", "internal/guard", "internal/inspect", "shard", "workqueue"},
 	"internal/config":           {"internal/config/option", "internal/egress", "internal/settings", "internal/testing/released", "internal/tracing", "internal/yamlread", "reconcile/taskrun", "shard"},
 	"internal/config/option":    {},
-	"internal/dryrun":           {"crds", "reconcile/call", "reconcile/resolution"},
+	"internal/dryrun":           {"crds", "crds/validation", "reconcile/call", "reconcile/resolution"},
 	"internal/egress":           {},
 	"internal/guard":            {},
 	"internal/hook":             {},
