@@ -11,6 +11,8 @@ type OnErrorType string
 const (
 	OnErrorStopAndFail OnErrorType = "stopAndFail"
 	OnErrorContinue    OnErrorType = "continue"
+	// OnErrorContinueAndFail runs the later steps, and then fails the run.
+	OnErrorContinueAndFail OnErrorType = "continueAndFail"
 )
 
 // Step is a container that starts after the previous step completes.
@@ -54,8 +56,8 @@ type Step struct {
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 	// Workspaces lists workspaces to isolate: only containers that list one mount it.
 	Workspaces []WorkspaceUsage `json:"workspaces,omitempty"`
-	// OnError is stopAndFail (default), continue or a parameter reference.
-	// +kubebuilder:validation:Pattern=`^(|continue|stopAndFail|\$\(params.*)$`
+	// OnError is stopAndFail (default), continue, continueAndFail or a parameter reference.
+	// +kubebuilder:validation:Pattern=`^(|continue|continueAndFail|stopAndFail|\$\(params.*)$`
 	OnError OnErrorType `json:"onError,omitempty"`
 	// StdoutConfig copies standard output to a file.
 	StdoutConfig *StepOutputConfig `json:"stdoutConfig,omitempty"`

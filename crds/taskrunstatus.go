@@ -76,6 +76,12 @@ type StepState struct {
 	Outputs []Artifact `json:"outputs,omitempty"`
 }
 
+// IsFailureIgnored reports whether the step failed under onError: continue. A step with
+// continueAndFail has the same termination reason, but its container fails.
+func (s StepState) IsFailureIgnored() bool {
+	return s.TerminationReason == "Continued" && s.Terminated != nil && s.Terminated.Reason != "Error" && s.Terminated.Reason != "OOMKilled"
+}
+
 // SidecarState is the observed state of a sidecar.
 type SidecarState struct {
 	ContainerState `json:",inline"`

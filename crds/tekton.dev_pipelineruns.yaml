@@ -1714,8 +1714,8 @@ spec:
                                     type: string
                                   onError:
                                     description: OnError is stopAndFail (default),
-                                      continue or a parameter reference.
-                                    pattern: ^(|continue|stopAndFail|\$\(params.*)$
+                                      continue, continueAndFail or a parameter reference.
+                                    pattern: ^(|continue|continueAndFail|stopAndFail|\$\(params.*)$
                                     type: string
                                   params:
                                     description: Params is passed to the StepAction.
@@ -4672,8 +4672,8 @@ spec:
                                     type: string
                                   onError:
                                     description: OnError is stopAndFail (default),
-                                      continue or a parameter reference.
-                                    pattern: ^(|continue|stopAndFail|\$\(params.*)$
+                                      continue, continueAndFail or a parameter reference.
+                                    pattern: ^(|continue|continueAndFail|stopAndFail|\$\(params.*)$
                                     type: string
                                   params:
                                     description: Params is passed to the StepAction.

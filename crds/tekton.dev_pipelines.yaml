@@ -2021,9 +2021,9 @@ spec:
                                 pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                 type: string
                               onError:
-                                description: OnError is stopAndFail (default), continue
-                                  or a parameter reference.
-                                pattern: ^(|continue|stopAndFail|\$\(params.*)$
+                                description: OnError is stopAndFail (default), continue,
+                                  continueAndFail or a parameter reference.
+                                pattern: ^(|continue|continueAndFail|stopAndFail|\$\(params.*)$
                                 type: string
                               params:
                                 description: Params is passed to the StepAction.
@@ -5812,9 +5812,9 @@ spec:
                                 pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                 type: string
                               onError:
-                                description: OnError is stopAndFail (default), continue
-                                  or a parameter reference.
-                                pattern: ^(|continue|stopAndFail|\$\(params.*)$
+                                description: OnError is stopAndFail (default), continue,
+                                  continueAndFail or a parameter reference.
+                                pattern: ^(|continue|continueAndFail|stopAndFail|\$\(params.*)$
                                 type: string
                               params:
                                 description: Params is passed to the StepAction.

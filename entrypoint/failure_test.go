@@ -44,6 +44,25 @@ func TestOnErrorContinue(t *testing.T) {
 	equal(t, "what the next step saw", test.stdout.String(), "7")
 }
 
+// The container's own exit code fails the run, so a controller that does not know continueAndFail
+// cannot report a success.
+func TestOnErrorContinueAndFailRunsLaterStepsAndKeepsTheExitCode(t *testing.T) {
+	p := newPod(t)
+	p.sh("true", "-on_error", "continueAndFail").wants(0).tells()
+	test := p.sh("printf 3 > "+p.path("results", "failures")+"; exit 7", "-on_error", "continueAndFail", "-results", "failures")
+	test.wants(7).tells("3/ExitCode", "7", "1/failures", "3")
+	p.sh("kill -KILL $$", "-on_error", "continueAndFail").wants(255).tells("3/ExitCode", "-1")
+	report := p.sh("cat " + p.path("steps", test.name, "exitCode")).wants(0)
+	equal(t, "output of the last step", report.stdout.String(), "7")
+}
+
+func TestOnErrorContinueAndFailDoesNotUndoAnEarlierFailure(t *testing.T) {
+	p := newPod(t)
+	p.sh("exit 2").wants(2)
+	p.sh("true", "-on_error", "continueAndFail").wants(exitFailed).tells("3/Reason", "Skipped")
+	p.sh("true").wants(exitFailed).tells("3/Reason", "Skipped")
+}
+
 func TestOnErrorContinueOmitsExitCodeOnSuccess(t *testing.T) {
 	p := newPod(t)
 	p.sh("true", "-on_error", "continue").wants(0).tells()
@@ -104,12 +123,12 @@ func TestTimeoutDoesNotCountTheWait(t *testing.T) {
 // for an hour because of that.
 func TestInvalidFlagsSkipLaterSteps(t *testing.T) {
 	for name, flags := range map[string][]string{
-		"-colour":                         {"-colour", "blue"},
-		"must be continue or stopAndFail": {"-on_error", "panic"},
-		"must not be negative":            {"-timeout", "-1s"},
-		"-timeout":                        {"-timeout", "soon"},
-		"must be set together":            {"-script", "#!/bin/sh"},
-		"must be a file name":             {"-results", "../../etc/passwd"},
+		"-colour":                        {"-colour", "blue"},
+		"continueAndFail or stopAndFail": {"-on_error", "panic"},
+		"must not be negative":           {"-timeout", "-1s"},
+		"-timeout":                       {"-timeout", "soon"},
+		"must be set together":           {"-script", "#!/bin/sh"},
+		"must be a file name":            {"-results", "../../etc/passwd"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPod(t)

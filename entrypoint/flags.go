@@ -28,7 +28,8 @@ type stepRunner struct {
 	inheritedResultValues map[string]string // task results that earlier steps reported
 	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
 
-	continueOnError    bool
+	continueOnError    bool          // the next step runs after the command fails
+	ignoreExitCode     bool          // the container succeeds after the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
 	maxOverflowBytes   int           // a message of up to this size is compressed, and then logged, if it does not fit
@@ -78,7 +79,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
 	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
-	f.StringVar(&onError, "on_error", "stopAndFail", "continue or stopAndFail")
+	f.StringVar(&onError, "on_error", "stopAndFail", "continue, continueAndFail or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "how many `bytes` of termination message kubelet keeps")
 	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message where it would be too large")
@@ -139,7 +140,10 @@ func parseStepFlags(args []string) (stepRunner, error) {
 			return s, err
 		}
 	}
-	s.continueOnError = onError == "continue" && s.debugDir == "" // in debug mode, the user decides at the breakpoint whether to continue
+	if s.debugDir == "" { // in debug mode, the user decides at the breakpoint whether to continue
+		s.ignoreExitCode = onError == "continue"
+		s.continueOnError = s.ignoreExitCode || onError == "continueAndFail"
+	}
 	s.command = append([]string{entrypoint}, f.Args()...)
 	return s, s.validate(onError)
 }
@@ -148,8 +152,8 @@ func (s stepRunner) validate(onError string) error {
 	switch {
 	case s.command[0] == "":
 		return errors.New("-entrypoint is missing: specify the command to run")
-	case onError != "continue" && onError != "stopAndFail":
-		return fmt.Errorf("-on_error %q: must be continue or stopAndFail", onError)
+	case onError != "continue" && onError != "continueAndFail" && onError != "stopAndFail":
+		return fmt.Errorf("-on_error %q: must be continue, continueAndFail or stopAndFail", onError)
 	case s.pauseBeforeStep && s.debugDir == "":
 		return errors.New("-debug_before_step needs -debug_dir")
 	case s.timeout < 0:

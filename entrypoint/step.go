@@ -138,7 +138,7 @@ func (s stepRunner) recordExit(exit stepExit) int {
 	case err != nil:
 		logf("%v", err)
 		return exitFailed
-	case runNext:
+	case runNext && s.ignoreExitCode:
 		return 0
 	default:
 		return exit.exitCode

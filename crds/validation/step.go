@@ -103,7 +103,7 @@ func (r *validationReport) validateCommonStepFields(spec *crds.TaskSpec, step *c
 }
 
 func (r *validationReport) validateStepOnError(onError crds.OnErrorType, fldPath *field.Path) {
-	known := []crds.OnErrorType{crds.OnErrorContinue, crds.OnErrorStopAndFail}
+	known := []crds.OnErrorType{crds.OnErrorContinue, crds.OnErrorContinueAndFail, crds.OnErrorStopAndFail}
 	if onError == "" || slices.Contains(known, onError) || strings.HasPrefix(string(onError), "$(params") && !r.variablesSubstituted {
 		return
 	}

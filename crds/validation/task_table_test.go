@@ -168,7 +168,7 @@ func jsonOf(t *testing.T, object any) string {
 // who runs it.
 func TestResolvedTask(t *testing.T) {
 	for spec, want := range map[string]string{
-		"steps: [{image: i, onError: $(params.x)}]":                           "refused spec.taskSpec.steps[0].onError: Unsupported value: \"$(params.x)\": supported values: \"continue\", \"stopAndFail\"\n",
+		"steps: [{image: i, onError: $(params.x)}]":                           "refused spec.taskSpec.steps[0].onError: Unsupported value: \"$(params.x)\": supported values: \"continue\", \"continueAndFail\", \"stopAndFail\"\n",
 		"steps: [{image: i, when: [{cel: \"$(context.task.retry-count)\"}]}]": "accepted\n",
 		"steps: [{image: i, script: \"$(params.none)\"}]":                     "accepted\n", // it is a value that looks so
 		"steps: [{image: i}], results: [{name: r, value: \"\"}]":              "accepted\n",

@@ -189,7 +189,7 @@ func steps(attempt crds.TaskRunStatus, outcome State, start, end time.Time) []*S
 			step.Start = earliest(end, latest(start, exit.StartedAt.UTC()))
 			step.End = earliest(end, latest(step.Start, exit.FinishedAt.UTC()))
 			step.State, step.ExitCode = stepOutcome(status, outcome)
-			start, blocked = step.End, step.State == Failed || step.State == Cancelled
+			start, blocked = step.End, (step.State == Failed || step.State == Cancelled) && status.TerminationReason != "Continued"
 		}
 	}
 	return all
@@ -202,7 +202,7 @@ func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 		code = nil // the controller stopped the step and made up an exit code
 	}
 	switch {
-	case status.TerminationReason == "Continued":
+	case status.IsFailureIgnored():
 		return Ignored, code
 	case exit.ExitCode == 0 && exit.Reason != "OOMKilled":
 		return Succeeded, code

@@ -133,11 +133,11 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 	p.printFailure(crds.KindTaskRun, f.key, f.condition)
 }
 
-// failedStepContainer returns the container of the step that stopped the run, or "" if none did.
-// The steps after it also have a non-zero exit code, but never ran.
+// failedStepContainer returns the container of the first step that failed the run, or "" if none
+// did. Skipped steps also have a non-zero exit code, but never ran.
 func failedStepContainer(run *crds.TaskRun) string {
 	for _, step := range run.Status.Steps {
-		if step.TerminationReason != "Skipped" && step.TerminationReason != "Continued" && (step.Terminated == nil || step.Terminated.ExitCode != 0) {
+		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (step.Terminated == nil || step.Terminated.ExitCode != 0) {
 			return step.Container
 		}
 	}

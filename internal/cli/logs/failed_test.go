@@ -54,6 +54,14 @@ func TestFailedSelectsTasks(t *testing.T) {
 	}
 }
 
+func TestFailedPrintsAStepWithContinueAndFail(t *testing.T) {
+	s := newStage()
+	r := s.addFailedTask("build-a", crds.TaskRunReasonStepFailed)
+	r.Status.Steps[1].Terminated.Reason = "Error"
+	s.setPipeline(nil, corev1.ConditionUnknown, "a")
+	same(t, printed(t, s, Config{Failed: true}), "[a : continued] output", "-- TaskRun ci/build-a has failed: StepFailed: m")
+}
+
 func TestFailedLooksIntoNestedPipelines(t *testing.T) {
 	s := newStage()
 	s.addFailedTask("build-sibling", crds.TaskRunReasonCancelled)

@@ -57,7 +57,7 @@ func allStepsTerminated(pod *corev1.Pod) bool {
 func failedStepBlockingNext(pod *corev1.Pod) string {
 	for _, status := range stepStatuses(pod) {
 		terminated := status.State.Terminated
-		if terminated == nil || terminated.ExitCode == 0 {
+		if terminated == nil || terminated.ExitCode == 0 || terminated.Message == messageInLog {
 			continue
 		}
 		if report := parseStepReport(terminated.Message); report.startedAt == nil || report.reason == reasonPostFileFailed {

@@ -1,0 +1,36 @@
+package describe
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+)
+
+func TestStepStatesUnderOnError(t *testing.T) {
+	var attempt crds.TaskRunStatus
+	for _, s := range []struct {
+		termination, container string
+		code                   int32
+	}{
+		{"Continued", "Completed", 1}, // continue
+		{"Continued", "Error", 1},     // continueAndFail
+		{"Completed", "Completed", 0},
+		{"Error", "Error", 1},
+		{"Skipped", "Error", 1},
+	} {
+		step := crds.StepState{TerminationReason: s.termination}
+		step.Terminated = &corev1.ContainerStateTerminated{Reason: s.container, ExitCode: s.code}
+		attempt.Steps = append(attempt.Steps, step)
+	}
+	var got []State
+	for _, step := range steps(attempt, Failed, time.Unix(1, 0), time.Unix(2, 0)) {
+		got = append(got, step.State)
+	}
+	if want := []State{Ignored, Failed, Succeeded, Failed, Skipped}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
