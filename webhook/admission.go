@@ -127,9 +127,9 @@ func (req admissionRequest) isNamedAfterSpec() bool {
 	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil && req.name == validation.UnmutatedName(object.Spec)
 }
 
-// setsCheckedAnnotation reports whether an update adds or changes an annotation that validation may
+// changesCheckedMetadata reports whether an update changes a label or annotation that validation may
 // reject or warn about. Such an update is validated even if its spec is unchanged.
-func (req admissionRequest) setsCheckedAnnotation() bool {
+func (req admissionRequest) changesCheckedMetadata(o validation.Options) bool {
 	var updated, old metav1.PartialObjectMetadata
 	if json.Unmarshal(req.object, &updated) != nil || updated.DeletionTimestamp != nil || json.Unmarshal(req.oldObject, &old) != nil {
 		return false
@@ -139,5 +139,5 @@ func (req admissionRequest) setsCheckedAnnotation() bool {
 			return true
 		}
 	}
-	return false
+	return len(o.ChangedImmutableLabels(updated.Labels, old.Labels)) > 0
 }

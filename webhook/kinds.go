@@ -249,7 +249,7 @@ func (t kindTable) validate(req admissionRequest, o validation.Options) admissio
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
-	if req.canSkipChecks() && !req.setsCheckedAnnotation() {
+	if req.canSkipChecks() && !req.changesCheckedMetadata(o) {
 		return admissionResult{}
 	}
 	return k.validate(req, o)

@@ -16,6 +16,9 @@ type Options struct {
 	ParamEnum bool
 	// CEL allows CEL in when expressions (enable-cel-in-whenexpression).
 	CEL bool
+	// ImmutableLabels rejects changes to the labels that place a run in a pipeline
+	// (enable-immutable-labels).
+	ImmutableLabels bool
 	// MaxMatrix is default-max-matrix-combinations-count. Zero means 256.
 	MaxMatrix int
 	// ForbiddenEnv lists variables that pod templates may not set (default-forbidden-env).

@@ -16,6 +16,7 @@ func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorLis
 		becomesPending: updated.IsPending() && !old.IsPending(),
 		cancelStatus:   string(crds.PipelineRunSpecStatusCancelled),
 	})
+	r.validateLabelsUnchanged(updated.Labels, old.Labels)
 	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
 	r.validateRerunUnchanged(updated, old)
 	return r.errs

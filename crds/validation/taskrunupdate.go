@@ -17,6 +17,7 @@ func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
 		becomesPending: updated.IsPending() && !old.IsPending(),
 		cancelStatus:   string(crds.TaskRunSpecStatusCancelled),
 	})
+	r.validateLabelsUnchanged(updated.Labels, old.Labels)
 	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
 	return r.errs
 }

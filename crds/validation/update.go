@@ -39,6 +39,25 @@ func (r *validationReport) validateImmutable(changed []string, policy updatePoli
 	}
 }
 
+// ChangedImmutableLabels returns the keys of the immutable labels that an update changes or removes.
+// Adding a label is not a change.
+func (o Options) ChangedImmutableLabels(updated, old map[string]string) []string {
+	if !o.ImmutableLabels {
+		return nil
+	}
+	return slices.DeleteFunc([]string{crds.LabelPipeline, "tekton.dev/pipelineRun", "tekton.dev/pipelineTask"}, func(key string) bool {
+		before, wasSet := old[key]
+		after, isSet := updated[key]
+		return !wasSet || isSet && after == before
+	})
+}
+
+func (r *validationReport) validateLabelsUnchanged(updated, old map[string]string) {
+	for _, key := range r.ChangedImmutableLabels(updated, old) {
+		r.addForbiddenf(field.NewPath("metadata", "labels").Key(key), "label %q is immutable once set: keep the value %q", key, old[key])
+	}
+}
+
 // validateGroupParamsUnchanged rejects a change to a param in the name of a queued run's concurrency
 // group. The run would hold a slot of the old group, and overlap with the members of the new one.
 func (r *validationReport) validateGroupParamsUnchanged(run runWithCondition, updated, old crds.Params) {
