@@ -44,6 +44,7 @@ type Config struct {
 	Mode     string
 	Image    string // an image that contains the entrypoint binary
 	Template *Template
+	NonRoot  bool // the assistant runs as non-root even if its pod template specifies root
 }
 
 // PerRun reports whether each PipelineRun gets an affinity assistant.
@@ -81,6 +82,10 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 	addAntiAffinity(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: assistantComponent}})
 	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // the same resources as Tekton's affinity assistant
 	asRoot := t.SecurityContext != nil && t.SecurityContext.RunAsUser != nil && *t.SecurityContext.RunAsUser == 0
+	var user *int64
+	if asRoot && c.NonRoot {
+		asRoot, user = false, new(int64(65532)) // the user of the entrypoint image
+	}
 	return corev1.PodSpec{
 		NodeSelector: t.NodeSelector, Tolerations: t.Tolerations, Affinity: affinity,
 		ImagePullSecrets: t.ImagePullSecrets, SecurityContext: t.SecurityContext,
@@ -93,7 +98,7 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 			Command:   []string{"/entrypoint", "pause"},
 			Resources: corev1.ResourceRequirements{Requests: resources, Limits: resources},
 			SecurityContext: &corev1.SecurityContext{
-				AllowPrivilegeEscalation: new(false), RunAsNonRoot: new(!asRoot), ReadOnlyRootFilesystem: new(true),
+				AllowPrivilegeEscalation: new(false), RunAsNonRoot: new(!asRoot), RunAsUser: user, ReadOnlyRootFilesystem: new(true),
 				Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},

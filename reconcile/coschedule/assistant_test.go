@@ -1,0 +1,19 @@
+package coschedule
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+)
+
+func TestNonRootOverridesARootPodTemplate(t *testing.T) {
+	root := &Template{SecurityContext: &corev1.PodSecurityContext{RunAsUser: new(int64(0))}}
+	if got := (Config{Template: root}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; *got.RunAsNonRoot || got.RunAsUser != nil {
+		t.Errorf("by default: %v", got)
+	}
+	if got := (Config{Template: root, NonRoot: true}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; !*got.RunAsNonRoot || *got.RunAsUser != 65532 {
+		t.Errorf("with NonRoot: %v", got)
+	}
+}
