@@ -202,6 +202,7 @@ func AdmissionOptions(cfg config.Config, v *settings.Values) validation.Options 
 		DisableInlineSpec: v.DisableInlineSpec,
 		ParamEnum:         v.ParamEnum,
 		CEL:               v.CEL,
+		ImmutableLabels:   v.ImmutableLabels,
 		MaxMatrix:         v.MaxMatrix,
 		ForbiddenEnv:      v.ForbiddenEnv,
 		Resolver:          func(name string) bool { return resolution.IsRemote(name) || cfg.MayResolve(name) },

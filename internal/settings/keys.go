@@ -82,6 +82,8 @@ func (v *Values) bindKeys() []Key {
 		{flags, "keep-status-spec-descriptions", NextRun, "false strips descriptions from status.taskSpec, status.pipelineSpec and child runs", v.descriptionsOption()},
 		{flags, "enable-param-enum", NextRun, "allow and enforce enum on params", option.Boolean(&v.ParamEnum, false)},
 		{flags, "enable-cel-in-whenexpression", NextRun, "allow CEL in when expressions", option.Boolean(&v.CEL, false)},
+		{flags, "surface-pod-events", AtOnce, "use Tekton's message for a pending pod's warning event, which is always reported", option.Boolean(&v.SurfacePodEvents, false)},
+		{flags, "enable-immutable-labels", Created, "reject changes to the pipeline labels of a run, as Tekton always does", option.Boolean(&v.ImmutableLabels, false)},
 		{flags, "enable-informer-cache-transforms", Restart, "strip managedFields and kubectl's last-applied annotation before caching", option.Boolean(&v.CacheTransforms, true)},
 
 		{defaults, "default-timeout-minutes", NextRun, "timeout of runs that specify none; 0 disables it", option.Of(&v.DefaultTimeout, time.Hour, "minutes", parseMinutes, formatMinutes)},

@@ -95,6 +95,16 @@ func TestSettingsAreRead(t *testing.T) {
 	}
 }
 
+func TestPodSettingsReachTheReconcilers(t *testing.T) {
+	for _, on := range []bool{false, true} {
+		c, p, _ := of(map[string]string{"surface-pod-events": fmt.Sprint(on), "set-security-context": fmt.Sprint(on)}, nil)
+		_, recorded := c.Provenance.FeatureFlags["enableSurfacePodEvents"]
+		if got := []bool{c.SurfacePodEvents, recorded, c.SetSecurityContext, p.Coschedule.NonRoot}; slices.Contains(got, !on) {
+			t.Errorf("got %v, want only %v", got, on)
+		}
+	}
+}
+
 // The larger settings are documents of their own, and strict ones.
 func TestYAMLSettingsAreParsed(t *testing.T) {
 	c, _, complaints := of(nil, map[string]string{
@@ -265,16 +275,17 @@ func TestUnsupportedSettingsAreReported(t *testing.T) {
 	}
 }
 
-// These are the keys of the ConfigMaps that Tekton 1.15 installs, with their values.
+// These are the keys of the ConfigMaps that Tekton 1.18 installs, with their values.
 func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 	_, _, complaints := of(map[string]string{
 		"enable-api-fields": "beta", "coschedule": "workspaces", "results-from": "termination-message", "max-result-size": "4096", "keep-pod-on-cancel": "false",
 		"await-sidecar-readiness": "true", "running-in-environment-with-injected-sidecars": "true", "disable-creds-init": "false", "disable-inline-spec": "",
-		"set-security-context": "false", "set-security-context-read-only-root-filesystem": "false", "enable-kubernetes-sidecar": "false", "enable-step-actions": "true",
+		"set-security-context": "true", "set-security-context-read-only-root-filesystem": "false", "enable-kubernetes-sidecar": "false", "enable-step-actions": "true",
 		"enable-cel-in-whenexpression": "false", "enable-param-enum": "false", "enable-artifacts": "false", "enable-provenance-in-status": "true",
 		"enable-termination-message-compression": "false", "enable-wait-exponential-backoff": "false", "enable-concise-resolver-syntax": "false",
 		"enforce-nonfalsifiability": "none", "require-git-ssh-secret-known-hosts": "false", "send-cloudevents-for-runs": "true",
 		"trusted-resources-verification-no-match-policy": "ignore", "enable-informer-cache-transforms": "true",
+		"surface-pod-events": "false", "keep-status-spec-descriptions": "false", "enable-tekton-oci-bundles": "false",
 	}, map[string]string{"_example": "default-timeout-minutes: 60"})
 	if len(complaints) > 0 {
 		t.Errorf("%+v", complaints)

@@ -39,6 +39,8 @@ type Values struct {
 	Nonfalsifiability  string
 	NoMatchPolicy      trust.NoMatchPolicy
 	CacheTransforms    bool
+	SurfacePodEvents   bool
+	ImmutableLabels    bool
 
 	recordKeepDescriptions bool // keep-status-spec-descriptions is explicitly true
 
@@ -85,6 +87,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.RequireKnownHosts = v.RequireKnownHosts
 	c.RequireSPIRE = v.Nonfalsifiability == "spire"
 	c.SetSecurityContext = v.SetSecurityContext
+	c.SurfacePodEvents = v.SurfacePodEvents
 	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL
@@ -117,6 +120,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.OmitDescriptions = !v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.Coschedule.Mode, c.Coschedule.Template = v.Coschedule, v.AssistantTemplate
+	c.Coschedule.NonRoot = v.SetSecurityContext
 	c.MaxMatrix = v.MaxMatrix
 	c.ManagedByLabel = v.ManagedByLabel
 }
@@ -145,6 +149,7 @@ func (v *Values) provenance() *crds.Provenance {
 		"enableKubernetesSidecar":             v.NativeSidecars,
 		"enableParamEnum":                     v.ParamEnum,
 		"enableProvenanceInStatus":            true,
+		"enableSurfacePodEvents":              v.SurfacePodEvents,
 		"enableTerminationMessageCompression": v.CompressMessages,
 		"keepStatusSpecDescriptions":          v.recordKeepDescriptions,
 		"maxResultSize":                       v.MaxResultSize,

@@ -96,6 +96,8 @@ type Config struct {
 	RequireSPIRE bool
 	// SetSecurityContext keeps the controller's own containers non-root even if the pod runs as root.
 	SetSecurityContext bool
+	// SurfacePodEvents reports a pending pod's warning event in Tekton's words (surface-pod-events).
+	SurfacePodEvents bool
 	// Resolver reports whether a resolver is external. An external resolver is called through a
 	// ResolutionRequest, and overrides a built-in one of the same name. Default: none.
 	Resolver func(name string) bool
@@ -177,6 +179,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 		GracePeriods:        status.GracePeriods{ImagePull: c.ImagePullBackOffTimeout, CreateContainer: c.CreateContainerErrorTimeout},
 		DefaultTimeout:      defaults.RunTimeout(),
 		ExplainPendingAfter: cmp.Or(c.ExplainPendingAfter, 5*time.Second),
+		SurfacePodEvents:    c.SurfacePodEvents,
 		KeepPodOnCancel:     c.KeepPodOnCancel,
 		Provenance:          c.Provenance,
 		OmitRefSource:       c.OmitRefSource,

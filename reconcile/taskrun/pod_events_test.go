@@ -55,6 +55,23 @@ func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 	})
 }
 
+func TestSurfacePodEventsSelectsTheMessage(t *testing.T) {
+	for enabled, prefix := range map[bool]string{true: "Last observed Pod warning: ", false: `pod "POD" has not started: `} {
+		synctest.Test(t, func(t *testing.T) {
+			c := configuredCluster(t, Config{SurfacePodEvents: enabled}, inlineTask)
+			c.server.warning = `FailedMount: secret "missing" not found`
+			c.settle(nil)
+			c.scheduled()
+			time.Sleep(8 * time.Second)
+			c.settle(nil)
+			want := strings.Replace(prefix, "POD", c.pod().Name, 1) + c.server.warning
+			if got := c.server.run.Succeeded(); got.Reason != "Pending" || got.Message != want {
+				t.Errorf("got %s: %q, want Pending: %q", got.Reason, got.Message, want)
+			}
+		})
+	}
+}
+
 func TestSilentPodListsEventsEightTimesInFirstHour(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)

@@ -86,6 +86,7 @@ type Config struct {
 	GracePeriods        status.GracePeriods
 	DefaultTimeout      time.Duration // zero means no timeout
 	ExplainPendingAfter time.Duration
+	SurfacePodEvents    bool
 	KeepPodOnCancel     bool
 	Provenance          *crds.Provenance
 	OmitRefSource       bool
