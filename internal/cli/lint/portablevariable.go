@@ -20,6 +20,12 @@ var (
 	// taskField captures the enclosing specs, the part of a task, and the field within that part.
 	taskField = regexp.MustCompile(`^spec((?:\.(?:pipelineSpec|tasks|finally|taskSpec))*)\.(steps|stepTemplate|sidecars|volumes)\.(.+)$`)
 
+	// pipelineTaskValue matches the fields in which Tekton rejects any $(name) with an unknown prefix.
+	pipelineTaskValue = regexp.MustCompile(`\.(tasks|finally)\.((matrix\.(include\.)?)?params\.value|when\.(input|values))(\.|$)`)
+	variableLike      = regexp.MustCompile(`\$\(([\w.-]+(\[(\d+|\*)\])?)\)`)
+	// knownPrefix includes uid, which Tekton Triggers replaces before it creates a run.
+	knownPrefix = regexp.MustCompile(`^(params|tasks|finally|context|workspaces|results|tt\.params|uid)(\.|$)`)
+
 	// These match the fields in which Tekton and Millrace treat variables alike.
 	portableContainerField = regexp.MustCompile(`^(name|displayName|image|imagePullPolicy|command|args|script|workingDir|onError|std(out|err)Config\.path` +
 		`|env\.(value|valueFrom\.(secret|configMap)KeyRef\.(name|key))|envFrom\.(prefix|(secret|configMap)Ref\.name)` +
@@ -33,7 +39,11 @@ func (o *Object) checkPortableVariables(text string, at *field.Path) {
 	if !strings.Contains(text, "$(") {
 		return
 	}
-	place := newVariablePlace(o.Kind, listIndex.ReplaceAllString(at.String(), ""))
+	path := listIndex.ReplaceAllString(at.String(), "")
+	if name := unknownPrefixIn(text); name != "" && pipelineTaskValue.MatchString(path) {
+		o.report(RulePortability, Warning, at.String(), fmt.Sprintf("Tekton rejects $(%.80s), which is not a pipeline variable: correct it, or write ${NAME} or $( command ) for the shell", name))
+	}
+	place := newVariablePlace(o.Kind, path)
 	found := false
 	reference.Each(text, func(name string) {
 		if advice := place.portableForm(name); advice != "" && !found {
@@ -41,6 +51,16 @@ func (o *Object) checkPortableVariables(text string, at *field.Path) {
 			o.report(RulePortability, Warning, at.String(), fmt.Sprintf("Tekton does not expand $(%.80s) in this field: %s", name, advice))
 		}
 	})
+}
+
+// unknownPrefixIn returns the first $(name) that starts with none of Tekton's prefixes, or "".
+func unknownPrefixIn(text string) string {
+	for _, match := range variableLike.FindAllStringSubmatch(text, -1) {
+		if !knownPrefix.MatchString(match[1]) {
+			return match[1]
+		}
+	}
+	return ""
 }
 
 // A variablePlace specifies which variables Tekton leaves as text in one field.
