@@ -228,3 +228,34 @@ func TestPanelsDoNotOverlap(t *testing.T) {
 }
 
 func promQL() parser.Parser { return parser.NewParser(parser.Options{}) }
+
+func TestRunPanelsCoverEveryKindOfRun(t *testing.T) {
+	var board dashboard
+	if err := json.Unmarshal([]byte(the[corev1.ConfigMap](t, rendered(t, "monitoring")).Data["millrace.json"]), &board); err != nil {
+		t.Fatal(err)
+	}
+	const taskRuns, pipelineRuns = "taskrun_duration_seconds pipelinerun_taskrun_duration_seconds", "pipelinerun_duration_seconds"
+	metric := regexp.MustCompile(`(?:tekton_pipelines_controller_)?(\w+?)(?:_bucket)?\{job`)
+	got := map[string][]string{}
+	for _, p := range board.Panels {
+		for _, target := range p.Targets {
+			var names []string
+			for _, match := range metric.FindAllStringSubmatch(target.Expr, -1) {
+				if !slices.Contains(names, match[1]) {
+					names = append(names, match[1])
+				}
+			}
+			got[p.Title] = append(got[p.Title], strings.Join(names, " "))
+		}
+	}
+	for title, want := range map[string][]string{
+		"Run duration":    {taskRuns, taskRuns, pipelineRuns, pipelineRuns},
+		"Queued runs":     {"concurrency_queued_runs sharding_share_ratio"},
+		"Wait for a slot": {"concurrency_wait_seconds", "concurrency_wait_seconds"},
+		"Prestarted pods": {"prestart_pods_total"},
+	} {
+		if !slices.Equal(got[title], want) {
+			t.Errorf("panel %q queries %q, want %q", title, got[title], want)
+		}
+	}
+}
