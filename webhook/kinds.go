@@ -38,7 +38,7 @@ func newKindTable() kindTable {
 		tekton(crds.KindPipeline):    newKindHandler(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
 		tekton(crds.KindPipelineRun): newRunHandler(defaultPipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
 		tekton(crds.KindStepAction):  newKindHandler(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.VersionStepActions, "v1alpha1"),
-		tekton(crds.KindCustomRun):   newKindHandler(defaulting.Defaults.CustomRun, validation.CustomRun, nil, crds.VersionCustomRuns),
+		tekton(crds.KindCustomRun):   buildKindHandler(defaultCustomRun, validation.CustomRun, nil, []string{crds.VersionCustomRuns}),
 		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: newKindHandler(
 			defaulting.Defaults.ResolutionRequest, validation.ResolutionRequest, nil, crds.VersionResolution),
 		tekton(crds.KindVerificationPolicy): newKindHandler(
@@ -99,6 +99,7 @@ func newRunHandler[T any, P interface {
 		if !req.isUpdate {
 			maps.DeleteFunc(P(object).GetAnnotations(), func(name, _ string) bool { return crds.IsReservedAnnotation(name) })
 			dropManagedFields(P(object))
+			dropCopiedState(object)
 		}
 	}, validate, validateUpdate, versions)
 }
