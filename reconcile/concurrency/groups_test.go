@@ -14,6 +14,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest/fake"
@@ -271,4 +272,17 @@ func FuzzJoin(f *testing.F) {
 			t.Error("a copy of the run has its ticket")
 		}
 	})
+}
+
+func TestJoinClearsACopiedCancelMessage(t *testing.T) {
+	for parent, cleared := range map[string]bool{"": true, "CronJob": true, crds.KindPipelineRun: false} {
+		run := &metav1.ObjectMeta{Annotations: map[string]string{crds.AnnotationConcurrencyGroup: "g", annotationStatusMessage: "why"}}
+		if parent != "" {
+			run.OwnerReferences = []metav1.OwnerReference{{Kind: parent, Controller: new(true)}}
+		}
+		_, annotations, err := Join(crds.KindPipelineRun, run, "", variables.New, time.Now())
+		if got := call.Merged(run.Annotations, annotations)[annotationStatusMessage]; err != nil || (got == "") != cleared {
+			t.Errorf("owner %q: message %q, error %v", parent, got, err)
+		}
+	}
 }

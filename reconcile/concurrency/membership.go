@@ -30,7 +30,8 @@ const (
 	slotLabelPrefix = "slot.millrace.dev/"
 
 	annotationMembership     = "millrace.dev/queue-ticket"
-	annotationAncestorGroups = "millrace.dev/parent-queues" // the group hashes of a child run's ancestors
+	annotationAncestorGroups = "millrace.dev/parent-queues"  // the group hashes of a child run's ancestors
+	annotationStatusMessage  = "millrace.dev/status-message" // why a PipelineRun was cancelled
 )
 
 // A membership records a run's group and its place in the queue. It is stored in an annotation.
@@ -92,7 +93,18 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 		Joined: now.UTC(), Version: cmp.Or(arrival, run.GetResourceVersion()),
 	})
 	labels = map[string]string{Label: hashGroupName(group), slotLabelPrefix + hashGroupName(group): string(run.GetUID())}
-	return labels, map[string]string{annotationMembership: string(raw)}, err
+	annotations = map[string]string{annotationMembership: string(raw)}
+	// Only a parent cancels a run before it joins, so this message was copied from another run.
+	// Admission removes it, unless the webhook is unavailable.
+	if runAnnotations[annotationStatusMessage] != "" && !hasParent(run) {
+		annotations[annotationStatusMessage] = ""
+	}
+	return labels, annotations, err
+}
+
+func hasParent(run metav1.Object) bool {
+	owner := metav1.GetControllerOfNoCopy(run)
+	return owner != nil && owner.Kind == crds.KindPipelineRun
 }
 
 // WithArrival returns a run's status annotations with [AnnotationArrival] added.

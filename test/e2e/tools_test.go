@@ -3,8 +3,10 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -78,6 +80,62 @@ func TestTektonsMetricsServiceWorks(t *testing.T) {
 		text, err := kubectl("", "get", "--raw", "/api/v1/namespaces/tekton-pipelines/services/tekton-pipelines-controller:http-metrics/proxy/metrics")
 		return err == nil && strings.Contains(text, "\ntekton_pipelines_controller_running_taskruns_throttled_by_quota ")
 	})
+}
+
+// copyAsDashboard creates what the Dashboard's Rerun posts for a run.
+func (s space) copyAsDashboard(source, name string) {
+	var run struct {
+		APIVersion string `json:"apiVersion"`
+		Kind       string `json:"kind"`
+		Metadata   struct {
+			Name        string            `json:"name"`
+			Labels      map[string]string `json:"labels"`
+			Annotations map[string]string `json:"annotations"`
+		} `json:"metadata"`
+		Spec map[string]any `json:"spec"`
+	}
+	if err := json.Unmarshal([]byte(s.must("get", source, "-o", "json")), &run); err != nil {
+		s.t.Fatal(err)
+	}
+	maps.DeleteFunc(run.Metadata.Labels, func(key, _ string) bool { return strings.HasPrefix(key, "tekton.dev/") })
+	run.Metadata.Labels["dashboard.tekton.dev/rerunOf"], run.Metadata.Name = run.Metadata.Name, name
+	delete(run.Spec, "status")
+	raw, err := json.Marshal(run)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.create(string(raw))
+}
+
+func TestSupersededRunsCanBeCopiedAndQueuedRunsCancelled(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	const (
+		latest   = ", annotations: {millrace.dev/concurrency-group: g, millrace.dev/concurrency-policy: cancel-in-progress}"
+		task     = "taskSpec: {steps: [{image: busybox, command: [sleep, '600']}]}"
+		pipeline = "pipelineSpec: {tasks: [{name: a, " + task + "}]}"
+	)
+	cancel := func(name string) { // as tkn does
+		s.must("patch", "pipelinerun", name, "--type=json", "-p", `[{"op":"replace","path":"/spec/status","value":"Cancelled"}]`)
+		s.untilPipelineRun(name, "Cancelled")
+		s.wantField("pipelinerun/"+name, ".status.conditions[0].message", fmt.Sprintf("PipelineRun %q was cancelled", name))
+	}
+	s.create(runYAML("TaskRun", "task"+latest, task))
+	s.untilReason("task", "Running")
+	s.create(runYAML("PipelineRun", "pipeline"+latest, pipeline))
+	s.untilMessage("taskrun/task", `Superseded by "pipeline"`)
+	s.untilMade("pipeline-a")
+
+	s.copyAsDashboard("taskrun/task", "task-copy")
+	s.wantField("taskrun/task-copy", ".spec.statusMessage", "")
+	s.untilMessage("pipelinerun/pipeline", `Superseded by "task-copy"`)
+	s.copyAsDashboard("pipelinerun/pipeline", "pipeline-copy")
+	s.untilMade("pipeline-copy-a")
+
+	s.create(runYAML("PipelineRun", "queued, annotations: {millrace.dev/concurrency-group: g}", pipeline))
+	s.untilPipelineRun("queued", "Queued")
+	cancel("queued")
+	cancel("pipeline-copy")
 }
 
 func (s space) lintPredictsAFailedRun(cli string) {
