@@ -170,3 +170,31 @@ func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 		}
 	}
 }
+
+// The Dashboard shows a task as pending unless it has a TaskRun or is in skippedTasks.
+func TestCompletedRerunListsReusedTasksAsSkipped(t *testing.T) {
+	c := failedRelease(t)
+	skipped := func(name string) string {
+		var all []string
+		for _, task := range c.pipelineRun(name).Status.SkippedTasks {
+			all = append(all, task.Name+": "+string(task.Reason))
+		}
+		return strings.Join(all, "; ")
+	}
+	const never, reused = "never: When Expressions evaluated to false", ": Reused from PipelineRun "
+	c.apply(releaseRun("second", "first"))
+	for range 10 {
+		must(c.rec.Reconcile(t.Context(), keyInSameNamespace(runKey, "second")))
+	}
+	if got := skipped("second"); got != never { // a release that reads a running rerun would skip the others
+		t.Errorf("while the rerun is running: %s", got)
+	}
+	c.patch(crds.ResourceTaskRuns, "second-test-1", `{"status":{"results":[{"name":"r","value":"x"}]}}`)
+	c.ends("second-test-1", corev1.ConditionTrue, "Succeeded")
+	c.complete("second", "deploy")
+	wantText(t, skipped("second"), "never: PipelineRun was stopping; clone"+reused+"first; lint"+reused+"first; report"+reused+"first")
+
+	c.apply(releaseRun("run", "second"))
+	wantText(t, c.complete("run"), "deploy notify")
+	wantText(t, skipped("run"), never+"; clone"+reused+"first; test"+reused+"second; lint"+reused+"first; report"+reused+"first")
+}

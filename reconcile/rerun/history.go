@@ -109,7 +109,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 		tasks[i] = t
 	}
 	for _, skip := range source.Status.SkippedTasks {
-		if i, ok := g.Find(skip.Name); ok {
+		if i, ok := g.Find(skip.Name); ok && !strings.HasPrefix(string(skip.Reason), reuseReasonPrefix) {
 			tasks[i].skipReason = skip.Reason
 		}
 	}

@@ -79,3 +79,11 @@ func Stored(run *crds.PipelineRun) (p Plan, err error) {
 	}
 	return p, nil
 }
+
+const reuseReasonPrefix = "Reused from PipelineRun "
+
+// ReuseReason returns a reused task's reason in status.skippedTasks. It names the run that has the
+// task's logs. children must not be empty.
+func ReuseReason(children []Child) crds.SkippingReason {
+	return crds.SkippingReason(reuseReasonPrefix + children[len(children)-1].PipelineRun)
+}

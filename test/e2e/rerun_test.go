@@ -43,6 +43,7 @@ spec:
 	}
 	rerun := "pipelinerun/" + path.Base(strings.Fields(out)[0])
 	s.wantField(rerun, ".status.childReferences[*].pipelineTaskName", "upload")
+	s.wantField(rerun, ".status.skippedTasks", `[{"name":"build","reason":"Reused from PipelineRun flaky"}]`)
 	s.wantField(rerun, ".status.conditions[0].message", `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "flaky": build`)
 	s.must("delete", "pipelinerun", "flaky", "--cascade=foreground")
 	s.wantField(claim, ".metadata.deletionTimestamp", "")

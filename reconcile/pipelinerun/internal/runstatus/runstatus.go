@@ -150,8 +150,24 @@ func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.
 	})
 	if b.DAG != nil { // sort only on completion; until then, appending keeps the status patches small
 		status.ChildReferences = b.DAG.SortReferences(status.ChildReferences)
+		status.SkippedTasks = b.withReusedTasks(status)
 	}
 	return status
+}
+
+// withReusedTasks adds the tasks that a rerun reused whole to the skipped tasks, because the
+// Dashboard shows any other task without a TaskRun as pending. Call it only on completion: in a
+// running run, a listed task counts as skipped, and so do the tasks that use its results.
+func (b *Builder) withReusedTasks(status crds.PipelineRunStatus) []crds.SkippedTask {
+	skipped := slices.Clip(status.SkippedTasks)
+	for _, t := range b.DAG.Tasks {
+		reused := b.DAG.Rerun.Reused[t.Name]
+		if len(reused) > 0 && t.Recorded && t.State != dag.Skipped &&
+			!slices.ContainsFunc(status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name }) {
+			skipped = append(skipped, crds.SkippedTask{Name: t.Name, Reason: rerun.ReuseReason(reused)})
+		}
+	}
+	return skipped
 }
 
 func (b *Builder) skippedTasks() []crds.SkippedTask {
