@@ -4,8 +4,10 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func sidecarCluster(t *testing.T, image storyImage, fields string) *cluster {
@@ -81,6 +83,52 @@ func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
 				}
 				if got := c.server.run.Succeeded(); got != condition {
 					t.Errorf("the condition changed to %+v", got)
+				}
+			})
+		})
+	}
+}
+
+func TestOnlyAStoppedSidecarCountsAsCompleted(t *testing.T) {
+	const native = "command: [own], restartPolicy: Always"
+	for name, test := range map[string]struct {
+		fields       string
+		runningFirst bool          // the controller sees the sidecar outlive the step
+		after        time.Duration // from the end of the step to the end of the sidecar
+		reason, want string
+	}{
+		"stopped":                    {"command: [own]", true, time.Second, "Error", "Completed"},
+		"stopped, status lost":       {"command: [own]", true, time.Second, "ContainerStatusUnknown", "Completed"},
+		"out of memory":              {"command: [own]", true, time.Second, "OOMKilled", "OOMKilled"},
+		"crashed during the step":    {"command: [own]", false, -time.Second, "Error", "Error"},
+		"crashed, seen late":         {"command: [own]", false, time.Second, "Error", "Error"},
+		"native, stopped":            {native, true, time.Second, "Error", "Completed"},
+		"native, stopped, seen late": {native, false, 0, "Error", "Completed"},
+		"native, crashed":            {native, false, -time.Second, "Error", "Error"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := sidecarCluster(t, storyImage{}, test.fields)
+				report := func(phase corev1.PodPhase, state corev1.ContainerState) {
+					status, sidecar := ended(0), corev1.ContainerStatus{Name: "sidecar-db", State: state}
+					status.Phase, status.ContainerStatuses[0].State.Terminated.FinishedAt = phase, metav1.Now()
+					if test.fields == native {
+						status.InitContainerStatuses = append(status.InitContainerStatuses, sidecar)
+					} else {
+						status.ContainerStatuses = append(status.ContainerStatuses, sidecar)
+					}
+					c.kubelet(status)
+					c.settle(nil)
+				}
+				if test.runningFirst {
+					report(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
+					c.restart() // the fake ends a stopped pod at once, so the reconciler has finished with the run
+				}
+				report(corev1.PodFailed, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+					ExitCode: 137, Reason: test.reason, FinishedAt: metav1.NewTime(time.Now().Add(test.after)),
+				}})
+				if got := c.server.run.Status.Sidecars[0].Terminated; got == nil || got.Reason != test.want || got.ExitCode != 137 {
+					t.Errorf("got %+v, want %s with exit code 137", got, test.want)
 				}
 			})
 		})

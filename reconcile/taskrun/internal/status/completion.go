@@ -75,8 +75,12 @@ func IsPending(pod *corev1.Pod) bool {
 // NeedsStop reports whether the pod has containers that will not exit unless the pod is stopped.
 func NeedsStop(pod *corev1.Pod) bool {
 	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	stopped := pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= layout.StopDeadline
-	return !ended && !stopped && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod))
+	return !ended && !hasStopDeadline(pod) && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod))
+}
+
+// hasStopDeadline reports whether the controller has stopped the pod.
+func hasStopDeadline(pod *corev1.Pod) bool {
+	return pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= layout.StopDeadline
 }
 
 // sidecarKeepsPodRunning reports whether a declared or injected sidecar would outlive the steps. A

@@ -39,6 +39,9 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 		if isSupervisedSidecar(pod, status.Name) {
 			status.State = supervisedSidecarState(status.State)
 		}
+		if wasStoppedAfterSteps(pod, status) {
+			status.State.Terminated = asStopped(status.State.Terminated)
+		}
 		states = append(states, crds.SidecarState{
 			ContainerState: crds.ContainerState(status.State),
 			Name:           strings.TrimPrefix(status.Name, layout.SidecarPrefix),
@@ -49,13 +52,35 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	return states
 }
 
-// WithStoppedSidecars updates the states of sidecars that terminated after the run completed.
+// wasStoppedAfterSteps reports whether the controller, or the kubelet for a native sidecar, stopped
+// a sidecar after the last step.
+func wasStoppedAfterSteps(pod *corev1.Pod, sidecar corev1.ContainerStatus) bool {
+	terminated := sidecar.State.Terminated
+	if terminated == nil || !allStepsTerminated(pod) || terminated.FinishedAt.Time.Before(FinishedAt(pod)) {
+		return false
+	}
+	_, native := findContainerStatus(pod.Status.InitContainerStatuses, sidecar.Name)
+	return native || hasStopDeadline(pod)
+}
+
+// asStopped gives a stopped sidecar the reason Completed, as Tekton does, because tools show any
+// other reason as a failure. It keeps the exit code, and reasons such as OOMKilled.
+func asStopped(terminated *corev1.ContainerStateTerminated) *corev1.ContainerStateTerminated {
+	stopped := *terminated
+	if stopped.Reason == "Error" || stopped.Reason == "ContainerStatusUnknown" {
+		stopped.Reason = "Completed"
+	}
+	return &stopped
+}
+
+// WithStoppedSidecars updates the states of sidecars that terminated after the attempt completed.
 func WithStoppedSidecars(states []crds.SidecarState, pod *corev1.Pod) []crds.SidecarState {
 	states = slices.Clone(states)
 	for _, current := range sidecarStates(pod) {
 		i := slices.IndexFunc(states, func(s crds.SidecarState) bool { return s.Container == current.Container })
 		if i >= 0 && states[i].Terminated == nil && current.Terminated != nil {
 			states[i] = current
+			states[i].Terminated = asStopped(current.Terminated)
 		}
 	}
 	return states
