@@ -372,7 +372,7 @@ func TestRunThatStopsBeforeAdoptionNeverReleasesThePod(t *testing.T) {
 				c.server.user([]byte(`{"spec":{"retries":1}}`))
 				c.failAdoption(fakeapi.LostRequest)
 				time.Sleep(time.Hour)
-			}, crds.TaskRunReasonStarted, "discard pod, create pod"},
+			}, crds.TaskRunReasonPending, "discard pod, create pod"},
 		} {
 			c := prestartedCluster(t, resultInArgsAndEnv, "value")
 			test.stop(c)

@@ -115,7 +115,7 @@ func TestRetryOn(t *testing.T) {
 					c.wantAttempt(0, test.reason, "; not retried: millrace.dev/retry-on does not list "+test.unlisted)
 					return
 				}
-				c.wantAttempt(1, crds.TaskRunReasonStarted, "")
+				c.wantAttempt(1, crds.TaskRunReasonPending, "Pending")
 				if attempts := c.server.run.Status.RetriesStatus; len(attempts) != 1 || attempts[0].Conditions[0].Reason != string(test.reason) || c.pod() == nil {
 					t.Errorf("attempts %+v, want %s and a new pod", attempts, test.reason)
 				}
@@ -138,7 +138,7 @@ func TestKilledStepWaitsForTheEvictionReport(t *testing.T) {
 			if evicted {
 				c.kubelet(stoppedByKubelet("Evicted"))
 				c.reconcileAfter(time.Second)
-				c.wantAttempt(1, crds.TaskRunReasonStarted, "")
+				c.wantAttempt(1, crds.TaskRunReasonPending, "Pending")
 			} else {
 				c.reconcileAfter(40 * time.Second)
 				c.wantAttempt(0, crds.TaskRunReasonStepFailed, "StepFailed or exit code 137")
@@ -167,10 +167,10 @@ func TestRetryBackoff(t *testing.T) {
 		}{{10 * time.Second, "00:00:10"}, {20 * time.Second, "00:00:34"}} {
 			version := c.server.run.ResourceVersion
 			c.restart()
-			if wait := c.reconcileAfter(retry.delay - time.Second); wait != time.Second || c.pod() != nil || c.server.run.HasStarted() || c.server.run.ResourceVersion != version {
+			if wait := c.reconcileAfter(retry.delay - time.Second); wait != time.Second || len(c.server.pods) != i+1 || c.server.run.ResourceVersion != version {
 				t.Fatalf("retry %d: requeued after %v with status %+v", i+1, wait, c.server.run.Status)
 			}
-			c.wantAttempt(i+1, crds.TaskRunReasonToBeRetried, fmt.Sprintf(`"step-a" exited with code 1: Completed; retry %d of 2 starts at 2000-01-01T%sZ`, i+1, retry.at))
+			c.wantAttempt(i, crds.TaskRunReasonToBeRetried, fmt.Sprintf(`"step-a" exited with code 1: Completed; retry %d of 2 starts at 2000-01-01T%sZ`, i+1, retry.at))
 			if c.reconcileAfter(time.Second); c.pod() == nil || !c.server.run.Status.StartTime.Time.Equal(time.Now()) {
 				t.Fatalf("retry %d has not started: %+v", i+1, c.server.run.Status)
 			}
@@ -185,20 +185,21 @@ func TestRetryBackoff(t *testing.T) {
 func TestChangesDuringTheBackoff(t *testing.T) {
 	const backoff = `{"metadata":{"annotations":{"millrace.dev/retry-backoff":%q}}}`
 	for patch, want := range map[string]struct {
+		retries int
 		reason  crds.TaskRunReason
 		message string
 	}{
-		`{"spec":{"status":"TaskRunCancelled"}}`: {crds.TaskRunReasonCancelled, "retry 1 of 2 starts at 2000-01-01T00:00:10Z"},
-		fmt.Sprintf(backoff, "1m"):               {crds.TaskRunReasonToBeRetried, "Completed; retry 1 of 2 starts at 2000-01-01T00:01:00Z"},
-		fmt.Sprintf(backoff, "0s"):               {crds.TaskRunReasonStarted, ""},
+		`{"spec":{"status":"TaskRunCancelled"}}`: {0, crds.TaskRunReasonCancelled, "retry 1 of 2 starts at 2000-01-01T00:00:10Z"},
+		fmt.Sprintf(backoff, "1m"):               {0, crds.TaskRunReasonToBeRetried, "Completed; retry 1 of 2 starts at 2000-01-01T00:01:00Z"},
+		fmt.Sprintf(backoff, "0s"):               {1, crds.TaskRunReasonPending, "Pending"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := backingOff(t)
 			c.server.user([]byte(patch))
 			c.reconcileAfter(0)
-			c.wantAttempt(1, want.reason, want.message)
-			if hasPod := c.pod() != nil; hasPod != (want.reason == crds.TaskRunReasonStarted) {
-				t.Errorf("%s: the retry has a pod: %t", patch, hasPod)
+			c.wantAttempt(want.retries, want.reason, want.message)
+			if pods := len(c.server.pods); pods != want.retries+1 {
+				t.Errorf("%s: %d pods", patch, pods)
 			}
 		})
 	}
@@ -239,7 +240,7 @@ func TestRunOverridesEachAnnotationOfItsTask(t *testing.T) {
 			clear(c.server.tasks)
 			c.kubelet(ended(75))
 			c.reconcileAfter(0)
-			c.wantAttempt(1, crds.TaskRunReasonToBeRetried, "starts at 2000-01-01T00:00:03Z")
+			c.wantAttempt(0, crds.TaskRunReasonToBeRetried, "starts at 2000-01-01T00:00:03Z")
 			c.reconcileAfter(3 * time.Second)
 			c.kubelet(ended(1))
 			c.reconcileAfter(0)
@@ -287,7 +288,7 @@ func TestRetryFindsATaskCreatedDuringTheBackoff(t *testing.T) {
 		if c.reconcileAfter(time.Minute); c.pod() == nil {
 			t.Errorf("no pod: %+v", c.server.run.Succeeded())
 		}
-		c.wantAttempt(1, crds.TaskRunReasonStarted, "")
+		c.wantAttempt(1, crds.TaskRunReasonPending, "Pending")
 	})
 }
 
@@ -298,7 +299,7 @@ func TestPrestartedRunBacksOff(t *testing.T) {
 		c.server.user([]byte(`{"metadata":{"annotations":{"millrace.dev/retry-on":"75","millrace.dev/retry-backoff":"10s"}}}`))
 		c.kubelet(ended(75))
 		wait := c.reconcileAfter(0)
-		c.wantAttempt(1, crds.TaskRunReasonToBeRetried, "retry 1 of 1 starts at 2000-01-01T00:00:10Z")
+		c.wantAttempt(0, crds.TaskRunReasonToBeRetried, "retry 1 of 1 starts at 2000-01-01T00:00:10Z")
 		c.wantPodWrites("adopt pod")
 		if c.reconcileAfter(wait); !slices.Contains(c.server.Calls, "create pod") {
 			t.Errorf("calls after the backoff: %v", c.server.Calls)

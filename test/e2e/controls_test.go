@@ -114,7 +114,7 @@ spec:
 
 	s.untilMessage("taskrun/r-busy", "; retry 1 of 1 starts at ")
 	s.wantField("taskrun/r-busy", ".status.conditions[0].reason", "ToBeRetried")
-	s.wantField("taskrun/r-busy", ".status.startTime", "")
+	s.wantField("taskrun/r-busy", ".status.podName", "r-busy-pod")
 	s.must("patch", "pipelinerun", "r", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
 	s.untilReason("r-busy", "TaskRunCancelled")
 }

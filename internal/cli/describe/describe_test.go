@@ -16,6 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/rerun"
+	"millrace/reconcile/retrywait"
 )
 
 // Each scenario adds a PipelineRun named "run", which is described at second 100.
@@ -275,6 +276,27 @@ func TestMissingRunIsNamed(t *testing.T) {
 		if err := Print(t.Context(), c.config, target, Options{}, &strings.Builder{}); fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestBackoffLooksTheSameWhereverTheAttemptIsStored(t *testing.T) {
+	c := scenario(t, "waiting")
+	describe := func() string {
+		var out strings.Builder
+		if err := Print(t.Context(), c.config, Target{Namespace: "ci", Name: "run"}, Options{}, &out); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
+	}
+	want, held := describe(), 0
+	for _, object := range c.objects["taskruns"] {
+		if run, ok := object.(*crds.TaskRun); ok && run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) {
+			run.Status = retrywait.Hold(run.Status.RetriesStatus[0], run.Status.Conditions)
+			held++
+		}
+	}
+	if got := describe(); got != want || held != 1 {
+		t.Errorf("with %d attempts in the status, got\n%s\nwant\n%s", held, got, want)
 	}
 }
 

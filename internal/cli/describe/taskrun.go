@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/retrywait"
 )
 
 // newRunTask returns a task with the outcome in a run's condition, or the state Running.
@@ -48,6 +49,11 @@ func attempts(tr *crds.TaskRun) []crds.TaskRunStatus {
 }
 
 func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
+	if failed, ok := retrywait.FailedAttempt(tr.Status); ok {
+		waiting := *tr
+		waiting.Status = crds.TaskRunStatus{Conditions: tr.Status.Conditions, RetriesStatus: append(slices.Clip(tr.Status.RetriesStatus), failed)}
+		tr = &waiting
+	}
 	t := newRunTask(crds.KindTaskRun, tr.Succeeded())
 	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
 	t.begin(ready, tr)

@@ -273,12 +273,15 @@ func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName,
 		var err error
 		run, err = p.printAttempt(ctx, key, run, attempt, label)
 		for p.Follow && !run.IsDone() && len(run.Status.RetriesStatus) <= attempt && err == nil {
-			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
+			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		}
 		if p.recordFailure(ctx, err); err != nil {
 			return run.Succeeded()
 		}
 		if len(run.Status.RetriesStatus) <= attempt {
+			if awaitsRetry(run) {
+				p.writer.notef("TaskRun %s is waiting: %s", key, conditionText(run.Succeeded()))
+			}
 			p.printFailure(crds.KindTaskRun, key, run.Succeeded())
 			return run.Succeeded()
 		}

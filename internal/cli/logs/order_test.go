@@ -8,9 +8,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/retrywait"
 )
 
 // setPipeline stores the PipelineRun "build". Each child is a TaskRun "build-TASK" or "build-TASK-INDEX".
@@ -135,4 +137,53 @@ func TestExitStatusAndConditionWithoutLog(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+}
+
+func TestFailedAttemptIsPrintedOnceWhileItStaysInTheStatus(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const note = "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later"
+		s, waiting := newStage(), run("build", "s")
+		failed := run("build", "s").Status
+		failed.PodName, failed.StartTime, failed.CompletionTime = "first", new(metav1.Now()), new(metav1.Now())
+		done(&failed.Conditions, corev1.ConditionFalse, "StepFailed", "")
+		done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
+		waiting.Status = retrywait.Hold(failed, waiting.Status.Conditions)
+		s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
+		same(t, printed(t, s, Config{}), "[s] 1", note)
+
+		s.logs["first/step-s"] = strings.NewReader("1\n")
+		final := run("build", "s")
+		final.Status.PodName, final.Status.RetriesStatus = "second", []crds.TaskRunStatus{failed}
+		done(&final.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
+		var progress strings.Builder
+		got, err := follow(t, s, Config{Progress: &progress}, func() {
+			time.Sleep(time.Hour)
+			s.change(func() { s.taskRuns["build"] = final })
+		})
+		if err != nil {
+			t.Error(err)
+		}
+		same(t, got, "[s] 1", "-- TaskRun ci/build is tried again", "[s] 2")
+		same(t, progress.String(), note)
+	})
+}
+
+// tkn gives up on a queued TaskRun after 10 s, so the manual recommends this command.
+func TestFollowWaitsForAQueuedRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, queued, final := newStage(), run("build", "s"), run("build", "s")
+		queued.Status = crds.TaskRunStatus{}
+		done(&queued.Status.Conditions, corev1.ConditionUnknown, crds.ReasonQueued, "behind holder")
+		final.Status.PodName = "pod"
+		done(&final.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
+		s.taskRuns["build"], s.logs["pod/step-s"] = queued, strings.NewReader("done\n")
+		got, err := follow(t, s, Config{}, func() {
+			time.Sleep(time.Hour)
+			s.change(func() { s.taskRuns["build"] = final })
+		})
+		if err != nil {
+			t.Error(err)
+		}
+		same(t, got, "[s] done")
+	})
 }

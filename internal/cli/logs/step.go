@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
+	"millrace/reconcile/retrywait"
 )
 
 // printAttempt prints the step logs of one attempt of a TaskRun, and continues after a log fails.
@@ -50,7 +51,7 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 		}
 	}
 	// Without Follow, one task is printed at a time, so the counts are those of this attempt.
-	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt
+	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run)
 	if !p.Follow && unfinished && p.writer.lineCount() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
 		p.printNoOutput(crds.KindTaskRun, key, run.Succeeded())
 	}
@@ -71,7 +72,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	label += c.logPrefix
 	defer p.flushPartialLine(label, &position)
 	for {
-		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt
+		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt || awaitsRetry(run)
 		finalRead := attemptDone || !p.Follow || c.terminated(run)
 		pod := types.NamespacedName{Namespace: key.Namespace, Name: attemptStatus(run, attempt).PodName}
 		if pod.Name == "" && attemptDone { // the attempt never had a pod
@@ -141,9 +142,18 @@ func (p *logPrinter) pollRun(ctx context.Context, key types.NamespacedName, run 
 	return updated, nil
 }
 
+// awaitsRetry reports whether the status shows a failed attempt whose retry waits for its backoff.
+func awaitsRetry(run *crds.TaskRun) bool {
+	_, waits := retrywait.FailedAttempt(run.Status)
+	return waits
+}
+
 func attemptStatus(run *crds.TaskRun, attempt int) crds.TaskRunStatus {
 	if attempt < len(run.Status.RetriesStatus) {
 		return run.Status.RetriesStatus[attempt]
+	}
+	if failed, ok := retrywait.FailedAttempt(run.Status); ok {
+		return failed
 	}
 	return run.Status
 }

@@ -113,7 +113,11 @@ func createsChild(e apiserver.Exchange) bool { return e.Verb == "create" && isRu
 
 func recordsFailure(e apiserver.Exchange) bool {
 	before, after, ok := changes(e)
-	return ok && (len(after.Status.RetriesStatus) > len(before.Status.RetriesStatus) || stateOf(e.Resource, e.After).failed)
+	if !ok {
+		return false
+	}
+	_, retried := retriedAttempt(before, after)
+	return retried || stateOf(e.Resource, e.After).failed
 }
 
 // crashesAfter kills the leader just after its next write that matches. If its downtime outlasts

@@ -103,6 +103,9 @@ var plantedInControls = map[string][]twins{
 		choice(tenSeconds, "create a; retry a StepFailed 1; wait 10s; pod a; retry a StepFailed 1; wait {20s|10s}; pod a"),
 		choice(tenSeconds, "create a; retry a StepFailed 1; wait {10s|1s}; start a"),
 		choice(tenSeconds, "create a; retry a StepFailed 1; cancel a a; wait {100ms|9s}; fail a"),
+		choice(tenSeconds, "create a; start a; hold a StepFailed 1; wait {10s|7s}; retry a StepFailed 1; pod a"),
+		choice(tenSeconds, "create a; start a; hold a StepFailed 1; wait {10s|15s}; retry a StepFailed 1; pod a"),
+		choice(tenSeconds, "create a; start a; hold a StepFailed 1; wait {10s|2s}; start a"),
 	},
 }
 
@@ -233,6 +236,11 @@ func changeAttempt(status *crds.TaskRunStatus, verb string, args []string, now m
 		status.Conditions, status.Steps = failure.Conditions, failure.Steps
 	case "retry":
 		status.Conditions, status.RetriesStatus = conditions("Unknown", "ToBeRetried"), append(status.RetriesStatus, failure)
+		status.StartTime, status.Annotations = nil, nil
+	case "hold":
+		failure.Conditions[0].LastTransitionTime = now
+		status.Conditions, status.Steps = conditions("Unknown", "ToBeRetried"), failure.Steps
+		status.Annotations = map[string]string{annotationFailedAttempt: text(failure.Conditions[0])}
 	default:
 		panic("unknown event " + verb)
 	}

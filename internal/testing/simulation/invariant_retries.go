@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"encoding/json"
 	"slices"
 	"strconv"
 	"time"
@@ -35,6 +36,32 @@ func causesOf(attempt crds.TaskRunStatus) []string {
 	return causes
 }
 
+// retriedAttempt returns the failed attempt that a write moves to retriesStatus, or first keeps in
+// the status for a backoff.
+func retriedAttempt(before, after *crds.TaskRun) (crds.TaskRunStatus, bool) {
+	if n := len(before.Status.RetriesStatus); len(after.Status.RetriesStatus) > n {
+		return after.Status.RetriesStatus[n], true
+	}
+	attempt, held := heldAttempt(after)
+	return attempt, held && !holdsAttempt(before)
+}
+
+const annotationFailedAttempt = "millrace.dev/failed-attempt"
+
+// heldAttempt returns the failed attempt that a run keeps in its status during a backoff.
+func heldAttempt(run *crds.TaskRun) (attempt crds.TaskRunStatus, held bool) {
+	var failure crds.Condition
+	held = json.Unmarshal([]byte(run.Status.Annotations[annotationFailedAttempt]), &failure) == nil
+	attempt = run.Status
+	attempt.Conditions, attempt.CompletionTime = crds.Conditions{failure}, &failure.LastTransitionTime
+	return attempt, held
+}
+
+func holdsAttempt(run *crds.TaskRun) bool {
+	_, held := heldAttempt(run)
+	return held
+}
+
 // retriesListedCauses is I28.
 func retriesListedCauses(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -46,9 +73,10 @@ func retriesListedCauses(f *Facts, report report) Check {
 		if !ok {
 			return
 		}
+		attempt, retried := retriedAttempt(before, after)
 		switch n := len(before.Status.RetriesStatus); {
-		case len(after.Status.RetriesStatus) > n:
-			if causes := causesOf(after.Status.RetriesStatus[n]); before.IsCancelled() || !policy.retries(causes...) {
+		case retried:
+			if causes := causesOf(attempt); before.IsCancelled() || !policy.retries(causes...) {
 				report("%s is retried after %q; it retries on %q, and is cancelled: %t", e.Key, causes, policy.On, before.IsCancelled())
 			}
 		case !before.IsDone() && stateOf(e.Resource, e.After).failed && n < after.Spec.Retries && !after.IsCancelled():
@@ -64,6 +92,7 @@ func retriesListedCauses(f *Facts, report report) Check {
 type backoff struct {
 	due       time.Time
 	cancelled time.Time // zero unless the run was cancelled in it
+	shown     string    // what the status must show until then: the failed attempt, or none
 }
 
 // retriesAfterBackoff is I28b. Timestamps have whole seconds, so a retry may be a second early.
@@ -79,16 +108,24 @@ func retriesAfterBackoff(f *Facts, report report) Check {
 		}
 		before, after := apiserver.As[crds.TaskRun](e.Before), apiserver.As[crds.TaskRun](e.After)
 		policy, _ := f.retryPolicyOf(after.UID)
-		if n := len(before.Status.RetriesStatus); len(after.Status.RetriesStatus) > n && policy.Backoff > 0 {
-			waits[after.UID] = &backoff{due: e.Sent.Add(policy.Backoff << n)}
+		if attempt, retried := retriedAttempt(before, after); retried && !holdsAttempt(before) && policy.Backoff > 0 {
+			n := len(before.Status.RetriesStatus)
+			waits[after.UID] = &backoff{due: e.Sent.Add(policy.Backoff << n), shown: shownAttempt(crds.TaskRunStatus{})}
+			if holdsAttempt(after) {
+				waits[after.UID].shown = shownAttempt(attempt)
+			}
 			if !f.recoveredBy(e.Sent) { // a fault may have delayed the write
-				waits[after.UID].due = earlier(e.Sent, after.Status.RetriesStatus[n].CompletionTime.Time).Add(policy.Backoff << n)
+				waits[after.UID].due = earlier(e.Sent, attempt.CompletionTime.Time).Add(policy.Backoff << n)
 			}
 		}
 		if wait := waits[after.UID]; wait != nil {
 			wait.check(f, e, after, report)
 		}
 	}}
+}
+
+func shownAttempt(status crds.TaskRunStatus) string {
+	return "the pod " + text(status.PodName) + " and the start time " + text(status.StartTime)
 }
 
 func earlier(a, b time.Time) time.Time {
@@ -120,7 +157,7 @@ func (b *backoff) check(f *Facts, e apiserver.Exchange, run *crds.TaskRun, repor
 		if took := e.At.Sub(b.cancelled); took > promptly && f.recoveredBy(b.cancelled) && !isDone[crds.TaskRun](e.Before) {
 			report("%s is still in its backoff %s after its cancellation", e.Key, took)
 		}
-	case b.due.Sub(e.At) > backoffPrecision && (c.Reason != string(crds.TaskRunReasonToBeRetried) || run.Status.StartTime != nil):
-		report("%s is in its backoff, but has the reason %s and the start time %v", e.Key, c.Reason, run.Status.StartTime)
+	case b.due.Sub(e.At) > backoffPrecision && (c.Reason != string(crds.TaskRunReasonToBeRetried) || shownAttempt(run.Status) != b.shown):
+		report("%s is in its backoff, but has the reason %s, %s; want %s", e.Key, c.Reason, shownAttempt(run.Status), b.shown)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -61,7 +62,11 @@ func monotone(_ *Facts, report report) Check {
 		if was.Status != is.Status && was.Status != "" && was.Status != corev1.ConditionUnknown {
 			report("%s was %s and is %s", e.Key, was.Status, is.Status)
 		}
-		if before.Status.TaskSpec != nil && text(before.Status.TaskSpec) != text(after.Status.TaskSpec) {
+		task := text(before.Status.TaskSpec)
+		if after.IsDone() && after.Spec.Retries > 0 {
+			task = strings.ReplaceAll(task, "$(context.task.retry-count)", strconv.Itoa(len(after.Status.RetriesStatus)))
+		}
+		if before.Status.TaskSpec != nil && task != text(after.Status.TaskSpec) {
 			report("%s runs something else than was written down", e.Key)
 		}
 		if after.IsDone() && after.Status.CompletionTime == nil {

@@ -36,12 +36,12 @@ func parentPipelineClaims(run *crds.TaskRun) []string {
 	return strings.FieldsFunc(run.Annotations[annotationPipelineClaims], func(r rune) bool { return r == ',' })
 }
 
-// annotationsWithPVCsInUse returns the run's status annotations, with its PVCs marked as used.
-func annotationsWithPVCsInUse(run *crds.TaskRun, c workspace.Config) map[string]string {
+// annotationsWithPVCsInUse returns status annotations, with the run's PVCs marked as used.
+func annotationsWithPVCsInUse(run *crds.TaskRun, annotations map[string]string, c workspace.Config) map[string]string {
 	if len(taskspec.Claims(run, c)) == 0 {
-		return run.Status.Annotations
+		return annotations
 	}
-	return pure.Merged(run.Status.Annotations, map[string]string{annotationClaimsState: claimsInUse})
+	return pure.Merged(annotations, map[string]string{annotationClaimsState: claimsInUse})
 }
 
 // ensureClaims creates the run's PVCs. Once an attempt has used them, it only checks that they

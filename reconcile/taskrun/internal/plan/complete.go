@@ -3,14 +3,18 @@ package plan
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
 	"millrace/internal/pure"
+	"millrace/reconcile/retrywait"
 	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/status"
+	"millrace/reconcile/variables"
 )
 
 // failAttempt fails an attempt that cannot run. As in Tekton, this uses up one of spec.retries.
@@ -37,7 +41,18 @@ func (pl planner) completeRun(runStatus crds.TaskRunStatus, condition crds.Condi
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
 	}
-	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
+	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
+}
+
+// withRetryCount substitutes $(context.task.retry-count) in the task of a completed attempt. Until
+// then the stored task keeps the reference, because the pods of later attempts are built from it.
+func withRetryCount(run *crds.TaskRun, completed crds.TaskRunStatus) crds.TaskRunStatus {
+	if run.Spec.Retries > 0 && completed.TaskSpec != nil {
+		if spec, err := variables.Apply(variables.AttemptNumber(strconv.Itoa(layout.Attempt(run))), completed.TaskSpec); err == nil {
+			completed.TaskSpec = spec
+		}
+	}
+	return completed
 }
 
 // mayHaveUncachedPod reports whether the attempt's pod is missing from the cache but may exist. If
@@ -51,7 +66,7 @@ func confirmPodAbsent(condition crds.Condition) Plan {
 }
 
 func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
-	runStatus = pl.withCondition(runStatus, condition)
+	runStatus = pl.withCondition(retrywait.Release(runStatus), condition)
 	if runStatus.StartTime == nil {
 		runStatus.StartTime = pl.clock.startTime()
 	}
@@ -99,31 +114,43 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 // maxSpecCopyBytes limits the size of the taskSpec copies in a status, to fit etcd's 1.5 MiB limit.
 const maxSpecCopyBytes = 512 << 10
 
-// retryAttempt moves the attempt's status to retriesStatus and resets the status for the next attempt. It
-// omits a large task from retriesStatus, because all attempts run the same task.
+// retryAttempt records a failed attempt that another follows. If the attempt had a pod and the retry
+// must wait, the attempt stays in the status until the backoff ends.
 func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
 	}
-	failedAttempt := pl.completedStatus(runStatus, condition)
-	failedAttempt.RetriesStatus = nil
-	if pl.Run.Spec.Retries*encodedSize(failedAttempt.TaskSpec) > maxSpecCopyBytes {
-		failedAttempt.TaskSpec = nil
+	failed := pl.completedStatus(runStatus, condition)
+	policy := retryPolicyOf(&pl.Observation)
+	attempts := append(slices.Clip(failed.RetriesStatus), failed)
+	conditions := pl.withCondition(runStatus, policy.toBeRetried(attempts)).Conditions
+	next := retrywait.Hold(failed, conditions)
+	if failed.PodName == "" || !pl.clock.now.Before(policy.retryTime(attempts)) {
+		next = statusForRetry(&pl.Observation, failed, conditions)
 	}
-	failedAttempt.ObservedGeneration = pl.Run.Generation
-	runStatus.RetriesStatus = append(slices.Clip(runStatus.RetriesStatus), failedAttempt)
-	if status.StepsStarted(failedAttempt.Steps) || pl.attemptStarted() {
-		runStatus.Annotations = annotationsWithPVCsInUse(pl.Run, pl.config.Task.Workspaces)
+	if status.StepsStarted(failed.Steps) || pl.attemptStarted() {
+		next.Annotations = annotationsWithPVCsInUse(pl.Run, next.Annotations, pl.config.Task.Workspaces)
 	}
-	runStatus.StartTime, runStatus.CompletionTime, runStatus.PodName = nil, nil, ""
-	if pl.Run.Status.TaskSpec == nil && pl.Pod == nil {
-		runStatus.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
-	}
-	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = stepStatesForRetry(runStatus.Steps), nil, nil, nil
-	waiting := retryPolicyOf(&pl.Observation).toBeRetried(runStatus)
-	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, waiting))
+	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, next)
 	p.Requeue = time.Millisecond
 	return p
+}
+
+// statusForRetry moves a failed attempt to retriesStatus and resets the status for the next attempt.
+// It omits a large task from retriesStatus, because all attempts run the same task.
+func statusForRetry(o *Observation, failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
+	next := failed
+	failed.RetriesStatus, failed.ObservedGeneration = nil, o.Run.Generation
+	if o.Run.Spec.Retries*encodedSize(failed.TaskSpec) > maxSpecCopyBytes {
+		failed.TaskSpec = nil
+	}
+	next.RetriesStatus = append(slices.Clip(next.RetriesStatus), withRetryCount(o.Run, failed))
+	next.Conditions, next.StartTime, next.CompletionTime, next.PodName = conditions, nil, nil, ""
+	if o.Run.Status.TaskSpec == nil && o.Pod == nil {
+		next.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
+	}
+	next.Steps, next.Sidecars, next.Results, next.Artifacts = stepStatesForRetry(next.Steps), nil, nil, nil
+	return next
 }
 
 func encodedSize(spec *crds.TaskSpec) int {

@@ -72,6 +72,8 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case run.IsCancelled():
 		message := fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage)
 		return pl.stopAttempt(crds.TaskRunReasonCancelled, strings.TrimSpace(message))
+	case holdsFailedAttempt(run): // its timeout no longer counts
+		return awaitRetryOfHeldAttempt(&pl)
 	case pl.clock.timedOut(o.Pod):
 		message := fmt.Sprintf("TaskRun %q failed to finish within %q", run.Name, pl.clock.timeout)
 		return pl.stopAttempt(crds.TaskRunReasonTimedOut, message)
@@ -79,7 +81,7 @@ func New(o Observation, now time.Time, c Config) Plan {
 		pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", run.Name))
 		return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(run.Status, pending))
 	case retryPolicyOf(&pl.Observation).inBackoff(now):
-		return pl.awaitRetry()
+		return pl.awaitRetry(run.Status, run.Status.RetriesStatus)
 	case o.GroupWait != nil:
 		return pl.awaitConcurrencySlot()
 	default:

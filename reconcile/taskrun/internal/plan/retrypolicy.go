@@ -7,6 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/resolution"
+	"millrace/reconcile/retrywait"
 	"millrace/reconcile/taskrun/internal/status"
 )
 
@@ -98,9 +99,8 @@ func (r retryPolicy) hasInvalidRetryOn() bool {
 	return value != "" && err != nil
 }
 
-// toBeRetried returns the condition of a run between two attempts. retriesStatus must not be empty.
-func (r retryPolicy) toBeRetried(runStatus crds.TaskRunStatus) crds.Condition {
-	attempts := runStatus.RetriesStatus
+// toBeRetried returns the condition of a run between two attempts. attempts must not be empty.
+func (r retryPolicy) toBeRetried(attempts []crds.TaskRunStatus) crds.Condition {
 	failed, _ := attempts[len(attempts)-1].Conditions.Get(crds.ConditionSucceeded)
 	if at := r.retryTime(attempts); !at.IsZero() {
 		failed.Message += fmt.Sprintf("; retry %d of %d starts at %s", len(attempts), r.Run.Spec.Retries, at.UTC().Format(time.RFC3339))
@@ -108,16 +108,39 @@ func (r retryPolicy) toBeRetried(runStatus crds.TaskRunStatus) crds.Condition {
 	return status.InProgress(crds.TaskRunReasonToBeRetried, failed.Message)
 }
 
-// inBackoff reports whether the next attempt must still wait.
+// inBackoff reports whether the next attempt must still wait after the last one in retriesStatus.
 func (r retryPolicy) inBackoff(now time.Time) bool {
 	betweenAttempts := r.Run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) && !r.Run.HasStarted() && !r.OwnsPod()
 	return betweenAttempts && now.Before(r.retryTime(r.Run.Status.RetriesStatus))
 }
 
-// awaitRetry waits for the backoff. It writes the status only if the annotation was edited.
-func (pl planner) awaitRetry() Plan {
+// awaitRetry waits for the backoff that follows attempts. The condition changes only if the
+// annotation was edited.
+func (pl planner) awaitRetry(runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
+	policy := retryPolicyOf(&pl.Observation)
+	p := pl.patchStatus("the retry waits for its backoff", pl.withCondition(runStatus, policy.toBeRetried(attempts)))
+	p.Requeue = policy.retryTime(attempts).Sub(pl.clock.now)
+	return p
+}
+
+// holdsFailedAttempt reports whether the status shows a failed attempt whose retry is waiting.
+func holdsFailedAttempt(run *crds.TaskRun) bool {
+	_, held := retrywait.FailedAttempt(run.Status)
+	return held
+}
+
+// awaitRetryOfHeldAttempt waits for the backoff, and then moves the failed attempt to retriesStatus.
+func awaitRetryOfHeldAttempt(pl *planner) Plan {
 	policy, runStatus := retryPolicyOf(&pl.Observation), pl.Run.Status
-	p := pl.patchStatus("the retry waits for its backoff", pl.withCondition(runStatus, policy.toBeRetried(runStatus)))
-	p.Requeue = policy.retryTime(runStatus.RetriesStatus).Sub(pl.clock.now)
+	if pl.OwnsPod() {
+		runStatus.Sidecars = status.WithStoppedSidecars(runStatus.Sidecars, pl.Pod)
+	}
+	failed, _ := retrywait.FailedAttempt(runStatus)
+	attempts := append(slices.Clip(runStatus.RetriesStatus), failed)
+	if pl.clock.now.Before(policy.retryTime(attempts)) {
+		return pl.awaitRetry(runStatus, attempts)
+	}
+	p := pl.patchStatus("the backoff has ended", statusForRetry(&pl.Observation, failed, pl.withCondition(runStatus, policy.toBeRetried(attempts)).Conditions))
+	p.Requeue = time.Millisecond
 	return p
 }

@@ -12,6 +12,11 @@ import (
 // run still cancelled or timed out.
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	message += previousStatusSuffix(pl.Run.Succeeded())
+	if holdsFailedAttempt(pl.Run) { // its pod has already been stopped
+		runStatus := pl.Run.Status
+		runStatus.Results, runStatus.Artifacts = nil, nil // as between any two attempts
+		return pl.completeRun(runStatus, status.Failed(reason, message))
+	}
 	finish := pl.completeRun
 	// Another owner's pod may be this run's with the owner reference removed. Nothing stops it, so a
 	// retry would run beside it.
