@@ -10,11 +10,12 @@ import (
 func TestArtifacts(t *testing.T) {
 	const description = `{"outputs":[{"name":"o","values":[{"uri":"$(steps.0.outputs.o)","digest":{"a":"1"}}]}]}`
 	const values = `[{"digest":{"a":"1"},"uri":"$(steps.0.outputs.o)"}]`
+	t.Setenv("A", "$(m=steps.0.outputs.o)$(m=steps.0.inputs.o)")
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("artifacts"), 0o777))
 	own, shared, script := p.path("run", "0", "status", artifactsFile), p.path(artifactsFile), p.path("scripts", "s")
 	steps := p.isolated([]string{"-artifacts"}, fmt.Sprintf("printf %%s '%s' >%s; printf {} >%s", description, own, shared), script)
-	steps[1].Args = slices.Insert(steps[1].Args, 1, "-env", "A", "-artifact", "steps.0.outputs.o", "-artifact", "steps.0.inputs.o",
+	steps[1].Args = slices.Insert(steps[1].Args, 1, "-marker", "m", "-env", "A",
 		"-script", "#!/bin/sh\necho \"$A\" '", "-script_artifact", "steps.0.outputs.o", "-script", "'", "-script_file", script)
 	p.allSucceed()
 	steps[0].tells("5/"+own, description, "6/"+shared, "{}")

@@ -39,8 +39,8 @@ type stepRunner struct {
 	stderrPath         string
 	outputGracePeriod  time.Duration // how long to wait for output from background processes
 
-	argTemplates    map[int]resultTemplate // command arguments that use step results, by index in command
-	envTemplates    []envVar
+	marker          string           // identifies the references to earlier steps in command and markedEnv
+	markedEnv       []string         // names of the variables that may contain such references
 	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
 
 	artifactsEnabled bool
@@ -111,12 +111,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDockerSecrets))
 	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfigSecrets))
 	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.legacyDockerCfgSecrets))
-	t := templateParser{step: &s}
-	f.Func("arg", "the `place` of an argument that -text and -ref after it make up; the command is 0", t.startArg)
-	f.Func("env", "the `name` of a variable that -text and -ref after it make up", t.startEnv)
-	f.Func("text", "a piece of `text`", t.addText)
-	f.Func("ref", "the result of an earlier step: `step/result`, with [*], [0] or [key] for a part of it", t.addRef)
-	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(templateSegment{Artifact: ref}) })
+	f.StringVar(&s.marker, "marker", "", "replace $(`MARKER`=step/result) in the command, its arguments and each -env; add [*], [0] or [key] for a part of the result")
+	f.Func("env", "the `name` of a variable that may contain -marker; may be repeated", repeatedFlag(&s.markedEnv))
 	var when string
 	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
 		when += piece
@@ -162,8 +158,8 @@ func (s stepRunner) validate(onError string) error {
 		return fmt.Errorf("-max_message %d: must be positive", s.maxMessageBytes)
 	case (len(s.script) == 0) != (s.scriptFile == ""):
 		return errors.New("-script and -script_file must be set together")
-	case (len(s.stepResultNames) > 0 || len(s.argTemplates) > 0 || len(s.envTemplates) > 0 || len(s.whenExpressions) > 0) && s.metadataDir == "":
-		return errors.New("-step_results, -arg, -env and -when need -step_metadata_dir")
+	case (len(s.stepResultNames) > 0 || s.marker != "" || len(s.whenExpressions) > 0) && s.metadataDir == "":
+		return errors.New("-step_results, -marker and -when need -step_metadata_dir")
 	}
 	for _, name := range slices.Concat(s.resultNames, s.stepResultNames) {
 		if name == "." || name == ".." || strings.ContainsRune(name, '/') {

@@ -121,7 +121,7 @@ func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 		p := newPod(t)
 		p.sh("true").wants(0)
 		p.must(os.WriteFile(p.path("steps", "step-0", "results", "r"), []byte(tc.content), 0o644))
-		c := p.step([]string{"-arg", "2", "-ref", "step-0/" + tc.ref}, "printf", "<%s>", "-", "end").wants(0)
+		c := p.step([]string{"-marker", "m"}, "printf", "<%s>", "$(m=step-0/"+tc.ref+")", "end").wants(0)
 		equal(t, tc.ref, c.stdout.String(), "<"+tc.want+"><end>")
 	}
 }

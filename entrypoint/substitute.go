@@ -17,12 +17,8 @@ import (
 // and the command, in that order. It reports whether the step should run.
 func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
 	sub := resultSubstituter{step: s}
-	for _, v := range s.envTemplates {
-		value, err := sub.expandString(v.value)
-		if err == nil {
-			err = os.Setenv(v.name, value)
-		}
-		if err != nil {
+	for _, name := range s.markedEnv {
+		if err := sub.expandVariable(name); err != nil {
 			// Ignore the error if a when expression skips the step anyway.
 			if shouldRun, whenErr := sub.evaluateAllWhen(); whenErr == nil && !shouldRun {
 				return false, nil
@@ -35,8 +31,8 @@ func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
 	}
 	command := make([]resultTemplate, len(s.command))
 	for i, argument := range s.command {
-		if command[i] = s.argTemplates[i]; command[i] == nil {
-			command[i] = resultTemplate{{Text: argument}}
+		if command[i], err = parseTemplate(argument, s.marker); err != nil {
+			return false, err
 		}
 	}
 	s.command, err = sub.expandList(command)
@@ -49,6 +45,22 @@ func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
 type resultSubstituter struct {
 	step             *stepRunner
 	hitMissingResult bool
+}
+
+// expandVariable substitutes results into an environment variable.
+func (sub *resultSubstituter) expandVariable(name string) error {
+	t, err := parseTemplate(os.Getenv(name), sub.step.marker)
+	if err != nil || len(t) == 0 {
+		return err
+	}
+	value, err := sub.expandString(t)
+	if err != nil {
+		return err
+	}
+	if strings.ContainsRune(value, 0) {
+		return fmt.Errorf("variable %s cannot hold a result that contains NUL; read the result's file instead", name)
+	}
+	return os.Setenv(name, value)
 }
 
 // stopIfResultMissing stops the substitution if a field refers to a result that was never written.
@@ -210,6 +222,9 @@ func (sub *resultSubstituter) readResult(ref string) ([]byte, error) {
 	whole, _ := splitResultKey(ref)
 	container, name, _ := strings.Cut(whole, "/")
 	raw, _, err := s.readResultFile(filepath.Join(s.stepResultsDir(container, filepath.Dir(s.metadataDir)), name), 2)
+	if errors.Is(err, fs.ErrPermission) {
+		return nil, fmt.Errorf("result %s: %w; make the file readable by this step's user", whole, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("result %s: %w", whole, err)
 	}

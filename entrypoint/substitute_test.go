@@ -16,12 +16,9 @@ func (p *pod) give(line string) {
 func TestStepResultsAreSubstituted(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf foo > text; printf '["a b","$(x)"]' > list; printf '{"url":"example.com"}' > object`)
-	c := p.step([]string{
-		"-arg", "3", "-text", "<", "-ref", "step-0/text", "-text", ">",
-		"-arg", "4", "-ref", "step-0/list[*]",
-		"-arg", "5", "-ref", "step-0/list[1]", "-ref", "step-0/object[url]",
-		"-env", "RESULT", "-text", "is ", "-ref", "step-0/text",
-	}, "sh", "-c", `printf '%s\n' "$0" "$@" "$RESULT"`, "", "", "", "last")
+	t.Setenv("RESULT", "is $(m=step-0/text)")
+	c := p.step([]string{"-marker", "m", "-env", "RESULT"}, "sh", "-c", `printf '%s\n' "$0" "$@" "$RESULT"`,
+		"<$(m=step-0/text)>", "$(m=step-0/list[*])", "$(m=step-0/list[1])$(m=step-0/object[url])", "last")
 	c.wants(0)
 	equal(t, "arguments", c.stdout.String(), "<foo>\na b\n$(x)\n$(x)example.com\nlast\nis foo\n")
 }
@@ -30,28 +27,38 @@ func TestStepResultsAreSubstituted(t *testing.T) {
 func TestObjectResultAllowsNumericKeys(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf ' {"0":"zero","-1":"below"}' > object; printf '["first"]' > list; printf 0 > text`)
-	c := p.step([]string{"-arg", "1", "-ref", "step-0/object[0]", "-ref", "step-0/object[-1]", "-ref", "step-0/list[0]"}, "echo", "")
+	c := p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/object[0])$(m=step-0/object[-1])$(m=step-0/list[0])")
 	c.wants(0)
 	equal(t, "output", c.stdout.String(), "zerobelowfirst\n")
-	p.step([]string{"-arg", "1", "-ref", "step-0/object[1]"}, "echo", "").wants(0)
-	p.step([]string{"-arg", "1", "-ref", "step-0/text[0]"}, "echo", "").wants(exitFailed)
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/object[1])").wants(0)
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/text[0])").wants(exitFailed)
 }
 
 // A value that looks like a reference is a value.
 func TestSubstitutionIsNotRecursive(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf secret > token; printf '$(steps.0.results.token)' > sly`)
-	c := p.step([]string{"-arg", "1", "-ref", "step-0/sly"}, "echo", "")
+	p.give(`printf secret > token; printf '$(steps.0.results.token) $(m=step-0/token)' > sly`)
+	c := p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/sly)")
 	c.wants(0)
-	equal(t, "output", c.stdout.String(), "$(steps.0.results.token)\n")
+	equal(t, "output", c.stdout.String(), "$(steps.0.results.token) $(m=step-0/token)\n")
 }
 
-func TestResultsAreSubstitutedIntoEnvironment(t *testing.T) {
+func TestOnlyMarkedReferencesInListedVariablesAreSubstituted(t *testing.T) {
+	const lookalikes = " $(steps.0.results.text) $(n=step-0/text) $(=step-0/text)"
 	p := newPod(t)
 	p.give(`printf foo > text`)
-	c := p.sh("echo $RESULT", "-env", "RESULT", "-text", "is ", "-ref", "step-0/text")
+	t.Setenv("RESULT", "is $(m=step-0/text)"+lookalikes)
+	t.Setenv("UNLISTED", "$(m=step-0/text)")
+	c := p.sh(`echo "$RESULT" "$UNLISTED" "${UNSET-unset}"`, "-marker", "m", "-env", "RESULT", "-env", "UNSET")
 	c.wants(0)
-	equal(t, "output", c.stdout.String(), "is foo\n")
+	equal(t, "output", c.stdout.String(), "is foo"+lookalikes+" $(m=step-0/text) unset\n")
+}
+
+func TestResultWithNULInVariableFailsStep(t *testing.T) {
+	p := newPod(t)
+	p.give(`printf 'a\0b' > text`)
+	t.Setenv("RESULT", "$(m=step-0/text)")
+	p.sh("true", "-marker", "m", "-env", "RESULT").wants(exitFailed).says("variable RESULT cannot hold a result that contains NUL")
 }
 
 // Protocol rule 14: a result of the wrong type fails the step.
@@ -66,7 +73,7 @@ func TestInvalidSubstitutionFailsStep(t *testing.T) {
 		p := newPod(t)
 		p.must(os.WriteFile(p.path("secret"), []byte("token"), 0o600))
 		p.give(`printf foo > text; printf '["a"]' > list; printf '{"a":"b"}' > object; ln -s ../../../secret link`)
-		c := p.step([]string{"-arg", "1", "-ref", ref}, "echo", "")
+		c := p.step([]string{"-marker", "m"}, "echo", "$(m="+ref+")")
 		c.wants(exitFailed).tells().says(says)
 		equal(t, ref+" posted", c.posted(), "out.err")
 	}
@@ -79,12 +86,12 @@ func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 	p.must(os.Mkdir(p.path("private"), 0o700))
 	p.must(os.WriteFile(p.path("private", "token"), []byte("secret"), 0o600))
 	p.sh("cd " + p.path("steps", "step-0") + " && rmdir results && ln -s ../../private results").wants(0)
-	p.step([]string{"-arg", "1", "-ref", "step-0/token"}, "echo", "").wants(exitFailed).says("results is in the way of a directory: it is a link")
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wants(exitFailed).says("results is in the way of a directory: it is a link")
 }
 
 func TestReferencesRejectPathTraversal(t *testing.T) {
 	for _, ref := range []string{"../x", "x", "x/", "/x", "step-0/../x", "step-0/..", "./x", "step-0/a/b"} {
-		newPod(t).step([]string{"-arg", "1", "-ref", ref}, "echo", "").wants(exitUsage).says("want step/result")
+		newPod(t).step([]string{"-marker", "m"}, "echo", "$(m="+ref+")").wants(exitFailed).says("want step/result")
 	}
 }
 

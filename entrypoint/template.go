@@ -2,15 +2,12 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
 
-// A resultTemplate is a sequence of literal text and references to results of earlier steps. Each
-// segment is a separate flag, so literal text is never parsed as a reference.
+// A resultTemplate is a sequence of literal text and references to results of earlier steps.
 type resultTemplate []templateSegment
 
 type templateSegment struct {
@@ -18,11 +15,6 @@ type templateSegment struct {
 	Ref  string `json:"ref,omitempty"` // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
 
 	Artifact string `json:"-"` // steps.STEP.outputs.NAME or steps.STEP.inputs.NAME
-}
-
-type envVar struct {
-	name  string
-	value resultTemplate
 }
 
 type whenExpression struct {
@@ -42,50 +34,33 @@ func validateResultRef(ref string) error {
 	return nil
 }
 
-// templateParser builds templates from flags. -arg and -env start a template, and -text and -ref
-// append to it.
-type templateParser struct {
-	step          *stepRunner
-	appendSegment func(templateSegment)
-}
-
-func (t *templateParser) startArg(index string) error {
-	i, err := strconv.Atoi(index)
-	if err != nil || i < 0 {
-		return errors.New("want the number of an argument")
+// parseTemplate splits an argument or a variable's value at its references, which have the form
+// $(MARKER=REFERENCE). Text without the marker is never a reference, whatever it looks like.
+func parseTemplate(text, marker string) (resultTemplate, error) {
+	var t resultTemplate
+	for marker != "" {
+		before, rest, found := strings.Cut(text, "$("+marker+"=")
+		if !found {
+			break
+		}
+		if before != "" {
+			t = append(t, templateSegment{Text: before})
+		}
+		var ref string
+		ref, text, _ = strings.Cut(rest, ")")
+		if strings.HasPrefix(ref, "steps.") {
+			t = append(t, templateSegment{Artifact: ref})
+			continue
+		}
+		if err := validateResultRef(ref); err != nil {
+			return nil, err
+		}
+		t = append(t, templateSegment{Ref: ref})
 	}
-	if t.step.argTemplates == nil {
-		t.step.argTemplates = map[int]resultTemplate{}
+	if text != "" {
+		t = append(t, templateSegment{Text: text})
 	}
-	t.step.argTemplates[i] = resultTemplate{}
-	t.appendSegment = func(p templateSegment) { t.step.argTemplates[i] = append(t.step.argTemplates[i], p) }
-	return nil
-}
-
-func (t *templateParser) startEnv(name string) error {
-	t.step.envTemplates = append(t.step.envTemplates, envVar{name: name})
-	last := len(t.step.envTemplates) - 1
-	t.appendSegment = func(p templateSegment) {
-		t.step.envTemplates[last].value = append(t.step.envTemplates[last].value, p)
-	}
-	return nil
-}
-
-func (t *templateParser) addText(text string) error { return t.add(templateSegment{Text: text}) }
-
-func (t *templateParser) addRef(ref string) error {
-	if err := validateResultRef(ref); err != nil {
-		return err
-	}
-	return t.add(templateSegment{Ref: ref})
-}
-
-func (t *templateParser) add(segment templateSegment) error {
-	if t.appendSegment == nil {
-		return errors.New("comes after -arg or -env")
-	}
-	t.appendSegment(segment)
-	return nil
+	return t, nil
 }
 
 // parseWhen decodes and validates the concatenated values of -when.

@@ -12,7 +12,7 @@ import (
 //
 // Text in a param value can look like a deferred reference, but must not be substituted. To tell
 // them apart, n dollar signs are encoded as 2n-1 before a real reference, and as 2n before other
-// text. In args and env, the kubelet decodes that text by reducing $$ to $.
+// text.
 const (
 	LaterResult  = "(steps."
 	LaterAttempt = "(context.task.retry-count)"
@@ -91,15 +91,6 @@ func hasDeferredPrefix(text, prefix string) bool {
 
 // Split splits the output of [Draft.Settle] into deferred references and decoded literal text.
 func Split(text string, prefixes []string) []Piece {
-	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars / 2 })
-}
-
-// SplitForKubelet is like Split, but leaves the dollar signs for the kubelet to decode.
-func SplitForKubelet(text string, prefixes []string) []Piece {
-	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars })
-}
-
-func splitAtDeferredReferences(text string, prefixes []string, dollarsToKeep func(dollars int) int) []Piece {
 	var pieces []Piece
 	var literal strings.Builder
 	from := 0
@@ -110,11 +101,10 @@ func splitAtDeferredReferences(text string, prefixes []string, dollarsToKeep fun
 		literal.WriteString(text[from : offset-dollars])
 		from = offset
 		end := strings.IndexByte(text[offset:], ')')
+		literal.WriteString(strings.Repeat("$", dollars/2))
 		if dollars%2 == 0 || end < 0 {
-			literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars)))
 			return
 		}
-		literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars-1)))
 		pieces = append(appendText(pieces, literal.String()), Piece{Ref: text[offset+1 : offset+end]})
 		literal.Reset()
 		from = offset + end + 1
@@ -132,7 +122,7 @@ func appendText(pieces []Piece, text string) []Piece {
 
 // RefersLater reports whether text contains a reference to a step result.
 func RefersLater(text string) bool {
-	return slices.ContainsFunc(SplitForKubelet(text, []string{LaterResult}), func(p Piece) bool { return p.Ref != "" })
+	return slices.ContainsFunc(Split(text, []string{LaterResult}), func(p Piece) bool { return p.Ref != "" })
 }
 
 // AttemptNumber is a Replacer that substitutes its own value for $(context.task.retry-count).

@@ -257,9 +257,9 @@ func TestAPodWaitsForItsClaim(t *testing.T) {
 }
 
 func TestAStepGetsWhatAnEarlierOneHasLeft(t *testing.T) {
-	pod := podOf([][]string{{"step-result=colour=red"}, {"-"}})
+	pod := podOf([][]string{{"step-result=colour=red"}, {"result=colour=$(m=step-0/colour)"}})
 	pod.Spec.Containers[0].Args = append([]string{"-step_results", "colour"}, pod.Spec.Containers[0].Args...)
-	pod.Spec.Containers[1].Args = append([]string{"-arg", "1", "-text", "result=colour=", "-ref", "step-0/colour"}, pod.Spec.Containers[1].Args...)
+	pod.Spec.Containers[1].Args = append([]string{"-marker", "m"}, pod.Spec.Containers[1].Args...)
 	left, went := lives(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if m := left.Status.ContainerStatuses[1].State.Terminated.Message; !strings.Contains(m, `{"key":"colour","value":"red","type":1}`) {
 		t.Errorf("the second step left %s; it went %s", m, went)

@@ -4,7 +4,6 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"flag"
 	"io"
 	"slices"
@@ -35,7 +34,7 @@ type step struct {
 	timeout  time.Duration
 	words    []string // of the command and its script
 	env      map[string]string
-	fills    []fill
+	marker   string  // of the references to results of earlier steps
 	program  program // what they say, once earlier steps have left what they are to
 	maxBytes int
 
@@ -43,14 +42,6 @@ type step struct {
 	awaitsReady bool     // for the ready annotation
 	steps       []string // containers that must have started
 }
-
-// A fill is a word that results of earlier steps go into.
-type fill struct {
-	place  int // 0 is the command
-	pieces []piece
-}
-
-type piece struct{ text, ref string }
 
 // program is what the command of a container does.
 type program struct {
@@ -94,7 +85,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
-	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "links_dir", "workspace"} {
+	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "links_dir", "workspace", "env"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	index := f.Int("step", 0, "")
@@ -116,7 +107,7 @@ func parseFlags(args []string, env map[string]string) step {
 		script += strings.ReplaceAll(text, "$", "$$") // escaped like the value of -script
 		return err
 	})
-	s.fillFlags(f)
+	f.StringVar(&s.marker, "marker", "", "")
 	if f.Parse(args) != nil {
 		return step{bad: true}
 	}
@@ -144,40 +135,19 @@ func names(list string) []string {
 	return strings.Split(list, ",")
 }
 
-// fillFlags reads -arg with the -text and -ref that follow it.
-func (s *step) fillFlags(f *flag.FlagSet) {
-	add := func(p piece) error {
-		if len(s.fills) == 0 {
-			return errors.New("a piece of nothing")
-		}
-		last := &s.fills[len(s.fills)-1]
-		last.pieces = append(last.pieces, p)
-		return nil
-	}
-	f.Func("arg", "", func(place string) error {
-		n, err := strconv.Atoi(place)
-		s.fills = append(s.fills, fill{place: n})
-		return err
-	})
-	f.Func("text", "", func(text string) error { return add(piece{text: text}) })
-	f.Func("ref", "", func(ref string) error { return add(piece{ref: ref}) })
-}
-
-// fill puts in what earlier steps have left; false if one has not.
+// fill substitutes the results of earlier steps into the words. It returns false if one is missing.
 func (m *machine) fill(s *step) bool {
-	for _, f := range s.fills {
-		var text strings.Builder
-		for _, p := range f.pieces {
-			value, ok := p.text, true
-			if p.ref != "" {
-				value, ok = m.result(p.ref)
-			}
-			if !ok || f.place >= len(s.words) {
+	for i, word := range s.words {
+		parts := strings.Split(word, "$("+s.marker+"=")
+		for j, part := range parts[1:] {
+			ref, rest, _ := strings.Cut(part, ")")
+			value, ok := m.result(ref)
+			if !ok {
 				return false
 			}
-			text.WriteString(value)
+			parts[j+1] = value + rest
 		}
-		s.words[f.place] = text.String()
+		s.words[i] = strings.Join(parts, "")
 	}
 	s.program = parseProgram(s.words)
 	return true

@@ -2,17 +2,13 @@ package pod
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"millrace/crds"
-	"millrace/crds/reference"
 	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
@@ -48,7 +44,7 @@ func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
 }
 
 // entrypointArgs returns step i's entrypoint flags (except stepPathFlags), followed by its command.
-func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMessageSize int) []string {
+func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []string {
 	args := resultNameFlags(b.Spec, step.Step)
 	if b.needsResultsSidecar() {
 		args = append(args, "-results_elsewhere")
@@ -82,10 +78,8 @@ func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxM
 		args = append(args, scriptFlags(step.Script, variables.LaterArtifact)...)
 		command = []string{crds.PathScripts + "/script-" + strconv.Itoa(i)}
 	}
-	envWithResultRefs := envUsingResults(env)
-	args = append(args, envResultFlags(earlierSteps, env, envWithResultRefs)...)
-	resultFlags, command := extractResultArgs(earlierSteps, slices.Concat(command, step.container.Args), envWithResultRefs)
-	args = append(args, resultFlags...)
+	args = append(args, step.markerFlags...)
+	command = slices.Concat(command, step.container.Args)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)
 }
@@ -141,61 +135,6 @@ func scriptFlags(script string, prefixes ...string) []string {
 	return args
 }
 
-// extractResultArgs moves each argument that refers to a step result into entrypoint flags.
-func extractResultArgs(earlierSteps []crds.Step, command []string, envWithResultRefs map[string]string) (args, rest []string) {
-	rest = slices.Clone(command)
-	for i, argument := range command {
-		if argument = expandEnv(argument, envWithResultRefs); variables.RefersLater(argument) {
-			args = append(append(args, "-arg", strconv.Itoa(i)), flagsForTextWithResultRefs(earlierSteps, argument)...)
-			rest[i] = "-" // the entrypoint replaces this placeholder
-		}
-	}
-	return args, rest
-}
-
-// envUsingResults returns the env variables that refer to a step result, directly or indirectly.
-func envUsingResults(env []corev1.EnvVar) map[string]string {
-	values := map[string]string{}
-	for _, variable := range env {
-		if value := expandEnv(variable.Value, values); variables.RefersLater(value) {
-			values[variable.Name] = value
-		} else {
-			delete(values, variable.Name)
-		}
-	}
-	return values
-}
-
-var envReferencePattern = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
-
-// expandEnv expands $(NAME) for the given env variables, as the kubelet would. Their values refer
-// to step results, which the entrypoint can substitute only if it sees them. It inserts at most
-// maxEnvExpansion bytes, and leaves further references to the kubelet.
-func expandEnv(text string, values map[string]string) string {
-	const maxEnvExpansion = 4 << 10
-	inserted := 0
-	return envReferencePattern.ReplaceAllStringFunc(text, func(match string) string {
-		value, ok := values[strings.Trim(match, "$()")]
-		if inserted += len(value); !ok || inserted > maxEnvExpansion {
-			return match
-		}
-		return value
-	})
-}
-
-// envResultFlags returns the entrypoint flags for the env variables that refer to step results.
-func envResultFlags(earlierSteps []crds.Step, env []corev1.EnvVar, envWithResultRefs map[string]string) []string {
-	var args []string
-	added := map[string]bool{}
-	for _, variable := range env {
-		if value, ok := envWithResultRefs[variable.Name]; ok && !added[variable.Name] {
-			added[variable.Name] = true
-			args = append(append(args, "-env", variable.Name), flagsForTextWithResultRefs(earlierSteps, value)...)
-		}
-	}
-	return args
-}
-
 // rewriteResultRef converts a step result reference to the entrypoint's syntax, such as
 // step-a/result[key]. A malformed reference becomes literal text.
 func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Piece {
@@ -206,22 +145,6 @@ func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Pie
 		return variables.Piece{Ref: result.String()}
 	}
 	return variables.Piece{Text: "$(" + p.Ref + ")"}
-}
-
-func flagsForTextWithResultRefs(earlierSteps []crds.Step, text string) []string {
-	var args []string
-	for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
-		if reference.IsStepArtifact(p.Ref) {
-			args = append(args, "-artifact", escapeDollars(p.Ref))
-			continue
-		}
-		if p = rewriteResultRef(earlierSteps, p); p.Ref == "" {
-			args = append(args, "-text", p.Text)
-			continue
-		}
-		args = append(args, "-ref", p.Ref)
-	}
-	return args
 }
 
 // encodeWhenExpressions returns a step's when expressions as JSON for the entrypoint.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
+	"strings"
 	"sync"
 )
 
@@ -16,7 +17,11 @@ var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }} //no
 
 // scriptChunkFlag returns the entrypoint flag for one chunk of a script. It compresses a long chunk
 // if that makes it smaller, because every write of a pod stores its scripts in etcd again.
+// It also compresses a chunk with NUL, the only byte that an argument cannot hold.
 func scriptChunkFlag(chunk string) []string {
+	if strings.ContainsRune(chunk, 0) {
+		return []string{"-script_gzip", gzipBase64(chunk)}
+	}
 	if len(chunk) >= minCompressedScriptBytes {
 		if compressed := gzipBase64(chunk); len(compressed) < len(chunk) {
 			return []string{"-script_gzip", compressed}

@@ -37,7 +37,7 @@ func receivedScript(t *testing.T, flags []string) (script string, names []string
 	return script, names
 }
 
-func TestOnlyLongScriptsThatShrinkAreCompressed(t *testing.T) {
+func TestOnlyScriptsThatShrinkOrContainNULAreCompressed(t *testing.T) {
 	const shebang = "#!/bin/sh\n"
 	long := strings.Repeat("echo $HOME $(HOME) $$ ü\n", 100)
 	random, noise := rand.New(rand.NewPCG(1, 2)), make([]byte, 2000)
@@ -49,6 +49,7 @@ func TestOnlyLongScriptsThatShrinkAreCompressed(t *testing.T) {
 		"at the limit":    {strings.Repeat("x", minCompressedScriptBytes-len(shebang)), "-script_gzip"},
 		"dollars":         {long, "-script_gzip"},
 		"incompressible":  {string(noise), "-script"},
+		"NUL":             {"exit 0\nx\x00y $$", "-script_gzip"},
 		"two chunks":      {strings.Repeat(long, 50), "-script_gzip -script_gzip"},
 		"artifact":        {long + "$(steps.a.outputs.b) $$", "-script_gzip -script_artifact -script"},
 	} {

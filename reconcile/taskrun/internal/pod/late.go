@@ -129,7 +129,7 @@ func (e *expansion) valueOf(name string) string {
 	}
 	reference := "$(" + name + ")"
 	mayBeService := strings.Contains(name, "_PORT") || strings.HasSuffix(name, "_SERVICE_HOST")
-	if e.anyNameMayExist || mayBeService {
+	if (e.anyNameMayExist || mayBeService) && !strings.Contains(name, "=") { // no variable's name has "=", but a marked reference does
 		return unknownMark + reference + unknownMark
 	}
 	return reference

@@ -15,7 +15,8 @@ import (
 // A mergedStep is a step whose container includes the stepTemplate and the workspace mounts.
 type mergedStep struct {
 	crds.Step
-	container corev1.Container
+	container   corev1.Container
+	markerFlags []string // the entrypoint flags for the references that markReferences found
 }
 
 // mergeStepTemplate applies each step to the stepTemplate as a strategic merge patch, as Tekton does.

@@ -108,7 +108,7 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	if inputs.workspaces, err = workspace.Bind(b.Run, b.Spec.Workspaces, taskspec.WithContext(b.Run, v), b.Config.Workspaces); err != nil {
 		return inputs, failure.Invalid("%v", err)
 	}
-	if inputs.template, err = variables.Apply(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
+	if inputs.template, err = substituteTemplate(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
 		return inputs, failure.Invalid("spec.podTemplate %v", err)
 	}
 	if failed := checkPerStepCopiesSize(b.Spec, inputs.template); failed != nil {
@@ -120,9 +120,26 @@ func (b *podBuilder) resolvePodInputs() (resolvedPodInputs, *failure.Error) {
 	applyStepResources(b.Run, inputs.steps)
 	for i, step := range inputs.steps {
 		inputs.steps[i].container.Resources = b.Config.resourcesFor(layout.StepContainer(step.Step, i), step.container.Resources)
+		inputs.steps[i].container.Env = slices.Concat(step.container.Env, b.allowedEnv(inputs.template.Env))
+		b.markReferences(&inputs.steps[i], b.Spec.Steps[:i])
 	}
 	splitDefaultRequests(inputs.steps, b.LimitRanges)
 	return inputs, nil
+}
+
+// substituteTemplate substitutes params in a pod template. It encodes env like a step's, so that
+// only a reference that the author wrote refers to a step result.
+func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.PodTemplate, error) {
+	env := written.Env
+	written.Env = nil
+	template, err := variables.Apply(params, written)
+	if err != nil {
+		return template, err
+	}
+	steps := variables.New()
+	steps.TakesResults, steps.Artifacts = true, true
+	template.Env, err = variables.Apply(variables.Passes{Params: params, Others: steps}, env)
+	return template, err
 }
 
 // assemblePod builds the pod from its parts. Every step must already have a command or a script.
@@ -152,7 +169,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	}
 	for i, step := range inputs.steps {
 		steps[i].Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containerCount, len(initializers)),
-			b.entrypointArgs(step, steps[i].Env, i, terminationMessageLimit(containerCount)))
+			b.entrypointArgs(step, i, terminationMessageLimit(containerCount)))
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular)
 	if b.needsResultsSidecar() {
@@ -238,7 +255,6 @@ func (b podBuilder) stepContainers(inputs resolvedPodInputs) []corev1.Container 
 	for i, step := range inputs.steps {
 		c := step.container
 		c.Name = layout.StepContainer(step.Step, i)
-		c.Env = append(slices.Clip(c.Env), b.allowedEnv(inputs.template.Env)...)
 		c.Command = []string{layout.Entrypoint}
 		c.WorkingDir = absoluteWorkingDir(c.WorkingDir)
 		c.TerminationMessagePath = crds.PathTermination

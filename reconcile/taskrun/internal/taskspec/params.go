@@ -62,7 +62,11 @@ func paramReferences(s string) []string {
 // Substitution takes one pass, so references inside values are not expanded.
 func RunVariables(run *crds.TaskRun, spec *crds.TaskSpec) variables.Set {
 	v := variables.New()
-	values, err := paramValues(spec, run.Spec.Params, variables.NewBudget())
+	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Params: run.Spec.Params})
+	var values map[string]crds.ParamValue
+	if err == nil {
+		values, err = paramValues(spec, marked.Params, variables.NewBudget())
+	}
 	if err != nil { // the defaults cannot be expanded, so use them as written; only older releases started such runs
 		values = variables.Values(spec.Params, run.Spec.Params)
 	}

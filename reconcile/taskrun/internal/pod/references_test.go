@@ -1,0 +1,104 @@
+package pod
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+)
+
+const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
+
+// received returns a step's command and variables after the kubelet's expansion, with M in place of
+// the marker and ? around text that only the kubelet knows.
+func received(t *testing.T, step *corev1.Container) (command []string, env map[string]string) {
+	t.Helper()
+	e, err := expandContainer(step)
+	if err != nil {
+		t.Fatal(err)
+	}
+	readable := strings.NewReplacer("$("+flagOf(*step, "-marker")+"=", "$(M=", unknownMark, "?")
+	for _, argument := range e.args[slices.Index(e.args, "--")+1:] {
+		command = append(command, readable.Replace(argument))
+	}
+	for name, value := range e.env {
+		e.env[name] = readable.Replace(value)
+	}
+	return command, e.env
+}
+
+func TestKubeletExpandsTextAroundStepResults(t *testing.T) {
+	for argument, want := range map[string]string{
+		"$(steps.a.results.r)":                 "$(M=step-a/r)",
+		"$$(steps.a.results.r)":                "$(M=step-a/r)",
+		"$$$(steps.a.results.r)":               "$$(M=step-a/r)",
+		"$$$$(steps.a.results.r)$$":            "$$(M=step-a/r)$",
+		"$(V)$(steps.a.results.r)$$(V)":        "v$(M=step-a/r)$(V)",
+		"$(echo $$ $(steps.a.results.r) $(V))": "$(echo $$ $(M=step-a/r) v)",
+		"$(R)":                                 "<$(M=step-a/r)>",
+		"$$(R)":                                "$(R)",
+		"$$(steps.none)":                       "$(steps.none)",
+	} {
+		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], args: ['"+argument+"'], env: [{name: V, value: v}, {name: R, value: '<$(steps.a.results.r)>'}]}]}")
+		if got, _ := received(t, &pod.Spec.Containers[1]); !slices.Equal(got, []string{want}) {
+			t.Errorf("%s arrives as %q, want %q", argument, got, want)
+		}
+	}
+}
+
+func TestVariablesWithStepResultsAreExpandedInOrder(t *testing.T) {
+	pod := podOf(t, `
+podTemplate: {env: [{name: OPTS, value: $(OPTS) $(steps.a.results.r)}]}
+taskSpec:
+  steps:
+  - `+producer+`
+  - image: x
+    script: x
+    envFrom: [{configMapRef: {name: c}}]
+    env:
+    - {name: BEFORE, value: $(OPTS)}
+    - {name: OPTS, value: $(OPTS) -tag=$(steps.a.results.r)}
+    - {name: COPY, value: $(OPTS)}
+    - {name: PLAIN, value: text}`)
+	step := &pod.Spec.Containers[1]
+	_, got := received(t, step)
+	const opts = "?$(OPTS)? -tag=$(M=step-a/r)"
+	if diff := cmp.Diff(map[string]string{"BEFORE": "?$(OPTS)?", "OPTS": opts + " $(M=step-a/r)", "COPY": opts, "PLAIN": "text"}, got); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+	if flags := strings.Join(step.Args, " "); !strings.Contains(flags, flagOf(*step, "-marker")+" -env OPTS -env COPY -entrypoint") {
+		t.Errorf("flags: %s", flags)
+	}
+}
+
+func TestTaskResultCannotReferToStepResult(t *testing.T) {
+	build := func(result string) *corev1.Container {
+		run := parseRun(t, `
+params: [{name: p, value: "`+result+`"}]
+podTemplate: {env: [{name: POD, value: $(params.p)}]}
+taskSpec: {steps: [`+producer+`, {image: x, command: [x, $(params.p), $(steps.a.results.r)], env: [{name: OWN, value: $(params.p)}]}]}`)
+		paramsFromResults(run)
+		return &podOfRun(t, run).Spec.Containers[1]
+	}
+	for _, result := range []string{"$(steps.a.results.r)", "$(" + flagOf(*build(""), "-marker") + "=step-a/r)"} {
+		command, env := received(t, build(result))
+		if !slices.Equal(command, []string{result, "$(M=step-a/r)"}) || env["OWN"] != result || env["POD"] != result {
+			t.Errorf("%s: command %q, variables %q", result, command, env)
+		}
+	}
+}
+
+func TestStepWithEnvFromAndStepResultGetsLateValues(t *testing.T) {
+	build := func(value string) *corev1.Container {
+		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], envFrom: [{configMapRef: {name: c}}], env: [{name: A, value: '"+value+" $(steps.a.results.r)'}]}]}")
+		return &pod.Spec.Containers[1]
+	}
+	final := build("known")
+	late, err := findLateValues(build("pending"), final)
+	marker := flagOf(*final, "-marker")
+	if err != nil || late.Env["A"] != "known $("+marker+"=step-a/r)" || !slices.Contains(late.Args, any(marker)) {
+		t.Errorf("late values %+v, error %v", late, err)
+	}
+}
