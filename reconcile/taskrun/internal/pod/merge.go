@@ -44,9 +44,11 @@ func mergeStepTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, erro
 // mergeContainers merges override into base like a strategic merge patch. It uses mergeByKey for
 // the lists, because strategicpatch is quadratic: 50,000 env variables would take 15 minutes.
 func mergeContainers(base, override corev1.Container) (corev1.Container, error) {
-	env := mergeByKey(base.Env, override.Env, func(e corev1.EnvVar) string { return e.Name }, replaceEnvVar)
-	mounts := mergeByKey(base.VolumeMounts, override.VolumeMounts, func(m corev1.VolumeMount) string { return m.MountPath }, mergeMount)
-	devices := mergeByKey(base.VolumeDevices, override.VolumeDevices, func(d corev1.VolumeDevice) string { return d.DevicePath },
+	env := mergeByKey(base.Env, override.Env, func(e corev1.EnvVar) string { return e.Name }, mergeEnvVar)
+	mountPath := func(m corev1.VolumeMount) string { return m.MountPath }
+	mounts := mergeByKey(base.VolumeMounts, keepLast(override.VolumeMounts, mountPath), mountPath, mergeMount)
+	devicePath := func(d corev1.VolumeDevice) string { return d.DevicePath }
+	devices := mergeByKey(base.VolumeDevices, keepLast(override.VolumeDevices, devicePath), devicePath,
 		func(_, override corev1.VolumeDevice) corev1.VolumeDevice { return override })
 	for _, c := range []*corev1.Container{&base, &override} {
 		c.Env, c.VolumeMounts, c.VolumeDevices = nil, nil, nil
@@ -56,8 +58,54 @@ func mergeContainers(base, override corev1.Container) (corev1.Container, error) 
 	return merged, err
 }
 
-// replaceEnvVar returns override whole. A field merge could set both value and valueFrom.
-func replaceEnvVar(_, override corev1.EnvVar) corev1.EnvVar { return override }
+// mergeEnvVar merges a step's variable into the template's. As in Tekton, an empty value overrides
+// nothing, and two references to the same kind of source merge field by field.
+func mergeEnvVar(base, override corev1.EnvVar) corev1.EnvVar {
+	if override.Value == "" && override.ValueFrom == nil {
+		return withOptionalSource(base)
+	}
+	if override.Value != "" || base.ValueFrom == nil {
+		return override
+	}
+	merged, err := strategicMerge(corev1.Container{Env: []corev1.EnvVar{base}}, corev1.Container{Env: []corev1.EnvVar{override}})
+	if err != nil || len(merged.Env) != 1 || countSources(merged.Env[0].ValueFrom) != 1 {
+		return override
+	}
+	return merged.Env[0]
+}
+
+// withOptionalSource lets a step start although the source of a variable is missing. Older releases
+// ran a step that emptied the variable without reading that source.
+func withOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
+	variable = *variable.DeepCopy()
+	if from := variable.ValueFrom; from != nil && from.SecretKeyRef != nil {
+		from.SecretKeyRef.Optional = new(true)
+	} else if from != nil && from.ConfigMapKeyRef != nil {
+		from.ConfigMapKeyRef.Optional = new(true)
+	}
+	return variable
+}
+
+func countSources(from *corev1.EnvVarSource) (n int) {
+	for _, set := range []bool{from.FieldRef != nil, from.ResourceFieldRef != nil, from.ConfigMapKeyRef != nil, from.SecretKeyRef != nil, from.FileKeyRef != nil} {
+		if set {
+			n++
+		}
+	}
+	return n
+}
+
+// keepLast removes the items whose key occurs again later.
+func keepLast[T any](list []T, key func(T) string) []T {
+	remaining := map[string]int{}
+	for _, item := range list {
+		remaining[key(item)]++
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(item T) bool {
+		remaining[key(item)]--
+		return remaining[key(item)] > 0
+	})
+}
 
 // mergeMount merges two mounts with the same path. The fields that override sets take precedence.
 func mergeMount(base, override corev1.VolumeMount) corev1.VolumeMount {
@@ -123,36 +171,32 @@ func stepToContainer(s crds.Step) corev1.Container {
 
 // mergeByKey merges two lists like a strategic merge patch, in linear time. Order matters, because
 // an env variable may refer to earlier ones. The items of override keep their order. An item that
-// only base has is placed before the next item that both lists have, or else at the end.
+// only base has is placed before the next item that both lists have, or else at the end. A key that
+// override repeats stays repeated, because a variable may extend its own earlier value.
 func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(base, override T) T) []T {
 	baseIndex := make(map[string]int, len(base))
 	for i, item := range slices.Backward(base) { // iterate backward, so that the first item with a duplicate key wins
 		baseIndex[key(item)] = i
 	}
-	mergedIndex := map[string]int{}
+	overridden := map[string]bool{}
 	for _, item := range override {
-		mergedIndex[key(item)] = -1
+		overridden[key(item)] = true
 	}
 	var merged []T
 	nextBase := 0
 	copyBaseUpTo := func(end int) { // appends the items of base[:end] that override lacks
 		for ; nextBase < end; nextBase++ {
-			if _, ok := mergedIndex[key(base[nextBase])]; !ok {
+			if !overridden[key(base[nextBase])] {
 				merged = append(merged, base[nextBase])
 			}
 		}
 	}
 	for _, item := range override {
-		i, inBase := baseIndex[key(item)]
-		if inBase {
+		if i, inBase := baseIndex[key(item)]; inBase {
 			copyBaseUpTo(i)
 			item = mergeItem(base[i], item)
+			delete(baseIndex, key(item))
 		}
-		if previous := mergedIndex[key(item)]; previous >= 0 {
-			merged[previous] = item // if override has duplicate keys, its last item wins
-			continue
-		}
-		mergedIndex[key(item)] = len(merged)
 		merged = append(merged, item)
 	}
 	copyBaseUpTo(len(base))

@@ -52,3 +52,30 @@ func TestMergeIsLinear(t *testing.T) {
 		}
 	})
 }
+
+func TestStepEnvMergesWithTemplateEnv(t *testing.T) {
+	const secret = "{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}"
+	const optionalSecret = "{name: A, valueFrom: {secretKeyRef: {name: s, key: k, optional: true}}}"
+	for name, c := range map[string]struct{ template, step, want string }{
+		"empty value":            {"{name: A, value: t}", "{name: A, value: ''}", "{name: A, value: t}"},
+		"empty param":            {"{name: A, value: t}", "{name: A, value: $(params.empty)}", "{name: A, value: t}"},
+		"empty over a source":    {secret, "{name: A}", optionalSecret},
+		"value over a source":    {secret, "{name: A, value: s}", "{name: A, value: s}"},
+		"same kind of source":    {"{name: A, valueFrom: {secretKeyRef: {name: t, key: t, optional: true}}}", secret, optionalSecret},
+		"another kind of source": {"{name: A, valueFrom: {fieldRef: {fieldPath: metadata.name}}}", secret, secret},
+		"repeated name":          {"", "{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}", "{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}"},
+	} {
+		got := podOf(t, "taskSpec: {params: [{name: empty, default: ''}], stepTemplate: {env: ["+c.template+"]}, steps: [{image: x, script: x, env: ["+c.step+"]}]}")
+		want := parseRun(t, "podTemplate: {env: ["+c.want+"]}")
+		if diff := cmp.Diff(want.Spec.PodTemplate.Env, got.Spec.Containers[0].Env); diff != "" {
+			t.Errorf("%s: -want +got\n%s", name, diff)
+		}
+	}
+}
+
+func TestLastMountAtAPathWins(t *testing.T) {
+	merged := must(mergeContainers(corev1.Container{}, corev1.Container{VolumeMounts: []corev1.VolumeMount{{Name: "a", MountPath: "/x"}, {Name: "b", MountPath: "/x"}}}))
+	if diff := cmp.Diff([]corev1.VolumeMount{{Name: "b", MountPath: "/x"}}, merged.VolumeMounts); diff != "" {
+		t.Errorf("-want +got\n%s", diff)
+	}
+}
