@@ -113,10 +113,14 @@ func resultType(declared crds.ParamType, properties map[string]crds.PropertySpec
 	}
 }
 
-// parseResultValue returns a string result verbatim, and parses any other result as JSON.
+// parseResultValue returns a string result verbatim, and parses any other result as JSON. As in
+// Tekton, a step result without a type is an array or object only if its first byte starts one.
 func parseResultValue(want crds.ParamType, text string) crds.ParamValue {
 	var value crds.ParamValue
 	if want == crds.ParamTypeString || json.Unmarshal([]byte(text), &value) != nil {
+		return crds.NewString(text)
+	}
+	if want == "" && value.Type != crds.ParamTypeString && text[0] != '[' && text[0] != '{' {
 		return crds.NewString(text)
 	}
 	if value.Type == crds.ParamTypeString && json.Unmarshal([]byte(text), new(string)) != nil {

@@ -61,3 +61,24 @@ taskSpec:
 		t.Errorf("task results %q, step results %q", ofTask, ofStep)
 	}
 }
+
+func TestResultsThatLookLikeJSON(t *testing.T) {
+	for _, c := range []struct{ declared, text, want string }{
+		{"", "\"q\"\n", `"q"`},
+		{"", "null", `""`},
+		{"", "007", `"007"`},
+		{"", "1.50\n", `"1.50\n"`},
+		{"", `{"n":1}`, `"{\"n\":1}"`},
+		{"", `{"k":null}`, `{"k":""}`},
+		{"", `["a"]`, `["a"]`},
+		{"", ` ["a"]`, `" [\"a\"]"`},
+		{"string", `"q"`, `"\"q\""`},
+		{"array", "\n [\"a\"]\n", `["a"]`},
+		{"array", "null\n", `""`},
+	} {
+		got, err := parseResultValue(crds.ParamType(c.declared), c.text).MarshalJSON()
+		if err != nil || string(got) != c.want {
+			t.Errorf("%q with type %q: got %s, %v; want %s", c.text, c.declared, got, err, c.want)
+		}
+	}
+}
