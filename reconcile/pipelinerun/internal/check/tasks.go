@@ -272,6 +272,17 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 	return annotations
 }
 
+// BindingParams calls [scope.Scope.BindingParams] with the params that each task declares.
+func BindingParams(s *scope.Scope, definitions Definitions) map[string]string {
+	c := checker{definitions: definitions}
+	return s.BindingParams(func(t *graph.Node) crds.ParamSpecs {
+		if spec := c.taskSpec(t); spec != nil {
+			return spec.Params
+		}
+		return nil
+	})
+}
+
 // referencedResultType returns a result's declared type, if value is just a reference to that result.
 func (c *checker) referencedResultType(value crds.ParamValue) (_ crds.ParamType, known bool) {
 	name, _ := reference.Whole(value.StringVal)

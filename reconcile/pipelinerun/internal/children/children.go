@@ -105,7 +105,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 			return nil, err
 		}
 	}
-	tr.Spec.Workspaces = b.childWorkspaces(v, workspaces)
+	tr.Spec.Workspaces = b.childWorkspaces(v, t, workspaces)
 	b.setCoschedulingMetadata(&tr.ObjectMeta, workspaces)
 	b.annotatePipelinePVCs(tr.Annotations, tr.Spec.Workspaces)
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
@@ -149,7 +149,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			Retries:            max(t.Retries, 0),
 			Timeout:            b.childTimeout(t, override),
 			ServiceAccountName: override.ServiceAccountName,
-			Workspaces:         b.childWorkspaces(v, t.Workspaces),
+			Workspaces:         b.childWorkspaces(v, t, t.Workspaces),
 			CustomRef:          expand.TaskRef(v, t.TaskRef),
 		},
 	}
@@ -176,7 +176,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 			PipelineRef:     expand.PipelineRef(v, t.PipelineRef),
 			PipelineSpec:    t.PipelineSpec,
 			TaskRunTemplate: crds.PipelineTaskRunTemplate{ServiceAccountName: override.ServiceAccountName, PodTemplate: override.PodTemplate},
-			Workspaces:      b.childWorkspaces(v, t.Workspaces),
+			Workspaces:      b.childWorkspaces(v, t, t.Workspaces),
 			Timeouts:        &crds.TimeoutFields{Pipeline: b.childTimeoutOrDefault(t, override)},
 			ManagedBy:       b.scope.Run.Spec.ManagedBy,
 		},

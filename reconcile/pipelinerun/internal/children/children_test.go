@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/crds/graph"
 	"millrace/reconcile/pipelinerun/internal/scope"
 	"millrace/reconcile/variables"
 )
@@ -36,7 +37,7 @@ func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{}}}
 	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
-	if b := d.childBinding(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
+	if b := d.childBinding(v, &graph.Node{PipelineTask: &crds.PipelineTask{}}, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
 		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
 	}
 }

@@ -110,7 +110,7 @@ func (b *Builder) setCoschedulingMetadata(child *metav1.ObjectMeta, workspaces [
 }
 
 // ClaimNames returns the distinct PVC names of a task's workspaces. It does not substitute task
-// results in the names, so the names do not change while the run progresses.
+// results or a task's own params in the names, so the names do not change while the run progresses.
 func (b *Builder) ClaimNames(workspaces []crds.WorkspacePipelineTaskBinding) (claims []string) {
 	for _, w := range workspaces {
 		switch binding, _ := b.scope.Binding(runinfo.WorkspaceName(w)); {
@@ -118,7 +118,7 @@ func (b *Builder) ClaimNames(workspaces []crds.WorkspacePipelineTaskBinding) (cl
 			claims = append(claims, b.config.Coschedule.TemplateClaimName(b.scope.Run, binding))
 		case binding.PersistentVolumeClaim != nil:
 			if b.pvcNameVariables == nil {
-				b.pvcNameVariables = new(b.scope.WithoutResults())
+				b.pvcNameVariables = new(b.scope.ForBindings(b.scope.WithoutResults(), b.scope.Graph.Nodes...))
 			}
 			claims = append(claims, b.pvcNameVariables.Text(binding.PersistentVolumeClaim.ClaimName))
 		}
@@ -151,23 +151,23 @@ func (b *Builder) combinesClaims() bool {
 }
 
 // childWorkspaces returns a child's bindings, omitting those that the run does not provide.
-func (b *Builder) childWorkspaces(v variables.Set, wanted []crds.WorkspacePipelineTaskBinding) []crds.WorkspaceBinding {
+func (b *Builder) childWorkspaces(v variables.Set, t *graph.Node, wanted []crds.WorkspacePipelineTaskBinding) []crds.WorkspaceBinding {
 	var bindings []crds.WorkspaceBinding
 	for _, w := range wanted {
 		if binding, bound := b.scope.Binding(runinfo.WorkspaceName(w)); bound {
-			bindings = append(bindings, b.childBinding(v, binding, w.Name, w.SubPath))
+			bindings = append(bindings, b.childBinding(v, t, binding, w.Name, w.SubPath))
 		}
 	}
 	return bindings
 }
 
 // childBinding adapts one of the run's workspace bindings for a child, with its name and subPath.
-func (b *Builder) childBinding(v variables.Set, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
+func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
 	if binding.VolumeClaimTemplate != nil {
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(v, binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
+	if replaced, err := variables.Apply(b.scope.ForBindings(v, *t), binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
 		binding = replaced
 	}
 	binding.Name = name

@@ -56,6 +56,7 @@ func (p *planner) startRun() Plan {
 		return plan
 	}
 	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
+	maps.Copy(started.Run.Status.Annotations, check.BindingParams(s, p.Definitions))
 	plan := started.advanceRun()
 	plan.Why = "the run has not started"
 	plan.Actions = slices.Concat(started.storeDefinitionActions(), started.afterStatusWrite(plan.Actions))

@@ -1,0 +1,84 @@
+package pipelinerun
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+)
+
+// A reference that stays in the child's binding gets the child's param.
+func TestParamPrecedenceInWorkspaceBindings(t *testing.T) {
+	const kept, plainTask = "$(params.p)", "taskSpec: {steps: [{image: x}]}"
+	const object = "type: object, properties: {a: {}, b: {}}, default: {a: pipeline, b: pipeline}"
+	for name, c := range map[string]struct{ run, pipeline, task, binding, want string }{
+		"run":                {run: "{name: p, value: run}", task: "params: [{name: p, value: task}], " + plainTask, want: "run"},
+		"pipeline task":      {task: "params: [{name: p, value: task}], " + plainTask, want: kept},
+		"matrix":             {task: "matrix: {params: [{name: p, value: [m]}]}, " + plainTask, want: kept},
+		"embedded default":   {task: "taskSpec: {params: [{name: p, default: task}], steps: [{image: x}]}", want: kept},
+		"Task's default":     {task: "taskRef: {name: t}", want: kept},
+		"Pipeline's default": {task: plainTask, want: "pipeline"},
+		"another type":       {task: "params: [{name: p, value: [x]}], " + plainTask, want: "pipeline"},
+		"array element":      {pipeline: "default: [pipeline]", task: "params: [{name: p, value: [x]}], " + plainTask, binding: "$(params.p[0])", want: "$(params.p[0])"},
+		"object keys": {
+			run: "{name: p, value: {a: run}}", pipeline: object, task: "params: [{name: p, value: {a: x, b: x}}], " + plainTask,
+			binding: "$(params.p.a)-$(params.p.b)", want: "run-$(params.p.b)",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cl := newCluster(t, `
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: t}
+spec: {params: [{name: p, default: task}], workspaces: [{name: w}], steps: [{image: x}]}
+`, fmt.Sprintf(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run}
+spec:
+  params: [%s]
+  workspaces: [{name: w, subPath: "%s", configMap: {name: "%[2]s"}}]
+  pipelineSpec:
+    params: [{name: p, %s}]
+    workspaces: [{name: w}]
+    tasks: [{name: a, workspaces: [{name: w}], %s}]
+`, c.run, cmp.Or(c.binding, kept), cmp.Or(c.pipeline, "default: pipeline"), c.task))
+				cl.settleAll()
+				if got := cl.taskRun("run-a").Spec.Workspaces[0]; got.ConfigMap.Name != c.want || got.SubPath != c.want {
+					t.Errorf("name %q, subPath %q, want %q", got.ConfigMap.Name, got.SubPath, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestInvalidChildFailsOnlyItsTask(t *testing.T) {
+	for bindings, want := range map[string]string{
+		"{name: w}, {name: w}":               "duplicate binding",
+		"{name: w}, {name: W, workspace: w}": "duplicate binding",
+		"{name: unnamed}":                    "specify the name of the ConfigMap",
+	} {
+		w := newWorld(t, parse(t, `
+metadata: {name: run}
+spec:
+  params: [{name: empty, value: ""}]
+  workspaces: [{name: w, emptyDir: {}}, {name: unnamed, configMap: {name: $(params.empty)}}]
+  pipelineSpec:
+    workspaces: [{name: w}, {name: unnamed}]
+    tasks: [{name: a, workspaces: [`+bindings+`], taskSpec: {steps: [{image: x}]}}]
+    finally: [{name: f, params: [{name: a, value: $(tasks.a.status)}], taskSpec: {steps: [{image: x}]}}]
+`))
+		w.reconcile() // stores the rejection
+		w.reconcile()
+		if f := w.taskRuns["run-f"]; f == nil || f.Spec.Params[0].Value.StringVal != "Failed" || w.taskRuns["run-a"] != nil {
+			t.Fatalf("%s: created %v, condition %+v", bindings, w.created, w.run.Succeeded())
+		}
+		w.end("run-f", "Succeeded")
+		w.reconcile()
+		if got := w.run.Succeeded(); got.Reason != "CreateRunFailed" || !strings.Contains(got.Message, want) {
+			t.Errorf("%s: %+v", bindings, got)
+		}
+	}
+}

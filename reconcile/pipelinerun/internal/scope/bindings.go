@@ -1,0 +1,75 @@
+package scope
+
+import (
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/crds/reference"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/matrix"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/variables"
+)
+
+// BindingParams returns the status annotations that keep a Pipeline's default out of a child's
+// workspace bindings. As in Tekton, a param in a binding has the PipelineRun's value, or else the
+// child's: from the pipeline task, its matrix or the Task's default. The Pipeline's default applies
+// last. The choice is stored when the run starts, because Tasks are not read again.
+func (s *Scope) BindingParams(declaredParams func(*graph.Node) crds.ParamSpecs) map[string]string {
+	defaulted := s.defaultedBindingReferences()
+	annotations := map[string]string{}
+	for i := range s.Graph.Nodes {
+		t := &s.Graph.Nodes[i]
+		if len(defaulted) == 0 || runinfo.IsCustomTask(t.PipelineTask) {
+			continue
+		}
+		values := variables.Values(declaredParams(t), slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
+		own := variables.New()
+		own.SetParams(values)
+		var kept strings.Builder
+		for _, name := range defaulted {
+			_, value, _ := findReferencedParam(values, name)
+			whole, isReference := reference.Whole(value.StringVal)
+			if isString(own, name) || isReference && strings.HasSuffix(whole, "[*]") { // an array or object that is not known yet
+				kept.WriteString("$(" + name + ")")
+			}
+		}
+		if kept.Len() > 0 {
+			annotations[runinfo.AnnotationBindingParams+t.Name] = kept.String()
+		}
+	}
+	return annotations
+}
+
+// defaultedBindingReferences returns the references in the run's bindings to a Pipeline's default.
+func (s *Scope) defaultedBindingReferences() []string {
+	names := expand.References(s.RunSpec.Workspaces)
+	if len(names) == 0 {
+		return nil
+	}
+	given := variables.New()
+	given.SetParams(variables.Values(nil, s.RunSpec.Params))
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		_, _, isParam := findReferencedParam(s.params, name)
+		return !isParam || given.Known(name)
+	})
+}
+
+// isString reports whether a reference has a string value in v.
+func isString(v variables.Set, name string) bool {
+	_, isArray := v.Arrays[name]
+	_, isObject := v.Objects[name]
+	return v.Known(name) && !isArray && !isObject
+}
+
+// ForBindings returns v without the references that a child of these tasks substitutes itself.
+func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set {
+	unchanged := map[string]string{}
+	for _, t := range tasks {
+		reference.Each(s.Run.Status.Annotations[runinfo.AnnotationBindingParams+t.Name], func(name string) { unchanged[name] = "$(" + name + ")" })
+	}
+	return v.With(unchanged)
+}
