@@ -26,3 +26,8 @@ func TestArtifacts(t *testing.T) {
 	p.must(collector.Run())
 	equal(t, "log", fmt.Sprint(collector.Stdout), fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
 }
+
+func TestStepHasArtifactsDirectoryWithoutTheFlag(t *testing.T) {
+	p := newPod(t)
+	equal(t, "files", p.sh("ls "+p.path("steps", "step-0")).wants(0).stdout.String(), "artifacts\nresults\n")
+}

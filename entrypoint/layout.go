@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	statusDir           = "status"   // holds exitCode and results/
+	statusDir           = "status"   // holds exitCode, results/ and artifacts/
 	postFileName        = "out"      // exists once the step has finished
 	startedFile         = "started"  // exists once the step's container has started
 	reportedResultsFile = "reported" // lists the task results that the step reported
@@ -77,9 +77,14 @@ func (s stepRunner) markContainerStarted() error {
 	if len(s.stepContainers) == 0 {
 		return nil
 	}
-	err := errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), s.createStepSymlinks())
+	err := errors.Join(s.createOutputDirs(), s.createStepSymlinks())
 	// Write the started file even after an error, or the earlier steps would wait for it forever.
 	return errors.Join(err, overwriteFile(s.runDirPath(startedFile), ""))
+}
+
+// createOutputDirs creates the directories for the step's results and artifacts.
+func (s stepRunner) createOutputDirs() error {
+	return errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))))
 }
 
 // createStepSymlinks fills this container's private /tekton/steps with a link to each

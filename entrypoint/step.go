@@ -97,12 +97,7 @@ func (s stepRunner) createStepFiles() error {
 		if err := makeDir(s.metadataDir); err != nil {
 			return err
 		}
-		if err := makeDir(filepath.Join(s.metadataDir, "results")); err != nil {
-			return err
-		}
-	}
-	if s.artifactsEnabled {
-		if err := makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))); err != nil {
+		if err := s.createOutputDirs(); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package validation
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,14 +41,14 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 }
 
 // validateSidecarMounts reports reserved paths and internal volumes in a sidecar's mounts. The
-// workspace, home and results volumes are allowed, because all steps share them.
-func (r *validationReport) validateSidecarMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
-	for i, mount := range mounts {
+// workspace, home, results and artifacts volumes are allowed, because all steps share them.
+func (r *validationReport) validateSidecarMounts(sidecar *crds.Sidecar, fldPath *field.Path) {
+	for i, mount := range sidecar.VolumeMounts {
 		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)
 		switch {
-		case internal && !slices.Contains([]string{"workspace", "home", "results"}, name):
+		case internal && !slices.Contains([]string{"workspace", "home", "results", "artifacts"}, name):
 			r.warnRunWillFailf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
-		case isReservedPath(mount.MountPath) && InContainer(mount.MountPath) != crds.PathResults:
+		case isReservedPath(mount.MountPath, sidecar.Script != ""):
 			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
 		}
 	}
@@ -61,15 +62,20 @@ func isUnderTektonDir(mountPath string) bool {
 	return strings.HasPrefix(cleaned, "/tekton/") && !strings.HasPrefix(cleaned, crds.PathHome)
 }
 
-// isReservedPath reports whether a mount would hide a directory that the controller uses.
-func isReservedPath(mountPath string) bool {
-	reserved := []string{
-		crds.PathBin, crds.PathRun, crds.PathSteps, crds.PathResults, crds.PathScripts,
-		crds.PathCredentialSecrets, crds.PathTermination, "/tekton/downward", "/tekton/links", "/tekton/script-source",
+// isReservedPath reports whether a mount would hide a file that the entrypoint needs, or lie in a
+// read-only volume. As in Tekton, a mount may replace the results, the home or the credentials.
+func isReservedPath(mountPath string, hasScript bool) bool {
+	reserved := []string{crds.PathBin, crds.PathTermination, "/tekton/downward", "/tekton/links"}
+	if hasScript {
+		reserved = append(reserved, crds.PathScripts, "/tekton/script-source")
 	}
 	cleaned := InContainer(mountPath)
-	return slices.ContainsFunc(reserved, func(dir string) bool { return cleaned == dir || strings.HasPrefix(cleaned, dir+"/") })
+	return stepStatePattern.MatchString(cleaned) ||
+		slices.ContainsFunc(reserved, func(dir string) bool { return cleaned == dir || strings.HasPrefix(cleaned, dir+"/") })
 }
+
+// stepStatePattern matches the paths that hold the state of one step.
+var stepStatePattern = regexp.MustCompile(`^` + crds.PathRun + `/\d+(/|$)|^` + crds.PathSteps + `/`)
 
 func (r *validationReport) validateVolumes(volumes []corev1.Volume, fldPath *field.Path) {
 	forEachDuplicate(volumes, func(v corev1.Volume) string { return v.Name }, func(i int, name string) {

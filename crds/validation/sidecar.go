@@ -22,8 +22,8 @@ func (r *validationReport) validateSidecars(spec *crds.TaskSpec, fldPath *field.
 		if sidecar.Script != "" && len(sidecar.Command) > 0 {
 			r.addForbiddenf(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 		}
-		r.validateSidecarMounts(sidecar.VolumeMounts, fldPath.Child("volumeMounts"))
-		r.validateWorkspaceUsages(sidecar.Workspaces, workspaces, fldPath.Child("workspaces"))
+		r.validateSidecarMounts(sidecar, fldPath.Child("volumeMounts"))
+		r.validateWorkspaceUsages(sidecar.Workspaces, workspaces, sidecar.Script != "", fldPath.Child("workspaces"))
 	}
 }
 

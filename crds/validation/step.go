@@ -96,7 +96,7 @@ func (r *validationReport) validateCommonStepFields(spec *crds.TaskSpec, step *c
 	r.validateTimeout(step.Timeout, fldPath.Child("timeout"))
 	r.validateStepOnError(step.OnError, fldPath.Child("onError"))
 	r.validateMounts(step.VolumeMounts, fldPath.Child("volumeMounts"))
-	r.validateWorkspaceUsages(step.Workspaces, workspaces, fldPath.Child("workspaces"))
+	r.validateWorkspaceUsages(step.Workspaces, workspaces, step.Script != "", fldPath.Child("workspaces"))
 	r.validateStepResults(step.Results, fldPath.Child("results"))
 	r.validateWhen(step.When, fldPath.Child("when"))
 	r.validateResourceRequests(spec, step, fldPath.Child("computeResources", "requests"))

@@ -2,6 +2,7 @@ package validation
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -55,6 +56,8 @@ func (r *validationReport) validateWorkspaceDeclarations(spec *crds.TaskSpec, fl
 	for _, mount := range stepMounts(spec) {
 		taken[path.Clean(mount.MountPath)] = true
 	}
+	hasScript := slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return s.Script != "" }) ||
+		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" })
 	names := map[string]bool{}
 	for i, w := range spec.Workspaces {
 		if names[w.Name] {
@@ -66,7 +69,7 @@ func (r *validationReport) validateWorkspaceDeclarations(spec *crds.TaskSpec, fl
 			r.addInvalidf(fldPath.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
 		}
 		taken[mountPath] = true
-		if isReservedPath(mountPath) {
+		if isReservedPath(mountPath, hasScript) {
 			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
 		}
 	}
@@ -83,12 +86,12 @@ func stepMounts(spec *crds.TaskSpec) []corev1.VolumeMount {
 	return mounts
 }
 
-func (r *validationReport) validateWorkspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, hasScript bool, fldPath *field.Path) {
 	for i, usage := range usages {
 		if !declared[usage.Name] {
 			r.addInvalidf(fldPath.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
 		}
-		if usage.MountPath != "" && isReservedPath(usage.MountPath) {
+		if usage.MountPath != "" && isReservedPath(usage.MountPath, hasScript) {
 			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
 		}
 	}

@@ -173,7 +173,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	}
 	pod.Spec.Containers = slices.Concat(steps, regular)
 	if b.needsResultsSidecar() {
-		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs.template))
+		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(inputs.template, steps[len(steps)-1]))
 	}
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -28,7 +29,7 @@ func hasResults(spec *crds.TaskSpec) bool {
 	return false
 }
 
-func (b podBuilder) resultsSidecar(template crds.PodTemplate) corev1.Container {
+func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
 	args := []string{"results", "-steps", b.joinedStepContainerNames()}
 	for i, step := range b.Spec.Steps {
@@ -47,14 +48,23 @@ func (b podBuilder) resultsSidecar(template crds.PodTemplate) corev1.Container {
 		Args:            args,
 		SecurityContext: b.securityContext(template),
 		Resources:       b.Config.resourcesFor(layout.ResultsSidecarName, corev1.ResourceRequirements{}),
-		VolumeMounts:    append(b.runVolumeMounts(), corev1.VolumeMount{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults, ReadOnly: true}),
+		VolumeMounts:    append(b.runVolumeMounts(), b.outputMounts(lastStep)...),
 	}
 }
 
-const (
-	artifactsVolume = layout.VolumePrefix + "artifacts"
-	artifactsDir    = "/tekton/artifacts"
-)
+const artifactsDir = "/tekton/artifacts"
+
+// outputMounts returns read-only copies of the mounts in which a step writes the task's results and
+// artifacts. A workspace may have replaced the controller's volume.
+func (b podBuilder) outputMounts(step corev1.Container) (mounts []corev1.VolumeMount) {
+	for _, mount := range step.VolumeMounts {
+		if dir := validation.InContainer(mount.MountPath); dir == crds.PathResults || dir == artifactsDir && b.Config.Artifacts {
+			mount.ReadOnly = true
+			mounts = append(mounts, mount)
+		}
+	}
+	return mounts
+}
 
 // writesArtifacts reports whether the task mentions the path of an artifacts file.
 func (b podBuilder) writesArtifacts() bool {
@@ -65,12 +75,11 @@ func (b podBuilder) writesArtifacts() bool {
 	return err != nil || strings.Contains(string(raw), layout.ArtifactsFile)
 }
 
-// addArtifacts adds the artifacts volume and flag to the steps and to the results sidecar.
+// addArtifacts adds the -artifacts flag to the steps and to the results sidecar.
 func (b podBuilder) addArtifacts(pod *corev1.PodSpec) {
 	if !b.Config.Artifacts {
 		return
 	}
-	pod.Volumes = append(pod.Volumes, emptyDir(artifactsVolume))
 	for i := range pod.Containers {
 		c := &pod.Containers[i]
 		switch {
@@ -78,9 +87,6 @@ func (b podBuilder) addArtifacts(pod *corev1.PodSpec) {
 			c.Args = prependFlags(c.Args, "-artifacts")
 		case c.Name == layout.ResultsSidecarName:
 			c.Args = append(c.Args, "-artifacts")
-		default:
-			continue
 		}
-		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: artifactsVolume, MountPath: artifactsDir, ReadOnly: !layout.IsStep(c.Name)})
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 )
 
@@ -13,8 +15,34 @@ func TestCollectorListsEachResultOnce(t *testing.T) {
 taskSpec:
   results: [{name: replicas}, {name: replicas}]
   steps: [{name: count, image: x, script: x, results: [{name: shard}, {name: shard}]}]`
-	args := strings.Join(podBuilder{Spec: parseRun(t, spec).Spec.TaskSpec}.resultsSidecar(crds.PodTemplate{}).Args, " ")
+	args := strings.Join(podBuilder{Spec: parseRun(t, spec).Spec.TaskSpec}.resultsSidecar(crds.PodTemplate{}, corev1.Container{}).Args, " ")
 	if strings.Count(args, "replicas") != 1 || strings.Count(args, "step-count/shard") != 1 {
 		t.Errorf("collector arguments: %s", args)
+	}
+}
+
+func TestWorkspaceReplacesOutputDirectories(t *testing.T) {
+	for workspaceDir, want := range map[string]string{
+		"/other":            "/tekton/results=tekton-internal-results /tekton/artifacts=tekton-internal-artifacts",
+		"/tekton/results":   "/tekton/results=workspace /tekton/artifacts=tekton-internal-artifacts",
+		"/tekton/artifacts": "/tekton/artifacts=workspace /tekton/results=tekton-internal-results",
+	} {
+		run := parseRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {results: [{name: r}], workspaces: [{name: w, mountPath: "+workspaceDir+"}], steps: [{image: x, script: x}]}")
+		for _, config := range []Config{{}, {Artifacts: true, ResultsFromLogs: true}} {
+			for _, c := range must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Config: config})).Pod.Spec.Containers {
+				var got []string
+				for _, mount := range c.VolumeMounts {
+					if strings.HasPrefix(mount.Name, "ws-") {
+						mount.Name = "workspace"
+					}
+					if mount.MountPath == "/tekton/results" || mount.MountPath == "/tekton/artifacts" {
+						got = append(got, mount.MountPath+"="+mount.Name)
+					}
+				}
+				if strings.Join(got, " ") != want {
+					t.Errorf("workspace at %s: %s mounts %q, want %q", workspaceDir, c.Name, got, want)
+				}
+			}
+		}
 	}
 }

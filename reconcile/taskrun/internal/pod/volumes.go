@@ -47,6 +47,7 @@ func (b podBuilder) internalMounts(i int) []corev1.VolumeMount {
 		{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces},
 		{Name: layout.VolumePrefix + "home", MountPath: crds.PathHome},
 		{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults},
+		{Name: layout.VolumePrefix + "artifacts", MountPath: artifactsDir},
 		{Name: stepLinksVolumeName(i), MountPath: crds.PathSteps, ReadOnly: true},
 		{Name: stepLinksVolumeName(i), MountPath: stepLinksDir},
 	}, run...)
@@ -73,7 +74,7 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 		}}
 	}
 	volumes := []corev1.Volume{bin}
-	for _, name := range []string{"workspace", "home", "results"} {
+	for _, name := range []string{"workspace", "home", "results", "artifacts"} {
 		volumes = append(volumes, emptyDir(layout.VolumePrefix+name))
 	}
 	for i := range b.Spec.Steps {

@@ -27,15 +27,15 @@ func TestVolumeNamesOfWorkspacesDiffer(t *testing.T) {
 	}
 }
 
-// A workspace that is accepted is mounted where its author said, and over nothing of ours.
+// A workspace that is accepted is mounted where its author said, and over nothing that the entrypoint needs.
 func FuzzWorkspaces(f *testing.F) {
-	for _, at := range []string{"", "/src", "/tekton/run", "/workspace/../tekton/./bin", "tekton/results", "//tekton//steps/x", "/tekton/home", "/tekton/runs", "/", "."} {
+	for _, at := range []string{"", "/src", "/tekton/run/0", "/workspace/../tekton/./bin", "tekton/scripts", "//tekton//steps/x", "/tekton/home", "/tekton/runs", "/", "."} {
 		f.Add(at, "here", at)
 		f.Add("/src", "../x", at)
 	}
 	f.Fuzz(func(t *testing.T, mountPath, subPath, own string) {
 		spec := &crds.TaskSpec{Workspaces: []crds.WorkspaceDeclaration{{Name: "w", MountPath: mountPath}}}
-		step := crds.Step{Image: "x", Command: []string{"x"}, Workspaces: []crds.WorkspaceUsage{{Name: "w", MountPath: own}}}
+		step := crds.Step{Image: "x", Script: "x", Workspaces: []crds.WorkspaceUsage{{Name: "w", MountPath: own}}}
 		spec.Steps = []crds.Step{step}
 		if len(validation.ResolvedTask(spec, field.NewPath("spec"), validation.Options{})) > 0 {
 			return
@@ -46,7 +46,7 @@ func FuzzWorkspaces(f *testing.F) {
 			t.Fatalf("%+v", mounts)
 		}
 		at := path.Clean("/" + mounts[0].MountPath)
-		for _, dir := range []string{"/tekton/bin", "/tekton/run", "/tekton/steps", "/tekton/results", "/tekton/scripts", "/tekton/creds", "/tekton/creds-secrets", "/tekton/termination"} {
+		for _, dir := range []string{"/tekton/bin", "/tekton/run/0", "/tekton/steps/x", "/tekton/scripts", "/tekton/termination"} {
 			if at == dir || strings.HasPrefix(at, dir+"/") {
 				t.Errorf("mounted at %q", mounts[0].MountPath)
 			}
