@@ -264,8 +264,15 @@ acceptance: ## apply each file of DIR (or those that LIST names) and report whet
 	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
 
 .PHONY: parity
-parity: ## compare results, logs and skips with those recorded from Tekton and the releases, or in each PARITY_DIR (ONLY=pattern, PRESTART=1)
-	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' -dirs '$(abspath $(PARITY_DIR))' $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
+parity: ## compare results, logs and skips with those recorded from Tekton and the releases, or in each PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1)
+	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' -dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
+
+.PHONY: differential
+differential: ## compare SEEDS generated runs on KUBECONFIG and on the kubeconfig REFERENCE (PROFILE=alpha, RELEASE=1, PRESTART=1, SHRINK=0)
+	@[ -n '$(REFERENCE)$(PRESTART)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton or an earlier release"; exit 1; }
+	@$(GO) test -count=1 -timeout 0 -tags e2e -parallel 4 -v ./test/parity -run '^TestDifferential$$' -run-timeout 3m -out $(CURDIR)/$(BUILD)/differential \
+		-reference '$(abspath $(or $(REFERENCE),$(KUBECONFIG)))' -profile $(or $(PROFILE),default) -from $(FROM) -seeds $(SEEDS) \
+		-shrink=$(or $(SHRINK),1) $(if $(RELEASE),-only-promises) $(if $(PRESTART),-prestart) | grep -vE '^ *(=== [RPC]|--- PASS)'
 
 .PHONY: acceptance-validation
 acceptance-validation: ## check that the cluster accepts and rejects the objects in CASES as expected

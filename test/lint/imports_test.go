@@ -161,9 +161,10 @@ var table = map[string][]string{
 	"test/lint":       {"crds", "internal/testing/released"},
 	"test/operate":    {"crds", "internal/testing/audit", "internal/testing/cgroup"},
 	"test/oracle":     {"fifo", "indexer", "reflector", "transform", "wire", "workqueue"},
-	"test/parity":     {"crds"},
+	"test/parity":     {"crds", "test/differential"},
 	"test/scale":      {"internal/testing/audit", "internal/testing/benchreport"},
 
+	"test/differential":     {"crds/validation", "webhook"},
 	"test/latency/pipeline": {"internal/testing/benchreport"},
 }
 

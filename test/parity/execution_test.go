@@ -32,19 +32,35 @@ var (
 	createdRunLine   = regexp.MustCompile(`(?m)^(taskrun|pipelinerun)\.\S+/(\S+)$`)
 )
 
-func newClient(t *testing.T) *kubernetes.Clientset {
+// A cluster runs inputs.
+type cluster struct {
+	*kubernetes.Clientset
+
+	kubeconfig string
+	prestart   bool // turn prestart on in every PipelineRun
+}
+
+// newClient connects to the cluster under test.
+func newClient(t *testing.T) cluster {
 	t.Helper()
-	config, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
+	c := connect(t, os.Getenv("KUBECONFIG"))
+	c.prestart = *prestart
+	return c
+}
+
+func connect(t *testing.T, kubeconfig string) cluster {
+	t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	check(t, err)
 	config.QPS = -1
 	client, err := kubernetes.NewForConfig(config)
 	check(t, err)
-	return client
+	return cluster{Clientset: client, kubeconfig: kubeconfig}
 }
 
 // An execution is one input file in a namespace of its own.
 type execution struct {
-	client    *kubernetes.Clientset
+	client    cluster
 	namespace string
 	text      []byte
 	lax       bool
@@ -59,12 +75,17 @@ type createdRun struct{ path, kind, name string }
 func (c createdRun) is(r run) bool { return strings.EqualFold(r.Kind, c.kind) && r.Name == c.name }
 
 // newExecution reads the file and creates its namespace.
-func newExecution(t *testing.T, client *kubernetes.Clientset, file string) *execution {
+func newExecution(t *testing.T, client cluster, file string) *execution {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
+	return newExecutionOf(t, client, text)
+}
+
+func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
+	t.Helper()
 	e := &execution{client: client, lax: bytes.Contains(text, []byte("# lax:"))}
-	if *prestart {
+	if client.prestart {
 		text = withPrestart(t, text)
 	}
 	core := client.CoreV1()
@@ -92,7 +113,7 @@ func (e *execution) create(t *testing.T) error {
 	if e.lax {
 		validate = "--validate=ignore"
 	}
-	create := exec.CommandContext(t.Context(), "kubectl", "-n", e.namespace, "create", validate, "-f", "-", "-o", "name")
+	create := exec.CommandContext(t.Context(), "kubectl", "--kubeconfig", e.client.kubeconfig, "-n", e.namespace, "create", validate, "-f", "-", "-o", "name")
 	create.Stdin = bytes.NewReader(e.text)
 	out, err := create.CombinedOutput()
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
@@ -139,14 +160,14 @@ func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 			o.add(e.runs[i], c.path)
 		}
 	}
-	if *prestart {
+	if e.client.prestart {
 		checkWaitingPods(t, o.pods)
 	}
 	return o.normalized(e.namespace)
 }
 
 // listRuns lists parents first, so that a completed PipelineRun comes with all its children.
-func listRuns(t *testing.T, client *kubernetes.Clientset, namespace string) (runs []run) {
+func listRuns(t *testing.T, client cluster, namespace string) (runs []run) {
 	t.Helper()
 	for _, resource := range []string{"pipelineruns", "taskruns"} {
 		raw, err := client.RESTClient().Get().AbsPath("/apis/tekton.dev/v1/namespaces", namespace, resource).DoRaw(t.Context())

@@ -34,7 +34,8 @@ type run struct {
 		Steps         []crds.StepState
 		Sidecars      []struct{}
 		RetriesStatus []struct{}
-		SkippedTasks  []struct{ Name string }
+		SkippedTasks  []struct{ Name, Reason string }
+		Artifacts     json.RawMessage
 		Results       []struct {
 			Name  string
 			Value json.RawMessage
@@ -86,6 +87,9 @@ func (o *outcome) add(r run, path string) {
 	}
 	if r.Kind == crds.KindTaskRun {
 		o.values[path+" retries"] = len(r.Status.RetriesStatus)
+		if len(r.Status.Artifacts) > len("{}") {
+			o.values[path+" artifacts"] = r.Status.Artifacts
+		}
 		if len(order) > 1 {
 			o.values[path+" result order"] = order
 		}
@@ -101,6 +105,7 @@ func (o *outcome) add(r run, path string) {
 	skipped, counts := []string{}, map[string]int{}
 	for _, task := range r.Status.SkippedTasks {
 		skipped = append(skipped, task.Name)
+		o.values[path+"/"+task.Name+" skip reason"] = task.Reason
 	}
 	slices.Sort(skipped)
 	for _, child := range slices.SortedStableFunc(slices.Values(o.runs), func(a, b run) int { return slices.Compare(a.sortKey(), b.sortKey()) }) {
@@ -138,6 +143,12 @@ func (o *outcome) addStep(pod string, step crds.StepState, path string) {
 	}
 	if step.Terminated != nil {
 		o.values[path+" exit"] = step.Terminated.ExitCode
+	}
+	for _, result := range step.Results {
+		o.values[path+" result "+result.Name] = result.Value
+	}
+	if len(step.Inputs)+len(step.Outputs) > 0 {
+		o.values[path+" artifacts"] = crds.Artifacts{Inputs: step.Inputs, Outputs: step.Outputs}
 	}
 	lines := []string{}
 	// A deleted pod, or a container that never started, counts as an empty log.

@@ -1,0 +1,90 @@
+package differential
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds/validation"
+	"millrace/webhook"
+)
+
+func checkValid(t *testing.T, in Input) {
+	t.Helper()
+	alpha := in.options.Profile == Alpha
+	for document := range bytes.SplitSeq(in.YAML, []byte("\n---\n")) {
+		raw, err := yaml.YAMLToJSON(document)
+		var kind metav1.TypeMeta
+		if err != nil || yaml.Unmarshal(raw, &kind) != nil {
+			t.Fatalf("seed %d: %v\n%s", in.seed, err, document)
+		}
+		if kind.Kind == "ConfigMap" {
+			continue
+		}
+		if errs, _ := webhook.Admit(kind.GroupVersionKind(), raw, validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}); len(errs) > 0 {
+			t.Fatalf("seed %d: %v\n%s", in.seed, errs, in.YAML)
+		}
+	}
+}
+
+func TestInputsAreValidAndCoverTheProfile(t *testing.T) {
+	features := []string{
+		"kind: TaskRun", "kind: StepAction", "pipelineRef:", "matrix:", "include:", "finally:", "when:", "onError:", "retries:", "runAsUser:",
+		"envFrom:", "stepTemplate:", "podTemplate:", "taskRunSpecs:", "name: $(params.cfg)", "$(steps.s1.results.list[*])", "$(tasks.fetch.results.obj.k)",
+		`\000`, "$$(A)", "日本語",
+	}
+	alphaFeatures := []string{"cel:", "enum:", "$(step.artifacts.path)", "$(artifacts.path)", "      pipelineRef:"}
+	for _, profile := range []Profile{Default, Alpha} {
+		var all strings.Builder
+		for seed := 1; seed <= 200; seed++ {
+			in := Generate(seed, Options{Profile: profile})
+			checkValid(t, in)
+			all.Write(in.YAML)
+		}
+		for _, feature := range features {
+			if !strings.Contains(all.String(), feature) {
+				t.Errorf("no input of profile %s has %q", profile, feature)
+			}
+		}
+		for _, feature := range alphaFeatures {
+			if got := strings.Contains(all.String(), feature); got != (profile == Alpha) {
+				t.Errorf("an input of profile %s has %q: %t", profile, feature, got)
+			}
+		}
+	}
+}
+
+func TestSeedDeterminesTheInput(t *testing.T) {
+	first := Generate(1, Options{}).YAML
+	if !bytes.Equal(first, Generate(1, Options{}).YAML) || bytes.Equal(first, Generate(2, Options{}).YAML) {
+		t.Error("want equal inputs for one seed, and different inputs for two")
+	}
+}
+
+func TestShrinkKeepsOnlyWhatDiffers(t *testing.T) {
+	differs := func(in Input) bool {
+		return bytes.Contains(in.YAML, []byte("envFrom:")) && bytes.Contains(in.YAML, []byte("onError:"))
+	}
+	shrunk := 0
+	for seed := 1; seed <= 40; seed++ {
+		in := Generate(seed, Options{})
+		if !differs(in) {
+			continue
+		}
+		shrunk++
+		small := in.Shrink(func(candidate Input) bool {
+			checkValid(t, candidate)
+			return differs(candidate)
+		})
+		// The two features need at most a task, a step and a stepTemplate or mayFail each.
+		if !differs(small) || len(small.choices) > 8 {
+			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
+		}
+	}
+	if shrunk == 0 {
+		t.Error("no input has both features")
+	}
+}

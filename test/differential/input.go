@@ -1,0 +1,123 @@
+package differential
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"sigs.k8s.io/yaml"
+)
+
+// A Profile selects the features that inputs use.
+type Profile string
+
+// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default.
+const (
+	Default Profile = "default"
+	Alpha   Profile = "alpha"
+)
+
+// FeatureFlags returns the keys of the feature-flags ConfigMap that the profile's inputs need.
+func (p Profile) FeatureFlags() map[string]string {
+	if p != Alpha {
+		return nil
+	}
+	return map[string]string{"enable-api-fields": "alpha", "enable-artifacts": "true", "enable-cel-in-whenexpression": "true", "enable-param-enum": "true"}
+}
+
+// Options configure Generate.
+type Options struct {
+	Profile       Profile
+	PipelinesOnly bool // never generate a standalone TaskRun
+}
+
+// An Input is one run with the objects that it needs.
+type Input struct {
+	YAML []byte
+
+	seed    int
+	options Options
+	choices []string
+}
+
+// Generate returns the input for a seed.
+func Generate(seed int, options Options) Input {
+	return generate(seed, options, func(string) bool { return true })
+}
+
+func generate(seed int, options Options, allowed func(path string) bool) Input {
+	c := chooser{choiceLog: &choiceLog{seed: seed, allowed: allowed}}
+	g := &generator{alpha: options.Profile == Alpha}
+	if options.PipelinesOnly || c.hash("pipeline")%100 < 60 {
+		g.pipelineRun(c)
+	} else {
+		g.taskRun(c)
+	}
+	var documents [][]byte
+	for _, o := range slices.Concat(g.configObjects(), g.objects) {
+		document, err := yaml.Marshal(o)
+		if err != nil {
+			panic(err) // the objects hold only maps, lists, strings and numbers
+		}
+		documents = append(documents, document)
+	}
+	return Input{YAML: bytes.Join(documents, []byte("---\n")), seed: seed, options: options, choices: c.taken}
+}
+
+// Shrink turns off as many of the input's choices as it can while differs stays true. It tries large
+// groups of choices first, and stops when no single choice can be turned off.
+func (in Input) Shrink(differs func(Input) bool) Input {
+	tried := map[string]bool{}
+	for size, shrunk := max(len(in.choices)/2, 1), false; ; shrunk = false {
+		for end := len(in.choices); end > 0; end -= size {
+			end = min(end, len(in.choices))
+			kept := slices.Delete(slices.Clone(in.choices), max(end-size, 0), end)
+			candidate := generate(in.seed, in.options, func(path string) bool { return slices.Contains(kept, path) })
+			text := string(candidate.YAML)
+			if text == string(in.YAML) || !tried[text] && differs(candidate) {
+				in, shrunk = candidate, true
+			}
+			tried[text] = true
+		}
+		if size == 1 && !shrunk || len(in.choices) == 0 {
+			return in
+		}
+		size = max(size/2, 1)
+	}
+}
+
+// An object is a Kubernetes object, or a part of one.
+type object map[string]any
+
+// add appends items to the list in a field.
+func (o object) add(field string, items ...any) {
+	if list, _ := o[field].([]any); len(items) > 0 {
+		o[field] = append(list, items...)
+	}
+}
+
+// A generator collects the objects of one input.
+type generator struct {
+	alpha      bool
+	objects    []object
+	usesConfig bool // the input needs configObjects
+}
+
+func (g *generator) create(kind, name string, spec object) {
+	apiVersion := "tekton.dev/v1"
+	if kind == "StepAction" {
+		apiVersion = "tekton.dev/v1beta1"
+	}
+	g.objects = append(g.objects, object{"apiVersion": apiVersion, "kind": kind, "metadata": object{"name": name}, "spec": spec})
+}
+
+// configObjects returns one ConfigMap for each value of the param "cfg".
+func (g *generator) configObjects() (objects []object) {
+	for _, name := range configNames() {
+		if g.usesConfig {
+			data := object{"A": name + "-A", "C": fmt.Sprintf("%s $$ C", name)}
+			objects = append(objects, object{"apiVersion": "v1", "kind": "ConfigMap", "metadata": object{"name": name}, "data": data})
+		}
+	}
+	return objects
+}

@@ -1,0 +1,52 @@
+package differential
+
+// params holds the params of one run, Task, Pipeline or StepAction.
+type params struct {
+	declared  []any
+	passed    []any
+	variables []variable
+}
+
+// params chooses the params of a definition, and the values that its caller passes. An embedded
+// definition may leave a passed param undeclared.
+func (g *generator) params(c chooser, caller scope, embedded bool) (p params) {
+	c = c.at("params")
+	for _, name := range c.some(45, paramNames()...) {
+		c, t, declared := c.at(name), typeOf(name), declaration(name)
+		if g.alpha && t == configName && c.chance("enum", 60) {
+			declared["enum"] = configNames()
+		}
+		var effective value
+		hasDefault := c.chance("default", 55)
+		if hasDefault {
+			effective = literalScope().generate(c.at("default"), t)
+			declared["default"] = effective.content
+		}
+		passed := !hasDefault || c.chance("passed", 50)
+		if passed {
+			effective = caller.generate(c.at("value"), t)
+			p.passed = append(p.passed, object{"name": name, "value": effective.content})
+		}
+		if hasDefault || !embedded || !c.chance("undeclared", 35) {
+			p.declared = append(p.declared, declared)
+		}
+		p.variables = append(p.variables, variable{"params." + name, t, effective})
+	}
+	return p
+}
+
+// when returns when expressions, most of which are true.
+func (g *generator) when(c chooser, s scope) []any {
+	c, s = c.at("when"), s.withoutNUL()
+	if g.alpha && c.chance("cel", 60) {
+		// Listed: a value with CEL syntax. A ConfigMap's name has none.
+		name := s.configName(c.at("input"))
+		return []any{object{"cel": pick(c, "expression", "'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}
+	}
+	input := s.text(c.at("input")).content
+	values := append(s.items(c.at("values")), "never")
+	if c.chance("match", 40) {
+		return []any{object{"input": input, "operator": pick(c, "operator", "in", "notin"), "values": append(values, input)}}
+	}
+	return []any{object{"input": input, "operator": "notin", "values": values}}
+}

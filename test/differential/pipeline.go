@@ -1,0 +1,186 @@
+package differential
+
+import "slices"
+
+// A pipeline generates the spec of a Pipeline.
+type pipeline struct {
+	*generator
+
+	name     string
+	embedded bool
+	nested   bool // the pipeline is a task of another one
+	mayFail  bool // a task may fail, so the tasks run in sequence to keep the outcome deterministic
+
+	hasWorkspace        bool
+	workspaceNeedsParam bool // only a task with the param "cfg" can use the workspace
+
+	spec      object
+	runParams scope // the params, which embedded tasks inherit
+	scope     scope // also the results of the tasks so far
+	results   scope // the results that a pipeline result can use
+	tasks     []string
+	statuses  []string // the variables that only finally tasks can use
+	runSpecs  []any    // the run's taskRunSpecs
+}
+
+func (g *generator) pipelineRun(c chooser) {
+	run, template := object{}, object{}
+	p := &pipeline{generator: g, name: "p", embedded: !c.chance("ref", 35), mayFail: c.chance("mayFail", 15)}
+	params := g.params(c, literalScope(), p.embedded)
+	run.add("params", params.passed...)
+	if p.hasWorkspace = c.chance("workspace", 45); p.hasWorkspace {
+		var binding object
+		binding, p.workspaceNeedsParam = g.workspaceBinding(c, true)
+		run.add("workspaces", binding)
+	}
+	if g.addPodTemplate(c, template, 25); len(template) > 0 {
+		run["taskRunTemplate"] = template
+	}
+	p.generate(c, params)
+	p.addTo(run)
+	run.add("taskRunSpecs", p.runSpecs...)
+	g.create("PipelineRun", "r", run)
+}
+
+func (p *pipeline) addTo(caller object) {
+	if p.embedded {
+		caller["pipelineSpec"] = p.spec
+		return
+	}
+	p.create("Pipeline", p.name, p.spec)
+	caller["pipelineRef"] = object{"name": p.name}
+}
+
+func (p *pipeline) generate(c chooser, params params) {
+	p.spec = object{}
+	p.spec.add("params", params.declared...)
+	if p.hasWorkspace {
+		p.spec.add("workspaces", object{"name": "w"})
+	}
+	p.runParams = literalScope().with(params.variables...)
+	// Listed: "$(WORD)" in a pipeline task, also through a param.
+	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
+	names := []string{"fetch", "build", "test"}
+	if p.nested {
+		names = names[2:]
+	}
+	for _, name := range c.atLeastOne(60, names...) {
+		p.spec.add("tasks", p.task(c.at(name), name, false))
+	}
+	if p.nested {
+		return // Listed: the results of a nested Pipeline.
+	}
+	for _, name := range c.at("results").some(40, "a", "list", "obj") {
+		from := p.results
+		if typeOf(name) == stringType {
+			from = from.strings()
+		}
+		if v, ok := from.variableOfType(c.at("results").at(name), 100, typeOf(name)); ok {
+			whole := map[valueType]string{arrayType: "[*]", objectType: "[*]"}[v.kind]
+			p.spec.add("results", object{"name": name, "type": v.kind, "value": "$(" + v.name + whole + ")"})
+		}
+	}
+	if c.chance("finally", 30) {
+		p.scope = p.scope.withStrings(append(p.statuses, "tasks.status")...)
+		p.spec.add("finally", p.task(c.at("finally"), "report", true))
+	}
+}
+
+// task generates a pipeline task, and adds its results to the scope.
+func (p *pipeline) task(c chooser, name string, finally bool) object {
+	pt := object{"name": name}
+	if !finally && len(p.tasks) > 0 && (p.mayFail || c.chance("runAfter", 50)) {
+		pt["runAfter"] = slices.Clone(p.tasks)
+	}
+	p.tasks = append(p.tasks, name)
+	if c.chance("guarded", 20) {
+		pt["when"] = p.when(c, p.scope.without(isArtifact))
+	}
+	embedded := !c.chance("ref", 40)
+	params := p.params(c, p.scope, embedded && p.embedded)
+	pt.add("params", params.passed...)
+	own := literalScope().with(params.variables...)
+	bindsWorkspace := p.hasWorkspace && (!p.workspaceNeedsParam || own.has("params.cfg")) && c.chance("workspace", 85)
+	if bindsWorkspace {
+		pt.add("workspaces", object{"name": "w"})
+	}
+	if p.alpha && !p.nested && !finally && c.chance("nested", 25) {
+		child := &pipeline{generator: p.generator, name: name, embedded: embedded, nested: true, mayFail: p.mayFail,
+			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
+		child.generate(c.at("nested"), params)
+		child.addTo(pt)
+		return pt // Listed: the status of a nested Pipeline in finally.
+	}
+
+	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
+	if embedded {
+		t.scope = p.inheritedScope(params)
+	}
+	if t.retries = c.chance("retries", 8); t.retries {
+		pt["retries"] = 1
+	}
+	if p.mayFail && !t.retries && c.chance("continue", 50) {
+		pt["onError"] = "continue"
+	}
+	fansOut := !p.nested && c.chance("matrix", 15)
+	if fansOut {
+		pt["matrix"] = p.matrix(c.at("matrix"), t, &params)
+	}
+	runSpec := object{"pipelineTaskName": name}
+	if p.addPodTemplate(c, runSpec, 12); len(runSpec) > 1 {
+		p.runSpecs = append(p.runSpecs, runSpec)
+	}
+	t.generate(c.at("task"), params.declared, embedded)
+	t.addTo(pt, embedded)
+	p.addResults(name, t, fansOut)
+	return pt
+}
+
+// inheritedScope returns the params of an embedded task, including those of the pipeline.
+func (p *pipeline) inheritedScope(own params) scope {
+	s := p.runParams.with(own.variables...)
+	for _, outer := range p.runParams.variables {
+		if i := slices.IndexFunc(own.variables, func(v variable) bool { return v.name == outer.name }); i >= 0 {
+			// The pipeline's value replaces a default. Listed: an element of an array that shadows a pipeline param.
+			s = s.with(variable{outer.name, outer.kind, value{literals: outer.literals + own.variables[i].literals}})
+		}
+	}
+	return s
+}
+
+// matrix returns a matrix, and declares its params in the task.
+// Listed: a matrix param that shadows another, and an include entry with a new value.
+func (p *pipeline) matrix(c chooser, t *task, params *params) object {
+	matrix := object{}
+	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
+	os, extra := p.scope.array(c.at("os")), p.scope.withoutNUL().text(c.at("extra"))
+	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
+	if !c.chance("includeOnly", 20) {
+		matrix.add("params", object{"name": "os", "value": os.content})
+	}
+	if c.chance("include", 30) {
+		matrix.add("include", object{"name": "one", "params": []any{object{"name": "extra", "value": extra.content}}})
+	}
+	if matrix["params"] == nil {
+		matrix.add("include", object{"name": "two", "params": []any{object{"name": "os", "value": "linux"}}})
+	}
+	return matrix
+}
+
+func (p *pipeline) addResults(name string, t *task, fansOut bool) {
+	prefix := "tasks." + name
+	p.statuses = append(p.statuses, prefix+".status", prefix+".reason")
+	if t.hasArtifacts && !fansOut {
+		p.scope = p.scope.withStrings(prefix + ".outputs.out")
+	}
+	for _, v := range t.results {
+		v.name = prefix + ".results." + v.name
+		switch {
+		case !fansOut:
+			p.scope, p.results = p.scope.with(v), p.results.with(v)
+		case !slices.ContainsFunc(t.results, func(r variable) bool { return r.kind != stringType }):
+			v.kind = arrayType // Listed: a matrix's result in a pipeline result.
+			p.scope = p.scope.with(v)
+		}
+	}
+}

@@ -1,0 +1,192 @@
+package differential
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const (
+	image = "busybox"
+	// printEnvironment is the start of every step. It has no "$(", so nothing substitutes in it.
+	printEnvironment = `printf '<%s>' args "$@"; echo
+printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
+`
+)
+
+// step generates a step, and adds its results to the task.
+func (t *task) step(c chooser, name string) object {
+	step := object{"name": name}
+	runtime := t.scope.with(t.stepResults...) // a script cannot refer to step results
+	guarded := c.chance("guarded", 15)
+	if guarded {
+		step["when"] = t.stepWhen(c, runtime)
+	}
+	container, static := step, t.scope
+	usesAction := c.chance("action", 25)
+	if usesAction {
+		p := t.params(c, runtime.withoutNUL(), false)
+		container, static = object{}, literalScope().with(p.variables...)
+		runtime = static
+		container.add("params", p.declared...)
+		step.add("params", p.passed...)
+		step["ref"] = object{"name": t.name + "-" + name}
+		t.create("StepAction", t.name+"-"+name, container)
+	} else {
+		t.addEnvFrom(c, step, static)
+	}
+	container["image"] = image
+	t.addEnv(c, container, runtime, 35)
+	addUser(c, container, 20) // Listed: the securityContext of a step that uses a StepAction.
+	addWorkingDir(c, container, static)
+	container.add("args", runtime.items(c.at("args"))...)
+
+	script := printEnvironment + t.printFiles(c, name)
+	if !guarded { // Listed: a missing result.
+		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
+	}
+	asCommand := c.chance("command", 30)
+	if !asCommand && !usesAction && c.chance("inline", 50) {
+		script += fmt.Sprintf("cat <<'END'\n[%s]\nEND\n", static.text(c.at("inline")).content)
+	}
+	if script += t.exit(c, name, step); asCommand {
+		container["command"] = []any{"sh", "-c", script, "sh"}
+	} else {
+		container["script"] = pick(c, "shebang", "", "#!/bin/sh\n") + script
+	}
+	return step
+}
+
+func (t *task) stepWhen(c chooser, s scope) []any {
+	if c.chance("whenEnv", 15) {
+		return []any{object{"input": "$(KUBERNETES_SERVICE_PORT)", "operator": "in", "values": []any{"443"}}}
+	}
+	// Listed: a step's when expression refers to an env variable with JSON syntax.
+	return t.when(c, s.without(isArtifact).withoutText("$("))
+}
+
+// printFiles returns commands that print the workspace, and try a directory that steps may share.
+func (t *task) printFiles(c chooser, step string) (script string) {
+	if t.hasWorkspace {
+		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
+	}
+	if t.sharedDir != "" && c.chance("share", 80) {
+		script += fmt.Sprintf("cat %[1]s/shared-* 2>/dev/null || true; { echo %[2]s >%[1]s/shared-%[2]s; } 2>/dev/null || echo unwritable\n", t.sharedDir, step)
+	}
+	for _, path := range t.exitCodePaths {
+		script += "cat " + path + "; echo\n"
+	}
+	return script
+}
+
+// writeResults declares some step results and task results, and returns the commands that write them.
+func (t *task) writeResults(c chooser, step string, container object, isAction bool) (script string) {
+	stepResults := c.at("stepResults").some(20, resultNames()...)
+	for _, name := range stepResults {
+		c := c.at("stepResults").at(name)
+		v, command := resultValue(c, name, stepResultScope(name))
+		container.add("results", declaration(name))
+		script += command + " >$(step.results." + name + ".path)\n"
+		reference := "steps." + step + ".results." + name
+		t.stepResults = append(t.stepResults, variable{reference, typeOf(name), v})
+		if c.chance("export", 60) && t.declareResult(name, v) {
+			declared := declaration(name)
+			declared["value"] = "$(" + reference + ")"
+			t.spec.add("results", declared)
+		}
+	}
+	if isAction {
+		return script // Listed: a StepAction's script that writes a task result.
+	}
+	for _, name := range c.at("results").some(35, resultNames()...) {
+		if slices.Contains(stepResults, name) {
+			continue // Listed: a step that writes a task result and a step result of one name.
+		}
+		if v, command := resultValue(c.at("results").at(name), name, taskResultScope(name)); t.declareResult(name, v) {
+			t.spec.add("results", declaration(name))
+			script += command + " >$(results." + name + ".path)\n"
+		}
+	}
+	return script
+}
+
+func resultNames() []string { return []string{"a", "b", "list", "obj"} }
+
+// Listed: a result that contains "$(…)".
+func taskResultScope(name string) scope {
+	s := literalScope().withoutLiterals("$(")
+	if typeOf(name) == stringType {
+		s.literals = append(s.literals, "x\x00y", "\x00", "one\x00two\x00")
+	}
+	return s
+}
+
+func stepResultScope(name string) scope {
+	s := taskResultScope(name).withoutNUL()
+	if typeOf(name) == stringType { // Listed: a string step result that reads as an array or object.
+		return s.withoutLiterals(`["x"]`).withoutLiterals(`{"k"`)
+	}
+	return s
+}
+
+// resultValue returns a result's value and a command that prints it.
+func resultValue(c chooser, name string, s scope) (value, string) {
+	v := s.generate(c, typeOf(name))
+	text, isString := v.content.(string)
+	if !isString {
+		raw, err := json.Marshal(v.content)
+		if err != nil {
+			panic(err) // the value holds only strings
+		}
+		text = string(raw) + pick(c, "suffix", "", "\n")
+	}
+	var escaped strings.Builder
+	for _, b := range []byte(text) {
+		if b < ' ' || b > '~' || strings.IndexByte(`$%'\`, b) >= 0 {
+			fmt.Fprintf(&escaped, `\%03o`, b)
+		} else {
+			escaped.WriteByte(b)
+		}
+	}
+	return v, "printf '" + escaped.String() + "'"
+}
+
+// writeArtifacts returns the commands that write some artifacts of the step or of the task.
+func (t *task) writeArtifacts(c chooser, step string) (script string) {
+	if !t.alpha {
+		return ""
+	}
+	for _, owner := range c.at("artifacts").some(25, "step.artifacts", "artifacts") {
+		c := c.at("artifacts").at(owner)
+		values := fmt.Sprintf(`[{"uri":"pkg:%s/%s","digest":{"sha256":"%064x"}}]`, step, pick(c, "uri", "x", "a?b=c&d", "日本語"), c.hash("digest"))
+		script += fmt.Sprintf(`echo '{"inputs":[{"name":"in","values":%s}],"outputs":[{"name":"out","buildOutput":%t,"values":%[1]s}]}' >$(%[3]s.path)`+"\n",
+			values, c.chance("buildOutput", 50), owner)
+		if owner == "step.artifacts" {
+			t.stepResults = append(t.stepResults, variable{name: "steps." + step + "." + pick(c, "side", "outputs.out", "inputs.in"), kind: stringType})
+		} else {
+			t.hasArtifacts = true
+		}
+	}
+	return script
+}
+
+func isArtifact(v variable) bool { return strings.Contains(v.name, "puts.") }
+
+// exit returns the command that makes the step fail, if it does.
+func (t *task) exit(c chooser, name string, step object) string {
+	switch {
+	case c.chance("continue", 12):
+		step["onError"] = "continue"
+		if step["when"] == nil {
+			t.exitCodePaths = append(t.exitCodePaths, "$(steps.step-"+name+".exitCode.path)")
+		}
+		return pick(c, "exit", "exit 1", "exit 42", "false; echo after") + "\n"
+	case t.retries && c.chance("flaky", 60):
+		return "hostname | grep -q retry\n"
+	case t.mayFail && c.chance("fails", 50):
+		return "exit 3\n"
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,93 @@
+package differential
+
+import "slices"
+
+// A task generates the spec of a Task. The caller sets the fields up to mayFail.
+type task struct {
+	*generator
+
+	name         string
+	scope        scope
+	hasWorkspace bool
+	retries      bool
+	mayFail      bool
+
+	spec          object
+	results       []variable // named without a prefix
+	stepResults   []variable
+	exitCodePaths []string
+	sharedDir     string
+	hasArtifacts  bool
+}
+
+// generate fills in the spec. An embedded task may leave its workspace undeclared.
+func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
+	t.spec = object{}
+	t.spec.add("params", declaredParams...)
+	context := []string{"context.taskRun.name", "context.taskRun.namespace", "context.task.name"}
+	if embedded || !t.retries { // Listed: the retry count in a referenced Task.
+		context = append(context, "context.task.retry-count")
+	}
+	t.scope = t.scope.withStrings(pick(c, "context", context...))
+	if t.hasWorkspace && (!embedded || !c.chance("undeclaredWorkspace", 25)) {
+		workspace := object{"name": "w"}
+		if c.chance("mountPath", 40) {
+			workspace["mountPath"] = pick(c, "path", "/data", "relative", "/tekton/home/w", "/tekton/creds/.w")
+		}
+		t.spec.add("workspaces", workspace)
+	}
+	if c.chance("sharedDir", 25) {
+		t.sharedDir = pick(c, "dir", "/workspace", "/tekton/home", "/tekton/results", "/tekton/artifacts", "/tekton/steps", "/tekton/creds", "/tmp")
+	}
+	if c.chance("stepTemplate", 45) {
+		c, template := c.at("stepTemplate"), object{}
+		t.addEnv(c, template, t.scope, 60)
+		t.addEnvFrom(c, template, t.scope)
+		addUser(c, template, 15)
+		addWorkingDir(c, template, t.scope)
+		if c.chance("args", 15) {
+			template.add("args", t.scope.items(c.at("args"))...)
+		}
+		t.spec["stepTemplate"] = template
+	}
+	for _, name := range c.atLeastOne(60, "s1", "s2", "s3") {
+		t.spec.add("steps", t.step(c.at(name), name))
+	}
+}
+
+// declareResult records a task result, unless an earlier step writes it.
+func (t *task) declareResult(name string, v value) bool {
+	if slices.ContainsFunc(t.results, func(r variable) bool { return r.name == name }) {
+		return false
+	}
+	t.results = append(t.results, variable{name, typeOf(name), v})
+	return true
+}
+
+// addTo embeds the spec in a TaskRun or pipeline task, or creates a Task and refers to it.
+func (t *task) addTo(caller object, embedded bool) {
+	if embedded {
+		caller["taskSpec"] = t.spec
+		return
+	}
+	t.create("Task", t.name, t.spec)
+	caller["taskRef"] = object{"name": t.name}
+}
+
+func (g *generator) taskRun(c chooser) {
+	run, embedded := object{}, !c.chance("ref", 40)
+	p := g.params(c, literalScope(), embedded)
+	run.add("params", p.passed...)
+	t := &task{generator: g, name: "t", scope: literalScope().with(p.variables...), mayFail: c.chance("mayFail", 10)}
+	if t.hasWorkspace = c.chance("workspace", 40); t.hasWorkspace {
+		binding, _ := g.workspaceBinding(c, t.scope.has("params.cfg"))
+		run.add("workspaces", binding)
+	}
+	if t.retries = c.chance("retries", 10); t.retries {
+		run["retries"] = 1
+	}
+	g.addPodTemplate(c, run, 30)
+	t.generate(c.at("task"), p.declared, embedded)
+	t.addTo(run, embedded)
+	g.create("TaskRun", "r", run)
+}

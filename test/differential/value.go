@@ -1,0 +1,210 @@
+package differential
+
+import (
+	"slices"
+	"strings"
+)
+
+// A valueType is the type of a param or result. A configName is a string that names a ConfigMap.
+type valueType string
+
+const (
+	stringType valueType = "string"
+	arrayType  valueType = "array"
+	objectType valueType = "object"
+	configName valueType = "config"
+)
+
+// paramNames are shared by runs, Pipelines, Tasks and StepActions, so that their params shadow each other.
+func paramNames() []string { return []string{"a", "b", "list", "obj", "cfg"} }
+
+func configNames() []string { return []string{"dev", "prod", "test"} }
+
+// typeOf returns the type of a param or result, which follows from its name.
+func typeOf(name string) valueType {
+	switch name {
+	case "list":
+		return arrayType
+	case "obj":
+		return objectType
+	case "cfg":
+		return configName
+	default:
+		return stringType
+	}
+}
+
+// declaration returns the declaration of a param or result.
+func declaration(name string) object {
+	switch t := typeOf(name); t {
+	case arrayType:
+		return object{"name": name, "type": t}
+	case objectType:
+		return object{"name": name, "type": t, "properties": object{"k": object{"type": "string"}, "m": object{"type": "string"}}}
+	default:
+		return object{"name": name}
+	}
+}
+
+// awkwardStrings returns the literals. A and B are env variables.
+func awkwardStrings() []string {
+	return []string{
+		"plain", "other", "", "$$", "$", "$(A)", "$$(A)", "$(B) x", `{"k":"v"}`, `{"n":1}`, `["x"]`, `"q"`, "null", "007",
+		"two words", " space ", "a\nb", "end\n", "日本語", `é'"\n`, "<&>", "*",
+	}
+}
+
+// A value is a generated value.
+type value struct {
+	content   any
+	minLength int    // of an array
+	literals  string // every literal that the value contains after substitution
+}
+
+// A variable can be referred to as $(name).
+type variable struct {
+	name string
+	kind valueType
+	value
+}
+
+func (v variable) String() string { return v.name }
+
+// A scope holds the variables and literals that are valid in a field.
+type scope struct {
+	variables []variable
+	literals  []string
+}
+
+func literalScope() scope { return scope{literals: awkwardStrings()} }
+
+// with adds variables, which replace those with the same name.
+func (s scope) with(variables ...variable) scope {
+	s = s.without(func(old variable) bool {
+		return slices.ContainsFunc(variables, func(v variable) bool { return v.name == old.name })
+	})
+	s.variables = append(s.variables, variables...)
+	return s
+}
+
+func (s scope) withStrings(names ...string) scope {
+	for _, name := range names {
+		s = s.with(variable{name: name, kind: stringType})
+	}
+	return s
+}
+
+func (s scope) without(remove func(variable) bool) scope {
+	s.variables = slices.DeleteFunc(slices.Clone(s.variables), remove)
+	return s
+}
+
+// withoutText removes the variables and literals that contain text.
+func (s scope) withoutText(text string) scope {
+	return s.withoutLiterals(text).without(func(v variable) bool { return strings.Contains(v.literals, text) })
+}
+
+// withoutNUL returns the scope of an argument or env variable.
+func (s scope) withoutNUL() scope { return s.withoutText("\x00") }
+
+func (s scope) withoutLiterals(containing string) scope {
+	s.literals = slices.DeleteFunc(slices.Clone(s.literals), func(text string) bool { return strings.Contains(text, containing) })
+	return s
+}
+
+func (s scope) has(name string) bool {
+	return slices.ContainsFunc(s.variables, func(v variable) bool { return v.name == name })
+}
+
+// variableOfType returns a variable with the given probability, if the scope has one of that type.
+func (s scope) variableOfType(c chooser, percent uint64, t valueType) (variable, bool) {
+	s = s.without(func(v variable) bool { return v.kind != t })
+	if len(s.variables) == 0 || !c.chance("variable", percent) {
+		return variable{}, false
+	}
+	return pick(c, "which", s.variables...), true
+}
+
+// strings returns the scope's string variables, array elements and object keys.
+func (s scope) strings() (flat scope) {
+	for _, v := range s.variables {
+		switch {
+		case v.kind == objectType:
+			v.name += ".k"
+		case v.kind == arrayType && v.minLength == 0:
+			continue
+		case v.kind == arrayType:
+			v.name += "[0]"
+		}
+		v.kind = stringType
+		flat.variables = append(flat.variables, v)
+	}
+	return flat
+}
+
+func (s scope) generate(c chooser, t valueType) value {
+	switch t {
+	case arrayType:
+		return s.array(c)
+	case objectType:
+		return s.object(c)
+	case configName:
+		return value{content: s.configName(c)}
+	default:
+		return s.text(c)
+	}
+}
+
+// text returns one or two literals or references, joined.
+func (s scope) text(c chooser) value {
+	var text, literals string
+	for _, part := range append(c.some(25, "prefix"), "main") {
+		if v, ok := s.strings().variableOfType(c.at(part), 65, stringType); ok {
+			text, literals = text+"$("+v.name+")", literals+v.literals
+		} else {
+			literal := pick(c.at(part), "literal", s.literals...)
+			text, literals = text+literal, literals+literal
+		}
+	}
+	return value{content: text, literals: literals}
+}
+
+func (s scope) configName(c chooser) string {
+	if v, ok := s.variableOfType(c, 70, configName); ok {
+		return "$(" + v.name + ")"
+	}
+	return pick(c, "literal", configNames()...)
+}
+
+// list returns a list of strings, whose last item may expand an array.
+func (s scope) list(c chooser) value {
+	s, items, literals := s.withoutNUL(), []any{}, ""
+	for _, name := range c.some(65, "0", "1") {
+		item := s.text(c.at(name))
+		items, literals = append(items, item.content), literals+item.literals
+	}
+	minLength := len(items)
+	if v, ok := s.variableOfType(c, 50, arrayType); ok {
+		items, literals = append(items, "$("+v.name+"[*])"), literals+v.literals
+	}
+	return value{items, minLength, literals}
+}
+
+func (s scope) items(c chooser) []any { return s.list(c).content.([]any) } //nolint:forcetypeassert // see list
+
+func (s scope) array(c chooser) value {
+	if v, ok := s.withoutNUL().variableOfType(c.at("whole"), 50, arrayType); ok {
+		v.content = "$(" + v.name + "[*])"
+		return v.value
+	}
+	return s.list(c)
+}
+
+func (s scope) object(c chooser) value {
+	if v, ok := s.variableOfType(c, 50, objectType); ok {
+		v.content = "$(" + v.name + "[*])"
+		return v.value
+	}
+	k, m := s.withoutNUL().text(c.at("k")), s.withoutNUL().text(c.at("m"))
+	return value{content: object{"k": k.content, "m": m.content}, literals: k.literals + m.literals}
+}

@@ -1,0 +1,199 @@
+//go:build e2e
+
+package parity_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"millrace/test/differential"
+)
+
+var (
+	reference    = flag.String("reference", "", "the kubeconfig of the cluster that TestDifferential compares with")
+	profile      = flag.String("profile", string(differential.Default), "the generator's profile: default or alpha")
+	firstSeed    = flag.Int("from", 1, "the first seed")
+	seeds        = flag.Int("seeds", 100, "the number of seeds")
+	shrink       = flag.Bool("shrink", true, "shrink each input that differs")
+	onlyPromises = flag.Bool("only-promises", false, "the reference is a release: values may differ, but what succeeded there must succeed")
+	outDir       = flag.String("out", "", "the folder for the inputs that differ, and an expected.json with the reference's outcomes")
+)
+
+// TestDifferential runs generated inputs on two clusters and compares their outcomes.
+func TestDifferential(t *testing.T) {
+	if *reference == "" {
+		t.Skip("run make differential")
+	}
+	options := differential.Options{Profile: differential.Profile(*profile), PipelinesOnly: *prestart}
+	if options.Profile != differential.Default && options.Profile != differential.Alpha {
+		t.Fatalf("unknown profile %q; use default or alpha", *profile)
+	}
+	sides := [2]cluster{connect(t, *reference), newClient(t)}
+	for _, side := range sides {
+		setFeatureFlags(t, side, options.Profile.FeatureFlags())
+	}
+	check(t, os.MkdirAll(*outDir, 0o755))
+	var mu sync.Mutex
+	counts := map[string]int{}
+	t.Cleanup(func() { t.Logf("profile %s, seeds %d to %d: %v", *profile, *firstSeed, *firstSeed+*seeds-1, counts) })
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		name := fmt.Sprint(*profile, "-", seed)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			input := differential.Generate(seed, options)
+			c := compare(t, sides, input)
+			if len(c.differences) > 0 && *shrink {
+				input = input.Shrink(func(smaller differential.Input) bool {
+					next := compare(t, sides, smaller)
+					same := len(next.differences) > 0 && (next.want["created"] == true || c.want["created"] == false)
+					if same {
+						c = next
+					}
+					return same
+				})
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			counts[c.summary()]++
+			if len(c.differences) > 0 {
+				t.Errorf("%s:\n%s", save(t, name+".yaml", input, c.want), strings.Join(c.differences, "\n"))
+			}
+		})
+	}
+}
+
+// A comparison holds the result of running one input on both clusters.
+type comparison struct {
+	want        map[string]any // the reference's outcome
+	differences []string
+}
+
+func (c comparison) summary() string {
+	switch {
+	case len(c.differences) > 0:
+		return "different"
+	case c.want["run0 succeeded"] == "True":
+		return "succeeded"
+	default:
+		return "not succeeded"
+	}
+}
+
+func compare(t *testing.T, sides [2]cluster, input differential.Input) comparison {
+	t.Helper()
+	var executions [2]*execution
+	var outcomes [2]map[string]any
+	var notes []string
+	for i, side := range sides {
+		executions[i] = newExecutionOf(t, side, input.YAML)
+		defer executions[i].deleteNamespace(t)
+		if err := executions[i].create(t); err != nil {
+			notes = append(notes, fmt.Sprintf("%s: %v", side.kubeconfig, err))
+		}
+	}
+	for i, e := range executions {
+		if err := e.await(t, e.created); err != nil {
+			notes = append(notes, e.client.kubeconfig+": the run did not complete")
+		}
+		outcomes[i] = e.outcome(t, nil)
+		for _, r := range e.runs {
+			if r.succeeded() != "True" && len(r.Status.Conditions) > 0 {
+				notes = append(notes, fmt.Sprintf("%s: %s: %s", e.client.kubeconfig, r.Name, r.Status.Conditions[0].Message))
+			}
+		}
+	}
+	c := comparison{want: outcomes[0], differences: differences(outcomes[0], outcomes[1])}
+	if len(c.differences) > 0 {
+		c.differences = append(c.differences, notes...)
+	}
+	return c
+}
+
+// differences describes how got differs from the reference's outcome.
+func differences(want, got map[string]any) (problems []string) {
+	if *onlyPromises {
+		var promises []promise
+		for _, fact := range factsOf(want) {
+			if isPromise(fact) {
+				promises = append(promises, promise{*reference, fact})
+			}
+		}
+		return brokenPromises(promises, got)
+	}
+	if want["created"] == false {
+		return []string{"the reference rejects the input"}
+	}
+	all := maps.Clone(want)
+	maps.Copy(all, got)
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		if !reflect.DeepEqual(want[key], got[key]) {
+			problems = append(problems, fmt.Sprintf("%s:\n  reference %#v\n  got       %#v", key, want[key], got[key]))
+		}
+	}
+	return problems
+}
+
+// save writes an input and its expected outcome in the layout that make parity reads.
+func save(t *testing.T, name string, input differential.Input, want map[string]any) (path string) {
+	t.Helper()
+	path, recording := filepath.Join(*outDir, name), filepath.Join(*outDir, "expected.json")
+	expected := map[string]map[string]any{}
+	if _, err := os.Stat(recording); err == nil {
+		expected = readValues(t, recording)
+	}
+	expected[name] = want
+	raw, err := json.MarshalIndent(expected, "", " ")
+	check(t, err)
+	check(t, os.WriteFile(recording, append(raw, '\n'), 0o644))
+	check(t, os.WriteFile(path, input.YAML, 0o644))
+	return path
+}
+
+// needsFlags is accepted only while the alpha profile's flags apply.
+const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
+	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
+
+// setFeatureFlags sets flags until the test ends, and waits until the webhook applies them.
+func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
+	t.Helper()
+	if len(flags) == 0 {
+		return
+	}
+	configMaps := c.CoreV1().ConfigMaps("tekton-pipelines")
+	before, err := configMaps.Get(t.Context(), "feature-flags", metav1.GetOptions{})
+	check(t, err)
+	patch := func(ctx context.Context, data any) {
+		raw, err := json.Marshal(map[string]any{"data": data})
+		check(t, err)
+		_, err = configMaps.Patch(ctx, before.Name, types.MergePatchType, raw, metav1.PatchOptions{})
+		check(t, err)
+	}
+	original := map[string]*string{} // nil removes a key
+	for key := range flags {
+		if original[key] = nil; before.Data[key] != "" {
+			original[key] = new(before.Data[key])
+		}
+	}
+	patch(t.Context(), flags)
+	t.Cleanup(func() { patch(context.Background(), original) })
+	check(t, wait.PollUntilContextTimeout(t.Context(), time.Second, *timeout, false, func(ctx context.Context) (bool, error) {
+		err := c.RESTClient().Post().AbsPath("/apis/tekton.dev/v1/namespaces/default/tasks").Param("dryRun", metav1.DryRunAll).
+			SetHeader("Content-Type", "application/json").Body([]byte(needsFlags)).Do(ctx).Error()
+		return err == nil, nil
+	}))
+}
