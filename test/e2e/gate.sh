@@ -93,8 +93,7 @@ step "cluster (built once)" cluster
 [ -z "${FULL:-}" ] || step "the server beside its model" go test -count=1 -timeout 1h -tags e2e -run '^TestTheServerAnswersAsRecorded$' -v ./internal/testing/simulation/conformance
 step "image and install" install
 step "examples and bad input" examples
-[ -z "${PARITY_DIR:-}" ] || step "given samples, by value" make parity PARITY_DIR="$PARITY_DIR"
-[ -z "${EXTRA:-}${FULL:-}" ] || step "test/parity, by value" make parity PARITY_DIR=
+[ -z "${PARITY_DIR:-}${EXTRA:-}${FULL:-}" ] || step "recorded outcomes" make parity PARITY_DIR="${PARITY_DIR:-}" ALL="${EXTRA:-}${FULL:-}"
 step "verdicts of admission" verdicts
 slow='OverlaysAreApplied|CrashLoopingNativeSidecar|Kill9RightAfterCreate|APipelineSurvivesKill9'
 [ -z "${EXTRA:-}" ] || slow=OverlaysAreApplied

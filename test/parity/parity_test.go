@@ -18,6 +18,7 @@ import (
 
 var (
 	dirs = flag.String("dirs", "", "space-separated folders that have an expected.json (default: this repository's inputs)")
+	all  = flag.Bool("all", false, "run this repository's inputs as well as those of -dirs")
 	only = flag.String("only", "", "run only the files whose path matches this regular expression")
 )
 
@@ -26,39 +27,64 @@ var (
 func TestRecordedOutcomes(t *testing.T) {
 	client := newClient(t)
 	expected, promises := loadExpected(t), map[string][]promise{}
-	if *dirs == "" {
+	if usesRepository() {
 		promises = loadPromises(t)
 	}
 	files := slices.Concat(slices.Collect(maps.Keys(expected)), slices.Collect(maps.Keys(promises)))
 	slices.Sort(files)
-	for _, file := range selected(t, slices.Compact(files)) {
-		t.Run(file, func(t *testing.T) {
+	for _, copies := range groupByContent(t, selected(t, slices.Compact(files))) {
+		t.Run(copies[0], func(t *testing.T) {
 			t.Parallel()
-			e := newExecution(t, client, file)
+			want, promised := map[string]any{}, []promise{}
+			for _, file := range copies {
+				maps.Copy(want, expected[file])
+				promised = append(promised, promises[file]...)
+			}
+			e := newExecution(t, client, copies[0])
 			defer e.deleteNamespace(t)
 			if err := e.create(t); err != nil {
 				t.Log(err) // a failure only if the file must be accepted, which is checked below
 			}
 			awaited := e.created
-			if expected[file] == nil { // the file's other runs may wait for a user
+			if len(want) == 0 { // the file's other runs may wait for a user
 				awaited = slices.DeleteFunc(slices.Clone(awaited), func(r createdRun) bool {
-					return !slices.ContainsFunc(promises[file], func(p promise) bool { return p.run() == r.path })
+					return !slices.ContainsFunc(promised, func(p promise) bool { return p.run() == r.path })
 				})
 			}
 			if err := e.await(t, awaited); err != nil {
 				t.Errorf("runs did not complete: %v", err)
 			}
-			got := e.outcome(t, expected[file])
-			for key, want := range expected[file] {
-				if diff := cmp.Diff(want, got[key]); diff != "" {
-					t.Errorf("%s (-recorded +got):\n%s", key, diff)
+			got := e.outcome(t, want)
+			for _, file := range copies {
+				for key, want := range expected[file] {
+					if diff := cmp.Diff(want, got[key]); diff != "" {
+						t.Errorf("%s: %s (-recorded +got):\n%s", file, key, diff)
+					}
 				}
 			}
-			for _, problem := range brokenPromises(promises[file], got) {
+			for _, problem := range brokenPromises(promised, got) {
 				t.Error(problem)
 			}
 		})
 	}
+}
+
+func usesRepository() bool { return *dirs == "" || *all }
+
+// groupByContent groups the files that are copies of each other, so that they run only once.
+func groupByContent(t *testing.T, files []string) (groups [][]string) {
+	t.Helper()
+	indexes := map[string]int{}
+	for _, file := range files {
+		text, err := os.ReadFile(fromRoot(file))
+		check(t, err)
+		i, seen := indexes[string(text)]
+		if !seen {
+			i, groups = len(groups), append(groups, nil)
+		}
+		indexes[string(text)], groups[i] = i, append(groups[i], file)
+	}
+	return groups
 }
 
 // loadExpected returns the recorded values by file. A file in this repository is named by its
@@ -66,7 +92,7 @@ func TestRecordedOutcomes(t *testing.T) {
 func loadExpected(t *testing.T) map[string]map[string]any {
 	t.Helper()
 	folders := strings.Fields(*dirs)
-	if *dirs == "" {
+	if usesRepository() {
 		recordings, err := filepath.Glob("*/expected.json")
 		check(t, err)
 		for _, recording := range recordings {
@@ -82,7 +108,7 @@ func loadExpected(t *testing.T) map[string]map[string]any {
 	for file, values := range readValues(t, "differences.json") {
 		if expected[file] != nil {
 			maps.Copy(expected[file], values)
-		} else if *dirs == "" {
+		} else if usesRepository() {
 			t.Errorf("differences.json lists %s, which no expected.json has; remove it", file)
 		}
 	}
