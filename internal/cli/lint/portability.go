@@ -52,12 +52,16 @@ func (c portabilityChecker) warnf(at *field.Path, format string, args ...any) {
 
 func (c portabilityChecker) checkTask(spec *crds.TaskSpec, at *field.Path) {
 	c.checkDefaults(spec.Params, at.Child("params"))
+	c.checkSharedStepResults(spec.Results, at.Child("results"))
 	if spec.StepTemplate != nil {
 		c.checkWorkingDir(spec.StepTemplate.WorkingDir, at.Child("stepTemplate"))
 	}
 	for i, step := range spec.Steps {
 		at := at.Child("steps").Index(i)
 		c.checkWorkingDir(step.WorkingDir, at)
+		if spec.StepTemplate != nil {
+			c.checkTemplateMerge(spec.StepTemplate, step, at)
+		}
 		c.checkOutputConfig(step.StdoutConfig, at.Child("stdoutConfig"))
 		c.checkOutputConfig(step.StderrConfig, at.Child("stderrConfig"))
 		if step.Ref != nil {
@@ -118,6 +122,7 @@ func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path)
 }
 
 func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path) {
+	c.checkPipelineResults(spec, at.Child("results"))
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
 		if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
 			c.checkTask(&t.TaskSpec.TaskSpec, at.Child("taskSpec"))
@@ -141,10 +146,6 @@ func (c portabilityChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *fiel
 	if run.PipelineRef != nil {
 		c.checkResolver(run.PipelineRef.ResolverRef, crds.KindPipeline, at.Child("pipelineRef"))
 	}
-	claims := c.claimsByWorkspace(run.Workspaces)
-	if len(claims) < 2 {
-		return
-	}
 	spec := run.PipelineSpec
 	if ref := run.PipelineRef; ref != nil && ref.Name != "" {
 		if found := c.index.find(c.object, crds.KindPipeline, ref.Name).likeliest; found != nil && found.signature != nil {
@@ -152,7 +153,12 @@ func (c portabilityChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *fiel
 			spec = &pipeline.Spec
 		}
 	}
-	if spec != nil {
+	if spec == nil {
+		return
+	}
+	c.checkPartialObjects(run.Params, spec.Params, at.Child("params"))
+	c.checkBindingDefaults(run, spec, at.Child("workspaces"))
+	if claims := c.claimsByWorkspace(run.Workspaces); len(claims) > 1 {
 		c.checkClaims(spec, claims, at.Child("workspaces"))
 	}
 }

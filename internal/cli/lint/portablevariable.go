@@ -16,6 +16,7 @@ var (
 	listIndex      = regexp.MustCompile(`\[\d+\]`)
 	tektonVariable = regexp.MustCompile(`^(params|inputs\.params|context|workspaces|results|credentials|steps?|tasks)[.\[]`)
 	statusVariable = regexp.MustCompile(`^tasks\.(status|[^.]+\.(status|reason))$`)
+	resultElement  = regexp.MustCompile(`^tasks\.[^.]+\.results\.[^.]+\[\d+\]$`)
 
 	// taskField captures the enclosing specs, the part of a task, and the field within that part.
 	taskField = regexp.MustCompile(`^spec((?:\.(?:pipelineSpec|tasks|finally|taskSpec))*)\.(steps|stepTemplate|sidecars|volumes)\.(.+)$`)
@@ -64,7 +65,7 @@ func unknownPrefixIn(text string) string {
 }
 
 // A variablePlace specifies which variables Tekton leaves as text in one field.
-type variablePlace struct{ noVariables, noContext, noTaskStatus bool }
+type variablePlace struct{ noVariables, noContext, noTaskStatus, noResultIndex bool }
 
 func newVariablePlace(kind, path string) variablePlace {
 	if kind == crds.KindStepAction {
@@ -80,9 +81,10 @@ func newVariablePlace(kind, path string) variablePlace {
 		portable = portableVolumeField
 	}
 	return variablePlace{
-		noVariables:  !portable.MatchString(name),
-		noContext:    (kind == crds.KindTaskRun || kind == crds.KindTask) && strings.HasPrefix(name, "ref."),
-		noTaskStatus: strings.HasSuffix(enclosing, ".finally.taskSpec"),
+		noVariables:   !portable.MatchString(name),
+		noContext:     (kind == crds.KindTaskRun || kind == crds.KindTask) && strings.HasPrefix(name, "ref."),
+		noTaskStatus:  strings.HasSuffix(enclosing, ".finally.taskSpec"),
+		noResultIndex: strings.HasSuffix(enclosing, ".taskSpec"),
 	}
 }
 
@@ -93,7 +95,7 @@ func (p variablePlace) portableForm(name string) string {
 		return "write the value itself"
 	case p.noContext && strings.HasPrefix(name, "context."):
 		return "use a param, or write the value itself"
-	case p.noTaskStatus && statusVariable.MatchString(name):
+	case p.noTaskStatus && statusVariable.MatchString(name), p.noResultIndex && resultElement.MatchString(name):
 		return "pass it to the task as a param"
 	default:
 		return ""

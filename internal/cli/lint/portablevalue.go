@@ -1,0 +1,164 @@
+package lint
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/reconcile/variables"
+)
+
+// checkTemplateMerge warns about a step that Tekton cannot merge with the stepTemplate.
+func (c portabilityChecker) checkTemplateMerge(template *crds.StepTemplate, step crds.Step, at *field.Path) {
+	if step.Script != "" && len(template.Command) > 0 {
+		c.warnf(at.Child("script"), "Tekton rejects a script if stepTemplate has a command: move the command to the steps that use it")
+	}
+	if len(template.Env) == 0 || len(step.Env) == 0 {
+		return
+	}
+	sources, seen := map[string]string{}, map[string]bool{}
+	for _, variable := range template.Env {
+		sources[variable.Name] = sourceKind(variable.ValueFrom)
+	}
+	for i, variable := range step.Env {
+		switch own, inherited := sourceKind(variable.ValueFrom), sources[variable.Name]; {
+		case seen[variable.Name]:
+			c.warnf(at.Child("env").Index(i), "Tekton drops or rejects a repeated variable if stepTemplate has env: set %.80s once", variable.Name)
+		case own != "" && inherited != "" && own != inherited:
+			c.warnf(at.Child("env").Index(i).Child("valueFrom"), "Tekton rejects a %s over the %s in stepTemplate: move that variable to the steps that use it", own, inherited)
+		}
+		seen[variable.Name] = true
+	}
+}
+
+func sourceKind(from *corev1.EnvVarSource) string {
+	switch {
+	case from == nil:
+		return ""
+	case from.SecretKeyRef != nil:
+		return "secretKeyRef"
+	case from.ConfigMapKeyRef != nil:
+		return "configMapKeyRef"
+	case from.FieldRef != nil:
+		return "fieldRef"
+	case from.ResourceFieldRef != nil:
+		return "resourceFieldRef"
+	default:
+		return "fileKeyRef"
+	}
+}
+
+// checkSharedStepResults warns about a task result whose value a later result also has.
+func (c portabilityChecker) checkSharedStepResults(results []crds.TaskResult, at *field.Path) {
+	later := map[string]string{}
+	for i, result := range slices.Backward(results) {
+		if result.Value == nil {
+			continue
+		}
+		if name, ok := later[result.Value.StringVal]; ok && name != result.Name {
+			c.warnf(at.Index(i).Child("value"), "Tekton drops this result, because result %.80q has the same value: write a second step result", name)
+		}
+		later[result.Value.StringVal] = result.Name
+	}
+}
+
+// checkPipelineResults warns about a pipeline result that refers to a whole array without [*].
+func (c portabilityChecker) checkPipelineResults(spec *crds.PipelineSpec, at *field.Path) {
+	if len(spec.Results) == 0 {
+		return
+	}
+	arrays := map[string]bool{}
+	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+		if task := c.knownTask(t); task != nil {
+			for _, result := range task.Results {
+				if result.Type == crds.ParamTypeArray {
+					arrays["tasks."+t.Name+".results."+result.Name], arrays["finally."+t.Name+".results."+result.Name] = true, true
+				}
+			}
+		}
+	})
+	for i, result := range spec.Results {
+		reference.EachOf(result.Value, func(name string) {
+			if arrays[name] {
+				c.warnf(at.Index(i).Child("value"), "Tekton uses only the first element of $(%.80s): add [*] or an index", name)
+			}
+		})
+	}
+}
+
+// knownTask returns the spec of a pipeline task, or nil if the inputs do not have it.
+func (c portabilityChecker) knownTask(t *crds.PipelineTask) *crds.TaskSpec {
+	if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
+		return &t.TaskSpec.TaskSpec
+	}
+	if ref := t.TaskRef; ref != nil && ref.Name != "" && !isCustomTask(ref) {
+		if found := c.index.find(c.object, crds.KindTask, ref.Name).likeliest; found != nil && found.signature != nil {
+			task, _ := found.Typed.(*crds.Task)
+			return &task.Spec
+		}
+	}
+	return nil
+}
+
+// checkPartialObjects warns about an object param of a PipelineRun that omits a key of the default.
+func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds.ParamSpecs, at *field.Path) {
+	var defaults map[string]crds.ParamValue
+	for i, param := range given {
+		if param.Value.Type != crds.ParamTypeObject {
+			continue
+		}
+		if defaults == nil {
+			defaults = variables.Values(declared, nil)
+		}
+		for _, key := range slices.Sorted(maps.Keys(defaults[param.Name].ObjectVal)) {
+			if _, ok := param.Value.ObjectVal[key]; !ok {
+				c.warnf(at.Index(i).Child("value"), "Tekton does not take the key %.80q from the Pipeline's default: pass every key", key)
+				break
+			}
+		}
+	}
+}
+
+// checkBindingDefaults warns about a param in a workspace binding if, for some task, only the
+// Pipeline's default gives it a value.
+func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
+	for i, binding := range run.Workspaces {
+		raw, _ := json.Marshal(binding) // a binding that was decoded can be encoded
+		reference.Each(string(raw), func(name string) {
+			v, isParam := reference.Of("params", name)
+			if !isParam || hasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {
+				return
+			}
+			reported := false
+			eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+				binds := slices.ContainsFunc(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(w.Workspace, w.Name) == binding.Name })
+				if reported || !binds || passesParam(t, v.Name) {
+					return
+				}
+				if task := c.knownTask(t); task != nil && !hasDefault(task.Params, v.Name) {
+					reported = true
+					c.warnf(at.Index(i), "Tekton does not use the Pipeline's default for $(%.80s) here: pass the param to the run, or to task %q", name, t.Name)
+				}
+			})
+		})
+	}
+}
+
+func passesParam(t *crds.PipelineTask, name string) bool {
+	return hasParam(t.Params, name) || t.Matrix != nil && (hasParam(t.Matrix.Params, name) ||
+		slices.ContainsFunc(t.Matrix.Include, func(include crds.MatrixInclude) bool { return hasParam(include.Params, name) }))
+}
+
+func hasParam(params crds.Params, name string) bool {
+	return slices.ContainsFunc(params, func(p crds.Param) bool { return p.Name == name })
+}
+
+func hasDefault(specs crds.ParamSpecs, name string) bool {
+	return slices.ContainsFunc(specs, func(p crds.ParamSpec) bool { return p.Name == name && p.Default != nil })
+}
