@@ -42,9 +42,9 @@
 //     step reports NextStepNotTold and the controller stops the pod.
 //  13. -when is evaluated after the wait. If it is false, the step reports Skipped and exits with 0,
 //     and the next step runs.
-//  14. Results of earlier steps replace the references that carry -marker, in the command and in each
-//     -env, without recursion. A reference to an unwritten result stays as text, without the marker.
-//     A result of the wrong type fails the step.
+//  14. Results of earlier steps replace the references that carry -marker, in the command, -when and
+//     each -env, without recursion. A reference to an unwritten result stays as text, without the
+//     marker. A result of the wrong type fails the step.
 //  15. With -stay, a native sidecar's script that succeeds keeps the container alive until a signal
 //     arrives. After a failure, the restarted container runs the script again. -min_lifetime
 //     instead delays any exit, so that the kubelet sees the sidecar running.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -39,7 +40,7 @@ type stepRunner struct {
 	stderrPath         string
 	outputGracePeriod  time.Duration // how long to wait for output from background processes
 
-	marker          string           // identifies the references to earlier steps in command and markedEnv
+	marker          string           // identifies the references to earlier steps in command, markedEnv and -when
 	markedEnv       []string         // names of the variables that may contain such references
 	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
 
@@ -111,12 +112,17 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDockerSecrets))
 	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfigSecrets))
 	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.legacyDockerCfgSecrets))
-	f.StringVar(&s.marker, "marker", "", "replace $(`MARKER`=step/result) in the command, its arguments and each -env; add [*], [0] or [key] for a part of the result")
+	f.StringVar(&s.marker, "marker", "", "replace $(`MARKER`=step/result) in the command, its arguments, -when and each -env; add [*], [0] or [key] for a part of the result")
 	f.Func("env", "the `name` of a variable that may contain -marker; may be repeated", repeatedFlag(&s.markedEnv))
 	var when string
 	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
 		when += piece
 		return nil
+	})
+	f.Func("when_text", "like -when, for `text` inside a JSON string, which the entrypoint escapes", func(text string) error {
+		quoted, err := json.Marshal(text)
+		when += strings.TrimSuffix(strings.TrimPrefix(string(quoted), `"`), `"`)
+		return err
 	})
 	f.StringVar(&s.scriptFile, "script_file", "", "`file` to write the script to")
 	f.StringVar(&entrypoint, "entrypoint", "", "the `command` to run; its arguments follow --")
@@ -132,7 +138,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		return s, err
 	}
 	if when != "" {
-		if s.whenExpressions, err = parseWhen(when); err != nil {
+		if s.whenExpressions, err = parseWhen(when, s.marker); err != nil {
 			return s, err
 		}
 	}

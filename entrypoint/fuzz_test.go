@@ -35,14 +35,14 @@ func FuzzReference(f *testing.F) {
 // Conditions without references hold or not, as their words say.
 func FuzzConditions(f *testing.F) {
 	for _, seed := range []string{
-		`[{"input":[{"text":"a"}],"operator":"in","values":[[{"text":"a"}]]}]`,
-		`[{"input":[{"text":"a"},{"text":"b"}],"operator":"notin","values":[[{"text":"ab"}],[]]}]`,
-		`[{"operator":"in"}]`, `[{"input":[{"ref":"s/r"}],"operator":"in"}]`, `{}`, `null`, `[null]`,
+		`[{"input":"a","operator":"in","values":["a"]}]`,
+		`[{"input":"ab","operator":"notin","values":["ab",""]}]`,
+		`[{"operator":"in"}]`, `[{"input":"$(m=s/r)","operator":"in"}]`, `{}`, `null`, `[null]`,
 	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, raw string) {
-		conditions, err := parseWhen(raw)
+		conditions, err := parseWhen(raw, "m")
 		if err != nil {
 			return
 		}

@@ -29,11 +29,9 @@ func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
 	if shouldRun, err := sub.evaluateAllWhen(); err != nil || !shouldRun {
 		return false, err
 	}
-	command := make([]resultTemplate, len(s.command))
-	for i, argument := range s.command {
-		if command[i], err = parseTemplate(argument, s.marker); err != nil {
-			return false, err
-		}
+	command, err := parseTemplates(s.command, s.marker)
+	if err != nil {
+		return false, err
 	}
 	s.command, err = sub.expandList(command)
 	return true, err

@@ -99,17 +99,17 @@ func TestReferencesRejectPathTraversal(t *testing.T) {
 func TestWhenExpressions(t *testing.T) {
 	for when, runs := range map[string]bool{
 		`[]`: true,
-		`[{"input":[{"text":"a"}],"operator":"in","values":[[{"text":"b"}],[{"text":"a"}]]}]`:                                                                                              true,
-		`[{"input":[{"text":"a"}],"operator":"notin","values":[[{"text":"a"}]]}]`:                                                                                                          false,
-		`[{"input":[{"ref":"step-0/text"}],"operator":"in","values":[[{"text":"foo"}]]}]`:                                                                                                  true,
-		`[{"input":[{"text":"b"}],"operator":"in","values":[[{"ref":"step-0/list[*]"}]]}]`:                                                                                                 true,
-		`[{"input":[{"text":"$(steps.0.results.text)"}],"operator":"in","values":[[{"text":"foo"}]]}]`:                                                                                     false,
-		`[{"input":[{"text":"a"}],"operator":"in","values":[[{"text":"a"}]]},{"input":[{"text":"a"}],"operator":"in","values":[[{"text":"b"}]]}]`:                                          false,
-		`[{"input":[{"text":"x"}],"operator":"notin","values":[[{"ref":"step-0/text"}]]},{"input":[{"text":"is "},{"ref":"step-0/text"}],"operator":"in","values":[[{"text":"is foo"}]]}]`: true,
+		`[{"input":"a","operator":"in","values":["b","a"]}]`:                                                                                   true,
+		`[{"input":"a","operator":"notin","values":["a"]}]`:                                                                                    false,
+		`[{"input":"$(m=step-0/text)","operator":"in","values":["foo"]}]`:                                                                      true,
+		`[{"input":"b","operator":"in","values":["$(m=step-0/list[*])"]}]`:                                                                     true,
+		`[{"input":"$(steps.0.results.text)","operator":"in","values":["foo"]}]`:                                                               false,
+		`[{"input":"a","operator":"in","values":["a"]},{"input":"a","operator":"in","values":["b"]}]`:                                          false,
+		`[{"input":"x","operator":"notin","values":["$(m=step-0/text)"]},{"input":"is $(m=step-0/text)","operator":"in","values":["is foo"]}]`: true,
 	} {
 		p := newPod(t)
 		p.give(`printf foo > text; printf '["a","b"]' > list`)
-		c := p.sh("echo runs", "-when", when)
+		c := p.sh("echo runs", "-marker", "m", "-when", when)
 		next := p.sh("echo next")
 		c.wants(0)
 		equal(t, when+" runs", c.stdout.String() == "runs\n", runs)
@@ -121,11 +121,18 @@ func TestWhenExpressions(t *testing.T) {
 	}
 }
 
+func TestWhenTextCannotChangeTheExpression(t *testing.T) {
+	p := newPod(t)
+	p.give(`printf foo > text`)
+	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when", `","operator":"in","values":["\",\"x\":\"\\ foo"]}]`)
+	equal(t, "output", c.wants(0).stdout.String(), "runs\n")
+}
+
 // More than fits into one argument.
 func TestWhenExpressionsCanSpanFlags(t *testing.T) {
 	long := strings.Repeat("x", 100<<10)
-	conditions := `[{"input":[{"text":"` + long + `"}],"operator":"in","values":[[{"text":"` + long + `"}]]}]`
-	c := newPod(t).sh("echo runs", "-when", conditions[:90<<10], "-when", conditions[90<<10:180<<10], "-when", conditions[180<<10:])
+	conditions := `[{"input":"` + long + `","operator":"in","values":["` + long + `"]}]`
+	c := newPod(t).sh("echo runs", "-marker", "m", "-when", conditions[:90<<10], "-when", conditions[90<<10:180<<10], "-when", conditions[180<<10:])
 	c.wants(0)
 	equal(t, "output", c.stdout.String(), "runs\n")
 }
@@ -133,9 +140,9 @@ func TestWhenExpressionsCanSpanFlags(t *testing.T) {
 func TestInvalidWhenExpressionFailsStep(t *testing.T) {
 	p := newPod(t)
 	p.give("printf [] > list")
-	p.sh("true", "-when", `[{"input":[{"ref":"step-0/list[0]"}],"operator":"in","values":[[{"text":"a"}]]}]`).
+	p.sh("true", "-marker", "m", "-when", `[{"input":"$(m=step-0/list[0])","operator":"in","values":["a"]}]`).
 		wants(exitFailed).tells().says("has 0 elements")
-	for _, wrong := range []string{"{", `[{"operator":"is"}]`, `[{"input":[{"ref":"../x"}],"operator":"in"}]`} {
-		newPod(t).sh("true", "-when", wrong).wants(exitUsage)
+	for _, wrong := range []string{"{", `[{"operator":"is"}]`, `[{"input":"$(m=../x)","operator":"in"}]`} {
+		newPod(t).sh("true", "-marker", "m", "-when", wrong).wants(exitUsage)
 	}
 }

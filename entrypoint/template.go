@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -11,17 +10,16 @@ import (
 type resultTemplate []templateSegment
 
 type templateSegment struct {
-	Text string `json:"text,omitempty"`
-	Ref  string `json:"ref,omitempty"` // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
-
-	Artifact string `json:"-"` // steps.STEP.outputs.NAME or steps.STEP.inputs.NAME
+	Text     string
+	Ref      string // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
+	Artifact string // steps.STEP.outputs.NAME or steps.STEP.inputs.NAME
 }
 
 type whenExpression struct {
-	Input    resultTemplate   `json:"input"`
-	Operator string           `json:"operator"`
-	Values   []resultTemplate `json:"values"`
-	CEL      resultTemplate   `json:"cel"` // if set, the other fields are ignored
+	Input    resultTemplate
+	Operator string
+	Values   []resultTemplate
+	CEL      resultTemplate // if set, the other fields are ignored
 }
 
 // validateResultRef rejects a result reference that could escape the step directories.
@@ -63,21 +61,38 @@ func parseTemplate(text, marker string) (resultTemplate, error) {
 	return t, nil
 }
 
-// parseWhen decodes and validates the concatenated values of -when.
-func parseWhen(raw string) ([]whenExpression, error) {
-	var expressions []whenExpression
-	if err := json.Unmarshal([]byte(raw), &expressions); err != nil {
+func parseTemplates(texts []string, marker string) (templates []resultTemplate, _ error) {
+	for _, text := range texts {
+		t, err := parseTemplate(text, marker)
+		if err != nil {
+			return nil, err
+		}
+		templates = append(templates, t)
+	}
+	return templates, nil
+}
+
+// parseWhen decodes and validates the concatenated values of -when and -when_text.
+func parseWhen(raw, marker string) ([]whenExpression, error) {
+	var written []struct {
+		Input    string   `json:"input"`
+		Operator string   `json:"operator"`
+		Values   []string `json:"values"`
+		CEL      string   `json:"cel"`
+	}
+	if err := json.Unmarshal([]byte(raw), &written); err != nil {
 		return nil, fmt.Errorf("-when: %w", err)
 	}
-	for _, c := range expressions {
-		if len(c.CEL) == 0 && c.Operator != "in" && c.Operator != "notin" {
-			return nil, fmt.Errorf("-when: operator %q: must be in or notin", c.Operator)
+	expressions := make([]whenExpression, len(written))
+	for i, w := range written {
+		if w.CEL == "" && w.Operator != "in" && w.Operator != "notin" {
+			return nil, fmt.Errorf("-when: operator %q: must be in or notin", w.Operator)
 		}
-		for _, p := range slices.Concat(append(c.Values, c.Input, c.CEL)...) {
-			if p.Ref != "" && validateResultRef(p.Ref) != nil {
-				return nil, fmt.Errorf("-when: %w", validateResultRef(p.Ref))
-			}
+		t, err := parseTemplates(append([]string{w.CEL, w.Input}, w.Values...), marker)
+		if err != nil {
+			return nil, fmt.Errorf("-when: %w", err)
 		}
+		expressions[i] = whenExpression{CEL: t[0], Input: t[1], Operator: w.Operator, Values: t[2:]}
 	}
 	return expressions, nil
 }

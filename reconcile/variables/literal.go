@@ -1,6 +1,7 @@
 package variables
 
 import (
+	"regexp"
 	"strings"
 
 	"millrace/crds"
@@ -46,6 +47,19 @@ func (v Set) stripNoExpandMarkersUnlessKept(s string) string {
 		return s
 	}
 	return Plain(s)
+}
+
+// kubeletReferenceStart matches the dollar signs, the "(" and the name of a possible $(NAME).
+var kubeletReferenceStart = regexp.MustCompile(`(?:\$(?:` + noExpandMarker + `)*)+\([^$()]*`)
+
+// escapeLiteralsForKubelet escapes each $(NAME) that [Literal] text is a part of.
+func escapeLiteralsForKubelet(s string) string {
+	return kubeletReferenceStart.ReplaceAllStringFunc(s, func(match string) string {
+		if strings.Count(match, "$")%2 == 1 && hasNoExpandMarker(match[strings.LastIndexByte(match, '$'):]) {
+			return "$" + match
+		}
+		return match
+	})
 }
 
 func hasNoExpandMarker(s string) bool { return strings.Contains(s, noExpandMarker) }

@@ -44,6 +44,7 @@ type Set struct {
 
 	keepNoExpandMarkers bool // do not undo Literal in the output, so protected text stays protected
 	inScript            bool // the field being substituted is a step's script
+	inWhen              bool // the field being substituted is a step's when
 }
 
 // Faults lists invalid references in order of appearance, without duplicates.
@@ -92,6 +93,9 @@ func (v Set) Later() []string {
 
 // Text substitutes the references in s.
 func (v Set) Text(s string) string {
+	if v.inWhen {
+		s = escapeLiteralsForKubelet(s)
+	}
 	var out Draft
 	for more := true; more; {
 		var before, name string
@@ -327,6 +331,7 @@ func (v Set) withRulesForField(field string) Set {
 	switch field {
 	case "command", "args", "env", "when":
 		v.TakesResults = v.TakesResults || v.OfSteps
+		v.inWhen = v.OfSteps && field == "when"
 	case "script":
 		v.inScript = v.OfSteps
 	}

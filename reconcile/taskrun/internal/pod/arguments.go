@@ -1,7 +1,7 @@
 package pod
 
 import (
-	"encoding/json"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,12 +67,7 @@ func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []str
 		args = append(args, "-max_message", strconv.Itoa(maxMessageSize))
 	}
 	args = append(args, b.credentialArgs()...)
-	earlierSteps := b.Spec.Steps[:i]
-	if len(step.When) > 0 {
-		for _, piece := range splitChunks(encodeWhenExpressions(earlierSteps, step.When), maxArgumentBytes) {
-			args = append(args, "-when", escapeDollars(piece))
-		}
-	}
+	args = append(args, whenFlags(step.When)...)
 	command := step.container.Command
 	if step.Script != "" {
 		args = append(args, scriptFlags(step.Script, variables.LaterArtifact)...)
@@ -135,51 +130,44 @@ func scriptFlags(script string, prefixes ...string) []string {
 	return args
 }
 
-// rewriteResultRef converts a step result reference to the entrypoint's syntax, such as
-// step-a/result[key]. A malformed reference becomes literal text.
-func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Piece {
-	if p.Ref == "" {
-		return p
-	}
-	if result, ok := layout.ParseStepResult(earlierSteps, p.Ref); ok {
-		return variables.Piece{Ref: result.String()}
-	}
-	return variables.Piece{Text: "$(" + p.Ref + ")"}
-}
+// kubeletSyntaxInJSON matches $$ and $(NAME) within one JSON string.
+var kubeletSyntaxInJSON = regexp.MustCompile(`\$\$|\$\((?:[^)"\\]|\\.)*\)`)
 
-// encodeWhenExpressions returns a step's when expressions as JSON for the entrypoint.
-func encodeWhenExpressions(earlierSteps []crds.Step, when crds.WhenExpressions) string {
-	type part struct {
-		Text string `json:"text,omitempty"`
-		Ref  string `json:"ref,omitempty"`
+// whenFlags passes a step's when expressions to the entrypoint as JSON. As in Tekton, the kubelet's
+// $$ and $(NAME) work in input and values. Each $(NAME) gets its own flag, so that the variable's
+// value cannot change the JSON.
+func whenFlags(when crds.WhenExpressions) (args []string) {
+	if len(when) == 0 {
+		return nil
 	}
-	template := func(text string) []part {
-		pieces := variables.Split(text, []string{variables.LaterResult})
-		parts := make([]part, 0, len(pieces))
-		for _, p := range pieces {
-			p = rewriteResultRef(earlierSteps, p)
-			parts = append(parts, part{p.Text, p.Ref})
+	when = slices.Clone(when)
+	for i := range when {
+		when[i].CEL = escapeDollars(when[i].CEL)
+	}
+	var text strings.Builder
+	flush := func() {
+		for _, piece := range splitChunks(text.String(), maxArgumentBytes) {
+			args = append(args, "-when", escapeDollars(piece))
 		}
-		return parts
+		text.Reset()
 	}
-	type condition struct {
-		Input    []part            `json:"input"`
-		Operator crds.WhenOperator `json:"operator"`
-		Values   [][]part          `json:"values"`
-		CEL      []part            `json:"cel,omitempty"`
-	}
-	encoded := make([]condition, len(when))
-	for i, w := range when {
-		encoded[i] = condition{Input: template(w.Input), Operator: w.Operator, CEL: template(w.CEL)}
-		for _, value := range w.Values {
-			encoded[i].Values = append(encoded[i].Values, template(value))
+	raw, from := string(encodeJSON(when)), 0
+	for _, at := range kubeletSyntaxInJSON.FindAllStringIndex(raw, -1) {
+		text.WriteString(raw[from:at[0]])
+		from = at[1]
+		switch match := raw[at[0]:at[1]]; {
+		case match == "$$":
+			text.WriteByte('$')
+		case strings.ContainsAny(match, `=\`) || len(match) > maxArgumentBytes: // not a variable's name
+			text.WriteString(match)
+		default:
+			flush()
+			args = append(args, "-when_text", match)
 		}
 	}
-	raw, err := json.Marshal(encoded)
-	if err != nil {
-		panic(err) // unreachable: the value contains only strings
-	}
-	return string(raw)
+	text.WriteString(raw[from:])
+	flush()
+	return args
 }
 
 func (b podBuilder) joinedStepContainerNames() string {

@@ -6,16 +6,18 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/crds/reference"
+	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/variables"
 )
 
 // markReferences rewrites a step's references to earlier steps as $(MARKER=step-a/result), in its
-// command, args and env. The kubelet treats that form like the original reference, so $$ and $(NAME)
-// around it work as in Tekton. The entrypoint then replaces only what has the marker.
+// command, args, env and when. The kubelet treats that form like the original reference, so $$ and
+// $(NAME) around it work as in Tekton. The entrypoint then replaces only what has the marker.
 func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	c := &step.container
 	c.Command, c.Args, c.Env = slices.Clone(c.Command), slices.Clone(c.Args), slices.Clone(c.Env)
@@ -28,23 +30,39 @@ func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	for i := range c.Env {
 		texts = append(texts, &c.Env[i].Value)
 	}
+	beforeWhen := len(texts)
+	step.When = slices.Clone(step.When)
+	for i := range step.When {
+		w := &step.When[i]
+		w.Values = slices.Clone(w.Values)
+		texts = append(texts, &w.Input, &w.CEL)
+		for j := range w.Values {
+			texts = append(texts, &w.Values[j])
+		}
+	}
 	var marker string
 	if slices.ContainsFunc(texts, func(text *string) bool { return variables.RefersLater(*text) }) {
 		marker = b.newMarker(texts)
 		step.markerFlags = []string{"-marker", marker}
 	}
-	for _, text := range texts {
-		*text = withMarker(*text, marker, earlierSteps)
+	for i, text := range texts {
+		*text = withMarker(*text, marker, earlierSteps, i < beforeWhen)
 	}
+	step.markerFlags = append(step.markerFlags, markedEnvFlags(c.Env, marker)...)
+}
+
+// markedEnvFlags names the variables that may contain the marker after the kubelet's expansion.
+func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	listed := map[string]bool{}
-	for _, variable := range c.Env {
+	for _, variable := range env {
 		// After the first variable with a reference, any $(NAME) may copy that reference.
 		mayRefer := marker != "" && strings.Contains(variable.Value, marker) || len(listed) > 0 && strings.Contains(variable.Value, "$(")
 		if mayRefer && !listed[variable.Name] {
 			listed[variable.Name] = true
-			step.markerFlags = append(step.markerFlags, "-env", escapeDollars(variable.Name))
+			flags = append(flags, "-env", escapeDollars(variable.Name))
 		}
 	}
+	return flags
 }
 
 // newMarker returns a hash of a step's texts, so that no task result in them can contain it. The
@@ -59,16 +77,20 @@ func (b podBuilder) newMarker(texts []*string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// withMarker decodes a text of the stored task, and adds the marker to its references.
-func withMarker(text, marker string, earlierSteps []crds.Step) string {
+// withMarker decodes a text of the stored task, and adds the marker to its references. A malformed
+// reference stays as written.
+func withMarker(text, marker string, earlierSteps []crds.Step, takesArtifacts bool) string {
 	var out strings.Builder
 	for _, p := range variables.Split(text, []string{variables.LaterResult}) {
-		if !reference.IsStepArtifact(p.Ref) {
-			p = rewriteResultRef(earlierSteps, p)
-		}
-		out.WriteString(p.Text)
-		if p.Ref != "" {
+		switch result, isResult := layout.ParseStepResult(earlierSteps, p.Ref); {
+		case p.Ref == "":
+			out.WriteString(p.Text)
+		case takesArtifacts && reference.IsStepArtifact(p.Ref):
 			out.WriteString("$(" + marker + "=" + p.Ref + ")")
+		case isResult:
+			out.WriteString("$(" + marker + "=" + result.String() + ")")
+		default:
+			out.WriteString("$(" + p.Ref + ")")
 		}
 	}
 	return out.String()

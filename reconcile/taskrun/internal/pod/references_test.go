@@ -102,3 +102,38 @@ func TestStepWithEnvFromAndStepResultGetsLateValues(t *testing.T) {
 		t.Errorf("late values %+v, error %v", late, err)
 	}
 }
+
+func TestKubeletExpandsWhenExpressionsButNotTaskResults(t *testing.T) {
+	for _, c := range []struct{ input, result, want string }{
+		{"$(V) $$(V) $$ $(W)", "", "{v} $(V) $ {$(W)}"},
+		{"$$(steps.a.results.r) $(R)", "", "$(M=step-a/r) {$(M=step-a/r)}"},
+		{"$(params.p)$(V)", "$(V) $$(V) $$$(V) $(steps.a.results.r) ", "$(V) $(V) $$(V) $(steps.a.results.r) {v}"},
+		{"$(params.p)$(steps.a.results.r)", "", "$(M=step-a/r)"},
+		{"$($(params.p))", "V", "$(V)"},
+		{"$$(params.p)", "(V)", "$(V)"},
+		{"$(params.p)(V)", "$", "$(V)"},
+	} {
+		run := parseRun(t, `
+params: [{name: p, value: "`+c.result+`"}]
+taskSpec:
+  steps:
+  - `+producer+`
+  - {image: x, command: [x], env: [{name: V, value: v}, {name: R, value: $(steps.a.results.r)}], when: [{input: "`+c.input+`", operator: in, values: [x]}]}`)
+		paramsFromResults(run)
+		step := &podOfRun(t, run).Spec.Containers[1]
+		var got strings.Builder
+		args := must(expandContainer(step)).args
+		for i, flag := range args {
+			switch flag {
+			case "-when":
+				got.WriteString(args[i+1])
+			case "-when_text":
+				got.WriteString("{" + args[i+1] + "}")
+			}
+		}
+		want := `[{"input":"` + strings.ReplaceAll(c.want, "M=", flagOf(*step, "-marker")+"=") + `","operator":"in","values":["x"]}]`
+		if got.String() != want {
+			t.Errorf("%s with the result %q:\n got %s\nwant %s", c.input, c.result, &got, want)
+		}
+	}
+}
