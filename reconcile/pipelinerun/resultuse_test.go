@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 
@@ -66,4 +67,34 @@ pipelineSpec:
 	w.end("r-a", "Succeeded")
 	w.reconcile()
 	w.wantCondition("True Completed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1")
+}
+
+func TestCustomRunResultThatIsAJSONArray(t *testing.T) {
+	w := newWorld(t, parse(t, `
+metadata: {name: run}
+spec:
+  pipelineSpec:
+    tasks:
+    - {name: a, taskRef: {apiVersion: example.dev/v1, kind: Gate}}
+    - name: b
+      taskSpec: {steps: [{image: x}]}
+      params:
+      - {name: whole, value: $(tasks.a.results.list)}
+      - {name: text, value: in $(tasks.a.results.list)}
+      - {name: element, value: "$(tasks.a.results.list[1])"}
+      - {name: empty, value: $(tasks.a.results.empty)}
+      - {name: numbers, value: $(tasks.a.results.numbers)}
+`))
+	w.reconcile()
+	result := func(name, text string) crds.TaskRunResult {
+		return crds.TaskRunResult{Name: name, Value: crds.NewString(text)}
+	}
+	w.end("run-a", "Succeeded", result("list", `["x","y"]`), result("empty", "[]"), result("numbers", "[1,2]"))
+	w.reconcile()
+	want := []crds.ParamValue{crds.NewArray("x", "y"), crds.NewString(`in ["x","y"]`), crds.NewString("y"), crds.NewString("[]"), crds.NewString("[1,2]")}
+	for i, value := range want {
+		if got := w.taskRuns["run-b"].Spec.Params[i]; !reflect.DeepEqual(got.Value, value) {
+			t.Errorf("%s is %+v, want %+v", got.Name, got.Value, value)
+		}
+	}
 }
