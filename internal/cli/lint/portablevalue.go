@@ -129,7 +129,10 @@ func (c portabilityChecker) checkPartialObjects(given crds.Params, declared crds
 // Pipeline's default gives it a value.
 func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec *crds.PipelineSpec, at *field.Path) {
 	for i, binding := range run.Workspaces {
-		raw, _ := json.Marshal(binding) // a binding that was decoded can be encoded
+		raw, err := json.Marshal(binding)
+		if err != nil {
+			continue // unreachable: the binding was decoded from JSON
+		}
 		reference.Each(string(raw), func(name string) {
 			v, isParam := reference.Of("params", name)
 			if !isParam || hasParam(run.Params, v.Name) || !hasDefault(spec.Params, v.Name) {
