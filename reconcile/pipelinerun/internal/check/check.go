@@ -3,6 +3,7 @@ package check
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,6 +54,14 @@ func Run(s *scope.Scope, options Options) *failure.Failure {
 		if f := check(s.Spec); f != nil {
 			return f
 		}
+	}
+	return nil
+}
+
+// Child validates a TaskRun before it is created, because child runs bypass admission.
+func Child(run *crds.TaskRun, options Options) error {
+	if errs := validation.RunningTaskRun(run, options.Rules); len(errs) > 0 {
+		return errors.New(failure.Summarize(errs))
 	}
 	return nil
 }

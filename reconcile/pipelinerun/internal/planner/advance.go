@@ -12,8 +12,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/crds/validation"
 	"millrace/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/children"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/failure"
@@ -133,9 +133,9 @@ func (p *planner) startTask(t *dag.Task) (creates []Action, _ *failure.Failure) 
 			return false, nil
 		}
 		action, err := createChild(p.childBuilder, t.Kind(), children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
-		if create, ok := action.(CreateTaskRun); ok && err == nil { // children bypass admission
-			if errs := validation.RunningTaskRun(create.Run, p.config.Check.Rules); len(errs) > 0 {
-				return false, t.Reject(childCreationFailure(name, errors.New(failure.Summarize(errs))))
+		if create, ok := action.(CreateTaskRun); ok && err == nil {
+			if invalid := check.Child(create.Run, p.config.Check); invalid != nil {
+				return false, t.Reject(childCreationFailure(name, invalid))
 			}
 		}
 		if err == nil {
