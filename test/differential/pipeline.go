@@ -1,6 +1,9 @@
 package differential
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // A pipeline generates the spec of a Pipeline.
 type pipeline struct {
@@ -21,6 +24,8 @@ type pipeline struct {
 	tasks     []string
 	statuses  []string // the variables that only finally tasks can use
 	runSpecs  []any    // the run's taskRunSpecs
+
+	mayLackResults bool // an earlier task may fail or be skipped
 }
 
 func (g *generator) pipelineRun(c chooser) {
@@ -94,6 +99,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	}
 	p.tasks = append(p.tasks, name)
 	if c.chance("guarded", 20) {
+		defer func() { p.mayLackResults = true }()
 		pt["when"] = p.when(c, p.scope.without(isArtifact))
 	}
 	embedded := !c.chance("ref", 40)
@@ -133,6 +139,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	t.generate(c.at("task"), params.declared, embedded)
 	t.addTo(pt, embedded)
 	p.addResults(name, t, fansOut)
+	p.mayLackResults = p.mayLackResults || p.mayFail || fansOut
 	return pt
 }
 
@@ -153,7 +160,11 @@ func (p *pipeline) inheritedScope(own params) scope {
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
-	os, extra := p.scope.array(c.at("os")), p.scope.withoutNUL().text(c.at("extra"))
+	s := p.scope
+	if p.mayLackResults { // Listed: a matrix over the result of a skipped task.
+		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
+	}
+	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
 		matrix.add("params", object{"name": "os", "value": os.content})
