@@ -30,7 +30,8 @@ func (r *Reconciler) performPlannedRead(ctx context.Context, key types.Namespace
 		return true, result, r.readResultsLog(ctx, o)
 	}
 	if p.Inquire {
-		return true, result, r.readPodEvents(ctx, key, o)
+		r.readPodEvents(ctx, key, o)
+		return true, result, nil
 	}
 	return r.refreshPod(ctx, key, o)
 }
@@ -51,15 +52,16 @@ func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o
 	return true, result, nil
 }
 
-// readPodEvents reads the pod's latest warning event. A rejected request is treated as no event.
-func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) error {
+// readPodEvents reads the pod's latest warning event. The event only improves a message, so a failed
+// request keeps the previous warning until the next read is due, and does not fail the reconcile.
+func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) {
 	warning, err := r.deps.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
-	if err != nil && !call.IsAnswer(err) {
-		return fmt.Errorf("read the events of the pod: %w", err)
+	if err != nil {
+		klog.FromContext(ctx).V(2).Info("Cannot read the pod's events", "err", err)
+		warning = o.Events.WarningFor(o.Pod.UID)
 	}
 	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
 	r.runStates.updateActiveState(key, func(a *activeRun) { a.lastEventCheck = o.Events })
-	return nil
 }
 
 func describeAction(action plan.Action) string {

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
@@ -70,6 +71,25 @@ func TestSurfacePodEventsSelectsTheMessage(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFailedEventReadKeepsTheWarningAndIsNotRetriedEarly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep)
+		c.server.warning = "FailedMount: no such thing"
+		c.settle(nil)
+		c.scheduled()
+		time.Sleep(8 * time.Second)
+		c.settle(nil)
+		time.Sleep(15 * time.Second)
+		c.server.Faults[len(c.server.Calls)] = fakeapi.LostRequest
+		if again := c.reconcile().RequeueAfter; again != 30*time.Second {
+			t.Errorf("got a requeue after %s, want 30s", again)
+		}
+		if message := c.server.run.Succeeded().Message; c.asked("list events") != 2 || !strings.Contains(message, c.server.warning) {
+			t.Errorf("got %d reads and the message %q, want 2 reads and the earlier warning", c.asked("list events"), message)
+		}
+	})
 }
 
 func TestSilentPodListsEventsEightTimesInFirstHour(t *testing.T) {

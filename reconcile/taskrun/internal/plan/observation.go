@@ -156,7 +156,8 @@ func (e EventCheck) untilNextCheck(now time.Time) time.Duration {
 	return e.readAt.Add(e.recheckDelay).Sub(now)
 }
 
-func (e EventCheck) warningFor(pod types.UID) string {
+// WarningFor returns the warning that was last read for a pod.
+func (e EventCheck) WarningFor(pod types.UID) string {
 	if e.podUID != pod {
 		return ""
 	}
