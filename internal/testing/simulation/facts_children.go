@@ -25,6 +25,7 @@ type making struct {
 	by       string
 	followed bool
 	unheard  bool // the answer was lost, and nobody was at the PipelineRun while the child was there
+	noticed  bool // a watch delivered the child to its creator, or it was updated
 	deleted  bool
 	met      []string // the other processes that could have seen the child before it was deleted
 	// forgotten is true if the child was deleted without a reference, its creator has exited, and
@@ -71,8 +72,31 @@ func (f *Facts) forgets(p *PipelineRun, c *Child) {
 // It does not help that another process, such as a standby, saw them.
 func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 	for _, c := range p.Children {
-		c.forgotten = c.forgotten || c.deleted && !slices.Contains(c.met, actor) && f.leftNoRecord(p, c)
+		c.forgotten = c.forgotten || c.deleted && !slices.Contains(c.met, actor) && (f.leftNoRecord(p, c) || c.looksUncreated())
 	}
+}
+
+// looksUncreated reports whether a deleted child cannot be told from a create request that failed.
+// Nothing is repeated if such a child is created again, because it never started.
+func (c *Child) looksUncreated() bool { return c.unheard && !c.noticed }
+
+// remember clears forgotten for a deleted child that the run's status has a reference to. The writer
+// must have had it from a list of all namespaces, whose items the trace does not show.
+func (p *PipelineRun) remember() {
+	for _, c := range p.Children {
+		if c.forgotten && !p.replaced(c) && tells(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c) {
+			c.forgotten = false
+		}
+	}
+}
+
+func (p *PipelineRun) replaced(c *Child) bool {
+	for _, other := range p.Children {
+		if other != c && other.Key == c.Key && other.Task == c.Task {
+			return true
+		}
+	}
+	return false
 }
 
 // leftNoRecord reports whether a child's creator has exited, and the run has no reference to it.
@@ -153,7 +177,9 @@ func (f *Facts) told(e apiserver.Event) {
 		return
 	}
 	if p := f.parent(e.Object); p != nil && p.Children[e.Object.GetUID()] != nil {
-		p.Children[e.Object.GetUID()].metBy(e.Watch.Actor)
+		c := p.Children[e.Object.GetUID()]
+		c.metBy(e.Watch.Actor)
+		c.noticed = c.noticed || c.by == e.Watch.Actor
 	}
 	if e.Watch.Resource != "pipelineruns" {
 		return

@@ -66,6 +66,7 @@ func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 			f.forgetUnseenBy(run, e.Actor)
 		}
 		run.see(e, done)
+		run.remember()
 		run.follows(e.Actor)
 	}
 	f.seeChild(e, done)
@@ -94,6 +95,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 				p.fails(c, e)
 			}
 			c.Done = c.Done || over
+			c.noticed = c.noticed || e.After != nil
 			c.record(e)
 			if e.After == nil {
 				f.forgets(p, c)

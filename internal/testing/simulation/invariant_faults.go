@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -67,16 +68,21 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 // bounded is I10: what a process holds is bounded by what there is, and by what
 // there was not long ago, for it may not have heard yet.
 func bounded(f *Facts, report report) Check {
-	gone, slow := departures{}, slowWatches{}
+	gone, slow, started := departures{}, slowWatches{}, processStarts{}
 	var met []meeting
 	seen := 0
 	look := func() {
 		for ; seen < len(f.Samples); seen++ {
-			met = append(met, meeting{f.Samples[seen], gone.recent(f.Samples[seen], slow)})
+			s := f.Samples[seen]
+			m := meeting{Sample: s, objects: gone.recent(s, slow, s.At)}
+			if m.queueable = m.objects; leaderAwaitsFirstList(s.Metrics) {
+				m.queueable = gone.recent(s, slow, started[s.Pod].at)
+			}
+			met = append(met, m)
 		}
 	}
 	return Check{
-		OnExchange: func(e apiserver.Exchange) { look(); gone.see(e); slow.see(e) },
+		OnExchange: func(e apiserver.Exchange) { look(); gone.see(e); slow.see(e); started.see(e) },
 		OnEnd: func() {
 			look()
 			for _, m := range met {
@@ -84,7 +90,7 @@ func bounded(f *Facts, report report) Check {
 			}
 			for pod, metrics := range f.Metrics {
 				if metrics != "" {
-					meeting{Sample{Pod: pod, At: f.End, Metrics: metrics}, f.ObjectCounts}.judge(f, report)
+					meeting{Sample{Pod: pod, At: f.End, Metrics: metrics}, f.ObjectCounts, f.ObjectCounts}.judge(f, report)
 				}
 			}
 		},
@@ -96,13 +102,37 @@ func bounded(f *Facts, report report) Check {
 type meeting struct {
 	Sample
 
-	objects map[string]int
+	objects   map[string]int
+	queueable map[string]int // the objects whose keys may be in a work queue
+}
+
+// leaderAwaitsFirstList reports whether a leader's workers cannot start yet. Until they do, its
+// queues keep the key of every run that is deleted.
+func leaderAwaitsFirstList(metrics string) bool {
+	standby := metric(metrics, `leader_election_master_status{name="`+leaseName+`"}`) == 0
+	return !standby && slices.ContainsFunc(resourcesOf(metrics), func(resource string) bool {
+		return metric(metrics, `informer_relists_total{cause="start",resource="`+resource+`"}`) < 1
+	})
+}
+
+// processStarts records, by pod, the first request of its latest process.
+type processStarts map[string]processStart
+
+type processStart struct {
+	actor string
+	at    time.Time
+}
+
+func (p processStarts) see(e apiserver.Exchange) {
+	if pod, _, _ := strings.Cut(e.Actor, "."); p[pod].actor != e.Actor {
+		p[pod] = processStart{e.Actor, e.At}
+	}
 }
 
 func (m meeting) judge(f *Facts, report report) {
 	at := fmt.Sprintf("%s, %s after the beginning,", m.Pod, m.At.Sub(f.Start).Round(time.Second))
 	for queue, resource := range queues() {
-		m.judgeQueue(at, queue, m.objects[resource], report)
+		m.judgeQueue(at, queue, m.queueable[resource], report)
 	}
 	for _, resource := range resourcesOf(m.Metrics) {
 		of := func(name, labels string) float64 {
@@ -175,11 +205,14 @@ func (w slowWatches) see(e apiserver.Exchange) {
 }
 
 // recent counts what there is, and what a process may not know the end of: a
-// partition and what follows is not longer than a quarter of an hour.
-func (d departures) recent(s Sample, slow slowWatches) map[string]int {
+// partition and what follows is not longer than a quarter of an hour. Every deletion after from counts too.
+func (d departures) recent(s Sample, slow slowWatches, from time.Time) map[string]int {
 	counts := maps.Clone(s.Objects)
 	for resource, times := range d {
 		since := s.At.Add(-15 * time.Minute)
+		if from.Before(since) {
+			since = from
+		}
 		if opened, ok := slow[[2]string{s.Pod, resource}]; ok && opened.Before(since) {
 			since = opened
 		}

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -53,6 +54,17 @@ var plantedInPipelines = map[string][]twins{
 		// A graceful stop loses as much as a crash, and only the process that continues the run counts.
 		func(l *tale) { l.madeAgain(false, func() { l.stopsAndShows("millrace-1.1") }) },
 		func(l *tale) { l.madeAgain(false, func() { l.stopsAndShows(successor) }) },
+	}, {
+		// The response is lost, and the child is deleted before the creator's watch delivers it.
+		func(l *tale) { l.unheard(nothing); l.pipeline("b") },
+		func(l *tale) { l.unheard(func() { l.shows(leader, "b") }); l.pipeline("b") },
+	}, {
+		func(l *tale) { l.unheard(nothing); l.pipeline("b") },
+		func(l *tale) { l.unheard(func() { l.pipeline("b ends") }); l.pipeline("b") },
+	}, {
+		// A reference to a deleted child proves that its writer knew of it.
+		func(l *tale) { l.deletedAfterCrash(); l.pipeline("a") },
+		func(l *tale) { l.deletedAfterCrash(); l.pipeline("told", "a") },
 	}},
 	"I4": {{
 		func(l *tale) { l.pipeline("run", "starts", "told", "ends") },
@@ -90,6 +102,13 @@ var plantedInPipelines = map[string][]twins{
 	"I10": {{
 		func(l *tale) { l.pipeline("run"); l.scrapedPipelines(1) },
 		func(l *tale) { l.pipeline("run"); l.scrapedPipelines(2) },
+	}, {
+		// Only a leader that still waits for a first list keeps the keys of deleted runs.
+		func(l *tale) { l.scrapedAfterDeletion(1, 0) },
+		func(l *tale) { l.scrapedAfterDeletion(1, 1) },
+	}, {
+		func(l *tale) { l.scrapedAfterDeletion(1, 0) },
+		func(l *tale) { l.scrapedAfterDeletion(0, 0) },
 	}},
 	"I12": {{
 		func(l *tale) { l.pipeline("run", "starts") },
@@ -193,8 +212,32 @@ func (l *tale) madeAgain(dies bool, meanwhile func()) {
 // stopsAndShows stops the leader, and sends another process the watch event of the child a.
 func (l *tale) stopsAndShows(actor string) {
 	l.facts.exited[leader] = true
-	child, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-a"})
+	l.shows(actor, "a")
+}
+
+// shows sends a process the watch event of a task's child.
+func (l *tale) shows(actor, task string) {
+	child, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-" + task})
 	l.facts.told(apiserver.Event{Watch: apiserver.Request{Actor: actor, Resource: "taskruns"}, Object: child})
+}
+
+// deletedAfterCrash creates the child a, kills its creator and deletes the child.
+func (l *tale) deletedAfterCrash() {
+	l.pipeline("run", "a")
+	l.facts.dead[leader] = true
+	l.childGone("a")
+}
+
+// scrapedAfterDeletion reports one queued key, an hour after the only TaskRun was deleted.
+func (l *tale) scrapedAfterDeletion(leading, firstLists int) {
+	l.pipeline("run", "a")
+	l.childGone("a")
+	l.facts.Samples = append(l.facts.Samples, Sample{Pod: "millrace-0", At: time.Now().Add(time.Hour), Objects: map[string]int{}, Metrics: fmt.Sprintf(`
+workqueue_depth{name="taskrun"} 1
+leader_election_master_status{name=%q} %d
+informer_store_objects{resource="pods",tier="plain"} 0
+informer_relists_total{cause="start",resource="pods"} %d
+`, leaseName, leading, firstLists)})
 }
 
 func (l *tale) childGone(task string) {
