@@ -153,7 +153,7 @@ func TestWrongListsOnlyRecordedPromises(t *testing.T) {
 	unused := loadWrong(t)
 	for _, release := range releases(t) {
 		for file, facts := range loadRecording(t, release) {
-			for _, fact := range slices.DeleteFunc(facts, func(fact string) bool { return !isPromise(fact) }) {
+			for _, fact := range slices.DeleteFunc(facts, func(fact string) bool { return !isPromise(fact) && !strings.HasPrefix(fact, "TaskRuns ") }) {
 				delete(unused, file+": "+fact)
 			}
 		}

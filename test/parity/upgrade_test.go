@@ -91,6 +91,7 @@ func canPause(t *testing.T, file string, facts []string, wrong map[string]bool) 
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
 	broken := slices.ContainsFunc(facts[:len(facts)-1], func(fact string) bool { return !isPromise(fact) || wrong[file+": "+fact] })
+	broken = broken || wrong[file+": "+facts[len(facts)-1]] // the number of TaskRuns
 	return len(facts) > 1 && !broken && !slices.Contains(kindsIn(t, file), crds.KindTaskRun) && !shortTimeout.Match(text)
 }
 
