@@ -9,7 +9,7 @@ type params struct {
 
 // params chooses the params of a definition, and the values that its caller passes. An embedded
 // definition may leave a passed param undeclared.
-func (g *generator) params(c chooser, caller scope, embedded bool) (p params) {
+func (g *generator) params(c chooser, caller func(name string) scope, embedded bool) (p params) {
 	c = c.at("params")
 	for _, name := range c.some(45, paramNames()...) {
 		c, t, declared := c.at(name), typeOf(name), declaration(name)
@@ -24,7 +24,7 @@ func (g *generator) params(c chooser, caller scope, embedded bool) (p params) {
 		}
 		passed := !hasDefault || c.chance("passed", 50)
 		if passed {
-			effective = caller.generate(c.at("value"), t)
+			effective = caller(name).generate(c.at("value"), t)
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
@@ -34,6 +34,9 @@ func (g *generator) params(c chooser, caller scope, embedded bool) (p params) {
 	}
 	return p
 }
+
+// forAll returns a caller that has the same scope for every param.
+func forAll(s scope) func(string) scope { return func(string) scope { return s } }
 
 // when returns when expressions, most of which are true.
 func (g *generator) when(c chooser, s scope) []any {

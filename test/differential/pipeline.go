@@ -31,7 +31,7 @@ type pipeline struct {
 func (g *generator) pipelineRun(c chooser) {
 	run, template := object{}, object{}
 	p := &pipeline{generator: g, name: "p", embedded: !c.chance("ref", 35), mayFail: c.chance("mayFail", 15)}
-	params := g.params(c, literalScope(), p.embedded)
+	params := g.params(c, forAll(literalScope()), p.embedded)
 	run.add("params", params.passed...)
 	if p.hasWorkspace = c.chance("workspace", 45); p.hasWorkspace {
 		var binding object
@@ -103,7 +103,15 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope.without(isArtifact))
 	}
 	embedded := !c.chance("ref", 40)
-	params := p.params(c, p.scope, embedded && p.embedded)
+	params := p.params(c, func(param string) scope {
+		if !embedded || !p.runParams.has("params."+param) {
+			return p.scope
+		}
+		// Listed: a whole result or a status in a param that shadows a pipeline param.
+		return p.scope.without(func(v variable) bool {
+			return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
+		})
+	}, embedded && p.embedded)
 	pt.add("params", params.passed...)
 	own := literalScope().with(params.variables...)
 	bindsWorkspace := p.hasWorkspace && (!p.workspaceNeedsParam || own.has("params.cfg")) && c.chance("workspace", 85)

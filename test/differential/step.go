@@ -26,7 +26,7 @@ func (t *task) step(c chooser, name string) object {
 	container, static := step, t.scope
 	usesAction := c.chance("action", 25)
 	if usesAction {
-		p := t.params(c, runtime.withoutNUL(), false)
+		p := t.params(c, forAll(runtime.withoutNUL()), false)
 		container, static = object{}, literalScope().with(p.variables...)
 		runtime = static
 		container.add("params", p.declared...)

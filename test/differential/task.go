@@ -76,7 +76,7 @@ func (t *task) addTo(caller object, embedded bool) {
 
 func (g *generator) taskRun(c chooser) {
 	run, embedded := object{}, !c.chance("ref", 40)
-	p := g.params(c, literalScope(), embedded)
+	p := g.params(c, forAll(literalScope()), embedded)
 	run.add("params", p.passed...)
 	t := &task{generator: g, name: "t", scope: literalScope().with(p.variables...), mayFail: c.chance("mayFail", 10)}
 	if t.hasWorkspace = c.chance("workspace", 40); t.hasWorkspace {
