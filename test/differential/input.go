@@ -48,6 +48,7 @@ func Generate(seed int, options Options) Input {
 func generate(seed int, options Options, allowed func(path string) bool) Input {
 	c := chooser{choiceLog: &choiceLog{seed: seed, allowed: allowed}}
 	g := &generator{alpha: options.Profile == Alpha}
+	g.enums = g.alpha && c.chance("enums", 60)
 	if options.PipelinesOnly || c.hash("pipeline")%100 < 60 {
 		g.pipelineRun(c)
 	} else {
@@ -99,6 +100,8 @@ func (o object) add(field string, items ...any) {
 // A generator collects the objects of one input.
 type generator struct {
 	alpha      bool
+	enums      bool // Listed: a Task has an enum, and the pipeline param that it gets has none.
+	explicit   bool // Listed: a param without a type in an embedded nested Pipeline.
 	objects    []object
 	usesConfig bool // the input needs configObjects
 }

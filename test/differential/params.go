@@ -13,8 +13,11 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 	c = c.at("params")
 	for _, name := range c.some(45, paramNames()...) {
 		c, t, declared := c.at(name), typeOf(name), declaration(name)
-		if g.alpha && t == configName && c.chance("enum", 60) {
+		if g.enums && t == configName {
 			declared["enum"] = configNames()
+		}
+		if g.explicit && declared["type"] == nil {
+			declared["type"] = stringType
 		}
 		var effective value
 		hasDefault := c.chance("default", 55)

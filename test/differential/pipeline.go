@@ -103,6 +103,12 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope.without(isArtifact))
 	}
 	embedded := !c.chance("ref", 40)
+	// Listed: a nested Pipeline in a run that stops.
+	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
+	if nests && embedded {
+		p.explicit = true
+		defer func() { p.explicit = false }()
+	}
 	params := p.params(c, func(param string) scope {
 		if !embedded || !p.runParams.has("params."+param) {
 			return p.scope
@@ -118,8 +124,8 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	if bindsWorkspace {
 		pt.add("workspaces", object{"name": "w"})
 	}
-	if p.alpha && !p.nested && !finally && c.chance("nested", 25) {
-		child := &pipeline{generator: p.generator, name: name, embedded: embedded, nested: true, mayFail: p.mayFail,
+	if nests {
+		child := &pipeline{generator: p.generator, name: name, embedded: embedded, nested: true,
 			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
 		child.generate(c.at("nested"), params)
 		child.addTo(pt)
