@@ -123,10 +123,15 @@ func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path)
 
 func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path) {
 	c.checkPipelineResults(spec, at.Child("results"))
+	enums := map[string][]string{}
+	for _, param := range spec.Params {
+		enums["$(params."+param.Name+")"] = param.Enum
+	}
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
 		if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
 			c.checkTask(&t.TaskSpec.TaskSpec, at.Child("taskSpec"))
 		}
+		c.checkEnumSubsets(t, enums, at.Child("params"))
 		if t.PipelineSpec != nil {
 			c.checkPipeline(t.PipelineSpec, at.Child("pipelineSpec"))
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -104,6 +105,27 @@ func (c portabilityChecker) knownTask(t *crds.PipelineTask) *crds.TaskSpec {
 		}
 	}
 	return nil
+}
+
+// checkEnumSubsets warns about a pipeline param that allows a value outside the enum of the task
+// param that it is passed to. pipelineEnums is keyed by "$(params.NAME)".
+func (c portabilityChecker) checkEnumSubsets(t *crds.PipelineTask, pipelineEnums map[string][]string, at *field.Path) {
+	task := c.knownTask(t)
+	if task == nil {
+		return
+	}
+	allowed := map[string]sets.Set[string]{}
+	for _, spec := range task.Params {
+		if len(spec.Enum) > 0 {
+			allowed[spec.Name] = sets.New(spec.Enum...)
+		}
+	}
+	for i, param := range t.Params {
+		enum, isPipelineParam := pipelineEnums[param.Value.StringVal]
+		if inner := allowed[param.Name]; inner != nil && isPipelineParam && (len(enum) == 0 || !inner.HasAll(enum...)) {
+			c.warnf(at.Index(i).Child("value"), "Tekton fails the run, because %.80s allows values outside the Task's enum: give the pipeline param the same enum", param.Value.StringVal)
+		}
+	}
 }
 
 // checkPartialObjects warns about an object param of a PipelineRun that omits a key of the default.
