@@ -1,6 +1,16 @@
 // Package differential generates valid Tekton runs from a seed, and shrinks them. Each step prints
-// what it sees, so that two controllers can be compared by their outcomes. TestDifferential in
-// test/parity runs the inputs.
+// what it sees, so that two controllers can be compared by their outcomes. "make differential"
+// runs the inputs, and takes these variables:
+//
+//   - REFERENCE: the kubeconfig of the other cluster.
+//   - SEEDS and FROM: the number of inputs (100) and the first seed (random).
+//   - PROFILE=alpha adds nested pipelines, artifacts, CEL and enums, and sets their feature flags on
+//     both clusters for the test.
+//   - RELEASE=1: the reference has an earlier release. Values may differ, but what succeeds there
+//     must succeed.
+//   - PRESTART=1 turns prestart on. Without REFERENCE, the reference is the current cluster with
+//     prestart off.
+//   - SHRINK=0 skips shrinking, which runs an input dozens of times.
 //
 // Every random choice has a path, such as "build/s1/env/A", and depends only on the seed and that
 // path. Shrinking turns choices off, so a shrunk input is still valid and the rest of it stays the

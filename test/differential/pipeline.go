@@ -1,6 +1,7 @@
 package differential
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -179,6 +180,9 @@ func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
+	if os.minLength == 0 && len(p.tasks) > 1 && !strings.Contains(fmt.Sprint(os.content), ".results.") {
+		os = value{content: []any{"linux"}} // Listed: an empty matrix after another task.
+	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
 		matrix.add("params", object{"name": "os", "value": os.content})
