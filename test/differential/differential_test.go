@@ -34,7 +34,7 @@ func TestInputsAreValidAndCoverTheProfile(t *testing.T) {
 	features := []string{
 		"kind: TaskRun", "kind: StepAction", "pipelineRef:", "matrix:", "include:", "finally:", "when:", "onError:", "retries:", "runAsUser:",
 		"envFrom:", "stepTemplate:", "podTemplate:", "taskRunSpecs:", "name: $(params.cfg)", "$(steps.s1.results.list[*])", "$(tasks.fetch.results.obj.k)",
-		`\000`, "$$(A)", "日本語",
+		`\000`, "$$(A)", otherScript,
 	}
 	alphaFeatures := []string{"cel:", "enum:", "$(step.artifacts.path)", "$(artifacts.path)", "      pipelineRef:"}
 	for _, profile := range []Profile{Default, Alpha} {

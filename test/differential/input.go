@@ -54,8 +54,9 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	} else {
 		g.taskRun(c)
 	}
-	var documents [][]byte
-	for _, o := range slices.Concat(g.configObjects(), g.objects) {
+	objects := slices.Concat(g.configObjects(), g.objects)
+	documents := make([][]byte, 0, len(objects))
+	for _, o := range objects {
 		document, err := yaml.Marshal(o)
 		if err != nil {
 			panic(err) // the objects hold only maps, lists, strings and numbers

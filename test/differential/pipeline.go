@@ -110,15 +110,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		p.explicit = true
 		defer func() { p.explicit = false }()
 	}
-	params := p.params(c, func(param string) scope {
-		if !embedded || !p.runParams.has("params."+param) {
-			return p.scope
-		}
-		// Listed: a whole result or a status in a param that shadows a pipeline param.
-		return p.scope.without(func(v variable) bool {
-			return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
-		})
-	}, embedded && p.embedded)
+	params := p.params(c, func(param string) scope { return p.scopeOfParam(param, embedded) }, embedded && p.embedded)
 	pt.add("params", params.passed...)
 	own := literalScope().with(params.variables...)
 	bindsWorkspace := p.hasWorkspace && (!p.workspaceNeedsParam || own.has("params.cfg")) && c.chance("workspace", 85)
@@ -156,6 +148,17 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	p.addResults(name, t, fansOut)
 	p.mayLackResults = p.mayLackResults || p.mayFail || fansOut
 	return pt
+}
+
+// scopeOfParam returns what the value of a pipeline task's param can refer to.
+func (p *pipeline) scopeOfParam(name string, embedded bool) scope {
+	if !embedded || !p.runParams.has("params."+name) {
+		return p.scope
+	}
+	// Listed: a whole result or a status in a param that shadows a pipeline param.
+	return p.scope.without(func(v variable) bool {
+		return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
+	})
 }
 
 // inheritedScope returns the params of an embedded task, including those of the pipeline.

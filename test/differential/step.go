@@ -159,7 +159,7 @@ func (t *task) writeArtifacts(c chooser, step string) (script string) {
 	}
 	for _, owner := range c.at("artifacts").some(25, "step.artifacts", "artifacts") {
 		c := c.at("artifacts").at(owner)
-		values := fmt.Sprintf(`[{"uri":"pkg:%s/%s","digest":{"sha256":"%064x"}}]`, step, pick(c, "uri", "x", "a?b=c&d", "日本語"), c.hash("digest"))
+		values := fmt.Sprintf(`[{"uri":"pkg:%s/%s","digest":{"sha256":"%064x"}}]`, step, pick(c, "uri", "x", "a?b=c&d", otherScript), c.hash("digest"))
 		script += fmt.Sprintf(`echo '{"inputs":[{"name":"in","values":%s}],"outputs":[{"name":"out","buildOutput":%t,"values":%[1]s}]}' >$(%[3]s.path)`+"\n",
 			values, c.chance("buildOutput", 50), owner)
 		if owner == "step.artifacts" {

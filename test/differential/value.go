@@ -46,11 +46,14 @@ func declaration(name string) object {
 	}
 }
 
+// otherScript is Japanese text, with three bytes per character.
+const otherScript = "\u65e5\u672c\u8a9e"
+
 // awkwardStrings returns the literals. A and B are env variables.
 func awkwardStrings() []string {
 	return []string{
 		"plain", "other", "", "$$", "$", "$(A)", "$$(A)", "$(B) x", `{"k":"v"}`, `{"n":1}`, `["x"]`, `"q"`, "null", "007",
-		"two words", " space ", "a\nb", "end\n", "日本語", `é'"\n`, "<&>", "*",
+		"two words", " space ", "a\nb", "end\n", otherScript, `é'"\n`, "<&>", "*",
 	}
 }
 
