@@ -227,12 +227,12 @@ func Mutations() []Mutation {
 		{
 			Name: "secret-in-status", Description: "a run's condition message contains its results", CaughtBy: "I12",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
-			Old: `	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
+			Old: `	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 `,
 			New: `	if mutated("secret-in-status") {
 		condition.Message += failure.Invalid("%v", runStatus.Results).Message
 	}
-	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
+	return pl.patchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 `,
 		},
 		{
@@ -385,8 +385,8 @@ func Mutations() []Mutation {
 		{
 			Name: "pod-outlives-run", Description: "the pod of a cancelled run keeps running", CaughtBy: "I5b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("cancel of a long run"),
-			Old: `	return !ended && !stopped &&`,
-			New: `	return !mutated("pod-outlives-run") && !ended && !stopped &&`,
+			Old: `	return !ended && !hasStopDeadline(pod) &&`,
+			New: `	return !mutated("pod-outlives-run") && !ended && !hasStopDeadline(pod) &&`,
 		},
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
