@@ -63,7 +63,27 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 // recordChildExists returns a handler that reports each child run's events to the PipelineRun
 // reconciler. An event proves that the child was created, even if it is deleted before a reconcile.
 func (a *app) recordChildExists(kind string) func(indexer.Change) {
-	return func(c indexer.Change) { a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old)) }
+	return func(c indexer.Change) {
+		a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old))
+		if deleted(c) && a.parentMayBeRunning(c.Old) {
+			a.deletedChildren.Record(kind, c.Old)
+		}
+	}
+}
+
+func (a *app) parentMayBeRunning(child *wire.Object) bool {
+	select {
+	case <-a.pipelineRuns.Synced():
+		return a.activePipelineRuns.OwnerRunning(child)
+	default:
+		return true
+	}
+}
+
+func (a *app) forgetCompletedPipelineRun(c indexer.Change) {
+	if c.New == nil || !a.activePipelineRuns.Running(c.New) {
+		a.deletedChildren.Forget(c.Key, cmp.Or(c.New, c.Old).UID())
+	}
 }
 
 func (a *app) forgetCompletedTaskRun(c indexer.Change) {

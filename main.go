@@ -76,6 +76,7 @@ type app struct {
 	taskRunController, pipelineRunController controller
 	taskRunReconciler                        *taskrun.Reconciler
 	pipelineRunReconciler                    *pipelinerun.Reconciler
+	deletedChildren                          pipelinerun.DeletedChildren
 }
 
 // newApp connects all stages. It starts none of them.
@@ -121,6 +122,7 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 	a.pipelineRuns.Live = a.runOrOwnerActive
 	a.pipelineRuns.Handlers = []func(indexer.Change){
 		a.recordChildExists(crds.KindPipelineRun),
+		a.forgetCompletedPipelineRun,
 		handler.When(a.Leading, handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedWithRunningChild),
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
 			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed")))),

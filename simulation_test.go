@@ -300,6 +300,8 @@ func TestOnePlan(t *testing.T) {
 func TestRegressionPlans(t *testing.T) {
 	onlyIf(t)
 	for _, text := range []string{
+		// A standby saw a child without a reference deleted, took over, and created it again.
+		`seed=407 workload="features" chaos=1`,
 		// A run timed out just after its pod lost its owner reference, and was retried beside that pod.
 		`seed=462 workload="storm" chaos=1`,
 		// A pod that a webhook denied was retried too often during the grace period.

@@ -169,6 +169,7 @@ func (a *app) addPipelineRunWorkers() {
 		Pins:       client,
 		Prestart:   a.waitingPods,
 	})
+	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
 	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,
 		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks,
 		a.pods, a.stepActions, a.serviceAccounts, a.limitRanges) // these four are for waiting pods

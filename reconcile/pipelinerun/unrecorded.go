@@ -13,8 +13,9 @@ import (
 	"millrace/wire"
 )
 
-// unrecordedChildren holds the children that this process created but status.childReferences does
-// not list yet. Without this record, deleting such a child would run its task twice.
+// unrecordedChildren holds the children that this process created or saw deleted, and that
+// status.childReferences may not list yet. Without this record, deleting such a child would run its
+// task twice.
 type unrecordedChildren struct {
 	mu       sync.Mutex
 	byParent map[types.NamespacedName][]createdChild
@@ -89,6 +90,40 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
 		r.unrecordedChildren.confirmCreated(keyInSameNamespace(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
 	}
+}
+
+// DeletedChildren tells a Reconciler about deleted children, in case their creator stopped before it
+// wrote the reference. Its methods are safe for concurrent use and do not block.
+type DeletedChildren struct {
+	records *unrecordedChildren
+	kinds   []Children
+}
+
+// NewDeletedChildren returns the DeletedChildren of r.
+func NewDeletedChildren(r *Reconciler) DeletedChildren {
+	return DeletedChildren{&r.unrecordedChildren, r.parts.Caches.Children}
+}
+
+// Record records a child's deletion. It ignores a child that cannot be decoded.
+func (d DeletedChildren) Record(kind string, run *wire.Object) {
+	owner, ok := run.Controller()
+	i := slices.IndexFunc(d.kinds, func(c Children) bool { return c.kind == kind })
+	if !ok || owner.Kind != crds.KindPipelineRun || i < 0 {
+		return
+	}
+	if child, err := d.kinds[i].decodeSummary(run); err == nil {
+		key := keyInSameNamespace(run.Key(), owner.Name)
+		d.records.recordCreateAttempt(key, owner.UID, dag.Child{Kind: kind, Name: child.Name, PipelineTask: child.PipelineTask})
+		d.records.confirmCreated(key, owner.UID, child.ID())
+	}
+}
+
+// Forget frees the records of a run that has completed or is deleted. A reconcile frees them too,
+// but a standby does not reconcile.
+func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
+	d.records.mu.Lock()
+	defer d.records.mu.Unlock()
+	d.records.dropLocked(key, func(c createdChild) bool { return c.parentUID == run })
 }
 
 // observeUnrecordedChildren looks up created children that neither the status nor the cache shows. A child

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
 	"millrace/wire"
@@ -31,6 +33,32 @@ func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
 	})
 	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
 		t.Errorf("created %v: %+v", c.made, got)
+	}
+}
+
+func TestChildOfAStoppedControllerIsNotRepeatedOnceSeenDeleted(t *testing.T) {
+	c := newCluster(t, oneTask)
+	c.Faults[3] = fakeapi.LostRequest // the status write after the create
+	c.settle(func() {
+		c.restart()
+		NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
+		c.Remove(crds.ResourceTaskRuns, "run-a")
+	})
+	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
+		t.Errorf("created %v: %+v", c.made, got)
+	}
+}
+
+func TestForgetFreesOnlyThatRunsRecords(t *testing.T) {
+	c := newCluster(t, oneTask)
+	c.settle(nil)
+	NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
+	key := types.NamespacedName{Namespace: c.run().Namespace, Name: c.run().Name}
+	if NewDeletedChildren(c.rec).Forget(key, "an earlier run"); len(c.rec.unrecordedChildren.byParent[key]) != 1 {
+		t.Errorf("got %v, want the deleted child", c.rec.unrecordedChildren.byParent)
+	}
+	if NewDeletedChildren(c.rec).Forget(key, c.run().UID); len(c.rec.unrecordedChildren.byParent) > 0 {
+		t.Errorf("still remembered: %v", c.rec.unrecordedChildren.byParent)
 	}
 }
 
