@@ -73,14 +73,22 @@ func TestSurfacePodEventsSelectsTheMessage(t *testing.T) {
 	}
 }
 
+// clusterWithReportedWarning returns a run that has read its pending pod's warning once. Call it in
+// a synctest bubble.
+func clusterWithReportedWarning(t *testing.T) *cluster {
+	t.Helper()
+	c := newCluster(t, oneStep)
+	c.server.warning = "FailedMount: no such thing"
+	c.settle(nil)
+	c.scheduled()
+	time.Sleep(8 * time.Second)
+	c.settle(nil)
+	return c
+}
+
 func TestFailedEventReadKeepsTheWarningAndIsNotRetriedEarly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, oneStep)
-		c.server.warning = "FailedMount: no such thing"
-		c.settle(nil)
-		c.scheduled()
-		time.Sleep(8 * time.Second)
-		c.settle(nil)
+		c := clusterWithReportedWarning(t)
 		time.Sleep(15 * time.Second)
 		c.server.Faults[len(c.server.Calls)] = fakeapi.LostRequest
 		if again := c.reconcile().RequeueAfter; again != 30*time.Second {
@@ -133,12 +141,7 @@ func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
 // was the matter with the one is not said of the other.
 func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, oneStep)
-		c.server.warning = "FailedMount: no such thing"
-		c.settle(nil)
-		c.scheduled()
-		time.Sleep(8 * time.Second)
-		c.settle(nil)
+		c := clusterWithReportedWarning(t)
 		first := c.pod()
 		delete(c.server.pods, first.Name)
 		c.settle(nil)
