@@ -52,8 +52,8 @@ func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o
 	return true, result, nil
 }
 
-// readPodEvents reads the pod's latest warning event. The event only improves a message, so a failed
-// request keeps the previous warning until the next read is due, and does not fail the reconcile.
+// readPodEvents reads the pod's latest warning event. Events are polled, so a failed request keeps
+// the previous warning until the next read is due, and does not fail the reconcile.
 func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) {
 	warning, err := r.deps.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
 	if err != nil {
