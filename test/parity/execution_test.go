@@ -10,17 +10,21 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
 )
 
@@ -29,13 +33,14 @@ var (
 
 	imageDigest      = regexp.MustCompile(`((?:image|default):\s*"?[^\s"@]+)@sha256:[0-9a-f]{64}`)
 	defaultNamespace = regexp.MustCompile(`namespace:\s*default\b`)
-	createdRunLine   = regexp.MustCompile(`(?m)^(taskrun|pipelinerun)\.\S+/(\S+)$`)
 )
 
 // A cluster runs inputs.
 type cluster struct {
 	*kubernetes.Clientset
 
+	dynamic    *dynamic.DynamicClient
+	mapper     meta.RESTMapper
 	kubeconfig string
 	prestart   bool // turn prestart on in every PipelineRun
 }
@@ -52,10 +57,12 @@ func connect(t *testing.T, kubeconfig string) cluster {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	check(t, err)
-	config.QPS = -1
+	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
 	client, err := kubernetes.NewForConfig(config)
 	check(t, err)
-	return cluster{Clientset: client, kubeconfig: kubeconfig}
+	resources, err := restmapper.GetAPIGroupResources(client)
+	check(t, err)
+	return cluster{Clientset: client, dynamic: dynamic.NewForConfigOrDie(config), mapper: restmapper.NewDiscoveryRESTMapper(resources), kubeconfig: kubeconfig}
 }
 
 // An execution is one input file in a namespace of its own.
@@ -72,7 +79,7 @@ type execution struct {
 
 type createdRun struct{ path, kind, name string }
 
-func (c createdRun) is(r run) bool { return strings.EqualFold(r.Kind, c.kind) && r.Name == c.name }
+func (c createdRun) is(r run) bool { return r.Kind == c.kind && r.Name == c.name }
 
 // newExecution reads the file and creates its namespace.
 func newExecution(t *testing.T, client cluster, file string) *execution {
@@ -106,25 +113,40 @@ func (e *execution) deleteNamespace(t *testing.T) {
 	check(t, e.client.CoreV1().Namespaces().Delete(t.Context(), e.namespace, metav1.DeleteOptions{}))
 }
 
-// create creates the file's objects. It returns an error if one of them is rejected.
-func (e *execution) create(t *testing.T) error {
+// create creates the file's objects, as kubectl create does. It returns an error if one of them is
+// rejected. Starting kubectl for each input would add a tenth to the CPU time of a test.
+func (e *execution) create(t *testing.T) (err error) {
 	t.Helper()
-	validate := "--validate=strict"
+	for _, document := range documentSeparator.Split(string(e.text), -1) {
+		err = errors.Join(err, e.createObject(t, document))
+	}
+	e.rejected = err != nil
+	return err
+}
+
+func (e *execution) createObject(t *testing.T, document string) error {
+	t.Helper()
+	var object unstructured.Unstructured
+	if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil || object.Object == nil {
+		return err
+	}
+	kind := object.GroupVersionKind()
+	mapping, err := e.client.mapper.RESTMapping(kind.GroupKind(), kind.Version)
+	if err != nil {
+		return err
+	}
+	options, namespace := metav1.CreateOptions{FieldValidation: metav1.FieldValidationStrict}, e.namespace
 	if e.lax {
-		validate = "--validate=ignore"
+		options.FieldValidation = metav1.FieldValidationIgnore
 	}
-	create := exec.CommandContext(t.Context(), "kubectl", "--kubeconfig", e.client.kubeconfig, "-n", e.namespace, "create", validate, "-f", "-", "-o", "name")
-	create.Stdin = bytes.NewReader(e.text)
-	out, err := create.CombinedOutput()
-	if exit := new(exec.ExitError); errors.As(err, &exit) {
-		e.rejected = true
-		return fmt.Errorf("kubectl create: %w\n%s", err, out)
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		namespace = ""
 	}
-	check(t, err)
-	for i, match := range createdRunLine.FindAllStringSubmatch(string(out), -1) {
-		e.created = append(e.created, createdRun{fmt.Sprint("run", i), match[1], match[2]})
+	created, err := e.client.dynamic.Resource(mapping.Resource).Namespace(namespace).Create(t.Context(), &object, options)
+	if err == nil && isRunKind(kind.Kind) {
+		e.created = append(e.created, createdRun{fmt.Sprint("run", len(e.created)), kind.Kind, created.GetName()})
 	}
-	return nil
+	return err
 }
 
 // await waits until the given runs and all child runs have completed.
@@ -139,10 +161,14 @@ func (e *execution) await(t *testing.T, awaited []createdRun) error {
 	})
 }
 
-// poll lists the runs until ready is true for each of them.
+// poll lists the runs until ready is true for each of them. It slows down, because runs take long
+// when the machine is busy, and frequent lists would make it busier.
 func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	t.Helper()
-	return wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, false, func(context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(t.Context(), *timeout)
+	defer cancel()
+	delays := wait.Backoff{Duration: time.Second, Factor: 1.5, Steps: 4}.DelayFunc()
+	return delays.Until(ctx, false, true, func(context.Context) (bool, error) {
 		e.runs = listRuns(t, e.client, e.namespace)
 		return !slices.ContainsFunc(e.runs, func(r run) bool { return !ready(r) }), nil
 	})
