@@ -75,7 +75,7 @@ func knownAnnotations() []string {
 // copies and exports of a run have it too.
 func writtenByController(name string) bool {
 	return slices.Contains([]string{
-		"legacy-params", "literals", "parent-queues", "pipeline-claims", "queue-ticket", "reuse-request", "several-pvcs", "status-message",
+		"binding-defaults", "legacy-params", "literals", "parent-queues", "pipeline-claims", "queue-ticket", "reuse-request", "several-pvcs", "status-message",
 	}, strings.TrimPrefix(name, annotationDomain))
 }
 

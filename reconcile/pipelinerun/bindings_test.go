@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"millrace/reconcile/variables"
 )
 
 // A reference that stays in the child's binding gets the child's param.
@@ -50,6 +52,75 @@ spec:
 					t.Errorf("name %q, subPath %q, want %q", got.ConfigMap.Name, got.SubPath, c.want)
 				}
 			})
+		})
+	}
+}
+
+// The parent cannot tell whether the tasks of a nested Pipeline have the param, so the TaskRun chooses.
+func TestBindingDefaultsReachTheTaskRunsOfANestedPipeline(t *testing.T) {
+	for name, c := range map[string]struct{ nested, task, want string }{
+		"outer default":  {want: "outer"},
+		"nested default": {nested: "{name: p, default: nested}", want: "nested"},
+		"inner task":     {task: "{name: p, value: task}", want: "task"},
+		"both":           {nested: "{name: p, default: nested}", task: "{name: p, value: task}", want: "task"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cl := newCluster(t, fmt.Sprintf(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run}
+spec:
+  workspaces: [{name: w, configMap: {name: $(params.p)}}]
+  pipelineSpec:
+    params: [{name: p, default: outer}]
+    workspaces: [{name: w}]
+    tasks:
+    - name: a
+      workspaces: [{name: w}]
+      pipelineSpec:
+        params: [%s]
+        workspaces: [{name: w}]
+        tasks: [{name: b, params: [%s], workspaces: [{name: w}], taskSpec: {steps: [{image: x}]}}]
+`, c.nested, c.task))
+				cl.settleAll()
+				run, v := cl.taskRun("run-a-b"), variables.New()
+				v.SetParams(variables.Values(nil, run.Spec.Params))
+				bindings, err := variables.ApplyBindingDefaults(run.Annotations, v, run.Spec.Workspaces)
+				if err != nil || v.Text(bindings[0].ConfigMap.Name) != c.want {
+					t.Errorf("got %+v, %v; want the ConfigMap %q", bindings[0].ConfigMap, err, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestNestedPipelineInheritsOnlyTheParamsThatItLacks(t *testing.T) {
+	const step = "steps: [{image: x, args: [$(params.p)]}]"
+	for task, inherits := range map[string]bool{
+		"taskSpec: {" + step + "}":                                                                        true,
+		"taskSpec: {params: [{name: p}], " + step + "}":                                                   true,
+		"params: [{name: p, value: $(params.p)}], taskSpec: {" + step + "}":                               true,
+		"pipelineSpec: {tasks: [{name: c, taskSpec: {" + step + "}}]}":                                    true,
+		"taskSpec: {params: [{name: p, default: own}], " + step + "}":                                     false,
+		"params: [{name: p, value: own}], taskSpec: {" + step + "}":                                       false,
+		"matrix: {params: [{name: p, value: [own]}]}, taskSpec: {" + step + "}":                           false,
+		"pipelineSpec: {params: [{name: p, default: own}], tasks: [{name: c, taskSpec: {" + step + "}}]}": false,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cl := newCluster(t, `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run}
+spec:
+  params: [{name: p, value: outer}]
+  pipelineSpec:
+    tasks: [{name: a, pipelineSpec: {tasks: [{name: b, `+task+`}]}}]
+`)
+			cl.settleAll()
+			if params := cl.pipelineRun("run-a").Spec.Params; (len(params) > 0) != inherits {
+				t.Errorf("%s: the nested run has the params %v", task, params)
+			}
 		})
 	}
 }

@@ -272,15 +272,10 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 	return annotations
 }
 
-// BindingParams calls [scope.Scope.BindingParams] with the params that each task declares.
+// BindingParams calls [scope.Scope.BindingParams] with the spec of each task.
 func BindingParams(s *scope.Scope, definitions Definitions) map[string]string {
 	c := checker{definitions: definitions}
-	return s.BindingParams(func(t *graph.Node) crds.ParamSpecs {
-		if spec := c.taskSpec(t); spec != nil {
-			return spec.Params
-		}
-		return nil
-	})
+	return s.BindingParams(c.taskSpec)
 }
 
 // referencedResultType returns a result's declared type, if value is just a reference to that result.

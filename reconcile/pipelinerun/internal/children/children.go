@@ -108,6 +108,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	tr.Spec.Workspaces = b.childWorkspaces(v, t, workspaces)
 	b.setCoschedulingMetadata(&tr.ObjectMeta, workspaces)
 	b.annotatePipelinePVCs(tr.Annotations, tr.Spec.Workspaces)
+	variables.SetBindingDefaults(tr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
 }
@@ -183,12 +184,13 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	}
 	b.setCoschedulingMetadata(&pr.ObjectMeta, t.Workspaces)
 	b.annotatePipelinePVCs(pr.Annotations, pr.Spec.Workspaces)
+	variables.SetBindingDefaults(pr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	if runinfo.HasLegacyParams(b.scope.Run) {
 		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"
 	}
 	if spec := t.PipelineSpec; spec != nil {
 		defaults := variables.Values(spec.Params, nil) // a nested pipeline's defaults override the outer pipeline's params, unlike a task's defaults
-		for _, param := range b.scope.Inherited(expand.References(spec), spec.Params, pr.Spec.Params) {
+		for _, param := range b.scope.Inherited(scope.OuterReferences(*spec), spec.Params, pr.Spec.Params) {
 			if _, ok := defaults[param.Name]; !ok {
 				pr.Spec.Params = append(pr.Spec.Params, param)
 			}

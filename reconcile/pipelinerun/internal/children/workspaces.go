@@ -167,7 +167,7 @@ func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.Work
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(b.scope.ForBindings(v, *t), binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
+	if replaced, err := variables.Apply(b.scope.ForChildBindings(v, t), binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
 		binding = replaced
 	}
 	binding.Name = name

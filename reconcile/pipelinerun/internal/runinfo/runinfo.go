@@ -34,11 +34,12 @@ const (
 
 // Status annotations of a PipelineRun.
 const (
-	AnnotationSubstituted   = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
-	AnnotationAssistants    = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
-	AnnotationRejected      = "millrace.dev/rejected."           // key prefix before a task name; the value says why the task's children cannot be created
-	AnnotationMistyped      = "millrace.dev/mistyped."           // key prefix before a task name; the value describes a result whose type does not match a param
-	AnnotationBindingParams = "millrace.dev/binding-params."     // key prefix before a task name; the value lists the references in workspace bindings that the task's own params replace
+	AnnotationSubstituted     = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
+	AnnotationAssistants      = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
+	AnnotationRejected        = "millrace.dev/rejected."           // key prefix before a task name; the value says why the task's children cannot be created
+	AnnotationMistyped        = "millrace.dev/mistyped."           // key prefix before a task name; the value describes a result whose type does not match a param
+	AnnotationBindingParams   = "millrace.dev/binding-params."     // key prefix before a task name; the value lists the references in workspace bindings that the task's own params replace
+	AnnotationBindingDefaults = "millrace.dev/binding-defaults."   // key prefix before a task name; the value lists the references in workspace bindings for which the task may have a param
 )
 
 // Key returns namespace/name, for messages.

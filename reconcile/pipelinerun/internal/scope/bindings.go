@@ -16,8 +16,9 @@ import (
 // BindingParams returns the status annotations that keep a Pipeline's default out of a child's
 // workspace bindings. As in Tekton, a param in a binding has the PipelineRun's value, or else the
 // child's: from the pipeline task, its matrix or the Task's default. The Pipeline's default applies
-// last. The choice is stored when the run starts, because Tasks are not read again.
-func (s *Scope) BindingParams(declaredParams func(*graph.Node) crds.ParamSpecs) map[string]string {
+// last. The choice is stored when the run starts, because Tasks are not read again. If taskSpec
+// returns nil, as for a nested Pipeline, the TaskRun makes the choice.
+func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[string]string {
 	defaulted := s.defaultedBindingReferences()
 	annotations := map[string]string{}
 	for i := range s.Graph.Nodes {
@@ -25,19 +26,22 @@ func (s *Scope) BindingParams(declaredParams func(*graph.Node) crds.ParamSpecs) 
 		if len(defaulted) == 0 || runinfo.IsCustomTask(t.PipelineTask) {
 			continue
 		}
-		values := variables.Values(declaredParams(t), slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
+		var declared crds.ParamSpecs
+		spec := taskSpec(t)
+		if spec != nil {
+			declared = spec.Params
+		}
+		values := variables.Values(declared, slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
 		own := variables.New()
 		own.SetParams(values)
-		var kept strings.Builder
 		for _, name := range defaulted {
 			_, value, _ := findReferencedParam(values, name)
 			whole, isReference := reference.Whole(value.StringVal)
 			if isString(own, name) || isReference && strings.HasSuffix(whole, "[*]") { // an array or object that is not known yet
-				kept.WriteString("$(" + name + ")")
+				annotations[runinfo.AnnotationBindingParams+t.Name] += "$(" + name + ")"
+			} else if spec == nil {
+				annotations[runinfo.AnnotationBindingDefaults+t.Name] += "$(" + name + ")"
 			}
-		}
-		if kept.Len() > 0 {
-			annotations[runinfo.AnnotationBindingParams+t.Name] = kept.String()
 		}
 	}
 	return annotations
@@ -72,4 +76,20 @@ func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set 
 		reference.Each(s.Run.Status.Annotations[runinfo.AnnotationBindingParams+t.Name], func(name string) { unchanged[name] = "$(" + name + ")" })
 	}
 	return v.With(unchanged)
+}
+
+// BindingDefaults returns the values in v that apply to t's bindings only if its TaskRuns have none.
+func (s *Scope) BindingDefaults(v variables.Set, t *graph.Node) map[string]string {
+	defaults := map[string]string{}
+	reference.Each(s.Run.Status.Annotations[runinfo.AnnotationBindingDefaults+t.Name], func(name string) { defaults[name] = v.Text("$(" + name + ")") })
+	return defaults
+}
+
+// ForChildBindings is like ForBindings for one task, and also omits its BindingDefaults.
+func (s *Scope) ForChildBindings(v variables.Set, t *graph.Node) variables.Set {
+	unchanged := s.BindingDefaults(v, t)
+	for name := range unchanged {
+		unchanged[name] = "$(" + name + ")"
+	}
+	return s.ForBindings(v, *t).With(unchanged)
 }

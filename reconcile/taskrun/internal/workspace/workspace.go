@@ -71,6 +71,9 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 	if err != nil {
 		return w, err
 	}
+	if marked.Workspaces, err = variables.ApplyBindingDefaults(run.Annotations, v, marked.Workspaces); err != nil {
+		return w, fmt.Errorf("spec.workspaces: %w", err)
+	}
 	if w.bindings, err = variables.Apply(v, withDefaultBindings(declared, marked.Workspaces, c)); err != nil {
 		return w, fmt.Errorf("spec.workspaces: %w", err)
 	}

@@ -1,0 +1,44 @@
+package variables
+
+import (
+	"encoding/json"
+	"maps"
+
+	"millrace/crds"
+)
+
+// annotationBindingDefaults maps references in a child's workspace bindings to the defaults of the
+// enclosing Pipelines, as a JSON object. A parent sets it if it cannot tell whether the child has
+// its own values.
+const annotationBindingDefaults = "millrace.dev/binding-defaults"
+
+// readBindingDefaults returns no defaults for a missing or edited annotation, so the references stay.
+func readBindingDefaults(annotations map[string]string) (defaults map[string]string) {
+	if json.Unmarshal([]byte(annotations[annotationBindingDefaults]), &defaults) != nil {
+		return nil
+	}
+	return defaults
+}
+
+// SetBindingDefaults annotates a child with its parent's binding defaults, overridden by own.
+func SetBindingDefaults(child, parent, own map[string]string) {
+	defaults := map[string]string{}
+	maps.Copy(defaults, readBindingDefaults(parent))
+	maps.Copy(defaults, own)
+	if raw, err := json.Marshal(defaults); err == nil && len(defaults) > 0 {
+		child[annotationBindingDefaults] = string(raw)
+	}
+}
+
+// ApplyBindingDefaults replaces the references in a child's bindings for which v has no string.
+func ApplyBindingDefaults(annotations map[string]string, v Set, bindings []crds.WorkspaceBinding) ([]crds.WorkspaceBinding, error) {
+	defaults := readBindingDefaults(annotations)
+	maps.DeleteFunc(defaults, func(name, _ string) bool {
+		_, known := v.lookup(name)
+		return known
+	})
+	if len(defaults) == 0 {
+		return bindings, nil
+	}
+	return Apply(New().Marked().With(defaults), bindings)
+}
