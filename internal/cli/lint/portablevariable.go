@@ -73,7 +73,10 @@ func newVariablePlace(kind, path string) variablePlace {
 	}
 	match := taskField.FindStringSubmatch(path)
 	if match == nil {
-		return variablePlace{noContext: kind == crds.KindTaskRun && strings.HasPrefix(path, "spec.workspaces.")}
+		return variablePlace{
+			noContext:    kind == crds.KindTaskRun && strings.HasPrefix(path, "spec.workspaces."),
+			noTaskStatus: strings.Contains(path, ".finally.matrix."),
+		}
 	}
 	enclosing, part, name := match[1], match[2], match[3]
 	portable := portableContainerField
