@@ -264,8 +264,8 @@ acceptance: ## apply each file of DIR (or those that LIST names) and report whet
 	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
 
 .PHONY: parity
-parity: ## compare results, logs and skips with those recorded from Tekton and the releases, or in each PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1)
-	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' -dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) | grep -v '^=== [RPC]'
+parity: ## compare results, logs and skips with those recorded from Tekton and the releases, or in each PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1, PROFILE=alpha)
+	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run RecordedOutcomes -only '$(ONLY)' -dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) $(if $(PRESTART),-prestart) -profile $(or $(PROFILE),default) | grep -v '^=== [RPC]'
 
 .PHONY: differential
 differential: ## compare SEEDS generated runs on KUBECONFIG and on the kubeconfig REFERENCE (PROFILE=alpha, RELEASE=1, PRESTART=1, SHRINK=0)

@@ -1,5 +1,7 @@
 package differential
 
+import "strings"
+
 // params holds the params of one run, Task, Pipeline or StepAction.
 type params struct {
 	declared  []any
@@ -28,7 +30,13 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 		passed := !hasDefault || c.chance("passed", 50)
 		if passed {
 			effective = caller(name).generate(c.at("value"), t)
+			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") && (strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
+				effective.content = "-" + text // Listed: a StepAction's param that starts with an artifact, or with a step result and more.
+			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
+		}
+		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
+			delete(declared, "default") // Listed: an array step result replaces a StepAction's default.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)

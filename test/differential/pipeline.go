@@ -178,7 +178,8 @@ func (p *pipeline) inheritedScope(own params) scope {
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
-	s := p.scope
+	// Listed: a task's status in a matrix.
+	s := p.scope.without(func(v variable) bool { return v.name == "tasks.status" || slices.Contains(p.statuses, v.name) })
 	if p.mayLackResults { // Listed: a matrix over the result of a skipped task.
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}

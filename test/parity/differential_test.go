@@ -3,7 +3,6 @@
 package parity_test
 
 import (
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -15,18 +14,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"millrace/test/differential"
 )
 
 var (
 	reference    = flag.String("reference", "", "the kubeconfig of the cluster that TestDifferential compares with")
-	profile      = flag.String("profile", string(differential.Default), "the generator's profile: default or alpha")
 	firstSeed    = flag.Int("from", 1, "the first seed")
 	seeds        = flag.Int("seeds", 100, "the number of seeds")
 	shrink       = flag.Bool("shrink", true, "shrink each input that differs")
@@ -39,10 +32,7 @@ func TestDifferential(t *testing.T) {
 	if *reference == "" {
 		t.Skip("run make differential")
 	}
-	options := differential.Options{Profile: differential.Profile(*profile), PipelinesOnly: *prestart}
-	if options.Profile != differential.Default && options.Profile != differential.Alpha {
-		t.Fatalf("unknown profile %q; use default or alpha", *profile)
-	}
+	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	for _, side := range sides {
 		setFeatureFlags(t, side, options.Profile.FeatureFlags())
@@ -162,38 +152,4 @@ func save(t *testing.T, name string, input differential.Input, want map[string]a
 	check(t, os.WriteFile(recording, append(raw, '\n'), 0o644))
 	check(t, os.WriteFile(path, input.YAML, 0o644))
 	return path
-}
-
-// needsFlags is accepted only while the alpha profile's flags apply.
-const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
-	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
-
-// setFeatureFlags sets flags until the test ends, and waits until the webhook applies them.
-func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
-	t.Helper()
-	if len(flags) == 0 {
-		return
-	}
-	configMaps := c.CoreV1().ConfigMaps("tekton-pipelines")
-	before, err := configMaps.Get(t.Context(), "feature-flags", metav1.GetOptions{})
-	check(t, err)
-	patch := func(ctx context.Context, data any) {
-		raw, err := json.Marshal(map[string]any{"data": data})
-		check(t, err)
-		_, err = configMaps.Patch(ctx, before.Name, types.MergePatchType, raw, metav1.PatchOptions{})
-		check(t, err)
-	}
-	original := map[string]*string{} // nil removes a key
-	for key := range flags {
-		if original[key] = nil; before.Data[key] != "" {
-			original[key] = new(before.Data[key])
-		}
-	}
-	patch(t.Context(), flags)
-	t.Cleanup(func() { patch(context.Background(), original) })
-	check(t, wait.PollUntilContextTimeout(t.Context(), time.Second, *timeout, false, func(ctx context.Context) (bool, error) {
-		err := c.RESTClient().Post().AbsPath("/apis/tekton.dev/v1/namespaces/default/tasks").Param("dryRun", metav1.DryRunAll).
-			SetHeader("Content-Type", "application/json").Body([]byte(needsFlags)).Do(ctx).Error()
-		return err == nil, nil
-	}))
 }

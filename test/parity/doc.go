@@ -8,5 +8,6 @@
 //     finally task that succeeded there must succeed, and a step that was skipped after a failure
 //     must not run after that failure, unless releases/wrong.txt says why the release was wrong.
 //
-// A file that contains "# lax:" is created without strict field validation.
+// A file that contains "# lax:" is created without strict field validation, as client libraries do.
+// The files in the folder "alpha" run with the feature flags of the generator's alpha profile.
 package parity

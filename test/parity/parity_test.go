@@ -14,7 +14,12 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"millrace/test/differential"
 )
+
+// alphaInputs is the folder whose inputs run with the feature flags of the alpha profile.
+const alphaInputs = "test/parity/alpha"
 
 var (
 	dirs = flag.String("dirs", "", "space-separated folders that have an expected.json (default: this repository's inputs)")
@@ -32,40 +37,59 @@ func TestRecordedOutcomes(t *testing.T) {
 	}
 	files := slices.Concat(slices.Collect(maps.Keys(expected)), slices.Collect(maps.Keys(promises)))
 	slices.Sort(files)
-	for _, copies := range groupByContent(t, selected(t, slices.Compact(files))) {
-		t.Run(copies[0], func(t *testing.T) {
-			t.Parallel()
-			want, promised := map[string]any{}, []promise{}
-			for _, file := range copies {
-				maps.Copy(want, expected[file])
-				promised = append(promised, promises[file]...)
-			}
-			e := newExecution(t, client, copies[0])
-			defer e.deleteNamespace(t)
-			if err := e.create(t); err != nil {
-				t.Log(err) // a failure only if the file must be accepted, which is checked below
-			}
-			awaited := e.created
-			if len(want) == 0 { // the file's other runs may wait for a user
-				awaited = slices.DeleteFunc(slices.Clone(awaited), func(r createdRun) bool {
-					return !slices.ContainsFunc(promised, func(p promise) bool { return p.run() == r.path })
+	byProfile := map[differential.Profile][]string{}
+	for _, file := range selected(t, slices.Compact(files)) {
+		p := selectedProfile(t)
+		if filepath.Dir(file) == alphaInputs {
+			p = differential.Alpha
+		}
+		byProfile[p] = append(byProfile[p], file)
+	}
+	for _, p := range slices.Sorted(maps.Keys(byProfile)) {
+		t.Run(string(p), func(t *testing.T) {
+			setFeatureFlags(t, client, p.FeatureFlags())
+			for _, copies := range groupByContent(t, byProfile[p]) {
+				t.Run(copies[0], func(t *testing.T) {
+					t.Parallel()
+					checkOutcome(t, client, copies, expected, promises)
 				})
 			}
-			if err := e.await(t, awaited); err != nil {
-				t.Errorf("runs did not complete: %v", err)
-			}
-			got := e.outcome(t, want)
-			for _, file := range copies {
-				for key, want := range expected[file] {
-					if diff := cmp.Diff(want, got[key]); diff != "" {
-						t.Errorf("%s: %s (-recorded +got):\n%s", file, key, diff)
-					}
-				}
-			}
-			for _, problem := range brokenPromises(promised, got) {
-				t.Error(problem)
-			}
 		})
+	}
+}
+
+// checkOutcome runs the first of several identical files, and checks what is recorded for each.
+func checkOutcome(t *testing.T, client cluster, copies []string, expected map[string]map[string]any, promises map[string][]promise) {
+	t.Helper()
+	want, promised := map[string]any{}, []promise{}
+	for _, file := range copies {
+		maps.Copy(want, expected[file])
+		promised = append(promised, promises[file]...)
+	}
+	e := newExecution(t, client, copies[0])
+	defer e.deleteNamespace(t)
+	if err := e.create(t); err != nil {
+		t.Log(err) // a failure only if the file must be accepted, which is checked below
+	}
+	awaited := e.created
+	if len(want) == 0 { // the file's other runs may wait for a user
+		awaited = slices.DeleteFunc(slices.Clone(awaited), func(r createdRun) bool {
+			return !slices.ContainsFunc(promised, func(p promise) bool { return p.run() == r.path })
+		})
+	}
+	if err := e.await(t, awaited); err != nil {
+		t.Errorf("runs did not complete: %v", err)
+	}
+	got := e.outcome(t, want)
+	for _, file := range copies {
+		for key, want := range expected[file] {
+			if diff := cmp.Diff(want, got[key]); diff != "" {
+				t.Errorf("%s: %s (-recorded +got):\n%s", file, key, diff)
+			}
+		}
+	}
+	for _, problem := range brokenPromises(promised, got) {
+		t.Error(problem)
 	}
 }
 

@@ -1,0 +1,65 @@
+//go:build e2e
+
+package parity_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"millrace/test/differential"
+)
+
+var profile = flag.String("profile", string(differential.Default), "the generator's profile, which also sets feature flags: default or alpha")
+
+func selectedProfile(t *testing.T) differential.Profile {
+	t.Helper()
+	p := differential.Profile(*profile)
+	if p != differential.Default && p != differential.Alpha {
+		t.Fatalf("unknown profile %q; use default or alpha", p)
+	}
+	return p
+}
+
+// needsFlags is accepted only while the alpha profile's flags apply.
+const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
+	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
+
+// setFeatureFlags sets flags until the test ends. It waits until the webhook applies each change.
+func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
+	t.Helper()
+	if len(flags) == 0 {
+		return
+	}
+	configMaps := c.CoreV1().ConfigMaps("tekton-pipelines")
+	before, err := configMaps.Get(t.Context(), "feature-flags", metav1.GetOptions{})
+	check(t, err)
+	acceptsProbe := func(ctx context.Context) bool {
+		return c.RESTClient().Post().AbsPath("/apis/tekton.dev/v1/namespaces/default/tasks").Param("dryRun", metav1.DryRunAll).
+			SetHeader("Content-Type", "application/json").Body([]byte(needsFlags)).Do(ctx).Error() == nil
+	}
+	patch := func(ctx context.Context, data any, wantAccepted bool) {
+		raw, err := json.Marshal(map[string]any{"data": data})
+		check(t, err)
+		_, err = configMaps.Patch(ctx, before.Name, types.MergePatchType, raw, metav1.PatchOptions{})
+		check(t, err)
+		check(t, wait.PollUntilContextTimeout(ctx, time.Second, *timeout, false, func(ctx context.Context) (bool, error) {
+			return acceptsProbe(ctx) == wantAccepted, nil
+		}))
+	}
+	original := map[string]*string{} // nil removes a key
+	for key := range flags {
+		if original[key] = nil; before.Data[key] != "" {
+			original[key] = new(before.Data[key])
+		}
+	}
+	acceptedBefore := acceptsProbe(t.Context())
+	t.Cleanup(func() { patch(context.Background(), original, acceptedBefore) })
+	patch(t.Context(), flags, true)
+}
