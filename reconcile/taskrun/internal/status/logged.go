@@ -33,3 +33,9 @@ func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 		state.Message = string(message)
 	}
 }
+
+// messageWasRestored reports whether a step's state was recorded before its log was read. Such a
+// state lacks the command's exit code and start time.
+func messageWasRestored(recorded, current *corev1.ContainerStateTerminated) bool {
+	return recorded.Message == messageInLog && current != nil && current.Message != messageInLog
+}

@@ -51,9 +51,10 @@ func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 		if !layout.IsStep(container.Name) {
 			continue
 		}
-		if old, ok := findStepState(previous, container.Name); ok && old.Terminated != nil {
+		status, reported := findContainerStatus(pod.Status.ContainerStatuses, container.Name)
+		if old, ok := findStepState(previous, container.Name); ok && old.Terminated != nil && !messageWasRestored(old.Terminated, status.State.Terminated) {
 			states = append(states, old)
-		} else if status, ok := findContainerStatus(pod.Status.ContainerStatuses, container.Name); ok {
+		} else if reported {
 			state := stepState(status)
 			state.Provenance = old.Provenance
 			states = append(states, state)
