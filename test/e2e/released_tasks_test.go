@@ -98,12 +98,13 @@ spec:
 }
 
 // Without the initializer, the pod has at most three containers, so a step can report 4 KiB.
+// The second step sleeps, so that the status is written before the log of the first is read.
 func TestWorkingDirDoesNotLowerTheResultLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(runYAML("TaskRun", "r", `taskSpec: {results: [{name: r}], steps: [
     {name: a, image: busybox, workingDir: a, script: "head -c 2850 /dev/urandom | base64 -w0 | tee copy >$(results.r.path); exit 3", onError: continue},
-    {name: b, image: busybox, workingDir: b, script: "cat ../a/copy", securityContext: {runAsUser: 1000}}]}`))
+    {name: b, image: busybox, workingDir: b, script: "sleep 3; cat ../a/copy", securityContext: {runAsUser: 1000}}]}`))
 	s.untilReason("r", "Succeeded")
 	want := s.must("logs", "r-pod", "-c", "step-b")
 	if len(want) != 3800 {
