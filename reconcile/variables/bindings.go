@@ -14,7 +14,7 @@ const annotationBindingDefaults = "millrace.dev/binding-defaults"
 
 // readBindingDefaults returns no defaults for a missing or edited annotation, so the references stay.
 func readBindingDefaults(annotations map[string]string) (defaults map[string]string) {
-	if json.Unmarshal([]byte(annotations[annotationBindingDefaults]), &defaults) != nil {
+	if raw := annotations[annotationBindingDefaults]; raw == "" || json.Unmarshal([]byte(raw), &defaults) != nil {
 		return nil
 	}
 	return defaults
@@ -25,7 +25,10 @@ func SetBindingDefaults(child, parent, own map[string]string) {
 	defaults := map[string]string{}
 	maps.Copy(defaults, readBindingDefaults(parent))
 	maps.Copy(defaults, own)
-	if raw, err := json.Marshal(defaults); err == nil && len(defaults) > 0 {
+	if len(defaults) == 0 {
+		return
+	}
+	if raw, err := json.Marshal(defaults); err == nil {
 		child[annotationBindingDefaults] = string(raw)
 	}
 }

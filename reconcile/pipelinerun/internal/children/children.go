@@ -159,6 +159,10 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
+	// Custom task controllers do not apply the defaults of an outer Pipeline.
+	if cr.Spec.Workspaces, err = variables.ApplyBindingDefaults(b.scope.Run.Annotations, variables.New(), cr.Spec.Workspaces); err != nil {
+		return nil, err
+	}
 	b.setCoschedulingMetadata(&cr.ObjectMeta, t.Workspaces)
 	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // Seal removes the escape markers; the annotation that could restore them is discarded, because custom task controllers do not read it
 	return cr, err

@@ -3,6 +3,8 @@ package children
 import (
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"millrace/crds"
 	"millrace/crds/graph"
 	"millrace/reconcile/pipelinerun/internal/scope"
@@ -39,5 +41,18 @@ func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
 	if b := d.childBinding(v, &graph.Node{PipelineTask: &crds.PipelineTask{}}, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
 		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
+	}
+}
+
+// Custom task controllers do not read the annotation, so a nested run applies the outer defaults for them.
+func TestCustomRunGetsTheOuterBindingDefault(t *testing.T) {
+	run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Workspaces: []crds.WorkspaceBinding{{Name: "w", SubPath: "$(params.p)"}}}}
+	run.Annotations = map[string]string{}
+	variables.SetBindingDefaults(run.Annotations, nil, map[string]string{"params.p": "outer"})
+	b := NewBuilder(&scope.Scope{Run: run, RunSpec: run.Spec, Vars: variables.New()}, &Config{Inherit: func(_, _ map[string]string, _ metav1.Object) {}})
+	task := &crds.PipelineTask{Name: "a", Workspaces: []crds.WorkspacePipelineTaskBinding{{Name: "w"}}}
+	child, err := b.CustomRun(Request{Name: "run-a", Task: &graph.Node{PipelineTask: task}})
+	if err != nil || child.Spec.Workspaces[0].SubPath != "outer" {
+		t.Errorf("got %+v, %v; want the subPath outer", child, err)
 	}
 }
