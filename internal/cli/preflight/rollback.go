@@ -19,6 +19,8 @@ const (
 
 	// annotationRejected starts the key of a status annotation for a task whose children cannot be created.
 	annotationRejected = "millrace.dev/rejected."
+	// annotationBindingDefaults is the key on a child, and starts the key in its parent's status.
+	annotationBindingDefaults = "millrace.dev/binding-defaults"
 )
 
 // RollbackReleases returns the values of Options.RollbackTo, oldest first.
@@ -65,6 +67,8 @@ func (r *rollbackRun) problemIn(release string) string {
 		return release + " would report a partly started matrix as succeeded, and run the tasks after it"
 	case release == releaseWithoutControls && r.reusesFailure():
 		return release + " would report an ignored failure that a rerun reuses as succeeded"
+	case r.hasBindingDefaults():
+		return release + " would not substitute a Pipeline's default in the workspace bindings of existing children"
 	case r.Annotations[crds.AnnotationPrestart] == "true":
 		return release + " may not adopt or delete the pods that this release prestarts"
 	default:
@@ -78,11 +82,18 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	if spec := r.Status.PipelineSpec; spec != nil && !slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.Matrix != nil }) {
 		return false
 	}
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(r.Annotations)), maps.Keys(r.Status.Annotations))
-	return slices.ContainsFunc(keys, func(key string) bool {
+	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool {
 		return key == crds.AnnotationMaxParallel || key == crds.AnnotationMatrixMaxParallel ||
 			strings.HasPrefix(key, rerun.AnnotationCombinations) || strings.HasPrefix(key, annotationRejected)
 	})
+}
+
+func (r *rollbackRun) hasBindingDefaults() bool {
+	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, annotationBindingDefaults) })
+}
+
+func (r *rollbackRun) annotationKeys() []string {
+	return slices.AppendSeq(slices.Collect(maps.Keys(r.Annotations)), maps.Keys(r.Status.Annotations))
 }
 
 func (r *rollbackRun) reusesFailure() bool {

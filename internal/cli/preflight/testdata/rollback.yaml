@@ -16,6 +16,9 @@
     status: {annotations: {millrace.dev/combinations.m: "4"}, pipelineSpec: *matrix}
   - metadata: {namespace: ci, name: rejected}
     status: {annotations: {millrace.dev/rejected.m: "CreateRunFailed: name taken"}, pipelineSpec: *matrix}
+  - metadata: {namespace: ci, name: binding}
+    status: {annotations: {millrace.dev/binding-defaults.a: $(params.p)}}
+  - metadata: {namespace: ci, name: binding-a, annotations: {millrace.dev/binding-defaults: '{"params.p":"x"}'}}
   - metadata: {namespace: ci, name: prestarted, annotations: {millrace.dev/prestart: "true"}}
   - metadata: {namespace: ci, name: reuses-failure}
     status: {annotations: {millrace.dev/origin: first/1, millrace.dev/reused: '{"a":[{"name":"first-a","failed":true}]}'}}
