@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"millrace/crds"
 	"millrace/reconcile/variables"
 )
 
@@ -93,6 +94,34 @@ spec:
 			})
 		})
 	}
+}
+
+// In this spec, b has its own value for the param in the binding, and c does not.
+const bindingSpec = `workspaces: [{name: w, configMap: {name: $(params.p)}}], pipelineSpec: {params: [{name: p, default: pipeline}], workspaces: [{name: w}], tasks: [
+  {name: a, taskSpec: &task {steps: [{image: x}]}},
+  {name: b, runAfter: [a], params: [{name: p, value: task}], workspaces: [{name: w}], taskSpec: *task},
+  {name: c, runAfter: [a], workspaces: [{name: w}], taskSpec: *task}]}`
+
+func wantBoundConfigMaps(t *testing.T, b, c *crds.TaskRun) {
+	t.Helper()
+	if b, c := b.Spec.Workspaces[0].ConfigMap.Name, c.Spec.Workspaces[0].ConfigMap.Name; b != "$(params.p)" || c != "pipeline" {
+		t.Errorf("b binds %q and c binds %q, want the reference and the Pipeline's default", b, c)
+	}
+}
+
+func TestPrestartKeepsParamPrecedenceInBindings(t *testing.T) {
+	_, f := newPrestartCluster(t, bindingSpec)
+	wantBoundConfigMaps(t, f.upcoming[0].Run, f.upcoming[1].Run)
+}
+
+func TestRerunKeepsParamPrecedenceInBindings(t *testing.T) {
+	c := newObjectCluster(t, "", `{kind: PipelineRun, metadata: {name: first}, spec: {`+bindingSpec+`}}`,
+		`{kind: PipelineRun, metadata: {name: second, annotations: {millrace.dev/rerun-of: first}}, spec: {`+bindingSpec+`}}`)
+	c.complete("first", "b", "c")
+	if got := c.complete("second"); got != "b c" {
+		t.Fatalf("the rerun ran %q, want b and c", got)
+	}
+	wantBoundConfigMaps(t, c.taskRun("second-b"), c.taskRun("second-c"))
 }
 
 func TestNestedPipelineInheritsOnlyTheParamsThatItLacks(t *testing.T) {
