@@ -24,6 +24,7 @@ type pipeline struct {
 	results   scope // the results that a pipeline result can use
 	tasks     []string
 	statuses  []string // the variables that only finally tasks can use
+	artifacts []string // the variables that only embedded tasks can use
 	runSpecs  []any    // the run's taskRunSpecs
 
 	mayLackResults bool // an earlier task may fail or be skipped
@@ -101,7 +102,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	p.tasks = append(p.tasks, name)
 	if c.chance("guarded", 20) {
 		defer func() { p.mayLackResults = true }()
-		pt["when"] = p.when(c, p.scope.without(isArtifact))
+		pt["when"] = p.when(c, p.scope)
 	}
 	embedded := !c.chance("ref", 40)
 	// Listed: a nested Pipeline in a run that stops.
@@ -128,6 +129,10 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
+		// Listed: an artifact in a param, or in a task that need not wait for it.
+		if finally || pt["runAfter"] != nil {
+			t.scope = t.scope.withStrings(p.artifacts...)
+		}
 	}
 	if t.retries = c.chance("retries", 8); t.retries {
 		pt["retries"] = 1
@@ -145,7 +150,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	}
 	t.generate(c.at("task"), params.declared, embedded)
 	t.addTo(pt, embedded)
-	p.addResults(name, t, fansOut)
+	p.addResults(c, name, t, fansOut)
 	p.mayLackResults = p.mayLackResults || p.mayFail || fansOut
 	return pt
 }
@@ -200,11 +205,11 @@ func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	return matrix
 }
 
-func (p *pipeline) addResults(name string, t *task, fansOut bool) {
+func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {
 	prefix := "tasks." + name
 	p.statuses = append(p.statuses, prefix+".status", prefix+".reason")
 	if t.hasArtifacts && !fansOut {
-		p.scope = p.scope.withStrings(prefix + ".outputs.out")
+		p.artifacts = append(p.artifacts, prefix+pick(c, "artifact", ".outputs.out", ".inputs.in", ".outputs"))
 	}
 	for _, v := range t.results {
 		v.name = prefix + ".results." + v.name

@@ -171,7 +171,7 @@ func (t *task) writeArtifacts(c chooser, step string) (script string) {
 	return script
 }
 
-func isArtifact(v variable) bool { return strings.Contains(v.name, "puts.") }
+func isArtifact(v variable) bool { return strings.Contains(v.name, "puts") }
 
 // exit returns the command that makes the step fail, if it does.
 func (t *task) exit(c chooser, name string, step object) string {

@@ -65,7 +65,7 @@ func unknownPrefixIn(text string) string {
 }
 
 // A variablePlace specifies which variables Tekton leaves as text in one field.
-type variablePlace struct{ noVariables, noContext, noTaskStatus, noResultIndex bool }
+type variablePlace struct{ noVariables, noContext, noTaskStatus, noResultIndex, noArtifacts bool }
 
 func newVariablePlace(kind, path string) variablePlace {
 	if kind == crds.KindStepAction {
@@ -76,6 +76,7 @@ func newVariablePlace(kind, path string) variablePlace {
 		return variablePlace{
 			noContext:    kind == crds.KindTaskRun && strings.HasPrefix(path, "spec.workspaces."),
 			noTaskStatus: strings.Contains(path, ".finally.matrix."),
+			noArtifacts:  pipelineTaskValue.MatchString(path),
 		}
 	}
 	enclosing, part, name := match[1], match[2], match[3]
@@ -100,6 +101,8 @@ func (p variablePlace) portableForm(name string) string {
 		return "use a param, or write the value itself"
 	case p.noTaskStatus && statusVariable.MatchString(name), p.noResultIndex && resultElement.MatchString(name):
 		return "pass it to the task as a param"
+	case p.noArtifacts && reference.IsArtifact(name):
+		return "use it in the steps of an embedded task, with runAfter"
 	default:
 		return ""
 	}
