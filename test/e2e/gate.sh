@@ -6,6 +6,7 @@
 #   ACCEPTANCE_CASES                  more verdicts to compare, as make acceptance-validation does
 #   PARITY_DIR                        folders with an expected.json, as for make parity
 #   EXTRA=1                           also test/parity and the slower end-to-end tests; .ci/run sets it
+#   BESIDE                            Make targets to run during the end-to-end tests, which mostly wait
 #   FULL=1                            EXTRA=1 and the slowest suites; make verify sets it
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -31,11 +32,12 @@ step() {
   report+=("$(printf '%-28s %4ds' "$name" $((SECONDS - from)))")
 }
 
-started=no
+started=no beside=
 clean_up() {
   local status=$?
   trap - EXIT
   trap '' INT TERM HUP # impatience would leave half of it behind
+  if [ -n "$beside" ]; then kill -- "-$beside" 2>/dev/null && wait "$beside" || true; fi
   if [ "$started" = yes ] && [ "${KEEP:-}" != 1 ]; then devcluster/down.sh; fi
   title "Took"
   printf '%s\n' "${report[@]:-nothing}"
@@ -84,6 +86,22 @@ verdicts() {
   [ -z "${ACCEPTANCE_CASES:-}" ] || .build/bin/acceptance -cases "$ACCEPTANCE_CASES"
 }
 
+# The targets get their own process group, so that clean_up can stop them.
+start_beside() {
+  set -m
+  env -u NAME -u PORT -u KUBECONFIG nice make $BESIDE >.build/beside.log 2>&1 </dev/null 9>&- &
+  beside=$!
+  set +m
+}
+
+await_beside() {
+  local status=0
+  wait "$beside" || status=$?
+  beside=
+  cat .build/beside.log
+  return $status
+}
+
 devcluster/install.sh git gcc libc6-dev ca-certificates chromium fonts-dejavu-core # for the git resolver, the race detector and the live page
 step "lint" make lint
 step "unit tests" make unit
@@ -98,4 +116,6 @@ step "verdicts of admission" verdicts
 slow='OverlaysAreApplied|CrashLoopingNativeSidecar|Kill9RightAfterCreate|APipelineSurvivesKill9'
 [ -z "${EXTRA:-}" ] || slow=OverlaysAreApplied
 [ -z "${FULL:-}" ] || slow=''
+[ -z "${BESIDE:-}" ] || start_beside
 step "end-to-end tests" go test -count=1 -timeout 1h -skip "$slow" -tags e2e -v ./test/e2e
+[ -z "${BESIDE:-}" ] || step "$BESIDE" await_beside
