@@ -161,6 +161,9 @@ func (o *outcome) addStep(pod string, step crds.StepState, path string) {
 	o.values[path+" log"] = lines
 }
 
+// scriptSuffix matches the random end of Tekton's script paths, which a shell prints in its errors.
+var scriptSuffix = regexp.MustCompile(`(/tekton/scripts/script-\d+)-[a-z0-9]{5}\b`)
+
 // normalized replaces the namespace, UIDs and generated names with placeholders.
 func (o *outcome) normalized(namespace string) (values map[string]any) {
 	pairs := []string{namespace, "<namespace>"}
@@ -174,6 +177,7 @@ func (o *outcome) normalized(namespace string) (values map[string]any) {
 	}
 	raw, err := json.Marshal(o.values)
 	check(o.t, err)
+	raw = scriptSuffix.ReplaceAll(raw, []byte("$1"))
 	check(o.t, json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(raw))), &values))
 	return values
 }
