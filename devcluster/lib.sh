@@ -22,6 +22,14 @@ cgroup=millrace-$id
 parts=(kube-scheduler kube-controller-manager kube-apiserver etcd relay node)
 export LC_ALL=C
 
+# workers prints the nodes of a cluster with NODES above 1. The part "node" then runs no kubelet.
+workers() {
+  local count
+  count=$(sed -n 's/^NODES=//p' "$state/settings" 2>/dev/null) || true
+  [ "${count:-1}" = 1 ] || seq -f node-%g "$count"
+}
+mapfile -t -O ${#parts[@]} parts < <(workers)
+
 started=$EPOCHREALTIME
 
 # elapsed prints the seconds since this script started, as 12.3.
@@ -97,28 +105,36 @@ start() {
 # asked: each of them is made to survive that, and asking the API server takes
 # seconds for as long as someone watches.
 stop_all() {
-  local part pid
-  for part in "${parts[@]}"; do
-    if pid=$(pid_of "$part"); then
-      # the node: PID 1 of its pid namespace, whose parent ends when the last process in there is gone
-      [ "$part" != node ] || read -r pid <"/proc/$pid/task/$pid/children" || true
-      kill -KILL "$pid" 2>/dev/null || true
-      wait_for 60 "the end of $part" gone "$part"
-    fi
-    rm -f "$state/pid/$part"
-  done
+  local part
+  for part in "${parts[@]}"; do stop "$part"; done
   # kubelet looks at each that it finds for 3 s, so a next node would start slowly
   wait_for 60 "the kernel to let go of the cgroups $cgroup" remove_cgroups
 }
 
-# remove_cgroups: one goes only when its last process is reaped.
-remove_cgroups() {
-  local dir
-  cgroups | while read -r dir; do rmdir "$dir" || true; done
-  [ -z "$(cgroups)" ]
+stop() {
+  local pid
+  if pid=$(pid_of "$1"); then
+    # a node: PID 1 of its pid namespace, whose parent ends when the last process in there is gone
+    [[ $1 != node* ]] || read -r pid <"/proc/$pid/task/$pid/children" || true
+    kill -KILL "$pid" 2>/dev/null || true
+    wait_for 60 "the end of $1" gone "$1"
+  fi
+  rm -f "$state/pid/$1"
 }
 
-cgroups() { find /sys/fs/cgroup -depth -type d -path "*/$cgroup*"; }
+# remove_cgroups [WORKER]: one goes only when its last process is reaped.
+remove_cgroups() {
+  local dir
+  cgroups "$@" | while read -r dir; do rmdir "$dir" || true; done
+  [ -z "$(cgroups "$@")" ]
+}
+
+cgroups() { find /sys/fs/cgroup -depth -type d -path "*/$cgroup${1:+-$1}*"; }
+
+# in_node COMMAND... runs it in the network of the control plane.
+in_node() { nsenter --net="/proc/$(pid_of node)/ns/net" "$@"; }
+
+kubectl() { KUBECACHEDIR="$state/kubectl-cache" "$bin/kubectl" --kubeconfig "$state/kubeconfig" "$@"; }
 
 gone() { ! pid_of "$1"; }
 

@@ -7,25 +7,34 @@
 #	.state/NAME       ────▶  /run/node       short, whatever the folder is called: sockets have 107 bytes
 #	.state/NAME/tmp   ────▶  /tmp/hostpath_pv, where the provisioner puts volumes
 #	(nothing)                /run, /var/log, /var/lib/cni, /var/lib/kubelet in memory
+#
+# node.sh node-N is a worker (workers.sh), whose files are in .state/NAME/node-N. In a cluster with
+# workers, node.sh without an argument runs only the registry and the relays.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 select_binaries
 export PATH=$bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 node=/run/node
 config=$node/etc
+worker=${1:-}
+disk=$state${worker:+/$worker} cgroup=$cgroup${worker:+-$worker}
+address=10.99.0.1 kubelet_address=127.0.0.1 pod_subnet=10.244.0.0/16
+[ -z "$worker" ] || address=10.99.1.${worker#node-} kubelet_address=$address pod_subnet=10.244.${worker#node-}.0/24
+while IFS='=' read -r setting value; do printf -v "$setting" %s "$value"; done <"$state/settings"
 
 own_mounts() {
   case $state in /run/* | /var/log/* | /var/run/*) die "the folder of a cluster cannot be under /run or /var/log" ;; esac
-  mkdir -p "$state"/{tmp,kubelet,podlogs,containerd,cni}
+  mkdir -p "$disk"/{etc,pki,tmp,kubelet,podlogs,containerd,cni}
   # unshare has cut these mounts off from the machine's; volumes still pass between the node and its pods
   mount --make-rshared /
-  mount --bind "$state/tmp" /tmp/hostpath_pv
+  mount --bind "$disk/tmp" /tmp/hostpath_pv
   mount -t tmpfs -o mode=755 tmpfs /var/lib/cni
   mount -t tmpfs -o mode=755 tmpfs /var/lib/kubelet # the device plugins' socket, wherever kubelet's folder is
   mount -t tmpfs -o mode=755 tmpfs /var/log
   mount -t tmpfs -o mode=755 tmpfs /run
   mkdir -p "$node" /run/containerd /run/netns /run/lock
-  mount --bind "$state" "$node"
+  mount --bind "$disk" "$node"
+  [ -z "$worker" ] || mount --bind "$state/pki" "$node/pki"
 }
 
 # own_cgroup gives the node a root of its own in each hierarchy, so that
@@ -60,10 +69,16 @@ own_cgroup_v2() {
 
 own_network() {
   ip link set lo up
+  echo 1 >/proc/sys/net/ipv4/ip_forward
+  if [ -n "$worker" ]; then
+    wait_for 60 "the network of $worker" ip link set eth0 up
+    ip addr add "$address/24" dev eth0
+    ip route add default via 10.99.1.254
+    return
+  fi
   # no dummy device: not every kernel has one. The node, and the ClusterIP of the service kubernetes.
   ip addr add 10.99.0.1/32 dev lo
   ip addr add 10.96.0.1/32 dev lo
-  echo 1 >/proc/sys/net/ipv4/ip_forward
 }
 
 write_cni_config() {
@@ -72,15 +87,15 @@ write_cni_config() {
 {"cniVersion": "0.4.0", "name": "pods", "plugins": [
   {"type": "bridge", "bridge": "cni0", "isGateway": true, "ipMasq": false, "hairpinMode": true,
    "ipam": {"type": "host-local", "dataDir": "$node/cni",
-            "ranges": [[{"subnet": "10.244.0.0/16"}]], "routes": [{"dst": "0.0.0.0/0"}]}}]}
+            "ranges": [[{"subnet": "$pod_subnet"}]], "routes": [{"dst": "0.0.0.0/0"}]}}]}
 Y
 }
 
 write_registry_config() {
   mkdir -p "$config/certs.d/_default"
   cat >"$config/certs.d/_default/hosts.toml" <<'Y'
-server = "http://127.0.0.1:5000"
-[host."http://127.0.0.1:5000"]
+server = "http://10.99.0.1:5000"
+[host."http://10.99.0.1:5000"]
   capabilities = ["pull", "resolve"]
 Y
 }
@@ -161,7 +176,7 @@ write_kubelet_config() {
   cat >"$config/kubelet.yaml" <<Y
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-address: 127.0.0.1
+address: $kubelet_address
 healthzBindAddress: 127.0.0.1
 containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
 cgroupDriver: cgroupfs
@@ -195,7 +210,7 @@ Y
 run() {
   local name=$1
   shift
-  "$@" >>"$state/log/$name.log" 2>&1 </dev/null &
+  "$@" >>"$state/log/$name${worker:+-$worker}.log" 2>&1 </dev/null &
 }
 
 containerd_ready() { ctr --address /run/containerd/containerd.sock version; }
@@ -214,11 +229,14 @@ else
 fi
 [ "$KUBELET" = fast ] || kubelet_gates=
 write_kubelet_config
-run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause"
-run relay-node "$bin/relay" -listen 10.99.0.1:6443 -to 127.0.0.1:6443
-run relay-node "$bin/relay" -listen 10.96.0.1:443 -to 127.0.0.1:6443
+if [ -z "$worker" ]; then
+  run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause"
+  run relay-node "$bin/relay" -listen 10.99.0.1:6443 -to 127.0.0.1:6443
+  run relay-node "$bin/relay" -listen 10.96.0.1:443 -to 127.0.0.1:6443
+  [ -z "$(workers)" ] || { wait && exit; }
+fi
 run containerd "$bin/containerd" --config "$config/containerd.toml" --log-level warn
 wait_for 300 containerd containerd_ready
-run kubelet "$bin/kubelet" --config="$config/kubelet.yaml" --kubeconfig="$node/pki/kubelet.kubeconfig" \
-  --root-dir="$node/kubelet" --cert-dir="$node/kubelet/pki" --hostname-override=localhost --node-ip=10.99.0.1
+run kubelet "$bin/kubelet" --config="$config/kubelet.yaml" --kubeconfig="$node/pki/kubelet${worker:+-$worker}.kubeconfig" \
+  --root-dir="$node/kubelet" --cert-dir="$node/kubelet/pki" --hostname-override="${worker:-localhost}" --node-ip="$address"
 wait

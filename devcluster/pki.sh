@@ -12,7 +12,7 @@ make_keys() { # PORT
   make_authority
   make_certificate apiserver /CN=kube-apiserver serverAuth \
     IP:127.0.0.1,IP:10.96.0.1,IP:10.99.0.1,DNS:localhost,DNS:kubernetes,DNS:kubernetes.default,DNS:kubernetes.default.svc,DNS:kubernetes.default.svc.cluster.local
-  make_certificate kubelet /CN=localhost serverAuth IP:127.0.0.1,IP:10.99.0.1,DNS:localhost
+  make_certificate kubelet /CN=localhost serverAuth "IP:127.0.0.1,IP:10.99.0.1,DNS:localhost$(printf ,IP:10.99.1.%d {1..9})"
   make_certificate kubelet-client /O=system:masters/CN=kube-apiserver-kubelet-client clientAuth
   make_key service-account
   openssl ec -in "$pki/service-account.key" -pubout -out "$pki/service-account.pub" 2>/dev/null
@@ -23,6 +23,9 @@ make_keys() { # PORT
     make_user "$component" "" https://127.0.0.1:6443 "$pki/${component#system:}.kubeconfig"
   done
   make_user system:node:localhost system:nodes https://127.0.0.1:6443 "$pki/kubelet.kubeconfig"
+  for component in $(workers); do
+    make_user "system:node:$component" system:nodes https://10.99.0.1:6443 "$pki/kubelet-$component.kubeconfig"
+  done
   touch "$pki/done"
 }
 

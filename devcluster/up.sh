@@ -1,5 +1,5 @@
 #!/bin/bash
-# Starts a single-node Kubernetes on this machine's loopback, or finds it
+# Starts a Kubernetes cluster on this machine's loopback, or finds it
 # running. What runs already is left alone, so it also mends a cluster of which
 # a part has died.
 #
@@ -9,15 +9,17 @@
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
 #   KUBELET=fast        default: without the settings that speed tests up
-#   MAX_PODS=110        what the node takes
+#   NODES=1             up to 9; see workers.sh
+#   MAX_PODS=110        what a node takes
 #   AUDIT=1             0 writes no log/audit.log
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 source "$here/pki.sh"
 source "$here/machine.sh"
+source "$here/workers.sh"
 
 trap 'exit 130' INT # also when the command that runs just then shrugs it off
-settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET)
+settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
 
 # settle takes the settings of a cluster that exists already, since its parts
@@ -27,6 +29,7 @@ settle() {
   if ! [ -e "$state/settings" ]; then
     PORT=${PORT:-6443} MAX_PODS=${MAX_PODS:-110} AUDIT=${AUDIT:-1} KUBELET=${KUBELET:-fast}
     [[ $KUBELET =~ ^(fast|default)$ ]] || die "KUBELET must be fast or default, not $KUBELET"
+    [[ ${NODES:=1} =~ ^[1-9]$ ]] || die "NODES must be a number from 1 to 9, not $NODES"
     return 0
   fi
   while IFS='=' read -r setting value; do
@@ -42,6 +45,7 @@ saved_settings() {
   cat "$state/settings"
   is_packaged || echo BINARIES=compiled
   grep -q ^KUBELET= "$state/settings" || echo KUBELET=fast
+  grep -q ^NODES= "$state/settings" || echo NODES=1
 }
 
 get_binaries() {
@@ -71,10 +75,7 @@ free_port() {
     die "port $PORT of 127.0.0.1 belongs to another program; choose another with PORT="
 }
 
-# in_node COMMAND... runs it in the node's network.
-in_node() { nsenter --net="/proc/$(pid_of node)/ns/net" "$@"; }
-
-# start_in_node NAME COMMAND... starts a part of the control plane there, so
+# start_in_node NAME COMMAND... starts a part of the control plane in the node's network, so
 # that the API server reaches pods and Services.
 start_in_node() {
   local name=$1
@@ -82,23 +83,24 @@ start_in_node() {
   start "$name" nsenter --net="/proc/$(pid_of node)/ns/net" "$@"
 }
 
-in_own_network() { [ "$(readlink "/proc/$(pid_of node)/ns/net")" != "$(readlink /proc/self/ns/net)" ]; }
-
 start_node() {
   # the parts hold on to the namespaces of the node that they were started with
   pid_of node >/dev/null || stop_all
   machine_join
-  export FEATURE_GATES MAX_PODS KUBELET
   start node unshare --net --mount --pid --fork --kill-child --mount-proc /bin/bash "$here/node.sh"
   machine_note
-  wait_for 60 "the node's namespaces" in_own_network
+  wait_for 60 "the node's namespaces" in_own_network node
   start relay "$bin/relay" -listen "127.0.0.1:$PORT" -to 127.0.0.1:6443 -netns "/proc/$(pid_of node)/ns/net"
 }
 
 start_etcd() {
+  local optional=()
+  # The API server cannot request progress from etcd 3.4.16. Without these notifications the cache of a
+  # quiet kind lags, and a watch from a recent version fails with "Too large resource version".
+  ! is_packaged || optional+=(--experimental-watch-progress-notify-interval=1s)
   # a cluster is thrown away with its machine: no write waits for the disk
   start_in_node etcd "$bin/etcd" --name=e --data-dir="$state/etcd" --unsafe-no-fsync --log-level=warn \
-    --quota-backend-bytes=4294967296 \
+    --quota-backend-bytes=4294967296 "${optional[@]}" \
     --listen-client-urls=http://127.0.0.1:2379 --advertise-client-urls=http://127.0.0.1:2379 \
     --listen-peer-urls=http://127.0.0.1:2380 --initial-advertise-peer-urls=http://127.0.0.1:2380 \
     --initial-cluster=e=http://127.0.0.1:2380
@@ -123,7 +125,8 @@ Y
 }
 
 start_apiserver() {
-  local optional=()
+  local optional=() address_type=Hostname
+  [ "$NODES" = 1 ] || address_type=InternalIP
   if [ "$AUDIT" != 0 ]; then
     write_audit_policy
     optional+=(--audit-policy-file="$state/etc/audit.yaml" --audit-log-path="$state/log/audit.log"
@@ -140,7 +143,7 @@ start_apiserver() {
     --service-account-key-file="$pki/service-account.pub" --service-account-signing-key-file="$pki/service-account.key" \
     --service-cluster-ip-range=10.96.0.0/16 --allow-privileged=true --event-ttl=30m \
     --kubelet-client-certificate="$pki/kubelet-client.crt" --kubelet-client-key="$pki/kubelet-client.key" \
-    --kubelet-certificate-authority="$pki/ca.crt" --kubelet-preferred-address-types=Hostname \
+    --kubelet-certificate-authority="$pki/ca.crt" --kubelet-preferred-address-types="$address_type" \
     --enable-aggregator-routing=true --max-requests-inflight=1000 --max-mutating-requests-inflight=500 \
     "${optional[@]}"
 }
@@ -148,12 +151,14 @@ start_apiserver() {
 # The controller manager lives in the node's mounts too: its provisioner makes
 # the directories of volumes, and the node's kubelet mounts them.
 start_controller_manager() {
+  local grace=120s # a busy machine must not lose its only node
+  [ "$NODES" = 1 ] || grace=50s
   start_in_node kube-controller-manager nsenter --mount="/proc/$(pid_of node)/ns/mnt" "$bin/kube-controller-manager" \
     --kubeconfig="$pki/kube-controller-manager.kubeconfig" --bind-address=127.0.0.1 --leader-elect=false \
     --service-account-private-key-file="$pki/service-account.key" --root-ca-file="$pki/ca.crt" \
     --use-service-account-credentials=true --enable-hostpath-provisioner=true \
     --kube-api-qps=300 --kube-api-burst=600 --concurrent-job-syncs=10 \
-    --terminated-pod-gc-threshold=0 --node-monitor-grace-period=120s --flex-volume-plugin-dir="$state/etc/flexvolume" \
+    --terminated-pod-gc-threshold=0 --node-monitor-grace-period=$grace --flex-volume-plugin-dir="$state/etc/flexvolume" \
     ${FEATURE_GATES:+--feature-gates="$FEATURE_GATES"}
 }
 
@@ -168,17 +173,7 @@ Y
     ${FEATURE_GATES:+--feature-gates="$FEATURE_GATES"}
 }
 
-kubectl() { KUBECACHEDIR="$state/kubectl-cache" "$bin/kubectl" --kubeconfig "$state/kubeconfig" "$@"; }
-
 api_ready() { pid_of kube-apiserver && curl -sf --cacert "$pki/ca.crt" "https://127.0.0.1:$PORT/readyz"; }
-
-# node_ready: the kubelet that we started says so, not the one before it.
-node_ready() {
-  local ready
-  ready=$(kubectl get node localhost -o jsonpath='{.status.conditions[?(@.type=="Ready")]}')
-  [[ $ready == *'"status":"True"'* ]] && [[ $ready =~ \"lastHeartbeatTime\":\"([^\"]*)\" ]] &&
-    ! [[ ${BASH_REMATCH[1]} < $(date -u -r "$state/pid/node" +%FT%TZ) ]]
-}
 
 # explain shows the last words of the parts that have died.
 explain() {
@@ -194,9 +189,11 @@ wait_until_ready() {
   start_controller_manager
   start_scheduler
   wait_for 300 "the default service account" kubectl -n default get serviceaccount default
-  wait_for 300 "the node" node_ready
+  local worker
+  [ "$NODES" != 1 ] || wait_for 300 "the node" node_ready localhost node
+  for worker in $(workers); do wait_for 300 "$worker" node_ready "$worker" "$worker"; done
   wait_for 300 "the scheduler" in_node curl -sfk https://127.0.0.1:10259/readyz
-  make_storage_class
+  if [ "$NODES" = 1 ]; then make_storage_class; else make_local_volumes; fi
   say "node ready"
 }
 
@@ -225,12 +222,15 @@ main() {
   fi
   free_port
   keep_settings
+  mapfile -t parts < <(printf '%s\n' "${parts[@]}" $(workers) | awk '!seen[$0]++')
   select_binaries
   make_keys "$PORT"
   trap explain EXIT
   start_node
   start_etcd
   start_apiserver
+  local worker
+  for worker in $(workers); do start_worker "$worker"; done
   wait_until_ready
   trap - EXIT
   say "up, at https://127.0.0.1:$PORT; to use it:  eval \"\$(${here}/env.sh)\""
