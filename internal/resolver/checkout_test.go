@@ -37,7 +37,7 @@ func (c *catalog) publish(content string) string {
 }
 
 func (c *catalog) serve(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodPost {
+	if remotes.RequestsPack(r) {
 		c.packs.Add(1)
 		time.Sleep(c.delay)
 	}

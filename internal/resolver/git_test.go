@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"millrace/internal/testing/remotes"
@@ -44,6 +46,37 @@ func TestClone(t *testing.T) {
 	f.resolves("git pathInRepo=dir/task configKey=other", "three")
 	f.fails(cloneRef+" configKey=typo", "configKey typo")
 	newFixture(t, reply("canary")).fails(cloneRef, "valid list of git refs")
+}
+
+func TestCloneOverHTTPUsesProtocolV2(t *testing.T) {
+	host := remotes.New(t)
+	unreachable := host.Commit(map[string]string{"dir/task": "old"})
+	host.Git("checkout", "--orphan", "new")
+	commit := host.Commit(map[string]string{"dir/task": "new"})
+	host.Git("branch", "--move", "--force", "main")
+	var refs strings.Builder
+	for i := range 5000 {
+		fmt.Fprintf(&refs, "%s refs/pull/%d/head\n", commit, i)
+	}
+	equal(t, "write", os.WriteFile(filepath.Join(host.Dir, ".git", "packed-refs"), []byte(refs.String()), 0o600), nil)
+	for _, v2 := range []bool{true, false} {
+		var received atomic.Int64
+		f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {
+			if !v2 {
+				r.Header.Del("Git-Protocol")
+			}
+			response := httptest.NewRecorder()
+			host.ServeHTTP(response, r)
+			received.Add(int64(response.Body.Len()))
+			w.WriteHeader(response.Code)
+			_, _ = response.Body.WriteTo(w)
+		})
+		f.resolves(cloneRef, "new")
+		equal(t, "only the wanted refs were sent", received.Load() < 2000, v2)
+		if v2 {
+			f.resolves(cloneRef+" revision="+unreachable, "old")
+		}
+	}
 }
 
 func TestCloneResolvesDeltas(t *testing.T) {

@@ -102,7 +102,16 @@ await_beside() {
   return $status
 }
 
-devcluster/install.sh git gcc libc6-dev ca-certificates chromium fonts-dejavu-core # for the git resolver, the race detector and the live page
+# The server is only unpacked, because installing it would start a system service.
+unpack_sshd() {
+  export SSHD=$PWD/.build/openssh/usr/sbin/sshd
+  mkdir -p .build/openssh /run/sshd # as root, sshd needs this directory and this user
+  id sshd >/dev/null 2>&1 || useradd --system --home-dir /run/sshd --shell /usr/sbin/nologin sshd
+  [ -x "$SSHD" ] || (cd .build/openssh && { apt-get download -qq openssh-server || { apt-get update -qq && apt-get download -qq openssh-server; }; } && dpkg-deb -x ./*.deb .)
+}
+
+devcluster/install.sh openssh-client libwrap0 git gcc libc6-dev ca-certificates chromium fonts-dejavu-core # for the git resolver, the race detector and the live page
+unpack_sshd
 step "lint" make lint
 step "unit tests" make unit
 step "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures

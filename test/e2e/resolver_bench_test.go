@@ -58,7 +58,7 @@ func BenchmarkTwentyTasks(b *testing.B) {
 	}
 	var packs atomic.Int32
 	server := serveOnNode(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost {
+		if remotes.RequestsPack(r) {
 			packs.Add(1)
 		}
 		host.ServeHTTP(w, r)
@@ -124,7 +124,7 @@ func BenchmarkPinnedReference(b *testing.B) {
 	host := remotes.New(b)
 	var fetches atomic.Int32
 	server := serveOnNode(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost {
+		if remotes.RequestsPack(r) {
 			fetches.Add(1)
 		}
 		host.ServeHTTP(w, r)

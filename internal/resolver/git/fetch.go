@@ -26,8 +26,8 @@ import (
 
 // A Remote is a repository together with the credentials for it.
 type Remote interface {
-	// connect starts git-upload-pack. If tryV2 is set, it may request protocol version 2.
-	connect(ctx context.Context, tryV2 bool) (connection, error)
+	// connect starts git-upload-pack. It requests protocol version 2, and the server may answer in version 0.
+	connect(ctx context.Context) (connection, error)
 	// secrets returns the credentials that must be redacted from the server's messages.
 	secrets() []string
 }
@@ -70,60 +70,16 @@ func (s *Session) Close() {
 	}
 }
 
-// connect opens the connection and reads the advertised refs. It requests protocol version 2 only
-// for a commit hash, because in version 0 a server may reject a hash that no ref points to.
+// connect opens the connection and resolves the revision.
 func (s *Session) connect(ctx context.Context) error {
-	conn, err := s.remote.connect(ctx, plumbing.IsHash(s.revision))
+	conn, err := s.remote.connect(ctx)
 	if err != nil {
 		return err
 	}
-	s.conn = conn
-	want, err := s.findRef(egress.Limit(conn, maxRefsBytes, "list of refs"))
-	if err != nil {
-		return s.sanitizeError(err, "list of git refs")
-	}
+	s.conn, s.protocolV2, s.capabilities = conn, false, nil
+	want, err := s.findRevision(ctx)
 	s.wantedHash = cmp.Or(s.wantedHash, want) // after a reconnect, keep the commit from the first connection
-	return nil
-}
-
-func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
-	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // in git's order of precedence
-	found := make([]string, len(names))
-	lines := &packetReader{reader: advertisement}
-	line, err := lines.nextLine()
-	if strings.HasPrefix(line, "# service=") { // over HTTP, this line and a flush packet precede the refs
-		if _, err = lines.next(); err == nil {
-			line, err = lines.nextLine()
-		}
-	}
-	s.protocolV2, s.capabilities = line == "version 2", nil
-	for ; err == nil && line != ""; line, err = lines.nextLine() {
-		ref, capabilities, first := strings.Cut(line, "\x00")
-		if features, isFetch := strings.CutPrefix(line, "fetch="); s.protocolV2 && isFetch {
-			s.capabilities = strings.Fields(features)
-		} else if first {
-			s.capabilities = strings.Fields(capabilities)
-		}
-		if line == "object-format=sha256" || first && s.supports("object-format=sha256") {
-			return plumbing.ZeroHash, egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
-		}
-		if _, stateless := s.conn.(*httpConnection); stateless && first && plumbing.IsHash(s.revision) {
-			break // the hash is already known; only an SSH stream must be read to the end of the refs
-		}
-		hash, name, _ := strings.Cut(ref, " ")
-		if i := slices.Index(names, name); i >= 0 {
-			found[i] = hash
-		}
-	}
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
-	for _, hash := range []string{s.revision, cmp.Or(found...)} {
-		if plumbing.IsHash(hash) {
-			return plumbing.NewHash(hash), nil
-		}
-	}
-	return plumbing.ZeroHash, egress.Errorf("revision %q not found: use a branch, a tag or a full commit hash", s.revision)
+	return err
 }
 
 func (s *Session) supports(capability string) bool {
@@ -184,8 +140,7 @@ func (s *Session) encodeFetchRequest(omitLargeBlobs bool) string {
 		options = append(options, fmt.Sprintf("filter blob:limit=%d", maxObjectBytes))
 	}
 	if s.protocolV2 {
-		const delimiter = "0001"
-		return encodePackets("command=fetch") + delimiter + encodePackets("ofs-delta", "no-progress", "want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
+		return encodePackets("command=fetch") + delimiterPacket + encodePackets("ofs-delta", "no-progress", "want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
 	}
 	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
 		func(c string) bool { return !s.supports(c) || c == "filter" && !omitLargeBlobs })

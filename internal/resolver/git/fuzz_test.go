@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/zlib"
 	"context"
+	"crypto/ed25519"
 	"crypto/sha1"
 	"encoding/binary"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/go-git/go-git/v5/plumbing"
+	"golang.org/x/crypto/ssh"
 )
 
 // An entry is an object of a pack. base is the encoded base of a delta.
@@ -72,7 +74,7 @@ func FuzzServerResponse(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, input []byte) {
 		s := &Session{revision: "HEAD"}
-		_, _ = s.findRef(bytes.NewReader(input))
+		_, _ = s.readRefs(bytes.NewReader(input), []string{"HEAD"})
 		findEntry(input, "file")
 		packs := [][]byte{input}
 		s.protocolV2 = true
@@ -97,6 +99,21 @@ func FuzzParseSSH(f *testing.F) {
 	f.Fuzz(func(t *testing.T, address string) {
 		if parsed, ok := ParseSSH(address); ok && !oneWord.MatchString(parsed.uploadPackCommand()) {
 			t.Errorf("%q runs %s", address, parsed.uploadPackCommand())
+		}
+	})
+}
+
+// Whatever known_hosts holds, a key is trusted only if the file contains it.
+func FuzzKnownHosts(f *testing.F) {
+	key, _ := ssh.NewPublicKey(make(ed25519.PublicKey, ed25519.PublicKeySize))
+	entry := string(ssh.MarshalAuthorizedKey(key))
+	for _, seed := range []string{"host " + entry, "@revoked * " + entry + "h?st,!other " + entry, "|1|AAAA|AAAA " + entry, "@cert-authority\n[\xff*"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, knownHosts string) {
+		keys, err := findHostKeys(knownHosts, "host:2222")
+		if err == nil && keys.check("host:2222", key) == nil && !strings.Contains(knownHosts, strings.Fields(entry)[1]) {
+			t.Errorf("%q trusts a key that it does not list", knownHosts)
 		}
 	})
 }

@@ -1,10 +1,12 @@
 package git
 
 import (
-	"crypto/ed25519"
-	"errors"
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha1" //nolint:gosec // OpenSSH hashes host names with HMAC-SHA1
+	"encoding/base64"
 	"net"
-	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,53 +16,134 @@ import (
 	"millrace/internal/egress"
 )
 
-// hostKeyCheck returns a callback that accepts only the keys that knownHosts lists for host. It
-// also returns those keys' algorithms, so that a server with several keys presents a listed one.
-func hostKeyCheck(knownHosts, host string) (ssh.HostKeyCallback, []string, error) {
-	check, err := parseKnownHosts(knownHosts)
-	if err != nil {
-		return nil, nil, err
-	}
-	// To list the host's entries, check a dummy key: the resulting KeyError contains them.
-	noKey, _ := ssh.NewPublicKey(make(ed25519.PublicKey, ed25519.PublicKeySize))
-	entries, _ := errors.AsType[*knownhosts.KeyError](check(host, &net.TCPAddr{}, noKey))
-	if entries == nil || len(entries.Want) == 0 {
-		return nil, nil, egress.Errorf("known_hosts has no key for %.260s: add the server's verified host key", knownhosts.Normalize(host))
-	}
-	var algorithms []string
-	lines := strings.Split(knownHosts, "\n")
-	for _, entry := range entries.Want {
-		switch {
-		case strings.HasPrefix(strings.TrimSpace(lines[entry.Line-1]), "@cert-authority"):
-			algorithms = append(algorithms, slices.DeleteFunc(ssh.SupportedAlgorithms().HostKeys, func(name string) bool { return !strings.Contains(name, "-cert-") })...)
-		case entry.Key.Type() == ssh.KeyAlgoRSA:
-			algorithms = append(algorithms, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
-		default:
-			algorithms = append(algorithms, entry.Key.Type())
+// The markers of known_hosts lines.
+const (
+	markerNone      = ""
+	markerAuthority = "@cert-authority"
+	markerRevoked   = "@revoked"
+)
+
+// hostKeys holds the keys that a known_hosts file lists for one server, by marker. The matching follows
+// OpenSSH. Package knownhosts rejects a file for one bad line, and matches case and ports more strictly.
+type hostKeys map[string][]ssh.PublicKey
+
+// findHostKeys returns the entries for address, which is a lower-case host:port.
+func findHostKeys(knownHosts, address string) (hostKeys, error) {
+	host, port, _ := net.SplitHostPort(address)
+	names := []string{knownhosts.Normalize(address), "[" + host + "]:" + port, address}
+	keys, withoutPort, hint := hostKeys{}, hostKeys{}, ""
+	for line := range strings.Lines(strings.TrimPrefix(knownHosts, "\ufeff")) {
+		fields := strings.Fields(line)
+		if len(fields) == 0 || fields[0][0] == '#' {
+			continue
+		}
+		switch marker, patterns, key := parseHostLine(fields); {
+		case key == nil:
+			hint = "; known_hosts has an invalid line: use the format that ssh-keyscan prints"
+		case matchesHost(patterns, names):
+			keys[marker] = append(keys[marker], key)
+		case matchesHost(patterns, []string{host}):
+			withoutPort[marker] = append(withoutPort[marker], key)
 		}
 	}
-	slices.Sort(algorithms)
-	return func(host string, _ net.Addr, key ssh.PublicKey) error {
-		if check(host, &net.TCPAddr{}, key) != nil {
-			return egress.Errorf("the host key %s does not match known_hosts or is revoked: verify the server's key and update known_hosts", ssh.FingerprintSHA256(key))
+	for marker, more := range withoutPort {
+		if len(keys[marker]) == 0 || marker == markerRevoked {
+			keys[marker] = append(keys[marker], more...)
 		}
-		return nil
-	}, slices.Compact(algorithms), nil
+	}
+	if len(keys[markerNone])+len(keys[markerAuthority]) == 0 {
+		return nil, egress.Errorf("known_hosts has no key for %.260s: add the server's verified host key%s", names[0], hint)
+	}
+	return keys, nil
 }
 
-// parseKnownHosts parses known_hosts text via a temporary file, since the library reads only files.
-func parseKnownHosts(knownHosts string) (ssh.HostKeyCallback, error) {
-	file, err := os.CreateTemp("", "millrace-known-hosts-")
+// parseHostLine returns a nil key for a malformed line.
+func parseHostLine(fields []string) (marker, patterns string, key ssh.PublicKey) {
+	if fields[0] == markerAuthority || fields[0] == markerRevoked {
+		marker, fields = fields[0], fields[1:]
+	}
+	if len(fields) < 3 {
+		return "", "", nil
+	}
+	blob, err := base64.StdEncoding.DecodeString(fields[2])
 	if err == nil {
-		defer func() { _, _ = file.Close(), os.Remove(file.Name()) }()
-		_, err = file.WriteString(knownHosts)
+		key, err = ssh.ParsePublicKey(blob)
 	}
 	if err != nil {
-		return nil, egress.Errorf("the controller needs a writable temporary directory: %v", err)
+		return "", "", nil
 	}
-	check, err := knownhosts.New(file.Name())
-	if err != nil { // discard err: it may quote the Secret's content
-		return nil, egress.Errorf("known_hosts has an invalid line: use the format that ssh-keyscan prints")
+	return marker, fields[0], key
+}
+
+// matchesHost reports whether a hashed name or a list of patterns matches one of a server's names.
+func matchesHost(patterns string, names []string) (matches bool) {
+	if hashed, ok := strings.CutPrefix(patterns, "|1|"); ok {
+		encodedSalt, want, _ := strings.Cut(hashed, "|")
+		salt, err := base64.StdEncoding.DecodeString(encodedSalt)
+		return err == nil && slices.ContainsFunc(names, func(name string) bool {
+			mac := hmac.New(sha1.New, salt)
+			mac.Write([]byte(name))
+			return base64.StdEncoding.EncodeToString(mac.Sum(nil)) == want
+		})
 	}
-	return check, nil
+	for pattern := range strings.SplitSeq(strings.ToLower(patterns), ",") {
+		pattern, negated := strings.CutPrefix(pattern, "!")
+		if slices.ContainsFunc(names, wildcardMatcher(pattern)) {
+			if negated {
+				return false
+			}
+			matches = true
+		}
+	}
+	return matches
+}
+
+func wildcardMatcher(pattern string) func(string) bool {
+	if strings.ContainsAny(pattern, "*?") {
+		if expression, err := regexp.Compile("^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern)) + "$"); err == nil {
+			return expression.MatchString
+		}
+	}
+	return func(name string) bool { return name == pattern }
+}
+
+func (k hostKeys) lists(marker string, key ssh.PublicKey) bool {
+	return slices.ContainsFunc(k[marker], func(listed ssh.PublicKey) bool { return bytes.Equal(listed.Marshal(), key.Marshal()) })
+}
+
+// algorithms returns the host key algorithms of the listed keys, so that the server presents one of those.
+func (k hostKeys) algorithms() (names []string) {
+	if len(k[markerAuthority]) > 0 {
+		names = slices.DeleteFunc(ssh.SupportedAlgorithms().HostKeys, func(name string) bool { return !strings.Contains(name, "-cert-") })
+	}
+	for _, key := range k[markerNone] {
+		if key.Type() == ssh.KeyAlgoRSA {
+			names = append(names, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
+		} else {
+			names = append(names, key.Type())
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// withoutAlgorithmsOf returns the algorithms that make a server present another type of key.
+func withoutAlgorithmsOf(key ssh.PublicKey, algorithms []string) []string {
+	keyType := strings.NewReplacer(ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA)
+	return slices.DeleteFunc(slices.Clone(algorithms), func(name string) bool { return keyType.Replace(name) == key.Type() })
+}
+
+// check returns an error unless key is listed, or is a valid certificate of a listed authority.
+func (k hostKeys) check(address string, key ssh.PublicKey) error {
+	trusted := k.lists(markerNone, key)
+	if certificate, ok := key.(*ssh.Certificate); ok {
+		checker := ssh.CertChecker{IsHostAuthority: func(ca ssh.PublicKey, _ string) bool {
+			return k.lists(markerAuthority, ca) && !k.lists(markerRevoked, ca)
+		}}
+		trusted = !k.lists(markerRevoked, certificate.Key) && checker.CheckHostKey(address, nil, key) == nil
+	}
+	if !trusted || k.lists(markerRevoked, key) {
+		return egress.Errorf("the host key %s does not match known_hosts or is revoked: verify the server's key and update known_hosts", ssh.FingerprintSHA256(key))
+	}
+	return nil
 }

@@ -36,7 +36,7 @@ func (h HTTP) secrets() []string {
 	return []string{strings.TrimPrefix(h.client().Authorization, "Basic "), h.Token, password}
 }
 
-func (h HTTP) connect(ctx context.Context, _ bool) (connection, error) {
+func (h HTTP) connect(ctx context.Context) (connection, error) {
 	refs := h.URL.JoinPath("info", "refs")
 	refs.RawQuery = "service=git-upload-pack"
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, refs.String(), nil)
@@ -44,6 +44,7 @@ func (h HTTP) connect(ctx context.Context, _ bool) (connection, error) {
 		return nil, egress.Sanitize(err, "URL")
 	}
 	req.Header.Set("User-Agent", userAgent)
+	req.Header.Set("Git-Protocol", requestV2)
 	c := &httpConnection{client: h.client()}
 	resp, err := c.client.Do(req) //nolint:bodyclose // closing the httpConnection closes the body
 	if err != nil {
@@ -72,6 +73,7 @@ func (c *httpConnection) send(ctx context.Context, request string) error {
 		return egress.Sanitize(err, "URL")
 	}
 	req.Header.Set("User-Agent", userAgent)
+	req.Header.Set("Git-Protocol", requestV2)
 	req.Header.Set("Content-Type", "application/x-git-upload-pack-request")
 	req.Header.Set("Accept", "application/x-git-upload-pack-result")
 	resp, err := c.client.Do(req) //nolint:bodyclose // closing the httpConnection closes the body

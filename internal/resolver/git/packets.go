@@ -18,6 +18,12 @@ const (
 
 const maxMessageBytes = 1024
 
+// delimiterPacket separates a command from its arguments in protocol version 2.
+const delimiterPacket = "0001"
+
+// requestV2 is the value of the Git-Protocol header, and of the GIT_PROTOCOL variable.
+const requestV2 = "version=2"
+
 // A serverError is a message that the server sent for the user to read.
 type serverError string
 

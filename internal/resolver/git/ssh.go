@@ -56,18 +56,50 @@ func (a SSHAddress) uploadPackCommand() string {
 
 func (SSH) secrets() []string { return nil }
 
-func (s SSH) connect(ctx context.Context, tryV2 bool) (connection, error) {
+// connect tries each type of listed host key in turn, because known_hosts may have a stale or revoked
+// key beside a valid one of another type.
+func (s SSH) connect(ctx context.Context) (connection, error) {
 	config, err := s.clientConfig()
 	if err != nil {
 		return nil, err
 	}
+	keys, err := findHostKeys(s.KnownHosts, s.Host)
+	if err != nil {
+		return nil, err
+	}
+	var mismatch error // the first, which names the server's preferred key
+	for algorithms := keys.algorithms(); ; {
+		attempt, rejected := *config, make(chan ssh.PublicKey, 1)
+		attempt.HostKeyAlgorithms = algorithms
+		attempt.HostKeyCallback = func(address string, _ net.Addr, key ssh.PublicKey) error {
+			err := keys.check(address, key)
+			if err != nil {
+				rejected <- key // the error ends the connection, so this happens once
+			}
+			return err
+		}
+		c, err := s.dial(ctx, &attempt)
+		if len(rejected) == 0 {
+			if errors.Is(err, errNoListedKeyType) {
+				err = cmp.Or(mismatch, err)
+			}
+			return c, err
+		}
+		mismatch = cmp.Or(mismatch, err)
+		if algorithms = withoutAlgorithmsOf(<-rejected, algorithms); len(algorithms) == 0 || len(algorithms) == len(attempt.HostKeyAlgorithms) {
+			return nil, mismatch
+		}
+	}
+}
+
+func (s SSH) dial(ctx context.Context, config *ssh.ClientConfig) (connection, error) {
 	conn, err := s.Dial(ctx, "tcp", s.Host)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, egress.Sanitize(err, "SSH handshake"))
 	}
 	// The SSH library takes no context, so close the socket to interrupt it when ctx is canceled.
 	c := &sshConnection{conn: conn, stopCloseOnCancel: context.AfterFunc(ctx, func() { _ = conn.Close() })}
-	if err := c.start(s.SSHAddress, config, tryV2); err != nil {
+	if err := c.start(s.SSHAddress, config); err != nil {
 		_ = c.Close()
 		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, handshakeError(err, s.User))
 	}
@@ -83,15 +115,14 @@ func (s SSH) clientConfig() (*ssh.ClientConfig, error) {
 		}
 		signers = append(signers, signer)
 	}
-	config := &ssh.ClientConfig{User: s.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signers...)}}
-	var err error
-	config.HostKeyCallback, config.HostKeyAlgorithms, err = hostKeyCheck(s.KnownHosts, s.Host)
-	return config, err
+	return &ssh.ClientConfig{User: s.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signers...)}}, nil
 }
+
+var errNoListedKeyType = egress.Errorf("the server has no host key of a type that known_hosts lists for it: verify its key and update known_hosts")
 
 func handshakeError(err error, user string) error {
 	if mismatch, ok := errors.AsType[*ssh.AlgorithmNegotiationError](err); ok && mismatch.What == "host key" {
-		return egress.Errorf("the server has no host key of a type that known_hosts lists for it: verify its key and update known_hosts")
+		return errNoListedKeyType
 	} else if ok {
 		return egress.Errorf("the server supports none of the controller's SSH algorithms for %s", mismatch.What)
 	}
@@ -109,7 +140,7 @@ type sshConnection struct {
 	readStderr        func() []byte // blocks until the server closes stderr, then returns the text
 }
 
-func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV2 bool) error {
+func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig) error {
 	conn, channels, requests, err := ssh.NewClientConn(c.conn, address.Host, config)
 	if err != nil {
 		return err
@@ -118,9 +149,7 @@ func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV
 	if err != nil {
 		return err
 	}
-	if tryV2 {
-		_ = session.Setenv("GIT_PROTOCOL", "version=2") // if the server rejects the variable, it uses protocol version 0
-	}
+	_ = session.Setenv("GIT_PROTOCOL", requestV2) // if the server rejects the variable, it uses protocol version 0
 	// Creating these pipes can fail only after session.Start, so the errors are ignored.
 	c.stdin, _ = session.StdinPipe()
 	c.stdout, _ = session.StdoutPipe()

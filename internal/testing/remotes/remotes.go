@@ -132,3 +132,13 @@ func RequireLogin(user, password string, next http.Handler) http.Handler {
 		next.ServeHTTP(w, r)
 	})
 }
+
+// RequestsPack reports whether r asks git for a pack, not for refs. The body stays readable.
+func RequestsPack(r *http.Request) bool {
+	if r.Method != http.MethodPost {
+		return false
+	}
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	return !bytes.Contains(body, []byte("command=ls-refs"))
+}
