@@ -21,7 +21,7 @@
 //     time, and one that can never fit does not hold them back.
 //  7. A waiting pod does not choose the node of a coscheduling group, does not mount a
 //     ReadWriteOncePod PVC, and mounts a ReadWriteOnce PVC only on the node that already has it.
-//     It preempts no pod.
+//     It preempts no pod, and does not wait behind a scheduling gate.
 //  8. For a run that has not opted in, an event causes no reconcile and no decode, unless the
 //     run's pod lacks quota or room while waiting pods exist.
 //

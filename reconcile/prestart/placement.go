@@ -79,10 +79,3 @@ func followsPredecessors(pod *corev1.Pod, predecessors []placement, claims map[s
 func needsOwnResources(pod *corev1.Pod) bool {
 	return len(pod.Spec.ResourceClaims) > 0 || slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Ephemeral != nil })
 }
-
-// mayPreempt reports whether the scheduler could evict a pod of default priority for the pod, which
-// has passed admission.
-func mayPreempt(pod *corev1.Pod) bool {
-	never := pod.Spec.PreemptionPolicy != nil && *pod.Spec.PreemptionPolicy == corev1.PreemptNever
-	return pod.Spec.Priority != nil && *pod.Spec.Priority > 0 && !never
-}

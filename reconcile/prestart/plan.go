@@ -26,7 +26,7 @@ const (
 	Adopted       Outcome = "adopted"       // its TaskRun adopted it
 	Unneeded      Outcome = "unneeded"      // no TaskRun will adopt it
 	GaveWay       Outcome = "gave_way"      // it could have been in a real pod's way
-	Unschedulable Outcome = "unschedulable" // the scheduler found no node for it
+	Unschedulable Outcome = "unschedulable" // the scheduler found no node for it, or it has a scheduling gate
 	Failed        Outcome = "failed"        // it was evicted, or its containers exited
 	Discarded     Outcome = "discarded"     // another client deleted it, usually a TaskRun that needs a different pod
 )
@@ -109,7 +109,7 @@ func (o observation) whyDelete(pod *corev1.Pod) Outcome {
 		return Unneeded
 	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
 		return Failed
-	case isUnschedulable: // in the scheduler's queue, it would compete with real pods for the next room
+	case isUnschedulable, isGated(pod): // in a queue, it would compete with real pods for the next room
 		return Unschedulable
 	case !followsPredecessors(pod, o.placementsOf(o.upcoming[i].After), o.claims):
 		return GaveWay

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -36,7 +37,7 @@ type Upcoming struct {
 	After []string      // the names of the running TaskRuns that Run waits for
 }
 
-// Parts are the dependencies of a Manager. Only ManagedBy is optional.
+// Parts are the dependencies of a Manager. Only PriorityClasses and ManagedBy are optional.
 type Parts struct {
 	// The informer of Pods must extract PodFacets, and that of TaskRuns the status and reason of
 	// the Succeeded condition.
@@ -47,6 +48,8 @@ type Parts struct {
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
 	// Count is called once for each Outcome of each pod.
 	Count func(Outcome)
+	// PriorityClasses lists the cluster's classes. Without it, no pod is assumed to have a negative priority.
+	PriorityClasses func(context.Context) ([]schedulingv1.PriorityClass, error)
 	// ManagedBy lists the values of spec.managedBy that this controller handles. Default: crds.ManagedBy.
 	ManagedBy []string
 }
@@ -225,10 +228,8 @@ func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcomin
 	if err := m.readClaims(ctx, pod, o.claims); err != nil || !followsPredecessors(pod, o.placementsOf(u.After), o.claims) {
 		return nil, err
 	}
-	if pod.Spec.PriorityClassName != "" { // a dry run reveals the priority without the permission to read PriorityClasses
-		if admitted, err := m.parts.Client.CreatePod(ctx, pod, true); err != nil || mayPreempt(admitted) {
-			return nil, err
-		}
+	if disturbs, err := m.disturbsOthers(ctx, pod); disturbs {
+		return nil, err
 	}
 	return pod, nil
 }

@@ -1,6 +1,7 @@
 package prestart
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -238,9 +240,44 @@ func TestShortageEnqueuesOnlyRunsInTheWay(t *testing.T) {
 	})
 }
 
+// Guarantee 7: admission decides the priority and the scheduling gates.
+func TestWaitingPodDisturbsNoOtherPod(t *testing.T) {
+	priority := func(value int32) option { return func(p *corev1.Pod) { p.Spec.Priority = &value } }
+	never := func(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }
+	gated := func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/queue"}} }
+	for name, tc := range map[string]struct {
+		admission   []option
+		lowestClass int32
+		created     bool
+	}{
+		"no class":                {nil, 1000, true},
+		"global default":          {[]option{priority(5)}, 5, false},
+		"a negative class exists": {nil, -1, false},
+		"the lowest class":        {[]option{priority(-1)}, -1, true},
+		"never preempts":          {[]option{priority(5), never}, -1, true},
+		"gated":                   {[]option{gated}, 1000, false},
+	} {
+		withRig(t, func(r *rig) {
+			r.admission = tc.admission
+			r.parts.PriorityClasses = func(context.Context) ([]schedulingv1.PriorityClass, error) {
+				return []schedulingv1.PriorityClass{{Value: tc.lowestClass}}, nil
+			}
+			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+			if r.sync(upcoming("b", "a")); (len(r.log) > 0) != tc.created {
+				t.Errorf("%s: got %q, want a pod: %t", name, r.log, tc.created)
+			}
+		})
+	}
+	withRig(t, func(r *rig) { // an earlier release created this pod
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		r.cache(fifo.Updated, waitingPod("b", gated))
+		r.sync(upcoming("b", "a"))
+		r.expect("delete b-pod")
+	})
+}
+
 // Guarantee 7: the checks that need the API server.
 func TestPodsThatMustNotWait(t *testing.T) {
-	priority := func(class string) []option { return []option{func(p *corev1.Pod) { p.Spec.PriorityClassName = class }} }
 	for _, tc := range []struct {
 		shape  []option
 		access corev1.PersistentVolumeAccessMode
@@ -248,8 +285,6 @@ func TestPodsThatMustNotWait(t *testing.T) {
 	}{
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOnce, "get disk, create b-pod, created"},
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk"},
-		{priority("low"), "", "create b-pod, created"},
-		{priority("high"), "", ""},
 	} {
 		withRig(t, func(r *rig) {
 			r.shape, r.access = tc.shape, tc.access

@@ -117,6 +117,8 @@ type rig struct {
 	shape   []option // applied to each built pod
 	apiErr  error    // returned by each write
 	access  corev1.PersistentVolumeAccessMode
+
+	admission []option // applied in a dry run
 }
 
 func withRig(t *testing.T, test func(*rig)) {
@@ -200,7 +202,9 @@ func (r *rig) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev
 	}
 	if dryRun {
 		admitted := pod.DeepCopy()
-		admitted.Spec.Priority = new(map[string]int32{"high": 1, "low": -1}[pod.Spec.PriorityClassName])
+		for _, admit := range r.admission {
+			admit(admitted)
+		}
 		return admitted, nil
 	}
 	r.logf("create %s", pod.Name)

@@ -1,0 +1,47 @@
+package prestart
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/rest"
+)
+
+// PriorityClasses returns a function for Parts.PriorityClasses. It reads the API server's watch cache.
+func PriorityClasses(client rest.Interface) func(context.Context) ([]schedulingv1.PriorityClass, error) {
+	return func(ctx context.Context) ([]schedulingv1.PriorityClass, error) {
+		var list schedulingv1.PriorityClassList
+		err := client.Get().MaxRetries(0).AbsPath("/apis/scheduling.k8s.io/v1/priorityclasses").Param("resourceVersion", "0").Do(ctx).Into(&list)
+		return list.Items, err
+	}
+}
+
+// disturbsOthers reports whether the pod could preempt another pod, or take a place in a queue such as
+// Kueue's. A dry run shows the priority and the scheduling gates that admission gives the pod.
+func (m *Manager) disturbsOthers(ctx context.Context, pod *corev1.Pod) (bool, error) {
+	admitted, err := m.parts.Client.CreatePod(ctx, pod, true)
+	if err != nil || isGated(admitted) {
+		return true, err
+	}
+	priority := int32(0)
+	if admitted.Spec.Priority != nil {
+		priority = *admitted.Spec.Priority
+	}
+	switch policy := admitted.Spec.PreemptionPolicy; {
+	case policy != nil && *policy == corev1.PreemptNever:
+		return false, nil
+	case priority > 0, m.parts.PriorityClasses == nil: // a pod without a class has priority 0
+		return priority > 0, nil
+	}
+	classes, err := m.parts.PriorityClasses(ctx)
+	if err != nil && !apierrors.IsForbidden(err) { // the RBAC rules of 0.3.0 lack this permission
+		return true, fmt.Errorf("list PriorityClasses: %w", err)
+	}
+	return slices.ContainsFunc(classes, func(c schedulingv1.PriorityClass) bool { return c.Value < priority }), nil
+}
+
+func isGated(pod *corev1.Pod) bool { return len(pod.Spec.SchedulingGates) > 0 }
