@@ -47,8 +47,8 @@ const (
 	ReadyValue      = "READY"
 )
 
-// AnnotationNoSidecars is "true" on a pod if the webhook set AnnotationReady at admission, because
-// the pod has no sidecar. On a new pod, any other value keeps the webhook from doing so.
+// AnnotationNoSidecars is "true" on a pod that was created with AnnotationReady, because it has
+// no sidecar. It is "false" if admission injected one, so the pod was created again without it.
 const AnnotationNoSidecars = "millrace.dev/no-sidecars"
 
 // PolicySidecars names the ValidatingAdmissionPolicy, and its binding, that rejects a pod that has a

@@ -7,9 +7,7 @@
 //  1. A well-formed review gets HTTP 200 and its UID. Any other request gets a Status with
 //     code 400, 405, 413 or 415. A panic fails only its own request, with code 500.
 //  2. An invalid object is rejected with reason Invalid, code 422 and one cause per field.
-//  3. A patch contains only the changes made by crds/fields and by defaulting. At
-//     PathManagedFields, it only removes managedFields from a new object, and marks a pod without
-//     sidecars as ready.
+//  3. A patch contains only the changes made by crds/fields and by defaulting.
 //  4. Deletes, subresources, terminating objects and updates that keep the spec are always
 //     allowed, so labels and finalizers stay editable when the rules change.
 //  5. A conversion keeps the order of objects, and fails entirely if one object fails.

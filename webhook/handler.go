@@ -22,6 +22,7 @@ const (
 	PathValidate = "/validate"
 	PathConvert  = "/convert"
 
+	// PathManagedFields allows every request unchanged. The manifests of 0.3.0 call it.
 	PathManagedFields = "/managedfields"
 )
 
@@ -37,8 +38,9 @@ type Config struct {
 	// AtOnce limits concurrent AdmissionReviews under 32 KiB, to bound memory. Larger ones and
 	// ConversionReviews each have a separate limit of AtOnce/8. The default is 16.
 	AtOnce int
-	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod
-	// without sidecars marked as ready. Nil means false.
+	// SidecarPolicyInstalled has no effect.
+	//
+	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
 	SidecarPolicyInstalled func() bool
 	// Trace holds optional hooks.
 	Trace Trace
@@ -55,9 +57,6 @@ type Trace struct {
 func (c Config) withDefaults() Config {
 	if c.Options == nil {
 		c.Options = func() validation.Options { return validation.Options{} }
-	}
-	if c.SidecarPolicyInstalled == nil {
-		c.SidecarPolicyInstalled = func() bool { return false }
 	}
 	if c.Limit == 0 {
 		c.Limit = 3 << 20
@@ -94,9 +93,7 @@ func NewHandler(cfg Config) http.Handler {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) })
 	})
 	add(PathManagedFields, cfg.Limit, small, large, func(body []byte) (any, error) {
-		return handleAdmission(body, func(req admissionRequest) admissionResult {
-			return admissionResult{patch: append(removeManagedFields(req).patch, readyPatch(req, cfg.SidecarPolicyInstalled)...)}
-		})
+		return handleAdmission(body, func(admissionRequest) admissionResult { return admissionResult{} })
 	})
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux

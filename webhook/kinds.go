@@ -98,7 +98,6 @@ func newRunHandler[T any, P interface {
 		setDefaults(d, object)
 		if !req.isUpdate {
 			maps.DeleteFunc(P(object).GetAnnotations(), func(name, _ string) bool { return crds.IsReservedAnnotation(name) })
-			dropManagedFields(P(object))
 			dropCopiedState(object)
 		}
 	}, validate, validateUpdate, versions)

@@ -1,6 +1,6 @@
-# The webhook marks a pod without sidecars as ready. This policy sees the final pod, and rejects it
-# if a sidecar was injected after that. The controller then creates a pod that waits for the
-# sidecar. Without the policy or its binding, the webhook marks no pod.
+# The controller creates a pod without sidecars as ready, which saves a write. This policy sees the
+# pod after admission, and rejects it if a webhook injected a sidecar. The controller then creates a
+# pod that waits for the sidecar. Without the policy or its binding, every pod waits.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -12,7 +12,7 @@ spec:
     namespaceSelector: {}
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE], scope: "*"}
-    # The selector of the webhook.
+    # The selector spares most other pods the evaluation of the condition.
     objectSelector:
       matchExpressions:
       - {key: app.kubernetes.io/managed-by, operator: Exists}

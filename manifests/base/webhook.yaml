@@ -66,41 +66,6 @@ webhooks:
   # skipped, even with a deletionTimestamp.
   - name: not-being-deleted
     expression: "request.operation == 'CREATE' || !has(object.metadata.deletionTimestamp)"
-# Removes managedFields from the pods and runs that the controller creates, and marks a pod
-# without sidecars as ready (see policy.yaml).
-# Without this entry, runs work the same but write more to etcd.
-- name: managedfields.millrace.dev
-  admissionReviewVersions: [v1]
-  clientConfig:
-    service: {name: millrace-webhook, namespace: tekton-pipelines, path: /managedfields, port: 443}
-  rules:
-  - apiGroups: [""]
-    apiVersions: [v1]
-    resources: [pods]
-    operations: [CREATE]
-    scope: Namespaced
-  - apiGroups: [tekton.dev]
-    apiVersions: [v1]
-    resources: [taskruns, pipelineruns]
-    operations: [CREATE]
-    scope: Namespaced
-  matchPolicy: Equivalent
-  failurePolicy: Ignore
-  # An unreachable webhook delays each of these creates by this long.
-  timeoutSeconds: 1
-  sideEffects: None
-  # A later webhook may inject a sidecar.
-  reinvocationPolicy: IfNeeded
-  namespaceSelector:
-    matchExpressions:
-    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [tekton-pipelines, kube-system]}
-  # The selector spares most other pods the evaluation of the condition.
-  objectSelector:
-    matchExpressions:
-    - {key: app.kubernetes.io/managed-by, operator: Exists}
-  matchConditions:
-  - name: by-the-controller
-    expression: request.userInfo.username == 'system:serviceaccount:tekton-pipelines:millrace-controller'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
