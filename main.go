@@ -11,6 +11,7 @@
 //	TaskRun                            itself, and the PipelineRun that owns it
 //	CustomRun                          the PipelineRun that owns it
 //	Pod                                the TaskRun that owns it; with prestart, also PipelineRuns
+//	Node                               the TaskRuns on it, if its readiness changed
 //	Pipeline, Task, StepAction,
 //	ServiceAccount, LimitRange         nothing: reconcilers only read these caches
 //
@@ -24,7 +25,6 @@ import (
 	"os"
 	"runtime/debug"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -40,6 +40,7 @@ import (
 	"millrace/reconcile/prestart"
 	"millrace/reconcile/taskrun"
 	"millrace/reflector"
+	"millrace/transform"
 	"millrace/wire"
 )
 
@@ -70,6 +71,7 @@ type app struct {
 	// Facets are fields that can be read without decoding the object.
 	taskRunFacets, pipelineRunFacets, customRunFacets pipelinerun.Facets
 	activeTaskRuns, activePipelineRuns                runs.Active
+	nodeState                                         func(name string) string // nil if Nodes are not watched
 
 	concurrencyGroups                        concurrency.Groups
 	waitingPods                              *prestart.Manager
@@ -90,7 +92,9 @@ func newApp(scope *manager.Scope) *app {
 	a.watchPipelineRuns(succeeded)
 	a.watchTaskRuns(succeeded)
 	a.watchCustomRuns()
-	a.watchPods()
+	nodeFacets := runs.NewNodeFacets()
+	a.watchPods(nodeFacets.PodPhase, nodeFacets.PodNode)
+	a.watchNodes(nodeFacets)
 	a.watchReferences()
 
 	a.addTaskRunWorkers()
@@ -168,10 +172,9 @@ func (a *app) watchCustomRuns() {
 
 // watchPods enqueues the owning TaskRun on every event. A deleted or completed pod is
 // urgent: its run skips any backoff and goes ahead of runs that have not started.
-func (a *app) watchPods() {
-	phase := wire.NewFacetOf[corev1.Pod]("status.phase")
+func (a *app) watchPods(phase, node wire.Facet) {
 	a.pods = a.newInformer(a.API.Core, "pods", reflector.Config{
-		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase), LabelSelector: taskrun.PodSelector,
+		Kind: "Pod", Format: wire.Protobuf, Facets: append(prestart.PodFacets(), phase, node), LabelSelector: taskrun.PodSelector,
 	})
 	a.pods.Live = a.activeTaskRuns.OwnerRunning
 	a.pods.Handlers = []func(indexer.Change){
@@ -180,6 +183,23 @@ func (a *app) watchPods() {
 		handler.When(a.Leading, a.concurrencyGroups.WatchPods(a.pods.Indexer, a.API.Core, taskrun.PodSelector)),
 		handler.When(predicate.And(a.Leading, podLeftPending(phase)), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
 	}
+}
+
+// watchNodes lets a TaskRun report that its node is not ready. The cache keeps little more than each
+// node's name and Ready facet. Nodes belong to no shard, and a single-namespace installation may not read them.
+func (a *app) watchNodes(facets runs.NodeFacets) {
+	if a.Config.WatchNamespace != "" {
+		return
+	}
+	hooks, store := a.InformerHooks("nodes"), indexer.New("nodes")
+	strip := transform.Cut(wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
+	deltas := fifo.New(store, hooks.FIFO(fifo.Config{Transform: strip}))
+	cfg := hooks.Reflector(reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{facets.NodeReady}, Room: deltas.Room})
+	cfg.ShardSelector = ""
+	informer := hooks.Register(reflector.New(a.API.Core, "nodes", deltas, cfg), deltas, store)
+	nodes := runs.NewNodes(store, a.pods.Indexer, facets)
+	informer.Optional, a.nodeState = true, nodes.State
+	informer.Handlers = []func(indexer.Change){handler.When(a.Leading, nodes.EnqueueTaskRuns(a.taskRunController.queue))}
 }
 
 // watchReferences caches the resources that runs refer to. They have no handlers.

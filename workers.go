@@ -97,6 +97,7 @@ func (a *app) addTaskRunWorkers() {
 			LimitRanges:    indexer.Read[corev1.LimitRange](a.limitRanges.Indexer).List,
 			Pod:            indexer.Read[corev1.Pod](a.pods.Indexer).Get,
 			PreviousNode:   coschedule.PreviousNodes(a.pods.Indexer),
+			NodeState:      a.nodeState,
 			KnownPod:       a.pods.Known,
 			TaskRuns:       a.taskRuns.Indexer,
 			Pods:           a.pods.Indexer,
@@ -110,6 +111,8 @@ func (a *app) addTaskRunWorkers() {
 
 		Resolution: a.resolutionHooks(c),
 		Groups:     &a.concurrencyGroups,
+
+		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
 	})
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
@@ -118,7 +121,7 @@ func (a *app) addTaskRunWorkers() {
 // addPrestart connects the manager of waiting pods. It has no workers: its handlers enqueue
 // PipelineRuns, and it writes during their reconciles.
 func (a *app) addPrestart() {
-	a.waitingPods = prestart.New(prestart.Parts{
+	parts := prestart.Parts{
 		Pods: a.pods.Indexer, TaskRuns: a.taskRuns.Indexer, PipelineRuns: a.pipelineRuns.Indexer,
 		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
 		Client: prestart.APIClient{Core: a.API.Core},
@@ -127,7 +130,11 @@ func (a *app) addPrestart() {
 		},
 		Count:     a.Metrics.Prestart(),
 		ManagedBy: a.Config.ManagedBy,
-	})
+	}
+	if a.Config.WatchNamespace == "" { // PriorityClasses are cluster-scoped
+		parts.PriorityClasses = prestart.PriorityClasses(a.API.Core)
+	}
+	a.waitingPods = prestart.New(parts)
 	a.pods.Handlers = append(a.pods.Handlers, handler.When(a.Leading, a.waitingPods.HandlePod))
 	a.taskRuns.Handlers = append(a.taskRuns.Handlers, handler.When(a.Leading, a.waitingPods.HandleTaskRun))
 }

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -126,6 +127,9 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	})
 	f.StringVar(&s.scriptFile, "script_file", "", "`file` to write the script to")
 	f.StringVar(&entrypoint, "entrypoint", "", "the `command` to run; its arguments follow --")
+	var archWords []string
+	f.Func("arch_word", "`GOARCH=word` of the image's command on that architecture; may be repeated", repeatedFlag(&archWords))
+	defaultWords := f.Uint("default_words", 0, "how many leading `words` of the command -arch_word replaces")
 
 	err := f.Parse(args)
 	if *index >= 0 { // also after an error, so that the later steps learn of it
@@ -146,8 +150,22 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		s.ignoreExitCode = onError == "continue"
 		s.continueOnError = s.ignoreExitCode || onError == "continueAndFail"
 	}
-	s.command = append([]string{entrypoint}, f.Args()...)
+	s.command = commandFor(runtime.GOARCH, append([]string{entrypoint}, f.Args()...), archWords, *defaultWords)
 	return s, s.validate(onError)
+}
+
+// commandFor replaces the first n words of command with those that archWords has for the architecture, if any.
+func commandFor(architecture string, command, archWords []string, n uint) []string {
+	var own []string
+	for _, entry := range archWords {
+		if word, ok := strings.CutPrefix(entry, architecture+"="); ok {
+			own = append(own, word)
+		}
+	}
+	if own == nil {
+		return command
+	}
+	return append(own, command[min(n, uint(len(command))):]...)
 }
 
 func (s stepRunner) validate(onError string) error {

@@ -30,6 +30,9 @@ type Informer struct {
 	Handlers  []func(indexer.Change)
 	// Live selects objects that are in use and must stay uncompressed. Nil selects none.
 	Live func(*wire.Object) bool
+	// Optional means that the replica is ready without this cache, so that an installation whose
+	// RBAC rules predate the informer keeps working.
+	Optional bool
 }
 
 // newInformer builds an informer for an object that the manager itself watches,

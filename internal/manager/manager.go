@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -267,7 +268,8 @@ func (p *process) checkReady(ctx context.Context) error {
 	informers, shardingErr := p.unshardedInformers(), error(nil)
 	if !p.shardBecameReady.Load() {
 		if s != nil {
-			informers = append(p.excludeBlockedOnConversion(s.Informers()), informers...)
+			required := slices.DeleteFunc(s.Informers(), func(c Informer) bool { return c.Optional })
+			informers = append(p.excludeBlockedOnConversion(required), informers...)
 		}
 		shardingErr = p.checkShardingReady()
 	}

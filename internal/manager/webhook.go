@@ -101,7 +101,6 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 		informerFor(api.admissionRegistration, "", "validatingadmissionpolicies", crds.PolicySidecars, "ValidatingAdmissionPolicy", strip),
 		informerFor(api.admissionRegistration, "", "validatingadmissionpolicybindings", crds.PolicySidecars, "ValidatingAdmissionPolicyBinding", strip),
 	}
-	h.cfg.SidecarPolicyInstalled = h.sidecarPolicyInstalled
 
 	h.certificateKeeper = certificate.New(
 		certificate.Config{DNSName: cfg.WebhookService + "." + cfg.Namespace + ".svc", SecretName: webhookSecretName},
@@ -138,10 +137,11 @@ func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, regi
 // new policies once a second.
 const policyLoadTime = 5 * time.Second
 
-// sidecarPolicyInstalled reports whether crds.PolicySidecars and its binding are in effect. It is
-// false if the controller may not watch them.
-func (h webhookServer) sidecarPolicyInstalled() bool {
-	return !slices.ContainsFunc(h.policyInformers, func(c Informer) bool {
+// SidecarPolicyInstalled reports whether crds.PolicySidecars and its binding are in effect. It is
+// false if the webhook is off, or if the controller may not watch them.
+func (s *Scope) SidecarPolicyInstalled() bool {
+	informers := s.process.webhook.policyInformers
+	return len(informers) > 0 && !slices.ContainsFunc(informers, func(c Informer) bool {
 		object, ok, err := indexer.Read[metav1.PartialObjectMetadata](c.Indexer).Get(types.NamespacedName{Name: crds.PolicySidecars})
 		return !ok || err != nil || time.Since(object.CreationTimestamp.Time) < policyLoadTime
 	})

@@ -84,20 +84,45 @@ func Image(descriptor *remote.Descriptor) (v1.Image, error) {
 	if !descriptor.MediaType.IsIndex() {
 		return descriptor.Image()
 	}
-	index, err := descriptor.ImageIndex()
+	index, linux, err := linuxImages(descriptor)
 	if err != nil {
 		return nil, err
+	}
+	return index.Image(linux[max(indexOfArchitecture(linux, runtime.GOARCH), 0)].Digest)
+}
+
+// ImageFor returns the Linux image for an architecture, or nil if the manifest is not an index that has one.
+func ImageFor(descriptor *remote.Descriptor, architecture string) (image v1.Image, err error) {
+	if descriptor.MediaType.IsIndex() {
+		index, linux, err := linuxImages(descriptor)
+		if err != nil {
+			return nil, err
+		}
+		if i := indexOfArchitecture(linux, architecture); i >= 0 {
+			return index.Image(linux[i].Digest)
+		}
+	}
+	return image, nil
+}
+
+func linuxImages(descriptor *remote.Descriptor) (v1.ImageIndex, []v1.Descriptor, error) {
+	index, err := descriptor.ImageIndex()
+	if err != nil {
+		return nil, nil, err
 	}
 	manifest, err := index.IndexManifest()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	linux := slices.DeleteFunc(manifest.Manifests, func(d v1.Descriptor) bool { return d.Platform != nil && d.Platform.OS != "linux" })
 	if len(linux) == 0 {
-		return nil, egress.Errorf("the image index has no Linux image")
+		return nil, nil, egress.Errorf("the image index has no Linux image")
 	}
-	native := slices.IndexFunc(linux, func(d v1.Descriptor) bool { return d.Platform != nil && d.Platform.Architecture == runtime.GOARCH })
-	return index.Image(linux[max(native, 0)].Digest)
+	return index, linux, nil
+}
+
+func indexOfArchitecture(images []v1.Descriptor, architecture string) int {
+	return slices.IndexFunc(images, func(d v1.Descriptor) bool { return d.Platform != nil && d.Platform.Architecture == architecture })
 }
 
 type sizeLimitedTransport struct{ next http.RoundTripper }

@@ -22,6 +22,10 @@ spec:
       # Longer than the workers' drain timeout, so that the leader has time to release its Lease.
       terminationGracePeriodSeconds: 40
       nodeSelector: {kubernetes.io/os: linux}
+      # Replace a replica on a lost node after 30 seconds instead of five minutes.
+      tolerations:
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       # No runAsUser: the image's user applies, unless the platform assigns a UID as OpenShift does.
       securityContext:
         runAsNonRoot: true

@@ -95,10 +95,14 @@ kind: ClusterRole
 metadata:
   name: millrace-cluster
 rules:
-# To move an affinity assistant off a cordoned node.
+# To report that a run's node is not ready, and to move an affinity assistant off a cordoned node.
 - apiGroups: [""]
   resources: [nodes]
-  verbs: [get]
+  verbs: [get, list, watch]
+# To prestart only pods that cannot preempt others.
+- apiGroups: [scheduling.k8s.io]
+  resources: [priorityclasses]
+  verbs: [list]
 # To authenticate and authorize requests to /debug. See debug.yaml.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]
@@ -106,7 +110,7 @@ rules:
 - apiGroups: [authorization.k8s.io]
   resources: [subjectaccessreviews]
   verbs: [create]
-# To check that the policy exists before the webhook marks a pod as ready. See policy.yaml.
+# To check that the policy exists before the controller creates a pod that is already ready. See policy.yaml.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
   resourceNames: [millrace-sidecars]

@@ -1,7 +1,8 @@
-// Package retrywait stores a TaskRun's failed attempt while the retry waits for its backoff.
+// Package retrywait stores a TaskRun's failed attempt while the retry waits for its backoff, or for
+// the attempt's pod to stop.
 //
 // The attempt stays in the status, with its podName, startTime and steps, and moves to
-// retriesStatus when the backoff ends. tkn needs that: it finds no logs without podName and
+// retriesStatus when the wait ends. tkn needs that: it finds no logs without podName and
 // startTime, and stops waiting for another pod once retriesStatus has an entry for every retry.
 //
 // A release that does not read the annotation sees an attempt whose pod has failed, and retries it.

@@ -49,7 +49,7 @@ func adoptPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o *o
 	patch, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{
 			"uid": a.UID, "resourceVersion": a.Version, "ownerReferences": a.Owners,
-			"labels": a.Labels, "annotations": a.Annotations, "managedFields": []struct{}{{}},
+			"labels": a.Labels, "annotations": a.Annotations,
 		},
 		"spec": map[string]any{"activeDeadlineSeconds": a.Deadline},
 	})

@@ -239,8 +239,12 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 		"rejected by the kubelet": {"", func(c *cluster) { c.kubelet(corev1.PodStatus{Phase: corev1.PodFailed}) }, "it has stopped"},
 		"unschedulable":           {"", func(c *cluster) { c.kubelet(condition(corev1.PodScheduled, corev1.ConditionFalse)) }, "it cannot be scheduled"},
 		"preempted":               {"", func(c *cluster) { c.kubelet(condition(corev1.DisruptionTarget, corev1.ConditionTrue)) }, "it is being deleted"},
-		"terminating":             {"", func(c *cluster) { c.pod().DeletionTimestamp = new(metav1.Now()) }, "it is being deleted"},
-		"released by a user":      {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" }, "its steps were released without a TaskRun"},
+		"node is unreachable": {"", func(c *cluster) {
+			c.pod().Spec.NodeName, c.rec.deps.Caches.NodeState = "n", func(string) string { return "is unreachable" }
+		}, `node "n" is unreachable`},
+		"only the pod shows its node's state": {"", func(c *cluster) { c.pod().Spec.NodeName = "n"; c.kubelet(markedNotReady()) }, `node "n" is not ready`},
+		"terminating":                         {"", func(c *cluster) { c.pod().DeletionTimestamp = new(metav1.Now()) }, "it is being deleted"},
+		"released by a user":                  {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" }, "its steps were released without a TaskRun"},
 		"slow to mount a Secret": {"", func(c *cluster) {
 			c.pod().Spec.Volumes[1].Secret = &corev1.SecretVolumeSource{}
 			c.kubelet(condition(corev1.PodReadyToStartContainers, corev1.ConditionFalse))

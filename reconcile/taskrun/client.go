@@ -211,14 +211,10 @@ func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid t
 	})
 }
 
-// MarkPodReady implements ReadyMarker. It also clears managedFields, so that the API server
-// skips field tracking in each status update from the kubelet.
+// MarkPodReady implements ReadyMarker.
 func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
 	return c.patchPod(ctx, key, map[string]any{
-		"metadata": map[string]any{
-			"uid": uid, "annotations": map[string]string{layout.AnnotationReady: layout.ReadyValue},
-			"managedFields": []struct{}{{}},
-		},
+		"metadata": map[string]any{"uid": uid, "annotations": map[string]string{layout.AnnotationReady: layout.ReadyValue}},
 	})
 }
 

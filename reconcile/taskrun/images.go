@@ -30,6 +30,16 @@ type Image struct {
 	Cmd        []string
 	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.
 	StopSignal string
+	// Architectures holds the images of a multi-platform index that differ in the fields above, by GOARCH.
+	Architectures map[string]Image
+}
+
+func (i Image) forPod() pod.Image {
+	image := pod.Image{Pinned: i.Pinned, Entrypoint: i.Entrypoint, Cmd: i.Cmd, StopSignal: i.StopSignal, Architectures: map[string]pod.Image{}}
+	for architecture, other := range i.Architectures {
+		image.Architectures[architecture] = other.forPod()
+	}
+	return image
 }
 
 func (r *Reconciler) lookUpImages(ctx context.Context, o *observation, images []string) error {
@@ -53,5 +63,5 @@ func (r *Reconciler) lookUpImage(ctx context.Context, run types.UID, image strin
 		return pod.ImageLookup{Err: errors.New("image lookups are not configured: set Parts.Images")}
 	}
 	found, err := r.deps.Images.Entrypoint(context.WithValue(ctx, runUIDContextKey{}, run), image, secrets)
-	return pod.ImageLookup{Image: pod.Image(found), Err: registry.NameMissing(err, missing)}
+	return pod.ImageLookup{Image: found.forPod(), Err: registry.NameMissing(err, missing)}
 }

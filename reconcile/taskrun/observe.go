@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -189,6 +190,14 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 		r.deps.Gate.Wrote(run, r.deps.Caches.Pods, pod.ResourceVersion)
 	}
 	return nil
+}
+
+// observeNode reads the state of the node that the attempt's pod, or its waiting pod, is bound to.
+func (r *Reconciler) observeNode(o *observation) {
+	o.NodeState = ""
+	if pod := cmp.Or(o.Pod, o.Waiting); pod != nil && pod.Spec.NodeName != "" && r.deps.Caches.NodeState != nil {
+		o.NodeState = r.deps.Caches.NodeState(pod.Spec.NodeName)
+	}
 }
 
 // observeConcurrencySlot requests a slot for a run in a concurrency group, or reads its queue position.

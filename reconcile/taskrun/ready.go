@@ -2,23 +2,38 @@ package taskrun
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
-// submitPod creates the pod. The webhook marks a pod without sidecars as ready, and
-// crds.PolicySidecars rejects the pod if a sidecar is injected after that. submitPod then creates a
-// pod that the webhook does not mark.
-func submitPod(ctx context.Context, client Client, pod *corev1.Pod) (*corev1.Pod, error) {
-	created, err := client.CreatePod(ctx, pod)
+// submitPod creates the pod. If it has no sidecar, submitPod first tries it as ready, which saves a
+// write. crds.PolicySidecars rejects that pod if admission injects a sidecar. A webhook cannot set the
+// annotation instead: any change of a pod makes the API server call other webhooks a second time.
+func (r *Reconciler) submitPod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
+	first := pod
+	if installed := r.deps.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {
+		first = pod.DeepCopy()
+		first.Annotations[crds.AnnotationReady], first.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
+	}
+	created, err := r.deps.Client.CreatePod(ctx, first)
 	if err == nil || !strings.Contains(err.Error(), "ValidatingAdmissionPolicy '"+crds.PolicySidecars+"'") {
 		return created, err
 	}
 	pod = pod.DeepCopy()
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, crds.AnnotationNoSidecars, "false")
-	return client.CreatePod(ctx, pod)
+	return r.deps.Client.CreatePod(ctx, pod)
+}
+
+// hasSidecar reports whether any container but a step may run alongside the steps. The policy in
+// manifests/base/policy.yaml makes the same test.
+func hasSidecar(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return !layout.IsStep(c.Name) }) ||
+		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil })
 }

@@ -201,12 +201,9 @@ func TestRunCompletesWhileItsPodIsStillPending(t *testing.T) {
 	}
 }
 
-func TestPodThatAdmissionMarksReadyIsNotPatched(t *testing.T) {
+func TestPodWithoutSidecarsIsCreatedReady(t *testing.T) {
 	c := newCluster(t, oneStep)
-	c.server.admit = func(pod *corev1.Pod) error {
-		pod.Annotations[crds.AnnotationReady], pod.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
-		return nil
-	}
+	c.rec.deps.SidecarPolicyInstalled = func() bool { return true }
 	c.settle(nil)
 	c.report(running())
 	c.report(ended(0))
@@ -215,11 +212,12 @@ func TestPodThatAdmissionMarksReadyIsNotPatched(t *testing.T) {
 	}
 }
 
-func TestStepsWaitForASidecarInjectedAfterTheWebhook(t *testing.T) {
+func TestStepsWaitForASidecarThatThePolicyDetects(t *testing.T) {
 	c := newCluster(t, oneStep)
+	c.rec.deps.SidecarPolicyInstalled = func() bool { return true }
 	c.server.inject = []corev1.Container{{Name: "proxy"}}
 	c.server.admit = func(pod *corev1.Pod) error {
-		if pod.Annotations[crds.AnnotationNoSidecars] == "false" {
+		if pod.Annotations[crds.AnnotationNoSidecars] != "true" {
 			return nil
 		}
 		return apierrors.NewBadRequest("ValidatingAdmissionPolicy 'millrace-sidecars' with binding 'millrace-sidecars' denied request")

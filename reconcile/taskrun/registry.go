@@ -8,11 +8,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/egress"
@@ -135,13 +138,49 @@ func (r *Registry) fetchImageConfig(ctx context.Context, ref name.Reference, log
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("choose an image: %w", err)
 	}
-	config, err := image.ConfigFile()
+	found, err := readImageConfig(image)
+	if err == nil {
+		found.Architectures, err = differingArchitectures(descriptor, found)
+	}
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("get image configuration: %w", err)
 	}
-	found := Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}
 	r.cacheImage(descriptor.Digest, found)
 	return found, descriptor.Digest, nil
+}
+
+func readImageConfig(image v1.Image) (Image, error) {
+	config, err := image.ConfigFile()
+	if err != nil {
+		return Image{}, err
+	}
+	return Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}, nil
+}
+
+// differingArchitectures returns the images of an index that differ from base. It reads only the
+// architectures that the entrypoint is released for, and skips an image that a partial mirror lacks.
+func differingArchitectures(descriptor *remote.Descriptor, base Image) (images map[string]Image, err error) {
+	for _, architecture := range []string{"amd64", "arm64"} {
+		if architecture == runtime.GOARCH { // base is this image
+			continue
+		}
+		found := base
+		image, err := registry.ImageFor(descriptor, architecture)
+		if err == nil && image != nil {
+			found, err = readImageConfig(image)
+		}
+		switch {
+		case errors.Is(classifyLookupError(err), ErrNoImage):
+		case err != nil:
+			return nil, err
+		case !slices.Equal(found.Entrypoint, base.Entrypoint) || !slices.Equal(found.Cmd, base.Cmd) || found.StopSignal != base.StopSignal:
+			if images == nil {
+				images = map[string]Image{}
+			}
+			images[architecture] = found
+		}
+	}
+	return images, nil
 }
 
 func (r *Registry) cachedImage(digest v1.Hash) (Image, bool) {

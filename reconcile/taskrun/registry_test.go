@@ -97,6 +97,29 @@ func TestRegistryPinsAndCachesImages(t *testing.T) {
 	}
 }
 
+func TestStepGetsTheCommandOfEachArchitecture(t *testing.T) {
+	other := map[bool]string{false: "amd64", true: "arm64"}[runtime.GOARCH == "amd64"]
+	for command, want := range map[string]string{
+		"/native": "-entrypoint /native -- x",
+		"/other":  "-arch_word " + other + "=/other -default_words 1 -entrypoint /native -- x",
+	} {
+		s, index := newShop(t), v1.ImageIndex(empty.Index)
+		for architecture, entrypoint := range map[string]string{runtime.GOARCH: "/native", other: command} {
+			index = mutate.AppendManifests(index, mutate.IndexAddendum{
+				Add:        must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
+				Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
+			})
+		}
+		check(remote.WriteIndex(must(name.ParseReference(s.host()+"/tool")), index))
+		c := newCluster(t, fmt.Sprintf("{metadata: {name: run}, spec: {taskSpec: {steps: [{name: a, image: %q, args: [x]}]}}}", s.host()+"/tool"))
+		c.rec.deps.Images = must(NewRegistry(RegistryConfig{}))
+		c.settle(nil)
+		if got := strings.Join(c.pod().Spec.Containers[0].Args, " "); !strings.HasSuffix(got, "-wait_file_content "+want) {
+			t.Errorf("arguments: %s, want the end %s", got, want)
+		}
+	}
+}
+
 func TestMirrorServesEveryRegistry(t *testing.T) {
 	s := newShop(t)
 	s.push(t, "library/busybox:latest", nil, []string{"sh"})

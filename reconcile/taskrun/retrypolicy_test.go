@@ -73,9 +73,7 @@ func TestRetryOn(t *testing.T) {
 	vanish := func(c *cluster) { clear(c.server.pods) }
 	drain := func(c *cluster) {
 		c.pod().DeletionTimestamp = new(metav1.Now())
-		s := ended(255)
-		s.ContainerStatuses[0].State.Terminated.FinishedAt = metav1.Now()
-		c.kubelet(s)
+		c.kubelet(signalled())
 	}
 	oom := ended(137)
 	oom.ContainerStatuses[0].State.Terminated.Reason = "OOMKilled"

@@ -39,6 +39,8 @@ type Caches struct {
 	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
 	// PreviousNode returns the node that a coscheduling group used last, or "". It may be nil.
 	PreviousNode func(namespace, group string) string
+	// NodeState describes a node that is not ready, such as "is unreachable", or returns "". It may be nil.
+	NodeState func(name string) string
 
 	// TaskRuns and Pods are the caches that must reflect a run's writes before its next reconcile.
 	TaskRuns reconcile.Cache
@@ -96,6 +98,9 @@ type Parts struct {
 	Resolution resolution.Hooks
 	// Groups enforces the limits of concurrency groups. Optional.
 	Groups *concurrency.Groups
+	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod
+	// without sidecars created as ready. Optional.
+	SidecarPolicyInstalled func() bool
 }
 
 // Reconciler executes TaskRuns.
@@ -170,6 +175,7 @@ func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, 
 }
 
 func (r *Reconciler) planAndTrace(ctx context.Context, key types.NamespacedName, o *observation) plan.Plan {
+	r.observeNode(o)
 	p := makePlan(*o, time.Now(), o.config)
 	if o.isFinalPlan(p) {
 		r.runStates.markFinished(key, o)

@@ -226,6 +226,8 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
 		return Running, "being cancelled"
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
+	case strings.HasPrefix(t.Message, `node "`): // the node is not ready, so the pod's status is out of date
+		return Running, t.Message
 	case phase == Steps:
 		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Running }); i >= 0 {
 			return Running, fmt.Sprintf("step %s (%d of %d)", t.Steps[i].Name, i+1, len(t.Steps))

@@ -19,8 +19,10 @@ spec:
             app.kubernetes.io/name: millrace
             app.kubernetes.io/component: controller
         matchLabelKeys: [pod-template-hash] # ignore the pods of the previous version
-      - topologyKey: topology.kubernetes.io/zone
-        maxSkew: 1
-        whenUnsatisfiable: ScheduleAnyway
-        labelSelector: *ours
-        matchLabelKeys: [pod-template-hash]
+      # The scheduler ignores all spread constraints on a node that lacks one of their labels, so the
+      # zone is a preference instead.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: *ours, matchLabelKeys: [pod-template-hash]}

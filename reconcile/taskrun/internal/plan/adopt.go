@@ -77,7 +77,7 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	case len(built.Claims) > 0:
 		return AdoptPod{}, errors.New("the run needs its own PVCs")
 	}
-	if problem := status.WaitingPodProblem(waiting, pl.clock.now); problem != "" {
+	if problem := status.WaitingPodProblem(waiting, pl.NodeState, pl.clock.now); problem != "" {
 		return AdoptPod{}, errors.New(problem)
 	}
 	if in.ImageVolume && pl.MayFallBack && !status.UsesImageVolume(waiting) { // the fallback period has ended since the pod was created

@@ -115,7 +115,7 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 const maxSpecCopyBytes = 512 << 10
 
 // retryAttempt records a failed attempt that another follows. If the attempt had a pod and the retry
-// must wait, the attempt stays in the status until the backoff ends.
+// must wait, the attempt stays in the status until the backoff ends and the pod has stopped.
 func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
@@ -125,7 +125,7 @@ func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Cond
 	attempts := append(slices.Clip(failed.RetriesStatus), failed)
 	conditions := pl.withCondition(runStatus, policy.toBeRetried(attempts)).Conditions
 	next := retrywait.Hold(failed, conditions)
-	if failed.PodName == "" || !pl.clock.now.Before(policy.retryTime(attempts)) {
+	if failed.PodName == "" || !pl.clock.now.Before(policy.retryTime(attempts)) && !pl.podMayRunSteps() {
 		next = statusForRetry(&pl.Observation, failed, conditions)
 	}
 	if status.StepsStarted(failed.Steps) || pl.attemptStarted() {

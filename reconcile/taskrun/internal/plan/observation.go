@@ -35,6 +35,7 @@ type Observation struct {
 	Pod           *corev1.Pod // the pod that has the attempt's pod name; it may belong to another owner
 	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist
 	PodUncached   bool        // Pod lacks the TaskRun label, so it is not cached and produces no watch events
+	NodeState     string      // the state of the node of Pod or Waiting, such as "is unreachable"; empty if it is ready
 	StartObserved bool        // this process saw the attempt's first step start
 	ImageVolume   bool        // a new pod should get the entrypoint binary from an image volume
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container

@@ -55,6 +55,9 @@ func (r retryPolicy) unlistedFailure(failed crds.Condition) string {
 		pod = nil
 	}
 	cause := status.CauseOf(crds.TaskRunReason(failed.Reason), pod)
+	if cause.Reason == crds.TaskRunReasonTimedOut && r.nodeProblem() != "" {
+		cause.Evicted = true
+	}
 	switch {
 	case slices.Contains(on.Reasons, cause.Reason), slices.Contains(on.ExitCodes, cause.ExitCode):
 		return ""
@@ -64,6 +67,8 @@ func (r retryPolicy) unlistedFailure(failed crds.Condition) string {
 		return fmt.Sprintf("%s or exit code %d", cause.Reason, cause.ExitCode)
 	case cause.Evicted && cause.Reason != crds.TaskRunReasonPodEvicted:
 		return fmt.Sprintf("%s or %s", cause.Reason, crds.TaskRunReasonPodEvicted)
+	case failed.Reason == string(crds.TaskRunReasonPodEvicted) && !cause.Evicted:
+		return fmt.Sprintf("%s, which matches a pod that exceeded its own storage limit", cause.Reason)
 	default:
 		return string(cause.Reason)
 	}
@@ -105,6 +110,9 @@ func (r retryPolicy) toBeRetried(attempts []crds.TaskRunStatus) crds.Condition {
 	if at := r.retryTime(attempts); !at.IsZero() {
 		failed.Message += fmt.Sprintf("; retry %d of %d starts at %s", len(attempts), r.Run.Spec.Retries, at.UTC().Format(time.RFC3339))
 	}
+	if problem := r.nodeProblem(); problem != "" {
+		failed.Message += fmt.Sprintf("; %s, so the retry waits until pod %q has stopped", problem, r.Pod.Name)
+	}
 	return status.InProgress(crds.TaskRunReasonToBeRetried, failed.Message)
 }
 
@@ -129,7 +137,8 @@ func holdsFailedAttempt(run *crds.TaskRun) bool {
 	return held
 }
 
-// awaitRetryOfHeldAttempt waits for the backoff, and then moves the failed attempt to retriesStatus.
+// awaitRetryOfHeldAttempt waits for the backoff and for the attempt's pod to stop, and then moves the
+// failed attempt to retriesStatus.
 func awaitRetryOfHeldAttempt(pl *planner) Plan {
 	policy, runStatus := retryPolicyOf(&pl.Observation), pl.Run.Status
 	if pl.OwnsPod() {
@@ -137,8 +146,13 @@ func awaitRetryOfHeldAttempt(pl *planner) Plan {
 	}
 	failed, _ := retrywait.FailedAttempt(runStatus)
 	attempts := append(slices.Clip(runStatus.RetriesStatus), failed)
-	if pl.clock.now.Before(policy.retryTime(attempts)) {
+	switch {
+	case pl.clock.now.Before(policy.retryTime(attempts)):
 		return pl.awaitRetry(runStatus, attempts)
+	case pl.mayHaveUncachedPod():
+		return Plan{Why: "the retry is due, and the cache has no pod of the failed attempt", FindPod: true}
+	case pl.podMayRunSteps():
+		return pl.awaitPodStop(runStatus, attempts)
 	}
 	p := pl.patchStatus("the backoff has ended", statusForRetry(&pl.Observation, failed, pl.withCondition(runStatus, policy.toBeRetried(attempts)).Conditions))
 	p.Requeue = time.Millisecond

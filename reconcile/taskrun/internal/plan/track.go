@@ -22,7 +22,12 @@ func (pl planner) updateStatusFromPod() Plan {
 	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
 	switch {
 	case pod.DeletionTimestamp != nil && notStarted:
-		return Plan{Why: "the pod is being deleted", Requeue: pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))}
+		p := Plan{Why: "the pod is being deleted"}
+		if pl.nodeProblem() != "" {
+			p = pl.patchStatus(p.Why, pl.withCondition(runStatus, pl.withNodeProblem(status.InProgress(crds.TaskRunReasonPending, ""))))
+		}
+		p.Requeue = pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))
+		return p
 	case status.IsComplete(pod):
 		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
 			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.capDelayIfPodUncached(wait)}
@@ -68,7 +73,8 @@ func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan 
 }
 
 func (pl planner) reportRunning(why string, runStatus crds.TaskRunStatus) Plan {
-	runStatus = pl.withCondition(status.Running(runStatus, pl.Pod))
+	runStatus, condition := status.Running(runStatus, pl.Pod)
+	runStatus = pl.withCondition(runStatus, pl.withNodeProblem(condition))
 	p := pl.patchStatus(why, runStatus)
 	p.Requeue = pl.capDelayIfPodUncached(pl.clock.untilTimeout(runStatus))
 	return p
@@ -133,7 +139,7 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	case needsEvents && pl.Events.warning != "":
 		condition = status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf("pod %q has not started: %s", pl.Pod.Name, pl.Events.warning))
 	}
-	p := pl.patchStatus("the pod has not started", pl.withCondition(runStatus, condition))
+	p := pl.patchStatus("the pod has not started", pl.withCondition(runStatus, pl.withNodeProblem(condition)))
 	p.Requeue = pl.clock.untilTimeout(runStatus)
 	if needsEvents { // poll, because a new warning event does not update the pod or trigger a reconcile
 		p.Requeue = pure.Soonest(p.Requeue, pl.Events.untilNextCheck(pl.clock.now))

@@ -73,7 +73,7 @@ func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []str
 		args = append(args, scriptFlags(step.Script, variables.LaterArtifact)...)
 		command = []string{crds.PathScripts + "/script-" + strconv.Itoa(i)}
 	}
-	args = append(args, step.markerFlags...)
+	args = slices.Concat(args, step.markerFlags, step.architectureFlags)
 	command = slices.Concat(command, step.container.Args)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)

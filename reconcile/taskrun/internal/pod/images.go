@@ -3,7 +3,9 @@ package pod
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 
 	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/failure"
@@ -19,6 +21,8 @@ type Image struct {
 	Entrypoint []string
 	Cmd        []string
 	StopSignal string
+
+	Architectures map[string]Image
 }
 
 // An ImageLookup is the result of looking up one image.
@@ -38,6 +42,24 @@ func (i Image) defaultCommand(hasArgs bool) []string {
 	default:
 		return append(slices.Clip(i.Entrypoint), i.Cmd...)
 	}
+}
+
+// architectureFlags returns the flags that let the entrypoint replace the default command with that of
+// its node's architecture. The controller cannot choose, because the pod has no node yet.
+func (i Image) architectureFlags(hasArgs bool) (flags []string) {
+	for _, architecture := range slices.Sorted(maps.Keys(i.Architectures)) {
+		command := i.Architectures[architecture].defaultCommand(hasArgs)
+		if len(command) == 0 {
+			command = []string{""} // the step fails there, instead of running another architecture's command
+		}
+		for _, word := range command {
+			flags = append(flags, "-arch_word", architecture+"="+word)
+		}
+	}
+	if flags != nil {
+		flags = append(flags, "-default_words", strconv.Itoa(len(i.defaultCommand(hasArgs))))
+	}
+	return flags
 }
 
 func (s mergedStep) needsImageCommand() bool {
@@ -84,6 +106,7 @@ func (s *mergedStep) applyImageLookup(lookup ImageLookup) error {
 	if len(s.container.Command) == 0 {
 		return errNoCommand
 	}
+	s.architectureFlags = lookup.Image.architectureFlags(len(s.container.Args) > 0)
 	if lookup.Image.Pinned != "" {
 		s.container.Image = lookup.Image.Pinned
 	}

@@ -15,8 +15,9 @@ import (
 // A mergedStep is a step whose container includes the stepTemplate and the workspace mounts.
 type mergedStep struct {
 	crds.Step
-	container   corev1.Container
-	markerFlags []string // the entrypoint flags for the references that markReferences found
+	container         corev1.Container
+	markerFlags       []string // the entrypoint flags for the references that markReferences found
+	architectureFlags []string // entrypoint flags with the image's commands for other architectures
 }
 
 // mergeStepTemplate applies each step to the stepTemplate as a strategic merge patch, as Tekton does.

@@ -133,13 +133,14 @@ func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 }
 
 // superviseSidecar runs the sidecar under the entrypoint, which stops it after the last step and
-// exits with 0. The pod can then succeed and keep the sidecar's log. If the image lookup failed, or
-// the image runs an init system that must be PID 1, the sidecar is left for StopPod to stop.
+// exits with 0. The pod can then succeed and keep the sidecar's log. If the image lookup failed, the
+// command depends on the architecture, or the image runs an init system that must be PID 1, the sidecar
+// is left for StopPod to stop.
 func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
 	signal, known := stopSignal(lookup.Image)
-	if lookup.Err != nil || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
+	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
 		return
 	}
 	last := b.runVolumeMounts()[len(b.Spec.Steps)-1]

@@ -13,17 +13,17 @@ import (
 
 // WaitingPodProblem returns why a waiting pod must not be adopted, or "" if it is running or
 // starting normally. A new pod may do better: an earlier task may have pushed the missing image.
-func WaitingPodProblem(pod *corev1.Pod, now time.Time) string {
-	disrupted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
-	})
+// nodeState is as for [NodeProblem].
+func WaitingPodProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 	exited := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return s.State.Terminated != nil && (layout.IsStep(s.Name) || s.Name == layout.ResultsSidecarName)
 	})
 	initFailed := slices.ContainsFunc(initContainerStatuses(pod), func(s corev1.ContainerStatus) bool { return stepFailed(s.State.Terminated) })
 	switch stuck := stuckContainers(pod); {
-	case pod.DeletionTimestamp != nil || disrupted:
+	case pod.DeletionTimestamp != nil || disruptionTarget(pod) != "":
 		return "it is being deleted"
+	case NodeProblem(pod, nodeState) != "":
+		return NodeProblem(pod, nodeState)
 	case exited || initFailed || !IsPending(pod) && pod.Status.Phase != corev1.PodRunning:
 		return "it has stopped"
 	case layout.WasAdopted(pod):

@@ -16,6 +16,7 @@ const (
 	reasonOOMKilled      = "OOMKilled"
 	reasonEvicted        = "Evicted"
 	reasonStepTimeout    = "TimeoutExceeded"
+	reasonStepSkipped    = "Skipped"
 	reasonPostFileFailed = "NextStepNotTold"
 )
 
@@ -158,6 +159,9 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if pod.Status.Message != "" {
 		return crds.TaskRunReasonFailed, pod.Status.Message
 	}
+	if cause := disruptionTarget(pod); cause != "" {
+		return crds.TaskRunReasonFailed, fmt.Sprintf("the cluster stopped pod %q: %s", pod.Name, cause)
+	}
 	return crds.TaskRunReasonFailed, "the pod failed without reporting a reason; check its events"
 }
 
@@ -198,6 +202,9 @@ func exitMessage(status corev1.ContainerStatus) string {
 		return fmt.Sprintf("%q exited because the step exceeded the specified timeout limit", status.Name)
 	}
 	message := fmt.Sprintf("%q exited with code %d: %s", status.Name, terminated.ExitCode, terminated.Reason)
+	if terminated.Reason == reasonRuntimeLost {
+		message += ": its node or container runtime restarted"
+	}
 	if report.reason == reasonPostFileFailed {
 		message += ": it could not signal the next step; check its log and the node's free disk space"
 	}
@@ -210,37 +217,10 @@ func exitMessage(status corev1.ContainerStatus) string {
 
 // deletionMessage returns the message for a pod that was deleted before any step failed, or "".
 func deletionMessage(pod *corev1.Pod) string {
-	requestedAt, reason := deletionTimeAndReason(pod)
-	if requestedAt.IsZero() {
+	if pod.DeletionTimestamp == nil || stepFailedByItself(pod) {
 		return ""
 	}
-	for _, status := range stepStatuses(pod) {
-		if t := status.State.Terminated; stepFailed(t) && t.FinishedAt.Time.Before(requestedAt) {
-			return ""
-		}
-	}
-	message := fmt.Sprintf("pod %q was deleted before its steps completed", pod.Name)
-	if reason != "" {
-		message += ": " + reason
-	}
-	return message
-}
-
-// deletionTimeAndReason returns when the pod's deletion was requested, and any DisruptionTarget reason.
-func deletionTimeAndReason(pod *corev1.Pod) (requestedAt time.Time, reason string) {
-	if pod.DeletionTimestamp == nil {
-		return time.Time{}, ""
-	}
-	requestedAt = pod.DeletionTimestamp.Time
-	if grace := pod.DeletionGracePeriodSeconds; grace != nil {
-		requestedAt = requestedAt.Add(-time.Duration(*grace) * time.Second)
-	}
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.DisruptionTarget && condition.Status == corev1.ConditionTrue {
-			reason = strings.TrimSuffix(condition.Reason+": "+condition.Message, ": ")
-		}
-	}
-	return requestedAt, reason
+	return strings.TrimSuffix(fmt.Sprintf("pod %q was deleted before its steps completed: %s", pod.Name, disruptionTarget(pod)), ": ")
 }
 
 // applyPipelineOnError sets the reason FailureIgnored if the pipeline task has onError: continue.

@@ -1,7 +1,6 @@
 package status
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -26,12 +25,17 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) Cause {
 	}
 	cause := Cause{Reason: reason}
 	switch {
+	case reason == crds.TaskRunReasonPodEvicted && pod != nil && exceededOwnStorage(pod):
+		cause.Reason = crds.TaskRunReasonFailed
 	case reason == crds.TaskRunReasonPodEvicted, reason == crds.TaskRunReasonPodDeleted:
 		cause.Evicted = true
-	case pod == nil, reason == crds.TaskRunReasonTimedOut:
+	case pod == nil:
+	case reason == crds.TaskRunReasonTimedOut: // the timeout can end the wait for a lost node
+		cause.Evicted = !IsComplete(pod) && wasDisrupted(pod)
 	case terminatedByKubelet(pod):
 		cause.Evicted = true
 	default:
+		cause.Evicted = PodFailed(pod) && wasDisrupted(pod)
 		if step := firstFailedStep(pod); step != nil {
 			cause.ExitCode = step.ExitCode
 		}
@@ -42,9 +46,8 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) Cause {
 // terminatedByKubelet reports whether the kubelet stopped the pod for node pressure, a graceful
 // node shutdown or a critical pod. Only the first sets the pod's reason to Evicted.
 func terminatedByKubelet(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue && c.Reason == corev1.PodReasonTerminationByKubelet
-	})
+	c := podCondition(pod, corev1.DisruptionTarget)
+	return c.Status == corev1.ConditionTrue && c.Reason == corev1.PodReasonTerminationByKubelet
 }
 
 func firstFailedStep(pod *corev1.Pod) *corev1.ContainerStateTerminated {

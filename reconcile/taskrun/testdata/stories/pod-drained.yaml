@@ -35,4 +35,4 @@ pod:
   conditions:
   - {type: DisruptionTarget, status: "True", reason: EvictionByEvictionAPI, message: "Eviction API: evicting"}
   containerStatuses:
-  - {name: step-a, state: {terminated: {exitCode: 143, reason: Error, finishedAt: "2000-01-01T00:00:05Z", message: '[{"key":"StartedAt","value":"2000-01-01T00:00:02.000Z","type":3}]'}}}
+  - {name: step-a, state: {terminated: {exitCode: 143, reason: Error, finishedAt: "2000-01-01T00:00:05Z", message: '[{"key":"StartedAt","value":"2000-01-01T00:00:02.000Z","type":3},{"key":"Signalled","value":"true","type":3}]'}}}

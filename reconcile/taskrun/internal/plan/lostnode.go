@@ -1,0 +1,50 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+// maxStopWait is how long a retry waits for the failed attempt's pod to stop.
+const maxStopWait = time.Hour
+
+// nodeProblem describes the node of the run's pod if that node is not ready, and otherwise returns "".
+func (o *Observation) nodeProblem() string {
+	if !o.podMayRunSteps() {
+		return ""
+	}
+	return status.NodeProblem(o.Pod, o.NodeState)
+}
+
+// podMayRunSteps reports whether the attempt's pod may be running steps, even without its owner reference.
+func (o *Observation) podMayRunSteps() bool {
+	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[layout.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
+}
+
+// withNodeProblem replaces the message of an unfinished attempt whose node is not ready. The reason
+// stays, because clients offer actions by reason. millrace describe matches the message's start.
+func (pl planner) withNodeProblem(condition crds.Condition) crds.Condition {
+	if problem := pl.nodeProblem(); problem != "" {
+		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service", problem, pl.Pod.Name)
+	}
+	return condition
+}
+
+// awaitPodStop delays a retry while the failed attempt's pod may still run, so that two attempts never
+// overlap. runStatus holds that attempt, which is the last of attempts.
+func (pl planner) awaitPodStop(runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
+	failed := attempts[len(attempts)-1]
+	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
+	remaining := failed.CompletionTime.Add(maxStopWait).Sub(pl.clock.now)
+	if remaining <= 0 {
+		condition.Message += fmt.Sprintf("; not retried: after %s, node %q has not confirmed that pod %q stopped", maxStopWait, pl.Pod.Spec.NodeName, pl.Pod.Name)
+		return pl.completeRun(runStatus, condition)
+	}
+	p := pl.patchStatus("the retry waits for the previous pod to stop", pl.withCondition(runStatus, retryPolicyOf(&pl.Observation).toBeRetried(attempts)))
+	p.Requeue = pl.capDelayIfPodUncached(remaining)
+	return p
+}

@@ -1,0 +1,90 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// A container runtime reports reasonRuntimeLost, with exit code 255, for a container that it did not
+// see exit. The kubelet reports reasonNotFound for one that the runtime does not know.
+const (
+	reasonRuntimeLost = "Unknown"
+	reasonNotFound    = "ContainerStatusUnknown"
+)
+
+// podCondition returns the zero value if the pod has no such condition.
+func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == kind {
+			return c
+		}
+	}
+	return corev1.PodCondition{}
+}
+
+// disruptionTarget returns the reason and message of a true DisruptionTarget condition, or "".
+func disruptionTarget(pod *corev1.Pod) string {
+	if c := podCondition(pod, corev1.DisruptionTarget); c.Status == corev1.ConditionTrue {
+		return strings.TrimSuffix(c.Reason+": "+c.Message, ": ")
+	}
+	return ""
+}
+
+// wasDisrupted reports whether the cluster stopped the pod before a step failed by itself.
+func wasDisrupted(pod *corev1.Pod) bool {
+	nodeStopped := slices.Contains([]string{"NodeShutdown", "Terminated", "NodeLost"}, pod.Status.Reason)
+	return (nodeStopped || disruptionTarget(pod) != "" || lostContainer(pod)) && !stepFailedByItself(pod)
+}
+
+// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet.
+// It relies on the entrypoint's report, because the clocks of the node and the API server may differ.
+func stepFailedByItself(pod *corev1.Pod) bool {
+	step := firstFailedStep(pod)
+	if step == nil || step.Reason == reasonNotFound {
+		return false
+	}
+	report := parseStepReport(step.Message)
+	return step.Reason == reasonOOMKilled || !ranBeforeTerminating(step) ||
+		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
+}
+
+// lostContainer reports whether the first failed container vanished, as it does in a reboot. If
+// the kubelet stopped the pod, reasonNotFound only marks the containers that never started.
+func lostContainer(pod *corev1.Pod) bool {
+	for _, status := range slices.Concat(initContainerStatuses(pod), stepStatuses(pod)) {
+		if t := status.State.Terminated; stepFailed(t) {
+			return t.Reason == reasonRuntimeLost || t.Reason == reasonNotFound && pod.Status.Reason == ""
+		}
+	}
+	return false
+}
+
+// exceededOwnStorage reports whether the kubelet evicted the pod for the pod's own storage limit.
+// Such a pod has no DisruptionTarget, but neither has one that a node under pressure rejected.
+func exceededOwnStorage(pod *corev1.Pod) bool {
+	return pod.Status.Reason == reasonEvicted && disruptionTarget(pod) == "" && slices.ContainsFunc(
+		[]string{"Usage of EmptyDir volume", "exceeded its local ephemeral storage limit", "Pod ephemeral local storage usage exceeds"},
+		func(phrase string) bool { return strings.Contains(pod.Status.Message, phrase) })
+}
+
+// NodeProblem describes the pod's node if it is not ready, and otherwise returns "". nodeState is
+// what the Node shows, such as "is unreachable". It is empty if the controller cannot watch Nodes.
+// The pod then shows the problem only if all its containers were ready: the node controller clears
+// Ready, and leaves ContainersReady.
+func NodeProblem(pod *corev1.Pod, nodeState string) string {
+	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
+		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {
+		nodeState = "is not ready"
+	}
+	if nodeState == "" {
+		return ""
+	}
+	return fmt.Sprintf("node %q %s", pod.Spec.NodeName, nodeState)
+}
+
+// MayRunSteps reports whether a node may be running the pod's steps. That includes a pod that is
+// being deleted, and one that is not reported as started, because its node may be unreachable.
+func MayRunSteps(pod *corev1.Pod) bool { return pod.Spec.NodeName != "" && !IsComplete(pod) }
