@@ -38,6 +38,10 @@ FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))
 demo: ## start a cluster, install Millrace and run an example (KUBECONFIG and IMAGE: use your cluster)
 	@hack/demo/demo.sh
 
+.PHONY: demo-vm
+demo-vm: ## make demo on cgroup v2, in QEMU with Debian's kernel and systemd (10 to 20 minutes without KVM)
+	@hack/demo/vm.sh
+
 .PHONY: test
 test: ## required before a change: lint, unit tests and end-to-end tests on a local cluster
 	@test/e2e/gate.sh
@@ -58,6 +62,7 @@ verify: ## make test plus the slow suites: simulations, fuzzing, fault injection
 	$(MAKE) fuzz
 	$(MAKE) e2e-faults
 	$(MAKE) e2e-nodes
+	$(MAKE) e2e-lost-nodes
 	$(MAKE) -C devcluster selftest
 
 ##@ Build and test
@@ -217,6 +222,14 @@ e2e-faults: ## inject faults between a real controller and a real cluster (SCENA
 .PHONY: e2e-nodes
 e2e-nodes: ## coscheduling with the real scheduler and three kwok nodes, on a cluster of its own
 	@test/e2e/nodes.sh -run '^TestNodes'
+
+.PHONY: e2e-lost-nodes
+e2e-lost-nodes: ## drain, partition, reboot and delete nodes of a cluster with three kubelets (SHORT=1: one test)
+	@test/e2e/workers.sh -run '^TestWorkers$(if $(SHORT),Partition)'
+
+.PHONY: e2e-soak
+e2e-soak: ## run 200 pipelines on three kubelets while the nodes fail (20 minutes)
+	@SOAK=1 test/e2e/workers.sh -run '^TestSoak'
 
 .PHONY: e2e-install
 e2e-install: ## run the documented install, upgrade and uninstall commands on a temporary cluster, from each release (or FROM=COMMIT)

@@ -1,4 +1,4 @@
-# A real one-node Kubernetes on this machine's loopback; README.md tells more.
+# A real Kubernetes on this machine's loopback; README.md tells more.
 # NAME and PORT choose the cluster: make up NAME=test PORT=7443
 
 export NAME ?= dev

@@ -28,7 +28,10 @@ restore() {
   connect "$1"
   wait_for 300 "$1" node_ready "$1" "$1"
   kubectl uncordon "$1" >/dev/null
+  wait_for 300 "the node controller to remove the taints of $1" untainted "$1"
 }
+
+untainted() { ! [[ $(kubectl get node "$1" -o jsonpath='{.spec.taints[*].key}') =~ unreachable|not-ready|unschedulable ]]; }
 
 case $1 in
   drain) kubectl drain "$2" --force --delete-emptydir-data --timeout=5m >/dev/null ;;

@@ -180,7 +180,7 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	if r.runStates.syncObservation(key, o); o.StartObserved {
 		return true, nil
 	}
-	created, err := r.submitPod(ctx, pod)
+	created, err := submitPod(ctx, &r.deps, pod)
 	switch {
 	case err == nil:
 		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, created.ResourceVersion)

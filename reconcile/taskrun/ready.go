@@ -16,19 +16,19 @@ import (
 // submitPod creates the pod. If it has no sidecar, submitPod first tries it as ready, which saves a
 // write. crds.PolicySidecars rejects that pod if admission injects a sidecar. A webhook cannot set the
 // annotation instead: any change of a pod makes the API server call other webhooks a second time.
-func (r *Reconciler) submitPod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
+func submitPod(ctx context.Context, parts *Parts, pod *corev1.Pod) (*corev1.Pod, error) {
 	first := pod
-	if installed := r.deps.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {
+	if installed := parts.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {
 		first = pod.DeepCopy()
 		first.Annotations[crds.AnnotationReady], first.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
 	}
-	created, err := r.deps.Client.CreatePod(ctx, first)
+	created, err := parts.Client.CreatePod(ctx, first)
 	if err == nil || !strings.Contains(err.Error(), "ValidatingAdmissionPolicy '"+crds.PolicySidecars+"'") {
 		return created, err
 	}
 	pod = pod.DeepCopy()
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, crds.AnnotationNoSidecars, "false")
-	return r.deps.Client.CreatePod(ctx, pod)
+	return parts.Client.CreatePod(ctx, pod)
 }
 
 // hasSidecar reports whether any container but a step may run alongside the steps. The policy in

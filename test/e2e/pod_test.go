@@ -37,29 +37,18 @@ func TestInjectedSidecar(t *testing.T) {
 	})
 }
 
-func TestAdmissionMarksOnlyPodsWithoutSidecarsReady(t *testing.T) {
+func TestPolicyRejectsAReadyPodWithASidecar(t *testing.T) {
 	s := newSpace(t)
-	create := func(annotations, spec string) (string, error) {
-		pod := fmt.Sprintf("{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app.kubernetes.io/managed-by: x}, annotations: {%s}}, spec: {%s}}", annotations, spec)
-		return kubectl(pod, "-n", s.ns, "create", "-f", "-", "--dry-run=server", "-o", `jsonpath={.metadata.annotations.tekton\.dev/ready}`,
-			"--as=system:serviceaccount:tekton-pipelines:millrace-controller")
-	}
 	const step = "{name: step-a, image: busybox}"
-	eventually(t, "a pod with only steps to be marked ready", func() bool {
-		out, err := create("a: b", "containers: ["+step+"]")
-		return err == nil && out == "READY"
-	})
-	for _, spec := range []string{
-		"containers: [" + step + ", {name: proxy, image: busybox}]",
-		"containers: [" + step + "], initContainers: [{name: proxy, image: busybox, restartPolicy: Always}]",
+	for spec, rejected := range map[string]bool{
+		"containers: [" + step + "]":                                                                         false,
+		"containers: [" + step + ", {name: proxy, image: busybox}]":                                          true,
+		"containers: [" + step + "], initContainers: [{name: proxy, image: busybox, restartPolicy: Always}]": true,
 	} {
-		if out, err := create("a: b", spec); err != nil || out != "" {
-			t.Errorf("%s: want a pod that is not ready, got %q, %v", spec, out, err)
-		}
-		// The webhook leaves this annotation alone, so the policy sees what a late injector leaves.
-		out, err := create("millrace.dev/no-sidecars: 'true'", spec)
-		if !strings.Contains(fmt.Sprint(out, err), "ValidatingAdmissionPolicy 'millrace-sidecars'") {
-			t.Errorf("%s: want a rejection by the policy, got %q, %v", spec, out, err)
+		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app.kubernetes.io/managed-by: x}, annotations: {millrace.dev/no-sidecars: 'true'}}, spec: {" + spec + "}}"
+		_, err := kubectl(pod, "-n", s.ns, "create", "-f", "-", "--dry-run=server", "--as=system:serviceaccount:tekton-pipelines:millrace-controller")
+		if strings.Contains(fmt.Sprint(err), "ValidatingAdmissionPolicy 'millrace-sidecars'") != rejected {
+			t.Errorf("%s: got %v, want a rejection by the policy: %t", spec, err, rejected)
 		}
 	}
 }

@@ -48,7 +48,14 @@ func controlWorkloads() []Workload {
 	policy := RetryPolicy{On: []string{"75"}, Backoff: 10 * time.Second}
 	retried := pipelineTask(retriedTask, "exit=75", "attempt=$(context.task.retry-count)", "until=2")
 	retried.Retries = 2
+	cutOff := pipelineTask(retriedTask, "hang", "attempt=$(context.task.retry-count)", "until=1")
+	cutOff.Retries, cutOff.Timeout = 1, duration(75*time.Second)
 	return []Workload{
+		{
+			Name:      "controls: timeout in a partition",
+			PodFaults: map[string]kubelet.PodFault{"p-" + retriedTask + "-pod": {Kind: kubelet.NodePartitioned, After: 4 * time.Second}},
+			Users:     one(crds.PipelineSpec{Tasks: []crds.PipelineTask{cutOff}}, Expect{Reason: succeeded, Work: 2 * time.Minute, Runs: map[string]int{retriedTask: 1}}, nil),
+		},
 		{Name: "controls: fail fast", Users: one(
 			crds.PipelineSpec{Tasks: []crds.PipelineTask{
 				pipelineTask("t-endless", "sleep=30m"), pipelineTask(firstTask), after(pipelineTask(failingTask, "sleep=2s", "exit=3"), firstTask),

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/testing/simulation/kubelet"
 )
 
 // Facts are what invariants may know beside the exchanges.
@@ -261,7 +262,7 @@ func (r *Run) allowance() time.Duration {
 // lostTime is what lost nodes take to be given up.
 func (r *Run) lostTime() (lost time.Duration) {
 	for _, what := range r.Disturbances {
-		if what == "node lost" {
+		if kubelet.IsNodeFault(what) {
 			lost += 3 * time.Minute
 		}
 	}
@@ -270,7 +271,7 @@ func (r *Run) lostTime() (lost time.Duration) {
 
 // final counts what is there at the end.
 func (f *Facts) final(s *apiserver.Server) {
-	for _, resource := range []string{"taskruns", "tasks", "stepactions", "serviceaccounts", "pipelineruns", "pipelines", "customruns"} {
+	for _, resource := range []string{"taskruns", "tasks", "stepactions", "serviceaccounts", "pipelineruns", "pipelines", "customruns", "nodes"} {
 		f.ObjectCounts[resource] = len(s.Objects(resource))
 	}
 	for _, o := range s.Objects("pods") {

@@ -29,6 +29,7 @@ type Check struct {
 func Invariants() []Invariant {
 	return []Invariant{
 		{"I1", "an attempt has at most one live pod and never adopts another run's pod", onePod},
+		{"I1b", "a retry gets no pod while the previous attempt's pod may still run, even on an unreachable node", noOverlappingAttempts},
 		{"I2", "every accepted run completes soon after the faults stop", together(nothingLost, noPipelineLost)},
 		{"I3", "a pod seen to start is never recreated, nor is its PVC; pipeline tasks run once, in dependency order", together(nothingTwice, oneClaim, eachTaskOnceInItsTurn)},
 		{"I4", "a status never regresses", together(monotone, pipelinesGoForward)},

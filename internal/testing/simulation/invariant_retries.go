@@ -4,12 +4,14 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
+	"millrace/internal/testing/simulation/kubelet"
 )
 
 // retryPolicyOf returns the policy of a TaskRun that states its controls.
@@ -21,11 +23,19 @@ func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
 }
 
 // causesOf returns what a retry policy can list to match a failed attempt: its reason, and the exit
-// code of its failed step. PodEvicted also stands for a deleted pod.
+// code of its failed step. PodEvicted stands for every disruption, but not for a pod's own storage limit.
 func causesOf(attempt crds.TaskRunStatus) []string {
 	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 	causes := []string{c.Reason}
+	rebooted := slices.ContainsFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.Reason == "Unknown" })
+	if rebooted || containsAny(c.Message, []string{"DeletionByPodGC", kubelet.ShuttingDown}) {
+		causes = append(causes, string(crds.TaskRunReasonPodEvicted))
+	}
 	switch c.Reason {
+	case string(crds.TaskRunReasonPodEvicted):
+		if strings.Contains(c.Message, kubelet.OverStorageLimit) {
+			return []string{string(crds.TaskRunReasonFailed)}
+		}
 	case string(crds.TaskRunReasonPodDeleted):
 		return append(causes, string(crds.TaskRunReasonPodEvicted))
 	case failed:

@@ -86,6 +86,18 @@ func (l *tale) pod(name string, of *apiserver.Object) {
 	l.must(l.server.Actor(leader).Create("pods", podFor(name, of)))
 }
 
+// retriesDeletedPod creates the second attempt's pod while the first is terminating in this phase.
+func (l *tale) retriesDeletedPod(phase string) {
+	l.Helper()
+	run := l.run()
+	pod := podFor("a-pod", run)
+	pod.Spec.NodeName = "node-1"
+	l.must(l.server.Actor(leader).Create("pods", pod))
+	l.must(l.server.Actor(leader).Delete("pods", aPod, metav1.DeleteOptions{}))
+	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"phase":"`+phase+`"}}`))
+	l.pod("a-pod-retry1", run)
+}
+
 // podWith has it create one that needs a claim.
 func (l *tale) podWith(claim string, of *apiserver.Object) {
 	l.Helper()
@@ -158,6 +170,10 @@ type twins struct{ well, breach func(*tale) }
 
 // planted are such stories, by the invariant's ID.
 var planted = map[string][]twins{
+	"I1b": {{
+		func(l *tale) { l.retriesDeletedPod("Failed") },
+		func(l *tale) { l.retriesDeletedPod("Running") },
+	}},
 	"I1": {{
 		func(l *tale) { l.pod("a-pod", l.run()) },
 		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-again", run) },

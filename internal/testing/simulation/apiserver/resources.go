@@ -7,6 +7,7 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -90,6 +91,12 @@ func resources() map[string]*Resource {
 			return &admissionv1.ValidatingAdmissionPolicyBindingList{ListMeta: m, Items: items}
 		}),
 		{GroupVersionResource: schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}, Kind: "CustomResourceDefinition", custom: newOf[definition], global: true},
+		builtIn(core.WithResource("nodes"), "Node", rules{global: true, status: true}, func(m metav1.ListMeta, items []corev1.Node) runtime.Object {
+			return &corev1.NodeList{ListMeta: m, Items: items}
+		}),
+		builtIn(schedulingv1.SchemeGroupVersion.WithResource("priorityclasses"), "PriorityClass", rules{global: true}, func(m metav1.ListMeta, items []schedulingv1.PriorityClass) runtime.Object {
+			return &schedulingv1.PriorityClassList{ListMeta: m, Items: items}
+		}),
 		builtIn(core.WithResource("namespaces"), "Namespace", rules{global: true}, func(m metav1.ListMeta, items []corev1.Namespace) runtime.Object {
 			return &corev1.NamespaceList{ListMeta: m, Items: items}
 		}),

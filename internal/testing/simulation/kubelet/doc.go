@@ -1,5 +1,5 @@
 // Package kubelet models the scheduler and kubelets of a cluster. It moves pods through their
-// phases and injects pod faults, which are listed in faults.go.
+// phases and injects pod faults, which are listed in faults.go and nodes.go.
 //
 //	server ─OnExchange─▶ Kubelet ─agenda─▶ PVCs ▶ bind ▶ pull ▶ init ▶ sidecars ▶ steps ─▶ pod status
 //

@@ -44,7 +44,14 @@ func FaultChances(pod *corev1.Pod) []FaultChance {
 
 const (
 	admissionReason = "UnexpectedAdmissionError"
+	shutdownReason  = "NodeShutdown"
 	oomKilled       = "OOMKilled"
+)
+
+// The kubelet's messages for a pod that a stopping node rejects, and for one that used too much storage.
+const (
+	ShuttingDown     = "Pod was rejected as the node is shutting down."
+	OverStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
 
 // A mishap is done by the agenda, to a machine that is there.
@@ -92,17 +99,10 @@ func mishaps() []mishap {
 			}
 			k.report(m)
 		}},
-		{"node lost", common, anyTime, nil, (*Kubelet).loseNode},
+		{NodeLost, common, anyTime, nil, (*Kubelet).loseNode},
 		{"out of memory", common, anyTime, nil, (*Kubelet).runOut},
 		{"phase unknown for a while", common, anyTime, nil, (*Kubelet).loseSight},
-		{"preempted", common, anyTime, nil, func(k *Kubelet, m *machine) {
-			if m.over() {
-				return
-			}
-			m.set(corev1.DisruptionTarget, corev1.PodReasonPreemptionByScheduler, "preempting to accommodate a higher priority pod")
-			k.tell(m)
-			k.delete(m)
-		}},
+		{"preempted", common, anyTime, nil, deleteFor(corev1.PodReasonPreemptionByScheduler, "preempting to accommodate a higher priority pod")},
 		{"refused by the node", common, early, nil, func(k *Kubelet, m *machine) {
 			if m.over() || !m.untouched() {
 				return
@@ -114,6 +114,32 @@ func mishaps() []mishap {
 			// What an administrator does that wants the logs.
 			_, _ = k.cfg.Server.Actor("cluster").Patch("pods", "", m.key, `{"spec":{"activeDeadlineSeconds":1}}`)
 		}},
+		{NodeDeleted, common / 2, anyTime, nil, (*Kubelet).deleteNode},
+		{NodeRebooted, common / 2, anyTime, nil, (*Kubelet).rebootNode},
+		{NodePartitioned, common / 2, anyTime, nil, (*Kubelet).partitionNode},
+		{"drained", common / 2, anyTime, nil, deleteFor("EvictionByEvictionAPI", "Eviction API: evicting")},
+		{"rejected during a shutdown", common / 2, early, nil, func(k *Kubelet, m *machine) {
+			if !m.over() && m.untouched() {
+				k.fail(m, shutdownReason, "Pod was rejected: "+ShuttingDown)
+			}
+		}},
+		{"over its storage limit", common / 2, anyTime, nil, func(k *Kubelet, m *machine) {
+			if !m.over() {
+				m.kill(137, false)
+				k.fail(m, "Evicted", OverStorageLimit)
+			}
+		}},
+	}
+}
+
+// deleteFor returns a fault that marks a pod as a disruption target and deletes it.
+func deleteFor(reason, message string) func(*Kubelet, *machine) {
+	return func(k *Kubelet, m *machine) {
+		if !m.over() {
+			m.set(corev1.DisruptionTarget, reason, message)
+			k.tell(m)
+			k.delete(m)
+		}
 	}
 }
 
@@ -207,20 +233,6 @@ func (k *Kubelet) endInitBadly(m *machine, code int32, reason string) {
 			return
 		}
 	}
-}
-
-// loseNode: nobody hears of the node again, and after a while its pods are given up.
-func (k *Kubelet) loseNode(m *machine) {
-	if m.over() {
-		return
-	}
-	m.lost = true
-	k.later(m, 40*time.Second, 60*time.Second, "taint", func(m *machine) {
-		m.set(corev1.DisruptionTarget, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
-		k.addCondition(m)
-		k.delete(m)
-		k.later(m, 30*time.Second, 60*time.Second, "collect", k.remove)
-	})
 }
 
 // firstOf tells whether no other pod has had the name.

@@ -62,10 +62,12 @@ func New(cfg Config) *Kubelet {
 	if cfg.OnStep == nil {
 		cfg.OnStep = func(StepStart) {}
 	}
-	return &Kubelet{
+	k := &Kubelet{
 		cfg: cfg, actor: cfg.Server.Actor(actorName),
 		machines: map[types.UID]*machine{}, lives: map[types.NamespacedName]int{}, claims: map[types.NamespacedName]*claim{},
 	}
+	cfg.Agenda.After(0, func() { k.registerNode(sharedNode) })
+	return k
 }
 
 // machine is one pod, as it is in truth. It belongs to the agenda's goroutine
@@ -94,6 +96,9 @@ type machine struct {
 	clock    time.Duration // what its node's is ahead
 	reported bool          // a report is on its way
 	draws    int
+
+	node        string
+	partitioned bool // its containers run, but the kubelet and the API server cannot reach each other
 }
 
 // OnExchange is to be called with each exchange of the server. It does nothing itself.
@@ -183,10 +188,16 @@ func (k *Kubelet) bind(m *machine) {
 	if !m.started.IsZero() || !k.claimsBound(m) || !k.fits(m) {
 		return
 	}
+	stored, ok := k.cfg.Server.Object("pods", m.key)
+	if !ok || stored.GetUID() != m.uid || stored.GetDeletionTimestamp() != nil {
+		return
+	}
+	mishap := k.cfg.PodFault(apiserver.As[corev1.Pod](stored))
+	m.clock, m.node = k.cfg.Clock(apiserver.As[corev1.Pod](stored)), k.nodeFor(m, mishap)
 	gone := false
 	_, err := apiserver.Change(k.actor, "pods", "", m.key, func(pod *corev1.Pod) {
 		if gone = pod.UID != m.uid || pod.DeletionTimestamp != nil; !gone {
-			pod.Spec.NodeName = "node-1"
+			pod.Spec.NodeName = m.node
 		}
 	})
 	if err != nil || gone {
@@ -194,12 +205,6 @@ func (k *Kubelet) bind(m *machine) {
 	}
 	m.started = now()
 	m.set(corev1.PodScheduled, "", "")
-	pod, ok := k.cfg.Server.Object("pods", m.key)
-	if !ok {
-		return
-	}
-	m.clock = k.cfg.Clock(apiserver.As[corev1.Pod](pod))
-	mishap := k.cfg.PodFault(apiserver.As[corev1.Pod](pod))
 	if mishap.Kind != "" {
 		k.befall(m, mishap)
 	}
@@ -287,7 +292,7 @@ func (k *Kubelet) awaitDeadline(m *machine, d time.Duration) {
 		wait = max(0, d-time.Since(m.started.Time))
 	}
 	k.later(m, wait+5*time.Millisecond, wait+900*time.Millisecond, "deadline", func(m *machine) {
-		if pod, ok := k.cfg.Server.Object("pods", m.key); !ok || deadline(pod) > d || m.over() {
+		if pod, ok := k.cfg.Server.Object("pods", m.key); !ok || deadline(pod) > d || m.over() || m.partitioned {
 			return
 		}
 		m.kill(137, true)
@@ -304,7 +309,7 @@ func (k *Kubelet) fail(m *machine, reason, message string) {
 
 // terminate ends a pod that somebody has deleted, and then takes it away.
 func (k *Kubelet) terminate(m *machine) {
-	if m.killing || m.lost {
+	if m.killing || m.lost || m.partitioned {
 		return
 	}
 	m.killing = true

@@ -163,6 +163,12 @@ func TestMishapsHappen(t *testing.T) {
 		"init container out of memory": "Failed 137/w",
 		"node knows no image volumes":  "Pending w",
 		"node lost":                    "gone",
+		"node deleted":                 "Failed r, gone",
+		"node rebooted":                "Failed 255",
+		"node partitioned":             "Succeeded 0",
+		"drained":                      "gone",
+		"rejected during a shutdown":   "Failed ",
+		"over its storage limit":       "Failed 137",
 		"out of memory":                "Failed 137",
 		"phase unknown for a while":    "Succeeded 0",
 		"preempted":                    "gone",
@@ -176,7 +182,7 @@ func TestMishapsHappen(t *testing.T) {
 			t.Errorf("no test says how %q ends", kind)
 		}
 		after := 5 * time.Second
-		if strings.HasPrefix(kind, "image") || strings.HasPrefix(kind, "init") || strings.HasPrefix(kind, "refused") || strings.HasSuffix(kind, "starts") || strings.HasSuffix(kind, "volumes") {
+		if strings.HasPrefix(kind, "image") || strings.HasPrefix(kind, "init") || strings.HasPrefix(kind, "re") || strings.HasSuffix(kind, "starts") || strings.HasSuffix(kind, "volumes") {
 			after = 0
 		}
 		pod := podOf([][]string{{"sleep=20s"}})

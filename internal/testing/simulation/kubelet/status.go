@@ -18,7 +18,7 @@ func (k *Kubelet) report(m *machine) {
 	m.reported = true
 	k.later(m, 2*time.Millisecond, 150*time.Millisecond, "report", func(m *machine) {
 		m.reported = false
-		if !m.lost {
+		if !m.lost && !m.partitioned {
 			k.tell(m)
 		}
 	})
@@ -61,7 +61,7 @@ func (m *machine) describe(s *corev1.PodStatus) {
 		}
 		return 1
 	})
-	if m.reason == admissionReason {
+	if m.reason == admissionReason || m.reason == shutdownReason {
 		s.ContainerStatuses, s.InitContainerStatuses = nil, nil
 	}
 	skew(s, m.clock)

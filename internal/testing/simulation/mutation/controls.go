@@ -75,6 +75,12 @@ func controlMutations() []Mutation {
 			New: `slices.Contains(on.ExitCodes, cause.ExitCode) && !mutated("retry-on-no-codes")`,
 		},
 		{
+			Name: "retry-beside-lost-pod", Description: "a retry starts while the pod on an unreachable node may still run", CaughtBy: "I1b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: timeout in a partition"),
+			Old: `return pod.Spec.NodeName != "" && !IsComplete(pod)`,
+			New: `return pod.Spec.NodeName != "" && !IsComplete(pod) && !mutated("retry-beside-lost-pod")`,
+		},
+		{
 			Name: "backoff-constant", Description: "the backoff does not double", CaughtBy: "I28b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: retry policy"),
 			Old: `crds.RetryDelay(backoff, n)`,

@@ -161,12 +161,12 @@ func Mutations() []Mutation {
 		{
 			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
-			Old: `	created, err := submitPod(ctx, r.deps.Client, pod)
+			Old: `	created, err := submitPod(ctx, &r.deps, pod)
 `,
 			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
 		pod.Name += fmt.Sprint("-", n)
 	}
-	created, err := submitPod(ctx, r.deps.Client, pod)
+	created, err := submitPod(ctx, &r.deps, pod)
 `,
 		},
 		{

@@ -27,16 +27,16 @@ func (o *Observation) podMayRunSteps() bool {
 
 // withNodeProblem replaces the message of an unfinished attempt whose node is not ready. The reason
 // stays, because clients offer actions by reason. millrace describe matches the message's start.
-func (pl planner) withNodeProblem(condition crds.Condition) crds.Condition {
-	if problem := pl.nodeProblem(); problem != "" {
-		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service", problem, pl.Pod.Name)
+func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
+	if problem := o.nodeProblem(); problem != "" {
+		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service", problem, o.Pod.Name)
 	}
 	return condition
 }
 
 // awaitPodStop delays a retry while the failed attempt's pod may still run, so that two attempts never
 // overlap. runStatus holds that attempt, which is the last of attempts.
-func (pl planner) awaitPodStop(runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
+func awaitPodStop(pl *planner, runStatus crds.TaskRunStatus, attempts []crds.TaskRunStatus) Plan {
 	failed := attempts[len(attempts)-1]
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
 	remaining := failed.CompletionTime.Add(maxStopWait).Sub(pl.clock.now)

@@ -152,7 +152,7 @@ func awaitRetryOfHeldAttempt(pl *planner) Plan {
 	case pl.mayHaveUncachedPod():
 		return Plan{Why: "the retry is due, and the cache has no pod of the failed attempt", FindPod: true}
 	case pl.podMayRunSteps():
-		return pl.awaitPodStop(runStatus, attempts)
+		return awaitPodStop(pl, runStatus, attempts)
 	}
 	p := pl.patchStatus("the backoff has ended", statusForRetry(&pl.Observation, failed, pl.withCondition(runStatus, policy.toBeRetried(attempts)).Conditions))
 	p.Requeue = time.Millisecond

@@ -1,0 +1,42 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// noOverlappingAttempts is I1b. Unlike I1, it counts a pod that is being deleted or stopped, because
+// an unreachable node does not act on that.
+func noOverlappingAttempts(_ *Facts, report report) Check {
+	lastPod := map[types.UID]*apiserver.Object{} // by run; nil once the pod is gone
+	runOf := map[types.UID]types.UID{}           // by pod
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		if run, ok := born(e, "pods"); ok {
+			if earlier := lastPod[run]; earlier != nil && mayRunSteps(apiserver.As[corev1.Pod](earlier)) {
+				report("%s is created although no kubelet has reported that %s stopped", e.Key, earlier.Key())
+			}
+			lastPod[run], runOf[e.After.GetUID()] = e.After, run
+		} else if e.Resource == "pods" && e.Committed() && e.Before != nil {
+			if run := runOf[e.Before.GetUID()]; lastPod[run] != nil && lastPod[run].GetUID() == e.Before.GetUID() {
+				lastPod[run] = e.After
+			}
+		}
+	}}
+}
+
+// mayRunSteps reports whether a bound pod has neither completed its steps nor failed one.
+func mayRunSteps(pod *corev1.Pod) bool {
+	if pod.Spec.NodeName == "" || stepsEnded(pod) {
+		return false
+	}
+	steps := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool { return !strings.HasPrefix(s.Name, "step-") })
+	failed := slices.ContainsFunc(steps, func(s corev1.ContainerStatus) bool {
+		return s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
+	})
+	return !failed && (len(steps) == 0 || slices.ContainsFunc(steps, func(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }))
+}
