@@ -149,7 +149,7 @@ func cut(all []*Object, which selection, version uint64, start string, limit int
 	p := page{ListMeta: metav1.ListMeta{ResourceVersion: fmt.Sprint(version)}}
 	for i, o := range all {
 		key := "/" + o.GetName()
-		if which.namespace == "" {
+		if which.namespace == "" && !o.resource.global {
 			key = "/" + o.GetNamespace() + key
 		}
 		if key < start || !which.has(o) {
