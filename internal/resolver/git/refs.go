@@ -18,11 +18,11 @@ func (s *Session) findRevision(ctx context.Context) (plumbing.Hash, error) {
 	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // in git's order of precedence
 	found, err := s.readRefs(egress.Limit(s.conn, maxRefsBytes, "list of refs"), names)
 	if err == nil && s.protocolV2 && !plumbing.IsHash(s.revision) {
-		request := encodePackets("command=ls-refs") + delimiterPacket
-		for _, name := range names {
-			request += encodePackets("ref-prefix " + name)
+		arguments := make([]string, len(names)+1) // the last one stays empty, for the flush packet
+		for i, name := range names {
+			arguments[i] = "ref-prefix " + name
 		}
-		if err := s.conn.send(ctx, request+encodePackets("")); err != nil {
+		if err := s.conn.send(ctx, encodePackets("command=ls-refs")+delimiterPacket+encodePackets(arguments...)); err != nil {
 			return plumbing.ZeroHash, err
 		}
 		found, err = s.readRefs(egress.Limit(s.conn, maxRefsBytes, "list of refs"), names)
