@@ -34,16 +34,15 @@ func TestServerSideApplyKeepsOtherControllersFields(t *testing.T) {
 	s.must("patch", "taskrun", "r", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
 }
 
-// mutatePods appends value to a list of each new pod of the namespace that matches condition. Like
-// Kyverno's webhook, the policy runs again if later admission changes the pod.
-func (s space) mutatePods(condition, list, value string) {
+// mutatePods appends an item named "added" to a list of each new pod of the namespace that matches condition.
+func (s space) mutatePods(condition, list string) {
 	s.t.Helper()
 	s.create(fmt.Sprintf(`
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata: {name: %[1]s}
 spec:
-  reinvocationPolicy: IfNeeded
+  reinvocationPolicy: Never
   matchConstraints:
     namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
@@ -51,12 +50,14 @@ spec:
   mutations:
   - patchType: JSONPatch
     jsonPatch:
-      expression: "[JSONPatch{op: 'add', path: '/spec/%[3]s', value: object.spec.?%[3]s.orValue([]) + [%[4]s]}]"
+      expression: >-
+        has(object.spec.%[3]s) ? [JSONPatch{op: 'add', path: '/spec/%[3]s/-', value: {'name': 'added'}}] :
+        [JSONPatch{op: 'add', path: '/spec/%[3]s', value: [{'name': 'added'}]}]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: %[1]s}
-spec: {policyName: %[1]s}`, s.ns, condition, list, value))
+spec: {policyName: %[1]s}`, s.ns, condition, list))
 	s.t.Cleanup(func() { s.kubectl("delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", s.ns) })
 	eventually(s.t, "the policy to apply", func() bool {
 		out, _ := kubectl("", "-n", s.ns, "run", "probe", "--image=busybox", "--dry-run=server", "-o", "jsonpath={.spec."+list+"[*].name}")
@@ -64,13 +65,20 @@ spec: {policyName: %[1]s}`, s.ns, condition, list, value))
 	})
 }
 
-func TestPodAdmissionRunsOnce(t *testing.T) {
+// A webhook that changes a pod makes the API server call earlier webhooks again, so one that appends a
+// volume would append it twice.
+func TestNoWebhookChangesPods(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
-	s.mutatePods("true", "volumes", "{'name': 'added'}")
+	s.mutatePods("true", "volumes")
 	s.create(fmt.Sprintf(echoRun, "r"))
 	s.untilReason("r", "Succeeded")
 	s.wantField("pod/r-pod", `.spec.volumes[?(@.name=="added")].name`, "added")
+	s.wantField("pod/r-pod", `.metadata.annotations.tekton\.dev/ready`, "READY")
+	resources := s.kubectl("get", "mutatingwebhookconfiguration", "millrace-webhook", "-o", "jsonpath={.webhooks[*].rules[*].resources[*]}")
+	if !strings.Contains(resources, "taskruns") || strings.Contains(resources, "pods") {
+		t.Errorf("the mutating webhook matches %s, want runs but not pods", resources)
+	}
 }
 
 // wantNoWaitingPod runs a pipeline with prestart, and checks that the pod of its second task was not created early.
@@ -88,7 +96,7 @@ func (s space) wantNoWaitingPod(run string) {
 func TestNoWaitingPodBehindASchedulingGate(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
-	s.mutatePods("object.metadata.name == 'r-b-pod'", "schedulingGates", "{'name': 'added'}")
+	s.mutatePods("object.metadata.name == 'r-b-pod'", "schedulingGates")
 	s.wantNoWaitingPod("r")
 	s.must("patch", "pod", "r-b-pod", "--type=merge", "-p", `{"spec":{"schedulingGates":null}}`)
 	s.untilPipelineRun("r", "Succeeded")
