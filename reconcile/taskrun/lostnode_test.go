@@ -49,7 +49,6 @@ func TestDisruptionsCountAsEvictions(t *testing.T) {
 		s.ContainerStatuses[0].State.Terminated.FinishedAt = metav1.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)
 		return s
 	}
-	const ownLimit = "Failed, which matches a pod that exceeded its own storage limit"
 	for name, test := range map[string]struct {
 		status   corev1.PodStatus
 		deleted  bool
@@ -65,9 +64,9 @@ func TestDisruptionsCountAsEvictions(t *testing.T) {
 		"own failure, clock ahead":   {finishedAt(withDisruption(ended(1), "EvictionByEvictionAPI"), 2001), true, "StepFailed", "StepFailed or exit code 1"},
 		"own exit code 255":          {ended(255), false, "StepFailed", "StepFailed or exit code 255"},
 		"rejected for lack of CPU":   {failedWith(terminated(137, "ContainerStatusUnknown"), "OutOfcpu", ""), false, "StepFailed", "StepFailed or exit code 137"},
-		"own emptyDir limit":         {failedWith(signalled(), "Evicted", `Usage of EmptyDir volume "v" exceeds the limit "1Mi". `), false, "PodEvicted", ownLimit},
-		"own container limit":        {failedWith(signalled(), "Evicted", `Container step-a exceeded its local ephemeral storage limit "1Mi". `), false, "PodEvicted", ownLimit},
-		"own pod limit":              {failedWith(signalled(), "Evicted", "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "), false, "PodEvicted", ownLimit},
+		"own emptyDir limit":         {failedWith(signalled(), "Evicted", `Usage of EmptyDir volume "v" exceeds the limit "1Mi". `), false, "PodEvicted", ""},
+		"own container limit":        {failedWith(signalled(), "Evicted", `Container step-a exceeded its local ephemeral storage limit "1Mi". `), false, "PodEvicted", ""},
+		"own pod limit":              {failedWith(signalled(), "Evicted", "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "), false, "PodEvicted", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

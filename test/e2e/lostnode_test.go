@@ -130,7 +130,8 @@ func TestWorkersDrain(t *testing.T) {
 	s.wantRetried("r", "EvictionByEvictionAPI")
 }
 
-func TestWorkersOwnStorageLimitIsNotRetried(t *testing.T) {
+// 0.3.0 retried this eviction, so a run that succeeds on its retry must keep succeeding.
+func TestWorkersOwnStorageLimitIsRetried(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1
@@ -139,10 +140,8 @@ metadata: {name: r, annotations: {millrace.dev/retry-on: PodEvicted}}
 spec:
   retries: 1
   workspaces: [{name: w, emptyDir: {sizeLimit: 1Mi}}]
-  taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: "head -c 4000000 /dev/zero >/workspace/w/file; exec sleep 3600"}]}`)
-	s.untilReason("r", "PodEvicted")
-	s.untilMessage("taskrun/r", "does not list Failed, which matches a pod that exceeded its own storage limit")
-	s.wantField("taskrun/r", ".status.retriesStatus", "")
+  taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: "test $(context.task.retry-count) = 1 && exit; head -c 4000000 /dev/zero >/workspace/w/file; exec sleep 3600"}]}`)
+	s.wantRetried("r", "Usage of EmptyDir volume")
 }
 
 func TestWorkersCoscheduleLocalVolumes(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -23,7 +22,7 @@ func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
 }
 
 // causesOf returns what a retry policy can list to match a failed attempt: its reason, and the exit
-// code of its failed step. PodEvicted stands for every disruption, but not for a pod's own storage limit.
+// code of its failed step. PodEvicted stands for every disruption.
 func causesOf(attempt crds.TaskRunStatus) []string {
 	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 	causes := []string{c.Reason}
@@ -32,10 +31,6 @@ func causesOf(attempt crds.TaskRunStatus) []string {
 		causes = append(causes, string(crds.TaskRunReasonPodEvicted))
 	}
 	switch c.Reason {
-	case string(crds.TaskRunReasonPodEvicted):
-		if strings.Contains(c.Message, kubelet.OverStorageLimit) {
-			return []string{string(crds.TaskRunReasonFailed)}
-		}
 	case string(crds.TaskRunReasonPodDeleted):
 		return append(causes, string(crds.TaskRunReasonPodEvicted))
 	case failed:

@@ -67,8 +67,6 @@ func (r retryPolicy) unlistedFailure(failed crds.Condition) string {
 		return fmt.Sprintf("%s or exit code %d", cause.Reason, cause.ExitCode)
 	case cause.Evicted && cause.Reason != crds.TaskRunReasonPodEvicted:
 		return fmt.Sprintf("%s or %s", cause.Reason, crds.TaskRunReasonPodEvicted)
-	case failed.Reason == string(crds.TaskRunReasonPodEvicted) && !cause.Evicted:
-		return fmt.Sprintf("%s, which matches a pod that exceeded its own storage limit", cause.Reason)
 	default:
 		return string(cause.Reason)
 	}

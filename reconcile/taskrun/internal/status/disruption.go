@@ -62,14 +62,6 @@ func lostContainer(pod *corev1.Pod) bool {
 	return false
 }
 
-// exceededOwnStorage reports whether the kubelet evicted the pod for the pod's own storage limit.
-// Such a pod has no DisruptionTarget, but neither has one that a node under pressure rejected.
-func exceededOwnStorage(pod *corev1.Pod) bool {
-	return pod.Status.Reason == reasonEvicted && disruptionTarget(pod) == "" && slices.ContainsFunc(
-		[]string{"Usage of EmptyDir volume", "exceeded its local ephemeral storage limit", "Pod ephemeral local storage usage exceeds"},
-		func(phrase string) bool { return strings.Contains(pod.Status.Message, phrase) })
-}
-
 // NodeProblem describes the pod's node if it is not ready, and otherwise returns "". nodeState is
 // what the Node shows, such as "is unreachable". It is empty if the controller cannot watch Nodes.
 // The pod then shows the problem only if all its containers were ready: the node controller clears

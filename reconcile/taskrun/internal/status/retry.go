@@ -25,8 +25,6 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) Cause {
 	}
 	cause := Cause{Reason: reason}
 	switch {
-	case reason == crds.TaskRunReasonPodEvicted && pod != nil && exceededOwnStorage(pod):
-		cause.Reason = crds.TaskRunReasonFailed
 	case reason == crds.TaskRunReasonPodEvicted, reason == crds.TaskRunReasonPodDeleted:
 		cause.Evicted = true
 	case pod == nil:
