@@ -255,11 +255,17 @@ func selectorsFindThePodsAndPortsAreTheirs(t *testing.T, in overlays) {
 		t.Errorf("the job of the metrics is %q, and rules ask for millrace", job)
 	}
 	finds("PodDisruptionBudget", the[policyv1.PodDisruptionBudget](t, objects).Spec.Selector)
+	var topologies []string
 	for _, spread := range pod.Spec.TopologySpreadConstraints {
 		finds("spread over "+spread.TopologyKey, spread.LabelSelector)
+		topologies = append(topologies, spread.TopologyKey)
 	}
-	if len(pod.Spec.TopologySpreadConstraints) != 2 {
-		t.Errorf("pods are spread over %d topologies: want nodes and zones", len(pod.Spec.TopologySpreadConstraints))
+	for _, preferred := range pod.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		finds("anti-affinity", preferred.PodAffinityTerm.LabelSelector)
+		topologies = append(topologies, preferred.PodAffinityTerm.TopologyKey)
+	}
+	if want := []string{corev1.LabelHostname, corev1.LabelTopologyZone}; !slices.Equal(topologies, want) {
+		t.Errorf("pods are spread over %q, want %q", topologies, want)
 	}
 }
 
