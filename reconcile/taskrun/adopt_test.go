@@ -249,6 +249,9 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 			c.pod().Spec.Volumes[1].Secret = &corev1.SecretVolumeSource{}
 			c.kubelet(condition(corev1.PodReadyToStartContainers, corev1.ConditionFalse))
 		}, "it may be waiting for a Secret or ConfigMap that did not exist"},
+		"API server's clock was ahead": {"", func(c *cluster) {
+			c.pod().CreationTimestamp.Time = time.Now().Add(time.Hour)
+		}, "its creation time is in the future"},
 		"patch is rejected": {"", func(c *cluster) { c.server.Faults[1] = fakeapi.Forbidden }, "the API server rejected its adoption: not for you"},
 	} {
 		t.Run(name, func(t *testing.T) {

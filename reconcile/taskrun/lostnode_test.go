@@ -144,3 +144,34 @@ func TestRetryWaitsUntilTheLostPodHasStopped(t *testing.T) {
 		})
 	}
 }
+
+// The API server has no pod, and the cache has yet to show that the pod started before its deletion.
+func TestPodIsNotRecreatedWhileTheCacheHasIt(t *testing.T) {
+	for name, test := range map[string]struct {
+		status corev1.PodStatus
+		writes string
+		reason crds.TaskRunReason
+	}{
+		"it had started":     {running(), "create pod", crds.TaskRunReasonPodDeleted},
+		"it had not started": {corev1.PodStatus{Phase: corev1.PodPending}, "create pod, create pod", crds.TaskRunReasonStarted},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := &cluster{t: t, server: newServer(childRun(t, resultInArgsAndEnv, "value"))}
+			c.restart()
+			c.settle(nil)
+			c.server.freeze()
+			c.kubelet(test.status)
+			pod := c.pod()
+			delete(c.server.pods, pod.Name)
+			c.rec.deps.Gate.Doubt(c.key())
+			must(c.rec.Reconcile(t.Context(), c.key()))
+			c.wantPodWrites("create pod")
+
+			c.server.frozen = nil
+			c.rec.PodGone(pod, true)
+			c.settle(nil)
+			c.wantPodWrites(test.writes)
+			c.wantReason(test.reason)
+		})
+	}
+}

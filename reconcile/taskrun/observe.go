@@ -38,7 +38,7 @@ func (o *observation) inCreateBackoff(now time.Time) bool {
 
 // setPod records the pod that has the attempt's pod name, as either Pod or Waiting.
 func (o *observation) setPod(pod *corev1.Pod) {
-	o.Pod, o.Waiting, o.WaitingVanished = pod, nil, false
+	o.Pod, o.Waiting, o.PodVanished = pod, nil, false
 	if layout.IsWaiting(pod) {
 		o.Pod, o.Waiting = nil, pod
 	}
@@ -167,6 +167,7 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 			if layout.IsWaiting(&pod) {
 				o.Waiting = &pod
 			}
+			o.PodVanished = metav1.IsControlledBy(&pod, o.Run) // readPod clears this if the pod exists
 		}
 	}
 	return r.readPod(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: o.Run.Name}, o)
@@ -177,7 +178,7 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 	pod, err := r.deps.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: layout.PodName(o.Run)})
 	o.PodFromServer = err == nil || apierrors.IsNotFound(err)
 	if apierrors.IsNotFound(err) {
-		o.Waiting, o.WaitingVanished = nil, o.WaitingVanished || o.Waiting != nil
+		o.Waiting, o.PodVanished = nil, o.PodVanished || o.Waiting != nil
 		return nil
 	}
 	if err != nil {

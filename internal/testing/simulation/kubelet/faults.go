@@ -51,7 +51,7 @@ const (
 // The kubelet's messages for a pod that a stopping node rejects, and for one that used too much storage.
 const (
 	ShuttingDown     = "Pod was rejected as the node is shutting down."
-	OverStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
+	overStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
 
 // A mishap is done by the agenda, to a machine that is there.
@@ -126,7 +126,7 @@ func mishaps() []mishap {
 		{"over its storage limit", common / 2, anyTime, nil, func(k *Kubelet, m *machine) {
 			if !m.over() {
 				m.kill(137, false)
-				k.fail(m, "Evicted", OverStorageLimit)
+				k.fail(m, "Evicted", overStorageLimit)
 			}
 		}},
 	}

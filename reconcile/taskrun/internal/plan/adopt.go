@@ -77,7 +77,7 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	case len(built.Claims) > 0:
 		return AdoptPod{}, errors.New("the run needs its own PVCs")
 	}
-	if problem := status.WaitingPodProblem(waiting, pl.NodeState, pl.clock.now); problem != "" {
+	if problem := status.WaitingPodProblem(waiting, pl.NodeState, serverTime(pl.clock)); problem != "" {
 		return AdoptPod{}, errors.New(problem)
 	}
 	if in.ImageVolume && pl.MayFallBack && !status.UsesImageVolume(waiting) { // the fallback period has ended since the pod was created
@@ -101,21 +101,28 @@ func planAdoption(pl *planner, in pod.Input, built pod.Output) (AdoptPod, error)
 	}, nil
 }
 
+// serverTime estimates the API server's clock. The run's creation time is a lower bound, in case the
+// local clock is behind.
+func serverTime(clock runClock) time.Time {
+	if created := clock.run.CreationTimestamp.Time; created.After(clock.now) {
+		return created
+	}
+	return clock.now
+}
+
 // adoptedDeadline extends the ordinary activeDeadlineSeconds by the time that the pod has waited,
-// because the kubelet counts from the pod's start. The run's creation time is a lower bound for the
-// API server's clock, in case the local clock is behind.
+// because the kubelet counts from the pod's start.
 func adoptedDeadline(waiting *corev1.Pod, clock runClock) int64 {
-	created := waiting.CreationTimestamp.Time
-	waited := max(clock.now.Sub(created), clock.run.CreationTimestamp.Sub(created), 0)
+	waited := serverTime(clock).Sub(waiting.CreationTimestamp.Time)
 	return min(layout.ActiveDeadline(clock.timeout)+int64(waited/time.Second)+1, math.MaxInt32)
 }
 
-// waitingPodIsLeaving reports whether the attempt must wait for the deletion of its waiting pod.
-// Either a finalizer holds the pod, or the pod is gone and the cache has yet to show whether it was
-// adopted first, in which case its steps may have run.
-func (o *Observation) waitingPodIsLeaving() bool {
+// podIsLeaving reports whether the attempt must wait for the deletion of a pod with its name. Either
+// a finalizer holds a waiting pod, or a pod is gone and the cache has yet to show whether it was
+// adopted or started first, in which case its steps may have run.
+func (o *Observation) podIsLeaving() bool {
 	if o.Waiting == nil {
-		return o.WaitingVanished
+		return o.PodVanished
 	}
 	grace := o.Waiting.DeletionGracePeriodSeconds
 	return o.Waiting.DeletionTimestamp != nil && grace != nil && *grace == 0

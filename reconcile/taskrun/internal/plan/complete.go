@@ -95,7 +95,7 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	var p Plan
 	if retried {
 		p = policy.withInheritance(pl.retryAttempt(runStatus, condition))
-		if pl.Waiting != nil && !NeedsRead(p) && !pl.waitingPodIsLeaving() {
+		if pl.Waiting != nil && !NeedsRead(p) && !pl.podIsLeaving() {
 			stop = discard(pl.Waiting, "only the first attempt can adopt it")
 		}
 	} else {

@@ -34,6 +34,7 @@ type Observation struct {
 
 	Pod           *corev1.Pod // the pod that has the attempt's pod name; it may belong to another owner
 	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist
+	PodVanished   bool        // the cache has the run's pod or a waiting pod, but the API server has no pod
 	PodUncached   bool        // Pod lacks the TaskRun label, so it is not cached and produces no watch events
 	NodeState     string      // the state of the node of Pod or Waiting, such as "is unreachable"; empty if it is ready
 	StartObserved bool        // this process saw the attempt's first step start
@@ -41,10 +42,9 @@ type Observation struct {
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
 
 	// These fields are for prestart. A waiting pod is never in Pod, so it is never a started attempt.
-	Predicted       bool        // Run does not exist yet; plan its waiting pod
-	Waiting         *corev1.Pod // the waiting pod that has the attempt's pod name
-	WaitingVanished bool        // a waiting pod was observed, but the API server has no pod
-	AdoptErr        error       // the error with which the API server rejected the adoption
+	Predicted bool        // Run does not exist yet; plan its waiting pod
+	Waiting   *corev1.Pod // the waiting pod that has the attempt's pod name
+	AdoptErr  error       // the error with which the API server rejected the adoption
 
 	// These fields hold the responses to the actions and reads of earlier plans.
 	Images        map[string]pod.ImageLookup

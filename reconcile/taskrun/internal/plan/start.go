@@ -107,8 +107,8 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	if pl.SecretErr != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, pl.SecretErr)
 	}
-	if pl.waitingPodIsLeaving() {
-		p := pl.patchStatus("the waiting pod is being deleted", runStatus)
+	if pl.podIsLeaving() {
+		p := pl.patchStatus("the previous pod is being deleted", runStatus)
 		p.Actions, p.Requeue = append(preceding, p.Actions...), pl.clock.retryDelay() // poll, because a waiting pod's events do not enqueue the run
 		return p
 	}
