@@ -39,7 +39,7 @@ demo: ## start a cluster, install Millrace and run an example (KUBECONFIG and IM
 	@hack/demo/demo.sh
 
 .PHONY: demo-vm
-demo-vm: ## make demo on cgroup v2, in QEMU with Debian's kernel and systemd (10 to 20 minutes without KVM)
+demo-vm: ## make demo on cgroup v2, in QEMU with Debian's kernel and systemd (20 minutes without KVM)
 	@hack/demo/vm.sh
 
 .PHONY: test

@@ -56,17 +56,17 @@ need_root() {
   [ "$(id -u)" = 0 ] || die "please run this as root: a node is made of namespaces, mounts and cgroups"
 }
 
-# wait_for SECONDS WHAT COMMAND... tries the command ten times a second. The seconds are for
-# a slow machine with much else to do: what has not come by then will not.
+# wait_for SECONDS WHAT COMMAND... repeats the command until it succeeds. After 20 s it polls less
+# often, because on a slow machine the command takes CPU time from what it waits for.
 wait_for() {
-  local end=$((SECONDS + $1)) what=$2
+  local end=$((SECONDS + $1)) slow=$((SECONDS + 20)) what=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
     [ "$SECONDS" -lt "$end" ] || {
       printf 'devcluster %s: gave up waiting for %s; the logs are in %s\n' "$NAME" "$what" "$state/log" >&2
       return 1
     }
-    sleep 0.1
+    if [ "$SECONDS" -lt "$slow" ]; then sleep 0.1; else sleep 2; fi
   done
 }
 

@@ -58,10 +58,11 @@ build_binaries
 install_debian
 prepare_disk
 title "Booting the guest"
-accelerator=tcg
-[ ! -w /dev/kvm ] || accelerator=kvm
-timeout 1h qemu-system-x86_64 -accel $accelerator -cpu max -smp 2 -m 4G -nic none -display none -serial stdio -no-reboot \
+# Without KVM, the guest's clock counts instructions, so a slow or busy host causes no timeouts in it.
+machine=(-accel tcg -icount shift=0 -smp 1)
+[ ! -w /dev/kvm ] || machine=(-accel kvm -smp 2)
+timeout 2h qemu-system-x86_64 "${machine[@]}" -cpu max -m 4G -nic none -display none -serial stdio -no-reboot \
   -drive "file=$dir/disk,format=raw,if=virtio,cache=unsafe" -kernel "$root"/boot/vmlinuz-* -initrd "$root"/boot/initrd.img-* \
-  -append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 systemd.unit=demo.service' </dev/null | tee "$dir/console.log"
+  -append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off systemd.unit=demo.service' </dev/null | tee "$dir/console.log"
 rm "$dir/disk"
 grep -q 'make demo passed on cgroup v2' "$dir/console.log" || die "make demo failed in the guest; its output is in $dir/console.log"
