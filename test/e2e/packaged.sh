@@ -11,6 +11,9 @@ KEEP='' devcluster/down.sh
 devcluster/up.sh
 eval "$(devcluster/env.sh)"
 kubectl version
+# The cache of a kind that never changes must still reach the current resourceVersion, or watches fail.
+version=$(kubectl create configmap newest -o jsonpath='{.metadata.resourceVersion}')
+kubectl get --raw "/api/v1/limitranges?resourceVersionMatch=NotOlderThan&resourceVersion=$version" >/dev/null
 make image PLATFORM="linux/$(go env GOARCH)"
 install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000
 make parity

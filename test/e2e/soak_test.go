@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 )
 
@@ -120,7 +122,7 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	})
 	s.fault(fault, node)
 	if fault != "drain" && fault != "reboot" {
-		time.Sleep(75 * time.Second) // Kubernetes needs a minute to give up the node's pods
+		eventually(s.t, "Kubernetes to give up the pods of "+node, func() bool { return s.podsGivenUp(node) })
 	}
 	s.fault("restore", node)
 	if err := os.Remove(hold); err != nil {
@@ -133,10 +135,23 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	s.rolledOut("tekton-pipelines")
 }
 
-func listOf[T any](s space, resource string) []T {
+// podsGivenUp reports whether every unfinished pod on the node is being deleted, and every attempt with
+// a timeout there has timed out.
+func (s space) podsGivenUp(node string) bool {
+	s.t.Helper()
+	time.Sleep(time.Second)
+	pods := listOf[corev1.Pod](s, "pods", "--field-selector=status.phase!=Succeeded,status.phase!=Failed,spec.nodeName="+node)
+	return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
+		run := pod.Labels["tekton.dev/taskRun"]
+		return pod.DeletionTimestamp == nil || strings.HasPrefix(run, "flaky") &&
+			slices.Contains([]string{"Started", "Pending", "Running"}, s.must("get", "taskrun", run, "-o", "jsonpath={.status.conditions[0].reason}"))
+	})
+}
+
+func listOf[T any](s space, args ...string) []T {
 	s.t.Helper()
 	var list struct{ Items []T }
-	if err := json.Unmarshal([]byte(s.must("get", resource, "-o", "json")), &list); err != nil {
+	if err := json.Unmarshal([]byte(s.must(append([]string{"get", "-o", "json"}, args...)...)), &list); err != nil {
 		s.t.Fatal(err)
 	}
 	return list.Items
