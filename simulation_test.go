@@ -302,6 +302,8 @@ func TestRegressionPlans(t *testing.T) {
 	for _, text := range []string{
 		// A standby saw a child without a reference deleted, took over, and created it again.
 		`seed=407 workload="features" chaos=1`,
+		// I10 must allow for deletions that a slow relist, first list or watch has yet to deliver.
+		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run timed out just after its pod lost its owner reference, and was retried beside that pod.
 		`seed=462 workload="storm" chaos=1`,
 		// A pod that a webhook denied was retried too often during the grace period.

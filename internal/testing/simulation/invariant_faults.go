@@ -68,7 +68,7 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 // bounded is I10: what a process holds is bounded by what there is, and by what
 // there was not long ago, for it may not have heard yet.
 func bounded(f *Facts, report report) Check {
-	gone, slow, started := departures{}, slowWatches{}, processStarts{}
+	gone, slow, started := departures{}, slowReads{}, processStarts{}
 	var met []meeting
 	seen := 0
 	look := func() {
@@ -188,12 +188,12 @@ func (d departures) see(e apiserver.Exchange) {
 	}
 }
 
-// slowWatches records, by pod and resource, when a watch with the "slow network" fault
-// opened. While it is open, any later deletion may still be undelivered.
-type slowWatches map[[2]string]time.Time
+// slowReads records, by pod and resource, when an informer's list or watch with the "slow network"
+// fault opened. While it is open, the cache may lack every deletion that it could lack at that time.
+type slowReads map[[2]string]time.Time
 
-func (w slowWatches) see(e apiserver.Exchange) {
-	if e.Verb != "watch" {
+func (w slowReads) see(e apiserver.Exchange) {
+	if e.Verb != "watch" && (e.Verb != "list" || e.Key.Namespace != "") {
 		return
 	}
 	pod, _, _ := strings.Cut(e.Actor, ".")
@@ -204,18 +204,16 @@ func (w slowWatches) see(e apiserver.Exchange) {
 	}
 }
 
-// recent counts what there is, and what a process may not know the end of: a
-// partition and what follows is not longer than a quarter of an hour. Every deletion after from counts too.
-func (d departures) recent(s Sample, slow slowWatches, from time.Time) map[string]int {
+// recent counts the existing objects, and those deleted since 15 minutes before from. A cache can be
+// that stale after a partition or a list from a lagging server.
+func (d departures) recent(s Sample, slow slowReads, from time.Time) map[string]int {
 	counts := maps.Clone(s.Objects)
 	for resource, times := range d {
-		since := s.At.Add(-15 * time.Minute)
-		if from.Before(since) {
-			since = from
-		}
+		since := from
 		if opened, ok := slow[[2]string{s.Pod, resource}]; ok && opened.Before(since) {
 			since = opened
 		}
+		since = since.Add(-15 * time.Minute)
 		for i := len(times) - 1; i >= 0 && times[i].After(since); i-- {
 			counts[resource]++
 		}
