@@ -37,6 +37,10 @@ func sharesAreTrue(f *Facts, report report) Check {
 			queuesAreEmpty(pod, metrics, report)
 		}
 		for resource, held := range f.ObjectCounts {
+			if resource == "nodes" {
+				eachShardCachesAllNodes(f, report)
+				continue
+			}
 			sum, newest := 0.0, 0.0
 			for _, metrics := range f.Metrics {
 				for _, tier := range []string{"plain", "packed"} {
@@ -52,6 +56,23 @@ func sharesAreTrue(f *Facts, report report) Check {
 			}
 		}
 	}}
+}
+
+// eachShardCachesAllNodes checks the cache of every replica that watches pods. Nodes belong to no shard.
+func eachShardCachesAllNodes(f *Facts, report report) {
+	for pod, metrics := range f.Metrics {
+		if metric(metrics, `informer_store_objects{resource="pods",tier="plain"}`) < 0 {
+			continue
+		}
+		cached := 0.0
+		for _, tier := range []string{"plain", "packed"} {
+			cached += max(0, metric(metrics, `informer_store_objects{resource="nodes",tier="`+tier+`"}`))
+		}
+		version := metric(metrics, `informer_store_resource_version{resource="nodes"}`)
+		if cached != float64(f.ObjectCounts["nodes"]) || version < float64(f.LatestVersions["nodes"]) {
+			report("%s caches %g nodes at version %g; the server has %d at version %d", pod, cached, version, f.ObjectCounts["nodes"], f.LatestVersions["nodes"])
+		}
+	}
 }
 
 // A claim is what the holder of a shard's Lease may work on, as it stood for a while.

@@ -96,3 +96,21 @@ func TestCachesThatShareTheWorkAreHeldToTheServer(t *testing.T) {
 		}
 	}
 }
+
+func TestEachShardMustCacheAllNodes(t *testing.T) {
+	const text = `informer_store_objects{resource="pods",tier="plain"} 0
+informer_store_objects{resource="nodes",tier="plain"} %d
+informer_store_resource_version{resource="nodes"} %d
+`
+	for _, test := range []struct{ nodes, version, violations int }{{2, 9, 0}, {1, 9, 1}, {0, 9, 1}, {2, 8, 1}} {
+		f := &Facts{
+			ObjectCounts: map[string]int{"nodes": 2}, LatestVersions: map[string]uint64{"nodes": 9},
+			Metrics: map[string]string{"a": fmt.Sprintf(text, 2, 9), "b": fmt.Sprintf(text, test.nodes, test.version), "unassigned": "up 1\n"},
+		}
+		violations := 0
+		sharesAreTrue(f, func(string, ...any) { violations++ }).OnEnd()
+		if violations != test.violations {
+			t.Errorf("%d nodes at version %d: got %d violations, want %d", test.nodes, test.version, violations, test.violations)
+		}
+	}
+}

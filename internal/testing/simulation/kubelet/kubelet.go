@@ -66,7 +66,8 @@ func New(cfg Config) *Kubelet {
 		cfg: cfg, actor: cfg.Server.Actor(actorName),
 		machines: map[types.UID]*machine{}, lives: map[types.NamespacedName]int{}, claims: map[types.NamespacedName]*claim{},
 	}
-	cfg.Agenda.After(0, func() { k.registerNode(sharedNode) })
+	// The delay orders this write after the caller's setup, which runs in another goroutine at time zero.
+	cfg.Agenda.After(time.Nanosecond, func() { k.registerNode(sharedNode) })
 	return k
 }
 
