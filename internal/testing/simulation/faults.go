@@ -44,7 +44,7 @@ func requestFaults() []requestFault {
 		{"no bookmarks", 0.05, watches, just(apiserver.Verdict{Bookmarks: apiserver.NoBookmarks})},
 		{"old bookmarks", 0.05, watches, just(apiserver.Verdict{Bookmarks: apiserver.OldBookmarks})},
 		{"late bookmarks", 0.05, watches, just(apiserver.Verdict{Bookmarks: apiserver.LateBookmarks})},
-		{"list of a lagging server", 0.3, lists, just(apiserver.Verdict{Lag: 20})},
+		{"list of a lagging server", 0.3, lists, just(apiserver.Verdict{Lag: listLag})},
 		{"slow network", 0.01, reads, just(apiserver.Verdict{BytesPerSecond: 50})},
 
 		{"429", 0.006, all, refuse(apierrors.NewTooManyRequests("the server is busy", 0))},

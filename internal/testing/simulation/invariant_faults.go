@@ -68,21 +68,21 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 // bounded is I10: what a process holds is bounded by what there is, and by what
 // there was not long ago, for it may not have heard yet.
 func bounded(f *Facts, report report) Check {
-	gone, slow, started := departures{}, slowReads{}, processStarts{}
+	gone, slow, started := departures{byResource: map[string][]departure{}}, slowReads{}, processStarts{}
 	var met []meeting
 	seen := 0
 	look := func() {
 		for ; seen < len(f.Samples); seen++ {
 			s := f.Samples[seen]
-			m := meeting{Sample: s, objects: gone.recent(s, slow, s.At)}
+			m := meeting{Sample: s, objects: gone.recent(s, slow, gone.version)}
 			if m.queueable = m.objects; leaderAwaitsFirstList(s.Metrics) {
-				m.queueable = gone.recent(s, slow, started[s.Pod].at)
+				m.queueable = gone.recent(s, slow, started[s.Pod].version-listLag)
 			}
 			met = append(met, m)
 		}
 	}
 	return Check{
-		OnExchange: func(e apiserver.Exchange) { look(); gone.see(e); slow.see(e); started.see(e) },
+		OnExchange: func(e apiserver.Exchange) { look(); gone.see(e); slow.see(e); started.see(e, gone.version) },
 		OnEnd: func() {
 			look()
 			for _, m := range met {
@@ -115,17 +115,20 @@ func leaderAwaitsFirstList(metrics string) bool {
 	})
 }
 
-// processStarts records, by pod, the first request of its latest process.
+// listLag is how many resourceVersions a list from a lagging server is behind.
+const listLag = 20
+
+// processStarts records, by pod, the server's resourceVersion at the first request of its latest process.
 type processStarts map[string]processStart
 
 type processStart struct {
-	actor string
-	at    time.Time
+	actor   string
+	version int
 }
 
-func (p processStarts) see(e apiserver.Exchange) {
+func (p processStarts) see(e apiserver.Exchange, version int) {
 	if pod, _, _ := strings.Cut(e.Actor, "."); p[pod].actor != e.Actor {
-		p[pod] = processStart{e.Actor, e.At}
+		p[pod] = processStart{e.Actor, version}
 	}
 }
 
@@ -179,17 +182,30 @@ func resourcesOf(metrics string) []string {
 	return all
 }
 
-// departures are when objects went, by resource.
-type departures map[string][]time.Time
+// departures records every deletion, and the server's latest resourceVersion.
+type departures struct {
+	byResource map[string][]departure
+	version    int
+}
 
-func (d departures) see(e apiserver.Exchange) {
-	if e.Committed() && e.After == nil {
-		d[e.Resource] = append(d[e.Resource], e.At)
+type departure struct {
+	at      time.Time
+	version int
+}
+
+func (d *departures) see(e apiserver.Exchange) {
+	switch {
+	case !e.Committed():
+	case e.After != nil:
+		d.version, _ = strconv.Atoi(e.After.GetResourceVersion())
+	default:
+		d.version++
+		d.byResource[e.Resource] = append(d.byResource[e.Resource], departure{e.At, d.version})
 	}
 }
 
 // slowReads records, by pod and resource, when an informer's list or watch with the "slow network"
-// fault opened. While it is open, the cache may lack every deletion that it could lack at that time.
+// fault opened. While it is open, any deletion after the cache's version may still be undelivered.
 type slowReads map[[2]string]time.Time
 
 func (w slowReads) see(e apiserver.Exchange) {
@@ -204,18 +220,18 @@ func (w slowReads) see(e apiserver.Exchange) {
 	}
 }
 
-// recent counts the existing objects, and those deleted since 15 minutes before from. A cache can be
-// that stale after a partition or a list from a lagging server.
-func (d departures) recent(s Sample, slow slowReads, from time.Time) map[string]int {
+// recent counts the existing objects, and the deleted ones that a process may still hold: those of the
+// last 15 minutes, which covers a partition, those after the version from, and those behind a slow read.
+func (d *departures) recent(s Sample, slow slowReads, from int) map[string]int {
 	counts := maps.Clone(s.Objects)
-	for resource, times := range d {
-		since := from
-		if opened, ok := slow[[2]string{s.Pod, resource}]; ok && opened.Before(since) {
-			since = opened
-		}
-		since = since.Add(-15 * time.Minute)
-		for i := len(times) - 1; i >= 0 && times[i].After(since); i-- {
-			counts[resource]++
+	for resource, all := range d.byResource {
+		opened, isSlow := slow[[2]string{s.Pod, resource}]
+		cached := int(metric(s.Metrics, `informer_store_resource_version{resource="`+resource+`"}`))
+		for _, gone := range all {
+			undelivered := isSlow && (gone.at.After(opened) || cached > 0 && gone.version > cached)
+			if s.At.Sub(gone.at) < 15*time.Minute || gone.version > from || undelivered {
+				counts[resource]++
+			}
 		}
 	}
 	return counts
