@@ -236,7 +236,7 @@ if [ -z "$worker" ]; then
   [ -z "$(workers)" ] || { wait && exit; }
 fi
 run containerd "$bin/containerd" --config "$config/containerd.toml" --log-level warn
-wait_for 600 containerd containerd_ready
+wait_for 300 containerd containerd_ready
 run kubelet "$bin/kubelet" --config="$config/kubelet.yaml" --kubeconfig="$node/pki/kubelet${worker:+-$worker}.kubeconfig" \
   --root-dir="$node/kubelet" --cert-dir="$node/kubelet/pki" --hostname-override="${worker:-localhost}" --node-ip="$address"
 wait

@@ -186,15 +186,15 @@ explain() {
 }
 
 wait_until_ready() {
-  wait_for 600 "the API server" api_ready
+  wait_for 300 "the API server" api_ready
   say "API server ready"
   start_controller_manager
   start_scheduler
-  wait_for 600 "the default service account" kubectl -n default get serviceaccount default
+  wait_for 300 "the default service account" kubectl -n default get serviceaccount default
   local worker
-  [ "$NODES" != 1 ] || wait_for 600 "the node" node_ready localhost node
-  for worker in $(workers); do wait_for 600 "$worker" node_ready "$worker" "$worker"; done
-  wait_for 600 "the scheduler" in_node curl -sfk https://127.0.0.1:10259/readyz
+  [ "$NODES" != 1 ] || wait_for 300 "the node" node_ready localhost node
+  for worker in $(workers); do wait_for 300 "$worker" node_ready "$worker" "$worker"; done
+  wait_for 300 "the scheduler" in_node curl -sfk https://127.0.0.1:10259/readyz
   if [ "$NODES" = 1 ]; then make_storage_class; else make_local_volumes; fi
   say "node ready"
 }

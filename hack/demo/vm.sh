@@ -61,7 +61,7 @@ title "Booting the guest"
 # Without KVM, the guest's clock counts instructions, so a slow or busy host causes no timeouts in it.
 machine=(-accel tcg -icount shift=0 -smp 1)
 [ ! -w /dev/kvm ] || machine=(-accel kvm -smp 2)
-timeout 2h qemu-system-x86_64 "${machine[@]}" -cpu max -m 4G -nic none -display none -serial stdio -no-reboot \
+timeout 1h qemu-system-x86_64 "${machine[@]}" -cpu max -m 4G -nic none -display none -serial stdio -no-reboot \
   -drive "file=$dir/disk,format=raw,if=virtio,cache=unsafe" -kernel "$root"/boot/vmlinuz-* -initrd "$root"/boot/initrd.img-* \
   -append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off systemd.unit=demo.service' </dev/null | tee "$dir/console.log"
 rm "$dir/disk"
