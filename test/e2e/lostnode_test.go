@@ -130,7 +130,7 @@ func TestWorkersDrain(t *testing.T) {
 	s.wantRetried("r", "EvictionByEvictionAPI")
 }
 
-// 0.3.0 retried this eviction, so a run that succeeds on its retry must keep succeeding.
+// Compatibility requires that PodEvicted matches this eviction, although the pod caused it.
 func TestWorkersOwnStorageLimitIsRetried(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	s.create(`

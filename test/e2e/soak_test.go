@@ -117,7 +117,6 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	}
 	s.create(runs)
 	eventually(s.t, "pods on "+node, func() bool {
-		time.Sleep(time.Second)
 		return len(strings.Fields(s.must("get", "pods", "--field-selector=status.phase=Running,spec.nodeName="+node, "-o", "name"))) >= 4
 	})
 	s.fault(fault, node)
@@ -128,10 +127,7 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	if err := os.Remove(hold); err != nil {
 		s.t.Fatal(err)
 	}
-	eventually(s.t, "all runs to complete", func() bool {
-		time.Sleep(3 * time.Second)
-		return !strings.Contains(s.must("get", "pipelineruns", "-o", "jsonpath={range .items[*]}[{.status.completionTime}]{end}"), "[]")
-	})
+	s.must("wait", "pipelineruns", "--all", "--for=jsonpath={.status.completionTime}", "--timeout="+patience.String())
 	s.rolledOut("tekton-pipelines")
 }
 
@@ -139,7 +135,6 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 // a timeout there has timed out.
 func (s space) podsGivenUp(node string) bool {
 	s.t.Helper()
-	time.Sleep(time.Second)
 	pods := listOf[corev1.Pod](s, "pods", "--field-selector=status.phase!=Succeeded,status.phase!=Failed,spec.nodeName="+node)
 	return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
 		run := pod.Labels["tekton.dev/taskRun"]
