@@ -43,9 +43,7 @@ func sharesAreTrue(f *Facts, report report) Check {
 			}
 			sum, newest := 0.0, 0.0
 			for _, metrics := range f.Metrics {
-				for _, tier := range []string{"plain", "packed"} {
-					sum += max(0, metric(metrics, `informer_store_objects{resource="`+resource+`",tier="`+tier+`"}`))
-				}
+				sum += cachedObjects(metrics, resource)
 				newest = max(newest, metric(metrics, `informer_store_resource_version{resource="`+resource+`"}`))
 			}
 			if sum != float64(held) {
@@ -58,16 +56,20 @@ func sharesAreTrue(f *Facts, report report) Check {
 	}}
 }
 
+func cachedObjects(metrics, resource string) (count float64) {
+	for _, tier := range []string{"plain", "packed"} {
+		count += max(0, metric(metrics, `informer_store_objects{resource="`+resource+`",tier="`+tier+`"}`))
+	}
+	return count
+}
+
 // eachShardCachesAllNodes checks the cache of every replica that watches pods. Nodes belong to no shard.
 func eachShardCachesAllNodes(f *Facts, report report) {
 	for pod, metrics := range f.Metrics {
 		if metric(metrics, `informer_store_objects{resource="pods",tier="plain"}`) < 0 {
 			continue
 		}
-		cached := 0.0
-		for _, tier := range []string{"plain", "packed"} {
-			cached += max(0, metric(metrics, `informer_store_objects{resource="nodes",tier="`+tier+`"}`))
-		}
+		cached := cachedObjects(metrics, "nodes")
 		version := metric(metrics, `informer_store_resource_version{resource="nodes"}`)
 		if cached != float64(f.ObjectCounts["nodes"]) || version < float64(f.LatestVersions["nodes"]) {
 			report("%s caches %g nodes at version %g; the server has %d at version %d", pod, cached, version, f.ObjectCounts["nodes"], f.LatestVersions["nodes"])
