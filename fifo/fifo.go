@@ -16,7 +16,7 @@ import (
 )
 
 // ErrClosed is returned to the producer after Close, and by Pop once the queue has drained.
-var ErrClosed = errors.New("fifo: closed")
+var ErrClosed = errors.New("fifo: queue is closed")
 
 // Known is a read-only view of the consumer's cache, like client-go's KnownObjects. The FIFO uses
 // it to skip unchanged objects and to detect deletions during a relist. Its methods are called with
@@ -250,7 +250,7 @@ func (f *FIFO) tryDequeue(ctx context.Context) (*queueNode, error) {
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
 	case f.head != nil && f.inFlightEntry != nil:
-		panic("fifo: Pop while another Pop is processing")
+		panic("fifo: Pop was called concurrently; only one consumer is allowed")
 	case f.head != nil:
 		return f.dequeueLocked(), nil
 	case f.closed:

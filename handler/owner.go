@@ -26,7 +26,8 @@ func EnqueueClusterOwner(source string, kind schema.GroupKind, q Queue, urgent .
 	return enqueueOwners(source, kind, q, urgent, keyWithoutNamespace)
 }
 
-func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predicate.Func, ownerKey func(child types.NamespacedName, name string) types.NamespacedName) func(indexer.Change) {
+func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predicate.Func,
+	ownerKey func(child types.NamespacedName, name string) types.NamespacedName) func(indexer.Change) {
 	e := changeEnqueuer{source, q, predicate.Or(urgent...)}
 	return func(c indexer.Change) {
 		after, before := ownersOf(c.New), ownersOf(c.Old)

@@ -21,7 +21,7 @@ func (p *Packer) ensureDictionary(idle []objectRef, s *Sweep) error {
 	training, test := splitSamples(idle)
 	d, err := wire.NewDictionary(training)
 	if err != nil {
-		return fmt.Errorf("make a dictionary: %w", err)
+		return fmt.Errorf("build compression dictionary: %w", err)
 	}
 	if p.trainedCompressionRatio, err = measureCompressionRatio(d, test); err != nil {
 		return err

@@ -43,7 +43,7 @@ func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object,
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.failureStateByIndex[name] != nil {
-		panic("indexer " + x.name + ": index " + name + " exists already")
+		panic("indexer " + x.name + ": index " + name + " already exists")
 	}
 	x.failureStateByIndex[name] = &indexFailureState{}
 	x.indexes = append(x.indexes, i)

@@ -74,7 +74,7 @@ func (x *Indexer) Name() string { return x.name }
 // handlers would never receive that change.
 func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change)) error {
 	if !x.running.CompareAndSwap(false, true) {
-		return fmt.Errorf("indexer %s runs already", x.name)
+		return fmt.Errorf("indexer %s is already running", x.name)
 	}
 	defer x.running.Store(false)
 	x.scope.setLogger(ctx)

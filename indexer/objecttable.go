@@ -110,7 +110,8 @@ func (s *objectTable) allocateID() objectID {
 func (s *objectTable) grow() {
 	first := objectID(s.capacity())
 	s.copyIfShared()
-	s.chunks = append(s.chunks, tableChunk{objects: new([chunkSize]storedObject), lastAccess: new([chunkSize]atomic.Uint32), snapshotCountAtLastCopy: s.snapshotCount})
+	s.chunks = append(s.chunks, tableChunk{objects: new([chunkSize]storedObject), lastAccess: new([chunkSize]atomic.Uint32),
+		snapshotCountAtLastCopy: s.snapshotCount})
 	for i := range objectID(chunkSize) {
 		s.unusedIDs = append(s.unusedIDs, first+chunkSize-1-i)
 	}

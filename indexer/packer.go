@@ -108,7 +108,7 @@ func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 // error if it is already running, or if a compressor cannot be created.
 func (p *Packer) Run(ctx context.Context) error {
 	if !p.running.CompareAndSwap(false, true) {
-		return fmt.Errorf("packer of %s runs already", p.indexer.name)
+		return fmt.Errorf("cache compressor (Packer) for %s is already running", p.indexer.name)
 	}
 	defer p.running.Store(false)
 	ticker := time.NewTicker(p.cfg.Every)
@@ -120,7 +120,7 @@ func (p *Packer) Run(ctx context.Context) error {
 		case <-ticker.C:
 		}
 		if err := p.Sweep(ctx); err != nil {
-			return fmt.Errorf("pack %s: %w", p.indexer.name, err)
+			return fmt.Errorf("compress cached %s: %w", p.indexer.name, err)
 		}
 	}
 }

@@ -10,8 +10,10 @@ import (
 )
 
 var (
-	errClusterScoped = errors.New("the resource is cluster-scoped, but the key has a namespace; remove it, or replace handler.EnqueueOwner with handler.EnqueueClusterOwner")
-	errNamespaced    = errors.New("the resource is namespaced, but the key has no namespace; add it, or replace handler.EnqueueClusterOwner with handler.EnqueueOwner")
+	errClusterScoped = errors.New("the resource is cluster-scoped, but the key has a namespace; " +
+		"remove it, or replace handler.EnqueueOwner with handler.EnqueueClusterOwner")
+	errNamespaced = errors.New("the resource is namespaced, but the key has no namespace; " +
+		"add it, or replace handler.EnqueueClusterOwner with handler.EnqueueOwner")
 )
 
 // scopeCheck reports lookups that can never succeed, because the key has the wrong scope. A

@@ -74,7 +74,7 @@ type RewoundError struct {
 }
 
 func (e *RewoundError) Error() string {
-	return fmt.Sprintf("the server has gone back: %s were at resourceVersion %s, and are at %s", e.Name, e.Before, e.After)
+	return fmt.Sprintf("the API server's resourceVersion for %s went backward from %s to %s", e.Name, e.Before, e.After)
 }
 
 // Rewinds returns how often the server's resourceVersions have gone backward. Two versions are

@@ -141,7 +141,7 @@ func TestRewindFailsWaiters(t *testing.T) {
 		if !errors.As(err, &rewound) || rewound.Before != "10" || rewound.After != "7" {
 			t.Fatalf("WaitFor = %v", err)
 		}
-		if want := "wait for pods at resourceVersion 11: the server has gone back: pods were at resourceVersion 10, and are at 7"; err.Error() != want {
+		if want := "wait for pods at resourceVersion 11: the API server's resourceVersion for pods went backward from 10 to 7"; err.Error() != want {
 			t.Errorf("%q, want %q", err, want)
 		}
 		if got := x.Rewinds(); got != 1 {

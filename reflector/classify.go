@@ -37,11 +37,11 @@ const (
 
 var (
 	errIdleTimeout         = errors.New("timed out waiting for data from the API server")
-	errWatchListDeadline   = errors.New("the initial events did not end in time")
+	errWatchListDeadline   = errors.New("timed out waiting for the end of the watch's initial events")
 	errWatchListClosed     = errors.New("the server closed the watch before the initial events ended")
-	errWatchClosedEarly    = errors.New("the server closed the watch soon after it began")
-	errVersionWentBackward = errors.New("the server's resourceVersions went back")
-	errNoResourceVersion   = errors.New("the answer has no resourceVersion")
+	errWatchClosedEarly    = errors.New("the API server closed the watch soon after it started")
+	errVersionWentBackward = errors.New("the API server's resourceVersion went backward")
+	errNoResourceVersion   = errors.New("the response has no resourceVersion")
 )
 
 // classify maps a request error, or the Status of an ERROR event, to an endReason.

@@ -56,7 +56,8 @@ func (l *listProgress) checkConfig(t metav1.TypeMeta, format wire.Format) {
 		return
 	}
 	if r.cfg.Kind != "" && r.cfg.Kind != t.Kind {
-		r.stopWithError(fmt.Errorf("%w: Config.Kind is %q, but the resource has kind %.100q; correct Config.Kind or the resource name", wire.ErrWrongKind, r.cfg.Kind, t.Kind))
+		r.stopWithError(fmt.Errorf("%w: Config.Kind is %q, but the resource has kind %.100q; correct Config.Kind or the resource name",
+			wire.ErrWrongKind, r.cfg.Kind, t.Kind))
 	} else if err := r.scanner.CheckType(t.APIVersion, t.Kind); err != nil {
 		r.stopWithError(fmt.Errorf("check Config.Facets: %w", err))
 	} else if format == wire.Protobuf && !l.deliveredItem {

@@ -61,7 +61,7 @@ func detectFormat(head []byte) (wire.Format, error) {
 		return wire.Protobuf, nil
 	}
 	const maxQuoted = 80
-	return 0, fmt.Errorf("the answer is neither JSON nor Kubernetes protobuf: it begins with %.*q", maxQuoted, head)
+	return 0, fmt.Errorf("the response is neither JSON nor Kubernetes protobuf: it starts with %.*q", maxQuoted, head)
 }
 
 // isTableResponse reports whether text starts with a metav1.Table, alone or inside a watch event.
@@ -94,7 +94,8 @@ func (s *responseStream) readFormat() (wire.Format, error) {
 func (r *Reflector) chooseFormat() {
 	for _, facet := range r.cfg.Facets {
 		if !facet.Supports(r.cfg.Format) {
-			r.log.Info("Facet is not available in protobuf; requesting JSON. Declare it with wire.NewFacetOf to use protobuf", "resource", r.resource, "facet", facet)
+			r.log.Info("Facet is not available in protobuf; requesting JSON. Declare it with wire.NewFacetOf to use protobuf",
+				"resource", r.resource, "facet", facet)
 			r.cfg.Format = wire.JSON
 		}
 	}

@@ -213,7 +213,7 @@ func TestUnknownWatchFormatIsReported(t *testing.T) {
 			0s WATCH rv=10
 			0s failed 2, wait 1.6s
 		`)
-		const want = `watch pods: the answer is neither JSON nor Kubernetes protobuf: it begins with "\n<html>login</html>\n"`
+		const want = `watch pods: the response is neither JSON nor Kubernetes protobuf: it starts with "\n<html>login</html>\n"`
 		if err := s.r.LastError(); err == nil || err.Error() != want {
 			s.t.Errorf("LastError is %v", err)
 		}
@@ -229,11 +229,11 @@ func TestUnknownWatchFormatIsReported(t *testing.T) {
 // So is a list that is none.
 func TestUnknownListFormatIsReported(t *testing.T) {
 	for name, c := range map[string]struct{ answer, want string }{
-		"page":   {"<html>", `list pods: the answer is neither JSON nor Kubernetes protobuf: it begins with "<html>"`},
-		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`, `list pods: read list of kind "Status": no items: the answer is not a list`},
+		"page":   {"<html>", `list pods: the response is neither JSON nor Kubernetes protobuf: it starts with "<html>"`},
+		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`, `list pods: read list of kind "Status": the response is not a list: it has no items field`},
 		"table":  {`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":[],"rows":[]}`, "list pods: " + errTableResponse.Error()},
 		"events": {`{"type":"ADDED","object":{"kind":"Table","apiVersion":"meta.k8s.io/v1","rows":[]}}`, "list pods: " + errTableResponse.Error()},
-		"cut":    {`k8s` + "\x00", `list pods: read list of kind "": no items: the answer is not a list`},
+		"cut":    {`k8s` + "\x00", `list pods: read list of kind "": the response is not a list: it has no items field`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tell(t, Config{PagedListOnly: true}, []answer{{send(c.answer)}, {list("11", "")}}, func(s *story) {

@@ -156,7 +156,7 @@ func (r *Reflector) deliverNotFound(entry quarantineEntry) {
 }
 
 var (
-	errWrongObject  = errors.New("the answer is another object")
+	errWrongObject  = errors.New("the API server returned a different object than the one requested")
 	errWrongVersion = errors.New("the response is not a complete list at the requested resourceVersion")
 )
 

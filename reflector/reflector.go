@@ -75,7 +75,7 @@ func New(client rest.Interface, resource string, sink Sink, cfg Config) *Reflect
 // reports that it has synced.
 func (r *Reflector) Run(ctx context.Context) error {
 	if err := r.newRequest(r.cfg.Namespace, mediaTypeJSON).Error(); err != nil {
-		return fmt.Errorf("reflect %s: %w", r.resource, err)
+		return fmt.Errorf("reflector for %s: %w", r.resource, err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -53,7 +53,8 @@ func (r *Reflector) reportRejection(refusal Refusal) {
 	r.mu.Lock()
 	r.status.Refused++
 	r.mu.Unlock()
-	r.log.Error(refusal.Err, "Object rejected; the cache keeps its previous version, if any", "resource", r.resource, "key", refusal.Key, "resourceVersion", refusal.ResourceVersion)
+	r.log.Error(refusal.Err, "Object rejected; the cache keeps its previous version, if any",
+		"resource", r.resource, "key", refusal.Key, "resourceVersion", refusal.ResourceVersion)
 	r.cfg.Trace.onRefused(refusal)
 	r.stopIfMisconfigured(refusal.Err)
 }

@@ -21,7 +21,7 @@ func (r *Reflector) checkShardSupport(ctx context.Context, m loopState) requestR
 	opts := r.selectorOptions(m)
 	opts.ShardSelector, opts.Limit = r.cfg.ShardSelector, 1
 	sharded, err := r.listHasShardInfo(ctx, m, opts)
-	result := r.withRequestError(ctx, requestResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "ask for one shard of", err)
+	result := r.withRequestError(ctx, requestResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "check shard selector support for", err)
 	if result.reason == endComplete || result.reason == endRejected {
 		r.reportShardSupport(ctx, sharded)
 	}
@@ -49,7 +49,7 @@ func (r *Reflector) reportShardSupport(ctx context.Context, sharded bool) {
 	r.mu.Unlock()
 	r.cfg.Trace.onSharded(sharded)
 	if !sharded && !r.cfg.ShardFiltered {
-		klog.FromContext(ctx).Info("The API server does not select by shard, so all objects are streamed",
+		klog.FromContext(ctx).Info("The API server does not support shard selectors; watching all objects",
 			"resource", r.resource, "shardSelector", r.cfg.ShardSelector)
 	}
 }
@@ -62,7 +62,7 @@ func decodeListMeta(body io.Reader) (metav1.ListMeta, error) {
 		return metav1.ListMeta{}, fmt.Errorf("read list: %w", err)
 	}
 	if list.Metadata == nil {
-		return metav1.ListMeta{}, errors.New("read list: it has no metadata")
+		return metav1.ListMeta{}, errors.New("read list: the response has no metadata")
 	}
 	return *list.Metadata, nil
 }

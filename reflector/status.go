@@ -82,7 +82,7 @@ func (r *Reflector) finishRun(m loopState) error {
 	}
 	var err error
 	if cause := r.fatalErr.Load(); cause != nil {
-		err = fmt.Errorf("reflect %s: %w", r.resource, *cause)
+		err = fmt.Errorf("reflector for %s: %w", r.resource, *cause)
 		m.err = err
 	}
 	r.publishState(loopState{state: Stopped, rv: m.rv, err: m.err})

@@ -23,7 +23,8 @@ const (
 // resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
 // this controller acted on before a restart.
 func newLoopState(c Config) loopState {
-	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, needsShardSupportCheck: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
+	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly,
+		needsShardSupportCheck: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
 	return m.withState(m.nextListState(time.Time{}))
 }
 

@@ -173,7 +173,7 @@ func (b *objectBuffer) invalidate() {
 	}
 	clear(o.labels)
 	clear(o.owners)
-	*o = Object{labels: o.labels[:0], owners: o.owners[:0], key: types.NamespacedName{Name: "an object that was not its holder's any more"}}
+	*o = Object{labels: o.labels[:0], owners: o.owners[:0], key: types.NamespacedName{Name: "borrowed object used after the next read"}}
 }
 
 func (o *Object) borrowedRawPrefix() []byte {

@@ -23,7 +23,7 @@ var ErrPath = errors.New("wire: this path is not supported in protobuf; use a pa
 func (o *Object) Cut(paths ...Path) (*Object, error) {
 	for _, p := range paths {
 		if len(p) == 0 {
-			return nil, fmt.Errorf("cut %s: a path without names", o.key)
+			return nil, fmt.Errorf("strip fields from %s: the field path is empty", o.key)
 		}
 	}
 	if len(paths) > fieldpath.MaxPaths {
@@ -55,7 +55,7 @@ func (o *Object) stripJSON(paths []Path) (*Object, error) {
 	}
 	removed, err := cutter.Find(o.raw, toFieldPaths(paths), metadataAt, managedFields)
 	if err != nil {
-		return nil, fmt.Errorf("cut %s: %w", o.key, toExportedError(err))
+		return nil, fmt.Errorf("strip fields from %s: %w", o.key, toExportedError(err))
 	}
 	if len(removed) == 0 {
 		return o, nil

@@ -26,7 +26,7 @@ func NewDictionary(samples []*Object) (*Dictionary, error) {
 	}
 	d := &Dictionary{}
 	if err := d.codec.Train(raw, MaxFrame); err != nil {
-		return nil, fmt.Errorf("make a decoder for packed objects: %w", err)
+		return nil, fmt.Errorf("create decoder for compressed objects: %w", err)
 	}
 	return d, nil
 }

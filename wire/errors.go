@@ -23,14 +23,14 @@ var (
 	// ErrMapEntry rejects a malformed protobuf label or annotation: its key or value is not a
 	// string, or extends past the end of the map entry. No encoder writes such an entry. The
 	// standard decoder accepts it by reading into the next field, so Cut could change its value.
-	ErrMapEntry = errors.New("a map entry that is not made of two strings")
+	ErrMapEntry = errors.New("malformed protobuf map entry: key and value must be strings")
 
 	// ErrWrongKind means that an object or a resource does not have the kind given to Scanner.Only,
 	// or the type given to NewFacetOf.
 	ErrWrongKind = errors.New("wrong kind")
 
-	errMissingName            = errors.New("no name in its metadata")
-	errMissingResourceVersion = errors.New("no resourceVersion in a bookmark")
+	errMissingName            = errors.New("metadata.name is missing")
+	errMissingResourceVersion = errors.New("bookmark event has no resourceVersion")
 )
 
 // ScanError reports one unreadable object; the list or stream can continue. Key and ResourceVersion
@@ -75,7 +75,7 @@ func (e *SyntaxError) Error() string {
 	if e.Format == Protobuf {
 		name = "protobuf"
 	}
-	return fmt.Sprintf("not %s at byte %d: %s", name, e.Offset, e.What)
+	return fmt.Sprintf("invalid %s at byte %d: %s", name, e.Offset, e.What)
 }
 
 // toExportedError converts a scanner's error to the type that this package documents.

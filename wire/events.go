@@ -176,7 +176,7 @@ func (e *EventReader) validateEvent(t EventType) error {
 			return errMissingResourceVersion
 		}
 	default:
-		return fmt.Errorf("unknown type %q of a watch event", t)
+		return fmt.Errorf("unknown watch event type %q", t)
 	}
 	return nil
 }

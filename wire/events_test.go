@@ -130,15 +130,15 @@ func TestStreamContinuesAfterBadObject(t *testing.T) {
 	good := event("MODIFIED", "good", "5")
 	tests := []struct{ name, frame, want string }{
 		{"labels are no map", `{"type":"ADDED","object":{"metadata":{"name":"a","namespace":"n","labels":[]}}}`, "bad n/a: byte 74: want an object for labels"},
-		{"no name", `{"type":"ADDED","object":{"metadata":{"namespace":"n"}}}`, "bad n/: no name in its metadata"},
-		{"no object", `{"type":"MODIFIED"}`, "bad /: no name in its metadata"},
+		{"no name", `{"type":"ADDED","object":{"metadata":{"namespace":"n"}}}`, "bad n/: metadata.name is missing"},
+		{"no object", `{"type":"MODIFIED"}`, "bad /: metadata.name is missing"},
 		{"null", `{"type":"DELETED","object":null}`, "bad /: byte 27: want an object"},
-		{"a bookmark of nothing", `{"type":"BOOKMARK","object":{"metadata":{}}}`, "bad /: no resourceVersion in a bookmark"},
-		{"an unknown type", `{"type":"RENAMED","object":{"metadata":{"name":"a"}}}`, `bad /a: unknown type "RENAMED" of a watch event`},
-		{"no type", `{"object":{"metadata":{"name":"a"}}}`, `bad /a: unknown type "" of a watch event`},
+		{"a bookmark of nothing", `{"type":"BOOKMARK","object":{"metadata":{}}}`, "bad /: bookmark event has no resourceVersion"},
+		{"an unknown type", `{"type":"RENAMED","object":{"metadata":{"name":"a"}}}`, `bad /a: unknown watch event type "RENAMED"`},
+		{"no type", `{"object":{"metadata":{"name":"a"}}}`, `bad /a: unknown watch event type ""`},
 		{"no event", `["ADDED"]`, "bad /: byte 0: want an object with type and object"},
-		{"no JSON", `{"type":"ADDED","object":{"metadata":{"name":"a"},}}`, "bad /a: not JSON at byte 50: want a member name"},
-		{"a line feed in a string", `{"type":"ADDED","object":{"metadata":{"name":"a","uid":"` + "\n" + `{"type":"ADDED","object":{"metadata":{"name":"c"}}}`, "bad /a: not JSON at byte 56: control character in a string\nADDED /c@ false"},
+		{"no JSON", `{"type":"ADDED","object":{"metadata":{"name":"a"},}}`, "bad /a: invalid JSON at byte 50: want a member name"},
+		{"a line feed in a string", `{"type":"ADDED","object":{"metadata":{"name":"a","uid":"` + "\n" + `{"type":"ADDED","object":{"metadata":{"name":"c"}}}`, "bad /a: invalid JSON at byte 56: control character in a string\nADDED /c@ false"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -91,6 +91,7 @@ func (s *Scanner) internMetadata(o *Object) {
 	}
 	for i := range o.owners {
 		owner := &o.owners[i]
-		owner.APIVersion, owner.Kind, owner.Name, owner.UID = in.get(owner.APIVersion), in.get(owner.Kind), in.get(owner.Name), types.UID(in.get(string(owner.UID)))
+		owner.APIVersion, owner.Kind = in.get(owner.APIVersion), in.get(owner.Kind)
+		owner.Name, owner.UID = in.get(owner.Name), types.UID(in.get(string(owner.UID)))
 	}
 }

@@ -28,7 +28,7 @@ func (d *Dictionary) QuickPacker() (*Packer, error) { return d.newPacker(compres
 func (d *Dictionary) newPacker(level compress.Level) (*Packer, error) {
 	e, err := d.codec.NewEncoder(level)
 	if err != nil {
-		return nil, fmt.Errorf("make an encoder for objects: %w", err)
+		return nil, fmt.Errorf("create encoder to compress objects: %w", err)
 	}
 	return &Packer{dictionary: d, encoder: e}, nil
 }

@@ -69,7 +69,7 @@ func (p *Packed) PlainSize() int { return int(p.uncompressedSize) }
 // String returns the key and resourceVersion.
 func (p *Packed) String() string { return p.Key().String() + "@" + p.ResourceVersion() }
 
-var errIdentityMismatch = errors.New("another object came out")
+var errIdentityMismatch = errors.New("the decompressed object's key, UID or resourceVersion differs from the original's")
 
 // Object decompresses p into an owned Object identical to the original. It returns a *DecodeError
 // if it detects corruption. The data has no checksum, because it never leaves memory.

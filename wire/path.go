@@ -24,7 +24,7 @@ func ParsePath(text string) (Path, error) {
 		p, rest = append(p, name), after
 	}
 	if len(p) == 0 {
-		return nil, fmt.Errorf("parse path %q: it names nothing", text)
+		return nil, fmt.Errorf("parse path %q: the path is empty", text)
 	}
 	return p, nil
 }
@@ -34,7 +34,7 @@ func cutFieldName(text string) (name, rest string, err error) {
 	if inner, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok = strings.Cut(inner, `"]`)
 		if !ok {
-			return "", "", fmt.Errorf(`%q is not closed by "]`, text)
+			return "", "", fmt.Errorf(`path segment %q is missing its closing "]`, text)
 		}
 	} else {
 		end := strings.IndexAny(text, ".[")
@@ -44,16 +44,16 @@ func cutFieldName(text string) (name, rest string, err error) {
 		name, rest = text[:end], text[end:]
 	}
 	if name == "" {
-		return "", "", fmt.Errorf("an empty name before %q", rest)
+		return "", "", fmt.Errorf("empty field name before %q", rest)
 	}
 	if after, ok := strings.CutPrefix(rest, "."); ok {
 		if after == "" {
-			return "", "", fmt.Errorf("nothing follows the last point")
+			return "", "", fmt.Errorf("the path ends with a dot; remove it or add a field name")
 		}
 		return name, after, nil
 	}
 	if rest != "" && !strings.HasPrefix(rest, `["`) {
-		return "", "", fmt.Errorf(`want . or [" at %q`, rest)
+		return "", "", fmt.Errorf(`expected '.' or '["' in the path at %q`, rest)
 	}
 	return name, rest, nil
 }

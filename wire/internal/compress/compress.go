@@ -55,7 +55,7 @@ func (d *Dictionary) Decompress(blob string, read func(raw []byte) error) error 
 	b.compressed = append(append(b.compressed[:0], frameMagic...), blob...)
 	raw, err := d.decoder.DecodeAll(b.compressed, b.decompressed[:0])
 	if err != nil {
-		return fmt.Errorf("unpack: %w", err)
+		return fmt.Errorf("decompress object: %w", err)
 	}
 	b.decompressed = raw
 	return read(raw)

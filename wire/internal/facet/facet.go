@@ -56,10 +56,10 @@ func Parse(path string) (*Definition, error) {
 }
 
 var (
-	errMissingFieldName     = errors.New("no name where one has to be")
-	errRepeatedListStep     = errors.New("[] more than once, or before [#]")
-	errCountStepNotLast     = errors.New("[#] is not at the end")
-	errPathEndsWithListItem = errors.New("it ends with an item, which is no value")
+	errMissingFieldName     = errors.New("the path is missing a field name")
+	errRepeatedListStep     = errors.New("the path may contain only one [] or [#]")
+	errCountStepNotLast     = errors.New("[#] must be the last segment of the path")
+	errPathEndsWithListItem = errors.New("the path ends with [name=value], which selects a whole list item; append a field name")
 )
 
 func parseSteps(text string) ([]Step, error) {
@@ -72,7 +72,7 @@ func parseSteps(text string) ([]Step, error) {
 		steps = append(steps, step)
 		rest, nameExpected = strings.CutPrefix(after, ".")
 		if !nameExpected && rest != "" && rest[0] != '[' {
-			return nil, fmt.Errorf("want . or [ at %q", rest)
+			return nil, fmt.Errorf("expected '.' or '[' in the path at %q", rest)
 		}
 		if nameExpected && rest == "" {
 			return nil, errMissingFieldName
@@ -86,7 +86,7 @@ func parseFirstStep(text string, nameExpected bool) (step Step, rest string, err
 	if quoted, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok := strings.Cut(quoted, `"]`)
 		if !ok || name == "" {
-			return step, "", fmt.Errorf(`want a name and "] behind %q`, `["`)
+			return step, "", errors.New(`[" must be followed by a field name and a closing "]`)
 		}
 		return Step{kind: stepField, Name: name}, rest, nil
 	}
@@ -102,7 +102,7 @@ func parseFirstStep(text string, nameExpected bool) (step Step, rest string, err
 	}
 	inner, rest, ok := strings.Cut(text[1:], "]")
 	if !ok {
-		return step, "", fmt.Errorf("%q is not closed by ]", text)
+		return step, "", fmt.Errorf("path segment %q is missing its closing ]", text)
 	}
 	switch name, value, isItem := strings.Cut(inner, "="); {
 	case inner == "":
@@ -112,7 +112,7 @@ func parseFirstStep(text string, nameExpected bool) (step Step, rest string, err
 	case isItem && name != "":
 		step = Step{kind: stepMatchingItem, Name: name, Value: value}
 	default:
-		return step, "", fmt.Errorf("want [], [#], [name=value] or [\"name\"] at %q", text)
+		return step, "", fmt.Errorf("expected [], [#], [name=value] or [\"name\"] at %q", text)
 	}
 	return step, rest, nil
 }

@@ -41,7 +41,7 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 		}
 		inList := s.kind != stepField
 		if inList != (t.Kind() == reflect.Slice) || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8 {
-			return fmt.Errorf("%s is no place for the step %d", t, i+1)
+			return fmt.Errorf("type %s does not match path segment %d: lists need [], [#] or [name=value], and other types need a field name", t, i+1)
 		}
 		if inList {
 			t = t.Elem()
@@ -62,7 +62,7 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 				d.valueType = OmitEmpty
 			}
 		} else if field.Type.Kind() != reflect.String {
-			return fmt.Errorf("%s is told by a %s, not by a string", t, field.Type)
+			return fmt.Errorf("[name=value] needs a string field, but the field of %s has type %s", t, field.Type)
 		}
 	}
 	d.InProtobuf = true
@@ -86,7 +86,7 @@ func (d *Definition) setValueType(t reflect.Type) error {
 	case reflect.Bool:
 		d.valueType |= TypeBool
 	default:
-		return fmt.Errorf("a %s is no value of a facet", t)
+		return fmt.Errorf("cannot extract a field of type %s; it must be a string, int32, int64 or bool", t)
 	}
 	return nil
 }
@@ -108,10 +108,10 @@ func protobufField(t reflect.Type, name string) (reflect.StructField, int32, err
 			}
 			number, err := strconv.ParseInt(tag[1], 10, 32)
 			if err != nil {
-				return field, 0, fmt.Errorf("the number of %s: %w", name, err)
+				return field, 0, fmt.Errorf("parse protobuf field number of %s: %w", name, err)
 			}
 			return field, int32(number), nil
 		}
 	}
-	return reflect.StructField{}, 0, fmt.Errorf("%s has no field %s in protobuf", t, name)
+	return reflect.StructField{}, 0, fmt.Errorf("type %s has no protobuf field %s", t, name)
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // ErrTooLarge means that a watch event or list item exceeds MaxFrame.
-var ErrTooLarge = errors.New("wire: longer than the longest frame")
+var ErrTooLarge = errors.New("wire: watch event or list item exceeds the maximum frame size")
 
 // bufferedReader buffers an io.Reader. It holds only the current value and any read-ahead.
 type bufferedReader struct {

@@ -11,7 +11,7 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-var errTrailingBytes = errors.New("bytes after the object")
+var errTrailingBytes = errors.New("unexpected data after the JSON object")
 
 // ScanDocument scans input that holds exactly one object, and returns the object's range.
 func (l *Lexer) ScanDocument(m *metadata.Fields) input.Range {

@@ -58,7 +58,7 @@ func (l *Lexer) enterContainer(bracket byte) bool {
 		return false
 	}
 	if l.depth++; l.depth > maxDepth {
-		l.FailJSON("too deep")
+		l.FailJSON("nesting is too deep")
 		return false
 	}
 	l.Pos++

@@ -54,7 +54,7 @@ func (l *Lexer) skipToken(brackets []byte, want expectedToken) ([]byte, expected
 // skipOpenBracket consumes an opening bracket, and also the closing one if it follows directly.
 func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expectedToken) {
 	if l.depth+len(brackets) >= maxDepth {
-		l.FailJSON("too deep")
+		l.FailJSON("nesting is too deep")
 		return brackets, wantSeparator
 	}
 	l.Pos++

@@ -50,7 +50,7 @@ const (
 )
 
 // ErrManyOwners means that an object has more than MaxOwners owner references.
-var ErrManyOwners = errors.New("more owners than an object can have")
+var ErrManyOwners = errors.New("the object has too many owner references")
 
 // ClearOwners empties Owners and zeroes its spare capacity, which GrowOwners reuses.
 func (m *Fields) ClearOwners() {
@@ -82,4 +82,4 @@ type List struct {
 }
 
 // ErrNotList means that a response is not a list. It may be a Table, for example.
-var ErrNotList = errors.New("no items: the answer is not a list")
+var ErrNotList = errors.New("the response is not a list: it has no items field")

@@ -9,7 +9,7 @@ import (
 // magicPrefix precedes the runtime.Unknown envelope of every Kubernetes protobuf object.
 const magicPrefix = "k8s\x00"
 
-var errMissingMagic = errors.New("no magic number of Kubernetes protobuf at its beginning")
+var errMissingMagic = errors.New("the data does not start with the Kubernetes protobuf magic number")
 
 // Field numbers of runtime.Unknown and its TypeMeta. Like the standard decoder, this package
 // ignores contentEncoding (3) and contentType (4).

@@ -78,10 +78,10 @@ func (r *listReader) scanListMessage(m *metadata.Fields, onItem ItemFunc) {
 		in.Err = fmt.Errorf("kind %q: %w", r.listMeta.Kind, metadata.ErrNotList)
 		return
 	case r.listMeta.HasItems:
-		in.FailProtobuf("two lists in one answer")
+		in.FailProtobuf("the response contains more than one list")
 		return
 	case length > uint64(r.remainingBytes):
-		in.FailProtobuf("a length that leads beyond the end")
+		in.FailProtobuf("field length exceeds the remaining data")
 		return
 	}
 	r.listMeta.HasItems = true
@@ -134,7 +134,7 @@ func (r *listReader) readVarint() uint64 {
 	var n uint64
 	for shift := uint(0); shift < 64; shift += 7 {
 		if r.remainingBytes == 0 {
-			in.FailProtobuf("a number that leads beyond the end")
+			in.FailProtobuf("varint is truncated")
 			return 0
 		}
 		if !in.Ensure(in.Pos + 1) {
@@ -148,7 +148,7 @@ func (r *listReader) readVarint() uint64 {
 			return n
 		}
 	}
-	in.FailProtobuf("a number of more than ten bytes")
+	in.FailProtobuf("varint is longer than ten bytes")
 	return 0
 }
 
@@ -163,7 +163,7 @@ func (r *listReader) readBytes(n uint64) messageReader {
 	switch {
 	case in.Err != nil:
 	case n > uint64(r.remainingBytes):
-		in.FailProtobuf("a length that leads beyond the end")
+		in.FailProtobuf("field length exceeds the remaining data")
 	case n > input.MaxFrame:
 		in.Err = input.ErrTooLarge
 	case in.Ensure(in.Pos + int(n)):
@@ -186,7 +186,7 @@ func (r *listReader) skipField(number int32, k wireType) {
 	switch {
 	case r.buffer.Err != nil:
 	case number <= 0:
-		r.buffer.FailProtobuf("a field without a number")
+		r.buffer.FailProtobuf("field number must be positive")
 	case k == wireVarint:
 		r.readVarint()
 	case k == wireFixed64:
@@ -196,6 +196,6 @@ func (r *listReader) skipField(number int32, k wireType) {
 	case k == wireFixed32:
 		r.readBytes(4)
 	default:
-		r.buffer.FailProtobuf("a field of an unknown kind")
+		r.buffer.FailProtobuf("field has an unknown wire type")
 	}
 }

@@ -43,9 +43,9 @@ func (w *messageReader) nextField() (number int32, k wireType, ok bool) {
 	switch {
 	case w.err != nil:
 	case k == wireEndGroup:
-		w.fail("the end of a group that has not begun")
+		w.fail("end-group tag has no matching start-group tag")
 	case number <= 0:
-		w.fail("a field without a number")
+		w.fail("field number must be positive")
 	}
 	return number, k, w.err == nil
 }
@@ -69,14 +69,14 @@ func (w *messageReader) readVarint() uint64 {
 			return n
 		}
 	}
-	w.fail("a number of more than ten bytes")
+	w.fail("varint is longer than ten bytes")
 	return 0
 }
 
 func (w *messageReader) readBytes() input.Span {
 	n := w.readVarint()
 	if w.err == nil && n > uint64(w.end-w.pos) {
-		w.fail("a length that leads beyond the end")
+		w.fail("field length exceeds the remaining data")
 	}
 	if w.err != nil {
 		return input.Span{}
@@ -102,7 +102,7 @@ func (w *messageReader) readVarintField(k wireType) uint64 {
 
 func (w *messageReader) expectWireType(k, want wireType) bool {
 	if k != want {
-		w.fail("a field that is spelled as another kind")
+		w.fail("field has the wrong wire type")
 	}
 	return w.err == nil
 }
@@ -125,15 +125,15 @@ func (w *messageReader) skipField(k wireType) {
 	case wireFixed32:
 		w.skipBytes(4)
 	case wireEndGroup:
-		w.fail("the end of a group that has not begun")
+		w.fail("end-group tag has no matching start-group tag")
 	default:
-		w.fail("a field of an unknown kind")
+		w.fail("field has an unknown wire type")
 	}
 }
 
 func (w *messageReader) skipBytes(n int) {
 	if w.end-w.pos < n {
-		w.fail("a field that leads beyond the end")
+		w.fail("fixed-size field is truncated")
 		return
 	}
 	w.pos += n
