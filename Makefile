@@ -138,7 +138,7 @@ image: ## build the image as an OCI layout, for amd64 and arm64 (or PLATFORM=lin
 	$(GO) -C internal/image run . -out $(CURDIR)/$(BUILD)/image -version $(VERSION) -tag $(VERSION_TAG) -revision "$$(git rev-parse --verify --quiet HEAD 2>/dev/null)" $(if $(PLATFORM),-platform $(PLATFORM))
 
 .PHONY: manifests
-manifests: ## render each overlay into .build/manifests (IMAGE=REGISTRY/millrace:TAG, RUNBOOKS=https://…/docs/operating.md)
+manifests: ## render each overlay into .build/manifests (IMAGE=REGISTRY/millrace:TAG, RUNBOOKS=https://…/docs/operate/monitoring.md)
 	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION_TAG) $(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
 
 .PHONY: push

@@ -7,7 +7,7 @@
 //
 // An experiment alternates the two sides for several rounds, each from an empty heap. It reports
 // the minimum of times, because other load only adds to them, and the median of other values.
-// The table also goes to results.json and docs/performance.md.
+// The table also goes to results.json and bench/README.md.
 //
 // Bench is a separate module, so that the product does not depend on controller-runtime.
 package main

@@ -1,6 +1,6 @@
 # A namespace's cleanup policy: keep finished runs for a week, but only the last three
 # successful smoke tests. It needs enforcedConfigLevel: namespace, which ignores the
-# annotations of runs; see docs/cleanup.md.
+# annotations of runs; see docs/operate/cleanup.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

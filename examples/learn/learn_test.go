@@ -104,7 +104,7 @@ func TestLastProgramHasAtMost400Lines(t *testing.T) {
 
 // Package lint compares a block with the file that it names.
 func TestEveryQuoteNamesItsFile(t *testing.T) {
-	for i, block := range strings.Split(read(t, "../../docs/learn.md"), "```") {
+	for i, block := range strings.Split(read(t, "../../docs/learn/course.md"), "```") {
 		info, _, _ := strings.Cut(block, "\n")
 		if i%2 == 1 && info != "sh" && !strings.Contains(info, " examples/learn/") {
 			t.Errorf("this block names no file:\n%s", block)

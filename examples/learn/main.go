@@ -1,4 +1,4 @@
-// Learn runs the chapters of docs/learn.md against an in-process API server.
+// Learn runs the chapters of docs/learn/course.md against an in-process API server.
 //
 //	make learn              runs every chapter
 //	make learn CHAPTER=3    runs one

@@ -10,11 +10,11 @@ import (
 	"millrace/internal/settings"
 )
 
-var update = flag.Bool("update", false, "rewrite the tables in docs/configuration.md")
+var update = flag.Bool("update", false, "rewrite the tables in docs/operate/configuration.md")
 
-// The tables of docs/configuration.md are those of the program, row by row.
+// The tables of docs/operate/configuration.md are those of the program, row by row.
 func TestDocsTablesMatchOptions(t *testing.T) {
-	const page = "../../docs/configuration.md"
+	const page = "../../docs/operate/configuration.md"
 	raw, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)

@@ -66,7 +66,7 @@ func tableOf(families []*dto.MetricFamily) string {
 	return table.String() + standard.String()
 }
 
-var page = filepath.Join("..", "..", "docs", "metrics.md")
+var page = filepath.Join("..", "..", "docs", "operate", "telemetry.md")
 
 // The reference is what is exposed: no metric is missing in it, and none is there that
 // is no more.
@@ -99,8 +99,10 @@ func TestEachLabelIsExplained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, section, _ := strings.Cut(string(raw), "\n### Labels\n")
+	section, _, _ = strings.Cut(section, "\n#")
 	explained, used := map[string]bool{}, map[string]bool{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w`, ]+)` \\| [^|]+ \\|$").FindAllStringSubmatch(string(raw), -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w`, ]+)` \\| [^|]+ \\|$").FindAllStringSubmatch(section, -1) {
 		for name := range strings.SplitSeq(row[1], "`, `") {
 			explained[name] = true
 		}

@@ -68,7 +68,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: metrics}
           periodSeconds: 2
-        # To size the memory limit, see docs/sizing.md#memory.
+        # To size the memory limit, see docs/operate/scaling.md#memory.
         resources:
           requests: {cpu: 50m, memory: 64Mi}
           limits: {memory: 512Mi}

@@ -1,5 +1,5 @@
 # Admission webhooks for creates and updates of Tekton resources, excluding status.
-# docs/admission.md describes objects that are created while the webhook is unavailable.
+# docs/operate/admission.md describes objects that are created while the webhook is unavailable.
 # The controller sets caBundle when it issues its certificate.
 apiVersion: v1
 kind: Service
@@ -48,7 +48,7 @@ webhooks:
     scope: Namespaced
   # The API server converts older versions to one of the versions above.
   matchPolicy: Equivalent
-  # An unavailable webhook must not block the cluster. See docs/admission.md.
+  # An unavailable webhook must not block the cluster. See docs/operate/admission.md.
   failurePolicy: Ignore
   timeoutSeconds: 5
   sideEffects: None

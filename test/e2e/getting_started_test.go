@@ -28,7 +28,7 @@ func TestGettingStarted(t *testing.T) {
 		space{t: t}.kubectl("delete", "namespace", "tutorial", "--ignore-not-found", "--wait=false")
 	})
 
-	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "getting-started.md"), -1) {
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "use/getting-started.md"), -1) {
 		switch file, language, text := block[1], block[2], block[3]; language {
 		case "yaml":
 			if err := os.WriteFile(filepath.Join(shell.dir, file), []byte(text), 0o644); err != nil {

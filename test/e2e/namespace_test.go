@@ -16,7 +16,7 @@ import (
 // oneOnly is whose runs are those of the second install.
 const oneOnly = "e2e.millrace.dev/one-namespace"
 
-// installs applies the overlay for one namespace, as docs/install.md says, with the image
+// installs applies the overlay for one namespace, as docs/operate/install.md says, with the image
 // that the cluster has already, for runs of its own.
 func (s space) installs(externalResolvers ...string) {
 	s.t.Helper()

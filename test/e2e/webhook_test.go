@@ -114,7 +114,7 @@ func TestAStartedRunKeepsItsSpecAndTakesLabels(t *testing.T) {
 	eventually(t, "the run to be gone", func() bool { return s.must("get", "taskruns", "-o", "name") == "" })
 }
 
-// What docs/admission.md says of a webhook that is away: v1 is stored as it came, and the
+// What docs/operate/admission.md says of a webhook that is away: v1 is stored as it came, and the
 // controller says what is wrong with it; v1beta1 cannot be had.
 func TestWithTheWebhookAwayTheControllerJudges(t *testing.T) {
 	s := newSpace(t)

@@ -29,7 +29,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// TestDocumentedController builds the module in docs/library.md, and runs its binary against the
+// TestDocumentedController builds the module in docs/learn/library.md, and runs its binary against the
 // model API server in both formats.
 func TestDocumentedController(t *testing.T) {
 	binary := buildDocumentedModule(t)
@@ -191,7 +191,7 @@ func (c *mirrorCluster) state(key types.NamespacedName) string {
 	return state + "; foreign token " + string(secret.Data["token"])
 }
 
-// buildDocumentedModule builds the blocks of docs/library.md that start with a file name.
+// buildDocumentedModule builds the blocks of docs/learn/library.md that start with a file name.
 func buildDocumentedModule(t *testing.T) (binary string) {
 	t.Helper()
 	root, err := filepath.Abs("../..")
@@ -210,7 +210,7 @@ func buildDocumentedModule(t *testing.T) (binary string) {
 		t.Fatal(err)
 	}
 	files := map[string][]byte{"go.sum": read("go.sum")}
-	for _, block := range regexp.MustCompile("(?s)```\\w*\n// (\\S+)\n(.*?)```").FindAllSubmatch(read("docs/library.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```\\w*\n// (\\S+)\n(.*?)```").FindAllSubmatch(read("docs/learn/library.md"), -1) {
 		files[string(block[1])] = block[2]
 	}
 	for name, text := range files {

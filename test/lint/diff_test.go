@@ -12,7 +12,7 @@ import (
 // The page that shows how a resource is added shows it as a diff. It applies to the
 // main.go of today, and what comes of it compiles.
 func TestAddResourceDiffCompiles(t *testing.T) {
-	page, err := os.ReadFile("../../docs/adding-a-resource.md")
+	page, err := os.ReadFile("../../docs/contribute/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}

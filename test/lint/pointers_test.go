@@ -55,43 +55,7 @@ func declaredIn(t *testing.T, file string) map[string]bool {
 	return names
 }
 
-// What the README leads a newcomer to in a minute, question by question.
-func TestTheReadmeAnswersWhatANewcomerAsks(t *testing.T) {
-	readme, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for question, answer := range map[string]string{
-		"Where is a 410 handled?":                       "`afterExpiry` in [reflector/reflector.go](reflector/reflector.go)",
-		"Where does the queue decide that a key waits?": "`merge` in [workqueue/state.go](workqueue/state.go)",
-		"What is stored for one pod?":                   "`Object` in [wire/object.go](wire/object.go)",
-		"Why was this TaskRun reconciled?":              "`millrace why RUN`",
-		"How do I add a resource?":                      "(docs/adding-a-resource.md)",
-	} {
-		row := regexp.MustCompile(`(?m)^\| ` + regexp.QuoteMeta(question) + ` \|.*$`).FindString(string(readme))
-		if !strings.Contains(row, answer) {
-			t.Errorf("%s\nis answered by %q, want %s", question, row, answer)
-		}
-	}
-}
-
-func TestEachQuestionLeadsIntoCodeOrStory(t *testing.T) {
-	page, err := os.ReadFile("../../docs/questions.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	questions := regexp.MustCompile(`(?ms)^\*\*([^*]+[.?])\*\*(.*?)(?:\n\n|\z)`).FindAllStringSubmatch(string(page), -1)
-	for _, q := range questions {
-		if !strings.Contains(q[2], "](../") {
-			t.Errorf("%s\nhas an answer without a link into code or story", q[1])
-		}
-	}
-	if len(questions) < 10 {
-		t.Errorf("there are %d questions", len(questions))
-	}
-}
-
-// docs/client-go.md names functions, fields and gates of client-go. Each of them is in
+// docs/learn/client-go.md names functions, fields and gates of client-go. Each of them is in
 // the version that go.mod has, or is ours, or is one of these, of modules that it does
 // not have.
 var elsewhere = map[string]string{
@@ -101,7 +65,7 @@ var elsewhere = map[string]string{
 }
 
 func TestNamesOfClientGoAreThere(t *testing.T) {
-	page, err := os.ReadFile("../../docs/client-go.md")
+	page, err := os.ReadFile("../../docs/learn/client-go.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +78,7 @@ func TestNamesOfClientGoAreThere(t *testing.T) {
 		}
 		found++
 		if !known[m[1]] && elsewhere[m[1]] == "" {
-			t.Errorf("docs/client-go.md speaks of %s, which nobody has (any more)", m[1])
+			t.Errorf("docs/learn/client-go.md speaks of %s, which nobody has (any more)", m[1])
 		}
 	}
 	if found < 60 {

@@ -10,7 +10,7 @@ import (
 // What the chapter says of /readyz, somebody says: who searches for what a replica tells
 // finds it.
 func TestReadyzMessagesInDocsExist(t *testing.T) {
-	text, err := os.ReadFile("../../docs/troubleshooting.md")
+	text, err := os.ReadFile("../../docs/operate/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -58,17 +58,16 @@ func TestBlocksOfAPage(t *testing.T) {
 
 const (
 	readme       = "README.md"
-	installPage  = "docs/install.md"
-	upgradePage  = "docs/upgrade.md"
-	shardingPage = "docs/sharding.md"
+	installPage  = "docs/operate/install.md"
+	upgradePage  = installPage
+	shardingPage = "docs/operate/scaling.md"
 	releasePage  = "hack/dist/README.md" // make release copies it to dist/
 )
 
 // chapters are the headings under which everything is played.
 var chapters = map[string][]string{
 	readme:       {"Try it", "Install it"},
-	installPage:  {"Install"},
-	upgradePage:  {"Upgrade", "Roll back", "Uninstall"},
+	installPage:  {"Install", "Upgrade", "Roll back", "Uninstall"},
 	shardingPage: {"Enable or disable sharding", "Shard assignments", "Change the replica count"},
 }
 

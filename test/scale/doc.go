@@ -15,5 +15,5 @@
 // manifests. Completed runs are copies of a run from a real node (testdata).
 //
 // A scenario is measured only if all its runs succeed. A test checks that the table in
-// docs/performance.md matches results.json.
+// bench/README.md matches results.json.
 package main

@@ -9,7 +9,7 @@
 #   SHARDS=1       nothing but one, two and four replicas that share 200 namespaces, on a
 #                  cluster whose API server selects by shard (make bench-shards);
 #                  FEATURE_GATES=ShardedListAndWatch=false for one that does not
-#   WRITE=1        the numbers go into test/scale/results.json and docs/performance.md
+#   WRITE=1        the numbers go into test/scale/results.json and bench/README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
@@ -104,4 +104,4 @@ build
 trap clean_up EXIT
 cluster
 scale ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} \
-  ${WRITE:+-results test/scale/results.json -write-docs docs/performance.md}
+  ${WRITE:+-results test/scale/results.json -write-docs bench/README.md}

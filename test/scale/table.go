@@ -84,8 +84,8 @@ func rows() []row {
 	}
 }
 
-// pageRows returns the rows for docs/performance.md. It omits the breakdowns, and the failover
-// times, which docs/high-availability.md reports.
+// pageRows returns the rows for bench/README.md. It omits the breakdowns, and the failover
+// times, which docs/operate/scaling.md reports.
 func pageRows() []row {
 	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*)$`)
 	return slices.DeleteFunc(rows(), func(r row) bool { return omitted.MatchString(r.id) })

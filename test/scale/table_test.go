@@ -72,7 +72,7 @@ func TestThePageHasTheTableOfTheResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../docs/performance.md")
+	page, err := os.ReadFile("../../bench/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestThePageHasTheTableOfTheResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(page, want) {
-		t.Error("docs/performance.md has another table than results.json: WRITE=1 make bench-scale writes both")
+		t.Error("bench/README.md has another table than results.json: WRITE=1 make bench-scale writes both")
 	}
 	other, err := withTable(page, someResults())
 	if err != nil || !bytes.Contains(other, []byte("| Idle memory | – | 161 MiB |")) {

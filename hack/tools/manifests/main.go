@@ -21,7 +21,7 @@ func main() {
 	out := flag.String("out", filepath.Join("..", "..", "..", ".build", "manifests"), "folder for the rendered files")
 	version := flag.String("version", "unknown", "value of the label app.kubernetes.io/version")
 	image := flag.String("image", "", "image of the controller, as nodes can pull it (default: millrace:VERSION)")
-	runbooks := flag.String("runbooks", "", "URL of docs/operating.md, for the links of alerts (default: its path in the repository)")
+	runbooks := flag.String("runbooks", "", "URL of docs/operate/monitoring.md, for the links of alerts (default: its path in the repository)")
 	flag.Parse()
 	if *image == "" {
 		*image = "millrace:" + *version

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,13 +14,15 @@ import (
 // manual returns the text of all pages in docs.
 func manual(t *testing.T) string {
 	t.Helper()
-	pages, err := filepath.Glob(filepath.Join("..", "..", "..", "docs", "*.md"))
+	var text strings.Builder
+	err := fs.WalkDir(os.DirFS("../../.."), "docs", func(name string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(name, ".md") {
+			text.WriteString(read(t, name))
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
-	}
-	var text strings.Builder
-	for _, page := range pages {
-		text.WriteString(read(t, "docs", filepath.Base(page)))
 	}
 	return text.String()
 }
@@ -79,7 +82,7 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 // and is nothing to install.
 func withLinks(t *testing.T, built []byte) {
 	t.Helper()
-	all, links := bytes.Count(built, []byte(" runbook_url: ")), bytes.Count(built, []byte(" runbook_url: https://GIT/millrace/docs/operating.md#millrace"))
+	all, links := bytes.Count(built, []byte(" runbook_url: ")), bytes.Count(built, []byte(" runbook_url: https://GIT/millrace/docs/operate/monitoring.md#millrace"))
 	if all == 0 || links != all || bytes.Contains(built, []byte("name: runbooks")) {
 		t.Errorf("of %d alerts %d have a link, or something else is left over", all, links)
 	}
@@ -89,7 +92,7 @@ func withLinks(t *testing.T, built []byte) {
 // name nobody reads, or one that was there is lost.
 func withACollector(t *testing.T, built []byte) {
 	t.Helper()
-	options, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "configuration.md"))
+	options, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "operate", "configuration.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,30 +137,30 @@ func besideTekton(t *testing.T, built []byte) {
 
 // The memory formula names rows of the benchmark, and its example follows from their values.
 func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
-	measured, page := read(t, "docs", "performance.md"), read(t, "docs", "sizing.md")
+	measured, page := read(t, "bench", "README.md"), read(t, "docs", "operate", "scaling.md")
 	size := map[string]float64{}
 	for _, row := range regexp.MustCompile("`(heap-[a-z-]+)`").FindAllStringSubmatch(page, -1) {
 		found := regexp.MustCompile(`(?m)^\| ` + row[1] + ` \| (\d+)`).FindStringSubmatch(measured)
 		if found == nil {
-			t.Fatalf("docs/performance.md has no row %s", row[1])
+			t.Fatalf("bench/README.md has no row %s", row[1])
 		}
 		size[row[1]], _ = strconv.ParseFloat(found[1], 64) // digits only
 	}
 	example := regexp.MustCompile(`512Mi covers about (\d+),000 `).FindStringSubmatch(page)
 	if example == nil || !strings.Contains(page, "limit = 2.5 × (60 MB + total bytes of all objects) ÷ 0.9") {
-		t.Fatal("docs/sizing.md has another formula or example than this test")
+		t.Fatal("docs/operate/scaling.md has another formula or example than this test")
 	}
 	thousands, _ := strconv.ParseFloat(example[1], 64) // digits only
 	want := (512<<20*0.9/2.5 - 60e6) / (size["heap-packed-pod"] + size["heap-packed-taskrun"])
 	if ratio := thousands * 1000 / want; ratio < 0.95 || ratio > 1.05 {
-		t.Errorf("docs/sizing.md says that 512Mi covers %s,000 runs, but the formula gives %.0f", example[1], want)
+		t.Errorf("docs/operate/scaling.md says that 512Mi covers %s,000 runs, but the formula gives %.0f", example[1], want)
 	}
 }
 
 // The formula for CPU refers to rows by their titles in the table of make bench-scale, and
 // to what the Deployment asks for.
 func TestCPUFormulaNamesExistingRows(t *testing.T) {
-	_, chapter, _ := strings.Cut(read(t, "docs", "sizing.md"), "\n## CPU\n")
+	_, chapter, _ := strings.Cut(read(t, "docs", "operate", "scaling.md"), "\n### CPU\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	chapter = strings.Join(strings.Fields(chapter), " ")
 	rows := read(t, "test", "scale", "table.go")

@@ -37,7 +37,7 @@ type Release struct {
 	Image string
 	// Version labels every object, so it must be a valid label value.
 	Version string
-	// Runbooks is the URL of docs/operating.md, for links in alerts. Default: the repository path.
+	// Runbooks is the URL of docs/operate/monitoring.md, for links in alerts. Default: the repository path.
 	Runbooks string
 }
 

@@ -21,7 +21,7 @@ func writeRules(out string, monitoring []byte, release Release) ([]string, error
 		return nil, fmt.Errorf("read the tests of the rules: %w", err)
 	}
 	if release.Runbooks != "" {
-		tests = bytes.ReplaceAll(tests, []byte(" docs/operating.md#"), []byte(" "+release.Runbooks+"#"))
+		tests = bytes.ReplaceAll(tests, []byte(" docs/operate/monitoring.md#"), []byte(" "+release.Runbooks+"#"))
 	}
 	var files []string
 	for _, output := range []struct {

@@ -150,12 +150,12 @@ func whole(t *testing.T, name string, texts map[string]string) {
 
 func TestEachAlertHasARunbook(t *testing.T) {
 	headings := map[string]string{} // and what is said to be their severity
-	for _, found := range regexp.MustCompile(`(?m)^#### (\w+)$(?:\n\n\*(\w+)\.\* )?`).FindAllStringSubmatch(read(t, "docs", "operating.md"), -1) {
+	for _, found := range regexp.MustCompile(`(?m)^#### (\w+)$(?:\n\n\*(\w+)\.\* )?`).FindAllStringSubmatch(read(t, "docs", "operate", "monitoring.md"), -1) {
 		headings[found[1]] = found[2]
 	}
 	installed := rules(t)
 	source, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "rules.yaml"))
-	if err != nil || strings.Count(string(source), " runbook_url: docs/operating.md#millrace") != len(installed) {
+	if err != nil || strings.Count(string(source), " runbook_url: docs/operate/monitoring.md#millrace") != len(installed) {
 		t.Errorf("without an URL of the page, an alert has something else than its path: %v", err)
 	}
 	for name, rule := range installed {
@@ -171,12 +171,12 @@ func TestEachAlertHasARunbook(t *testing.T) {
 			t.Errorf("%s: its runbook is at %q, want %q", name, rule.Annotations["runbook_url"], want)
 		}
 		if told, is := headings[name]; !is || told != rule.Labels["severity"] {
-			t.Errorf("docs/operating.md has a heading #### %s: %v; its severity is %q, and told as %q", name, is, rule.Labels["severity"], told)
+			t.Errorf("docs/operate/monitoring.md has a heading #### %s: %v; its severity is %q, and told as %q", name, is, rule.Labels["severity"], told)
 		}
 	}
 	for heading := range headings {
 		if _, is := installed[heading]; strings.HasPrefix(heading, "Millrace") && !is {
-			t.Errorf("docs/operating.md has a heading for %s, which is no alert", heading)
+			t.Errorf("docs/operate/monitoring.md has a heading for %s, which is no alert", heading)
 		}
 	}
 }

@@ -32,7 +32,7 @@ import (
 
 const (
 	image, version = "registry.example:5000/ci/millrace:v1", "v0.1.0-0-gabcdef1"
-	runbooks       = "https://git.example/ci/millrace/docs/operating.md?plain=0"
+	runbooks       = "https://git.example/ci/millrace/docs/operate/monitoring.md?plain=0"
 )
 
 // decoder refuses fields that the types do not have, and those that are there twice.

@@ -45,10 +45,10 @@ func haveAShardEach(t *testing.T, objects []runtime.Object, n int) {
 	}
 }
 
-// What docs/sharding.md says is written for another number does what it says there.
+// What docs/operate/scaling.md says is written for another number does what it says there.
 func TestDocumentedShardCountOverrideWorks(t *testing.T) {
 	block := ""
-	for part := range strings.SplitSeq(read(t, "docs", "sharding.md"), "\n\n") {
+	for part := range strings.SplitSeq(read(t, "docs", "operate", "scaling.md"), "\n\n") {
 		if strings.Contains(part, "count: 6") {
 			block = strings.ReplaceAll("\n"+part, "\n    ", "\n")
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestEachRuleIsDocumentedAndCanBeDisabled(t *testing.T) {
-	manual, seen := string(read(t, "../../../docs/lint.md")), map[Rule]bool{}
+	manual, seen := string(read(t, "../../../docs/use/lint.md")), map[Rule]bool{}
 	for block := range strings.SplitSeq(string(read(t, "testdata/findings.txt")), "\nlint\n") {
 		input, _, _ := strings.Cut(block, "\n----\n")
 		all := check(t, input, "-").Findings
@@ -27,7 +27,7 @@ func TestEachRuleIsDocumentedAndCanBeDisabled(t *testing.T) {
 	}
 	for _, rule := range allRules() {
 		if documented := strings.Contains(manual, "| `"+string(rule)+"` |"); !seen[rule] || !documented {
-			t.Errorf("%s: has an example: %t, is in docs/lint.md: %t", rule, seen[rule], documented)
+			t.Errorf("%s: has an example: %t, is in docs/use/lint.md: %t", rule, seen[rule], documented)
 		}
 	}
 }

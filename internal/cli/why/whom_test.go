@@ -207,7 +207,7 @@ func TestForbiddenIsReportedOnce(t *testing.T) {
 	}
 }
 
-// The Role that docs/security.md has for who asks is what is asked for, and no more:
+// The Role that docs/operate/security.md has for who asks is what is asked for, and no more:
 // with a leader and with shares.
 func TestDocumentedRoleMatchesRequests(t *testing.T) {
 	rules := roleInTheDocs(t).Rules
@@ -236,7 +236,7 @@ func TestDocumentedRoleMatchesRequests(t *testing.T) {
 
 func roleInTheDocs(t *testing.T) (role rbac.Role) {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/security.md")
+	page, err := os.ReadFile("../../../docs/operate/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}

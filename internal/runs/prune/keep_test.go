@@ -317,7 +317,7 @@ func (forbiddenEvents) Create(context.Context, *corev1.Event, metav1.CreateOptio
 }
 
 func TestSamplePolicyHonoursExemptions(t *testing.T) {
-	_, sample, _ := strings.Cut(readFile(t, "../../../docs/cleanup.md"), "```yaml\n")
+	_, sample, _ := strings.Cut(readFile(t, "../../../docs/operate/cleanup.md"), "```yaml\n")
 	sample, _, _ = strings.Cut(sample, "```")
 	_, runs, _ := strings.Cut(readFile(t, "testdata/keep-annotation.yaml"), "\n---\n")
 	withCluster(t, func(c *testCluster) {

@@ -49,7 +49,7 @@ func exceptions() []exception {
 		{"cancel during a retry", cancelled, -1, "who was away while an attempt failed found the run cancelled"},
 		{"a time for each attempt", timedOut, -1, "an attempt's time was up while nobody was there to make its pod"},
 		{"no image volumes", succeeded, 1, "who was started anew knows nothing of the node, and tries again"},
-		{"pod deleted after its first step", string(crds.TaskRunReasonPodDeleted), 1, "the same deletion, told in the words of who saw the pod go, or gone; and who saw neither makes another (docs/decisions.md, and I3)"},
+		{"pod deleted after its first step", string(crds.TaskRunReasonPodDeleted), 1, "the same deletion, told in the words of who saw the pod go, or gone; and who saw neither makes another (docs/contribute/decisions.md, and I3)"},
 		{"pod goes while its run cannot be written", string(crds.TaskRunReasonPodDeleted), 1, "likewise: who saw it neither go nor begin makes another"},
 		{"pipeline: finally after a failure", notBegun, -1, "a task had failed before anybody who was there was shown the pipeline, and what has not begun does not begin then"},
 		{"pod deleted after its first step", failed, 0, "the same deletion, told in the words of who saw the steps end by SIGTERM"},

@@ -25,7 +25,7 @@ type Check struct {
 	OnEnd      func()
 }
 
-// Invariants returns the properties that every simulation checks. docs/reliability.md summarizes them.
+// Invariants returns the properties that every simulation checks. docs/contribute/reliability.md summarizes them.
 func Invariants() []Invariant {
 	return []Invariant{
 		{"I1", "an attempt has at most one live pod and never adopts another run's pod", onePod},

@@ -190,7 +190,7 @@ func onePod(_ *Facts, report report) Check {
 }
 
 // nothingTwice is I3. What the process was not told, and no status says, it cannot
-// know: see docs/decisions.md.
+// know: see docs/contribute/decisions.md.
 func nothingTwice(f *Facts, report report) Check {
 	lives := podLives{}
 	return Check{

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// docs/reliability.md counts the workloads, and README.md lists the faults.
-const reliability = "../../../docs/reliability.md"
+// docs/contribute/reliability.md counts the workloads, and README.md lists the faults.
+const reliability = "../../../docs/contribute/reliability.md"
 
 // faultRows are the rows of the page's table of faults, by number: their columns.
 func faultRows(t *testing.T) map[int][]string {

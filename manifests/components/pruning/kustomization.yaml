@@ -1,4 +1,4 @@
-# Enables cleanup of finished runs and grants the permissions for it. See docs/cleanup.md.
+# Enables cleanup of finished runs and grants the permissions for it. See docs/operate/cleanup.md.
 #   resources: [../millrace/manifests/overlays/single]
 #   components: [../millrace/manifests/components/pruning]
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -3,7 +3,7 @@
 // optionally Tekton. The sides alternate, and only one works at a time.
 //
 // Each controller has its own devcluster; pipeline.sh starts them. A test checks that the tables in
-// docs/performance.md match results.json.
+// bench/README.md match results.json.
 package main
 
 import (
@@ -32,7 +32,7 @@ func main() {
 const (
 	bare     = "Bare pods"
 	tekton   = "Tekton"
-	released = "a227d94"
+	released = "0.2.0"
 	current  = "Millrace"
 	prestart = "With prestart"
 )

@@ -7,7 +7,7 @@
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, etcd
 #   ROUNDS=3            samples of chain; the other workloads scale with it
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
-#   WRITE=1             update results.json and docs/performance.md for this Kubernetes version
+#   WRITE=1             update results.json and bench/README.md for this Kubernetes version
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 . test/e2e/lib.sh
@@ -81,4 +81,4 @@ exec 6>&-
 
 .build/bin/pipeline -current "$(kubeconfig "$current")" -released "$(kubeconfig "$released")" -variant "$variant" \
   ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
-  ${WRITE:+-results test/latency/pipeline/results.json -write-docs docs/performance.md}
+  ${WRITE:+-results test/latency/pipeline/results.json -write-docs bench/README.md}

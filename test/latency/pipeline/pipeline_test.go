@@ -45,8 +45,8 @@ func TestSaveReplacesOnlyTheMeasuredWorkloads(t *testing.T) {
 		"| Target | A | B |",
 		"| `noop` ≤ 0.3 s above a bare pod | – | +0.50 s, missed |",
 		"| `chain` ≤ 0.3 s per task above bare pods | – | +0.20 s, met |",
-		"| `chain` with prestart ≤ 0.6 of a227d94 | – | 0.70, missed |",
-		"| `pull` with prestart ≤ 0.35 of a227d94 | 0.30, met | – |",
+		"| `chain` with prestart ≤ 0.6 of 0.2.0 | – | 0.70, missed |",
+		"| `pull` with prestart ≤ 0.35 of 0.2.0 | 0.30, met | – |",
 		"| `etcd` ≤ 500 KB | 501 KB, missed | – |",
 	} {
 		if !strings.Contains(string(got), want+"\n") {
@@ -60,12 +60,12 @@ func TestPageMatchesResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../../docs/performance.md")
+	page, err := os.ReadFile("../../../bench/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if want, err := withTables(page, all); err != nil || string(page) != string(want) {
-		t.Errorf("docs/performance.md differs from results.json (%v); make bench-pipeline WRITE=1 writes both", err)
+		t.Errorf("bench/README.md differs from results.json (%v); make bench-pipeline WRITE=1 writes both", err)
 	}
 }
 

@@ -17,7 +17,7 @@ tests:
       exp_annotations:
         summary: No Millrace replica is being scraped.
         description: No replica has been scraped for five minutes. Check that the pods are running and that the NetworkPolicy lets Prometheus reach port 9090.
-        runbook_url: docs/operating.md#millraceabsent
+        runbook_url: docs/operate/monitoring.md#millraceabsent
 - name: the leader is killed, and the other takes over within a minute
   interval: 1m
   input_series:
@@ -41,7 +41,7 @@ tests:
       exp_annotations:
         summary: Millrace has no leader, so no run is reconciled.
         description: Replicas in tekton-pipelines are up, but none has been an active leader for two minutes. Check the millrace-controller Lease, then its holder's log and /readyz.
-        runbook_url: docs/operating.md#millracenoleader
+        runbook_url: docs/operate/monitoring.md#millracenoleader
 - name: a share changes hands within a minute, and another one is never taken
   interval: 1m
   input_series:
@@ -57,7 +57,7 @@ tests:
       exp_annotations:
         summary: Some namespaces have no shard.
         description: The shards in tekton-pipelines have covered only 50% of the namespace hash range for five minutes. Check the millrace-shard-* Leases and each replica's log.
-        runbook_url: docs/operating.md#millracenamespacesunserved
+        runbook_url: docs/operate/monitoring.md#millracenamespacesunserved
 - name: two lead
   interval: 1m
   input_series:
@@ -72,7 +72,7 @@ tests:
       exp_annotations:
         summary: 2 Millrace replicas report leadership.
         description: More than one replica in tekton-pipelines has reported holding the Lease for two minutes. Check whether two installations are scraped as one, and check the node clocks.
-        runbook_url: docs/operating.md#millracetwoleaders
+        runbook_url: docs/operate/monitoring.md#millracetwoleaders
 - name: one replica is near its limit, another is not
   interval: 1m
   input_series:
@@ -89,7 +89,7 @@ tests:
       exp_annotations:
         summary: a uses 91.8% of its memory limit.
         description: Near the limit, garbage collection uses more CPU and the process may be OOM-killed. Check the cache size by resource and raise the limit.
-        runbook_url: docs/operating.md#millracememorynearlimit
+        runbook_url: docs/operate/monitoring.md#millracememorynearlimit
 - name: a watch falls silent, another is heard each minute
   interval: 1m
   input_series:
@@ -104,7 +104,7 @@ tests:
       exp_annotations:
         summary: a has received no watch event for pods in 11m 0s.
         description: A healthy watch receives a bookmark every minute. Check the reflector state on /debug/pipeline and the log for watch errors.
-        runbook_url: docs/operating.md#millracewatchsilent
+        runbook_url: docs/operate/monitoring.md#millracewatchsilent
 - name: a list now and then, and many starts
   interval: 1m
   input_series:
@@ -125,7 +125,7 @@ tests:
       exp_annotations:
         summary: a relisted pods 12.2 times in an hour.
         description: A relist means that a watch could not resume. Check the cause label of informer_relists_total.
-        runbook_url: docs/operating.md#millracelistsagain
+        runbook_url: docs/operate/monitoring.md#millracelistsagain
 - name: a right is missing
   interval: 1m
   input_series:
@@ -139,7 +139,7 @@ tests:
       exp_annotations:
         summary: a repeatedly fails to list or watch pods.
         description: The cache is becoming stale. Check the log for the response; 403 means a missing RBAC permission, and 404 a missing CRD.
-        runbook_url: docs/operating.md#millracewatchfails
+        runbook_url: docs/operate/monitoring.md#millracewatchfails
 - name: a server restarts
   interval: 1m
   input_series:
@@ -160,7 +160,7 @@ tests:
       exp_annotations:
         summary: 1 pods are quarantined.
         description: Their latest versions cannot be cached, and runs that need them wait. Check the log of a for the names and errors.
-        runbook_url: docs/operating.md#millracequarantine
+        runbook_url: docs/operate/monitoring.md#millracequarantine
   - {eval_time: 30m, alertname: MillraceQuarantine, exp_alerts: []}
 - name: an index function panics once
   interval: 1m
@@ -175,7 +175,7 @@ tests:
       exp_annotations:
         summary: An index function for pods panicked.
         description: An object is cached but missing from that index. Report this bug with the stack from the log of a.
-        runbook_url: docs/operating.md#millraceindexfails
+        runbook_url: docs/operate/monitoring.md#millraceindexfails
   - {eval_time: 90m, alertname: MillraceIndexFails, exp_alerts: []}
 - name: the cache lags all the time
   interval: 1m
@@ -190,7 +190,7 @@ tests:
       exp_annotations:
         summary: The cache of a lags behind its own writes.
         description: The taskrun controller waits more than ten seconds for watches to deliver its writes. Check informer_processing_latency_seconds, then the API server and etcd.
-        runbook_url: docs/operating.md#millracecachelags
+        runbook_url: docs/operate/monitoring.md#millracecachelags
 - name: the cache lags for a minute
   interval: 1m
   input_series:
@@ -212,7 +212,7 @@ tests:
       exp_annotations:
         summary: 3 keys are waiting in the taskrun queue, and none is being processed.
         description: No reconcile has completed for ten minutes. Check /debug/pipeline and /healthz on a.
-        runbook_url: docs/operating.md#millracequeuestuck
+        runbook_url: docs/operate/monitoring.md#millracequeuestuck
 - name: keys wait, and work goes on
   interval: 1m
   input_series:
@@ -241,7 +241,7 @@ tests:
       exp_annotations:
         summary: The p99 wait in the taskrun queue exceeds ten seconds.
         description: Keys arrive faster than workers process them. Check worker utilization and reconcile duration.
-        runbook_url: docs/operating.md#millracequeueslow
+        runbook_url: docs/operate/monitoring.md#millracequeueslow
 - name: no key waits long
   interval: 1m
   input_series:
@@ -264,7 +264,7 @@ tests:
       exp_annotations:
         summary: Nearly all taskrun workers have been busy for half an hour.
         description: Queue waits will grow. Before raising --workers, check controller_runtime_reconcile_time_seconds and rest_client_request_duration_seconds for a slow API server.
-        runbook_url: docs/operating.md#millraceworkersbusy
+        runbook_url: docs/operate/monitoring.md#millraceworkersbusy
 - name: half of the workers are busy
   interval: 1m
   input_series:
@@ -286,7 +286,7 @@ tests:
       exp_annotations:
         summary: A taskrun worker has been processing one key for 10m 0s.
         description: The reconcile outlived its three-minute timeout. Save /debug/pprof/goroutine from a, then delete the pod.
-        runbook_url: docs/operating.md#millraceworkerstuck
+        runbook_url: docs/operate/monitoring.md#millraceworkerstuck
 - name: a third of the reconciles fail
   interval: 1m
   input_series:
@@ -302,7 +302,7 @@ tests:
       exp_annotations:
         summary: 33.33% of taskrun reconciles fail.
         description: Failed keys are retried with backoff. Check the log for the error, and /debug/key for an affected key.
-        runbook_url: docs/operating.md#millracereconcilesfail
+        runbook_url: docs/operate/monitoring.md#millracereconcilesfail
 - name: one reconcile in ten fails
   interval: 1m
   input_series:
@@ -332,7 +332,7 @@ tests:
       exp_annotations:
         summary: 1 taskrun keys panic on every reconcile.
         description: Other keys are unaffected. Report this bug with the run's YAML and the stack from the log of a.
-        runbook_url: docs/operating.md#millracekeypanics
+        runbook_url: docs/operate/monitoring.md#millracekeypanics
 - name: a key runs by itself
   interval: 1m
   input_series:
@@ -347,7 +347,7 @@ tests:
       exp_annotations:
         summary: 1 taskrun keys are in a hot loop.
         description: The keys are rate-limited, so others are unaffected. Find them on /debug/pipeline, and their causes on /debug/key.
-        runbook_url: docs/operating.md#millracehotloop
+        runbook_url: docs/operate/monitoring.md#millracehotloop
 - name: one request in ten has no answer
   interval: 1m
   input_series:
@@ -362,7 +362,7 @@ tests:
       exp_annotations:
         summary: 10% of API requests from a fail.
         description: Runs are delayed and will catch up automatically. Check the API server, etcd and the network.
-        runbook_url: docs/operating.md#millraceservererrors
+        runbook_url: docs/operate/monitoring.md#millraceservererrors
 - name: objects are not found, and versions conflict
   interval: 1m
   input_series:
@@ -387,7 +387,7 @@ tests:
       exp_annotations:
         summary: The API server is throttling a (429).
         description: API Priority and Fairness is rejecting requests, which delays runs. Check apiserver_flowcontrol_rejected_requests_total by flow schema and reason.
-        runbook_url: docs/operating.md#millraceserverthrottles
+        runbook_url: docs/operate/monitoring.md#millraceserverthrottles
 - name: there is no certificate
   interval: 1m
   input_series:
@@ -401,7 +401,7 @@ tests:
       exp_annotations:
         summary: a has no webhook certificate.
         description: Admission and v1beta1 conversion are unavailable. Check the millrace-webhook-certs Secret and the pod's log.
-        runbook_url: docs/operating.md#millracenocertificate
+        runbook_url: docs/operate/monitoring.md#millracenocertificate
   - {eval_time: 30m, alertname: MillraceCertificateExpires, exp_alerts: []}
 - name: a certificate is not replaced
   interval: 1m
@@ -416,7 +416,7 @@ tests:
       exp_annotations:
         summary: The webhook certificate of a expires in 23h 44m 0s.
         description: Renewal is more than a day overdue. Check the pod's log for errors writing the millrace-webhook-certs Secret.
-        runbook_url: docs/operating.md#millracecertificateexpires
+        runbook_url: docs/operate/monitoring.md#millracecertificateexpires
   - {eval_time: 76m, alertname: MillraceNoCertificate, exp_alerts: []}
 - name: a certificate is replaced in time
   interval: 1m
@@ -438,7 +438,7 @@ tests:
       exp_annotations:
         summary: 10% of webhook requests to /validate fail.
         description: The requests were malformed or exceeded a limit; admission denials are not counted. Check the code label and the log.
-        runbook_url: docs/operating.md#millracewebhookfails
+        runbook_url: docs/operate/monitoring.md#millracewebhookfails
 - name: all reviews are answered
   interval: 1m
   input_series:
@@ -460,7 +460,7 @@ tests:
       exp_annotations:
         summary: The p99 latency of /validate exceeds one second.
         description: Creating a run waits for the webhook, and the API server skips it after five seconds. Check the pods for CPU throttling.
-        runbook_url: docs/operating.md#millracewebhookslow
+        runbook_url: docs/operate/monitoring.md#millracewebhookslow
 - name: no review is slow
   interval: 1m
   input_series:
@@ -482,7 +482,7 @@ tests:
       exp_annotations:
         summary: TLS handshakes with the webhook on a are failing.
         description: The API server probably does not trust the certificate. Compare each caBundle with the millrace-webhook-certs Secret, and check whether another controller overwrites it.
-        runbook_url: docs/operating.md#millracewebhookdistrusted
+        runbook_url: docs/operate/monitoring.md#millracewebhookdistrusted
 - name: somebody has scanned the ports
   interval: 1m
   input_series:
@@ -503,7 +503,7 @@ tests:
       exp_annotations:
         summary: The key default-timeout-minutes in ConfigMap config-defaults is invalid.
         description: The last valid value stays in effect; without one, no run is reconciled. Check the ConfigMap's events for the expected format.
-        runbook_url: docs/operating.md#millracesettinginvalid
+        runbook_url: docs/operate/monitoring.md#millracesettinginvalid
   - {eval_time: 15m, alertname: MillraceSettingInvalid, exp_alerts: []}
 - name: a node has no image volumes
   interval: 1m
@@ -518,7 +518,7 @@ tests:
       exp_annotations:
         summary: 3 pods in the last hour could not mount the entrypoint image and were recreated.
         description: A node's container runtime does not support image volumes. Upgrade it or set --entrypoint-mode=init-container.
-        runbook_url: docs/operating.md#millraceentrypointfallsback
+        runbook_url: docs/operate/monitoring.md#millraceentrypointfallsback
   - {eval_time: 90m, alertname: MillraceEntrypointFallsBack, exp_alerts: []}
 - name: three of four TaskRuns fail
   interval: 1m
@@ -535,7 +535,7 @@ tests:
       exp_annotations:
         summary: 75% of TaskRuns failed in the last hour.
         description: Check the reasons with kubectl get taskruns -A. If many Tasks are affected, check images, nodes and quotas.
-        runbook_url: docs/operating.md#millracetaskrunsfail
+        runbook_url: docs/operate/monitoring.md#millracetaskrunsfail
 - name: two TaskRuns of two fail
   interval: 1m
   input_series:
@@ -559,7 +559,7 @@ tests:
       exp_annotations:
         summary: 75% of PipelineRuns failed in the last hour.
         description: Check the reasons with kubectl get pipelineruns -A, then inspect the failed TaskRuns.
-        runbook_url: docs/operating.md#millracepipelinerunsfail
+        runbook_url: docs/operate/monitoring.md#millracepipelinerunsfail
 - name: two PipelineRuns of two fail
   interval: 1m
   input_series:

@@ -192,16 +192,16 @@ func TestEachMutationApplies(t *testing.T) {
 }
 
 func TestDocsCountTheMutations(t *testing.T) {
-	raw, err := os.ReadFile(filepath.Join(root, "docs", "reliability.md"))
+	raw, err := os.ReadFile(filepath.Join(root, "docs", "contribute", "reliability.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if link := fmt.Sprintf("[%d mutations]", len(Mutations())); !bytes.Contains(raw, []byte(link)) {
-		t.Errorf("docs/reliability.md does not contain %s", link)
+		t.Errorf("docs/contribute/reliability.md does not contain %s", link)
 	}
 }
 
-// docs/reliability.md links to the golden file.
+// docs/contribute/reliability.md links to the golden file.
 func TestMutationListIsCurrent(t *testing.T) {
 	var got bytes.Buffer
 	got.WriteString("mutation | effect | directory | workload | caught by\n--- | --- | --- | --- | ---\n")
