@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// A module is a folder with a go.mod: ./... of the one around it stops there, so the gate
-// has to name each of them. What only pins a version, and has no Go of ours, is none here.
+// A module is a directory with a go.mod and Go source files. The pattern ./... does not
+// descend into nested modules, so the Makefile has to name each one.
 type module struct{ tested bool }
 
-// modules are those of the repository, by folder; "." is Millrace itself.
+// modules returns the repository's modules by directory. The main module is ".".
 func modules(t *testing.T) map[string]module {
 	t.Helper()
 	all := sources(t, "go.mod")
@@ -29,7 +29,7 @@ func modules(t *testing.T) map[string]module {
 	return found
 }
 
-// recipe is what a target of the Makefile has done.
+// recipe returns the commands of a Makefile target.
 func recipe(t *testing.T, makefile, target string) string {
 	t.Helper()
 	m := regexp.MustCompile(`(?m)^` + target + `:.*\n((?:\t.*\n)+)`).FindStringSubmatch(makefile)
@@ -39,7 +39,7 @@ func recipe(t *testing.T, makefile, target string) string {
 	return m[1]
 }
 
-// entered are the folders that a recipe goes to, and this one.
+// entered returns the root directory and every directory that a recipe changes into.
 func entered(recipe string) map[string]bool {
 	dirs := map[string]bool{".": true}
 	for _, m := range regexp.MustCompile(`(?m)^\t(?:cd|\S+ -C) (\S+) `).FindAllStringSubmatch(recipe, -1) {
@@ -48,32 +48,32 @@ func entered(recipe string) map[string]bool {
 	return dirs
 }
 
-// unlinted are modules that make lint leaves out, each with its reason.
+// unlinted maps each module that make lint skips to the reason.
 var unlinted = map[string]string{
-	"devcluster/kube": "its one file calls what Kubernetes exports: to be linted, all of Kubernetes would be compiled first, which the build of the cluster does, and fails where it does not fit",
+	"devcluster/kube": "linting its single file would compile all of Kubernetes; building the cluster type-checks it",
 }
 
-func TestTheGateNamesEveryModule(t *testing.T) {
+func TestMakefileLintsAndTestsEveryModule(t *testing.T) {
 	makefile, err := os.ReadFile("../../Makefile")
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := modules(t)
-	linted, tested := entered(recipe(t, string(makefile), "lint")), entered(recipe(t, string(makefile), "unit"))
+	linted, tested := entered(recipe(t, string(makefile), "lint-all")), entered(recipe(t, string(makefile), "unit-all"))
 	for _, dir := range slices.Sorted(maps.Keys(all)) {
 		if linted[dir] != (unlinted[dir] == "") {
-			t.Errorf("make lint enters %s: %v; why not: %q", dir, linted[dir], unlinted[dir])
+			t.Errorf("module %s must be either linted or listed in unlinted: linted = %v, reason = %q", dir, linted[dir], unlinted[dir])
 		}
 		if all[dir].tested && !tested[dir] {
-			t.Errorf("make unit does not enter %s, which has tests", dir)
+			t.Errorf("make unit skips module %s, which has tests", dir)
 		}
 	}
 	for dir := range tested {
 		if !all[dir].tested {
-			t.Errorf("make unit enters %s, where no test is", dir)
+			t.Errorf("make unit runs module %s, which has no tests", dir)
 		}
 	}
 	if len(all) < 2 || len(linted) < 2 || len(tested) < 2 {
-		t.Errorf("%d modules were found, %d that are linted and %d that are tested", len(all), len(linted), len(tested))
+		t.Errorf("found %d modules, %d linted and %d tested; want at least 2 of each", len(all), len(linted), len(tested))
 	}
 }
