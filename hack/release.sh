@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make release: writes the CLI archives, the image, manifests, instructions and checksums to dist/.
+# make release: writes the CLI archives, the image, manifests, instructions, SBOMs and checksums to dist/.
 #   IMAGE=NAME          the image in release.yaml (default: millrace:VERSION)
 #   PLATFORM=OS/ARCH,…  build only these platforms; the image gets the Linux ones
 set -euo pipefail
@@ -34,7 +34,11 @@ for platform in $platforms; do
   echo "building the CLI for $platform"
   CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/} \
     go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$version" -o "$work/cli/millrace" .
-  archive "$work/cli" millrace millrace.1 LICENSE | gzip --no-name >"$work/dist/millrace_${version%%+*}_${platform/\//_}.tar.gz"
+  name=$work/dist/millrace_${version%%+*}_${platform/\//_}
+  archive "$work/cli" millrace millrace.1 LICENSE | gzip --no-name >"$name.tar.gz"
+  # The image's controller is the same program. Without a serial number and a timestamp, the SBOM is reproducible.
+  GOOS=${platform%/*} GOARCH=${platform#*/} \
+    .build/bin/cyclonedx-gomod bin -json -std -noserial -notimestamp -version "v$version" -output "$name.cdx.json" "$work/cli/millrace"
 done
 
 (cd "$work/dist" && sha256sum -- *) >"$work/SHA256SUMS"

@@ -1,0 +1,35 @@
+# The checks that need neither root nor a cluster. .ci/run adds the cluster tests.
+name: Checks
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  make:
+    name: make ${{ matrix.target }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [lint, unit, sim WHAT=rbac, sim WHAT=shards]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # make lint compares the Go API with earlier releases
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache-dependency-path: "**/go.sum"
+      - run: make ${{ matrix.target }}
