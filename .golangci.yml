@@ -1,139 +1,129 @@
-# Everything is on, less what is listed here; each absence has its reason. A
-# linter that has to be silenced in one place is silenced there, by name and
-# with a reason (nolintlint insists), not here.
+# All linters are enabled except those listed below, each with its reason. To silence a linter
+# in one place, use a nolint comment that names the linter and gives the reason.
 version: "2"
 
 run:
-  timeout: 1h # against what hangs; the first time, on a slow machine, all is compiled
-  allow-serial-runners: true # of another checkout on this machine, which is waited for
+  timeout: 1h # the first run compiles every dependency, which is slow on a small machine
+  allow-serial-runners: true # wait for a run in another checkout instead of failing
   modules-download-mode: readonly
 
 linters:
   default: all
   disable:
-    # Shape: we measure a function by its ideas, and gocognit, which counts
-    # nesting and not lines, comes nearest to that. Five more yardsticks would
-    # argue with it. A switch with forty arms may be the clearest page here.
+    # gocognit already limits complexity. It counts nesting, so it allows a long, flat switch.
     - cyclop
     - funlen
     - gocyclo
     - maintidx
     - nestif
-    # The first function in a file is the one to read first, exported or not.
+    # Declarations are in reading order, whether or not they are exported.
     - funcorder
     - decorder
     - grouper
-    # An inlined struct stands where its fields stand in the YAML.
+    # An embedded struct is placed where its fields appear in the YAML.
     - embeddedstructfieldcheck
-    # An empty line is punctuation. No machine should put in the commas.
+    # Authors decide where blank lines go.
     - nlreturn
     - wsl
     - wsl_v5
-    # `i`, `q` and `tr` are fine names for what lives three lines.
+    # Short names such as `i` and `tr` are fine in a small scope.
     - varnamelen
-    # `if err := f(); err != nil` is how Go is spoken.
+    # `if err := f(); err != nil` is idiomatic Go.
     - noinlineerr
-    # Named results say which of two times is which; nakedret guards the rest.
+    # Names distinguish results of the same type. nakedret prevents their misuse.
     - nonamedreturns
-    # The zero value works: house rule for every config struct. A linter that
-    # wants each field written down wants the opposite.
+    # Config structs have usable zero values, so literals may omit fields.
     - exhaustruct
     - exhaustruct_v5
-    # 0o644, 30*time.Second and a bit shift of 3 are not magic. Numbers that
-    # need a reason have a comment with the reason.
+    # Literals such as 0o644 and 30*time.Second are clear. Other numbers get a comment.
     - mnd
     - goconst
-    # An error made with fmt.Errorf where it happens says more than a sentinel
-    # that nobody compares; errorlint sees to those who compare.
+    # A sentinel error is useful only if a caller compares it. errorlint checks those comparisons.
     - err113
-    # Wrapping is a house rule, but one that says what was being done. Wrapping
-    # what already says it makes "get pod: get pod: not found".
+    # Wrapping every error produces messages such as "get pod: get pod: not found".
     - wrapcheck
-    # Indexes return interfaces of Go's own (iter.Seq) and constructors return
-    # structs; neither needs supervision.
+    # Constructors already return structs, and indexes return standard types such as iter.Seq.
     - ireturn
-    # Short interfaces, declared where they are used, are a house rule that the
-    # import table helps with; a count of methods does not.
+    # Interfaces are declared where they are used, with only the methods needed there.
     - interfacebloat
-    # API names are Kubernetes': imageID, resourceVersion, _key.
+    # JSON field names follow Kubernetes: imageID, resourceVersion, _key.
     - tagliatelle
-    # Aligned tags make every new field a diff of its neighbours.
+    # With aligned tags, adding a field changes the lines around it.
     - tagalign
     # Comments and schema markers are as long as they are; gofmt agrees.
     - lll
-    # Conditions is read by value and appended to by pointer, as slices are.
+    # Slice types such as Conditions need value receivers to read and pointer receivers to append.
     - recvcheck
-    # What is hot is benchmarked. The rest may say fmt.Sprintf.
+    # Hot paths have benchmarks. Other code may use fmt.Sprintf.
     - perfsprint
-    # Tests here share nothing, but they share two cores: synctest bubbles are
-    # fast enough in a row, and a story is easier to follow in order.
+    # Tests that use synctest are fast enough in sequence, and their output is easier to read.
     - paralleltest
     - tparallel
-    # Tests of claims use the public door; tests of a pure inside stand inside.
+    # Guarantees are tested through the exported API, but unexported functions have tests too.
     - testpackage
-    # Two tests that look alike may be about different things.
+    # Similar tests may cover different behaviour.
     - dupl
-    # Drawings repeat words, and stories echo echo.
+    # Diagrams and test scripts repeat words on purpose.
     - dupword
-    # `Item(*wire.Object) error` is not made clearer by `object`.
+    # A parameter name adds nothing to a method such as `Item(*wire.Object) error`.
     - inamedparam
-    # What tidies up after ctx has ended needs another ctx.
+    # Cleanup that runs after cancellation needs a new context.
     - contextcheck
-    # Deprecated: replaced by gomodguard_v2, which has nothing to guard.
+    # Deprecated in favour of gomodguard_v2.
     - gomodguard
 
   settings:
     depguard:
       rules:
-        the-chain-is-ours:
+        forbidden-imports:
           list-mode: lax
           files: ["$all", "!**/test/oracle/**"]
           deny:
-            - {pkg: k8s.io/client-go/tools/cache, desc: "the chain is ours: reflector, fifo, indexer"}
-            - {pkg: k8s.io/client-go/util/workqueue, desc: "the queue is ours: workqueue"}
-            - {pkg: k8s.io/client-go/informers, desc: "wired by hand in main.go"}
-            - {pkg: sigs.k8s.io/controller-runtime, desc: "a raw controller"}
-            - {pkg: knative.dev, desc: "a raw controller"}
-            - {pkg: github.com/stretchr/testify, desc: "testing and go-cmp say it"}
+            - {pkg: k8s.io/client-go/tools/cache, desc: "use Millrace's reflector, fifo and indexer"}
+            - {pkg: k8s.io/client-go/util/workqueue, desc: "use Millrace's workqueue"}
+            - {pkg: k8s.io/client-go/informers, desc: "wire the informer pipeline in main.go"}
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "Millrace uses no controller framework"}
+            - {pkg: knative.dev, desc: "Millrace uses no controller framework"}
+            - {pkg: github.com/stretchr/testify, desc: "use testing and go-cmp"}
     exhaustive:
-      # A default is an answer for the ones to come.
+      # A default case handles values that are added later.
       default-signifies-exhaustive: true
-      # Other people's lists grow without asking us.
+      # Dependencies can add enum values in any release.
       ignore-types: ['^(reflect|syscall|k8s\.io/.*)\.']
     forbidigo:
       forbid:
-        - {pattern: '^time\.Sleep$', msg: "wait for what you wait for, and for ctx"}
-        - {pattern: '^(print|println)$', msg: "klog"}
-        - {pattern: '^http\.DefaultClient$', msg: "it has no timeout"}
+        - {pattern: '^time\.Sleep$', msg: "select on a timer or event, and on ctx.Done()"}
+        - {pattern: '^(print|println)$', msg: "use klog"}
+        - {pattern: '^http\.DefaultClient$', msg: "use a client with a timeout"}
       analyze-types: false
     gocognit:
       min-complexity: 25
     gocritic:
-      # "Capital letter in the name of a local": Kubernetes has K8s, Go has it not.
+      # Allow local names that start with a capital letter, such as K8s.
       disabled-checks: [captLocal]
     godot:
-      # Drawings and lists need no full stop.
+      # Diagrams and lists need no full stop.
       exclude: ['[|─▶┘└│]$', '^\s*[-*]', ':$']
     gomoddirectives:
-      # The benchmarks are a module beside, of this very tree.
+      # The bench module imports the main module from this checkout.
       replace-local: true
     gosec:
       excludes:
-        - G104 # errcheck's business.
-        - G301 # Directories of a build and of shared volumes are for others to read.
-        - G302 # Files too: an entrypoint that only root may run is of no use to a step.
-        - G115 # Sizes are bounded where bytes come in, and the fuzzers look there.
-        - G204 # The entrypoint runs what it is told to; that is its trade.
-        - G304 # A program that opens files opens the files it is told to.
+        - G104 # errcheck reports unchecked errors.
+        - G301 # Other users must be able to read build output and shared volumes.
+        - G302 # Steps that do not run as root must be able to execute the entrypoint.
+        - G115 # Sizes are validated when input is parsed, and the parsers are fuzzed.
+        - G204 # The entrypoint exists to run commands that users supply.
+        - G304 # Users supply file paths through flags and arguments.
         - G306 # See G302.
-        - G404 # Jitter is no secret.
-        - G602 # It guesses at bounds; fuzzers try them.
+        - G404 # Jitter does not need cryptographic randomness.
+        - G602 # This bounds check reports false positives. Fuzz tests cover slice bounds.
         - G703 # See G304.
     govet:
       enable-all: true
       disable:
-        - fieldalignment # Fields stand in the order in which they are best read.
-        - shadow # An inner err shadows an outer one, and that is the point of scopes.
+        - fieldalignment # Fields are ordered for readability.
+        - shadow # Shadowing err in an inner scope is idiomatic.
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -156,33 +146,33 @@ linters:
     staticcheck:
       checks:
         - all
-        - -ST1000 # revive's package-comments says it once, not once a file.
-        - -QF1001 # De Morgan was right, but not always clearer.
+        - -ST1000 # revive's package-comments reports this once per package.
+        - -QF1001 # Applying De Morgan's laws does not always make a condition clearer.
 
   exclusions:
     generated: lax
     paths:
-      # Modules of their own, and scripts' company; not part of the product.
+      # Development tooling and build output are not part of the product.
       - devcluster
       - \.build
     rules:
-      # A deferred Close ends a read. What was written is closed in sight, and checked.
+      # Close is deferred only for readers. Writers are closed explicitly, and that error is checked.
       - source: '^\s*defer .*\.Close\(\)'
         linters: [errcheck]
       - path: _test\.go
         linters:
-          # A table of cases may stand at the top of its file.
+          # Tables of test cases may be package variables.
           - gochecknoglobals
-          # A story is as long as it is.
+          # Scenario tests may be long.
           - gocognit
-          # In a bubble, sleeping is how time passes.
+          # In a synctest bubble, time.Sleep advances the fake clock.
           - forbidigo
-          # Files, servers, programs and contexts of a test are the test's own.
+          # Tests use only files, servers and programs that they set up.
           - gosec
           - musttag
           - noctx
           - prealloc
-          # Fakes take what the real thing takes, and use what they need.
+          # Fakes keep the real signature, even if they ignore some parameters.
           - unparam
           - forcetypeassert
 

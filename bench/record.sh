@@ -1,35 +1,32 @@
 #!/usr/bin/env bash
-# Records objects anew: runs every YAML file of the folders given (the examples
-# beside this, those of the project, and its bad input by default) on the
-# cluster that KUBECONFIG names, which Millrace must serve, twice, and keeps what
-# the API server said of their TaskRuns and pods in objects/testdata.
-#   devcluster/up.sh; …install Millrace…; bench/record.sh [DIR...]
-# PipelineRuns are those of record/pipelines, whose programs no image here has: they
-# are run in a model cluster.
-#   make build; bench/record.sh pipelines
+# Records the benchmarks' objects in objects/testdata.
+#   record.sh [DIR...]    runs each YAML file twice on the cluster in KUBECONFIG, which must have Millrace installed,
+#                         and records the TaskRuns and pods (default: record/runs, examples and test/e2e/testdata)
+#   record.sh pipelines   records the PipelineRuns of record/pipelines; run make build first. They run on a
+#                         model cluster, because the devcluster's image lacks the programs that they call.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
-# Each file has a namespace of its own, which says where its objects come from.
+# play FILE... creates each file's objects in a namespace named after the file.
 play() {
   local file ns
   for file in "$@"; do
     ns=ci-$(basename "$file" .yaml | tr '_.' '--')
     if kubectl get namespace "$ns" >/dev/null 2>&1; then ns+=-2; fi
     kubectl create namespace "$ns" >/dev/null
-    # What is refused makes no object, and is no failure here.
+    # Some inputs are invalid on purpose, so a rejection is not an error.
     sed -E "s/^( *namespace: *)[\"']?default[\"']? *\$/\1$ns/" "$file" | kubectl create -n "$ns" -f - >/dev/null || true
     echo "$ns"
-    while [ "$(pending)" -gt 5 ]; do sleep 0.5; done # a small node gets no crowd
+    while [ "$(pending)" -gt 5 ]; do sleep 0.5; done # do not overload a small node
   done
   for _ in $(seq 120); do
     [ "$(pending)" -gt 0 ] || return 0
     sleep 1
   done
-  echo "some runs have not ended; they are recorded as they are"
+  echo "some runs have not completed; recording their current state"
 }
 
-# pending is the number of runs and pods that have not ended.
+# pending prints the number of runs and pods that have not completed.
 pending() {
   {
     kubectl get taskruns -A -o 'jsonpath={range .items[*]}run:{.status.completionTime}{"\n"}{end}'
@@ -47,6 +44,5 @@ if [ "$1" = pipelines ]; then
   exec go run ./record -out objects/testdata -model ../.build/bin/millrace record/pipelines/*.yaml
 fi
 mapfile -t files < <(find "$@" -name '*.yaml' | sort)
-# Twice: what runs of one Task have in common is learnt from other runs than those
-# that are measured.
+# Each file runs twice, so that compression is trained on one set of runs and measured on another.
 go run ./record -out objects/testdata "$PWD/record.sh" play "${files[@]}" "${files[@]}"

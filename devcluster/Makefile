@@ -1,4 +1,4 @@
-# A real Kubernetes on this machine's loopback; README.md tells more.
+# Runs a Kubernetes cluster on this machine's loopback interface. See README.md.
 # NAME and PORT choose the cluster: make up NAME=test PORT=7443
 
 export NAME ?= dev
@@ -10,20 +10,20 @@ help: ## print these targets
 build: ## build the programs (minutes, the first time on a machine)
 	@./install.sh && ./build.sh
 
-up: ## start the cluster NAME, or find it running
+up: ## start the cluster NAME, unless it is running
 	@./up.sh
 
-down: ## stop it and remove all that it made
+down: ## stop the cluster and delete its state
 	@./down.sh
 
-status: ## tell whether it runs (exit status 0, 1 not, 2 partly)
+status: ## report whether the cluster is running, stopped or partly running
 	@./status.sh
 
-env: ## print what a shell needs to use it
+env: ## print the shell variables for using the cluster
 	@./env.sh
 
 test: ## unit tests of imgserver and relay
 	@go vet ./... && CGO_ENABLED=1 go test -race ./...
 
-selftest: ## start clusters of its own, try everything, leave nothing
+selftest: ## test devcluster on temporary clusters
 	@./selftest.sh

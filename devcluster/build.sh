@@ -15,7 +15,7 @@ command -v go >/dev/null || die "go is not on the PATH"
 kube_version=$(sed -n 's|^\tk8s.io/kubernetes ||p' "$here/kube/go.mod")
 containerd_version=$(sed -n 's|^\tgithub.com/containerd/containerd/v2 \(v[^ ]*\).*|\1|p' "$here/containerd/go.mod")
 
-# version_flags makes every component say its version: without them it is v0.0.0.
+# version_flags prints the linker flags that set each component's version, which is otherwise v0.0.0.
 version_flags() {
   local package minor=${kube_version#v1.}
   for package in k8s.io/component-base/version k8s.io/client-go/pkg/version; do
@@ -24,15 +24,15 @@ version_flags() {
   done
 }
 
-# inputs MODULE PATH... prints the hash of all that the build of a module depends on.
+# inputs MODULE PATH... prints a hash of the Go version, this script and the given sources.
 inputs() (
   cd "$here/$1"
   shift
   { go version && cat "$here/build.sh" && find "$@" -type f -not -path '*/.*' -print0 | sort -z | xargs -0 cat; } | sha256sum
 )
 
-# compile MODULE OUTPUT LINKER-FLAGS PACKAGE... runs go build, and tells every
-# 20 s how it goes. Packages that the machine has compiled before are not counted.
+# compile MODULE OUTPUT LINKER-FLAGS PACKAGE... runs go build and reports progress
+# every 20 s. The count excludes packages that are already in the build cache.
 compile() {
   local log=$build/${1/#./tools}.log output=$2 flags=$3 next=$((SECONDS + 20)) pid all='' compiled
   cd "$here/$1"
@@ -42,7 +42,7 @@ compile() {
   while kill -0 "$pid" 2>/dev/null; do
     sleep 0.2
     if [ "$SECONDS" -ge "$next" ]; then
-      # first all modules are fetched, then all packages are compiled
+      # go build downloads all modules before it compiles any package.
       if compiled=$(grep -vc 'downloading' "$log"); then
         all=${all:-$(go list -deps "$@" | wc -l)}
         say "  $compiled of $all packages compiled"
@@ -55,7 +55,7 @@ compile() {
   wait "$pid" || { sed '/downloading/d' "$log" | tail -n 5 >&2; die "building failed; the whole output is in $log"; }
 }
 
-# up_to_date WHAT HASH PROGRAM
+# up_to_date NAME HASH PROGRAM succeeds if the program was built from inputs with this hash.
 up_to_date() { [ -x "$bin/$3" ] && [ "$(cat "$build/$1.inputs" 2>/dev/null)" = "$2" ]; }
 
 build_kube() {

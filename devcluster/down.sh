@@ -1,14 +1,13 @@
 #!/bin/bash
-# Stops the cluster NAME and removes all that it made: processes, mounts,
-# cgroups, network, folder. KEEP=1 keeps the folder (the objects, logs and
-# images), and up.sh goes on from there.
+# Stops the cluster NAME and removes its processes, mounts, cgroups, network and state directory.
+# KEEP=1 keeps the directory, with the objects, logs and images, for the next up.sh.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 source "$here/machine.sh"
 
 main() {
   [ -d "$state" ] || {
-    say "not there"
+    say "no cluster to stop"
     return 0
   }
   need_root

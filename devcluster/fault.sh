@@ -17,7 +17,7 @@ need_root
 pid_of node >/dev/null || die "the cluster is not running; start it with NODES=3 up.sh"
 [[ " $(workers | xargs) " == *" $2 "* ]] || die "there is no node $2; a cluster with NODES=3 has node-1 to node-3"
 
-# The network goes first, or the kernel would close the node's connections cleanly.
+# power_off disconnects the node first. Otherwise the kernel would close its connections cleanly.
 power_off() {
   ! pid_of "$1" >/dev/null || disconnect "$1"
   stop "$1"

@@ -1,11 +1,10 @@
 # shellcheck shell=bash
-# What the scripts of devcluster share; it is sourced, never run. It reads
+# Paths and functions that the devcluster scripts source. It reads these variables:
 #
-#   NAME   which cluster (default dev); each has a folder of its own
-#   STATE  where those folders are (default .state beside this file)
+#   NAME   the cluster's name (default: dev)
+#   STATE  the parent of each cluster's state directory (default: .state beside this file)
 #
-# and sets the paths below. Nothing outside of them is written, but for
-# /run/millrace-devcluster, which the clusters of one machine share (machine.sh).
+# The scripts write only to the paths below and to /run/millrace-devcluster (see machine.sh).
 
 export NAME=${NAME:-dev}
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -15,10 +14,10 @@ packaged=$build/packaged
 export STATE
 STATE=$(realpath -m "${STATE:-$here/.state}")
 state=$STATE/$NAME
-# Names that a machine has only once (the cgroup, the register) come from the folder.
+# Machine-wide names, such as the cgroup's, are derived from the state directory to keep them unique.
 id=$(printf %s "$state" | sha256sum | cut -c1-8)
 cgroup=millrace-$id
-# The parts of a cluster, in the order in which they are stopped.
+# The components of a cluster, in the order in which they are stopped.
 parts=(kube-scheduler kube-controller-manager kube-apiserver etcd relay node)
 export LC_ALL=C
 
@@ -45,7 +44,7 @@ die() {
   exit 1
 }
 
-[[ $NAME =~ ^[a-z0-9][a-z0-9-]*$ ]] || die "NAME must be of lower-case letters, digits and dashes"
+[[ $NAME =~ ^[a-z0-9][a-z0-9-]*$ ]] || die "NAME may contain only lower-case letters, digits and dashes"
 
 is_packaged() { grep -qsx BINARIES=packaged "$state/settings"; }
 
@@ -53,76 +52,72 @@ is_packaged() { grep -qsx BINARIES=packaged "$state/settings"; }
 select_binaries() { ! is_packaged || bin=$packaged/bin; }
 
 need_root() {
-  [ "$(id -u)" = 0 ] || die "please run this as root: a node is made of namespaces, mounts and cgroups"
+  [ "$(id -u)" = 0 ] || die "managing a node's namespaces, mounts and cgroups needs root; run this as root"
 }
 
 # wait_for SECONDS WHAT COMMAND... repeats the command until it succeeds. After 20 s it polls less
-# often, because on a slow machine the command takes CPU time from what it waits for.
+# often, because on a slow machine the command takes CPU time from the component that is starting.
 wait_for() {
   local end=$((SECONDS + $1)) slow=$((SECONDS + 20)) what=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
     [ "$SECONDS" -lt "$end" ] || {
-      printf 'devcluster %s: gave up waiting for %s; the logs are in %s\n' "$NAME" "$what" "$state/log" >&2
+      printf 'devcluster %s: timed out waiting for %s; the logs are in %s\n' "$NAME" "$what" "$state/log" >&2
       return 1
     }
     if [ "$SECONDS" -lt "$slow" ]; then sleep 0.1; else sleep 2; fi
   done
 }
 
-# A process is known by its id and its start time (proc(5), stat, field 22), so
-# that an id which the kernel gave to another program is never taken for ours.
-# started_at prints the start time of a process; nothing for one that is gone
-# or a zombie: PID 1 of a container may take seconds to collect those.
+# started_at PID prints a process's start time (field 22 of stat in proc(5)), which detects a reused PID.
+# It prints nothing for an exited process or a zombie, since a container's PID 1 may take seconds to reap it.
 started_at() {
   local stat
   stat=$(cat "/proc/$1/stat" 2>/dev/null) || return 0
-  # the name, in parentheses, may hold spaces: count the fields after it
+  # The command name in parentheses may contain spaces, so count the fields after it.
   # shellcheck disable=SC2086
   set -- ${stat##*) }
   case $1 in Z | X) ;; *) echo "${20}" ;; esac
 }
 
-# pid_of prints the id of a part that runs; it fails when the part does not run.
+# pid_of NAME prints a component's PID, and fails if the component is not running.
 pid_of() {
   local pid start
   read -r pid start 2>/dev/null <"$state/pid/$1" || return 1
   [ -n "$start" ] && [ "$(started_at "$pid")" = "$start" ] && echo "$pid"
 }
 
-# start NAME COMMAND... runs the command apart from this script, its output in
-# the log, unless it runs already.
+# start NAME COMMAND... starts a component as a daemon with its own log, unless it is running.
 start() {
   local name=$1
   shift
   ! pid_of "$name" >/dev/null || return 0
-  # the locks that this script holds are not the child's
+  # Close descriptors 8 and 9, so that the daemon does not inherit this script's locks.
   setsid "$@" >>"$state/log/$name.log" 2>&1 </dev/null 8>&- 9>&- &
   echo "$! $(started_at $!)" >"$state/pid/$name"
 }
 
-# stop_all ends every part and waits until it and its cgroups are gone. They are killed, not
-# asked: each of them is made to survive that, and asking the API server takes
-# seconds for as long as someone watches.
+# stop_all kills every component and waits until the processes and cgroups are gone. It uses SIGKILL, which
+# the components tolerate, because the API server's graceful shutdown takes seconds while watches are open.
 stop_all() {
   local part
   for part in "${parts[@]}"; do stop "$part"; done
-  # kubelet looks at each that it finds for 3 s, so a next node would start slowly
-  wait_for 60 "the kernel to let go of the cgroups $cgroup" remove_cgroups
+  # A kubelet spends 3 s on each leftover cgroup, which would slow down the next start.
+  wait_for 60 "the kernel to release the cgroups $cgroup" remove_cgroups
 }
 
 stop() {
   local pid
   if pid=$(pid_of "$1"); then
-    # a node: PID 1 of its pid namespace, whose parent ends when the last process in there is gone
+    # For a node, kill PID 1 of its PID namespace. The parent exits once the namespace is empty.
     [[ $1 != node* ]] || read -r pid <"/proc/$pid/task/$pid/children" || true
     kill -KILL "$pid" 2>/dev/null || true
-    wait_for 60 "the end of $1" gone "$1"
+    wait_for 60 "$1 to exit" gone "$1"
   fi
   rm -f "$state/pid/$1"
 }
 
-# remove_cgroups [WORKER]: one goes only when its last process is reaped.
+# remove_cgroups [WORKER] removes the cgroups. It fails until their last process has been reaped.
 remove_cgroups() {
   local dir
   cgroups "$@" | while read -r dir; do rmdir "$dir" || true; done
@@ -131,14 +126,14 @@ remove_cgroups() {
 
 cgroups() { find /sys/fs/cgroup -depth -type d -path "*/$cgroup${1:+-$1}*"; }
 
-# in_node COMMAND... runs it in the network of the control plane.
+# in_node COMMAND... runs the command in the control plane's network namespace.
 in_node() { nsenter --net="/proc/$(pid_of node)/ns/net" "$@"; }
 
 kubectl() { KUBECACHEDIR="$state/kubectl-cache" "$bin/kubectl" --kubeconfig "$state/kubeconfig" "$@"; }
 
 gone() { ! pid_of "$1"; }
 
-# lock FILE waits for its turn; the lock ends with the script. (fd 9)
+# lock FILE waits for an exclusive lock on descriptor 9, and holds it until the script exits.
 lock() {
   mkdir -p "$(dirname "$1")"
   exec 9>"$1"

@@ -1,9 +1,7 @@
 #!/bin/bash
-# load-image.sh LAYOUT [NAME] gives the cluster the image of an OCI layout (a
-# folder, one image or a multi-arch index) under NAME, localhost/millrace:dev by
-# default, and prints the reference to pull it by: the digest, so that a pod
-# which names it runs this image and no earlier one. The name works as well; a
-# pod that has it needs imagePullPolicy Always to get an image loaded later.
+# load-image.sh LAYOUT [NAME] loads an image or multi-arch index from an OCI layout into the cluster's registry
+# as NAME (default: localhost/millrace:dev), and prints its digest reference. A pod that uses NAME
+# instead of the digest needs imagePullPolicy Always to get an image that is loaded later.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 select_binaries

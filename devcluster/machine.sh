@@ -1,13 +1,12 @@
 # shellcheck shell=bash
-# What the clusters of one machine share; sourced after lib.sh. A kubelet sets
-# some of the kernel's switches machine-wide, and three mount points have fixed
-# names. The first cluster notes how things were, the last one puts them back.
+# State shared by all clusters on a machine; sourced after lib.sh. A kubelet changes machine-wide sysctls, and
+# three mount points have fixed paths. The first cluster saves the original state, and the last one restores it.
 
 run=/run/millrace-devcluster
 switches=(vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops)
 mount_points=(/tmp/hostpath_pv /var/lib/cni /var/lib/kubelet)
 
-# machine_join enters this cluster in the register: its node's process.
+# machine_join registers this cluster, and saves the sysctls if no other cluster is running.
 machine_join() {
   mkdir -p "$run/clusters"
   exec 8>"$run/lock"
@@ -27,11 +26,10 @@ machine_join() {
   exec 8>&-
 }
 
-# machine_note writes down the process that shows this cluster to be alive.
+# machine_note records the node's PID, so that other clusters can check whether this one is running.
 machine_note() { cp "$state/pid/node" "$run/clusters/$id"; }
 
-# machine_leave takes this cluster out of the register and, when it was the
-# last, puts the machine back as it was.
+# machine_leave unregisters this cluster. The last cluster restores the sysctls and removes the mount points.
 machine_leave() {
   [ -e "$run/clusters/$id" ] || return 0
   exec 8>"$run/lock"

@@ -1,10 +1,9 @@
 #!/bin/bash
-# The node: PID 1 of a pid namespace that up.sh made, with a network and mounts
-# of its own. It runs containerd, kubelet and what they need; when it dies, all
-# of them die, and mounts and network go with them.
+# Runs a node as PID 1 of the PID, network and mount namespaces that up.sh created. It starts containerd,
+# the kubelet and their helpers. When it exits, the kernel removes those processes, the mounts and the network.
 #
 #	this machine             the node
-#	.state/NAME       ────▶  /run/node       short, whatever the folder is called: sockets have 107 bytes
+#	.state/NAME       ────▶  /run/node       a short path, because socket paths are limited to 107 bytes
 #	.state/NAME/tmp   ────▶  /tmp/hostpath_pv, where the provisioner puts volumes
 #	(nothing)                /run, /var/log, /var/lib/cni, /var/lib/kubelet in memory
 #
@@ -23,13 +22,13 @@ address=10.99.0.1 kubelet_address=127.0.0.1 pod_subnet=10.244.0.0/16
 while IFS='=' read -r setting value; do printf -v "$setting" %s "$value"; done <"$state/settings"
 
 own_mounts() {
-  case $state in /run/* | /var/log/* | /var/run/*) die "the folder of a cluster cannot be under /run or /var/log" ;; esac
+  case $state in /run/* | /var/log/* | /var/run/*) die "the state directory cannot be under /run or /var/log; change STATE" ;; esac
   mkdir -p "$disk"/{etc,pki,tmp,kubelet,podlogs,containerd,cni}
-  # unshare has cut these mounts off from the machine's; volumes still pass between the node and its pods
+  # unshare made the mounts private. Share them again, so that volumes propagate between the node and its pods.
   mount --make-rshared /
   mount --bind "$disk/tmp" /tmp/hostpath_pv
   mount -t tmpfs -o mode=755 tmpfs /var/lib/cni
-  mount -t tmpfs -o mode=755 tmpfs /var/lib/kubelet # the device plugins' socket, wherever kubelet's folder is
+  mount -t tmpfs -o mode=755 tmpfs /var/lib/kubelet # the device plugin socket is here regardless of --root-dir
   mount -t tmpfs -o mode=755 tmpfs /var/log
   mount -t tmpfs -o mode=755 tmpfs /run
   mkdir -p "$node" /run/containerd /run/netns /run/lock
@@ -37,8 +36,7 @@ own_mounts() {
   [ -z "$worker" ] || mount --bind "$state/pki" "$node/pki"
 }
 
-# own_cgroup gives the node a root of its own in each hierarchy, so that
-# another kubelet on the machine, and down.sh, know whose pods are whose.
+# own_cgroup creates a root cgroup for the node in each hierarchy, which separates its pods from other clusters'.
 own_cgroup() {
   if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
     own_cgroup_v2
@@ -54,15 +52,14 @@ own_cgroup() {
   done
 }
 
-# On cgroup v2 the controllers of a child are those that its parent hands down;
-# kubelet does the same below our root.
+# On cgroup v2, a cgroup can use only the controllers that its parent enables. The kubelet enables them below the node's root.
 own_cgroup_v2() {
   local controller
   for controller in cpuset cpu io memory pids hugetlb; do
     grep -qw "$controller" /sys/fs/cgroup/cgroup.controllers || continue
     grep -qw "$controller" /sys/fs/cgroup/cgroup.subtree_control ||
       echo "+$controller" >/sys/fs/cgroup/cgroup.subtree_control ||
-      die "cgroup v2: cannot hand down $controller; in a container, move its processes out of the root cgroup first"
+      die "cgroup v2: cannot enable the $controller controller; in a container, move its processes out of the root cgroup first"
   done
   mkdir -p "/sys/fs/cgroup/$cgroup"
 }
@@ -76,7 +73,7 @@ own_network() {
     ip route add default via 10.99.1.254
     return
   fi
-  # no dummy device: not every kernel has one. The node, and the ClusterIP of the service kubernetes.
+  # The node's address and the kubernetes Service's ClusterIP go on lo, because some kernels lack dummy devices.
   ip addr add 10.99.0.1/32 dev lo
   ip addr add 10.96.0.1/32 dev lo
 }
@@ -117,7 +114,7 @@ Y
 }
 
 write_containerd_config() {
-  # what the node does not use is off: it would leave directories on the machine, or warn of a missing kernel module
+  # Unused plugins are disabled, because they create directories on the host or warn about missing kernel modules.
   cat >"$config/containerd.toml" <<Y
 version = 3
 root = "$node/containerd"
@@ -137,7 +134,7 @@ disabled_plugins = [
   [plugins."io.containerd.cri.v1.images".registry]
     config_path = "$config/certs.d"
 [plugins."io.containerd.cri.v1.runtime"]
-  restrict_oom_score_adj = true # the machine may not let us lower it
+  restrict_oom_score_adj = true # the host may forbid lowering the OOM score
   disable_apparmor = true
   [plugins."io.containerd.cri.v1.runtime".cni]
     bin_dirs = ["/usr/lib/cni"]
@@ -169,8 +166,7 @@ crashLoopBackOff: {maxContainerRestartPeriod: 1s}
 Y
 }
 
-# The eviction thresholds are off, since a full disk of a developer's machine is
-# not the cluster's to clean.
+# Eviction thresholds are off, so that a nearly full disk on the host does not evict pods.
 write_kubelet_config() {
   echo "nameserver 10.96.0.10" >"$config/resolv.conf"
   cat >"$config/kubelet.yaml" <<Y
@@ -188,7 +184,7 @@ authorization: {mode: Webhook}
 tlsCertFile: $node/pki/kubelet.crt
 tlsPrivateKeyFile: $node/pki/kubelet.key
 resolvConf: $config/resolv.conf
-clusterDNS: [10.96.0.10] # nothing answers there; without it kubelet warns at every pod
+clusterDNS: [10.96.0.10] # there is no DNS server, but without this the kubelet warns for every pod
 clusterDomain: cluster.local
 podLogsDir: $node/podlogs
 volumePluginDir: $node/kubelet/volumeplugins
@@ -206,7 +202,7 @@ $(gates "$FEATURE_GATES")
 Y
 }
 
-# run NAME COMMAND... leaves it in the background, its output in a log of its own.
+# run NAME COMMAND... starts the command in the background with its own log.
 run() {
   local name=$1
   shift

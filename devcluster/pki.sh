@@ -1,17 +1,17 @@
 # shellcheck shell=bash
-# The keys of a cluster; sourced after lib.sh. One authority signs the two
-# serving certificates; the components and people come with tokens.
+# Creates a cluster's credentials; sourced after lib.sh. One CA signs the
+# certificates. Components and users authenticate to the API server with tokens.
 
 pki=$state/pki
 
-# make_keys makes them once; the addresses are those inside the node's network.
+# make_keys creates the credentials unless they exist. The certificates name addresses in the node's network.
 make_keys() { # PORT
   [ ! -e "$pki/done" ] || return 0
   mkdir -p "$pki"
   chmod 700 "$pki"
-  make_authority
+  make_ca
   make_certificate apiserver /CN=kube-apiserver serverAuth \
-    IP:127.0.0.1,IP:10.96.0.1,IP:10.99.0.1,DNS:localhost,DNS:kubernetes,DNS:kubernetes.default,DNS:kubernetes.default.svc,DNS:kubernetes.default.svc.cluster.local
+    "IP:127.0.0.1,IP:10.96.0.1,IP:10.99.0.1,DNS:localhost$(printf ,DNS:%s kubernetes kubernetes.default{,.svc,.svc.cluster.local})"
   make_certificate kubelet /CN=localhost serverAuth "IP:127.0.0.1,IP:10.99.0.1,DNS:localhost$(printf ,IP:10.99.1.%d {1..9})"
   make_certificate kubelet-client /O=system:masters/CN=kube-apiserver-kubelet-client clientAuth
   make_key service-account
@@ -31,7 +31,7 @@ make_keys() { # PORT
 
 make_key() { openssl ecparam -name prime256v1 -genkey -noout -out "$pki/$1.key" 2>/dev/null; }
 
-make_authority() {
+make_ca() {
   make_key ca
   openssl req -x509 -new -key "$pki/ca.key" -subj "/CN=devcluster $NAME" -days 365 -out "$pki/ca.crt" \
     -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,digitalSignature,cRLSign

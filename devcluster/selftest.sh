@@ -1,8 +1,6 @@
 #!/bin/bash
-# Tries what README.md says of a cluster, on two clusters of its own, and leaves
-# nothing behind. Each line is a claim and the seconds it took; the exit status
-# is 1 when one of them does not hold. PORT (17443) and the port after it are
-# used.
+# Tests the behaviour that README.md describes, on two temporary clusters that use PORT (17443) and the next port.
+# Prints each check with its duration, and exits with 1 if any fails.
 set -euo pipefail
 export NAME=selftest
 source "$(dirname "$0")/lib.sh"
@@ -11,8 +9,8 @@ PORT=${PORT:-17443}
 work=$(mktemp -d)
 failures=0
 
-# claim TEXT COMMAND... runs the command and prints whether it held, and how long it took.
-claim() {
+# check TEXT COMMAND... runs the command and prints its outcome and duration.
+check() {
   local text=$1 from=$EPOCHREALTIME us verdict=ok
   shift
   "$@" >"$work/output" 2>&1 || verdict=FAIL
@@ -32,14 +30,14 @@ clean_up() {
 
 k() { KUBECACHEDIR=$work/kubectl "$bin/kubectl" --kubeconfig "$state/kubeconfig" "$@"; }
 
-# until_true COMMAND... tries for 30 s.
+# until_true COMMAND... retries the command for 30 s.
 until_true() { wait_for 30 "$*" "$@"; }
 
-# --- the cluster comes, is found, goes on
+# --- startup and status
 
 comes_up() { PORT=$PORT "$here/up.sh"; }
-is_found() { comes_up | grep -q 'found running'; }
-says_status() { "$here/status.sh" && ! NAME=selftest-none "$here/status.sh"; }
+is_found() { comes_up | grep -q 'already running'; }
+reports_status() { "$here/status.sh" && ! NAME=selftest-none "$here/status.sh"; }
 refuses_other_settings() { ! MAX_PODS=5 "$here/up.sh" && "$here/status.sh"; }
 versions() { k version | grep 'Server Version: v1.37' && k get nodes -o wide | grep 'containerd://2\.4'; }
 
@@ -58,12 +56,12 @@ spec:
 Y
 }
 succeeded() { k wait --for=jsonpath='{.status.phase}'=Succeeded "pod/$1" --timeout=30s; }
-says() { [ "$(k logs "$1")" = "$2" ] || { k logs "$1" && return 1; }; }
+log_is() { [ "$(k logs "$1")" = "$2" ] || { k logs "$1" && return 1; }; }
 
-pod_ends() { pod one 'echo hello' && succeeded one && says one hello; }
-bash_is_there() { pod bash "bash -c '[[ x == x ]] && echo yes'" && succeeded bash && says bash yes; }
+pod_succeeds() { pod one 'echo hello' && succeeded one && log_is one hello; }
+bash_is_there() { pod bash "bash -c '[[ x == x ]] && echo yes'" && succeeded bash && log_is bash yes; }
 
-claim_binds() {
+pvc_binds() {
   k apply -f - <<'Y'
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -72,7 +70,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
 Y
   local volume='{name: data, persistentVolumeClaim: {claimName: data}}' mount='{name: data, mountPath: /data}'
   pod writes 'echo kept >/data/file' "$volume" "$mount" && succeeded writes &&
-    pod reads 'cat /data/file' "$volume" "$mount" && succeeded reads && says reads kept
+    pod reads 'cat /data/file' "$volume" "$mount" && succeeded reads && log_is reads kept
 }
 
 no_such_image() {
@@ -92,16 +90,15 @@ exec_works() {
   k wait --for=condition=Ready pod/stays --timeout=30s
   k exec stays -- cat /etc/os-release | grep devcluster
 }
-pod_reaches_api() { # by the address and the ServiceAccount that every pod is given
+pod_reaches_api() { # uses the in-cluster address and ServiceAccount
   pod asks '/tools/kubectl version' "{name: tools, hostPath: {path: '$bin'}}" '{name: tools, mountPath: /tools}'
   succeeded asks && k logs asks | grep 'Server Version'
 }
 pod_reaches_registry() { k exec stays -- wget -qO- http://10.99.0.1:5000/v2/any/name/manifests/1 | grep sha256; }
 
-# --- images of our own
+# --- loaded images
 
-# write_layout DIR TEXT makes an OCI layout: an index of two platforms, each
-# with an image whose one file, /text, says TEXT.
+# write_layout DIR TEXT writes an OCI layout for two platforms. Each image has one file, /text, that contains TEXT.
 write_layout() {
   rm -rf "$1"
   mkdir -p "$1/blobs/sha256" "$1/root"
@@ -132,10 +129,10 @@ blob() {
   mv "$1/next" "$1/blobs/sha256/$digest"
 }
 
-# reads_image POD REFERENCE TEXT: a pod with the image as a volume finds the text in it.
+# reads_image POD REFERENCE TEXT mounts the image as a volume and checks that /text contains TEXT.
 reads_image() {
   pod "$1" 'cat /image/text' "{name: image, image: {reference: '$2', pullPolicy: Always}}" '{name: image, mountPath: /image}'
-  succeeded "$1" && says "$1" "$3"
+  succeeded "$1" && log_is "$1" "$3"
 }
 loaded_image() {
   write_layout "$work/layout" first
@@ -149,7 +146,7 @@ changed_image() {
 }
 image_by_digest() { [[ $first == localhost/own@sha256:* ]] && reads_image own-digest "$first" first; }
 
-# --- what was asked of the API server
+# --- audit log
 
 audited() {
   k get configmaps -n default
@@ -157,17 +154,17 @@ audited() {
 }
 own_parts_are_left_out() { ! grep -q '"username":"system:\(apiserver\|node:\|kube-\|serviceaccount:kube-system:\)' "$state/log/audit.log"; }
 
-# --- accidents
+# --- recovery
 
-mends_api_server() {
+restarts_api_server() {
   kill -KILL "$(pid_of kube-apiserver)"
   until_true gone kube-apiserver
   expect_status 2 && comes_up && k get pod stays | grep Running
 }
-mends_node() {
+restarts_node() {
   kill -KILL "$(pid_of node)"
   until_true gone node
-  expect_status 2 && comes_up && pod after-node 'echo back' && succeeded after-node && says after-node back
+  expect_status 2 && comes_up && pod after-node 'echo back' && succeeded after-node && log_is after-node back
 }
 expect_status() {
   local status=0
@@ -176,22 +173,22 @@ expect_status() {
 }
 keeps_objects() { KEEP=1 "$here/down.sh" && expect_status 1 && comes_up && k get pvc data | grep Bound; }
 
-# --- two at once
+# --- two clusters
 
 second_comes_up() { NAME=selftest-b PORT=$((PORT + 1)) FEATURE_GATES=InPlacePodVerticalScalingExclusiveCPUs=true AUDIT=0 "$here/up.sh"; }
-# shellcheck disable=SC2030,SC2031 # that it stays in there is what is wanted
+# shellcheck disable=SC2030,SC2031 # the variables are meant to be local to the subshell
 in_second() { (export NAME=selftest-b && state=$STATE/selftest-b && "$@"); }
 second_has_gates() { in_second k get --raw /metrics | grep 'kubernetes_feature_enabled{name="InPlacePodVerticalScalingExclusiveCPUs".* 1$'; }
 second_has_no_audit() { [ ! -e "$STATE/selftest-b/log/audit.log" ]; }
-second_knows_nothing() { ! in_second k get pod stays && k get pod stays; }
-second_goes() { in_second "$here/down.sh" && "$here/status.sh" && [ ! -e "$STATE/selftest-b" ]; }
+clusters_are_isolated() { ! in_second k get pod stays && k get pod stays; }
+second_stops() { in_second "$here/down.sh" && "$here/status.sh" && [ ! -e "$STATE/selftest-b" ]; }
 port_is_taken() { ! NAME=selftest-b PORT=$PORT "$here/up.sh"; }
 
-# --- nothing is left
+# --- cleanup
 
 only_loopback() { ! ss -ltnH | grep -v '127\.0\.0\.1:' | grep -E ":($PORT|5000|2379|2380|10250|6443) "; }
 switches() { (cd /proc/sys && head -n1 vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops); }
-# directories: those that one of the programs would make on the machine if it were let.
+# directories lists the components' default directories that exist on the host.
 directories() {
   ls -d /opt/containerd /run/containerd /tmp/hostpath_pv /usr/libexec/kubernetes /var/lib/cni /var/lib/containerd \
     /var/lib/etcd /var/lib/kubelet /var/log/containers /var/log/pods /var/run/kubernetes 2>/dev/null || true
@@ -214,49 +211,49 @@ trap clean_up EXIT
 switches >"$work/switches"
 directories >"$work/directories"
 
-claim 'a cluster comes up' comes_up
-[ "$failures" = 0 ] || exit 1 # the rest would only say so again
-claim 'up finds it running' is_found
-claim 'status tells a cluster that runs from one that does not' says_status
-claim 'up refuses other settings for a cluster that exists' refuses_other_settings
-claim 'it is Kubernetes 1.37 with containerd 2.4' versions
-claim 'it listens on loopback alone' only_loopback
-claim 'a pod runs to Succeeded (its first pull included)' pod_ends
-claim 'a pod has bash' bash_is_there
-claim 'a claim is bound, and keeps what a pod wrote' claim_binds
-claim 'an image that does not exist gives ErrImagePull' no_such_image
-claim 'a container that fails is started three times again within 15 s' restarts_fast
-claim 'exec reaches a pod' exec_works
-claim 'a pod reaches the API server' pod_reaches_api
-claim 'a pod reaches the registry' pod_reaches_registry
-claim 'a multi-arch image of an OCI layout is a volume' loaded_image
-claim 'the image that replaced it is picked up' changed_image
-claim 'the one before is there by digest' image_by_digest
-claim 'the audit log has what admin asked' audited
-claim 'the audit log has nothing of the parts of the cluster' own_parts_are_left_out
-claim 'a second cluster does not take a port in use' port_is_taken
-claim 'a second cluster comes up beside it' second_comes_up
-claim 'feature gates are passed on' second_has_gates
-claim 'AUDIT=0 writes no audit log' second_has_no_audit
-claim 'a pod of the second runs to Succeeded' in_second pod_ends
-claim 'the two know nothing of each other' second_knows_nothing
-claim 'the second goes and the first stays' second_goes
-claim 'up mends a killed API server' mends_api_server
-claim 'up mends a killed node' mends_node
-claim 'KEEP=1 keeps the objects' keeps_objects
+check 'a cluster comes up' comes_up
+[ "$failures" = 0 ] || exit 1 # every other check needs the cluster
+check 'up detects a running cluster' is_found
+check 'status distinguishes running and stopped clusters' reports_status
+check 'up rejects different settings for a cluster that exists' refuses_other_settings
+check 'the cluster runs Kubernetes 1.37 with containerd 2.4' versions
+check 'the cluster listens only on loopback' only_loopback
+check 'a pod runs to Succeeded (its first pull included)' pod_succeeds
+check 'a pod has bash' bash_is_there
+check 'a PVC is bound, and keeps what a pod wrote' pvc_binds
+check 'an image that does not exist gives ErrImagePull' no_such_image
+check 'a container that fails is restarted three times within 15 s' restarts_fast
+check 'exec reaches a pod' exec_works
+check 'a pod reaches the API server' pod_reaches_api
+check 'a pod reaches the registry' pod_reaches_registry
+check 'a multi-arch image of an OCI layout can be mounted as a volume' loaded_image
+check 'a reloaded tag resolves to the new image' changed_image
+check 'the previous image is still available by digest' image_by_digest
+check 'the audit log records requests by admin' audited
+check 'the audit log omits requests by cluster components' own_parts_are_left_out
+check 'a second cluster does not take a port in use' port_is_taken
+check 'a second cluster starts while the first is running' second_comes_up
+check 'feature gates are passed on' second_has_gates
+check 'AUDIT=0 writes no audit log' second_has_no_audit
+check 'a pod in the second cluster runs to Succeeded' in_second pod_succeeds
+check 'the clusters share no objects' clusters_are_isolated
+check 'stopping the second cluster leaves the first running' second_stops
+check 'up restarts a killed API server' restarts_api_server
+check 'up restarts a killed node' restarts_node
+check 'KEEP=1 keeps the objects' keeps_objects
 network=$(readlink "/proc/$(pid_of node)/ns/net")
 [ "$(processes "$network")" -gt 0 ] || die "this test cannot see the processes of the node"
-claim 'the cluster goes down' "$here/down.sh"
-claim 'no process is left' no_process
-claim 'no mount is left' no_mount
-claim 'no cgroup is left' no_cgroup
-claim 'no folder is left' no_folder
-claim 'nothing listens' no_port
-claim 'no directory is left elsewhere' same_directories
-claim "the kernel's switches are as they were" same_switches
+check 'the cluster goes down' "$here/down.sh"
+check 'no process is left' no_process
+check 'no mount is left' no_mount
+check 'no cgroup is left' no_cgroup
+check 'no state directory is left' no_folder
+check 'the port is closed' no_port
+check 'no directory is left elsewhere' same_directories
+check "the sysctls are restored" same_switches
 
 if [ "$failures" -gt 0 ]; then
-  say "$failures claims do not hold"
+  say "$failures checks failed"
   exit 1
 fi
-say "all claims hold"
+say "all checks passed"

@@ -1,11 +1,10 @@
 #!/bin/bash
-# Tells whether the cluster NAME runs: exit status 0 when all of it does and the
-# API server answers, 1 when none of it does, 2 when only a part does (up.sh
-# starts the rest).
+# Reports the state of the cluster NAME. Exits with 0 if every component is running and the API server
+# is ready, 1 if the cluster is stopped, and 2 if it is partly running (up.sh starts the rest).
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 
-# tell is say without the time.
+# tell prints a message without the elapsed time.
 tell() { printf 'devcluster %s: %s\n' "$NAME" "$*"; }
 
 alive=() dead=()
@@ -22,7 +21,7 @@ if [ ${#dead[@]} -gt 0 ]; then
 fi
 server=$(sed -n 's/.*server: "\([^"]*\)".*/\1/p' "$state/kubeconfig")
 if ! curl -sf --max-time 5 --cacert "$state/pki/ca.crt" "$server/readyz" >/dev/null; then
-  tell "the API server at $server does not answer"
+  tell "the API server at $server is not ready"
   exit 2
 fi
 tell "running, at $server"

@@ -1,16 +1,15 @@
 #!/bin/bash
-# Starts a Kubernetes cluster on this machine's loopback, or finds it
-# running. What runs already is left alone, so it also mends a cluster of which
-# a part has died.
+# Starts a Kubernetes cluster on this machine's loopback interface. If the cluster
+# exists, only the components that are not running are started.
 #
-#   NAME=dev            which cluster; two names are two clusters, side by side
+#   NAME=dev            the cluster's name; clusters with different names can run at the same time
 #   PORT=6443           its API server's port on 127.0.0.1
 #   BINARIES=compiled   packaged: an older Kubernetes, see packages.sh; auto: packaged if possible
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
 #   KUBELET=fast        default: without the settings that speed tests up
 #   NODES=1             up to 9; see workers.sh
-#   MAX_PODS=110        what a node takes
+#   MAX_PODS=110        each node's pod limit
 #   AUDIT=1             0 writes no log/audit.log
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
@@ -18,13 +17,12 @@ source "$here/pki.sh"
 source "$here/machine.sh"
 source "$here/workers.sh"
 
-trap 'exit 130' INT # also when the command that runs just then shrugs it off
+trap 'exit 130' INT # exit even if the current command ignores SIGINT
 settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
 
-# settle takes the settings of a cluster that exists already, since its parts
-# were started with them, and else those given or the defaults.
-settle() {
+# load_settings applies the defaults for a new cluster. For an existing one, it loads the saved settings and rejects changes.
+load_settings() {
   local setting value asked
   if ! [ -e "$state/settings" ]; then
     PORT=${PORT:-6443} MAX_PODS=${MAX_PODS:-110} AUDIT=${AUDIT:-1} KUBELET=${KUBELET:-fast}
@@ -35,7 +33,7 @@ settle() {
   while IFS='=' read -r setting value; do
     asked=${!setting:-}
     [ -z "$asked" ] || [ "$asked" = "$value" ] || [ "$setting=$asked" = BINARIES=auto ] ||
-      die "it was made with $setting=$value, not $asked: run down.sh first, or choose another NAME"
+      die "the cluster was created with $setting=$value, not $asked: run down.sh first, or choose another NAME"
     printf -v "$setting" %s "$value"
   done < <(saved_settings)
 }
@@ -55,7 +53,7 @@ get_binaries() {
     auto)
       BINARIES=packaged
       "$here/packages.sh" && return 0
-      say "using compiled binaries instead"
+      say "packaged binaries are unavailable; compiling Kubernetes instead"
       BINARIES=compiled
       "$here/build.sh"
       ;;
@@ -72,10 +70,10 @@ running() { "$here/status.sh" >/dev/null 2>&1; }
 
 free_port() {
   pid_of relay >/dev/null || ! (exec 3<>"/dev/tcp/127.0.0.1/$PORT") 2>/dev/null ||
-    die "port $PORT of 127.0.0.1 belongs to another program; choose another with PORT="
+    die "port $PORT of 127.0.0.1 is in use; choose another with PORT="
 }
 
-# start_in_node NAME COMMAND... starts a part of the control plane in the node's network, so
+# start_in_node NAME COMMAND... starts a control plane component in the node's network, so
 # that the API server reaches pods and Services.
 start_in_node() {
   local name=$1
@@ -84,7 +82,7 @@ start_in_node() {
 }
 
 start_node() {
-  # the parts hold on to the namespaces of the node that they were started with
+  # Running components would stay in the old node's namespaces, so restart them with the node.
   pid_of node >/dev/null || stop_all
   machine_join
   start node unshare --net --mount --pid --fork --kill-child --mount-proc /bin/bash "$here/node.sh"
@@ -98,7 +96,7 @@ start_etcd() {
   # The API server cannot request progress from etcd 3.4.16. Without these notifications the cache of a
   # quiet kind lags, and a watch from a recent version fails with "Too large resource version".
   ! is_packaged || optional+=(--experimental-watch-progress-notify-interval=1s)
-  # a cluster is thrown away with its machine: no write waits for the disk
+  # The cluster is disposable, so etcd skips fsync.
   start_in_node etcd "$bin/etcd" --name=e --data-dir="$state/etcd" --unsafe-no-fsync --log-level=warn \
     --quota-backend-bytes=4294967296 "${optional[@]}" \
     --listen-client-urls=http://127.0.0.1:2379 --advertise-client-urls=http://127.0.0.1:2379 \
@@ -106,8 +104,7 @@ start_etcd() {
     --initial-cluster=e=http://127.0.0.1:2380
 }
 
-# write_audit_policy: what people, controllers and pods ask; not what the
-# cluster's own parts ask, which is most of it and tells nothing here.
+# write_audit_policy logs the requests of users and pods, and omits the many requests of Kubernetes' own components.
 write_audit_policy() {
   cat >"$state/etc/audit.yaml" <<'Y'
 apiVersion: audit.k8s.io/v1
@@ -133,7 +130,7 @@ start_apiserver() {
       --audit-log-maxsize=256 --audit-log-maxbackup=1)
   fi
   [ -z "$FEATURE_GATES" ] || optional+=(--feature-gates="$FEATURE_GATES")
-  # shellcheck disable=SC2206 # these are separated by spaces
+  # shellcheck disable=SC2206 # split on spaces
   optional+=($APISERVER_ARGS)
   start_in_node kube-apiserver "$bin/kube-apiserver" --etcd-servers=http://127.0.0.1:2379 \
     --bind-address=127.0.0.1 --secure-port=6443 --advertise-address=10.99.0.1 \
@@ -148,8 +145,8 @@ start_apiserver() {
     "${optional[@]}"
 }
 
-# The controller manager lives in the node's mounts too: its provisioner makes
-# the directories of volumes, and the node's kubelet mounts them.
+# The controller manager also joins the node's mount namespace, because its
+# provisioner creates the volume directories that the kubelet mounts.
 start_controller_manager() {
   local grace=120s # a busy machine must not lose its only node
   [ "$NODES" = 1 ] || grace=50s
@@ -175,7 +172,7 @@ Y
 
 api_ready() { pid_of kube-apiserver && curl -sf --cacert "$pki/ca.crt" "https://127.0.0.1:$PORT/readyz"; }
 
-# explain prints the end of each started part's log after a failed start.
+# explain prints the end of each started component's log after a failed start.
 explain() {
   local part status
   for part in "${parts[@]}"; do
@@ -199,7 +196,7 @@ wait_until_ready() {
   say "node ready"
 }
 
-# Claims get a directory of the node.
+# make_storage_class creates the default StorageClass, which gives each PVC a directory on the node.
 make_storage_class() {
   kubectl apply -f - >/dev/null <<'Y'
 apiVersion: storage.k8s.io/v1
@@ -216,10 +213,10 @@ main() {
   "$here/install.sh"
   mkdir -p "$state"/{etc,log,pid}
   lock "$state/lock"
-  settle
+  load_settings
   get_binaries 9>&-
   if running; then
-    say "found running, at https://127.0.0.1:$PORT"
+    say "already running, at https://127.0.0.1:$PORT"
     return 0
   fi
   free_port

@@ -19,8 +19,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// The names under which the images that the server makes itself stand in the
-// store. Any name that was not loaded falls back to one of them.
+// The names of the built-in images. A name that was not loaded resolves to one of them.
 const (
 	baseName  = "localhost/base:1"
 	pauseName = "localhost/pause:1"
@@ -56,15 +55,14 @@ func pauseImage(file string) (v1.Image, error) {
 	return t.image(v1.Config{Entrypoint: []string{"/pause"}, User: "65535:65535"})
 }
 
-// entrypoint does what those of many public images of a shell or an interpreter
-// do: arguments that begin with a dash are for the shell, others are a command.
+// entrypoint imitates many public images: it passes arguments that start with a dash
+// to the shell, and runs other arguments as a command.
 const entrypoint = `#!/bin/sh
 case $1 in -*) set -- sh "$@" ;; esac
 exec "$@"
 `
 
-// busyboxImage is made of this machine's static busybox and bash, so it needs
-// no download: a shell, the usual tools by their usual names, and little else.
+// busyboxImage builds the base image from this machine's static busybox and bash, so it needs no download.
 func busyboxImage() (v1.Image, error) {
 	busybox, err := os.ReadFile("/bin/busybox")
 	if err != nil {
@@ -136,9 +134,7 @@ func (t *tree) add(h *tar.Header, data []byte) {
 	}
 }
 
-// image ends the layer, uncompressed since it never leaves the machine, and
-// makes an image of it. Equal files give an equal digest: nothing in it
-// depends on when it was made.
+// image returns a reproducible image of the files. The layer is uncompressed, because it is only pulled locally.
 func (t *tree) image(config v1.Config) (v1.Image, error) {
 	if t.err == nil {
 		t.err = t.tar.Close()

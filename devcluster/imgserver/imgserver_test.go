@@ -23,8 +23,7 @@ import (
 
 const testSlowPull = 100 * time.Millisecond
 
-// fixture is a server over a store with two small images in the place of the
-// base images. Its host is what a client pulls from.
+// fixture is a test registry that listens on host and has two small random images as its built-in images.
 type fixture struct {
 	t           *testing.T
 	store       store
@@ -67,8 +66,7 @@ func (f fixture) put(image string, what mutate.Appendable) {
 	}
 }
 
-// layoutOf writes an image or an index of images as an OCI layout that holds
-// just that.
+// layoutOf writes an image or index to a new OCI layout and returns its directory.
 func (f fixture) layoutOf(what mutate.Appendable) string {
 	f.t.Helper()
 	dir := f.t.TempDir()
@@ -91,8 +89,7 @@ func (f fixture) load(dir, image string) v1.Hash {
 	return digest
 }
 
-// pull fetches an image from the server with a client of its own, checks that
-// all of it is there and right, and returns its digest.
+// pull fetches an image with a real registry client, validates its contents and returns its digest.
 func (f fixture) pull(reference string) (v1.Hash, error) {
 	f.t.Helper()
 	ref, err := name.ParseReference(f.host + "/" + reference)
@@ -145,7 +142,7 @@ func digestOf(t *testing.T, what interface{ Digest() (v1.Hash, error) }) v1.Hash
 	return digest
 }
 
-func TestAnyNameGivesTheBaseImage(t *testing.T) {
+func TestUnknownNameResolvesToBuiltInImage(t *testing.T) {
 	f := newFixture(t)
 	base := digestOf(t, f.base)
 	for _, reference := range []string{"busybox", "library/alpine:3", "a/b/c/d:v1.2.3", "manifests/blobs/x:1"} {
@@ -155,27 +152,27 @@ func TestAnyNameGivesTheBaseImage(t *testing.T) {
 	f.wantPull("registry.k8s.io/pause:3.10", digestOf(t, f.pause))
 }
 
-func TestWhatDoesNotExistIsNotFound(t *testing.T) {
+func TestNoSuchNameAndUnknownDigestReturn404(t *testing.T) {
 	f := newFixture(t)
 	f.wantNotFound("some/no-such-image:1")
 	f.wantNotFound("no-such/image:1")
 	f.wantNotFound("busybox@sha256:" + strings.Repeat("0", 64))
 }
 
-func TestLoadedNameGivesWhatWasLoadedLast(t *testing.T) {
+func TestReloadedTagResolvesToNewestImage(t *testing.T) {
 	f := newFixture(t)
 	first := f.load(f.layoutOf(f.image()), "localhost/millrace:dev")
 	f.wantPull("localhost/millrace:dev", first)
 	second := f.load(f.layoutOf(f.image()), "localhost/millrace:dev")
 	if first == second {
-		t.Fatal("the two images are one")
+		t.Fatal("the two random images have the same digest")
 	}
 	f.wantPull("localhost/millrace:dev", second)
-	f.wantPull("localhost/millrace@"+first.String(), first) // a pull that had resolved the name before
+	f.wantPull("localhost/millrace@"+first.String(), first) // the replaced image stays available by digest
 	f.wantPull("localhost/millrace:other", digestOf(t, f.base))
 }
 
-func TestIndexIsPulledWholeAndByPart(t *testing.T) {
+func TestIndexAndEachOfItsImagesCanBePulled(t *testing.T) {
 	f := newFixture(t)
 	index, err := random.Index(512, 1, 2)
 	if err != nil {
@@ -198,7 +195,7 @@ func TestIndexIsPulledWholeAndByPart(t *testing.T) {
 
 // A builder may write the images of several platforms straight into the
 // layout's index.json, which is then the index itself.
-func TestLayoutThatNamesSeveralImagesIsAnIndex(t *testing.T) {
+func TestLayoutWithSeveralImagesLoadsAsIndex(t *testing.T) {
 	f := newFixture(t)
 	index, err := random.Index(512, 1, 2)
 	if err != nil {
@@ -211,7 +208,7 @@ func TestLayoutThatNamesSeveralImagesIsAnIndex(t *testing.T) {
 	f.wantPull("localhost/flat:1", f.load(dir, "localhost/flat:1"))
 }
 
-func TestEmptyOrMissingLayoutIsRefused(t *testing.T) {
+func TestEmptyOrMissingLayoutIsRejected(t *testing.T) {
 	f := newFixture(t)
 	dir := t.TempDir()
 	if _, err := load(f.store, dir, "localhost/x:1"); err == nil {
@@ -225,9 +222,8 @@ func TestEmptyOrMissingLayoutIsRefused(t *testing.T) {
 	}
 }
 
-// containerd asks a mirror for the path without the registry, which it names
-// in the query.
-func TestMirrorKnowsTheRegistryItStandsFor(t *testing.T) {
+// containerd omits the registry from a mirror request's path and passes it in the ns parameter.
+func TestMirrorRequestResolvesAgainstOriginalRegistry(t *testing.T) {
 	f := newFixture(t)
 	local := f.load(f.layoutOf(f.image()), "localhost/app:1")
 	hub := f.load(f.layoutOf(f.image()), "app:1") // docker.io/library/app:1
@@ -249,18 +245,18 @@ func TestMirrorKnowsTheRegistryItStandsFor(t *testing.T) {
 	}
 }
 
-func TestNothingIsTakenFromClients(t *testing.T) {
+func TestPushIsRejected(t *testing.T) {
 	f := newFixture(t)
 	ref, err := name.ParseReference(f.host + "/localhost/pushed:1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := remote.Write(ref, f.image()); err == nil {
-		t.Error("a push was taken")
+		t.Error("the push succeeded, want an error")
 	}
 }
 
-func TestPullMeetsAWholeIndexWhileOthersLoad(t *testing.T) {
+func TestPullSucceedsDuringConcurrentLoads(t *testing.T) {
 	f := newFixture(t)
 	const name = "localhost/busy:1"
 	layouts := []string{f.layoutOf(f.image()), f.layoutOf(f.image())}
@@ -281,7 +277,7 @@ func TestPullMeetsAWholeIndexWhileOthersLoad(t *testing.T) {
 	loading.Wait()
 }
 
-func TestEqualFilesGiveAnEqualDigest(t *testing.T) {
+func TestImageDigestIsReproducible(t *testing.T) {
 	build := func() string {
 		tree := newTree()
 		tree.dir("bin", 0o755)
@@ -291,7 +287,7 @@ func TestEqualFilesGiveAnEqualDigest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := validate.Image(image, validate.Fast); err != nil { // it is not gzip, which the slow check expects
+		if err := validate.Image(image, validate.Fast); err != nil { // full validation requires gzip layers
 			t.Fatal(err)
 		}
 		return fmt.Sprint(digestOf(t, image))
@@ -301,14 +297,10 @@ func TestEqualFilesGiveAnEqualDigest(t *testing.T) {
 	}
 }
 
-func TestSlowPullIsDelayedAndGivesTheBaseImage(t *testing.T) {
+func TestSlowPullNameDelaysThePull(t *testing.T) {
 	f := newFixture(t)
-	want, err := f.base.Digest()
-	if err != nil {
-		t.Fatal(err)
-	}
 	start := time.Now()
-	f.wantPull("slow-pull/a:1", want)
+	f.wantPull("slow-pull/a:1", digestOf(t, f.base))
 	if took := time.Since(start); took < testSlowPull {
 		t.Errorf("the pull took %s, want at least %s", took, testSlowPull)
 	}

@@ -8,8 +8,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 )
 
-// load takes the image of the OCI layout in dir into the store under the
-// image name, and returns the reference by digest that will always mean it.
+// load copies the OCI layout in dir into the store under the given name, and returns its digest reference.
 func load(s store, dir, image string) (name.Digest, error) {
 	tag, err := name.NewTag(image)
 	if err != nil {
@@ -26,9 +25,8 @@ func load(s store, dir, image string) (name.Digest, error) {
 	return tag.Digest(digest.String()), nil
 }
 
-// rootOf returns what a layout is made to carry: the one image or index that
-// its index.json names. When that names several, it is a multi-arch index
-// itself.
+// rootOf returns the single image or index that the layout's index.json lists.
+// If it lists several, rootOf returns index.json itself as a multi-arch index.
 func rootOf(dir string) (mutate.Appendable, error) {
 	index, err := layout.ImageIndexFromPath(dir)
 	if err != nil {

@@ -1,24 +1,21 @@
-// Command imgserver is the registry of a devcluster: it answers every pull
-// from one OCI layout, a folder, so that a node without internet runs pods.
+// Command imgserver is the registry of a devcluster. It serves every pull
+// from one OCI layout on disk, so that a node can run pods offline.
 //
 //	imgserver load ──▶ folder (OCI layout)          kubelet ─ containerd ─┐ mirror of every registry
 //	imgserver serve ─▶   index.json  name ─▶ digest ◀── imgserver serve ◀─┤
 //	  (base images)      blobs/      digest ─▶ bytes                      └ pods, as a plain registry
 //
-// What it promises:
+// Names resolve as follows:
 //
-//  1. A name that was loaded gives what was loaded last: the folder is read at
-//     each request, so no restart is needed and no change is missed.
-//  2. Any other name gives the base image (busybox and bash), or the pause
-//     image when its last word is "pause". A name with "no-such" in it is not
-//     found, so that tests can have an image that does not exist. A
-//     tag of a name with "slow-pull" in it takes three seconds to resolve.
-//  3. A digest gives exactly the bytes it stands for, or is not found.
-//  4. An image that is loaded again under its name leaves the earlier one to be
-//     had by digest: a pull under way ends well.
+//  1. A loaded name resolves to the image loaded last. The layout is read on
+//     every request, so loading needs no restart.
+//  2. Any other name resolves to the base image (busybox and bash), or to the pause
+//     image if its last element is "pause". For tests, a name that contains "no-such"
+//     is not found, and one that contains "slow-pull" takes three seconds to resolve.
+//  3. A digest resolves to exactly that content, or is not found.
+//  4. A replaced image stays available by digest, so a pull in flight completes.
 //
-// It speaks the pull half of the OCI distribution specification, without
-// authentication, and writes nothing that a client sent.
+// It implements only the pull part of the OCI distribution specification, without authentication.
 package main
 
 import (
@@ -32,8 +29,8 @@ import (
 )
 
 const usage = `usage:
-  imgserver serve -images DIR -listen ADDR -pause FILE   answer pulls
-  imgserver load  -images DIR LAYOUT NAME                take in the image of an OCI layout`
+  imgserver serve -images DIR -listen ADDR -pause FILE   serve image pulls
+  imgserver load  -images DIR LAYOUT NAME                load an image from an OCI layout`
 
 func main() {
 	if len(os.Args) < 2 {
@@ -55,8 +52,8 @@ func main() {
 
 func runServe(args []string) error {
 	flags := flag.NewFlagSet("serve", flag.ExitOnError)
-	images := flags.String("images", "images", "`folder` of the OCI layout, made when it is missing")
-	listen := flags.String("listen", "127.0.0.1:5000", "`address` to answer on")
+	images := flags.String("images", "images", "`folder` of the OCI layout, created if missing")
+	listen := flags.String("listen", "127.0.0.1:5000", "`address` to listen on")
 	pause := flags.String("pause", "pause", "`file` of the pause program")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -66,7 +63,7 @@ func runServe(args []string) error {
 		return err
 	}
 	if err := putBaseImages(s, *pause); err != nil {
-		return fmt.Errorf("making the base images: %w", err)
+		return fmt.Errorf("building the base images: %w", err)
 	}
 	server := http.Server{Addr: *listen, Handler: registry{store: s, slowPull: 3 * time.Second}, ReadHeaderTimeout: 10 * time.Second}
 	return server.ListenAndServe()
@@ -74,7 +71,7 @@ func runServe(args []string) error {
 
 func runLoad(args []string) error {
 	flags := flag.NewFlagSet("load", flag.ExitOnError)
-	images := flags.String("images", "images", "`folder` of the OCI layout, made when it is missing")
+	images := flags.String("images", "images", "`folder` of the OCI layout, created if missing")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

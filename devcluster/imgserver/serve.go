@@ -16,31 +16,31 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// errNotFound is the answer to a name or digest that the server does not have.
+// errNotFound means that the store has no such name or digest.
 var errNotFound = errors.New("not found")
 
-// registry answers pulls from a store.
+// registry serves pulls from a store.
 type registry struct {
 	store store
 	// slowPull is how long the pull of a name that contains "slow-pull" is delayed.
 	slowPull time.Duration
 }
 
-// ServeHTTP answers GET and HEAD of /v2/, /v2/<name>/manifests/<tag or digest>
+// ServeHTTP handles GET and HEAD of /v2/, /v2/<name>/manifests/<tag or digest>
 // and /v2/<name>/blobs/<digest>.
 func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if req.Method != http.MethodGet && req.Method != http.MethodHead {
-		refuse(w, http.StatusMethodNotAllowed, "UNSUPPORTED")
+		writeError(w, http.StatusMethodNotAllowed, "UNSUPPORTED")
 		return
 	}
 	rest, ok := strings.CutPrefix(req.URL.Path, "/v2/")
 	if !ok {
-		refuse(w, http.StatusNotFound, "NAME_UNKNOWN")
+		writeError(w, http.StatusNotFound, "NAME_UNKNOWN")
 		return
 	}
 	var err error
 	if rest == "" {
-		return // 200: this is a registry, and it asks for no log-in
+		return // status 200 tells the client that no login is required
 	} else if repository, reference, ok := cutLast(rest, "/manifests/"); ok {
 		err = r.manifest(w, req, repository, reference)
 	} else if _, digest, ok := cutLast(rest, "/blobs/"); ok {
@@ -49,21 +49,21 @@ func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		err = errNotFound
 	}
 	if errors.Is(err, errNotFound) || errors.Is(err, fs.ErrNotExist) {
-		refuse(w, http.StatusNotFound, "MANIFEST_UNKNOWN")
+		writeError(w, http.StatusNotFound, "MANIFEST_UNKNOWN")
 	} else if err != nil {
 		log.Printf("imgserver: %s %s: %v", req.Method, req.URL, err)
-		refuse(w, http.StatusInternalServerError, "UNKNOWN")
+		writeError(w, http.StatusInternalServerError, "UNKNOWN")
 	}
 }
 
-// refuse answers in the form that the distribution specification gives errors.
-func refuse(w http.ResponseWriter, status int, code string) {
+// writeError writes an error in the format of the distribution specification.
+func writeError(w http.ResponseWriter, status int, code string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	_, _ = io.WriteString(w, `{"errors":[{"code":"`+code+`"}]}`)
 }
 
-// cutLast cuts around the last separator: a repository may be named like one.
+// cutLast splits s at the last separator, because a repository name may contain the separator too.
 func cutLast(s, separator string) (before, after string, ok bool) {
 	i := strings.LastIndex(s, separator)
 	if i < 0 {
@@ -73,7 +73,7 @@ func cutLast(s, separator string) (before, after string, ok bool) {
 }
 
 func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository, reference string) error {
-	// containerd names the registry that a mirror stands in for
+	// containerd passes the original registry to a mirror in the ns parameter.
 	if host := req.URL.Query().Get("ns"); host != "" {
 		repository = host + "/" + repository
 	}
@@ -116,8 +116,7 @@ func (r registry) blob(w http.ResponseWriter, req *http.Request, reference strin
 	return send(w, req, f, digest, "application/octet-stream")
 }
 
-// resolve finds the digest that a tag stands for: what was loaded under it, or
-// else one of the server's own images.
+// resolve returns the digest of the image loaded under the tag, or else of a built-in image.
 func (r registry) resolve(repository, tag string) (v1.Hash, error) {
 	for _, candidate := range []string{repository + ":" + tag, fallback(repository)} {
 		if candidate == "" {
@@ -145,8 +144,8 @@ func fallback(repository string) string {
 	return baseName
 }
 
-// mediaTypeOf reads what kind of manifest this is, which a client must be told
-// beside the bytes. An index from before the field was usual shows by its list.
+// mediaTypeOf returns a manifest's media type for the Content-Type header.
+// An older index has no mediaType field, and is recognized by its list of manifests.
 func mediaTypeOf(manifest io.ReadSeeker) (types.MediaType, error) {
 	var head struct {
 		MediaType types.MediaType   `json:"mediaType"`
@@ -171,6 +170,6 @@ func send(w http.ResponseWriter, req *http.Request, data io.ReadSeeker, digest v
 	w.Header().Set("Content-Type", string(mediaType))
 	w.Header().Set("Docker-Content-Digest", digest.String())
 	w.Header().Set("ETag", `"`+digest.String()+`"`)
-	http.ServeContent(w, req, "", time.Time{}, data) // ranges, so that a pull can go on where it broke off
+	http.ServeContent(w, req, "", time.Time{}, data) // supports range requests, so an interrupted pull can resume
 	return nil
 }

@@ -20,12 +20,11 @@ import (
 // index (OCI image specification, annotations).
 const refName = "org.opencontainers.image.ref.name"
 
-// store is one OCI layout on disk. A reader sees a whole index at any time:
-// blobs are written before the index names them, and the index is replaced in
-// one step. Writers must not meet; load-image.sh takes a lock for that.
+// store is one OCI layout on disk. Readers always see a consistent index, because blobs are written first
+// and the index is replaced atomically. Concurrent writes are unsafe, so load-image.sh takes a lock.
 type store struct{ path layout.Path }
 
-// openStore opens the layout in the folder, or makes an empty one there.
+// openStore opens the layout in dir, or creates an empty one.
 func openStore(dir string) (store, error) {
 	path, err := layout.FromPath(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -37,7 +36,7 @@ func openStore(dir string) (store, error) {
 	return store{path}, nil
 }
 
-// index reads what the layout holds by name.
+// index reads the layout's list of named images.
 func (s store) index() (*v1.IndexManifest, error) {
 	ii, err := s.path.ImageIndex()
 	if err != nil {
@@ -61,8 +60,7 @@ func (s store) find(tag name.Tag) (v1.Descriptor, bool, error) {
 	return v1.Descriptor{}, false, nil
 }
 
-// put stores an image or an index of images under the tag, in place of what
-// had the tag before.
+// put stores an image or index under the tag, replacing the tag's previous image.
 func (s store) put(tag name.Tag, image mutate.Appendable) (v1.Hash, error) {
 	if err := s.writeBlobs(image); err != nil {
 		return v1.Hash{}, err
@@ -101,7 +99,7 @@ func (s store) replaceIndex(index *v1.IndexManifest) error {
 	if err != nil {
 		return err
 	}
-	// layout's own writer truncates the file first, and a pull could meet it empty
+	// The layout package truncates the file before writing, so a concurrent pull could read an empty index.
 	next := filepath.Join(string(s.path), "index.json.next")
 	if err := os.WriteFile(next, raw, 0o644); err != nil {
 		return err
@@ -109,7 +107,7 @@ func (s store) replaceIndex(index *v1.IndexManifest) error {
 	return os.Rename(next, filepath.Join(string(s.path), "index.json"))
 }
 
-// open opens the blob of a digest; fs.ErrNotExist when the layout has none.
+// open opens the blob with the digest. It returns fs.ErrNotExist if there is none.
 func (s store) open(digest v1.Hash) (*os.File, error) {
 	return os.Open(filepath.Join(string(s.path), "blobs", digest.Algorithm, digest.Hex))
 }

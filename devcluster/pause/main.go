@@ -1,6 +1,5 @@
-// Command pause is the process that holds a pod's namespaces open: it does
-// nothing, reaps the orphans of pods that share a process namespace, and ends
-// at once when it is told to.
+// Command pause keeps a pod's namespaces alive. It reaps orphaned processes in pods
+// that share a PID namespace, and exits on SIGINT or SIGTERM.
 package main
 
 import (
@@ -20,8 +19,7 @@ func main() {
 	}
 }
 
-// reap collects every child that has ended: signals merge, so one SIGCHLD may
-// stand for many of them.
+// reap collects every exited child, because the kernel may merge several SIGCHLD signals into one.
 func reap() {
 	for {
 		pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)

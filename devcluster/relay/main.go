@@ -1,13 +1,10 @@
-// Command relay carries TCP connections between network namespaces: it
+// Command relay forwards TCP connections between network namespaces: it
 // listens where it was started and dials in another one.
 //
 //	this machine                     │  the node's network namespace
 //	127.0.0.1:PORT ──▶ relay ────────┼──▶ 127.0.0.1:6443 kube-apiserver
-//	                   (two copies a connection)
 //
-// It is how the API of a devcluster, whose processes all live in a network
-// namespace of their own, shows on the loopback of the machine and nowhere
-// else.
+// It exposes a devcluster's API server, which runs in the node's network namespace, on the host's loopback only.
 package main
 
 import (
@@ -23,7 +20,7 @@ import (
 )
 
 func main() {
-	listen := flag.String("listen", "", "`address` to listen on, here")
+	listen := flag.String("listen", "", "`address` to listen on, in the current network namespace")
 	to := flag.String("to", "", "`address` to dial")
 	netns := flag.String("netns", "", "`file` of the network namespace to dial in; default: this one")
 	flag.Parse()
@@ -47,22 +44,21 @@ func run(listen, to, netns string) error {
 			return err
 		}
 		go func() {
-			if err := carry(c.(*net.TCPConn), to, dial); err != nil {
+			if err := forward(c.(*net.TCPConn), to, dial); err != nil {
 				log.Print("relay: ", err)
 			}
 		}()
 	}
 }
 
-// carry joins c with a new connection to the address, each direction until its
-// sender is done, and closes both.
-func carry(c *net.TCPConn, to string, dial func(string) (net.Conn, error)) error {
-	defer c.Close() //nolint:errcheck // nothing is left to lose
+// forward dials the address and copies data to and from c. It closes both connections when both directions are done.
+func forward(c *net.TCPConn, to string, dial func(string) (net.Conn, error)) error {
+	defer c.Close() //nolint:errcheck // all data has been copied
 	d, err := dial(to)
 	if err != nil {
 		return err
 	}
-	defer d.Close() //nolint:errcheck // nothing is left to lose
+	defer d.Close() //nolint:errcheck // all data has been copied
 	back := make(chan struct{})
 	go func() {
 		defer close(back)
@@ -73,8 +69,8 @@ func carry(c *net.TCPConn, to string, dial func(string) (net.Conn, error)) error
 	return nil
 }
 
-// pipe copies until from ends, and passes the end on. When either is gone, both
-// are closed, which ends the other direction too.
+// pipe copies until EOF and then half-closes the destination. On an error it
+// closes both connections, which also stops the opposite direction.
 func pipe(to, from *net.TCPConn) {
 	if _, err := io.Copy(to, from); err != nil {
 		_ = to.Close()
@@ -84,9 +80,8 @@ func pipe(to, from *net.TCPConn) {
 	_ = to.CloseWrite()
 }
 
-// dialer returns a function that dials in the network namespace. A namespace
-// belongs to a thread and goroutines move between threads, so one goroutine
-// keeps a thread for itself and dials for all; it lasts as long as the program.
+// dialer returns a function that dials in the network namespace. Namespaces apply per thread,
+// so one goroutine, locked to its thread for the life of the program, does all the dialing.
 func dialer(netns string) (func(string) (net.Conn, error), error) {
 	if netns == "" {
 		return func(to string) (net.Conn, error) { return net.Dial("tcp", to) }, nil

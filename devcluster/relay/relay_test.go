@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"net"
+	"os"
 	"testing"
 	"time"
 )
@@ -18,8 +19,8 @@ func listen(t *testing.T) *net.TCPListener {
 	return l.(*net.TCPListener)
 }
 
-// through connects a client by way of carry to the server.
-func through(t *testing.T, server net.Listener) *net.TCPConn {
+// dialViaRelay returns a client connection that the relay forwards to server.
+func dialViaRelay(t *testing.T, server net.Listener) *net.TCPConn {
 	t.Helper()
 	dial, err := dialer("/proc/self/ns/net")
 	if err != nil {
@@ -31,7 +32,7 @@ func through(t *testing.T, server net.Listener) *net.TCPConn {
 		if err != nil {
 			return
 		}
-		_ = carry(c, server.Addr().String(), dial)
+		_ = forward(c, server.Addr().String(), dial)
 	}()
 	client, err := net.Dial("tcp", front.Addr().String())
 	if err != nil {
@@ -44,9 +45,8 @@ func through(t *testing.T, server net.Listener) *net.TCPConn {
 	return client.(*net.TCPConn)
 }
 
-// The end of what a client sends reaches the server while the answer still
-// flows: kubectl exec and the like close one direction first.
-func TestOneDirectionEndsBeforeTheOther(t *testing.T) {
+// Clients such as kubectl exec close their sending side and then keep reading the response.
+func TestHalfClosedClientStillReceivesResponse(t *testing.T) {
 	server := listen(t)
 	go func() {
 		c, err := server.AcceptTCP()
@@ -57,7 +57,7 @@ func TestOneDirectionEndsBeforeTheOther(t *testing.T) {
 		_, _ = c.Write(append([]byte("answer to "), asked...))
 		_ = c.Close()
 	}()
-	client := through(t, server)
+	client := dialViaRelay(t, server)
 	if _, err := client.Write([]byte("question")); err != nil {
 		t.Fatal(err)
 	}
@@ -70,19 +70,18 @@ func TestOneDirectionEndsBeforeTheOther(t *testing.T) {
 	}
 }
 
-func TestClientLearnsThatNobodyAnswers(t *testing.T) {
+func TestClientIsDisconnectedWhenServerIsDown(t *testing.T) {
 	server := listen(t)
-	client := through(t, server)
+	client := dialViaRelay(t, server)
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := io.ReadAll(client); len(got) > 0 {
+	if got, err := io.ReadAll(client); len(got) > 0 || os.IsTimeout(err) {
 		t.Errorf("got %q and error %v from a server that is gone", got, err)
 	}
 }
 
-// A server that goes away ends the connection of a client that only listens.
-func TestServerGoneEndsAWatch(t *testing.T) {
+func TestServerResetDisconnectsIdleClient(t *testing.T) {
 	server := listen(t)
 	accepted := make(chan *net.TCPConn)
 	go func() {
@@ -92,9 +91,9 @@ func TestServerGoneEndsAWatch(t *testing.T) {
 		}
 		accepted <- c
 	}()
-	client := through(t, server)
+	client := dialViaRelay(t, server)
 	c := <-accepted
-	if err := c.SetLinger(0); err != nil { // as a killed process resets its connections
+	if err := c.SetLinger(0); err != nil { // Close then resets the connection, as if the server had been killed
 		t.Fatal(err)
 	}
 	if err := c.Close(); err != nil {
@@ -103,6 +102,6 @@ func TestServerGoneEndsAWatch(t *testing.T) {
 	if _, err := client.Read(make([]byte, 1)); err == nil {
 		t.Error("read something from a server that is gone")
 	} else if timeout, ok := err.(net.Error); ok && timeout.Timeout() {
-		t.Error("the client was left waiting")
+		t.Error("the read timed out, want a closed connection")
 	}
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make demo-foo starts a local cluster and the Foo controller, then creates, disturbs
+# make demo WHAT=foo starts a local cluster and the Foo controller, then creates, changes
 # and deletes a Foo. KEEP=1 leaves the cluster running.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -23,14 +23,14 @@ title "A Kubernetes cluster on this machine"
 devcluster/up.sh
 eval "$(devcluster/env.sh)"
 
-title "The controller, as a process beside it"
+title "Start the controller as a local process"
 kubectl apply -f examples/foo/config/crd.yaml
 kubectl wait --for=condition=Established crd/foos.examples.millrace.dev --timeout=30s >/dev/null
 go build -o .build/bin/foo ./examples/foo
 .build/bin/foo >.build/foo.log 2>&1 &
 controller=$!
 
-title "A Foo"
+title "Create a Foo"
 kubectl apply -f examples/foo/config/foo.yaml
 kubectl wait --for=condition=Ready foo/hello --timeout=120s
 kubectl get foo,deployment,service -l '!component'
@@ -43,5 +43,5 @@ kubectl wait --for=jsonpath='{.spec.replicas}'=2 deployment/hello --timeout=30s
 title "Delete the Foo; the controller deletes the Service and then the Deployment"
 kubectl delete foo hello --timeout=60s
 left=$(kubectl get deployment,service -o name | grep /hello || :)
-[ -z "$left" ] || die "left: $left"
+[ -z "$left" ] || die "these objects were not deleted: $left"
 say "everything is deleted"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# make demo: the main job, from nothing. A cluster (ours, or the one KUBECONFIG
-# names), the controller in it, one example through kubectl, and what came of it.
-#   KEEP=1      leave all of it running
+# make demo: installs Millrace on a local cluster, or on the one in KUBECONFIG, runs an example and shows the outcome.
+#   KEEP=1      leave everything running
 #   IMAGE=NAME  the image to install; needed with KUBECONFIG
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -10,11 +9,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 theirs=${KUBECONFIG:-}
 namespace=millrace-demo
 settings=()
-undo=() # what takes away what was made here, the last first
+undo=() # cleanup functions, newest first
 
-# made FUNCTION: what it takes away is about to be made.
-made() {
-  [[ " ${undo[*]} " == *" end_cluster "* ]] || undo=("$1" "${undo[@]}") # with the cluster goes all that is in it
+# on_exit FUNCTION registers the cleanup for something that is about to be created.
+on_exit() {
+  [[ " ${undo[*]} " == *" end_cluster "* ]] || undo=("$1" "${undo[@]}") # deleting the cluster deletes everything in it
 }
 end_cluster() { devcluster/down.sh; }
 remove_namespace() { kubectl delete namespace "$namespace" --ignore-not-found --timeout=60s >/dev/null; }
@@ -25,29 +24,29 @@ remove_example() {
 
 on_their_cluster() {
   [ -n "${IMAGE:-}" ] || die "KUBECONFIG is set: IMAGE= must name an image of Millrace that this cluster can pull.
-To push ours:  make push IMAGE=REGISTRY/millrace:TAG
+To push one:   make push IMAGE=REGISTRY/millrace:TAG
 Then:          make demo IMAGE=REGISTRY/millrace:TAG"
   command -v kubectl >/dev/null ||
-    die "kubectl is not on the PATH (make -C devcluster build makes one: devcluster/.build/bin/kubectl)"
-  kubectl version --request-timeout=10s >/dev/null || die "the cluster of KUBECONFIG=$theirs does not answer"
+    die "kubectl is not on the PATH (make -C devcluster build builds devcluster/.build/bin/kubectl)"
+  kubectl version --request-timeout=10s >/dev/null || die "cannot reach the cluster in KUBECONFIG=$theirs; unset KUBECONFIG to start a local cluster"
   image=$IMAGE
 }
 
 on_our_cluster() {
   title "A Kubernetes cluster on this machine"
-  devcluster/status.sh >/dev/null || made end_cluster # one that runs only partly too
+  devcluster/status.sh >/dev/null || on_exit end_cluster # also remove a cluster that was only partly running
   BINARIES=${BINARIES:-auto} devcluster/up.sh
   eval "$(devcluster/env.sh)"
   title "The image: controller and entrypoint (compiled; a few minutes the first time)"
   make image PLATFORM="linux/$(go env GOARCH)"
   image=$(devcluster/load-image.sh .build/image)
-  settings=(REGISTRY_MIRROR=http://10.99.0.1:5000) # the cluster's image server stands in for every registry
+  settings=(REGISTRY_MIRROR=http://10.99.0.1:5000) # the cluster's image server replaces every registry
 }
 
 clean_up() {
   local status=$? each
   trap - EXIT
-  trap '' INT TERM HUP # impatience would leave half of it behind
+  trap '' INT TERM HUP # a second Ctrl-C must not interrupt the cleanup
   case $status in
     0) ;;
     129 | 130 | 143) title "Interrupted" ;;
@@ -56,35 +55,35 @@ clean_up() {
   if [ ${#undo[@]} = 0 ]; then exit "$status"; fi
   if [ "${KEEP:-}" = 1 ]; then
     title "Left running (KEEP=1)"
-    [ -n "$theirs" ] || echo "eval \"\$(${NAME:+NAME=$NAME }devcluster/env.sh)\"   # then kubectl; ${NAME:+NAME=$NAME }make cluster-down ends it"
+    [ -n "$theirs" ] ||
+      echo "eval \"\$(${NAME:+NAME=$NAME }devcluster/env.sh)\"   # sets up kubectl; ${NAME:+NAME=$NAME }make cluster WHAT=down stops the cluster"
     exit "$status"
   fi
   title "Cleaning up"
-  for each in "${undo[@]}"; do "$each" || say "this did not work: ${each//_/ }"; done
+  for each in "${undo[@]}"; do "$each" || say "cleanup step failed: ${each//_/ }"; done
   say "done"
   exit "$status"
 }
 
 installed() { kubectl -n tekton-pipelines get deployment millrace-controller >/dev/null 2>&1; }
 
-# nothing_in_the_way: to install over Tekton would be to take its Tasks and runs
-# along when cleaning up.
-nothing_in_the_way() {
+# require_no_tekton fails if Tekton is installed, because the demo's cleanup would delete its Tasks and runs.
+require_no_tekton() {
   local there
   there=$(kubectl get --ignore-not-found -o name namespace/tekton-pipelines crd/tasks.tekton.dev crd/taskruns.tekton.dev)
-  [ -z "$there" ] || die "this cluster has no Millrace, but it has
+  [ -z "$there" ] || die "Millrace is not installed, but these objects already exist:
 $there
-which the demo would install over, and remove in the end. It stops here. If they are nobody's, remove them, with all
+The demo would overwrite and then delete them. Use another cluster or, if they are unused, delete them together with all
 Tasks and TaskRuns:  kubectl delete -k manifests/overlays/single --ignore-not-found"
 }
 
 install() {
   title "Installing CRDs and the controller from manifests/"
   if [ -n "$theirs" ] && installed; then
-    say "found installed, and used as it is"
+    say "Millrace is already installed; using that installation"
     return
   fi
-  installed || { nothing_in_the_way && made uninstall_millrace; }
+  installed || { require_no_tekton && on_exit uninstall_millrace; }
   install_millrace "$image" "${settings[@]}"
   say "the controller is ready"
 }
@@ -92,10 +91,10 @@ install() {
 run_example() {
   title "A Pipeline with a shared workspace, results, a matrix and finally: examples/pipeline.yaml"
   if kubectl get namespace "$namespace" >/dev/null 2>&1; then
-    made remove_example
+    on_exit remove_example
     kubectl -n "$namespace" delete pipeline/greet-all --ignore-not-found >/dev/null
   else
-    made remove_namespace
+    on_exit remove_namespace
     kubectl create namespace "$namespace" >/dev/null
   fi
   run=$(kubectl -n "$namespace" create -f examples/pipeline.yaml -o name | grep '^pipelinerun')
@@ -118,9 +117,9 @@ show() {
   kubectl -n "$namespace" get pipelineruns,taskruns
   title "Step logs"
   kubectl -n "$namespace" logs --selector "tekton.dev/pipelineRun=${run#*/}" --all-containers --prefix
-  title "Its result"
+  title "Pipeline results"
   kubectl -n "$namespace" get "$run" -o jsonpath='{range .status.results[*]}{.name} = {.value}{"\n"}{end}'
-  title "What the controller says of itself (/metrics): queue depth and cache size"
+  title "Controller metrics: queue depth and cache size"
   kubectl get --raw /api/v1/namespaces/tekton-pipelines/services/millrace-controller:metrics/proxy/metrics |
     awk '/^workqueue_depth\{/ || /^informer_store_(objects|bytes)\{/ && $2 != 0'
 }

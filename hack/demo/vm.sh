@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make demo-vm: runs make demo on cgroup v2, in QEMU with Debian's kernel and systemd. Compiling under
+# make demo WHAT=vm: runs make demo on cgroup v2, in QEMU with Debian's kernel and systemd. Compiling under
 # emulation would take hours, so the binaries are built here, and the guest's go command does nothing.
 #   BINARIES=packaged   or compiled; see devcluster/README.md
 set -euo pipefail

@@ -1,6 +1,6 @@
-# Functions that demo.sh and gate.sh share. Source it from the project's root.
+# Functions shared by the test and demo scripts. Source this file from the project's root.
 
-# A signal ends the script through its trap on EXIT, and with a status that says so.
+# Exit with the conventional status on a signal, so that the script's EXIT trap runs.
 trap 'exit 130' INT
 trap 'exit 143' TERM
 trap 'exit 129' HUP
@@ -8,17 +8,17 @@ trap 'exit 129' HUP
 t0=$SECONDS
 if [ -t 1 ]; then bold=$'\e[1m' dim=$'\e[2m' red=$'\e[31m' plain=$'\e[0m'; else bold='' dim='' red='' plain=''; fi
 
-# say TEXT: a line of progress, with the minutes and seconds since the start.
+# say TEXT prints a progress line with the elapsed minutes and seconds.
 say() { printf '%s%2d:%02d%s  %s\n' "$dim" $(((SECONDS - t0) / 60)) $(((SECONDS - t0) % 60)) "$plain" "$*"; }
 title() { printf '\n%s%s%s\n' "$bold" "$*" "$plain"; }
 die() { printf '%s%s%s\n' "$red" "$*" "$plain" >&2; exit 1; }
 
-# kustomize_image IMAGE: how a kustomization names it. A tag is what follows the
-# last colon, unless that is the port of a registry.
+# kustomize_image IMAGE prints an entry for a kustomization's images list.
+# The tag follows the last colon, unless that colon introduces the registry's port.
 kustomize_image() {
   local name=${1%@*} which='newTag: latest'
   if [[ ${name##*/} == *:* ]]; then which="newTag: '${name##*:}'" name=${name%:*}; fi
-  if [[ $1 == *@* ]]; then which="digest: '${1#*@}'"; fi # which a tag beside it adds nothing to
+  if [[ $1 == *@* ]]; then which="digest: '${1#*@}'"; fi # a digest overrides the tag
   echo "{name: millrace, newName: '$name', $which}"
 }
 
@@ -32,10 +32,8 @@ Y
   done
 }
 
-# install_millrace IMAGE [VARIABLE=VALUE]...: CRDs and controller from manifests/,
-# with that image and those variables in the controller's environment; of OVERLAY, or
-# the one for one replica. Waits
-# until the controller is ready (it has listed the CRDs' objects then), or shows why it is not.
+# install_millrace IMAGE [VARIABLE=VALUE]... applies the overlay OVERLAY (default: single) with the given image and
+# controller environment. It waits until the controller is ready, and prints pods, events and logs on a timeout.
 install_millrace() {
   local dir=.build/install
   mkdir -p "$dir"

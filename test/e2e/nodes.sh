@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make e2e-nodes, make bench-queue: starts a cluster with Millrace and three kwok nodes,
+# make e2e WHAT=nodes, make bench WHAT=queue: starts a cluster with Millrace and three kwok nodes,
 # and runs test/e2e with the given go test flags. KEEP=1 keeps the cluster for the next call.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -24,7 +24,7 @@ eval "$(devcluster/env.sh)"
 install_millrace "$(devcluster/load-image.sh .build/image)"
 
 for node in kwok-{0,1,2}; do
-  kubectl -n kube-node-lease delete lease "$node" --ignore-not-found # or kwok waits for it to expire
+  kubectl -n kube-node-lease delete lease "$node" --ignore-not-found # otherwise kwok waits for the Lease to expire
   kubectl apply -f - <<Y
 apiVersion: v1
 kind: Node

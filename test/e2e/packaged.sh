@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# make parity-packaged: runs make parity on a temporary cluster of packaged binaries,
-# which are older than those of make test. KEEP=1 leaves the cluster running.
+# make parity WHAT=packaged: runs make parity on a temporary cluster of packaged binaries,
+# which are older than those of .ci/run. KEEP=1 leaves the cluster running.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh

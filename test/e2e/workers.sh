@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make e2e-lost-nodes, make e2e-soak: starts a cluster with three kubelets and two replicas of Millrace,
+# make e2e WHAT=lost-nodes, make e2e WHAT=soak: starts a cluster with three kubelets and two replicas of Millrace,
 # and runs test/e2e with the given go test flags. KEEP=1 keeps the cluster for the next call.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

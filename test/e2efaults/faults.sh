@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
-# make e2e-faults: a cluster of its own, the program beside it, and everything that
-# can go wrong between the two. Ends the cluster that it started; KEEP=1 leaves it,
-# and a later call goes on with it.
+# make e2e WHAT=faults: starts a temporary cluster, runs the controller outside it, and injects faults between the two.
+#   KEEP=1          keep the cluster for the next call
 #   SCENARIO=NAME   only the scenarios whose names match
 #   PLAN=TEXT       only this plan of the simulation
-#   AT_ONCE=12      how many at once, of those that do not disturb others
+#   AT_ONCE=12      how many independent scenarios run in parallel
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
-unset KUBECONFIG # never somebody's own cluster
+unset KUBECONFIG # never use the developer's cluster
 export NAME=faults PORT=${PORT:-7543} AUDIT=0
 program=$PWD/.build/bin/millrace tests=$PWD/.build/bin/e2efaults.test
 
@@ -18,15 +17,14 @@ build() {
   go test -c -tags e2e -o "$tests" ./test/e2efaults
 }
 
-# build_jumping builds the program with a clock that jumps when it is told to: a
-# machine's clock is everybody's, and a process has no other one. So the standard
-# library is built anew, which takes some minutes the first time.
+# build_jumping builds a controller whose clock the tests can shift without changing the machine's clock.
+# It patches the time package, so the first build recompiles everything and takes a few minutes.
 build_jumping() {
   local dir=$PWD/.build/clock from=$PWD/test/e2efaults/testdata/clock std
   std=$(go env GOROOT)/src/time
   mkdir -p "$dir"
   sed 's/^\tsec, nsec, mono := runtimeNow()$/&\n\tsec += Jump.Load()/' "$std/time.go" >"$dir/time.go"
-  [ "$(grep -c Jump.Load "$dir/time.go")" = 1 ] || die "time.Now of this Go reads the clock in another way"
+  [ "$(grep -c Jump.Load "$dir/time.go")" = 1 ] || die "cannot patch time.Now in this Go version; update the sed pattern in build_jumping"
   cat >"$dir/overlay.json" <<J
 {"Replace": {"$std/time.go": "$dir/time.go", "$std/jump.go": "$from/time.go", "$PWD/jump.go": "$from/main.go"}}
 J
@@ -37,14 +35,14 @@ started=no
 clean_up() {
   local status=$?
   trap - EXIT
-  trap '' INT TERM HUP # impatience would leave half of it behind
+  trap '' INT TERM HUP # a second Ctrl-C must not interrupt the cleanup
   if [ "$started" = yes ] && [ "${KEEP:-}" != 1 ]; then devcluster/down.sh >&2; fi
-  [ -z "${last:-}" ] || echo "$last" # the one line that is read by others
+  [ -z "${last:-}" ] || echo "$last" # repeat the summary as the last line
   exit $status
 }
 
 cluster() {
-  [ "${KEEP:-}" = 1 ] || devcluster/down.sh # what an earlier run left
+  [ "${KEEP:-}" = 1 ] || devcluster/down.sh # remove any cluster that an earlier run left
   started=yes
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
@@ -53,15 +51,15 @@ cluster() {
   image=$(devcluster/load-image.sh .build/image)
 }
 
-title "The program, and the tests"
+title "Building the controller and the tests"
 build
 if [ "${LIST:-}" = 1 ]; then
   "$tests" -list
   exit
 fi
-[ "$(id -u)" = 0 ] || die "make e2e-faults starts a cluster, and that needs root"
+[ "$(id -u)" = 0 ] || die "starting a cluster needs root"
 trap clean_up EXIT
-title "A cluster"
+title "Starting the cluster"
 cluster
 title "Scenarios"
 run=.

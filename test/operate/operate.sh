@@ -1,46 +1,45 @@
 #!/usr/bin/env bash
-# make e2e-install, e2e-release, e2e-kill: the documented procedures, on a cluster of its own.
-# Ends the cluster that it started; KEEP=1 leaves it.
+# make e2e WHAT=install|release|kill: tests the documented procedures on a temporary cluster. KEEP=1 keeps the cluster.
 #   operate.sh install   FROM='COMMIT…'   the versions to upgrade from, oldest first
 #   operate.sh release                    only the part of install that uses dist/
 #   operate.sh kill      MINUTES=10 EVERY=20s RUNS=50
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
-unset KUBECONFIG # never somebody's own cluster
+unset KUBECONFIG # never use the developer's cluster
 keep=${KEEP:-}
-unset KEEP # which would be meant for make demo, too
+unset KEEP # the test runs make demo, which also reads KEEP
 export NAME=${NAME:-operate} PORT=${PORT:-7643} AUDIT=1
 work=$PWD/.build/operate tests=$PWD/.build/operate/operate.test
-[ "$(id -u)" = 0 ] || die "this starts a cluster, and that needs root"
+[ "$(id -u)" = 0 ] || die "starting a cluster needs root"
 
 started=no
 clean_up() {
   local status=$?
   trap - EXIT
-  trap '' INT TERM HUP # impatience would leave half of it behind
+  trap '' INT TERM HUP # a second Ctrl-C must not interrupt the cleanup
   if [ "$started" = yes ] && [ "$keep" != 1 ]; then devcluster/down.sh; fi
   exit $status
 }
 trap clean_up EXIT
 
 cluster() {
-  title "A cluster"
-  devcluster/down.sh # what an earlier run left, wanted or not
+  title "Starting the cluster"
+  devcluster/down.sh # remove any cluster that an earlier run left
   started=yes
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
   export DISK=$PWD/devcluster/.state/$NAME/tmp
 }
 
-# play TEST: one of the package's, from its folder, as go test does.
+# play TEST runs one test in the package's directory, as go test does.
 play() { (cd test/operate && "$tests" -test.timeout 0 -test.run "^$1\$"); }
 
 kill_leaders() {
   cluster
   make image PLATFORM="linux/$(go env GOARCH)"
   OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
-  title "Leaders end under work"
+  title "Killing leaders while runs are in flight"
   play TestLeadersEndAndEveryRunIsDoneOnce
 }
 
@@ -61,8 +60,7 @@ trees() {
   export TREES=$work/trees RELEASES
 }
 
-# operator_crds are the types of the Prometheus operator, made from the Go types that the
-# manifests are held to by their own tests.
+# operator_crds generates the Prometheus operator's CRDs from the Go types that the manifests' tests use.
 operator_crds() {
   title "The Prometheus operator's CRDs"
   local generator types=github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1
@@ -75,10 +73,10 @@ operator_crds() {
 }
 
 install_and_remove() {
-  [ -n "${FROM:-}" ] || die "FROM is not set; run make e2e-install"
+  [ -n "${FROM:-}" ] || die "FROM is not set; run make e2e WHAT=install"
   operator_crds
   release_files
-  title "By the words of the pages"
+  title "Running the commands in the manual"
   play TestAnInstallsLifeByTheWordsOfThePages
 }
 
@@ -88,9 +86,9 @@ release_files() {
   trees
   cluster
   export LOAD_IMAGE=$PWD/devcluster/load-image.sh
-  PLATFORM=linux/$(go env GOARCH) # make image, as the README has it, makes one for others too: minutes, the first time
+  PLATFORM=linux/$(go env GOARCH) # building for the other platforms would take minutes
   export PLATFORM
-  title "From the release files alone"
+  title "Installing from the release files"
   play TestReleaseFilesInstallUpgradeAndUninstall
 }
 

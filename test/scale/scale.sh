@@ -1,26 +1,24 @@
 #!/usr/bin/env bash
-# make bench-scale: a cluster of its own, nodes of kwok's in it, and the program beside
-# it, measured. Ends the cluster that it started; KEEP=1 leaves it, and a later call goes
-# on with it.
+# make bench WHAT=scale: measures the controller against a temporary cluster with kwok nodes.
+#   KEEP=1         keep the cluster for the next call
 #   ONLY=PATTERN   only the parts whose names match: taskruns-few, floor, taskruns-many,
 #                  pipelineruns, completed
 #   ROUNDS=2       how often taskruns-few and floor (bare pods) alternate
-#   RUNS=200       so many runs in each part, to try it
-#   SHARDS=1       nothing but one, two and four replicas that share 200 namespaces, on a
-#                  cluster whose API server selects by shard (make bench-shards);
-#                  FEATURE_GATES=ShardedListAndWatch=false for one that does not
-#   WRITE=1        the numbers go into test/scale/results.json and bench/README.md
+#   RUNS=200       the number of runs in each part, for a quick trial
+#   SHARDS=1       only measure one, two and four shards with 200 namespaces (make bench WHAT=shards);
+#                  FEATURE_GATES=ShardedListAndWatch=false turns off the API server's filtering by shard
+#   WRITE=1        update test/scale/results.json and bench/README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
-unset KUBECONFIG # never somebody's own cluster
+unset KUBECONFIG # never use the developer's cluster
 export NAME=scale AUDIT=0
 if [ -n "${SHARDS:-}" ]; then
   export NAME=shards PORT=${PORT:-7743} AUDIT=1 FEATURE_GATES=${FEATURE_GATES:-ShardedListAndWatch=true}
 fi
 export PORT=${PORT:-7643}
 
-[ "$(id -u)" = 0 ] || die "make bench-scale starts a cluster, and that needs root"
+[ "$(id -u)" = 0 ] || die "starting a cluster needs root"
 
 dir=.build/scale
 mkdir -p $dir
@@ -29,7 +27,7 @@ build() {
   make build
   go build -o .build/bin/scale ./test/scale
   if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
-    say "kwok (a minute or two, once)"
+    say "building kwok (only the first time)"
     go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
   fi
 }
@@ -43,7 +41,7 @@ stop_kwok() {
 clean_up() {
   local status=$?
   trap - EXIT
-  trap '' INT TERM HUP # impatience would leave half of it behind
+  trap '' INT TERM HUP # a second Ctrl-C must not interrupt the cleanup
   stop_kwok
   if [ "$started" = yes ] && [ "${KEEP:-}" != 1 ]; then devcluster/down.sh >&2; fi
   exit $status
@@ -71,9 +69,9 @@ install_crds() {
   kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f - >/dev/null
 }
 
-# cluster: the cluster's own node takes no pods, so that all of them are kwok's.
+# cluster starts the cluster and cordons its real node, so that every pod is scheduled on a kwok node.
 cluster() {
-  [ "${KEEP:-}" = 1 ] || KEEP='' devcluster/down.sh # what an earlier run left
+  [ "${KEEP:-}" = 1 ] || KEEP='' devcluster/down.sh # remove any cluster that an earlier run left
   started=yes
   devcluster/up.sh
   eval "$(devcluster/env.sh)"
@@ -85,10 +83,9 @@ cluster() {
   kubectl apply -f test/scale/nodes.yaml >/dev/null
   local nodes
   nodes=$(kubectl get node -l type=kwok -o jsonpath='{.items[*].metadata.name}')
-  # A kwok leaves the nodes of another alone until its Leases have run out, and gives up
-  # none when it ends: pods would wait 40 seconds for the first one after KEEP=1, and the
-  # controller would be measured at telling why.
-  # shellcheck disable=SC2086 # these are separated by spaces
+  # kwok does not release its node Leases when it exits. After KEEP=1, the next kwok would wait
+  # 40 seconds for them to expire, and the pending pods would distort the measurement.
+  # shellcheck disable=SC2086 # split on spaces
   kubectl -n kube-node-lease delete lease $nodes --ignore-not-found >/dev/null
   "${in_node[@]}" .build/bin/kwok --kubeconfig $dir/admin.kubeconfig --config test/scale/kwok.yaml -v WARN >>.build/scale/kwok.log 2>&1 &
   kwok=$!

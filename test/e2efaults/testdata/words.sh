@@ -1,5 +1,5 @@
-# The words of a step of the simulation (internal/testing/simulation/kubelet/step.go), done for
-# real. $0 is the name of the step. Beware: "$" and "(" together would be Kubernetes's.
+# Runs the arguments of a simulated step (internal/testing/simulation/kubelet/step.go) in a real container.
+# $0 is the step's name. Use backticks here, because Kubernetes expands "$" followed by "(".
 until=0 attempt=0 sleep=0s exit=0 hang=
 for word in "$@"; do
   value=${word#*=}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make bench-pipeline: starts two clusters with a default kubelet, installs a227d94 in one and
+# make bench WHAT=pipeline: starts two clusters with a default kubelet, installs an earlier release in one and
 # this checkout in the other, measures, and removes the clusters.
 #   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
@@ -11,7 +11,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 . test/e2e/lib.sh
-unset KUBECONFIG # never the user's own cluster
+unset KUBECONFIG # never use the developer's cluster
 export KUBELET=default AUDIT=0 BINARIES=${BINARIES:-compiled}
 if [ "$BINARIES" = packaged ]; then port=${PORT:-7845}; else port=${PORT:-7843}; fi
 current=race-$port released=race-$((port + 1))
@@ -23,7 +23,7 @@ case ${IMAGE_VOLUMES:-1} in
   0) mode=init-container variant=' without image volumes' ;;
   *) die "IMAGE_VOLUMES must be 0 or 1, not $IMAGE_VOLUMES" ;;
 esac
-[ "$(id -u)" = 0 ] || die "make bench-pipeline starts clusters, which needs root"
+[ "$(id -u)" = 0 ] || die "make bench WHAT=pipeline starts clusters, which needs root"
 
 build() {
   local platform
