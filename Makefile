@@ -113,7 +113,7 @@ lint-docs: ### lint docs: check the import rules, and the links, commands and qu
 interfaces: ### lint interfaces: compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
 	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./internal/runs/prune ./test/lint
 
-# Release a227d94 had fields of these two internal types, which no other module could name. The types are now public.
+# Release 0.2.0 had fields of these two internal types, which no other module could name. The types are now public.
 MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
 
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ### lint api: check that the exported Go API is compatible with each release
@@ -323,7 +323,7 @@ push: ## build the image and push it to IMAGE=REGISTRY/millrace:TAG (INSECURE=1:
 	$(MAKE) image
 	$(GO) -C internal/image run . push $(if $(filter 1,$(INSECURE)),-insecure) $(CURDIR)/$(BUILD)/image '$(IMAGE)'
 
-manifests: ## render each overlay into .build/manifests (IMAGE, RUNBOOKS=URL of the alerts' runbooks)
+manifests: ## render each overlay into .build/manifests (IMAGE, RUNBOOKS=https://…/docs/operate/monitoring.md)
 	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION_TAG) \
 		$(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
 
