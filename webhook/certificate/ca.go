@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
-	"math/big"
 	"time"
 )
 
@@ -20,7 +19,7 @@ const caCommonName = "millrace-webhook-ca"
 
 // newCA creates a self-signed CA.
 func newCA(now time.Time, c Config) (*keyPair, error) {
-	template := &x509.Certificate{
+	return generateKeyPair(nil, &x509.Certificate{
 		Subject:               pkix.Name{CommonName: caCommonName},
 		NotBefore:             now.Add(-c.Skew),
 		NotAfter:              now.Add(c.AuthorityLifetime),
@@ -28,12 +27,7 @@ func newCA(now time.Time, c Config) (*keyPair, error) {
 		BasicConstraintsValid: true,
 		IsCA:                  true,
 		MaxPathLenZero:        true, // no intermediate CAs
-	}
-	p, err := generateKeyPair(template, nil)
-	if err != nil {
-		return nil, fmt.Errorf("create the CA: %w", err)
-	}
-	return p, nil
+	})
 }
 
 // issueServingCert creates a serving certificate that expires no later than its CA.
@@ -42,38 +36,29 @@ func issueServingCert(issuer *keyPair, now time.Time, c Config) (*keyPair, error
 	if issuer.cert.NotAfter.Before(end) {
 		end = issuer.cert.NotAfter
 	}
-	template := &x509.Certificate{
+	return generateKeyPair(issuer, &x509.Certificate{
 		Subject:     pkix.Name{CommonName: c.DNSName},
 		DNSNames:    []string{c.DNSName},
 		NotBefore:   now.Add(-c.Skew),
 		NotAfter:    end,
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-	}
-	p, err := generateKeyPair(template, issuer)
-	if err != nil {
-		return nil, fmt.Errorf("create a serving certificate: %w", err)
-	}
-	return p, nil
+	})
 }
 
 // generateKeyPair creates a key and a certificate, which is self-signed if issuer is nil.
-func generateKeyPair(template *x509.Certificate, issuer *keyPair) (*keyPair, error) {
+func generateKeyPair(issuer *keyPair, template *x509.Certificate) (*keyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate a key: %w", err)
-	}
-	// RFC 5280 requires a positive serial number of at most 20 bytes.
-	if template.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)); err != nil {
-		return nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	parent, signer := template, key
 	if issuer != nil {
 		parent, signer = issuer.cert, issuer.key
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
+	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer) // also picks a random serial number
 	if err != nil {
-		return nil, fmt.Errorf("sign: %w", err)
+		return nil, fmt.Errorf("sign the certificate for %s: %w", template.Subject.CommonName, err)
 	}
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {

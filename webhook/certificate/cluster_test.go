@@ -20,16 +20,16 @@ const (
 	secret  = "millrace-webhook-certs"
 )
 
-// A cluster holds the Secret and the holders, and has a clock that tests move.
+// A cluster is a fake API server with the Secret, the objects that have a caBundle, and a manual clock.
 type cluster struct {
-	t       *testing.T
-	clock   time.Time
-	version int
-	secret  *corev1.Secret
-	holders []Holder
-	before  []bundleAt // every bundle that a holder has had
-	broken  func() error
-	writes  int
+	t           *testing.T
+	clock       time.Time
+	version     int
+	secret      *corev1.Secret
+	holders     []Holder
+	history     []bundleAt // every caBundle write, oldest first
+	injectError func() error
+	writes      int
 }
 
 type bundleAt struct {
@@ -40,7 +40,7 @@ type bundleAt struct {
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{t: t, clock: time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC), broken: func() error { return nil }}
+	c := &cluster{t: t, clock: time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC), injectError: func() error { return nil }}
 	for _, name := range []string{"mutating", "validating", "tasks", "taskruns"} {
 		c.holders = append(c.holders, Holder{Resource: "holders", Name: name, ResourceVersion: c.next(), Bundles: []Bundle{{Path: "/" + name}}})
 	}
@@ -53,11 +53,11 @@ func (c *cluster) next() string {
 }
 
 func conflict() error {
-	return apierrors.NewConflict(schema.GroupResource{Resource: "objects"}, "x", errors.New("another version"))
+	return apierrors.NewConflict(schema.GroupResource{Resource: "objects"}, "x", errors.New("resourceVersion mismatch"))
 }
 
 func (c *cluster) Get(_ context.Context, name string, _ metav1.GetOptions) (*corev1.Secret, error) {
-	if err := c.broken(); err != nil {
+	if err := c.injectError(); err != nil {
 		return nil, err
 	}
 	if c.secret == nil {
@@ -67,7 +67,7 @@ func (c *cluster) Get(_ context.Context, name string, _ metav1.GetOptions) (*cor
 }
 
 func (c *cluster) Create(_ context.Context, s *corev1.Secret, _ metav1.CreateOptions) (*corev1.Secret, error) {
-	if err := c.broken(); err != nil {
+	if err := c.injectError(); err != nil {
 		return nil, err
 	}
 	if c.secret != nil {
@@ -77,7 +77,7 @@ func (c *cluster) Create(_ context.Context, s *corev1.Secret, _ metav1.CreateOpt
 }
 
 func (c *cluster) Update(_ context.Context, s *corev1.Secret, _ metav1.UpdateOptions) (*corev1.Secret, error) {
-	if err := c.broken(); err != nil {
+	if err := c.injectError(); err != nil {
 		return nil, err
 	}
 	if c.secret == nil || c.secret.ResourceVersion != s.ResourceVersion {
@@ -93,33 +93,33 @@ func (c *cluster) put(s *corev1.Secret) *corev1.Secret {
 	return c.secret.DeepCopy()
 }
 
-// overwrite is what Publish does, and what somebody else may do.
+// overwrite replaces the named object's caBundle without checking its resourceVersion.
 func (c *cluster) overwrite(name string, pem []byte) {
 	for i := range c.holders {
 		if c.holders[i].Name == name {
 			c.holders[i] = Holder{"holders", name, c.next(), []Bundle{{"/" + name, pem}}}
-			c.before = append(c.before, bundleAt{name, c.clock, pem})
+			c.history = append(c.history, bundleAt{name, c.clock, pem})
 		}
 	}
 }
 
-// believed is what an API server that is so late takes for the bundle of a holder.
-func (c *cluster) believed(holder string, late time.Duration) (pem []byte) {
-	for _, b := range c.before {
-		if b.holder == holder && !b.from.After(c.clock.Add(-late)) {
+// loadedBundle returns an object's caBundle as seen by an API server whose cache is behind by lag.
+func (c *cluster) loadedBundle(holder string, lag time.Duration) (pem []byte) {
+	for _, b := range c.history {
+		if b.holder == holder && !b.from.After(c.clock.Add(-lag)) {
 			pem = b.pem
 		}
 	}
 	return pem
 }
 
-// A replica has a cache of the holders that may be old, and a clock that may be wrong.
+// A replica is a Keeper with its own caBundle cache, which can be stale, and its own clock skew.
 type replica struct {
 	*Keeper
 	*cluster
 
-	cache []Holder
-	wake  time.Time
+	cache         []Holder
+	nextReconcile time.Time
 }
 
 func (c *cluster) replica(cfg Config, skew time.Duration) *replica {
@@ -137,7 +137,7 @@ func (r *replica) sync() { r.cache = slices.Clone(r.holders) }
 func (r *replica) List() ([]Holder, error) { return r.cache, nil }
 
 func (r *replica) Publish(_ context.Context, h Holder, pem []byte) error {
-	if err := r.broken(); err != nil {
+	if err := r.injectError(); err != nil {
 		return err
 	}
 	i := slices.IndexFunc(r.holders, func(x Holder) bool { return x.Name == h.Name })
@@ -148,13 +148,13 @@ func (r *replica) Publish(_ context.Context, h Holder, pem []byte) error {
 	return nil
 }
 
-// step reconciles once. An error has it come again soon.
+// step reconciles once and schedules the next reconcile. An error is retried after one second.
 func (r *replica) step() error {
 	after, err := r.Reconcile(r.t.Context())
 	if err != nil {
 		after = time.Second
 	}
-	r.wake = r.clock.Add(after)
+	r.nextReconcile = r.clock.Add(after)
 	return err
 }
 
@@ -163,18 +163,16 @@ func (r *replica) settle() {
 	r.t.Helper()
 	for range 20 {
 		r.sync()
-		if err := r.step(); err != nil {
-			r.t.Fatal(err)
-		}
-		if r.wake.Sub(r.clock) > requeueAfterWrite {
+		must(r.t, r.step())
+		if r.nextReconcile.Sub(r.clock) > requeueAfterWrite {
 			return
 		}
 	}
-	r.t.Fatal("it does not come to rest")
+	r.t.Fatal("the replica is still writing after 20 reconciles")
 }
 
-// pass lets days go by, on each of which the replicas look.
-func (c *cluster) pass(days int, replicas ...*replica) {
+// advanceDays advances the clock one day at a time, and reconciles each replica every day.
+func (c *cluster) advanceDays(days int, replicas ...*replica) {
 	c.t.Helper()
 	for range days {
 		c.clock = c.clock.Add(24 * time.Hour)
@@ -184,27 +182,24 @@ func (c *cluster) pass(days int, replicas ...*replica) {
 	}
 }
 
-// refused are the holders whose API server, so late, would not accept the replica.
-func (r *replica) refused(late time.Duration) (holders []string) {
+// rejectedBy returns the objects whose current caBundle does not verify the replica's certificate.
+func (r *replica) rejectedBy() (holders []string) {
 	r.t.Helper()
 	for _, h := range r.holders {
-		if !r.accepted(h.Name, late) {
+		if !r.accepted(h.Name, 0) {
 			holders = append(holders, h.Name)
 		}
 	}
 	return holders
 }
 
-func (r *replica) accepted(holder string, late time.Duration) bool {
+func (r *replica) accepted(holder string, lag time.Duration) bool {
 	r.t.Helper()
-	shown, err := r.Certificate(nil)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return isTrustedForName(parseCertificates(r.believed(holder, late)), &keyPair{cert: shown.Leaf}, service, r.clock)
+	served, err := r.Certificate(nil)
+	must(r.t, err)
+	return isTrustedForName(parseCertificates(r.loadedBundle(holder, lag)), &keyPair{cert: served.Leaf}, service, r.clock)
 }
 
-// somewhat is a random duration up to a limit.
-func somewhat(r *rand.Rand, limit time.Duration) time.Duration {
+func randomDuration(r *rand.Rand, limit time.Duration) time.Duration {
 	return time.Duration(r.Int64N(int64(limit)))
 }

@@ -1,6 +1,9 @@
 package certificate
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Config configures a Keeper. Only DNSName and SecretName are required.
 type Config struct {
@@ -26,20 +29,11 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	for _, d := range []struct {
-		field *time.Duration
-		value time.Duration
-	}{
-		{&c.ServingLifetime, 7 * 24 * time.Hour},
-		{&c.AuthorityLifetime, 28 * 24 * time.Hour},
-		{&c.Propagation, 5 * time.Minute},
-		{&c.Skew, time.Hour},
-		{&c.LookAgain, 10 * time.Minute},
-	} {
-		if *d.field == 0 {
-			*d.field = d.value
-		}
-	}
+	c.ServingLifetime = cmp.Or(c.ServingLifetime, 7*24*time.Hour)
+	c.AuthorityLifetime = cmp.Or(c.AuthorityLifetime, 28*24*time.Hour)
+	c.Propagation = cmp.Or(c.Propagation, 5*time.Minute)
+	c.Skew = cmp.Or(c.Skew, time.Hour)
+	c.LookAgain = cmp.Or(c.LookAgain, 10*time.Minute)
 	return c
 }
 

@@ -44,9 +44,9 @@ func (m *inMemory) Publish(_ context.Context, h certificate.Holder, pem []byte) 
 	return nil
 }
 
-// The first replica of an install: it makes what is missing, then has it trusted. Who
-// calls Reconcile is a worker of a queue, with every change of the Secret or a holder,
-// and after the time that it returns.
+// The first replica of a new installation creates the Secret and then publishes the CA. In the
+// controller, a queue worker calls Reconcile whenever the Secret or a caBundle changes, and again
+// after the returned delay.
 func ExampleKeeper_Reconcile() {
 	cluster := &inMemory{}
 	k := certificate.New(certificate.Config{DNSName: "millrace-webhook.tekton-pipelines.svc", SecretName: "certs"}, cluster, cluster)
@@ -56,11 +56,11 @@ func ExampleKeeper_Reconcile() {
 			panic(err)
 		}
 	}
-	shown, err := k.Certificate(nil)
+	served, err := k.Certificate(nil)
 	if err != nil {
 		panic(err)
 	}
-	fmt.Println("serves as", shown.Leaf.DNSNames[0])
+	fmt.Println("serves as", served.Leaf.DNSNames[0])
 	// Output:
 	// the webhook has no certificate yet
 	// published to customresourcedefinitions/tasks.tekton.dev

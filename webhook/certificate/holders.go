@@ -101,15 +101,10 @@ func (p Published) appendBundleIfOwnService(to []Bundle, c admissionv1.WebhookCl
 
 // Publish implements Holders. The patch sets resourceVersion as a precondition.
 func (p Published) Publish(ctx context.Context, h Holder, bundle []byte) error {
-	type operation struct {
-		Op    string `json:"op"`
-		Path  string `json:"path"`
-		Value any    `json:"value"`
-	}
-	patch := make([]operation, 0, 1+len(h.Bundles))
-	patch = append(patch, operation{"replace", "/metadata/resourceVersion", h.ResourceVersion})
+	patch := make([]map[string]any, 0, 1+len(h.Bundles))
+	patch = append(patch, map[string]any{"op": "replace", "path": "/metadata/resourceVersion", "value": h.ResourceVersion})
 	for _, b := range h.Bundles {
-		patch = append(patch, operation{"add", b.Path, bundle}) // encoding/json writes []byte as base64
+		patch = append(patch, map[string]any{"op": "add", "path": b.Path, "value": bundle}) // encoding/json writes []byte as base64
 	}
 	raw, err := json.Marshal(patch)
 	if err != nil {

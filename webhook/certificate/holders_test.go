@@ -19,7 +19,7 @@ import (
 
 var ours = types.NamespacedName{Namespace: "tekton-pipelines", Name: "millrace-webhook"}
 
-// config is of a webhook that is reached at a Service.
+// config returns a webhook client configuration that refers to the given Service.
 func config(namespace, name string, pem string) admissionv1.WebhookClientConfig {
 	return admissionv1.WebhookClientConfig{Service: &admissionv1.ServiceReference{Namespace: namespace, Name: name}, CABundle: []byte(pem)}
 }
@@ -28,14 +28,16 @@ func meta(name, version string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: name, ResourceVersion: version}
 }
 
-// everything is what a cluster may hold: of each, ours and another's.
-func everything() Published {
+// mixedHolders returns webhooks and CRDs, some of which refer to Millrace's Service and some to other endpoints.
+func mixedHolders() Published {
 	theirs := config("elsewhere", "other", "theirs")
 	url := "https://example.com"
 	crds := map[string]string{
-		"tasks.tekton.dev":     `{"metadata":{"name":"tasks.tekton.dev","resourceVersion":"3"},"spec":{"conversion":{"strategy":"Webhook","webhook":{"clientConfig":{"service":{"name":"millrace-webhook","namespace":"tekton-pipelines"},"caBundle":"b2xk"}}}}}`,
-		"pipelines.tekton.dev": `{"metadata":{"name":"pipelines.tekton.dev","resourceVersion":"4"},"spec":{"conversion":{"strategy":"Webhook","webhook":{"clientConfig":{"service":{"name":"tekton-pipelines-webhook","namespace":"tekton-pipelines"}}}}}}`,
-		"taskruns.tekton.dev":  `{"metadata":{"name":"taskruns.tekton.dev","resourceVersion":"5"},"spec":{"conversion":{"strategy":"None"}}}`,
+		"tasks.tekton.dev": `{"metadata":{"name":"tasks.tekton.dev","resourceVersion":"3"},"spec":{"conversion":{"strategy":"Webhook",` +
+			`"webhook":{"clientConfig":{"service":{"name":"millrace-webhook","namespace":"tekton-pipelines"},"caBundle":"b2xk"}}}}}`,
+		"pipelines.tekton.dev": `{"metadata":{"name":"pipelines.tekton.dev","resourceVersion":"4"},"spec":{"conversion":{"strategy":"Webhook",` +
+			`"webhook":{"clientConfig":{"service":{"name":"tekton-pipelines-webhook","namespace":"tekton-pipelines"}}}}}}`,
+		"taskruns.tekton.dev": `{"metadata":{"name":"taskruns.tekton.dev","resourceVersion":"5"},"spec":{"conversion":{"strategy":"None"}}}`,
 	}
 	return Published{
 		Service: ours, Configuration: "millrace-webhook",
@@ -46,20 +48,20 @@ func everything() Published {
 			}}, true, nil
 		},
 		Validating: func(types.NamespacedName) (admissionv1.ValidatingWebhookConfiguration, bool, error) {
-			return admissionv1.ValidatingWebhookConfiguration{}, false, nil // somebody has deleted it
+			return admissionv1.ValidatingWebhookConfiguration{}, false, nil // the validating webhook configuration was deleted
 		},
-		CRD: func(key types.NamespacedName) (crd CustomResourceDefinition, there bool, err error) {
-			raw, there := crds[key.Name]
-			if there {
+		CRD: func(key types.NamespacedName) (crd CustomResourceDefinition, found bool, err error) {
+			raw, found := crds[key.Name]
+			if found {
 				err = json.Unmarshal([]byte(raw), &crd)
 			}
-			return crd, there, err
+			return crd, found, err
 		},
 	}
 }
 
 func TestOtherServicesBundlesAreIgnored(t *testing.T) {
-	got, err := everything().List()
+	got, err := mixedHolders().List()
 	must(t, err)
 	want := []Holder{
 		{ResourceMutating, "millrace-webhook", "1", []Bundle{{"/webhooks/2/clientConfig/caBundle", []byte("old")}}},
@@ -71,12 +73,12 @@ func TestOtherServicesBundlesAreIgnored(t *testing.T) {
 }
 
 func TestPublishUsesResourceVersionPrecondition(t *testing.T) {
-	var asked []string
+	var requests []string
 	code := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		must(t, err)
-		asked = append(asked, r.Method+" "+r.URL.Path+" "+r.Header.Get("Content-Type")+" "+string(body))
+		requests = append(requests, r.Method+" "+r.URL.Path+" "+r.Header.Get("Content-Type")+" "+string(body))
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(code)
 		_, err = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Conflict","code":409}`)
@@ -94,13 +96,15 @@ func TestPublishUsesResourceVersionPrecondition(t *testing.T) {
 	must(t, p.Publish(t.Context(), Holder{ResourceMutating, "m", "7", []Bundle{{"/a", nil}, {"/b", []byte("x")}}}, []byte("new")))
 	code = http.StatusConflict
 	if err := p.Publish(t.Context(), Holder{ResourceCRDs, "c", "8", []Bundle{{"/a", nil}}}, []byte("new")); !apierrors.IsConflict(err) {
-		t.Errorf("over another version: %v", err)
+		t.Errorf("Publish with a stale resourceVersion returned %v, want a conflict", err)
 	}
 	want := []string{
-		`PATCH /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/m application/json-patch+json [{"op":"replace","path":"/metadata/resourceVersion","value":"7"},{"op":"add","path":"/a","value":"bmV3"},{"op":"add","path":"/b","value":"bmV3"}]`,
-		`PATCH /apis/apiextensions.k8s.io/v1/customresourcedefinitions/c application/json-patch+json [{"op":"replace","path":"/metadata/resourceVersion","value":"8"},{"op":"add","path":"/a","value":"bmV3"}]`,
+		`PATCH /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/m application/json-patch+json ` +
+			`[{"op":"replace","path":"/metadata/resourceVersion","value":"7"},{"op":"add","path":"/a","value":"bmV3"},{"op":"add","path":"/b","value":"bmV3"}]`,
+		`PATCH /apis/apiextensions.k8s.io/v1/customresourcedefinitions/c application/json-patch+json ` +
+			`[{"op":"replace","path":"/metadata/resourceVersion","value":"8"},{"op":"add","path":"/a","value":"bmV3"}]`,
 	}
-	if diff := cmp.Diff(want, asked); diff != "" {
+	if diff := cmp.Diff(want, requests); diff != "" {
 		t.Error(diff)
 	}
 }

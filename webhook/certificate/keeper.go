@@ -8,7 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -54,14 +54,13 @@ type Keeper struct {
 	secrets       Secrets
 	bundleHolders Holders
 
-	mu                  sync.RWMutex
-	certsInUse          certState        // the certificates that this replica serves; empty at first
-	servingCert         *tls.Certificate // certsInUse.servingCert as a tls.Certificate
-	caBundlesSyncedOnce bool             // every caBundle has been up to date at least once since startup
+	servingCert         atomic.Pointer[tls.Certificate] // certsInUse.servingCert, for the TLS server
+	caBundlesSyncedOnce atomic.Bool                     // every caBundle has been up to date at least once since startup
 
 	now func() time.Time // time.Now, replaced in clock skew tests
 
-	// Only Reconcile uses these fields, so mu does not guard them.
+	// Only Reconcile uses these fields.
+	certsInUse           certState // the certificates that this replica serves; empty at first
 	lastPublishedAt      time.Time // the Secret's ca-published-at annotation at the last read
 	publishedAtFirstSeen time.Time // when this replica first read the current lastPublishedAt
 }
@@ -94,12 +93,14 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	now := k.now()
 	s := k.currentRotationState(parseSecret(secret), holders, now)
 	p := planRotation(s, now, k.cfg)
-	klog.FromContext(ctx).V(4).Info("certificate", "plan", p.String(), "until", p.requeueAt)
+	klog.FromContext(ctx).V(4).Info("Planned the next webhook certificate rotation step", "plan", p.String(), "until", p.requeueAt)
 	if p.useCertFromSecret {
-		k.startServing(s.certState)
+		k.certsInUse = s.certState
+		k.certsInUse.signingCA = nil // do not keep the CA key in memory
+		k.servingCert.Store(s.servingCert.tlsCertificate())
 	}
 	if len(s.objectsWithStaleCABundle) == 0 && s.hasUsableServingCert(now, k.cfg) {
-		k.markCABundlesSynced()
+		k.caBundlesSyncedOnce.Store(true)
 	}
 	if p.changesSecret() {
 		changed, err := k.applyPlan(ctx, s, p, now)
@@ -125,8 +126,6 @@ func (k *Keeper) currentRotationState(c certState, holders []Holder, now time.Ti
 	if k.publishedAtFirstSeen.IsZero() || !c.publishedAt.Equal(k.lastPublishedAt) {
 		k.lastPublishedAt, k.publishedAtFirstSeen = c.publishedAt, now
 	}
-	k.mu.RLock()
-	defer k.mu.RUnlock()
 	s := rotationState{certState: c, certsInUse: k.certsInUse, publishedAtFirstSeen: k.publishedAtFirstSeen}
 	for _, h := range holders {
 		stale, missingCA := compareBundles(h, c.trustedCAs)
@@ -241,53 +240,30 @@ func (k *Keeper) publishBundles(ctx context.Context, s rotationState, holders []
 	return errors.Join(failed...)
 }
 
-func (k *Keeper) startServing(c certState) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.certsInUse.servingCert == nil || !k.certsInUse.servingCert.cert.Equal(c.servingCert.cert) {
-		k.servingCert = c.servingCert.tlsCertificate()
-	}
-	c.signingCA = nil // do not keep the CA key in memory
-	k.certsInUse = c
-}
-
-func (k *Keeper) markCABundlesSynced() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.caBundlesSyncedOnce = true
-}
-
 // Certificate returns the serving certificate. Use it as tls.Config.GetCertificate.
 func (k *Keeper) Certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	k.mu.RLock()
-	defer k.mu.RUnlock()
-	if k.servingCert == nil {
-		return nil, errors.New("no serving certificate yet")
+	if cert := k.servingCert.Load(); cert != nil {
+		return cert, nil
 	}
-	return k.servingCert, nil
+	return nil, errors.New("no serving certificate yet")
 }
 
 // Expires returns when the serving certificate expires, or zero if there is none.
 func (k *Keeper) Expires() time.Time {
-	k.mu.RLock()
-	defer k.mu.RUnlock()
-	if k.servingCert == nil {
-		return time.Time{}
+	if cert := k.servingCert.Load(); cert != nil {
+		return cert.Leaf.NotAfter
 	}
-	return k.servingCert.Leaf.NotAfter
+	return time.Time{}
 }
 
 // Ready returns nil if the certificate is unexpired, allowing for Skew, and its CA was published.
 func (k *Keeper) Ready() error {
-	expires := k.Expires()
-	k.mu.RLock()
-	defer k.mu.RUnlock()
-	switch {
+	switch expires := k.Expires(); {
 	case expires.IsZero():
 		return errors.New("the webhook has no certificate yet")
 	case k.now().After(expires.Add(-k.cfg.Skew)):
 		return fmt.Errorf("the webhook's certificate expires at %s", expires)
-	case !k.caBundlesSyncedOnce:
+	case !k.caBundlesSyncedOnce.Load():
 		return errors.New("the webhook's caBundle is not published everywhere yet")
 	default:
 		return nil

@@ -21,35 +21,31 @@ func TestFirstReplicaCreatesSecretAndBundles(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "no certificate") {
-		t.Errorf("before it has looked: %v", err)
+		t.Errorf("Ready before the first reconcile = %v, want a missing certificate error", err)
 	}
 	if _, err := r.Certificate(nil); err == nil {
-		t.Error("it presents a certificate that it does not have")
+		t.Error("Certificate succeeded before the first reconcile")
 	}
-	if err := r.step(); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.step(); err != nil { // which publishes; its cache does not show that yet
-		t.Fatal(err)
-	}
+	must(t, r.step()) // creates the Secret
+	must(t, r.step()) // publishes the CA, but the replica's cache still has the old caBundles
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "published") {
-		t.Errorf("before everybody trusts it: %v", err)
+		t.Errorf("Ready with stale caBundles = %v, want an unpublished caBundle error", err)
 	}
 	r.settle()
 	if err := r.Ready(); err != nil {
 		t.Error(err)
 	}
-	if refused := r.refused(0); len(refused) > 0 {
-		t.Errorf("refused by %v", refused)
+	if refused := r.rejectedBy(); len(refused) > 0 {
+		t.Errorf("the caBundles of %v reject the serving certificate", refused)
 	}
 	if got := parseSecret(c.secret); got.signingCA == nil || got.servingCert == nil || len(got.trustedCAs) != 1 || !got.publishedAt.Equal(c.clock) {
-		t.Errorf("in the Secret: %+v", got)
+		t.Errorf("Secret = %+v, want one published CA, its key and a serving certificate", got)
 	}
 	if c.secret.Type != corev1.SecretTypeTLS {
-		t.Errorf("the Secret is of type %s", c.secret.Type)
+		t.Errorf("Secret type = %s, want kubernetes.io/tls", c.secret.Type)
 	}
 	if want := c.clock.Add(7 * 24 * time.Hour); !r.Expires().Equal(want) {
-		t.Errorf("it expires at %s, want %s", r.Expires(), want)
+		t.Errorf("the certificate expires at %s, want %s", r.Expires(), want)
 	}
 }
 
@@ -62,40 +58,39 @@ func TestSecondReplicaAdoptsExistingCertificate(t *testing.T) {
 	one, _ := first.Certificate(nil)
 	two, _ := second.Certificate(nil)
 	if !one.Leaf.Equal(two.Leaf) || c.writes != writes {
-		t.Errorf("the second wrote %d times, or serves with something else", c.writes-writes)
+		t.Errorf("the second replica wrote the Secret %d times, want no writes and the first replica's certificate", c.writes-writes)
 	}
 }
 
-func TestConcurrentStartHasOneWinner(t *testing.T) {
+func TestReplicasStartingConcurrentlyShareOneCertificate(t *testing.T) {
 	c := newCluster(t)
 	one, two := c.replica(Config{}, 0), c.replica(Config{}, 0)
-	// Both find no Secret: the second one's look is from before the first one's write.
-	secrets := &raced{cluster: c, meanwhile: func() { must(t, one.step()) }}
-	two.secrets = secrets
+	// The first replica creates the Secret just after the second replica finds it missing.
+	two.secrets = &racingSecrets{cluster: c, afterGet: func() { must(t, one.step()) }}
 	if err := two.step(); !apierrors.IsAlreadyExists(err) {
-		t.Fatalf("the one who came late: %v", err)
+		t.Fatalf("the second replica's reconcile returned %v, want AlreadyExists", err)
 	}
 	one.settle()
 	two.settle()
-	shown, _ := one.Certificate(nil)
-	also, _ := two.Certificate(nil)
-	if !shown.Leaf.Equal(also.Leaf) {
-		t.Error("they serve with different certificates")
+	served, _ := one.Certificate(nil)
+	otherServed, _ := two.Certificate(nil)
+	if !served.Leaf.Equal(otherServed.Leaf) {
+		t.Error("the replicas serve different certificates")
 	}
 }
 
-// raced lets something happen between a look and what follows it, once.
-type raced struct {
+// racingSecrets calls afterGet after the first read of the Secret, to simulate a concurrent writer.
+type racingSecrets struct {
 	*cluster
 
-	meanwhile func()
+	afterGet func()
 }
 
-func (r *raced) Get(ctx context.Context, name string, o metav1.GetOptions) (*corev1.Secret, error) {
+func (r *racingSecrets) Get(ctx context.Context, name string, o metav1.GetOptions) (*corev1.Secret, error) {
 	s, err := r.cluster.Get(ctx, name, o)
-	if happens := r.meanwhile; happens != nil {
-		r.meanwhile = nil
-		happens()
+	if hook := r.afterGet; hook != nil {
+		r.afterGet = nil
+		hook()
 	}
 	return s, err
 }
@@ -107,38 +102,37 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// The whole of it: replicas that are late, restarted, cut off and wrong about the time,
-// API servers that are late and wrong about it as well, and a Secret that is deleted
-// and spoilt, for three months. No ready replica is ever refused.
+// This test simulates 90 days with stale caches, restarts, network partitions, clock skew, and a Secret
+// that is deleted or corrupted. API servers must accept the certificate of every ready replica throughout.
 func TestPublishedBundleAlwaysVerifiesServingCert(t *testing.T) {
 	for seed := range uint64(3) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { aQuarter(t, seed) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate90Days(t, seed) })
 	}
 }
 
-func aQuarter(t *testing.T, seed uint64) {
+func simulate90Days(t *testing.T, seed uint64) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 7))
 	c := newCluster(t)
-	c.broken = func() error {
+	c.injectError = func() error {
 		if random.IntN(20) == 0 {
-			return errors.New("the server is away")
+			return errors.New("the API server is unavailable")
 		}
 		return nil
 	}
-	patient := Config{LookAgain: 6 * time.Hour}
+	slowResync := Config{LookAgain: 6 * time.Hour}
 	skews := []time.Duration{0, 29 * time.Minute, -29 * time.Minute}
 	var replicas []*replica
 	for _, skew := range skews {
-		replicas = append(replicas, c.replica(patient, skew))
+		replicas = append(replicas, c.replica(slowResync, skew))
 	}
-	born := c.clock
-	cutOff := map[*replica]time.Time{} // until when
-	asked, refused, authorities, servings := 0, 0, map[string]bool{}, map[string]bool{}
-	nextTrouble := c.clock.Add(24 * time.Hour)
+	start := c.clock
+	partitionedUntil := map[*replica]time.Time{}
+	requests, authorities, servings := 0, map[string]bool{}, map[string]bool{}
+	nextFault := c.clock.Add(24 * time.Hour)
 	for end := c.clock.Add(90 * 24 * time.Hour); c.clock.Before(end); {
 		for _, r := range replicas {
-			if c.clock.Before(cutOff[r]) || r.wake.After(c.clock) {
+			if c.clock.Before(partitionedUntil[r]) || r.nextReconcile.After(c.clock) {
 				continue
 			}
 			if random.IntN(4) > 0 {
@@ -149,63 +143,58 @@ func aQuarter(t *testing.T, seed uint64) {
 			}
 		}
 		for _, r := range replicas {
-			if r.Ready() != nil || c.clock.Sub(born) < 5*time.Minute { // the first authority takes its time, too
+			if r.Ready() != nil || c.clock.Sub(start) < 5*time.Minute { // API servers need time to load the first CA
 				continue
 			}
-			shown, err := r.Certificate(nil)
+			served, err := r.Certificate(nil)
 			must(t, err)
-			servings[shown.Leaf.SerialNumber.String()] = true
-			authorities[string(shown.Leaf.AuthorityKeyId)] = true
-			asked++
-			if at := c.holders[random.IntN(len(c.holders))].Name; !r.accepted(at, somewhat(random, 4*time.Minute)) {
-				refused++
-				t.Errorf("%s: refused, by what %s holds", c.clock, at)
+			servings[served.Leaf.SerialNumber.String()] = true
+			authorities[string(served.Leaf.AuthorityKeyId)] = true
+			requests++
+			if at := c.holders[random.IntN(len(c.holders))].Name; !r.accepted(at, randomDuration(random, 4*time.Minute)) {
+				t.Fatalf("%s: the caBundle of %s rejects a ready replica's certificate", c.clock, at)
 			}
 		}
-		if refused > 0 {
-			return
-		}
-		if c.clock.After(nextTrouble) {
-			nextTrouble = c.clock.Add(3*24*time.Hour + somewhat(random, 8*24*time.Hour))
+		if c.clock.After(nextFault) {
+			nextFault = c.clock.Add(3*24*time.Hour + randomDuration(random, 8*24*time.Hour))
 			which := random.IntN(len(replicas))
 			switch random.IntN(5) {
-			case 0: // a restart
-				replicas[which] = c.replica(patient, skews[which])
-			case 1: // longer than a serving certificate lives
-				cutOff[replicas[which]] = c.clock.Add(somewhat(random, 10*24*time.Hour))
+			case 0: // restart a replica
+				replicas[which] = c.replica(slowResync, skews[which])
+			case 1: // partition a replica, possibly until its certificate has expired
+				partitionedUntil[replicas[which]] = c.clock.Add(randomDuration(random, 10*24*time.Hour))
 			case 2:
 				c.secret = nil
 			case 3:
-				spoil(random, c.secret)
-			case 4: // one that was kept somewhere comes back
-				old := c.secret.DeepCopy()
-				c.put(parseSecret(old).older(t))
+				corrupt(random, c.secret)
+			case 4: // replace the Secret with one from another CA, as restoring a backup would
+				c.put(parseSecret(c.secret).secretWithOtherCA(t))
 			}
 		}
-		c.clock = soonest(random, c.clock, replicas)
+		c.clock = nextTick(random, c.clock, replicas)
 	}
-	t.Logf("%d requests, %d serving certificates, %d authorities, %d writes of the Secret: %d refused", asked, len(servings), len(authorities), c.writes, refused)
+	t.Logf("%d requests, %d serving certificates, %d CAs, %d Secret writes", requests, len(servings), len(authorities), c.writes)
 	if c.writes > 300 {
-		t.Errorf("the Secret was written %d times", c.writes)
+		t.Errorf("the Secret was written %d times, want at most 300", c.writes)
 	}
 	if len(authorities) < 6 || len(servings) < 15 {
-		t.Error("that was no rotation to speak of")
+		t.Error("too few rotations: want at least 6 CAs and 15 serving certificates")
 	}
 }
 
-// soonest is the next moment at which a replica wants to look, or one before.
-func soonest(random *rand.Rand, now time.Time, replicas []*replica) time.Time {
-	next := now.Add(time.Minute + somewhat(random, 4*time.Hour))
+// nextTick returns the time of the next scheduled reconcile, or a random earlier time.
+func nextTick(random *rand.Rand, now time.Time, replicas []*replica) time.Time {
+	next := now.Add(time.Minute + randomDuration(random, 4*time.Hour))
 	for _, r := range replicas {
-		if r.wake.After(now) && r.wake.Before(next) {
-			next = r.wake
+		if r.nextReconcile.After(now) && r.nextReconcile.Before(next) {
+			next = r.nextReconcile
 		}
 	}
 	return next
 }
 
-// older makes a Secret of another authority, which nobody has published.
-func (c certState) older(t *testing.T) *corev1.Secret {
+// secretWithOtherCA returns a Secret with a new CA that is not in any caBundle.
+func (c certState) secretWithOtherCA(t *testing.T) *corev1.Secret {
 	t.Helper()
 	cfg := Config{DNSName: service}.withDefaults()
 	signer, err := newCA(c.servingCert.cert.NotBefore, cfg)
@@ -217,7 +206,7 @@ func (c certState) older(t *testing.T) *corev1.Secret {
 	return s
 }
 
-func spoil(random *rand.Rand, s *corev1.Secret) {
+func corrupt(random *rand.Rand, s *corev1.Secret) {
 	if s == nil {
 		return
 	}
@@ -237,18 +226,18 @@ func TestSlowReplicaDoesNotPublishStaleBundle(t *testing.T) {
 	fast, slow := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	fast.settle()
 	slow.settle()
-	c.pass(13, fast, slow)
-	c.overwrite("tasks", nil) // so that the slow one has something to write
+	c.advanceDays(13, fast, slow)
+	c.overwrite("tasks", nil) // gives the slow replica a caBundle to repair
 	slow.sync()
-	slow.secrets = &raced{cluster: c, meanwhile: func() {
-		c.pass(1, fast) // a new authority is due
+	slow.secrets = &racingSecrets{cluster: c, afterGet: func() {
+		c.advanceDays(1, fast) // the fast replica rotates the CA on day 14
 	}}
 	if err := slow.step(); !apierrors.IsConflict(err) {
-		t.Errorf("the slow one wrote with what it knew: %v", err)
+		t.Errorf("the slow replica's stale write returned %v, want a conflict", err)
 	}
 	for _, h := range c.holders {
 		if n := len(parseCertificates(h.Bundles[0].PEM)); n != 2 {
-			t.Errorf("%s holds %d authorities, want both", h, n)
+			t.Errorf("%s holds %d CAs, want 2", h, n)
 		}
 	}
 }
@@ -263,46 +252,43 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	r.settle()
 	got := parseSecret(c.secret)
 	if !got.servingCert.cert.Equal(before.servingCert.cert) || len(got.trustedCAs) != 2 || got.signingCA.cert.Equal(before.signingCA.cert) {
-		t.Fatalf("after it was deleted the Secret has %d authorities, and another certificate: %t", len(got.trustedCAs), !got.servingCert.cert.Equal(before.servingCert.cert))
+		t.Fatalf("recreated Secret = %+v, want the old serving certificate, both CAs and a new signing key", got)
 	}
 	c.clock = c.clock.Add(5 * time.Minute)
 	r.settle()
-	other.settle() // has seen it published for no time yet
-	if got = parseSecret(c.secret); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.refused(0)) > 0 || len(other.refused(0)) > 0 {
-		t.Error("five minutes later nobody serves with one of the new authority, or the old one is refused")
+	other.settle() // this replica's propagation delay starts only now
+	if got = parseSecret(c.secret); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.rejectedBy()) > 0 || len(other.rejectedBy()) > 0 {
+		t.Error("after the propagation delay, want a new serving certificate and both replicas trusted")
 	}
 	c.clock = c.clock.Add(29 * 24 * time.Hour)
 	other.settle()
 	if got = parseSecret(c.secret); slices.ContainsFunc(got.trustedCAs, before.signingCA.cert.Equal) {
-		t.Error("the old authority is still trusted when it has expired")
+		t.Error("the old CA is still trusted after it expired")
 	}
 }
 
-// With nothing in memory and no Secret, other replicas may still serve with what the
-// API server trusts.
+// A new replica that finds no Secret must keep the CAs in the caBundles, because other replicas may
+// still serve certificates signed by those CAs.
 func TestNewReplicaKeepsPublishedCAs(t *testing.T) {
 	c := newCluster(t)
 	old := c.replica(Config{}, 0)
 	old.settle()
 	c.secret = nil
-	newborn := c.replica(Config{}, 0)
-	newborn.settle()
-	if refused := old.refused(0); len(refused) > 0 {
-		t.Errorf("the one that was there before is refused by %v", refused)
+	added := c.replica(Config{}, 0)
+	added.settle()
+	if refused := old.rejectedBy(); len(refused) > 0 {
+		t.Errorf("the caBundles of %v reject the old replica's certificate", refused)
 	}
-	if refused := newborn.refused(0); len(refused) > 0 {
-		t.Errorf("the newborn is refused by %v", refused)
+	if refused := added.rejectedBy(); len(refused) > 0 {
+		t.Errorf("the caBundles of %v reject the new replica's certificate", refused)
 	}
-	for _, foreign := range []Config{{DNSName: service, AuthorityLifetime: 10 * 365 * 24 * time.Hour}} {
-		authority, err := newCA(c.clock, foreign.withDefaults())
-		must(t, err)
-		c.overwrite("tasks", encodeBundle([]*x509.Certificate{authority.cert}))
-		c.secret = nil
-		third := c.replica(Config{}, 0)
-		third.settle()
-		if slices.ContainsFunc(parseSecret(c.secret).trustedCAs, authority.cert.Equal) {
-			t.Error("an authority that none of us can have made was taken over")
-		}
+	foreign, err := newCA(c.clock, Config{AuthorityLifetime: 10 * 365 * day}.withDefaults())
+	must(t, err)
+	c.overwrite("tasks", encodeBundle([]*x509.Certificate{foreign.cert}))
+	c.secret = nil
+	c.replica(Config{}, 0).settle()
+	if slices.ContainsFunc(parseSecret(c.secret).trustedCAs, foreign.cert.Equal) {
+		t.Error("the replica adopted a ten-year CA, which no replica could have created")
 	}
 }
 
@@ -310,35 +296,26 @@ func TestOverwrittenBundleIsRestored(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
-	want := c.believed("tasks", 0)
-	for name, pem := range map[string][]byte{"nothing": nil, "garbage": []byte("x"), "one too many": append(bytes.Clone(want), parseSecret(mustSecret(t, c)).older(t).Data[caBundleKey]...)} {
+	want := c.loadedBundle("tasks", 0)
+	extraCA := parseSecret(c.secret).secretWithOtherCA(t).Data[caBundleKey]
+	for name, pem := range map[string][]byte{"empty": nil, "garbage": []byte("x"), "extra CA": slices.Concat(want, extraCA)} {
 		c.overwrite("tasks", pem)
 		r.settle()
-		if got := c.believed("tasks", 0); !bytes.Equal(got, want) {
-			t.Errorf("%s: holds %q", name, got)
+		if got := c.loadedBundle("tasks", 0); !bytes.Equal(got, want) {
+			t.Errorf("%s: caBundle = %q, want %q", name, got, want)
 		}
 	}
 }
 
-func mustSecret(t *testing.T, c *cluster) *corev1.Secret {
-	t.Helper()
-	if c.secret == nil {
-		t.Fatal("there is no Secret")
-	}
-	return c.secret
-}
-
-// Whoever takes an authority out of a bundle while it is being introduced starts its
-// time again: not everybody has had it for as long as it looks.
 func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
-	c.pass(13, r)
-	old := c.believed("tasks", 0)
-	c.pass(1, r)
+	c.advanceDays(13, r)
+	old := c.loadedBundle("tasks", 0)
+	c.advanceDays(1, r)
 	if len(parseSecret(c.secret).trustedCAs) != 2 {
-		t.Fatal("no authority was introduced")
+		t.Fatal("no second CA was added after 14 days")
 	}
 	c.clock = c.clock.Add(4 * time.Minute)
 	c.overwrite("tasks", old)
@@ -346,12 +323,12 @@ func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
 	c.clock = c.clock.Add(2 * time.Minute)
 	r.settle()
 	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) == nil {
-		t.Error("a certificate was made two minutes after its authority was published")
+		t.Error("the new CA signed a certificate two minutes after it was republished, want a five-minute delay")
 	}
 	c.clock = c.clock.Add(3 * time.Minute)
 	r.settle()
 	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) != nil {
-		t.Error("five minutes after that there is still none")
+		t.Error("the new CA has not signed a certificate five minutes after it was republished")
 	}
 }
 
@@ -364,8 +341,8 @@ func TestExpiredCertificatesAreReplacedImmediately(t *testing.T) {
 	if err := r.Ready(); err != nil {
 		t.Error(err)
 	}
-	if got := parseSecret(c.secret); len(got.trustedCAs) != 1 || len(r.refused(0)) > 0 {
-		t.Errorf("%d authorities, refused by %v", len(got.trustedCAs), r.refused(0))
+	if got := parseSecret(c.secret); len(got.trustedCAs) != 1 || len(r.rejectedBy()) > 0 {
+		t.Errorf("got %d CAs and rejections by %v, want one CA and no rejections", len(got.trustedCAs), r.rejectedBy())
 	}
 }
 
@@ -373,9 +350,9 @@ func TestReplicaWithExpiringCertIsNotReady(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
-	c.clock = c.clock.Add(8 * 24 * time.Hour) // cut off for so long
+	c.clock = c.clock.Add(8 * 24 * time.Hour) // the replica does not reconcile for eight days
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "expires at") {
-		t.Errorf("ready: %v", err)
+		t.Errorf("Ready = %v, want a certificate expiry error", err)
 	}
 }
 
@@ -384,6 +361,6 @@ func TestCAKeyIsNotKeptInMemory(t *testing.T) {
 	r := c.replica(Config{}, 0)
 	r.settle()
 	if r.certsInUse.signingCA != nil {
-		t.Error("the key of the authority is kept in memory")
+		t.Error("the CA's private key is kept in memory")
 	}
 }

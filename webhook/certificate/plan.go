@@ -53,10 +53,10 @@ func (p rotationPlan) String() string {
 		{p.restoreServingCert, "restore the certificate in use"},
 		{p.addCA, "add a new CA"},
 		{p.issueServingCert, "create a serving certificate"},
-		{p.pruneExpiredCAs, "expired authorities leave"},
-		{p.setPublishedAt, "published from now on"},
+		{p.pruneExpiredCAs, "remove expired CAs"},
+		{p.setPublishedAt, "start the propagation delay"},
 		{len(p.caBundleObjectsToUpdate) > 0, "publish to " + strings.Join(p.caBundleObjectsToUpdate, ", ")},
-		{p.clearPublishedAt, "published no more"},
+		{p.clearPublishedAt, "reset the propagation delay"},
 	} {
 		if part.enabled {
 			actions = append(actions, part.description)
@@ -75,7 +75,8 @@ func planRotation(s rotationState, now time.Time, c Config) (p rotationPlan) {
 	canSign := s.canSign(now, c)
 
 	p.useCertFromSecret = secretUsable && !s.sameCerts(s.certsInUse) && (!inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert))
-	p.restoreCAs = inUseUsable && !p.useCertFromSecret && !certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}.hasUsableServingCert(now, c)
+	inUseWithSecretCAs := certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}
+	p.restoreCAs = inUseUsable && !p.useCertFromSecret && !inUseWithSecretCAs.hasUsableServingCert(now, c)
 	p.restoreServingCert = inUseUsable && !secretUsable && !(canSign && propagated)
 	p.addCA = !canSign
 	p.pruneExpiredCAs = slices.ContainsFunc(s.trustedCAs, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })

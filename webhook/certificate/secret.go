@@ -1,8 +1,6 @@
 package certificate
 
 import (
-	"bytes"
-	"crypto/ecdsa"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -12,6 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	certutil "k8s.io/client-go/util/cert"
+	"k8s.io/client-go/util/keyutil"
 )
 
 // These are the Secret's data keys.
@@ -53,26 +53,20 @@ func parseSecret(secret *corev1.Secret) (c certState) {
 }
 
 // writeTo stores the state in a Secret and keeps the Secret's other data.
-func (c certState) writeTo(into *corev1.Secret) error {
-	data := map[string][]byte{caBundleKey: encodeBundle(c.trustedCAs)}
-	if c.servingCert != nil {
-		data[servingCertKey] = encodeBundle([]*x509.Certificate{c.servingCert.cert})
-	}
-	for name, p := range map[string]*keyPair{caPrivateKeyKey: c.signingCA, servingPrivateKeyKey: c.servingCert} {
-		if p == nil {
-			continue
-		}
-		der, err := x509.MarshalECPrivateKey(p.key)
-		if err != nil {
-			return fmt.Errorf("encode %s: %w", name, err)
-		}
-		data[name] = pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der})
-	}
+func (c certState) writeTo(into *corev1.Secret) (err error) {
 	if into.Data == nil {
 		into.Data = map[string][]byte{}
 	}
-	for _, key := range []string{caBundleKey, caPrivateKeyKey, servingCertKey, servingPrivateKeyKey} {
-		into.Data[key] = data[key]
+	into.Data[caBundleKey], into.Data[servingCertKey] = encodeBundle(c.trustedCAs), nil
+	if c.servingCert != nil {
+		into.Data[servingCertKey] = encodeBundle([]*x509.Certificate{c.servingCert.cert})
+	}
+	for name, p := range map[string]*keyPair{caPrivateKeyKey: c.signingCA, servingPrivateKeyKey: c.servingCert} {
+		if p == nil {
+			into.Data[name] = nil
+		} else if into.Data[name], err = keyutil.MarshalPrivateKeyToPEM(p.key); err != nil {
+			return fmt.Errorf("encode %s: %w", name, err)
+		}
 	}
 	delete(into.Annotations, publishedAtAnnotation)
 	if !c.publishedAt.IsZero() {
@@ -82,14 +76,11 @@ func (c certState) writeTo(into *corev1.Secret) error {
 }
 
 func encodeBundle(certs []*x509.Certificate) []byte {
-	var out bytes.Buffer
-	for _, c := range certs {
-		out.Write(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw}))
-	}
-	return out.Bytes()
+	bundle, _ := certutil.EncodeCertificates(certs...) // it writes to memory and cannot fail
+	return bundle
 }
 
-// parseCertificates decodes PEM certificates and skips invalid blocks.
+// parseCertificates decodes PEM certificates. Unlike certutil.ParseCertsPEM, it continues after an invalid block.
 func parseCertificates(raw []byte) (certs []*x509.Certificate) {
 	for {
 		var block *pem.Block
@@ -113,10 +104,7 @@ func matchKeyPair(cert *x509.Certificate, rawKey []byte) *keyPair {
 		return nil
 	}
 	key, err := x509.ParseECPrivateKey(block.Bytes)
-	if err != nil {
-		return nil
-	}
-	if public, ok := cert.PublicKey.(*ecdsa.PublicKey); !ok || !public.Equal(key.Public()) {
+	if err != nil || !key.PublicKey.Equal(cert.PublicKey) {
 		return nil
 	}
 	return &keyPair{cert, key}
