@@ -25,8 +25,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 )
 
-// source makes a module that stands for ours, in a folder of its own.
-func source(t *testing.T) string {
+// stubModule creates a temporary Go module with stubs of the three binaries in the image.
+func stubModule(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "go.mod"), "module millrace\n\ngo 1.26.0\n")
@@ -42,20 +42,20 @@ func write(t *testing.T, file, content string) {
 	must(t, os.WriteFile(file, []byte(content), 0o644))
 }
 
-// bundle is what passes for CA certificates.
-func bundle(t *testing.T) string {
+// fakeCABundle writes a file that the builder accepts as a CA bundle, and returns its path.
+func fakeCABundle(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "ca.crt")
 	write(t, file, "-----BEGIN CERTIFICATE-----\n")
 	return file
 }
 
-// made builds into a new folder, and returns it with what was printed.
-func made(t *testing.T, args ...string) (dir, said string) {
+// buildLayout builds the image into a temporary directory, and returns the directory and the command's output.
+func buildLayout(t *testing.T, args ...string) (dir, output string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "layout")
 	var out strings.Builder
-	args = append([]string{"-out", dir, "-version", "v1.2.3", "-ca", bundle(t)}, args...)
+	args = append([]string{"-out", dir, "-version", "v1.2.3", "-ca", fakeCABundle(t)}, args...)
 	must(t, run(t.Context(), args, &out))
 	return dir, out.String()
 }
@@ -76,7 +76,7 @@ func digest(t *testing.T, dir string) string {
 	return d.String()
 }
 
-// images are the images of a layout by platform.
+// images returns the images of an index, keyed by platform.
 func images(t *testing.T, index v1.ImageIndex) map[string]v1.Image {
 	t.Helper()
 	manifest, err := index.IndexManifest()
@@ -90,10 +90,8 @@ func images(t *testing.T, index v1.ImageIndex) map[string]v1.Image {
 	return found
 }
 
-// What is in the image, for each platform: two static programs, certificates,
-// and a user who is nobody.
-func TestImageContents(t *testing.T) {
-	dir, said := made(t, "-module", source(t), "-revision", "abc", "-source", "https://example.com/millrace")
+func TestImageHasStaticBinariesCABundleAndNonrootUser(t *testing.T) {
+	dir, output := buildLayout(t, "-module", stubModule(t), "-revision", "abc", "-source", "https://example.com/millrace")
 	index, err := readLayout(dir)
 	must(t, err)
 	must(t, validate.Index(index))
@@ -101,20 +99,20 @@ func TestImageContents(t *testing.T) {
 	machines := map[string]elf.Machine{"linux/amd64": elf.EM_X86_64, "linux/arm64": elf.EM_AARCH64}
 	all := images(t, index)
 	if len(all) != len(machines) {
-		t.Errorf("platforms: %v", all)
+		t.Errorf("got images %v, want one each for amd64 and arm64", all)
 	}
 	for platform, machine := range machines {
-		image, is := all[platform]
-		if !is {
+		image, ok := all[platform]
+		if !ok {
 			t.Errorf("no image for %s", platform)
 			continue
 		}
 		checkConfig(t, image, platform)
 		checkFiles(t, image, machine)
 	}
-	for _, want := range []string{"linux/amd64", "linux/arm64", "entrypoint", "MB packed", digest(t, dir) + "  v1.2.3"} {
-		if !strings.Contains(said, want) {
-			t.Errorf("did not print %q:\n%s", want, said)
+	for _, want := range []string{"linux/amd64", "linux/arm64", "entrypoint", "MB compressed", digest(t, dir) + "  v1.2.3"} {
+		if !strings.Contains(output, want) {
+			t.Errorf("the output lacks %q:\n%s", want, output)
 		}
 	}
 }
@@ -127,10 +125,10 @@ func checkConfig(t *testing.T, image v1.Image, platform string) {
 		t.Errorf("configuration is for %s, the index says %s", got, platform)
 	}
 	if !file.Created.Equal(time.Unix(0, 0)) {
-		t.Errorf("created %v", file.Created)
+		t.Errorf("creation time = %v, want the Unix epoch", file.Created)
 	}
 	if file.Config.User != "65532:65532" || strings.Join(file.Config.Entrypoint, " ") != "/millrace" {
-		t.Errorf("user %q, entrypoint %q", file.Config.User, file.Config.Entrypoint)
+		t.Errorf("got user %q and entrypoint %q, want 65532:65532 and /millrace", file.Config.User, file.Config.Entrypoint)
 	}
 	for label, want := range map[string]string{"title": "millrace", "version": "v1.2.3", "revision": "abc", "source": "https://example.com/millrace"} {
 		if got := file.Config.Labels["org.opencontainers.image."+label]; got != want {
@@ -140,7 +138,7 @@ func checkConfig(t *testing.T, image v1.Image, platform string) {
 	media, err := image.MediaType()
 	must(t, err)
 	if media != types.OCIManifestSchema1 {
-		t.Errorf("media type %s", media)
+		t.Errorf("media type = %s, want an OCI manifest", media)
 	}
 }
 
@@ -160,7 +158,7 @@ func checkFiles(t *testing.T, image v1.Image, machine elf.Machine) {
 		must(t, err)
 		mode, wanted := modes[h.Name]
 		if !wanted || h.Mode != mode || h.Uid != 0 || h.Gid != 0 || !h.ModTime.Equal(time.Unix(0, 0)) {
-			t.Errorf("%s: mode %o, user %d, time %v, should be there: %v", h.Name, h.Mode, h.Uid, h.ModTime, wanted)
+			t.Errorf("unexpected tar entry %s: mode %o, user %d, time %v, known name: %v", h.Name, h.Mode, h.Uid, h.ModTime, wanted)
 		}
 		delete(modes, h.Name)
 		if mode == 0o555 {
@@ -183,17 +181,17 @@ func checkStatic(t *testing.T, name string, r io.Reader, machine elf.Machine) {
 	}
 	for _, segment := range program.Progs {
 		if segment.Type == elf.PT_INTERP {
-			t.Errorf("%s needs a loader", name)
+			t.Errorf("%s is dynamically linked", name)
 		}
 	}
 	if name == "millrace" && !bytes.Contains(content, []byte("v1.2.3")) {
-		t.Error("the program does not know its version")
+		t.Error("the millrace binary does not contain its version")
 	}
 }
 
-// crane, skopeo and ctr find one index in the layout, by its name.
-func TestTheLayoutHasOneNamedIndex(t *testing.T) {
-	dir, _ := made(t, "-module", source(t), "-tag", "latest", "-platform", "linux/amd64")
+// crane, skopeo and ctr look up an image in an OCI layout by its ref.name annotation.
+func TestLayoutHasOneIndexNamedByTag(t *testing.T) {
+	dir, _ := buildLayout(t, "-module", stubModule(t), "-tag", "latest", "-platform", "linux/amd64")
 	root, err := layout.ImageIndexFromPath(dir)
 	must(t, err)
 	must(t, validate.Index(root))
@@ -201,61 +199,59 @@ func TestTheLayoutHasOneNamedIndex(t *testing.T) {
 	must(t, err)
 	if len(manifest.Manifests) != 1 || !manifest.Manifests[0].MediaType.IsIndex() ||
 		manifest.Manifests[0].Annotations["org.opencontainers.image.ref.name"] != "latest" {
-		t.Errorf("%+v", manifest.Manifests)
+		t.Errorf("manifests = %+v, want one index named latest", manifest.Manifests)
 	}
 }
 
-// Neither the folder of the source nor the hour of the build is in the image;
-// what is asked to be in it is.
-func TestSameInputsSameDigest(t *testing.T) {
+// The digest depends on the flags and SOURCE_DATE_EPOCH, but not on the source directory or the build time.
+func TestImageDigestIsReproducible(t *testing.T) {
 	only := []string{"-platform", "linux/amd64", "-module"}
 	build := func(module string, args ...string) string {
-		dir, _ := made(t, append(append(only, module), args...)...)
+		dir, _ := buildLayout(t, append(append(only, module), args...)...)
 		return digest(t, dir)
 	}
-	first := build(source(t))
-	time.Sleep(1100 * time.Millisecond) // a tar header counts in seconds
-	if second := build(source(t)); second != first {
-		t.Errorf("%s, then %s", first, second)
+	first := build(stubModule(t))
+	time.Sleep(1100 * time.Millisecond) // tar timestamps have a resolution of one second
+	if second := build(stubModule(t)); second != first {
+		t.Errorf("identical builds have different digests: %s and %s", first, second)
 	}
-	if other := build(source(t), "-revision", "abc"); other == first {
-		t.Error("another revision, the same digest")
+	if other := build(stubModule(t), "-revision", "abc"); other == first {
+		t.Error("changing -revision did not change the digest")
 	}
 	t.Setenv("SOURCE_DATE_EPOCH", "1700000000")
-	dated := build(source(t))
-	if dated == first || dated != build(source(t)) {
-		t.Error("SOURCE_DATE_EPOCH is not what gives the image its time")
+	dated := build(stubModule(t))
+	if dated == first || dated != build(stubModule(t)) {
+		t.Error("SOURCE_DATE_EPOCH must produce a different, reproducible digest")
 	}
 }
 
-// A second build replaces the first, and nothing of it is left.
-func TestALayoutIsReplaced(t *testing.T) {
-	module := source(t)
-	dir, _ := made(t, "-module", module, "-platform", "linux/amd64")
+func TestRebuildReplacesLayoutAndRemovesOldBlobs(t *testing.T) {
+	module := stubModule(t)
+	dir, _ := buildLayout(t, "-module", module, "-platform", "linux/amd64")
 	before := digest(t, dir)
-	must(t, run(t.Context(), []string{"-out", dir, "-version", "v2", "-ca", bundle(t), "-module", module, "-platform", "linux/amd64"}, io.Discard))
+	must(t, run(t.Context(), []string{"-out", dir, "-version", "v2", "-ca", fakeCABundle(t), "-module", module, "-platform", "linux/amd64"}, io.Discard))
 	if digest(t, dir) == before {
-		t.Error("not replaced")
+		t.Error("the second build did not replace the layout")
 	}
 	blobs, err := filepath.Glob(filepath.Join(dir, "blobs", "sha256", "*"))
 	must(t, err)
 	if len(blobs) != 6 { // index, manifest, configuration, three layers
-		t.Errorf("%d blobs", len(blobs))
+		t.Errorf("got %d blobs, want 6", len(blobs))
 	}
 	if _, err := os.Stat(dir + ".part"); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("a part is left: %v", err)
+		t.Errorf("the temporary directory was not removed: %v", err)
 	}
 }
 
-func TestPush(t *testing.T) {
+func TestPushUploadsAllPlatformsToRegistry(t *testing.T) {
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	defer server.Close()
 	image := strings.TrimPrefix(server.URL, "http://") + "/ci/millrace:v1.2.3"
-	dir, _ := made(t, "-module", source(t))
+	dir, _ := buildLayout(t, "-module", stubModule(t))
 	var out strings.Builder
 	must(t, run(t.Context(), []string{"push", dir, image}, &out))
 	if !strings.Contains(out.String(), "/ci/millrace@"+digest(t, dir)) {
-		t.Errorf("printed %q", out.String())
+		t.Errorf("output = %q, want the pushed image's digest", out.String())
 	}
 
 	ref, err := name.ParseReference(image)
@@ -270,45 +266,44 @@ func TestPush(t *testing.T) {
 	}
 }
 
-// What a person is told when it does not work.
-func TestErrors(t *testing.T) {
-	precious := t.TempDir()
-	write(t, filepath.Join(precious, "thesis.txt"), "")
-	broken := source(t)
+func TestInvalidInputFailsWithoutChangingOutputDirectory(t *testing.T) {
+	nonLayoutDir := t.TempDir()
+	write(t, filepath.Join(nonLayoutDir, "thesis.txt"), "")
+	broken := stubModule(t)
 	write(t, filepath.Join(broken, "main.go"), "package main\n\nfunc main() { oops() }\n")
 	empty := t.TempDir()
 	out := filepath.Join(t.TempDir(), "layout")
-	ca := bundle(t)
+	ca := fakeCABundle(t)
 
 	for name, c := range map[string]struct {
-		says string
+		want string
 		args []string
 	}{
-		"nothing":             {"-out and -version are needed", nil},
+		"no arguments":        {"-out and -version are required", nil},
 		"unknown flag":        {"-colour", []string{"-colour", "blue"}},
-		"stray argument":      {"1 arguments, not 0", []string{"-out", out, "-version", "v1", "extra"}},
+		"stray argument":      {"expected 0 arguments, got 1", []string{"-out", out, "-version", "v1", "extra"}},
 		"Windows":             {`"windows/amd64"`, []string{"-out", out, "-version", "v1", "-platform", "windows/amd64"}},
 		"no platform":         {`platform ""`, []string{"-out", out, "-version", "v1", "-platform", ""}},
-		"not a layout":        {"is no OCI layout: not replacing it", []string{"-out", precious, "-version", "v1"}},
-		"no certificates":     {"install the package ca-certificates", []string{"-out", out, "-version", "v1", "-ca", "/no/such/file"}},
-		"no certificate":      {"holds no certificate", []string{"-out", out, "-version", "v1", "-ca", filepath.Join(broken, "go.mod")}},
-		"does not build":      {"building . for linux/amd64", []string{"-out", out, "-version", "v1", "-ca", ca, "-module", broken}},
-		"the compiler's word": {"undefined: oops", []string{"-out", out, "-version", "v1", "-ca", ca, "-module", broken}},
-		"push without name":   {"1 arguments, not 2", []string{"push", out}},
-		"push of nothing":     {"is no OCI layout", []string{"push", empty, "localhost:1/x"}},
+		"not a layout":        {"exists and is not an OCI layout", []string{"-out", nonLayoutDir, "-version", "v1"}},
+		"missing CA bundle":   {"install the package ca-certificates", []string{"-out", out, "-version", "v1", "-ca", "/no/such/file"}},
+		"invalid CA bundle":   {"contains no PEM certificate", []string{"-out", out, "-version", "v1", "-ca", filepath.Join(broken, "go.mod")}},
+		"compile error":       {"building . for linux/amd64", []string{"-out", out, "-version", "v1", "-ca", ca, "-module", broken}},
+		"compiler output":     {"undefined: oops", []string{"-out", out, "-version", "v1", "-ca", ca, "-module", broken}},
+		"push without name":   {"expected 2 arguments, got 1", []string{"push", out}},
+		"push without layout": {"is not an OCI layout", []string{"push", empty, "localhost:1/x"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := run(context.Background(), c.args, io.Discard)
-			if err == nil || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("got %v, want %q in it", err, c.says)
+			if err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v, want an error containing %q", err, c.want)
 			}
 		})
 	}
-	if _, err := os.Stat(filepath.Join(precious, "thesis.txt")); err != nil {
+	if _, err := os.Stat(filepath.Join(nonLayoutDir, "thesis.txt")); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(out); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("a failed build left something: %v", err)
+		t.Errorf("a failed build created the output directory: %v", err)
 	}
 	t.Setenv("SOURCE_DATE_EPOCH", "yesterday")
 	if err := run(t.Context(), []string{"-out", out, "-version", "v1"}, io.Discard); err == nil || !strings.Contains(err.Error(), "SOURCE_DATE_EPOCH") {

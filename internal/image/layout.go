@@ -25,7 +25,7 @@ func checkReplaceable(dir string) error {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(dir, "oci-layout")); err != nil {
-		return fmt.Errorf("%s is there and is no OCI layout: not replacing it", dir)
+		return fmt.Errorf("%s exists and is not an OCI layout; remove it or choose another -out", dir)
 	}
 	return nil
 }
@@ -53,14 +53,14 @@ func writeLayout(dir, tag string, index v1.ImageIndex) error {
 func readLayout(dir string) (v1.ImageIndex, error) {
 	root, err := layout.ImageIndexFromPath(dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s is no OCI layout: %w", dir, err)
+		return nil, fmt.Errorf("%s is not an OCI layout: %w", dir, err)
 	}
 	manifest, err := root.IndexManifest()
 	if err != nil {
 		return nil, err
 	}
 	if n := len(manifest.Manifests); n != 1 {
-		return nil, fmt.Errorf("%s holds %d images, not one", dir, n)
+		return nil, fmt.Errorf("expected one image in the OCI layout %s, found %d", dir, n)
 	}
 	return root.ImageIndex(manifest.Manifests[0].Digest)
 }

@@ -14,6 +14,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,81 +22,114 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
 const usage = `usage: image -out DIR -version VERSION [flags]   build an OCI layout
        image push [-insecure] DIR NAME           push it to a registry`
 
+// buildConfig holds the flags of a build.
+type buildConfig struct {
+	outDir, moduleDir, caBundle       string
+	version, revision, sourceURL, tag string
+	platforms                         []v1.Platform
+	timestamp                         time.Time // SOURCE_DATE_EPOCH, the timestamp of all files and layers
+}
+
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	if err := run(ctx, os.Args[1:], os.Stdout); err != nil {
+	err := run(ctx, os.Args[1:], os.Stdout)
+	stop()
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "image:", err)
-		stop()
-		os.Exit(1) //nolint:gocritic // the deferred stop was already called above
+		os.Exit(1)
 	}
 }
 
 func run(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) > 0 && args[0] == "push" {
-		return runPush(ctx, args[1:], out)
+		return push(ctx, args[1:], out)
 	}
-	return runBuild(ctx, args, out)
-}
-
-func runBuild(ctx context.Context, args []string, out io.Writer) error {
 	var c buildConfig
-	f := newFlagSet("image")
-	f.StringVar(&c.outDir, "out", "", "`folder` for the OCI layout; one that is there is replaced")
-	f.StringVar(&c.version, "version", "", "`version` of the programs and the image")
-	f.StringVar(&c.revision, "revision", "", "`commit` that the source is at (optional)")
-	f.StringVar(&c.sourceURL, "source", "", "`URL` of the source (optional)")
+	f := flag.NewFlagSet("image", flag.ContinueOnError)
+	f.StringVar(&c.outDir, "out", "", "`directory` for the OCI layout; an existing layout is replaced")
+	f.StringVar(&c.version, "version", "", "`version` of the binaries and the image")
+	f.StringVar(&c.revision, "revision", "", "source `commit` to record in an image label (optional)")
+	f.StringVar(&c.sourceURL, "source", "", "source `URL` to record in an image label (optional)")
 	f.StringVar(&c.tag, "tag", "", "`name` of the image in the layout (default: the version)")
-	f.StringVar(&c.moduleDir, "module", "../..", "`folder` of the module millrace")
-	f.StringVar(&c.caBundle, "ca", "", "`file` of CA certificates (default: this machine's)")
-	platforms := f.String("platform", "linux/amd64,linux/arm64", "comma-separated `platforms`")
+	f.StringVar(&c.moduleDir, "module", "../..", "root `directory` of the millrace module")
+	f.StringVar(&c.caBundle, "ca", "", "`file` of CA certificates to include (default: the host's CA bundle)")
+	platforms := f.String("platform", "linux/amd64,linux/arm64", "comma-separated `platforms` to build for")
 	if err := parseFlags(f, args, 0); err != nil {
 		return err
 	}
 	if c.outDir == "" || c.version == "" {
-		return errors.New("-out and -version are needed\n" + usage)
+		return errors.New("-out and -version are required\n" + usage)
 	}
-	if c.tag == "" {
-		c.tag = c.version
+	for platform := range strings.SplitSeq(*platforms, ",") {
+		p, err := v1.ParsePlatform(platform)
+		if err != nil || p.OS != "linux" || p.Architecture == "" {
+			return fmt.Errorf("unsupported platform %q; use linux/ARCHITECTURE, because the entrypoint needs Linux", platform)
+		}
+		c.platforms = append(c.platforms, *p)
 	}
-	var err error
-	if c.platforms, err = parsePlatforms(*platforms); err != nil {
-		return err
+	seconds, err := strconv.ParseInt(cmp.Or(os.Getenv("SOURCE_DATE_EPOCH"), "0"), 10, 64)
+	if err != nil {
+		return fmt.Errorf("parse SOURCE_DATE_EPOCH: %w", err)
 	}
-	if c.timestamp, err = sourceDate(os.Getenv("SOURCE_DATE_EPOCH")); err != nil {
-		return err
-	}
+	c.tag, c.timestamp = cmp.Or(c.tag, c.version), time.Unix(seconds, 0).UTC()
 	return build(ctx, c, out)
 }
 
-func runPush(ctx context.Context, args []string, out io.Writer) error {
-	f := newFlagSet("image push")
-	insecure := f.Bool("insecure", false, "the registry speaks plain HTTP (on localhost it may anyway)")
+// push uploads an OCI layout to a registry, with the credentials from `docker login`.
+func push(ctx context.Context, args []string, out io.Writer) error {
+	f := flag.NewFlagSet("image push", flag.ContinueOnError)
+	insecure := f.Bool("insecure", false, "allow plain HTTP to the registry (always allowed for localhost)")
 	if err := parseFlags(f, args, 2); err != nil {
 		return err
 	}
-	return push(ctx, f.Arg(0), f.Arg(1), *insecure, out)
-}
-
-func newFlagSet(name string) *flag.FlagSet {
-	f := flag.NewFlagSet(name, flag.ContinueOnError)
-	f.SetOutput(io.Discard) // run's caller prints the error
-	return f
+	index, err := readLayout(f.Arg(0))
+	if err != nil {
+		return err
+	}
+	var options []name.Option
+	if *insecure {
+		options = append(options, name.Insecure)
+	}
+	ref, err := name.ParseReference(f.Arg(1), options...)
+	if err != nil {
+		return err
+	}
+	if err := remote.WriteIndex(ref, index, remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
+		return fmt.Errorf("pushing %s: %w", ref, err)
+	}
+	digest, err := index.Digest()
+	if err != nil {
+		return err
+	}
+	return printRow(out, "pushed", ref.Context().Name()+"@"+digest.String()+"  "+ref.Identifier())
 }
 
 // parseFlags parses args and requires exactly wantArgs positional arguments.
 func parseFlags(f *flag.FlagSet, args []string, wantArgs int) error {
-	err := f.Parse(args)
-	if err == nil && f.NArg() == wantArgs {
-		return nil
+	f.SetOutput(io.Discard) // main prints the error
+	if err := f.Parse(args); err != nil {
+		return fmt.Errorf("%w\n%s", err, usage)
 	}
-	if err == nil {
-		err = fmt.Errorf("%d arguments, not %d", f.NArg(), wantArgs)
+	if f.NArg() != wantArgs {
+		return fmt.Errorf("expected %d arguments, got %d\n%s", wantArgs, f.NArg(), usage)
 	}
-	return fmt.Errorf("%w\n%s", err, usage)
+	return nil
+}
+
+func printRow(out io.Writer, label, text string) error {
+	_, err := fmt.Fprintf(out, "%-14s %s\n", label, text)
+	return err
 }
