@@ -10,73 +10,66 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// `kubectl explain` has words for every field, Kubernetes' own too. Of a PipelineRun
-// not all fit: there, all have them that lie outside the pipeline given in it, down to
-// those of volumes and affinities.
+// `kubectl explain` must describe every field, including those of embedded Kubernetes types. The PipelineRun
+// CRD is near the size limit, so its fields under spec.pipelineSpec or more than four levels deep are exempt.
 func TestEveryFieldHasDescription(t *testing.T) {
 	for _, file := range definitionFiles(t) {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		var definition apiextensionsv1.CustomResourceDefinition
-		if err := yaml.Unmarshal(text, &definition); err != nil {
-			t.Fatal(err)
-		}
+		must(t, yaml.Unmarshal(text, &definition))
 		root := *definition.Spec.Versions[0].Schema.OpenAPIV3Schema
 		for name, top := range root.Properties {
 			if name == "metadata" {
-				continue // The API server describes it.
+				continue // The API server supplies the description of metadata.
 			}
-			wantWords(t, filepath.Base(file), "."+name, top)
+			wantDescriptions(t, filepath.Base(file), "."+name, top)
 		}
 	}
 }
 
-func wantWords(t *testing.T, file, path string, props apiextensionsv1.JSONSchemaProps) {
+func wantDescriptions(t *testing.T, file, path string, props apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	if strings.ContainsAny(props.Description, externalMarker) {
-		t.Errorf("%s: %s is marked: %q", file, path, props.Description)
+		t.Errorf("%s: %s still has externalMarker in its description: %q", file, path, props.Description)
 	}
 	large := file == "tekton.dev_pipelineruns.yaml" && (strings.HasPrefix(path, ".spec.pipelineSpec.") || strings.Count(path, ".") > 4)
 	if props.Description == "" && !large {
-		t.Errorf("%s: nothing is said of %s", file, path)
+		t.Errorf("%s: %s has no description", file, path)
 	}
 	for name, property := range props.Properties {
-		wantWords(t, file, path+"."+name, property)
+		wantDescriptions(t, file, path+"."+name, property)
 	}
 	if props.Items == nil {
 		return
 	}
 	for name, property := range props.Items.Schema.Properties {
-		wantWords(t, file, path+"[]."+name, property)
+		wantDescriptions(t, file, path+"[]."+name, property)
 	}
 }
 
 func TestTypeDescriptionOverridesWildcard(t *testing.T) {
 	w, err := parseDescriptions("# about it\n*\nname The name.\n\nVolume\nname What mounts call it.\n")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for typeName, want := range map[string]string{"Volume": "What mounts call it.", "EnvVar": "The name."} {
 		if got, _ := w.lookup(typeName, "name"); got != want {
-			t.Errorf("%s: %q", typeName, got)
+			t.Errorf("description of %s.name = %q, want %q", typeName, got, want)
 		}
 	}
 	if got, _ := w.lookup("Volume", "other"); got != "" {
-		t.Errorf("of a field that is not there: %q", got)
+		t.Errorf("description of an unlisted field = %q, want none", got)
 	}
 }
 
 func TestDuplicateDescriptionIsAnError(t *testing.T) {
 	if _, err := parseDescriptions("Volume\nname One.\nname Two.\n"); err == nil {
-		t.Error("the second won")
+		t.Error("a duplicate description was accepted")
 	}
 }
 
 func TestMissingDescriptionIsAnError(t *testing.T) {
 	props := apiextensionsv1.JSONSchemaProps{Properties: map[string]apiextensionsv1.JSONSchemaProps{"new": {}}}
 	if err := (descriptionTable{}).describe("Volume", &props, map[string]bool{}); err == nil || !strings.Contains(err.Error(), "Volume.new") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error naming Volume.new", err)
 	}
 }

@@ -7,48 +7,38 @@ import (
 	"testing"
 )
 
-// folder is that of package crds, seen from here.
+// folder is the relative path of package crds.
 var folder = filepath.Join("..", "..", "..", "crds")
 
-// The files beside the types are what the types make: nobody has edited the one
-// and forgotten the other, and no file has outlived its type.
 func TestCheckedInCRDsAreUpToDate(t *testing.T) {
-	made, err := Generate(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, want := range made {
+	generated, err := Generate(folder)
+	must(t, err)
+	for name, want := range generated {
 		got, err := os.ReadFile(filepath.Join(folder, name))
 		if err != nil {
 			t.Errorf("%v: run `make crds`", err)
 			continue
 		}
 		if !bytes.Equal(got, want) {
-			t.Errorf("%s is not what the types make: run `make crds`\n%s", name, firstDifference(got, want))
+			t.Errorf("%s is out of date: run `make crds`\n%s", name, firstDifference(got, want))
 		}
 	}
-	kept, err := filepath.Glob(filepath.Join(folder, "*tekton.dev_*.yaml")) // the kustomization beside them is written by hand
-	if err != nil {
-		t.Fatal(err)
-	}
+	kept, err := filepath.Glob(filepath.Join(folder, "*tekton.dev_*.yaml")) // skips kustomization.yaml, which is not generated
+	must(t, err)
 	for _, path := range kept {
-		if _, ok := made[filepath.Base(path)]; !ok {
-			t.Errorf("%s is made from no type", path)
+		if _, ok := generated[filepath.Base(path)]; !ok {
+			t.Errorf("%s has no Go type; delete the file", path)
 		}
 	}
 }
 
-// The same types make the same bytes: schemas are kept in maps on the way.
+// The generator keeps schemas in maps, whose iteration order must not affect the output.
 func TestGenerateIsDeterministic(t *testing.T) {
 	first, err := Generate(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for range 5 {
 		again, err := Generate(folder)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for name := range first {
 			if !bytes.Equal(first[name], again[name]) {
 				t.Fatalf("%s differs from one run to the next\n%s", name, firstDifference(first[name], again[name]))
@@ -59,7 +49,7 @@ func TestGenerateIsDeterministic(t *testing.T) {
 
 func TestGenerateReportsLoadErrors(t *testing.T) {
 	if _, err := Generate(t.TempDir()); err == nil {
-		t.Error("a folder without Go files made definitions")
+		t.Error("Generate succeeded for a directory without Go files")
 	}
 }
 
@@ -70,5 +60,5 @@ func firstDifference(a, b []byte) string {
 			return "- " + string(as[i]) + "\n+ " + string(bs[i])
 		}
 	}
-	return "one is longer than the other"
+	return "the files differ in length"
 }

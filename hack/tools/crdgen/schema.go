@@ -20,7 +20,8 @@ func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schem
 		return err
 	}
 	used := map[string]bool{}
-	parser.Schemata[crd.TypeIdent{Package: crdsPackage, Name: "ParamValue"}] = anyJSON()
+	// A ParamValue accepts any JSON, because a structural schema cannot express a union type.
+	parser.Schemata[crd.TypeIdent{Package: crdsPackage, Name: "ParamValue"}] = apiextensionsv1.JSONSchemaProps{XPreserveUnknownFields: new(true)}
 	for _, kind := range kinds {
 		parser.NeedSchemaFor(crd.TypeIdent{Package: crdsPackage, Name: kind.Kind})
 	}
@@ -30,7 +31,8 @@ func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schem
 		}
 		crd.EditSchema(&props, visitor(trimExternal))
 		if ident.Name == "ObjectMeta" {
-			allowNullCreation(&props)
+			// Accept `creationTimestamp: null`, which users paste from kubectl output.
+			props.Properties["creationTimestamp"] = apiextensionsv1.JSONSchemaProps{Type: "string", Format: "date-time", Nullable: true}
 		}
 		if err := table.describe(ident.Name, &props, used); err != nil {
 			return err
@@ -43,19 +45,6 @@ func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schem
 		}
 	}
 	return nil
-}
-
-// allowNullCreation accepts `creationTimestamp: null`, which users paste from kubectl output.
-func allowNullCreation(metadata *apiextensionsv1.JSONSchemaProps) {
-	metadata.Properties["creationTimestamp"] = apiextensionsv1.JSONSchemaProps{
-		Type: "string", Format: "date-time", Nullable: true,
-	}
-}
-
-// anyJSON returns the schema of a ParamValue. A structural schema cannot express a union type.
-func anyJSON() apiextensionsv1.JSONSchemaProps {
-	preserve := true
-	return apiextensionsv1.JSONSchemaProps{XPreserveUnknownFields: &preserve}
 }
 
 // trimExternal removes descriptions (too large), defaults (the API server would store them in every
@@ -71,18 +60,13 @@ func trimExternal(props *apiextensionsv1.JSONSchemaProps) {
 // postProcess applies the changes that Go types and markers cannot express.
 func postProcess(definition *apiextensionsv1.CustomResourceDefinition) error {
 	crd.FixTopLevelMetadata(*definition)
+	root := definition.Spec.Versions[0].Schema.OpenAPIV3Schema
+	crd.EditSchema(root, visitor(loosenArray))
+	crd.EditSchema(root, visitor(allowEmptyProperty))
+	crd.EditSchema(root, visitor(reflow))
+	dropCostlyRules(root, 0)
+	preserveUnknownFields(definition.Spec.Names.Kind, root)
 	setVersions(definition)
-	setGroup(definition)
-	for i := range definition.Spec.Versions {
-		root := definition.Spec.Versions[i].Schema.OpenAPIV3Schema
-		crd.EditSchema(root, visitor(loosenArray))
-		crd.EditSchema(root, visitor(allowEmptyProperty))
-		crd.EditSchema(root, visitor(reflow))
-		dropCostlyRules(root, 0)
-		preserveUnknownFields(definition.Spec.Names.Kind, root)
-	}
-	serveBeta(definition)
-	addUnservedAlpha(definition)
 	return fitDescriptions(definition)
 }
 
@@ -102,37 +86,6 @@ func preserveUnknownFields(kind string, root *apiextensionsv1.JSONSchemaProps) {
 	root.Properties["spec"] = spec
 }
 
-// setVersions sets the versions of kinds that are not v1. The first is the storage version.
-func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
-	var names []string
-	switch definition.Spec.Names.Kind {
-	case "StepAction":
-		names = []string{"v1beta1", "v1alpha1"}
-	case "VerificationPolicy":
-		names = []string{"v1alpha1"}
-	case "CustomRun", "ResolutionRequest":
-		names = []string{"v1beta1"}
-	default:
-		return
-	}
-	template := definition.Spec.Versions[0]
-	definition.Spec.Versions = nil
-	for i, name := range names {
-		version := *template.DeepCopy()
-		version.Name, version.Storage = name, i == 0
-		definition.Spec.Versions = append(definition.Spec.Versions, version)
-	}
-}
-
-// setGroup moves ResolutionRequest to the API group that Tekton's resolvers watch.
-func setGroup(definition *apiextensionsv1.CustomResourceDefinition) {
-	if definition.Spec.Names.Kind != "ResolutionRequest" {
-		return
-	}
-	definition.Spec.Group = "resolution.tekton.dev"
-	definition.Name = definition.Spec.Names.Plural + "." + definition.Spec.Group
-}
-
 // reflow joins the lines of each paragraph of a description.
 func reflow(props *apiextensionsv1.JSONSchemaProps) {
 	paragraphs := strings.Split(props.Description, "\n\n")
@@ -147,10 +100,9 @@ func loosenArray(props *apiextensionsv1.JSONSchemaProps) {
 	if props.Type != "array" || props.Items != nil {
 		return
 	}
-	preserve := true
 	props.XPreserveUnknownFields = nil
 	props.Items = &apiextensionsv1.JSONSchemaPropsOrArray{
-		Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: &preserve},
+		Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)},
 	}
 }
 
@@ -171,4 +123,23 @@ func (v visitor) Visit(props *apiextensionsv1.JSONSchemaProps) crd.SchemaVisitor
 		v(props)
 	}
 	return v
+}
+
+// dropCostlyRules removes CEL rules inside nested lists. The API server multiplies a rule's cost by
+// the maximum list lengths, and for nested lists the product exceeds its limit. The lists cannot be
+// capped, because Tekton does not cap them. The webhook enforces these rules instead.
+func dropCostlyRules(props *apiextensionsv1.JSONSchemaProps, listDepth int) {
+	if listDepth > 1 {
+		props.XValidations = nil
+	}
+	for name, property := range props.Properties {
+		dropCostlyRules(&property, listDepth)
+		props.Properties[name] = property
+	}
+	if props.Items != nil {
+		dropCostlyRules(props.Items.Schema, listDepth+1)
+	}
+	if props.AdditionalProperties != nil {
+		dropCostlyRules(props.AdditionalProperties.Schema, listDepth+1)
+	}
 }

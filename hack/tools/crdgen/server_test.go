@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -22,69 +23,62 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// server does to an object what the API server does with it: it is made of the API
-// server's own parts.
+// server prunes and validates custom resources with the API server's own libraries.
 type server struct {
 	structural *structuralschema.Structural
 	validator  schemavalidation.SchemaValidator
 	rules      *cel.Validator
 }
 
-func newServer(t *testing.T, file string) server {
+// newServer returns a server for the storage version of a kind in the tekton.dev group.
+func newServer(t *testing.T, kind string) server {
 	t.Helper()
-	return newServerOf(t, file, 0)
+	return newServerOf(t, "tekton.dev_"+strings.ToLower(kind)+"s.yaml", 0)
 }
 
-// newServerOf is a server of the i-th version of a definition.
+// newServerOf returns a server for the version at index i of a CRD file.
 func newServerOf(t *testing.T, file string, i int) server {
 	t.Helper()
-	definition := internalDefinition(t, file)
+	definition := internalDefinition(t, filepath.Join(folder, file))
 	schema := definition.Spec.Versions[i].Schema
 	if schema == nil {
 		schema = definition.Spec.Validation
 	}
 	structural, err := structuralschema.NewStructural(schema.OpenAPIV3Schema)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	validator, _, err := schemavalidation.NewSchemaValidator(schema.OpenAPIV3Schema)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return server{structural, validator, cel.NewValidator(structural, true, celconfig.PerCallLimit)}
 }
 
-// create returns what the schema and its rules find wrong, and which fields the schema
-// does not know.
-func (s server) create(object map[string]any) (wrong field.ErrorList, unknown []string) {
-	wrong, unknown = s.shape(object)
-	broken, _ := s.rules.Validate(context.Background(), nil, s.structural, object, nil, celconfig.RuntimeCELCostBudget)
-	return append(wrong, broken...), unknown
+// create returns the schema and CEL validation errors of a new object, and the paths of its pruned fields.
+func (s server) create(object map[string]any) (errs field.ErrorList, unknown []string) {
+	errs, unknown = s.validateSchema(object)
+	ruleErrs, _ := s.rules.Validate(context.Background(), nil, s.structural, object, nil, celconfig.RuntimeCELCostBudget)
+	return append(errs, ruleErrs...), unknown
 }
 
-// shape is create without the rules.
-func (s server) shape(object map[string]any) (wrong field.ErrorList, unknown []string) {
+// validateSchema prunes and validates an object without evaluating CEL rules.
+func (s server) validateSchema(object map[string]any) (errs field.ErrorList, unknown []string) {
 	unknown = pruning.PruneWithOptions(object, s.structural, true,
 		structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true})
 	defaulting.PruneNonNullableNullsWithoutDefaults(object, s.structural)
 	return schemavalidation.ValidateCustomResource(nil, object, s.validator), unknown
 }
 
-// update returns what is wrong with a change. What was wrong before, and has not
-// changed, is let pass.
+// update validates an update with ratcheting: errors in unchanged fields are ignored.
 func (s server) update(now, old map[string]any) field.ErrorList {
 	both := common.NewCorrelatedObject(now, old, &model.Structural{Structural: s.structural})
-	wrong := schemavalidation.ValidateCustomResourceUpdate(nil, now, old, s.validator, schemavalidation.WithRatcheting(both))
-	broken, _ := s.rules.Validate(context.Background(), nil, s.structural, now, old, celconfig.RuntimeCELCostBudget, cel.WithRatcheting(both))
-	return append(wrong, broken...)
+	errs := schemavalidation.ValidateCustomResourceUpdate(nil, now, old, s.validator, schemavalidation.WithRatcheting(both))
+	ruleErrs, _ := s.rules.Validate(context.Background(), nil, s.structural, now, old, celconfig.RuntimeCELCostBudget, cel.WithRatcheting(both))
+	return append(errs, ruleErrs...)
 }
 
-// The API server itself takes the definitions.
 func TestAPIServerAcceptsCRDs(t *testing.T) {
 	for _, file := range definitionFiles(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			definition := internalDefinition(t, file)
-			// What the server fills in before it looks.
+			// The API server sets status.storedVersions before it validates a CRD.
 			for _, version := range definition.Spec.Versions {
 				if version.Storage {
 					definition.Status.StoredVersions = []string{version.Name}
@@ -101,7 +95,7 @@ func definitionFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(folder, "*tekton.dev_*.yaml"))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no definitions: %v", err)
+		t.Fatalf("found no CRD files: %v", err)
 	}
 	return files
 }
@@ -109,13 +103,9 @@ func definitionFiles(t *testing.T) []string {
 func internalDefinition(t *testing.T, file string) *apiextensions.CustomResourceDefinition {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var external apiextensionsv1.CustomResourceDefinition
-	if err := yaml.UnmarshalStrict(text, &external); err != nil {
-		t.Fatal(err)
-	}
+	must(t, yaml.UnmarshalStrict(text, &external))
 	apiextensionsv1.SetDefaults_CustomResourceDefinition(&external)
 	apiextensionsv1.SetDefaults_CustomResourceDefinitionSpec(&external.Spec)
 	var internal apiextensions.CustomResourceDefinition
@@ -123,4 +113,11 @@ func internalDefinition(t *testing.T, file string) *apiextensions.CustomResource
 		t.Fatal(fmt.Errorf("convert %s: %w", file, err))
 	}
 	return &internal
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
