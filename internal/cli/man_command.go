@@ -4,7 +4,6 @@ import (
 	"io"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"millrace/internal/cli/man"
 	"millrace/internal/config"
@@ -25,29 +24,24 @@ func manCommand() *cobra.Command {
 }
 
 func manPage(root *cobra.Command) string {
-	return man.Page(root, man.Config{
-		Variable: func(f *pflag.Flag) string {
-			if env := f.Annotations[config.EnvAnnotation]; len(env) > 0 {
-				return env[0]
-			}
-			return ""
-		},
-		Sections: []man.Section{
-			{Title: "FILES", Paragraphs: []string{
-				"The file that --config names is YAML of apiVersion " + config.APIVersion + " and kind " + config.Kind + ". Precedence, highest first: flag, environment variable, file, default. millrace config shows the source of each value.",
-				"Settings for runs are in the ConfigMaps feature-flags and config-defaults, in the installation namespace. They use Tekton's keys.",
-			}},
-			{Title: "SIGNALS", Paragraphs: []string{
-				"On SIGTERM or SIGINT the controller waits up to --drain-timeout for reconciles in flight, then releases its Lease. A second signal exits immediately.",
-			}},
-			{Title: "EXIT STATUS", Paragraphs: []string{
-				"0 on success, 1 on failure, 2 for an invalid flag, environment variable or config file, and 130 or 143 after a second SIGINT or SIGTERM.",
-				"millrace run exits with 1 if the run fails, 2 if its input is invalid, and 130 after the first SIGINT.",
-			}},
-			{Title: "SHELL COMPLETION", Paragraphs: []string{
-				"millrace completion bash (or zsh, fish, powershell) prints a script that completes commands, flags, run names and namespaces: source <(millrace completion bash)",
-			}},
-			{Title: "SEE ALSO", Paragraphs: []string{"kubectl(1), https://tekton.dev/docs/pipelines/"}},
-		},
+	return man.Page(root, config.EnvAnnotation, []man.Section{
+		{Title: "FILES", Paragraphs: []string{
+			"The file that --config names is YAML of apiVersion " + config.APIVersion + " and kind " + config.Kind + ". " +
+				"Precedence, highest first: flag, environment variable, file, default. millrace config shows the source of each value.",
+			"Settings for runs are in the ConfigMaps feature-flags and config-defaults, in the installation namespace. They use Tekton's keys.",
+		}},
+		{Title: "SIGNALS", Paragraphs: []string{
+			"On SIGTERM or SIGINT the controller waits up to --drain-timeout for reconciles in flight, then releases its Lease. " +
+				"A second signal exits immediately.",
+		}},
+		{Title: "EXIT STATUS", Paragraphs: []string{
+			"0 on success, 1 on failure, 2 for an invalid flag, environment variable or config file, and 130 or 143 after a second SIGINT or SIGTERM.",
+			"millrace run exits with 1 if the run fails, 2 if its input is invalid, and 130 after the first SIGINT.",
+		}},
+		{Title: "SHELL COMPLETION", Paragraphs: []string{
+			"millrace completion bash (or zsh, fish, powershell) prints a script that completes commands, flags, run names and namespaces: " +
+				"source <(millrace completion bash)",
+		}},
+		{Title: "SEE ALSO", Paragraphs: []string{"kubectl(1), https://tekton.dev/docs/pipelines/"}},
 	})
 }

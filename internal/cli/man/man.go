@@ -1,6 +1,6 @@
 // Package man renders a cobra command tree as one man(7) page.
 //
-// Cobra's own generator writes one page per command and omits environment variables.
+// cobra/doc writes one page per command and omits environment variables.
 package man
 
 import (
@@ -11,26 +11,20 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Config holds the manual page content that cannot be derived from the cobra commands.
-type Config struct {
-	// Variable returns a flag's environment variable, or "". It may be nil.
-	Variable func(*pflag.Flag) string
-	// Sections are printed after the COMMANDS section.
-	Sections []Section
-}
-
 // A Section is a heading and paragraphs.
 type Section struct {
 	Title      string
 	Paragraphs []string
 }
 
-// Page returns the manual page of root and its subcommands.
-func Page(root *cobra.Command, cfg Config) string {
-	p := &pageWriter{envVarOf: cfg.Variable}
+// Page returns the manual page of root and its subcommands, followed by sections. envAnnotation is
+// the key of the flag annotation that names a flag's environment variable.
+func Page(root *cobra.Command, envAnnotation string, sections []Section) string {
+	p := &pageWriter{envAnnotation: envAnnotation}
+	summary := strings.TrimSuffix(strings.TrimPrefix(root.Short, root.Name()+" "), ".")
 	p.writeMacro("TH", strings.ToUpper(root.Name()), "1", "", root.Name())
 	p.writeMacro("SH", "NAME")
-	p.writeLine(escapeRoff(root.Name()) + ` \- ` + escapeRoff(trimSummary(root.Short, root.Name())))
+	p.writeLine(escapeRoff(root.Name()) + ` \- ` + escapeRoff(summary))
 	p.writeMacro("SH", "SYNOPSIS")
 	p.writeSynopsis(root)
 	p.writeMacro("SH", "DESCRIPTION")
@@ -42,7 +36,7 @@ func Page(root *cobra.Command, cfg Config) string {
 		p.writeLine(escapeRoff(cmp.Or(c.Long, c.Short)))
 		p.writeFlags(c, root)
 	}
-	for _, s := range cfg.Sections {
+	for _, s := range sections {
 		p.writeMacro("SH", s.Title)
 		for i, paragraph := range s.Paragraphs {
 			if i > 0 {
@@ -57,7 +51,7 @@ func Page(root *cobra.Command, cfg Config) string {
 type pageWriter struct {
 	strings.Builder
 
-	envVarOf func(*pflag.Flag) string
+	envAnnotation string
 }
 
 // writeMacro writes a roff macro with quoted arguments.
@@ -110,10 +104,8 @@ func (p *pageWriter) flagUsage(f *pflag.Flag) string {
 	if f.DefValue != "" && !strings.Contains(usage, "(default") {
 		usage += " (default " + f.DefValue + ")"
 	}
-	if p.envVarOf != nil {
-		if v := p.envVarOf(f); v != "" {
-			usage += ". Variable: " + v
-		}
+	if env := f.Annotations[p.envAnnotation]; len(env) > 0 && env[0] != "" {
+		usage += ". Variable: " + env[0]
 	}
 	return usage
 }
@@ -126,17 +118,6 @@ func hasSameFlag(parent *cobra.Command, f *pflag.Flag) bool {
 
 // escapeRoff escapes backslashes, hyphens and leading control characters for roff.
 func escapeRoff(s string) string {
-	s = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
-	lines := strings.Split(s, "\n")
-	for i, line := range lines {
-		if strings.HasPrefix(line, ".") || strings.HasPrefix(line, "'") {
-			lines[i] = `\&` + line
-		}
-	}
-	return strings.Join(lines, "\n")
-}
-
-// trimSummary strips the leading command name and the final period from a short description.
-func trimSummary(short, name string) string {
-	return strings.TrimSuffix(strings.TrimPrefix(short, name+" "), ".")
+	s = strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'").Replace("\n" + s)
+	return s[1:] // the added newline makes the first line match too
 }
