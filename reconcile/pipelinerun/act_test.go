@@ -24,8 +24,7 @@ import (
 	"millrace/reconcile"
 )
 
-// gate remembers doubt, as *reconcile.Gate does; the caches of the tests are where
-// the server is, or frozen on purpose.
+// gate is a fake reconcile.Gate. It records whether the cache is untrusted, and never waits for a cache to catch up.
 type gate struct{ doubt bool }
 
 func (g *gate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
@@ -33,8 +32,7 @@ func (g *gate) Doubt(types.NamespacedName)                          { g.doubt = 
 func (g *gate) InDoubt(types.NamespacedName) bool                   { return g.doubt }
 func (g *gate) Clear(types.NamespacedName)                          { g.doubt = false }
 
-// A cluster is a server, a controller that may be killed, and whoever runs TaskRuns,
-// whose news a test tells.
+// A cluster is a fake API server and a restartable Reconciler. The test completes TaskRuns by patching their status.
 type cluster struct {
 	*server
 	gate   *gate
@@ -59,22 +57,21 @@ func (c *cluster) restart() {
 	})
 }
 
-// Event makes the cluster a Recorder.
+// Event implements Recorder.
 func (c *cluster) Event(_ runtime.Object, eventType, reason, message string) {
 	c.events = append(c.events, strings.TrimSpace(fmt.Sprintf("%s %s: %s", eventType, reason, message)))
 }
 
-// settle reconciles until there is nothing left to do, as a pool would: an error
-// or a requeue brings the key back. crash, if not nil, is called after each error.
+// settle reconciles the run until a reconcile makes no API calls. It retries errors, and calls crash (if not nil) after each.
 func (c *cluster) settle(crash func()) {
 	c.t.Helper()
 	for range 50 {
 		before := len(c.Calls)
-		result, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
-		c.thaw() // the caches catch up in time
+		result, err := c.rec.Reconcile(context.Background(), runKey)
+		c.thaw()
 		if err != nil {
 			if reconcile.IsTerminal(err) {
-				c.t.Fatalf("gave up: %v", err)
+				c.t.Fatalf("terminal error: %v", err)
 			}
 			if crash != nil {
 				crash()
@@ -85,15 +82,29 @@ func (c *cluster) settle(crash func()) {
 			return
 		}
 	}
-	c.t.Fatal("does not settle")
+	c.t.Fatal("the reconciler is still making API calls after 50 reconciles")
 }
 
-func (c *cluster) run() *crds.PipelineRun {
+func (c *cluster) reconcileOnce() {
 	c.t.Helper()
-	run := &crds.PipelineRun{}
-	mustSucceed(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], run))
-	return run
+	if _, err := c.rec.Reconcile(c.t.Context(), runKey); err != nil {
+		c.t.Fatal(err)
+	}
 }
+
+func (c *cluster) countCalls(call string) int {
+	return len(slices.DeleteFunc(slices.Clone(c.Calls), func(other string) bool { return other != call }))
+}
+
+// hideFromCache removes a TaskRun from the cache and freezes the caches. The TaskRun stays on the server.
+func (c *cluster) hideFromCache(name string) {
+	raw := c.Objects[crds.ResourceTaskRuns][name]
+	c.Remove(crds.ResourceTaskRuns, name)
+	c.frozen = true
+	c.Put(crds.ResourceTaskRuns, name, raw)
+}
+
+func (c *cluster) run() *crds.PipelineRun { return c.pipelineRun("run") }
 
 func (c *cluster) taskRun(name string) *crds.TaskRun {
 	c.t.Helper()
@@ -106,8 +117,8 @@ func (c *cluster) taskRun(name string) *crds.TaskRun {
 	return run
 }
 
-// ends is what whoever runs TaskRuns says of one in the end.
-func (c *cluster) ends(name string, status corev1.ConditionStatus, reason string) {
+// setCondition sets a TaskRun's Succeeded condition, as the TaskRun reconciler would.
+func (c *cluster) setCondition(name string, status corev1.ConditionStatus, reason string) {
 	c.t.Helper()
 	c.patch(crds.ResourceTaskRuns, name, fmt.Sprintf(`{"status":{"conditions":[{"type":"Succeeded","status":%q,"reason":%q}]}}`, status, reason))
 }
@@ -142,12 +153,12 @@ spec:
 `
 
 // Guarantee 7: the number of API calls.
-// A run of one task costs four writes, and no reads.
+// A PipelineRun with one task needs five writes and no reads.
 func TestAPICallsOfASingleTaskRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		time.Sleep(time.Second)
 		c.settle(nil)
 		want := []string{"patch pipelinerun", "patch pipelinerun/status", "create taskrun run-a", "patch pipelinerun/status", "patch pipelinerun/status"}
@@ -155,21 +166,21 @@ func TestAPICallsOfASingleTaskRun(t *testing.T) {
 			t.Errorf("calls:\n%s", strings.Join(c.Calls, "\n"))
 		}
 		if run := c.run(); !run.IsSuccessful() {
-			t.Errorf("the run ends with %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
-		wantDone := []Done{{Key: types.NamespacedName{Namespace: "default", Name: "run"}, Status: "True", Reason: "Succeeded", Duration: time.Second}}
+		wantDone := []Done{{Key: runKey, Status: "True", Reason: "Succeeded", Duration: time.Second}}
 		if !slices.Equal(c.done, wantDone) {
-			t.Errorf("told of the end: %+v", c.done)
+			t.Errorf("unexpected Trace.Done calls: %+v", c.done)
 		}
 	})
 }
 
-// Kubernetes events tell of each condition, in Tekton's words.
+// The expected event reasons and messages match Tekton's.
 func TestEachConditionEmitsAnEvent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
-		c.ends("run-a", corev1.ConditionFalse, "StepFailed")
+		c.setCondition("run-a", corev1.ConditionFalse, "StepFailed")
 		c.settle(nil)
 		want := []string{
 			"Normal Started:",
@@ -183,11 +194,10 @@ func TestEachConditionEmitsAnEvent(t *testing.T) {
 }
 
 // Guarantee 1: one child per task.
-// Whatever happens to any one call, and whether the controller survives it or not, the
-// run ends as it would have, and no task has two runs: names follow from the run, and
-// what the server has already is adopted by the UID of its owner.
+// Child names are deterministic, so a retry after a failed call or a crash finds the existing child and adopts it.
 func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
-	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply, "conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded, "forbidden": fakeapi.Forbidden}
+	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply,
+		"conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded, "forbidden": fakeapi.Forbidden}
 	for name, f := range faults {
 		for _, crash := range []bool{false, true} {
 			for n := range 12 {
@@ -203,17 +213,16 @@ func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
 						}
 						c.settle(again)
 						first := c.taskRun("run-a").UID
-						c.patch(crds.ResourceTaskRuns, "run-a", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-						c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+						c.succeedsWith("run-a", "x")
 						c.settle(again)
 						second := c.taskRun("run-b")
-						c.ends("run-b", corev1.ConditionTrue, "Succeeded")
+						c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 						c.settle(again)
 						if run := c.run(); !run.IsSuccessful() || len(run.Status.ChildReferences) != 2 {
-							t.Errorf("the run ends with %+v and %+v", run.Succeeded(), run.Status.ChildReferences)
+							t.Errorf("unexpected condition %+v and %+v", run.Succeeded(), run.Status.ChildReferences)
 						}
 						if len(c.Objects[crds.ResourceTaskRuns]) != 2 || c.taskRun("run-a").UID != first {
-							t.Errorf("there are other TaskRuns than two: %d", len(c.Objects[crds.ResourceTaskRuns]))
+							t.Errorf("got %d TaskRuns, want the original two", len(c.Objects[crds.ResourceTaskRuns]))
 						}
 						if got := second.Spec.Params[0].Value.StringVal; got != "x" {
 							t.Errorf("the second task was given %q", got)
@@ -226,22 +235,17 @@ func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
 }
 
 // Guarantee 1: one child per task.
-// A child that the cache does not show yet is not made again, neither after a restart
-// on a cache that is old, nor when the status has not got as far as to name it.
+// The child exists on the server, but is in neither the cache nor status.childReferences.
 func TestStaleCacheCreatesNoDuplicateChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
-		made := c.taskRun("run-a").UID
-		// Somebody restores the run's status to what it was before the child.
+		created := c.taskRun("run-a").UID
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
-		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
-		c.Remove(crds.ResourceTaskRuns, "run-a")
-		c.frozen = true
-		c.Put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
+		c.hideFromCache("run-a")
 		c.settle(nil)
-		if c.taskRun("run-a").UID != made || len(c.Objects[crds.ResourceTaskRuns]) != 1 {
-			t.Error("there is another child")
+		if c.taskRun("run-a").UID != created || len(c.Objects[crds.ResourceTaskRuns]) != 1 {
+			t.Error("the child was created twice")
 		}
 		if refs := c.run().Status.ChildReferences; len(refs) != 1 || refs[0].Name != "run-a" {
 			t.Errorf("children: %+v", refs)
@@ -250,39 +254,40 @@ func TestStaleCacheCreatesNoDuplicateChild(t *testing.T) {
 }
 
 // Guarantee 1: one child per task.
-// Somebody else's TaskRun of the child's name is not taken over, and the run says so.
+// If an unrelated TaskRun already has the child's name, the PipelineRun fails with CreateRunFailed.
 func TestForeignTaskRunIsNotAdopted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-a}, spec: {taskSpec: {steps: [{image: x}]}}}")
 		c.settle(nil)
 		run := c.run()
 		if !run.IsFailed() || run.Succeeded().Reason != string(crds.PipelineRunReasonCreateRunFailed) {
-			t.Errorf("the run is at %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
 		if len(c.taskRun("run-a").OwnerReferences) != 0 {
-			t.Error("the stranger was touched")
+			t.Error("the unrelated TaskRun was given an owner")
 		}
 	})
 }
 
-// The child of a PipelineRun that had the name before is waited for until it has gone,
-// since it will; then the run goes on.
+// The TaskRun that has the child's name is about to be deleted, so the name conflict is temporary.
 func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
 	for name, owner := range map[string]string{
-		"of an earlier run of the name": `ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: run, uid: before, controller: true}]`,
-		"a stranger that is going":      `deletionTimestamp: "2026-01-01T00:00:00Z"`,
+		"owned by an earlier run with the same name": `ownerReferences: [{apiVersion: tekton.dev/v1, ` +
+			`kind: PipelineRun, name: run, uid: before, controller: true}]`,
+		"unrelated and terminating": `deletionTimestamp: "2026-01-01T00:00:00Z"`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := newCluster(t, oneTask, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-a, "+owner+"}, spec: {taskSpec: {steps: [{image: x}]}}}")
+				c := newCluster(t, oneTask,
+					"{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-a, "+owner+"}, spec: {taskSpec: {steps: [{image: x}]}}}")
 				for range 3 {
-					result, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"})
+					result, err := c.rec.Reconcile(t.Context(), runKey)
 					if err != nil || result.RequeueAfter == 0 {
 						t.Fatalf("%+v %v", result, err)
 					}
 				}
 				if run := c.run(); run.IsDone() || !strings.Contains(run.Succeeded().Message, "waiting for its deletion") {
-					t.Errorf("the run is at %+v", run.Succeeded())
+					t.Errorf("unexpected condition %+v", run.Succeeded())
 				}
 				before := c.taskRun("run-a").UID
 				c.Remove(crds.ResourceTaskRuns, "run-a")
@@ -296,22 +301,20 @@ func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
 }
 
 // Guarantee 8: mistakes fail the run, outages are retried.
-// A pipeline that does not fit into an object fails its run clearly, with a condition
-// that does fit.
+// If the status exceeds the API server's size limit, the reconciler writes a smaller status that fails the run.
 func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "    tasks:", "    displayName: "+strings.Repeat("x", 3000)+"\n    tasks:", 1))
-		c.MaxBytes = len(c.Objects[crds.ResourcePipelineRuns]["run"]) + 2000 // for a status, but not for one with the pipeline in it
+		c.MaxBytes = len(c.Objects[crds.ResourcePipelineRuns]["run"]) + 2000 // enough for a status without pipelineSpec
 		c.settle(nil)
 		run := c.run()
 		if !run.IsFailed() || !strings.Contains(run.Succeeded().Message, "too large") {
-			t.Errorf("the run is at %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
 	})
 }
 
 // Guarantee 8: mistakes fail the run, outages are retried.
-// A run that is not what its type says is told so, and is not tried for ever.
 func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  timeouts: {pipeline: soon}", 1))
@@ -319,36 +322,35 @@ func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 		var head Head
 		mustSucceed(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], &head))
 		if condition, ok := head.Status.Conditions.Get("Succeeded"); !ok || condition.Status != "False" || !strings.Contains(condition.Message, "soon") {
-			t.Errorf("the run is at %+v", condition)
+			t.Errorf("unexpected condition %+v", condition)
 		}
 	})
 }
 
 // Guarantee 8: mistakes fail the run, outages are retried.
-// A refusal that the author of the run can mend ends it, and one that time mends is
-// waited for.
+// An invalid child fails the run, because only the author can fix it. An exceeded quota is temporary, so the create is retried.
 func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
 	for name, c := range map[string]struct {
-		refuse error
-		failed bool
+		createErr error
+		failed    bool
 	}{
-		"wrong in itself": {apierrors.NewInvalid(schema.GroupKind{}, "run-a", nil), true},
-		"a quota":         {apierrors.NewForbidden(schema.GroupResource{}, "run-a", errors.New("exceeded quota: count/taskruns.tekton.dev")), false},
+		"invalid":    {apierrors.NewInvalid(schema.GroupKind{}, "run-a", nil), true},
+		"over quota": {apierrors.NewForbidden(schema.GroupResource{}, "run-a", errors.New("exceeded quota: count/taskruns.tekton.dev")), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				cluster := newCluster(t, oneTask)
-				cluster.refuse = c.refuse
+				cluster.createErr = c.createErr
 				for range 3 {
-					_, _ = cluster.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
+					_, _ = cluster.rec.Reconcile(context.Background(), runKey)
 				}
 				if run := cluster.run(); run.IsFailed() != c.failed {
-					t.Errorf("the run is at %+v", run.Succeeded())
+					t.Errorf("unexpected condition %+v", run.Succeeded())
 				}
 				if c.failed {
 					return
 				}
-				cluster.refuse = nil
+				cluster.createErr = nil
 				cluster.settle(nil)
 				cluster.taskRun("run-a")
 			})
@@ -356,8 +358,6 @@ func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
 	}
 }
 
-// A cancelled run stops its children by their UID, and one that has been made anew
-// meanwhile is not stopped.
 func TestCancelStopsChildrenByTheirUID(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
@@ -365,42 +365,41 @@ func TestCancelStopsChildrenByTheirUID(t *testing.T) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 		c.settle(nil)
 		if child := c.taskRun("run-a"); !child.IsCancelled() || child.Spec.StatusMessage == "" {
-			t.Errorf("the child is asked %q, %q", child.Spec.Status, child.Spec.StatusMessage)
+			t.Errorf("the child has spec.status %q and statusMessage %q, want a cancellation with a message", child.Spec.Status, child.Spec.StatusMessage)
 		}
-		c.ends("run-a", corev1.ConditionFalse, "TaskRunCancelled")
+		c.setCondition("run-a", corev1.ConditionFalse, "TaskRunCancelled")
 		c.settle(nil)
 		if run := c.run(); run.Succeeded().Reason != "Cancelled" || !run.IsDone() {
-			t.Errorf("the run is at %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
 	})
 }
 
-// A child that has ended, as the server knows and the cache does not yet, is not asked
-// to stop: it is over, and not written any more.
+// The stale cache shows the child as running, but it has completed on the server and must not be patched.
 func TestCompletedChildIsNotCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 		c.frozen = true
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
 		if child := c.taskRun("run-a"); child.Spec.Status != "" {
-			t.Errorf("the child, which had ended, is asked %q", child.Spec.Status)
+			t.Errorf("the completed child has spec.status %q, want none", child.Spec.Status)
 		}
 		if run := c.run(); !run.IsDone() {
-			t.Errorf("the run is at %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
 	})
 }
 
 // Guarantee 5: completion is final and leaves no child behind.
-// What is over is not decoded again: not at a resync, and not when its children go.
+// Neither a resync nor the deletion of a child causes a completed run to be decoded.
 func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
 		decodes, calls := c.decodedPRs, len(c.Calls)
 		for range 3 {
@@ -414,33 +413,30 @@ func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	})
 }
 
-// A run that nobody else has touched is decoded once, however many children end; one
-// that somebody has, once more.
+// The decoded run is reused between reconciles until another client modifies the run.
 func TestARunIsDecodedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
-		c.patch(crds.ResourceTaskRuns, "run-a", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.succeedsWith("run-a", "x")
 		c.settle(nil)
 		if c.decodedPRs != 1 || c.decodedTRs != 1 {
 			t.Errorf("the run was decoded %d times, its children %d times", c.decodedPRs, c.decodedTRs)
 		}
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
 		c.settle(nil)
-		c.ends("run-b", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
-		if c.decodedPRs != 3 { // and once when it was done, and forgotten
+		if c.decodedPRs != 3 { // at the start, after the user's patch and after completion
 			t.Errorf("the run was decoded %d times", c.decodedPRs)
 		}
 		if n := len(c.rec.decodedRuns.runs); n != 0 {
-			t.Errorf("%d runs are remembered that have ended", n)
+			t.Errorf("%d completed runs are still cached, want 0", n)
 		}
 	})
 }
 
-// What is remembered is what decoding would give: a run whose controller never restarts
-// ends as one whose controller does at each step.
+// A restart empties the cache of decoded runs, so the test compares the final status with and without restarts.
 func TestCachedDecodedRunMatchesAFreshDecode(t *testing.T) {
 	end := func(restart bool) (run *crds.PipelineRun) {
 		synctest.Test(t, func(t *testing.T) {
@@ -450,8 +446,7 @@ func TestCachedDecodedRunMatchesAFreshDecode(t *testing.T) {
 				if restart {
 					c.restart()
 				}
-				c.patch(crds.ResourceTaskRuns, task, `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-				c.ends(task, corev1.ConditionTrue, "Succeeded")
+				c.succeedsWith(task, "x")
 			}
 			c.settle(nil)
 			run = c.run()
@@ -484,8 +479,6 @@ spec:
       taskSpec: {workspaces: [{name: w}], steps: [{image: busybox}]}
 `
 
-// A claim that a quota does not allow is asked for once in a while, with the reason in
-// the condition, and no task begins without it.
 func TestPVCOverQuotaIsReportedAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, withClaim)
@@ -495,18 +488,18 @@ func TestPVCOverQuotaIsReportedAndRetried(t *testing.T) {
 			t.Errorf("%+v, %v", result, err)
 		}
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "exceeded quota: persistentvolumeclaims") {
-			t.Errorf("the run says %q", message)
+			t.Errorf("unexpected message %q", message)
 		}
-		if asked := len(c.Calls) - len(slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call == "create claim" })); asked != 1 {
-			t.Errorf("the claim was asked for %d times", asked)
+		if n := c.countCalls("create claim"); n != 1 {
+			t.Errorf("got %d PVC creates, want 1", n)
 		}
-		if len(c.made) > 0 {
-			t.Errorf("%v were made without their volume", c.made)
+		if len(c.created) > 0 {
+			t.Errorf("%v were created without their volume", c.created)
 		}
 		c.ClaimError = nil
 		c.settle(nil)
-		if len(c.made) != 1 || len(c.Claims) != 1 {
-			t.Errorf("made %v with claims %v", c.made, c.Claims)
+		if len(c.created) != 1 || len(c.Claims) != 1 {
+			t.Errorf("made %v with claims %v", c.created, c.Claims)
 		}
 	})
 }
@@ -525,45 +518,37 @@ spec:
       taskSpec: {steps: [{image: busybox}]}
 `
 
-// Two tasks whose runs would have one name: the one that comes second is not taken for
-// done by the run of the other.
+// The first combination of matrix task a and the task a-0 both need the child name run-a-0.
 func TestTaskDoesNotAdoptAnotherTasksChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, sameName)
 		c.settle(nil)
-		for _, name := range c.made {
-			c.ends(name, corev1.ConditionTrue, "Succeeded")
+		for _, name := range c.created {
+			c.setCondition(name, corev1.ConditionTrue, "Succeeded")
 		}
 		c.settle(nil)
 		run := c.run()
 		if run.IsSuccessful() {
-			t.Errorf("the run has succeeded with %v: %+v", c.made, run.Status.ChildReferences)
+			t.Errorf("the run has succeeded with %v: %+v", c.created, run.Status.ChildReferences)
 		}
 		if condition := run.Succeeded(); condition.Reason != string(crds.PipelineRunReasonCreateRunFailed) || !strings.Contains(condition.Message, "run-a-0") {
-			t.Errorf("the run is at %+v", condition)
+			t.Errorf("unexpected condition %+v", condition)
 		}
 	})
 }
 
-// What a child has left is read where its end was seen: a cache that is between the two
-// has the child without results.
+// A live read shows that the child completed, while the cache returns an older version that has no results.
 func TestResultsComeFromTheReadThatSawCompletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
 		old := *c.taskRun("run-a")
-		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
-		c.Remove(crds.ResourceTaskRuns, "run-a")
-		c.frozen = true
-		c.Put(crds.ResourceTaskRuns, "run-a", raw)
-		c.patch(crds.ResourceTaskRuns, "run-a", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.hideFromCache("run-a")
+		c.succeedsWith("run-a", "x")
 		c.rec.parts.Caches.TaskRun = func(types.NamespacedName) (crds.TaskRun, bool, error) { return old, true, nil }
-		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcileOnce()
 		if run := c.run(); run.IsDone() {
-			t.Errorf("the run is at %+v", run.Succeeded())
+			t.Errorf("unexpected condition %+v", run.Succeeded())
 		}
 		if c.Objects[crds.ResourceTaskRuns]["run-b"] == nil {
 			t.Errorf("the second task has not begun: %v", c.Calls)
@@ -571,30 +556,26 @@ func TestResultsComeFromTheReadThatSawCompletion(t *testing.T) {
 	})
 }
 
-// A run in doubt is told by the server that a child has ended, and its results are not
-// read from a cache that has not come to that (seed 1270).
+// With an untrusted cache, the reconciler lists children from the API server. It must read their results there too.
 func TestResultsAreNotReadFromAStaleCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
 		c.frozen = true
-		c.patch(crds.ResourceTaskRuns, "run-a", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.succeedsWith("run-a", "x")
 		c.gate.doubt = true
-		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcileOnce()
 		if run := c.run(); run.IsDone() || c.Objects[crds.ResourceTaskRuns]["run-b"] == nil {
-			t.Errorf("the run is at %+v: %v", run.Succeeded(), c.Calls)
+			t.Errorf("unexpected condition %+v: %v", run.Succeeded(), c.Calls)
 		}
 	})
 }
 
-// The run of a combination that has lost its label before anybody wrote it down is known
-// by its name, and not tried to be made again and again (seed 1546).
+// The child lost its labels before the status recorded it. Without a lookup by name, the create would be retried forever.
 func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}")
+		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, "+
+			"spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}")
 		c.settle(nil)
 		c.patch(crds.ResourceTaskRuns, "run-a-0", `{"metadata":{"labels":null}}`)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
@@ -607,7 +588,7 @@ func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 	})
 }
 
-// A run of another controller is not remembered: its end would not be noticed.
+// The reconciler does not process the completion of another controller's run, so a cache entry for it would leak.
 func TestAnotherControllersRunIsNotKeptDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
@@ -629,43 +610,42 @@ spec:
     - {name: b, taskSpec: {results: [{name: r}], steps: [{image: x}]}}
     - {name: c, onError: continue, taskSpec: {steps: [{image: x}]}}
     finally:
-    - {name: f1, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
-    - {name: f2, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
-    - {name: f3, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
+    - {name: f1, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], ` +
+	`params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
+    - {name: f2, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], ` +
+	`params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
+    - {name: f3, when: [{input: $(tasks.a.results.r), operator: in, values: [x]}], ` +
+	`params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
 `
 
-// However much there is to find out before, and to be refused, a reconcile gets as far as
-// to tell of it: here a child is gone, a condition and then a parameter have a result, and
-// three children are over quota.
+// Each lookup and each rejected create makes a reconcile plan again. The limit on plans must allow for this worst case:
+// a deleted child, a result in a when expression, a result in a param, and three creates over quota.
 func TestMaxPlansSufficesToReportRejections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, finallyOfMany)
 		c.settle(nil)
 		for _, name := range []string{"run-a", "run-b"} {
-			c.patch(crds.ResourceTaskRuns, name, `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-			c.ends(name, corev1.ConditionTrue, "Succeeded")
+			c.succeedsWith(name, "x")
 		}
 		c.Remove(crds.ResourceTaskRuns, "run-c")
-		c.refuse = overQuota("taskruns")
+		c.createErr = overQuota("taskruns")
 		result, err := c.rec.Reconcile(t.Context(), runKey)
 		if err != nil || result.RequeueAfter == 0 {
 			t.Errorf("%+v, %v, after %v", result, err, c.Calls)
 		}
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "exceeded quota: taskruns") {
-			t.Errorf("the run says %q", message)
+			t.Errorf("unexpected message %q", message)
 		}
 	})
 }
 
-// The question of a run of the name that was here before may stay behind, when its run was
-// deleted and nothing else: the new run says what it waits for, and asks ever more rarely.
+// A deleted run with the same name left an orphaned ResolutionRequest. The new run reports the conflict and retries with backoff.
 func TestRunWaitsForAnEarlierRunsResolutionRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}}")
+		c := newCluster(t,
+			"{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}}")
 		c.rec.config.Resolver = func(string) bool { return true }
-		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcileOnce()
 		var left string
 		for left = range c.Objects[crds.ResourceResolutionRequests] {
 			c.patch(crds.ResourceResolutionRequests, left, `{"metadata":{"ownerReferences":null}}`)
@@ -676,7 +656,7 @@ func TestRunWaitsForAnEarlierRunsResolutionRequest(t *testing.T) {
 			t.Errorf("after a minute: %+v, %v", result, err)
 		}
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "waiting for its deletion") {
-			t.Errorf("the run says %q", message)
+			t.Errorf("unexpected message %q", message)
 		}
 		c.Remove(crds.ResourceResolutionRequests, left)
 		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || c.Objects[crds.ResourceResolutionRequests][left] == nil {
@@ -697,23 +677,21 @@ spec:
     - {name: c, runAfter: [b], taskSpec: {steps: [{image: busybox}]}}
 `
 
-// A reference to a child is put behind those that there are. When the run was written by
-// somebody else meanwhile, in whatever way, it is looked at again: no reference is lost
-// or there twice, and no refusal of the one patch is taken for one of the status.
-func TestAReferenceIsAppendedOnce(t *testing.T) {
-	for name, meddle := range map[string]string{
-		"nobody":       "",
-		"an annotator": `{"metadata":{"annotations":{"a":"b"}}}`,
-		"a vandal":     `{"status":{"childReferences":null}}`,
+// Child references are appended with a JSON patch. A concurrent write must not lose or duplicate a reference, or fail the run.
+func TestChildReferenceIsAppendedOnce(t *testing.T) {
+	for name, concurrentPatch := range map[string]string{
+		"no concurrent write": "",
+		"annotation added":    `{"metadata":{"annotations":{"a":"b"}}}`,
+		"references erased":   `{"status":{"childReferences":null}}`,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, chain)
 			c.settle(nil)
 			for _, child := range []string{"run-a", "run-b", "run-c"} {
 				before := len(c.Calls)
-				c.ends(child, corev1.ConditionTrue, "Succeeded")
-				if c.frozen = meddle != ""; c.frozen {
-					c.patch(crds.ResourcePipelineRuns, "run", meddle)
+				c.setCondition(child, corev1.ConditionTrue, "Succeeded")
+				if c.frozen = concurrentPatch != ""; c.frozen {
+					c.patch(crds.ResourcePipelineRuns, "run", concurrentPatch)
 				}
 				c.settle(nil)
 				writes := 0
@@ -722,7 +700,7 @@ func TestAReferenceIsAppendedOnce(t *testing.T) {
 						writes++
 					}
 				}
-				if meddle == "" && writes != 1 {
+				if concurrentPatch == "" && writes != 1 {
 					t.Errorf("%d writes of the status after %s", writes, child)
 				}
 			}
@@ -739,52 +717,45 @@ func TestAReferenceIsAppendedOnce(t *testing.T) {
 	}
 }
 
-// A child that is there and that no cache shows yet is found, although the server, asked
-// to make it, says something else than that.
+// Admission runs before the name check, so creating an existing child can return an error other than AlreadyExists.
 func TestRejectedCreateOfAnExistingChildDoesNotFailTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
-		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
-		c.Remove(crds.ResourceTaskRuns, "run-a")
-		c.frozen = true
-		c.Put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
-		c.refuse = apierrors.NewBadRequest("the webhook wants a label")
+		c.hideFromCache("run-a")
+		c.createErr = apierrors.NewBadRequest("the webhook wants a label")
 		c.settle(nil)
 		if run := c.run(); run.IsDone() || len(run.Status.ChildReferences) != 1 {
 			t.Errorf("%+v", run.Status)
 		}
-		if n := len(c.made); n != 1 {
-			t.Errorf("%d were made", n)
+		if n := len(c.created); n != 1 {
+			t.Errorf("%d were created", n)
 		}
 	})
 }
 
-// A run that is cancelled while the cache of TaskRuns stands still asks the server for
-// its children: it cancels them and completes in the same reconcile.
+// The TaskRun cache is stalled, so the reconciler lists the children from the API server before it cancels them.
 func TestUncachedChildIsCancelled(t *testing.T) {
-	for name, label := range map[string]string{"as it was made": `{}`, "without its label": `{"metadata":{"labels":{"tekton.dev/pipelineRun":null}}}`} {
+	for name, label := range map[string]string{"with its label": `{}`, "without its label": `{"metadata":{"labels":{"tekton.dev/pipelineRun":null}}}`} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, oneTask)
 				c.settle(nil)
-				seen := label != `{}` // who has lost its label is found by the cache alone
+				seen := label != `{}` // a list by label misses an unlabelled child, so that child must be in the cache
 				raw := must(jsonpatch.MergePatch(c.Objects[crds.ResourceTaskRuns]["run-a"], []byte(label)))
 				c.Remove(crds.ResourceTaskRuns, "run-a")
 				c.frozen = !seen
 				c.Put(crds.ResourceTaskRuns, "run-a", raw)
-				// What was to name the child was refused, since somebody cancelled the run.
+				// The user's cancellation caused a conflict on the status write that would have recorded the child.
 				c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"},"status":{"childReferences":null}}`)
 				c.gate.doubt = true
-				if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
-					t.Fatal(err)
-				}
+				c.reconcileOnce()
 				if child := c.taskRun("run-a"); child.Spec.Status != crds.TaskRunSpecStatusCancelled {
 					t.Errorf("the child was not asked to stop: %v", c.Calls)
 				}
 				if c.gate.doubt {
-					t.Error("it is in doubt still")
+					t.Error("the cache is still marked as untrusted")
 				}
 				if run := c.run(); !run.IsFailed() || run.Succeeded().Reason != "Cancelled" || len(run.Status.ChildReferences) != 1 {
 					t.Errorf("status: %+v", run.Status)
@@ -795,10 +766,8 @@ func TestUncachedChildIsCancelled(t *testing.T) {
 }
 
 // Guarantee 5: completion is final and leaves no child behind.
-// A process that was started anew, and is shown an old state of the TaskRuns, is in doubt
-// about nothing. A run that was cut short since then asks for its children all the same
-// before it ends, and one that turns up after its task was written down without it, or as
-// passed over, is cancelled or waited for (seed 1051).
+// A restarted controller cannot tell that its TaskRun cache is stale. Before it completes a cancelled, stopped or failed run,
+// it lists the children from the API server, and cancels or waits for any that the status does not record.
 func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
 	const (
 		one    = `{name: a, taskSpec: {steps: [{image: x}]}}`
@@ -806,50 +775,49 @@ func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
 		failed = one + `, {name: b, taskSpec: {steps: [{image: x}]}}`
 	)
 	cancelled := func(how string) string { return `{"spec":{"status":"` + how + `"},"status":{"childReferences":null}}` }
-	for name, story := range map[string]struct{ tasks, child, change string }{
+	for name, tc := range map[string]struct{ tasks, child, change string }{
 		"cancelled":                          {one, "run-a", cancelled("Cancelled")},
 		"stopped":                            {one, "run-a", cancelled("StoppedRunFinally")},
 		"stopped, half of a matrix is known": {matrix, "run-a-0", cancelled("StoppedRunFinally")},
 		"cancelled, one cannot be read":      {failed, "run-b", cancelled("Cancelled")},
-		"another task has failed":            {failed, "run-b", `{"status":{"childReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":"run-a","pipelineTaskName":"a"}],"skippedTasks":[{"name":"b","reason":"PipelineRun was stopping"}]}}`},
+		"another task has failed": {failed, "run-b", `{"status":{"childReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun",` +
+			`"name":"run-a","pipelineTaskName":"a"}],"skippedTasks":[{"name":"b","reason":"PipelineRun was stopping"}]}}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: ["+story.tasks+"]}}}")
+				c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: ["+tc.tasks+"]}}}")
 				c.settle(nil)
-				raw, others := c.Objects[crds.ResourceTaskRuns][story.child], len(c.Objects[crds.ResourceTaskRuns])-1
-				c.Remove(crds.ResourceTaskRuns, story.child)
-				c.patch(crds.ResourcePipelineRuns, "run", story.change)
+				raw, others := c.Objects[crds.ResourceTaskRuns][tc.child], len(c.Objects[crds.ResourceTaskRuns])-1
+				c.Remove(crds.ResourceTaskRuns, tc.child)
+				c.patch(crds.ResourcePipelineRuns, "run", tc.change)
 				if others == 1 {
 					other := "run-a"
-					if story.tasks == matrix {
+					if tc.tasks == matrix {
 						other = "run-a-1"
 					}
-					c.ends(other, corev1.ConditionFalse, "Failed")
+					c.setCondition(other, corev1.ConditionFalse, "Failed")
 				}
 				if strings.Contains(name, "cannot be read") {
 					c.patch(crds.ResourceTaskRuns, "run-a", `{"spec":{"retries":"many"}}`)
 				}
 				c.restart()
 				c.frozen = true
-				c.Put(crds.ResourceTaskRuns, story.child, raw)
+				c.Put(crds.ResourceTaskRuns, tc.child, raw)
 				for range 5 {
-					if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
-						t.Fatal(err)
-					}
+					c.reconcileOnce()
 				}
 				atOnce := c.run().IsCancelled()
-				if got := c.taskRun(story.child).IsCancelled(); got != atOnce {
+				if got := c.taskRun(tc.child).IsCancelled(); got != atOnce {
 					t.Errorf("the child is cancelled: %t, want %t", got, atOnce)
 				}
 				if run := c.run(); run.IsDone() != atOnce || len(run.Status.ChildReferences) != 1+others || len(run.Status.SkippedTasks) != 0 {
 					t.Errorf("before the child has ended: %+v\n%s", run.Status, strings.Join(c.Calls, "\n"))
 				}
 				c.thaw()
-				c.ends(story.child, corev1.ConditionFalse, "TaskRunCancelled")
+				c.setCondition(tc.child, corev1.ConditionFalse, "TaskRunCancelled")
 				c.settle(nil)
 				if run := c.run(); !run.IsDone() || len(run.Status.ChildReferences) != 1+others {
-					t.Errorf("after that: %+v", run.Status)
+					t.Errorf("unexpected status after the child completed: %+v", run.Status)
 				}
 			})
 		})
@@ -857,12 +825,11 @@ func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
 }
 
 // Guarantee 5: completion is final and leaves no child behind.
-// A run that cannot go on ends at once, and asks what it has begun to stop: also what no
-// cache shows yet, since nobody looks at it again once the run has ended.
+// The run completes immediately after a fatal error, so it must first cancel its children, including those not yet cached.
 func TestFailingRunCancelsUncachedChildren(t *testing.T) {
 	for name, damage := range map[string]string{
-		"its pipeline has been made nonsense": `{"status":{"pipelineSpec":{"tasks":[{"name":"a","runAfter":["a"],"taskSpec":{"steps":[{"image":"x"}]}}]}}}`,
-		"it cannot be read":                   `{"spec":{"params":"x"}}`,
+		"stored pipeline has a cycle": `{"status":{"pipelineSpec":{"tasks":[{"name":"a","runAfter":["a"],"taskSpec":{"steps":[{"image":"x"}]}}]}}}`,
+		"undecodable spec":            `{"spec":{"params":"x"}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -875,14 +842,12 @@ func TestFailingRunCancelsUncachedChildren(t *testing.T) {
 				c.frozen = true
 				c.Put(crds.ResourceTaskRuns, "run-a", raw)
 				c.Calls = nil
-				if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
-					t.Fatal(err)
-				}
+				c.reconcileOnce()
 				if child := c.taskRun("run-a"); child.Spec.Status != crds.TaskRunSpecStatusCancelled {
-					t.Errorf("it was not asked to stop:\n%s", strings.Join(c.Calls, "\n"))
+					t.Errorf("the child was not cancelled; calls:\n%s", strings.Join(c.Calls, "\n"))
 				}
 				if end := slices.Index(c.Calls, "patch pipelinerun/status"); end < slices.Index(c.Calls, "cancel taskruns run-a") {
-					t.Errorf("the run ends before that, or not at all: %v", c.Calls)
+					t.Errorf("got calls %v, want the cancellation before the final status write", c.Calls)
 				}
 			})
 		})
@@ -891,19 +856,18 @@ func TestFailingRunCancelsUncachedChildren(t *testing.T) {
 
 func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`)
-		c.Faults[7] = fakeapi.BadRequest // the creation of run-b
+		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, `+
+			`spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`)
+		c.Faults[7] = fakeapi.BadRequest // fails the create request for run-b
 		for range 3 {
-			c.gate.doubt = true // the server is asked for children before the first is made
-			if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
-				t.Fatal(err)
-			}
+			c.gate.doubt = true // makes the reconciler list children before it creates one
+			c.reconcileOnce()
 			if c.run().IsDone() {
 				break
 			}
 		}
 		if reason := c.run().Succeeded().Reason; reason != string(crds.PipelineRunReasonCreateRunFailed) {
-			t.Fatalf("the run ends with %q:\n%s", reason, strings.Join(c.Calls, "\n"))
+			t.Fatalf("unexpected condition %q:\n%s", reason, strings.Join(c.Calls, "\n"))
 		}
 		if child := c.taskRun("run-a"); child.Spec.Status != "" {
 			t.Errorf("run-a was cancelled:\n%s", strings.Join(c.Calls, "\n"))
@@ -912,29 +876,29 @@ func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 }
 
 // Guarantee 1: one child per task.
-// A process that was started anew, and is shown an old state of the run, asks the server
-// for the run before it begins a task: the one before it may have ended the run, or may
-// have been told to begin no more, and no child is then made of which the status will
-// never tell. It asks once, and not where nothing is to begin.
+// After a restart, the cached run may predate its cancellation or completion. The reconciler therefore reads the run
+// from the API server once, just before it first creates a child.
 func TestNoTaskStartsFromAStaleCachedRun(t *testing.T) {
 	const (
-		run   = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}], finally: [{name: c, taskSpec: {steps: [{image: x}]}}]}}}`
-		ended = `{"spec":{"status":"Cancelled"},"status":{"completionTime":"2000-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}}`
+		run = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: ` +
+			`{steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}], finally: [{name: c, taskSpec: {steps: [{image: x}]}}]}}}`
+		ended = `{"spec":{"status":"Cancelled"},"status":{"completionTime":"2000-01-01T00:00:09Z",` +
+			`"conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}}`
 	)
-	for name, story := range map[string]struct {
-		change func(*cluster) // while nobody is there, and after which the cache is behind
-		made   int
+	for name, tc := range map[string]struct {
+		change  func(*cluster) // modifies the run on the server while the cache is frozen
+		created int
 	}{
-		"nothing has happened": {func(*cluster) {}, 3},
-		"it has ended":         {func(c *cluster) { c.patch(crds.ResourcePipelineRuns, "run", ended) }, 1},
-		"it is to be cancelled": {func(c *cluster) {
+		"unchanged": {func(*cluster) {}, 3},
+		"completed": {func(c *cluster) { c.patch(crds.ResourcePipelineRuns, "run", ended) }, 1},
+		"cancelled": {func(c *cluster) {
 			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 		}, 1},
-		"it is to stop": {func(c *cluster) {
+		"stopped": {func(c *cluster) {
 			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
 		}, 2},
-		"it is gone": {func(c *cluster) { c.Remove(crds.ResourcePipelineRuns, "run") }, 1},
-		"it is another of its name": {func(c *cluster) {
+		"deleted": {func(c *cluster) { c.Remove(crds.ResourcePipelineRuns, "run") }, 1},
+		"recreated": {func(c *cluster) {
 			c.Remove(crds.ResourcePipelineRuns, "run")
 			c.apply(run)
 		}, 1},
@@ -944,23 +908,21 @@ func TestNoTaskStartsFromAStaleCachedRun(t *testing.T) {
 				c := newCluster(t, run)
 				c.settle(nil)
 				c.restart()
-				c.settle(nil) // a task goes on, and nothing is to begin
+				c.settle(nil) // task a is still running, so no task can start
 				if slices.Contains(c.Calls, "get pipelineruns run") {
-					t.Errorf("it asks with nothing to begin: %v", c.Calls)
+					t.Errorf("the run was read although no task can start: %v", c.Calls)
 				}
 				c.Calls = nil
-				c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+				c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 				c.frozen = true
-				story.change(c)
-				if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
-					t.Fatal(err)
-				}
+				tc.change(c)
+				c.reconcileOnce()
 				if asked := slices.Index(c.Calls, "get pipelineruns run"); asked != 0 {
-					t.Errorf("it begins with %v", c.Calls)
+					t.Errorf("got calls %v, want a read of the run first", c.Calls)
 				}
-				if name == "it is gone" || name == "it is another of its name" {
+				if name == "deleted" || name == "recreated" {
 					if len(c.Calls) != 1 {
-						t.Errorf("and then: %v", c.Calls)
+						t.Errorf("got calls %v, want only the read", c.Calls)
 					}
 					return
 				}
@@ -968,40 +930,40 @@ func TestNoTaskStartsFromAStaleCachedRun(t *testing.T) {
 				for _, child := range []string{"run-b", "run-c"} {
 					c.settle(nil)
 					if c.Objects[crds.ResourceTaskRuns][child] != nil {
-						c.ends(child, corev1.ConditionTrue, "Succeeded")
+						c.setCondition(child, corev1.ConditionTrue, "Succeeded")
 					}
 				}
 				c.settle(nil)
-				if run := c.run(); len(c.made) != story.made || !run.IsDone() || len(run.Status.ChildReferences) != story.made {
-					t.Errorf("%v were made, %+v", c.made, run.Status)
+				if run := c.run(); len(c.created) != tc.created || !run.IsDone() || len(run.Status.ChildReferences) != tc.created {
+					t.Errorf("%v were created, %+v", c.created, run.Status)
 				}
-				if asked := slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call != "get pipelineruns run" }); len(asked) != 1 {
-					t.Errorf("it asks %d times: %v", len(asked), c.Calls)
+				if n := c.countCalls("get pipelineruns run"); n != 1 {
+					t.Errorf("got %d reads of the run, want 1: %v", n, c.Calls)
 				}
 			})
 		})
 	}
 }
 
-// Whose status was erased on the server, or restored to before the start, begins again
-// with what there is: its pipeline is looked for, and what had begun goes on.
+// After the status is erased, the reconciler resolves the Pipeline again and adopts the existing children.
 func TestRunWithErasedStatusStartsAgain(t *testing.T) {
 	const (
-		pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}`
-		run      = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {name: p}}}`
+		pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, ` +
+			`spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}`
+		run = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {name: p}}}`
 	)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, pipeline, run)
 		c.settle(nil)
 		c.restart()
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.frozen = true
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":null}`)
 		c.settle(nil)
-		if run := c.run(); run.IsDone() || !slices.Equal(c.made, []string{"run-a", "run-b"}) {
-			t.Fatalf("%v were made, %+v", c.made, run.Succeeded())
+		if run := c.run(); run.IsDone() || !slices.Equal(c.created, []string{"run-a", "run-b"}) {
+			t.Fatalf("%v were created, %+v", c.created, run.Succeeded())
 		}
-		c.ends("run-b", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
 		if run := c.run(); run.Succeeded().Status != corev1.ConditionTrue || len(run.Status.ChildReferences) != 2 {
 			t.Errorf("%+v", run.Status)
@@ -1010,67 +972,65 @@ func TestRunWithErasedStatusStartsAgain(t *testing.T) {
 }
 
 // Guarantee 1: one child per task.
-// An answer that cannot be read confirms nothing: the server is asked again.
+// If the live read of a run returns a corrupt response, the reconciler retries it before creating a child.
 func TestUndecodableResponseDoesNotConfirmTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}}`)
+		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, `+
+			`spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}}`)
 		c.settle(nil)
 		c.restart()
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.frozen = true
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 		c.Calls, c.Faults = nil, map[int]fakeapi.Fault{0: fakeapi.Garbled}
-		if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err == nil || reconcile.IsTerminal(err) {
-			t.Errorf("it ends with %v", err)
+		if _, err := c.rec.Reconcile(t.Context(), runKey); err == nil || reconcile.IsTerminal(err) {
+			t.Errorf("got %v, want a retryable error", err)
 		}
 		if !slices.Equal(c.Calls, []string{"get pipelineruns run"}) {
-			t.Errorf("it asks, and then: %v", c.Calls)
+			t.Errorf("got calls %v, want only the read", c.Calls)
 		}
 		c.Faults = nil
 		c.settle(nil)
-		if run := c.run(); run.Succeeded().Reason != "Cancelled" || len(c.made) != 1 {
-			t.Errorf("%v were made, %+v", c.made, run.Succeeded())
+		if run := c.run(); run.Succeeded().Reason != "Cancelled" || len(c.created) != 1 {
+			t.Errorf("%v were created, %+v", c.created, run.Succeeded())
 		}
 	})
 }
 
-// A run that was deleted while its cache stands still has its children collected: they
-// are not made again on the word of that cache (seed 481).
+// The stalled cache still holds the deleted run. Children that the garbage collector removed must not be recreated.
 func TestNoChildIsCreatedForADeletedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
 		c.frozen = true
-		c.Remove(crds.ResourcePipelineRuns, "run") // and the cache does not know
+		c.Remove(crds.ResourcePipelineRuns, "run")
 		c.frozen = false
 		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.frozen = true
 		c.gate.doubt = true
-		key := types.NamespacedName{Namespace: "default", Name: "run"}
 		asked := len(c.Calls)
-		for range 10 { // each a reason to look: an event, and time that goes by
-			result, err := c.rec.Reconcile(t.Context(), key)
+		for range 10 {
+			result, err := c.rec.Reconcile(t.Context(), runKey)
 			if err != nil || result.RequeueAfter <= 0 {
 				t.Fatalf("%+v %v", result, err)
 			}
 			time.Sleep(result.RequeueAfter / 2)
 		}
 		if len(c.Objects[crds.ResourceTaskRuns]) != 0 {
-			t.Errorf("%v were made for it: %v", c.Objects[crds.ResourceTaskRuns], c.Calls)
+			t.Errorf("%v were created for it: %v", c.Objects[crds.ResourceTaskRuns], c.Calls)
 		}
 		for _, call := range c.Calls[asked:] {
 			if call != "get pipelineruns run" {
-				t.Errorf("%s, of a run that is gone", call)
+				t.Errorf("unexpected call for a deleted run: %s", call)
 			}
 		}
 		c.thaw()
-		if result, err := c.rec.Reconcile(t.Context(), key); err != nil || result != (reconcile.Result{}) {
-			t.Errorf("when the cache knows: %+v %v", result, err)
+		if result, err := c.rec.Reconcile(t.Context(), runKey); err != nil || result != (reconcile.Result{}) {
+			t.Errorf("after the cache caught up: got %+v, %v; want no requeue", result, err)
 		}
 	})
 }
 
-// A child that was deleted is looked for on the server once, and not at each look.
 func TestDeletedChildIsLookedUpOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `
@@ -1088,11 +1048,11 @@ spec:
 		c.Remove(crds.ResourceTaskRuns, "run-a")
 		for _, name := range []string{"run-b", "run-c"} {
 			c.settle(nil)
-			c.ends(name, corev1.ConditionTrue, "Succeeded")
+			c.setCondition(name, corev1.ConditionTrue, "Succeeded")
 			c.settle(nil)
 		}
-		if asked := slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call != "get taskruns run-a" }); len(asked) != 1 {
-			t.Errorf("it was asked for %d times in %v", len(asked), c.Calls)
+		if n := c.countCalls("get taskruns run-a"); n != 1 {
+			t.Errorf("got %d reads of the child, want 1: %v", n, c.Calls)
 		}
 		if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue {
 			t.Errorf("%+v", got)

@@ -13,21 +13,20 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// What admission refuses ends when it comes here all the same, before anything is made;
-// what it warns of, that the run will fail, comes true; and what it accepts begins. The
-// objects, and what is said of them, are admission's own tables.
-func TestAdmissionAndTheRunAgree(t *testing.T) {
+// This test runs the admission test cases through the planner. A run that admission rejects, or warns will fail,
+// must fail before it creates a child. Every other run must start.
+func TestPlannerAgreesWithAdmission(t *testing.T) {
 	verdicts.Play(t, []string{"pipeline", "graph", "matrix", "when", "pipelinevariables", "pipelinerun"}, map[string]string{
-		"# It does not take one of both, as Tekton has it.":      "a run can do it",
-		"# Tekton takes no text before the first reference.":     "a run can do it",
-		"# It uses nothing else, and arrays only as arguments.":  "the runs of the task find out",
-		"# Some variables are not for pod templates.":            "the runs of the tasks find out",
-		"# An index beyond the end is found by the run.":         "the run finds out",
-		"# What the pipeline wants and does not get is told of.": "here it gets all that it wants",
-		"# For instance here.":                                   "the runs of the task find out",
-		"# Tekton looks for no array of the pipeline":            "the runs of the task find out",
-		"# An object has keys, also beside a custom task.":       "a run can do it",
-		"# Beside a task of steps all parameters are named":      "a run can do it",
+		"# It does not take one of both, as Tekton has it.":      "the planner supports it",
+		"# Tekton takes no text before the first reference.":     "the planner supports it",
+		"# It uses nothing else, and arrays only as arguments.":  "detected by the TaskRun",
+		"# Some variables are not for pod templates.":            "detected by the TaskRun",
+		"# An index beyond the end is found by the run.":         "detected at run time",
+		"# What the pipeline wants and does not get is told of.": "runOf supplies the missing values",
+		"# For instance here.":                                   "detected by the TaskRun",
+		"# Tekton looks for no array of the pipeline":            "detected by the TaskRun",
+		"# An object has keys, also beside a custom task.":       "the planner supports it",
+		"# Beside a task of steps all parameters are named":      "the planner supports it",
 	}, playVerdict)
 }
 
@@ -43,11 +42,11 @@ func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 	w.reconcile()
 	failed := w.run.IsDone() && w.run.IsFailed()
 	if failed != (verdict != verdicts.Begins) || failed && len(w.created) > 0 {
-		t.Errorf("admission says that it is to be %s, and after a reconcile there are %v, and it is %s\n%s", verdict, w.created, w.run.Succeeded().Message, text)
+		t.Errorf("admission verdict %s, but the planner created %v and reported %s\n%s", verdict, w.created, w.run.Succeeded().Message, text)
 	}
 }
 
-// runOf is the run of a table, or one of its pipeline that gives all that this wants.
+// runOf parses an admission test case. It wraps a Pipeline in a run, and supplies any missing params and workspaces.
 func runOf(t *testing.T, text string) (*crds.PipelineRun, Config) {
 	t.Helper()
 	var in struct {

@@ -32,7 +32,7 @@ func TestArtifactsOfAMatrixReachLaterTasks(t *testing.T) {
 	}
 }
 
-func TestGatesApplyWithoutAdmission(t *testing.T) {
+func TestFeatureFlagsApplyWithoutAdmission(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		want   string

@@ -11,8 +11,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-// shapes of pipelines whose whole life is measured: each task refers to a result of
-// the one before it, or of the first.
+// shapes builds the benchmark pipelines. Each task uses a result of the previous task (chain) or of the first task (fanout).
 var shapes = map[string]func(n int) []crds.PipelineTask{
 	"chain":  func(n int) []crds.PipelineTask { return tasksOf(n, func(i int) int { return i - 1 }) },
 	"fanout": func(n int) []crds.PipelineTask { return tasksOf(n, func(int) int { return 0 }) },
@@ -36,8 +35,7 @@ func tasksOf(n int, after func(i int) int) []crds.PipelineTask {
 	return tasks
 }
 
-// BenchmarkPipelineRun is the whole life of a run through plan: one plan for each
-// child that is made or ends. ns/task is what a task costs.
+// BenchmarkPipelineRun measures the planning time per task, from the start of a run to its completion.
 func BenchmarkPipelineRun(b *testing.B) {
 	for _, shape := range []string{"chain", "fanout"} {
 		for _, n := range []int{25, 50, 100, 200} {
@@ -48,7 +46,7 @@ func BenchmarkPipelineRun(b *testing.B) {
 				}}
 				run.Name = "run"
 				for b.Loop() {
-					live(b, clone(run))
+					planToCompletion(b, clone(run))
 				}
 				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/task")
 			})
@@ -56,21 +54,20 @@ func BenchmarkPipelineRun(b *testing.B) {
 	}
 }
 
-// live lets the children of a run end one after the other, in the order in which they
-// were made; nothing is checked or copied but what a reconciler would.
-func live(b *testing.B, run *crds.PipelineRun) {
+// planToCompletion completes the children one at a time, in creation order, and plans after each.
+func planToCompletion(b *testing.B, run *crds.PipelineRun) {
 	b.Helper()
 	w := newWorld(b, run)
 	for ended := 0; !w.run.IsDone(); ended++ {
-		w.runPlain()
+		w.reconcileUnchecked()
 		if ended < len(w.created) {
 			w.end(w.created[ended], "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewString("v")})
 		}
 	}
 }
 
-// runPlain is reconcile without the checks.
-func (w *world) runPlain() {
+// reconcileUnchecked is like reconcile, but skips the assertions and deep copies, which would distort a benchmark.
+func (w *world) reconcileUnchecked() {
 	o := planner.Observation{
 		Run: w.run, Confirmed: true, Children: pointers(w.children),
 		Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},

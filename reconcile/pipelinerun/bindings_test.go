@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A reference that stays in the child's binding gets the child's param.
+// If the task defines the param, the child's workspace binding keeps $(params.p), and the TaskRun substitutes its own value.
 func TestParamPrecedenceInWorkspaceBindings(t *testing.T) {
 	const kept, plainTask = "$(params.p)", "taskSpec: {steps: [{image: x}]}"
 	const object = "type: object, properties: {a: {}, b: {}}, default: {a: pipeline, b: pipeline}"
@@ -23,7 +23,8 @@ func TestParamPrecedenceInWorkspaceBindings(t *testing.T) {
 		"Task's default":     {task: "taskRef: {name: t}", want: kept},
 		"Pipeline's default": {task: plainTask, want: "pipeline"},
 		"another type":       {task: "params: [{name: p, value: [x]}], " + plainTask, want: "pipeline"},
-		"array element":      {pipeline: "default: [pipeline]", task: "params: [{name: p, value: [x]}], " + plainTask, binding: "$(params.p[0])", want: "$(params.p[0])"},
+		"array element": {pipeline: "default: [pipeline]", task: "params: [{name: p, value: [x]}], " + plainTask,
+			binding: "$(params.p[0])", want: "$(params.p[0])"},
 		"object keys": {
 			run: "{name: p, value: {a: run}}", pipeline: object, task: "params: [{name: p, value: {a: x, b: x}}], " + plainTask,
 			binding: "$(params.p.a)-$(params.p.b)", want: "run-$(params.p.b)",
@@ -57,7 +58,7 @@ spec:
 	}
 }
 
-// The parent cannot tell whether the tasks of a nested Pipeline have the param, so the TaskRun chooses.
+// The parent run cannot tell whether a nested Pipeline's tasks define the param, so it passes its default down in an annotation.
 func TestBindingDefaultsReachTheTaskRunsOfANestedPipeline(t *testing.T) {
 	for name, c := range map[string]struct{ nested, task, want string }{
 		"outer default":  {want: "outer"},
@@ -96,8 +97,9 @@ spec:
 	}
 }
 
-// In this spec, b has its own value for the param in the binding, and c does not.
-const bindingSpec = `workspaces: [{name: w, configMap: {name: $(params.p)}}], pipelineSpec: {params: [{name: p, default: pipeline}], workspaces: [{name: w}], tasks: [
+// bindingSpec has a workspace binding that uses param p. Task b overrides p, and task c does not.
+const bindingSpec = `workspaces: [{name: w, configMap: {name: $(params.p)}}], ` +
+	`pipelineSpec: {params: [{name: p, default: pipeline}], workspaces: [{name: w}], tasks: [
   {name: a, taskSpec: &task {steps: [{image: x}]}},
   {name: b, runAfter: [a], params: [{name: p, value: task}], workspaces: [{name: w}], taskSpec: *task},
   {name: c, runAfter: [a], workspaces: [{name: w}], taskSpec: *task}]}`

@@ -17,19 +17,21 @@ import (
 	"millrace/wire"
 )
 
-// states of a child, as the server spells them.
+// states returns the spec and status JSON of a child run in various states.
 func states() map[string]string {
 	return map[string]string{
-		"made":      `"spec":{}`,
-		"running":   `"spec":{},"status":{"startTime":"2026-01-02T03:04:05Z","conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}`,
-		"done":      `"spec":{},"status":{"startTime":"2026-01-02T03:04:05Z","conditions":[{"type":"Other","status":"False"},{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
+		"made":    `"spec":{}`,
+		"running": `"spec":{},"status":{"startTime":"2026-01-02T03:04:05Z","conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}`,
+		"done": `"spec":{},"status":{"startTime":"2026-01-02T03:04:05Z",` +
+			`"conditions":[{"type":"Other","status":"False"},{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 		"failed":    `"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}],"retriesStatus":[{}]}`,
 		"cancelled": `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled as somebody said so."}`,
 		"late":      `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled ` + planner.TimedOutSuffix + `"}`,
 		"custom":    `"spec":{"status":"RunCancelled","statusMessage":"CustomRun cancelled ` + planner.TimedOutSuffix + `"}`,
 		"ending":    `"spec":{"status":"CancelledRunFinally"}`,
 		"ended":     `"spec":{"status":"Cancelled"},"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}`,
-		"wordy":     `"spec":{"statusMessage":"` + strings.Repeat("why ", 400) + `"},"status":{"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
+		"wordy": `"spec":{"statusMessage":"` + strings.Repeat("why ",
+			400) + `"},"status":{"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 	}
 }
 
@@ -45,12 +47,13 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 }
 
 // Guarantee 6: children are read as facets.
-// What the cache tells of a child without decoding it is what decoding would tell,
-// whatever state the child is in; where it cannot tell, the child is decoded.
+// The fields extracted at watch time (facets) must give the same child summary as decoding the whole object.
 func TestSummaryFromFacetsMatchesDecodedChild(t *testing.T) {
 	for name, state := range states() {
-		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`, `,"annotations":{"` + runinfo.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
-			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(), crds.KindCustomRun: CustomRunFacets(), crds.KindPipelineRun: InnerFacets()} {
+		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`,
+			`,"annotations":{"` + runinfo.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
+			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(),
+				crds.KindCustomRun: CustomRunFacets(), crds.KindPipelineRun: InnerFacets()} {
 				o := childObject(t, facets, state, more)
 				cache := indexer.New("children")
 				of, want := TaskRunsOf, func() dag.Child { return summarizeTaskRun(decodeTo[crds.TaskRun](t, o)) }
@@ -69,10 +72,10 @@ func TestSummaryFromFacetsMatchesDecodedChild(t *testing.T) {
 				}
 				wanted := want()
 				if wanted.Status == "Unknown" && got[0].Status == "" {
-					wanted.Status = "" // two words for the same: it has no condition
+					wanted.Status = "" // Unknown and "" both mean that the child has not completed
 				}
 				if diff := cmp.Diff(wanted, *got[0]); diff != "" {
-					t.Errorf("%s %s: decoded (-), at a glance (+):\n%s", kind, name, diff)
+					t.Errorf("%s %s (-decoded +from facets):\n%s", kind, name, diff)
 				}
 			}
 		}
@@ -88,8 +91,6 @@ func decodeTo[T any](t *testing.T, o *wire.Object) *T {
 	return into
 }
 
-// Another owner's runs are not a PipelineRun's children, nor is one that has it as an
-// owner that does not control it.
 func TestChildrenAreSelectedByControllerUID(t *testing.T) {
 	cache := indexer.New("children")
 	children := TaskRunsOf(cache, TaskRunFacets())
@@ -99,7 +100,8 @@ func TestChildrenAreSelectedByControllerUID(t *testing.T) {
 		"theirs":   `{"kind":"PipelineRun","name":"run","uid":"u-before","controller":true}`,
 		"stranger": `{"kind":"CronJob","name":"run","uid":"u-run","controller":true}`,
 	} {
-		o := must(wire.NewScanner(TaskRunFacets().List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"n","name":%q,"uid":%q,"ownerReferences":[%s]}}`, name, name, owner))).Own()
+		o := must(wire.NewScanner(TaskRunFacets().List()...).Scan(wire.JSON,
+			fmt.Appendf(nil, `{"metadata":{"namespace":"n","name":%q,"uid":%q,"ownerReferences":[%s]}}`, name, name, owner))).Own()
 		cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 	}
 	got := must(children.snapshot("u-run", childSnapshot{})).children
@@ -109,8 +111,6 @@ func TestChildrenAreSelectedByControllerUID(t *testing.T) {
 }
 
 // Guarantee 6: children are read as facets.
-// A PipelineRun is woken when a child ends, is to go or is gone, and not by what the
-// child does meanwhile.
 func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	taskRun, custom := TaskRunFacets(), CustomRunFacets()
 	object := func(f Facets, state string) *wire.Object {
@@ -125,10 +125,10 @@ func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	for _, c := range []struct {
 		facets   Facets
 		from, to string
-		news     bool
+		enqueues bool
 	}{
 		{taskRun, "", "made", false},
-		{taskRun, "", "done", true}, // made and done between two looks
+		{taskRun, "", "done", true}, // the child had already completed when the watch first reported it
 		{taskRun, "made", "running", false},
 		{taskRun, "running", "running", false},
 		{taskRun, "running", "cancelled", false},
@@ -142,18 +142,17 @@ func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 		{custom, "running", "done", true},
 	} {
 		change := indexer.Change{Old: object(c.facets, c.from), New: object(c.facets, c.to)}
-		if got := c.facets.IsNews(change); got != c.news {
-			t.Errorf("from %q to %q is news: %t", c.from, c.to, got)
+		if got := c.facets.IsNews(change); got != c.enqueues {
+			t.Errorf("IsNews from %q to %q = %t", c.from, c.to, got)
 		}
 	}
 }
 
-// A hundred children of one task share what is kept of their facets: nothing in them is
-// a child's own.
+// Children with equal extracted fields (facets) share one copy of them. Extracting a timestamp would prevent that sharing.
 func TestChildrenShareFacetStorage(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {
-			t.Errorf("%s is another for each TaskRun", facet)
+			t.Errorf("facet %s differs for each TaskRun", facet)
 		}
 	}
 }

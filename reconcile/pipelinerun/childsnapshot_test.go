@@ -9,8 +9,6 @@ import (
 	"millrace/crds"
 )
 
-// Whatever children come, change and go between two looks, what is seen with the help of
-// an earlier sight is what is seen without.
 func TestIncrementalChildSnapshotMatchesAFreshOne(t *testing.T) {
 	s := newServer(t)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -20,7 +18,9 @@ func TestIncrementalChildSnapshotMatchesAFreshOne(t *testing.T) {
 			name := fmt.Sprintf("run-%d", random.IntN(12))
 			switch {
 			case s.Objects[crds.ResourceTaskRuns][name] == nil:
-				s.Insert(crds.ResourceTaskRuns, name, fmt.Appendf(nil, `{"kind":"TaskRun","metadata":{"name":%q,"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"u-run"}]}}`, name))
+				s.Insert(crds.ResourceTaskRuns, name,
+					fmt.Appendf(nil, `{"kind":"TaskRun","metadata":{"name":%q,`+
+						`"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"u-run"}]}}`, name))
 			case random.IntN(3) == 0:
 				s.Remove(crds.ResourceTaskRuns, name)
 			default:

@@ -24,7 +24,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// endpoint answers every request alike, and writes down what it was asked.
+// endpoint is a fake API server that records each request and returns a fixed response.
 type endpoint struct {
 	status int
 	answer any
@@ -43,7 +43,8 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 	t.Cleanup(server.Close)
 	raw := func(version string) restclient.Interface {
 		return must(restclient.RESTClientFor(&restclient.Config{Host: server.URL, APIPath: "/apis", ContentConfig: restclient.ContentConfig{
-			GroupVersion: &schema.GroupVersion{Group: crds.Group, Version: version}, NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
+			GroupVersion:         &schema.GroupVersion{Group: crds.Group, Version: version},
+			NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
 		}}))
 	}
 	core := must(typedcorev1.NewForConfig(&restclient.Config{Host: server.URL, ContentConfig: restclient.ContentConfig{ContentType: "application/json"}}))
@@ -84,10 +85,14 @@ func TestClientWriteRequests(t *testing.T) {
 		`POST /apis/tekton.dev/v1/namespaces/ns/taskruns application/json {"metadata":{"name":"x","namespace":"ns"},"spec":{}}`,
 		`POST /apis/tekton.dev/v1beta1/namespaces/ns/customruns application/json {"metadata":{"name":"x","namespace":"ns"},"spec":{}}`,
 		`POST /apis/tekton.dev/v1/namespaces/ns/pipelineruns application/json {"metadata":{"name":"x","namespace":"ns"},"spec":{}}`,
-		`PATCH /apis/tekton.dev/v1/namespaces/ns/pipelineruns/x application/merge-patch+json {"metadata":{"annotations":{"millrace.dev/status-message":"why"},"resourceVersion":"41","uid":"u1"},"spec":{"status":"StoppedRunFinally"}}`,
-		`PATCH /apis/tekton.dev/v1/namespaces/ns/taskruns/x application/merge-patch+json {"metadata":{"resourceVersion":"41","uid":"u1"},"spec":{"status":"TaskRunCancelled","statusMessage":"why"}}`,
-		`PATCH /apis/tekton.dev/v1beta1/namespaces/ns/customruns/x application/merge-patch+json {"metadata":{"resourceVersion":"41","uid":"u1"},"spec":{"status":"RunCancelled","statusMessage":"why"}}`,
-		`POST /api/v1/namespaces/ns/persistentvolumeclaims application/json {"kind":"PersistentVolumeClaim","apiVersion":"v1","metadata":{"name":"x","namespace":"ns"},"spec":{"resources":{}},"status":{}}`,
+		`PATCH /apis/tekton.dev/v1/namespaces/ns/pipelineruns/x application/merge-patch+json ` +
+			`{"metadata":{"annotations":{"millrace.dev/status-message":"why"},"resourceVersion":"41","uid":"u1"},"spec":{"status":"StoppedRunFinally"}}`,
+		`PATCH /apis/tekton.dev/v1/namespaces/ns/taskruns/x application/merge-patch+json {"metadata":{"resourceVersion":"41","uid":"u1"},` +
+			`"spec":{"status":"TaskRunCancelled","statusMessage":"why"}}`,
+		`PATCH /apis/tekton.dev/v1beta1/namespaces/ns/customruns/x application/merge-patch+json {"metadata":{"resourceVersion":"41","uid":"u1"},` +
+			`"spec":{"status":"RunCancelled","statusMessage":"why"}}`,
+		`POST /api/v1/namespaces/ns/persistentvolumeclaims application/json {"kind":"PersistentVolumeClaim","apiVersion":"v1",` +
+			`"metadata":{"name":"x","namespace":"ns"},"spec":{"resources":{}},"status":{}}`,
 	}
 	if diff := cmp.Diff(want, w.seen); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -142,24 +147,25 @@ func TestClientReadRequests(t *testing.T) {
 	if diff := cmp.Diff(want, w.seen); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	w.status, w.answer = 404, metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404}
+	w.status, w.answer = 404,
+		metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404}
 	if _, err := c.GetTaskRun(ctx, key); !apierrors.IsNotFound(err) {
 		t.Errorf("a TaskRun that is not there: %v", err)
 	}
 	w.status, w.answer = 200, map[string]any{"kind": crds.KindPipeline, "spec": "text"}
 	var unreadable *call.UnreadableError
 	if _, err := c.GetPipeline(ctx, key); !errors.As(err, &unreadable) {
-		t.Errorf("a Pipeline that is none: %v", err)
+		t.Errorf("undecodable Pipeline: got %v, want an UnreadableError", err)
 	}
-	list(crds.KindTaskRun, map[string]any{"kind": crds.KindTaskRun, "spec": "text"}, map[string]any{"kind": crds.KindTaskRun, "metadata": map[string]any{"name": "child"}})
+	list(crds.KindTaskRun, map[string]any{"kind": crds.KindTaskRun, "spec": "text"},
+		map[string]any{"kind": crds.KindTaskRun, "metadata": map[string]any{"name": "child"}})
 	if runs, err := c.ListTaskRuns(ctx, key); !errors.As(err, &unreadable) || len(runs) != 1 || runs[0].Name != "child" {
-		t.Errorf("a TaskRun that is none, and one that is: %v, %v", runs, err)
+		t.Errorf("got %v, %v; want the valid TaskRun and an UnreadableError", runs, err)
 	}
 }
 
-// What has the metadata of a run and is none would be a run that has not begun: one was
-// asked to stop though it had ended (seed 157). The server keeps nothing of another kind
-// there, so that is for another try, and the end of no run.
+// An object of another kind would decode as a TaskRun with no status, so a completed child would appear unstarted.
+// Such a response can only be a transient fault, so the error must be retryable and must not fail the run.
 func TestClientRejectsAResponseOfAnotherKind(t *testing.T) {
 	object := func(kind string) any {
 		return map[string]any{"kind": kind, "metadata": map[string]any{"name": "x"}}

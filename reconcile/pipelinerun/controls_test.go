@@ -31,7 +31,7 @@ func startControlledRun(t *testing.T, annotations, spec string, documents ...str
 	return c
 }
 
-// unfinished returns the TaskRuns that have not completed, without the run's name.
+// unfinished returns the names of the incomplete TaskRuns, without the "run-" prefix.
 func (c *cluster) unfinished() (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(c.Objects[crds.ResourceTaskRuns])) {
 		var run struct{ Status crds.TaskRunStatus }
@@ -43,7 +43,7 @@ func (c *cluster) unfinished() (names []string) {
 	return names
 }
 
-// wantUnfinished compares the unfinished TaskRuns. A cancelled one has the suffix "!".
+// wantUnfinished checks the space-separated names of the incomplete TaskRuns. The suffix "!" marks a cancelled TaskRun.
 func (c *cluster) wantUnfinished(want string) {
 	c.t.Helper()
 	names := c.unfinished()
@@ -57,14 +57,14 @@ func (c *cluster) wantUnfinished(want string) {
 	}
 }
 
-// finish completes TaskRuns with one reason, then reconciles. A success emits the task's name as r.
+// finish completes the tasks' TaskRuns with reason, then reconciles. A successful task emits its name as result r.
 func (c *cluster) finish(reason string, tasks ...string) {
 	c.t.Helper()
 	for _, task := range tasks {
 		if reason == "Succeeded" {
 			c.succeedsWith("run-"+task, task)
 		} else {
-			c.ends("run-"+task, corev1.ConditionFalse, reason)
+			c.setCondition("run-"+task, corev1.ConditionFalse, reason)
 		}
 	}
 	c.settle(nil)
@@ -73,7 +73,7 @@ func (c *cluster) finish(reason string, tasks ...string) {
 // emitsList makes a TaskRun succeed with the array result "list".
 func (c *cluster) emitsList(taskRun string) {
 	c.patch(crds.ResourceTaskRuns, taskRun, `{"status":{"results":[{"name":"list","value":["1","2","3","4","5"]}]}}`)
-	c.ends(taskRun, corev1.ConditionTrue, "Succeeded")
+	c.setCondition(taskRun, corev1.ConditionTrue, "Succeeded")
 }
 
 func (c *cluster) wantCondition(want string) {
@@ -100,7 +100,8 @@ func TestControlsComeFromThePipelineUnlessTheRunSetsThem(t *testing.T) {
 	const pipeline = `{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: "1"}}, spec: {tasks: [
 		{name: a, taskSpec: &task {steps: [{image: x}]}}, {name: b, taskSpec: *task}, {name: c, taskSpec: *task}]}}`
 	startControlledRun(t, "", "pipelineRef: {name: p}", pipeline).wantUnfinished("a")
-	startControlledRun(t, "", "pipelineRef: {resolver: cluster, params: [{name: kind, value: pipeline}, {name: name, value: p}, {name: namespace, value: default}]}", pipeline).wantUnfinished("a")
+	startControlledRun(t, "", "pipelineRef: {resolver: cluster, params: [{name: kind, value: pipeline}, "+
+		"{name: name, value: p}, {name: namespace, value: default}]}", pipeline).wantUnfinished("a")
 	startControlledRun(t, `millrace.dev/max-parallel: "2"`, "pipelineRef: {name: p}", pipeline).wantUnfinished("a b")
 }
 
@@ -119,8 +120,10 @@ func TestInvalidControlFailsANewRunBeforeItStarts(t *testing.T) {
 }
 
 func TestInvalidAnnotationsOfAStoredPipelineAreIgnored(t *testing.T) {
-	c := startControlledRun(t, `millrace.dev/failfast: "true"`, "pipelineRef: {name: p}", `{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: one}},
-		spec: {tasks: [{name: a, taskSpec: &task {metadata: {annotations: {millrace.dev/retry-on: always}}, steps: [{image: x}]}}, {name: b, taskSpec: *task}]}}`)
+	c := startControlledRun(t, `millrace.dev/failfast: "true"`, "pipelineRef: {name: p}",
+		`{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: one}},
+		spec: {tasks: [{name: a, taskSpec: &task {metadata: {annotations: {millrace.dev/retry-on: always}}, steps: [{image: x}]}}, `+
+			`{name: b, taskSpec: *task}]}}`)
 	c.wantUnfinished("a b")
 	const want = `Warning DefinitionWarning: Pipeline "p": the run ignores metadata.annotations[millrace.dev/max-parallel]`
 	if events := strings.Join(c.events, "\n"); !strings.Contains(events, want) {
@@ -145,9 +148,9 @@ func TestControlsAreFrozenWhenTheRunStarts(t *testing.T) {
 	c.wantUnfinished("b")
 }
 
-func TestRunOfAnEarlierReleaseHasNoControls(t *testing.T) {
+func TestRunStartedByAnEarlierReleaseIgnoresMaxParallel(t *testing.T) {
 	c := startControlledRun(t, "", `pipelineSpec: {tasks: [{name: a, STEPS}, {name: m, runAfter: [a], MATRIX, STEPS}]}`)
-	c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/max-parallel":"1"}}}`) // that release ignored it
+	c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/max-parallel":"1"}}}`) // earlier releases ignored this annotation
 	c.restart()
 	c.finish("Succeeded", "a")
 	c.wantUnfinished("m-0 m-1 m-2 m-3")
@@ -164,11 +167,13 @@ func TestHasControlsOnlyWhileTheRunIsRunning(t *testing.T) {
 	wantText(t, text([]bool{has(completed), has(deleted)}), "[false,false]")
 }
 
-func TestOnlyNestedPipelinesInheritAControl(t *testing.T) {
-	c := startControlledRun(t, failFast+`, millrace.dev/max-parallel: "9", millrace.dev/matrix-max-parallel: "9", millrace.dev/retry-on: "75"`, `pipelineSpec: {tasks: [
+func TestOnlyNestedPipelinesInheritFailFast(t *testing.T) {
+	c := startControlledRun(t, failFast+`, millrace.dev/max-parallel: "9", millrace.dev/matrix-max-parallel: "9", millrace.dev/retry-on: "75"`,
+		`pipelineSpec: {tasks: [
 		{name: a, STEPS}, {name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: nested, pipelineSpec: {tasks: [{name: a, STEPS}]}}]}`)
 	for resource, want := range map[[2]string]string{
-		{crds.ResourceTaskRuns, "run-a"}: "retry-on", {crds.ResourceCustomRuns, "run-custom"}: "retry-on", {crds.ResourcePipelineRuns, "run-nested"}: "fail-fast retry-on",
+		{crds.ResourceTaskRuns, "run-a"}: "retry-on", {crds.ResourceCustomRuns, "run-custom"}: "retry-on",
+		{crds.ResourcePipelineRuns, "run-nested"}: "fail-fast retry-on",
 	} {
 		var got []string
 		for _, name := range []string{"fail-fast", "max-parallel", "matrix-max-parallel", "retry-on"} {

@@ -16,14 +16,15 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-func TestStartedRunKeepsItsClaim(t *testing.T) {
+func TestStartedRunKeepsItsPVC(t *testing.T) {
 	for name, tc := range map[string]struct {
 		flags, claim, assistant string
 		legacy, deleted         bool
 	}{
-		"Tekton, workspaces":      {flags: `{"coschedule":"workspaces"}`, claim: "pvc-aeebf92110", assistant: "affinity-assistant-23a94215da"},
-		"Tekton, disabled":        {flags: `{"coschedule":"disabled"}`, claim: "pvc-aeebf92110"},
-		"Tekton, pipelineruns":    {flags: `{"coschedule":"pipelineruns"}`, claim: "pvc-aeebf92110-affinity-assistant-acba255121-0", assistant: "affinity-assistant-acba255121", deleted: true},
+		"Tekton, workspaces": {flags: `{"coschedule":"workspaces"}`, claim: "pvc-aeebf92110", assistant: "affinity-assistant-23a94215da"},
+		"Tekton, disabled":   {flags: `{"coschedule":"disabled"}`, claim: "pvc-aeebf92110"},
+		"Tekton, pipelineruns": {flags: `{"coschedule":"pipelineruns"}`, claim: "pvc-aeebf92110-affinity-assistant-acba255121-0",
+			assistant: "affinity-assistant-acba255121", deleted: true},
 		"Tekton, no provenance":   {flags: "null", claim: "pvc-aeebf92110"},
 		"Millrace":                {flags: `{"keepPodOnCancel":false}`, claim: "pvc-8e45afad37", legacy: true},
 		"Millrace, no provenance": {flags: "null", claim: "pvc-8e45afad37", legacy: true},
@@ -47,7 +48,7 @@ func TestStartedRunKeepsItsClaim(t *testing.T) {
 			if got := child.Annotations[coschedule.AnnotationAssistant]; got != tc.assistant || runinfo.IsLegacy(c.run()) != tc.legacy {
 				t.Errorf("assistant %q, legacy %t", got, runinfo.IsLegacy(c.run()))
 			}
-			c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+			c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 			c.settle(nil)
 			if sets, claims := c.names(planner.KindStatefulSet), c.names(planner.KindPVC); len(sets) > 0 || (len(claims) == 0) != tc.deleted {
 				t.Errorf("left %v and %v", sets, claims)
@@ -74,7 +75,7 @@ func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
 			c.Faults[call/2] = []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply}[call%2]
 			c.settle(c.restart)
 			got := []int{len(c.names(planner.KindStatefulSet)), len(c.names(planner.KindPVC))}
-			c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+			c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 			c.settle(c.restart)
 			got = append(got, len(c.names(planner.KindStatefulSet)), len(c.names(planner.KindPVC)))
 			if want := []int{tc.sets, 1, 0, tc.claimsLeft}; !slices.Equal(got, want) || !c.run().IsSuccessful() {
@@ -87,7 +88,7 @@ func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
 func TestRejectedCleanupDoesNotBlockCompletion(t *testing.T) {
 	c := newObjectCluster(t, coschedule.PipelineRuns, withClaim)
 	c.settle(nil)
-	c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+	c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 	c.Faults[len(c.Calls)+1] = fakeapi.Forbidden
 	c.settle(nil)
 	if events := strings.Join(c.events, "\n"); !c.run().IsSuccessful() || !strings.Contains(events, "Warning CleanupFailed: cannot delete StatefulSet") {
@@ -95,8 +96,8 @@ func TestRejectedCleanupDoesNotBlockCompletion(t *testing.T) {
 	}
 }
 
-func TestCoscheduleGroups(t *testing.T) {
-	// Each task's group is shown as the first task that has it.
+func TestCoscheduleModeDeterminesWhichTasksShareANode(t *testing.T) {
+	// want has one character per task: the name of the first task in the same group, or "-" for no group.
 	for _, tc := range []struct{ mode, last, want string }{
 		{coschedule.Workspaces, "[{name: alias}]", "aac-c"},
 		{coschedule.Workspaces, "[{name: one}, {name: two}]", "aaa-a"},

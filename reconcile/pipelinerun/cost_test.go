@@ -22,11 +22,8 @@ import (
 	"millrace/fifo"
 )
 
-// BenchmarkReconciles is the whole life of a run through Reconcile: from the first look
-// to the last, one reconcile for each child that ends, as the chain would ask for.
-// What counts is the processor's time in the reconciler alone: not what the server of
-// the test takes, and not what others on the machine do. cpu-µs/task is to be about
-// the same for 25 tasks and for 200.
+// BenchmarkReconciles measures the reconciler's CPU time for a whole run, with one reconcile per completed child.
+// It excludes the fake server's time. cpu-µs/task should be about the same for 25 tasks as for 200.
 func BenchmarkReconciles(b *testing.B) {
 	for _, shape := range []string{"chain", "fanout"} {
 		for _, n := range []int{25, 50, 100, 200} {
@@ -38,7 +35,7 @@ func BenchmarkReconciles(b *testing.B) {
 				document := string(must(json.Marshal(run)))
 				var spent time.Duration
 				for b.Loop() {
-					spent += wholeLife(b, document, n)
+					spent += reconcilerCPUTime(b, document, n)
 				}
 				b.ReportMetric(float64(spent.Microseconds())/float64(b.N*n), "cpu-µs/task")
 			})
@@ -46,58 +43,55 @@ func BenchmarkReconciles(b *testing.B) {
 	}
 }
 
-// wholeLife is how long the reconciler was at it.
-func wholeLife(b *testing.B, document string, tasks int) (spent time.Duration) {
+// reconcilerCPUTime runs a PipelineRun to completion and returns the CPU time spent in the reconciler.
+func reconcilerCPUTime(b *testing.B, document string, tasks int) (spent time.Duration) {
 	b.Helper()
 	c := newCluster(b, document)
-	c.rec.parts.Client = &elsewhere{server: c.server}
-	key := types.NamespacedName{Namespace: "default", Name: "run"}
+	c.rec.parts.Client = &versionOnlyServer{server: c.server}
 	for ended := 0; len(c.done) == 0; ended++ {
 		c.inServer = 0
 		from := threadTime()
-		if _, err := c.rec.Reconcile(context.Background(), key); err != nil {
+		if _, err := c.rec.Reconcile(context.Background(), runKey); err != nil {
 			b.Fatal(err)
 		}
 		spent += threadTime() - from - c.inServer
-		if ended < len(c.made) {
-			c.patch(crds.ResourceTaskRuns, c.made[ended], `{"status":{"results":[{"name":"r","type":"string","value":"v"}],"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}}`)
+		if ended < len(c.created) {
+			c.patch(crds.ResourceTaskRuns, c.created[ended], `{"status":{"results":[{"name":"r","type":"string","value":"v"}],`+
+				`"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}}`)
 		}
 	}
-	if c.done[0].Status != corev1.ConditionTrue || len(c.made) != tasks || c.decodedPRs > 1 {
-		b.Fatalf("%+v, of %d tasks, and the run was decoded %d times", c.done, len(c.made), c.decodedPRs)
+	if c.done[0].Status != corev1.ConditionTrue || len(c.created) != tasks || c.decodedPRs > 1 {
+		b.Fatalf("%+v, of %d tasks, and the run was decoded %d times", c.done, len(c.created), c.decodedPRs)
 	}
 	return spent
 }
 
-// elsewhere takes writes of the status as a server in another process does: what that
-// does with a document of a hundred kilobytes, which grows with the run too, takes
-// neither this process's time nor its processor's caches. What it keeps of the run is its
-// version: the reconciler has to know the rest.
-type elsewhere struct{ *server }
+// versionOnlyServer handles a status patch by checking and incrementing the resourceVersion. Applying the patch to
+// a large run in this process would evict the CPU caches and distort the benchmark.
+type versionOnlyServer struct{ *server }
 
-func (e *elsewhere) PatchPipelineRunStatus(_ context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
+func (e *versionOnlyServer) PatchPipelineRunStatus(_ context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
 	defer e.timed(threadTime())
-	insists := `{"metadata":{"resourceVersion":"%d"}`
+	precondition := `{"metadata":{"resourceVersion":"%d"}`
 	if kind == types.JSONPatchType {
-		insists = `[{"op":"test","path":"/metadata/resourceVersion","value":"%d"}`
+		precondition = `[{"op":"test","path":"/metadata/resourceVersion","value":"%d"}`
 	}
-	if !bytes.HasPrefix(patch, fmt.Appendf(nil, insists, e.runVersion())) {
+	if !bytes.HasPrefix(patch, fmt.Appendf(nil, precondition, e.runVersion())) {
 		return "", apierrors.NewConflict(schema.GroupResource{}, key.Name, errors.New("the object has been modified"))
 	}
 	e.Version++
-	e.tell(crds.ResourcePipelineRuns, fmt.Appendf(nil,
+	e.sendEvent(crds.ResourcePipelineRuns, fmt.Appendf(nil,
 		`{"kind":"PipelineRun","metadata":{"name":"run","namespace":"default","uid":"pipelineruns-1","resourceVersion":"%d"}}`, e.Version), fifo.Updated)
 	return strconv.Itoa(e.Version), nil
 }
 
-// runVersion is the version of the run that the cache has: it learns of a write at once.
-func (e *elsewhere) runVersion() int {
-	_, version, _ := e.caches[crds.ResourcePipelineRuns].Known(types.NamespacedName{Namespace: "default", Name: "run"})
+// runVersion returns the run's resourceVersion from the cache, which is updated synchronously.
+func (e *versionOnlyServer) runVersion() int {
+	_, version, _ := e.caches[crds.ResourcePipelineRuns].Known(runKey)
 	return must(strconv.Atoi(version))
 }
 
-// threadTime is the time that this thread has had of a processor. getrusage tells the
-// same, as of the last tick of the clock: some milliseconds ago.
+// threadTime returns the calling thread's CPU time. It avoids getrusage, which is only accurate to a clock tick.
 func threadTime() time.Duration {
 	const ofThread = 3 // CLOCK_THREAD_CPUTIME_ID
 	var at syscall.Timespec

@@ -24,7 +24,7 @@ func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 		for call := range 6 {
 			c := startControlledRun(t, failFast, threeAndFinally)
 			c.Faults[len(c.Calls)+call] = fault
-			c.ends("run-b", corev1.ConditionFalse, "Failed")
+			c.setCondition("run-b", corev1.ConditionFalse, "Failed")
 			c.settle(c.restart)
 			clear(c.Faults)
 			c.wantUnfinished("a! c!")
@@ -51,9 +51,9 @@ func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
 
 func TestChangedChildDoesNotDelayTheCancellationOfOthers(t *testing.T) {
 	c := startControlledRun(t, failFast, threeAndFinally)
-	c.ends("run-b", corev1.ConditionFalse, "Failed")
+	c.setCondition("run-b", corev1.ConditionFalse, "Failed")
 	c.frozen = true
-	c.ends("run-a", corev1.ConditionUnknown, "Running")
+	c.setCondition("run-a", corev1.ConditionUnknown, "Running")
 	if result := must(c.rec.Reconcile(t.Context(), runKey)); !result.Requeue {
 		t.Fatalf("got %+v, want a requeue after the conflict", result)
 	}
@@ -63,7 +63,7 @@ func TestChangedChildDoesNotDelayTheCancellationOfOthers(t *testing.T) {
 	c.wantUnfinished("a! c!")
 }
 
-func TestWhatMakesARunFailFast(t *testing.T) {
+func TestOnlyTaskFailuresTriggerFailFast(t *testing.T) {
 	setStatus := func(c *cluster, status string) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"`+status+`"}}`)
 	}
@@ -72,11 +72,11 @@ func TestWhatMakesARunFailFast(t *testing.T) {
 		unfinished, failedFirst string
 	}{
 		"ignored failure": {func(c *cluster) { c.succeedsWith("run-c", "v"); c.finish("FailureIgnored", "c") }, "a b d", ""},
-		"retry":           {func(c *cluster) { c.ends("run-a", corev1.ConditionUnknown, "ToBeRetried") }, "a b c", ""},
+		"retry":           {func(c *cluster) { c.setCondition("run-a", corev1.ConditionUnknown, "ToBeRetried") }, "a b c", ""},
 		"cancelled child": {func(c *cluster) { c.finish("TaskRunCancelled", "a") }, "b c", ""},
 		"task timeout":    {func(c *cluster) { c.finish("TaskRunTimeout", "a") }, "b! c!", "a"},
 		"deleted child":   {func(c *cluster) { c.Remove(crds.ResourceTaskRuns, "run-b") }, "a! c!", "b"},
-		"missing result":  {func(c *cluster) { c.ends("run-c", corev1.ConditionTrue, "Succeeded") }, "a! b!", "d"},
+		"missing result":  {func(c *cluster) { c.setCondition("run-c", corev1.ConditionTrue, "Succeeded") }, "a! b!", "d"},
 		"rejected create": {func(c *cluster) { c.apply(`{kind: TaskRun, metadata: {name: run-d}}`); c.finish("Succeeded", "c") }, "a! b! d", "d"},
 		"graceful stop":   {func(c *cluster) { setStatus(c, "StoppedRunFinally"); c.finish("Failed", "a") }, "b! c!", "a"},
 		"graceful cancel": {func(c *cluster) { setStatus(c, "CancelledRunFinally"); c.finish("Failed", "a") }, "b! c!", ""},
@@ -97,7 +97,7 @@ func TestRerunAfterFailingFastRunsTheCancelledTasks(t *testing.T) {
 	c.finish("Succeeded", "a")
 	c.finish("Failed", "b")
 	c.finish("TaskRunCancelled", "c")
-	c.Remove(crds.ResourceTaskRuns, "run-b") // the run's message proves that it failed
+	c.Remove(crds.ResourceTaskRuns, "run-b") // the PipelineRun's condition message still records that task b failed
 	c.rerun("run", "again")
 	wantText(t, c.step("again"), "again-b again-c")
 }
@@ -144,7 +144,7 @@ func TestFailFastCancelsChildrenWhenAnErrorEndsTheRun(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, runAfter: [a], STEPS}]}`
 	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
 		c := startControlledRun(t, annotations, spec)
-		c.refuse = apierrors.NewBadRequest("the TaskRun is invalid")
+		c.createErr = apierrors.NewBadRequest("the TaskRun is invalid")
 		c.finish("Succeeded", "a")
 		wantText(t, c.run().Succeeded().Reason, "CreateRunFailed")
 		c.wantUnfinished(want)

@@ -14,18 +14,15 @@ import (
 )
 
 // Guarantee 3: dependency order and outcome.
-// For every graph and every pattern of results, failures, skips, retries and
-// restarts: each task runs at most once, never before what it needs, and the run ends
-// as a simple interpreter says. The interpreter has no graph, no order and no memory
-// but what each task has come to; it looks at all tasks again and again until nothing
-// changes.
+// The test generates random pipelines with failures, skips, retries and controller crashes. The planner must start the
+// same tasks and reach the same outcome as a simple interpreter that re-evaluates every task until nothing changes.
 func TestRandomGraphsMatchTheReferenceInterpreter(t *testing.T) {
 	n := 300
 	if testing.Short() {
 		n = 100
 	}
 	for seed := range n {
-		g := newGamble(t, uint64(seed))
+		g := newRandomRun(t, uint64(seed))
 		g.play()
 		if t.Failed() {
 			t.Fatalf("seed %d:\n%s", seed, text(g.w.run.Spec.PipelineSpec))
@@ -33,45 +30,45 @@ func TestRandomGraphsMatchTheReferenceInterpreter(t *testing.T) {
 	}
 }
 
-// FuzzGraphs is the same for seeds that a fuzzer chooses.
+// FuzzGraphs compares the planner with the reference interpreter on pipelines generated from fuzzed seeds.
 func FuzzGraphs(f *testing.F) {
 	for seed := range uint64(20) {
 		f.Add(seed * 7919)
 	}
-	f.Fuzz(func(t *testing.T, seed uint64) { newGamble(t, seed).play() })
+	f.Fuzz(func(t *testing.T, seed uint64) { newRandomRun(t, seed).play() })
 }
 
-// A fate is what a task will do if it runs, and what the interpreter knows of it.
-type fate struct {
+// A modelTask holds a generated task, its predetermined outcome and its state in the reference interpreter.
+type modelTask struct {
 	*crds.PipelineTask
 
 	final   bool
-	needs   []string // of runAfter and of references
-	results []string // names of tasks whose result r it refers to, not in when
-	when    string   // task whose result it compares; empty: none
-	static  string   // "no" for a condition that never holds
+	needs   []string // dependencies, from runAfter and result references
+	results []string // tasks whose results this task's params use
+	when    string   // task whose result the when expression uses, if any
+	static  string   // "no" if a when expression is always false
 
-	outcome string // reason of the child
-	leaves  bool   // a result r
-	runs    int
+	outcome     string // condition reason that the child completes with
+	emitsResult bool   // whether the task can emit result r
+	runs        int
 
-	state  string // "", running, succeeded, failed, cancelled, skipped, invalid
-	reason crds.SkippingReason
-	left   bool // it has left its result
+	state   string // "", running, succeeded, failed, cancelled, skipped, invalid
+	reason  crds.SkippingReason
+	emitted bool // whether the task has emitted result r
 }
 
-type gamble struct {
+type randomRun struct {
 	t     *testing.T
 	r     *rand.Rand
 	w     *world
-	fates []*fate
-	by    map[string]*fate
+	tasks []*modelTask
+	by    map[string]*modelTask
 	crash bool
 }
 
-func newGamble(t *testing.T, seed uint64) *gamble {
+func newRandomRun(t *testing.T, seed uint64) *randomRun {
 	t.Helper()
-	g := &gamble{t: t, r: rand.New(rand.NewPCG(seed, 1)), by: map[string]*fate{}}
+	g := &randomRun{t: t, r: rand.New(rand.NewPCG(seed, 1)), by: map[string]*modelTask{}}
 	g.crash = g.chance(2)
 	spec := &crds.PipelineSpec{}
 	n, finals := 1+g.r.IntN(10), g.r.IntN(4)
@@ -81,16 +78,16 @@ func newGamble(t *testing.T, seed uint64) *gamble {
 	}
 	g.r.Shuffle(n, func(i, j int) { names[i], names[j] = names[j], names[i] })
 	for i := range n + finals {
-		f := g.newFate(names, i, n)
-		g.fates = append(g.fates, f)
+		f := g.newTask(names, i, n)
+		g.tasks = append(g.tasks, f)
 		g.by[f.Name] = f
 	}
-	order := slices.Clone(g.fates[:n])
+	order := slices.Clone(g.tasks[:n])
 	g.r.Shuffle(n, func(i, j int) { order[i], order[j] = order[j], order[i] })
 	for _, f := range order {
 		spec.Tasks = append(spec.Tasks, *f.PipelineTask)
 	}
-	for _, f := range g.fates[n:] {
+	for _, f := range g.tasks[n:] {
 		spec.Finally = append(spec.Finally, *f.PipelineTask)
 	}
 	run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: spec}}
@@ -99,11 +96,11 @@ func newGamble(t *testing.T, seed uint64) *gamble {
 	return g
 }
 
-func (g *gamble) chance(of int) bool { return g.r.IntN(of) == 0 }
+func (g *randomRun) chance(of int) bool { return g.r.IntN(of) == 0 }
 
-// newFate refers to tasks that come before it in names only.
-func (g *gamble) newFate(names []string, i, n int) *fate {
-	f := &fate{final: i >= n, runs: 1, leaves: !g.chance(4)}
+// newTask generates task i. It depends only on earlier tasks, which keeps the graph acyclic.
+func (g *randomRun) newTask(names []string, i, n int) *modelTask {
+	f := &modelTask{final: i >= n, runs: 1, emitsResult: !g.chance(4)}
 	f.PipelineTask = &crds.PipelineTask{TaskSpec: &crds.EmbeddedTask{TaskSpec: crds.TaskSpec{
 		Steps: []crds.Step{{Image: "x"}}, Results: []crds.TaskResult{{Name: "r"}},
 	}}}
@@ -135,7 +132,7 @@ func (g *gamble) newFate(names []string, i, n int) *fate {
 	return f
 }
 
-func (g *gamble) edge(f *fate, name string) {
+func (g *randomRun) edge(f *modelTask, name string) {
 	reference := "$(tasks." + name + ".results.r)"
 	if g.by[name].Matrix != nil {
 		reference = "$(tasks." + name + ".results.r[*])"
@@ -157,8 +154,8 @@ func (g *gamble) edge(f *fate, name string) {
 	}
 }
 
-// play lets everything happen in some order, until the run has ended.
-func (g *gamble) play() {
+// play applies random events until the run completes, and compares the planner with the interpreter after each.
+func (g *randomRun) play() {
 	for range 200 {
 		g.reconcile()
 		g.interpret()
@@ -175,15 +172,15 @@ func (g *gamble) play() {
 		g.t.Error("the run has not ended")
 	}
 	if p := g.w.reconcile(); len(p) != 1 || len(p[0].Actions) > 0 {
-		g.t.Errorf("a run that has ended: %v", p)
+		g.t.Errorf("got plans %v for a completed run, want no actions", p)
 	}
 	if most := 2 + 2*len(g.w.created); g.w.statuses > most && !g.crash {
 		g.t.Errorf("%d writes of the status for %d children", g.w.statuses, len(g.w.created))
 	}
 }
 
-// reconcile may die after each action, and begins again from what the server has.
-func (g *gamble) reconcile() {
+// reconcile simulates crashes by executing random prefixes of plans, then runs a full reconcile.
+func (g *randomRun) reconcile() {
 	for g.crash && g.chance(2) {
 		o := g.w.observe()
 		for range 3 {
@@ -202,8 +199,8 @@ func (g *gamble) reconcile() {
 	g.w.reconcile()
 }
 
-// event ends one child, or has a user end the run. It tells whether there was one.
-func (g *gamble) event() bool {
+// event completes or deletes random children, or cancels or stops the run. It returns false if no child is running.
+func (g *randomRun) event() bool {
 	var open []*dag.Child
 	for i := range g.w.children {
 		if !g.w.children[i].Done() {
@@ -214,7 +211,8 @@ func (g *gamble) event() bool {
 		return false
 	}
 	if g.w.run.Spec.Status == "" && g.chance(25) {
-		g.w.run.Spec.Status = []crds.PipelineRunSpecStatus{crds.PipelineRunSpecStatusStoppedRunFinally, crds.PipelineRunSpecStatusCancelledRunFinally, crds.PipelineRunSpecStatusCancelled}[g.r.IntN(3)]
+		g.w.run.Spec.Status = []crds.PipelineRunSpecStatus{crds.PipelineRunSpecStatusStoppedRunFinally,
+			crds.PipelineRunSpecStatusCancelledRunFinally, crds.PipelineRunSpecStatusCancelled}[g.r.IntN(3)]
 		return true
 	}
 	for range 1 + g.r.IntN(2) {
@@ -228,12 +226,12 @@ func (g *gamble) event() bool {
 		if c.Cancelled {
 			reason = "TaskRunCancelled"
 		}
-		if f.leaves && (reason == "Succeeded" || g.chance(2)) {
+		if f.emitsResult && (reason == "Succeeded" || g.chance(2)) {
 			results = append(results, crds.TaskRunResult{Name: "r", Value: crds.NewString("v")})
-			f.left = true
+			f.emitted = true
 		}
-		if reason != "Succeeded" && g.chance(10) && !f.left {
-			g.w.vanish(c.Name)
+		if reason != "Succeeded" && g.chance(10) && !f.emitted {
+			g.w.deleteChild(c.Name)
 			return true
 		}
 		g.w.end(c.Name, reason, results...)
@@ -241,9 +239,9 @@ func (g *gamble) event() bool {
 	return true
 }
 
-// interpret brings what the interpreter knows up to the children's state.
-func (g *gamble) interpret() {
-	for _, f := range g.fates {
+// interpret updates the interpreter's task states from the current children.
+func (g *randomRun) interpret() {
+	for _, f := range g.tasks {
 		if f.state == "running" {
 			f.state = g.stateOfRuns(f)
 		}
@@ -251,21 +249,21 @@ func (g *gamble) interpret() {
 	if g.w.run.Spec.Status == crds.PipelineRunSpecStatusCancelled {
 		return
 	}
-	settled := map[*fate]bool{}
-	for _, f := range g.fates {
+	settled := map[*modelTask]bool{}
+	for _, f := range g.tasks {
 		settled[f] = f.state != "" && f.state != "invalid"
 	}
 	for {
 		stopping := g.stopping()
-		for _, f := range g.fates {
+		for _, f := range g.tasks {
 			if !settled[f] && f.state != "invalid" && f.state != "skipped" {
 				f.state, f.reason = "", ""
 			}
 		}
 		for changed := true; changed; {
 			changed = false
-			for _, f := range g.fates {
-				if f.state == "" && g.judge(f, stopping) {
+			for _, f := range g.tasks {
+				if f.state == "" && g.decide(f, stopping) {
 					changed = true
 				}
 			}
@@ -274,14 +272,14 @@ func (g *gamble) interpret() {
 			break
 		}
 	}
-	for _, f := range g.fates {
+	for _, f := range g.tasks {
 		if f.state == "go" {
 			f.state = "running"
 		}
 	}
 }
 
-func (g *gamble) stateOfRuns(f *fate) string {
+func (g *randomRun) stateOfRuns(f *modelTask) string {
 	found, failed, cancelled := 0, false, false
 	for _, c := range g.w.children {
 		if c.PipelineTask != f.Name {
@@ -304,53 +302,53 @@ func (g *gamble) stateOfRuns(f *fate) string {
 	}
 }
 
-func (f *fate) over() bool { return f.state != "" && f.state != "running" && f.state != "go" }
+func (f *modelTask) over() bool { return f.state != "" && f.state != "running" && f.state != "go" }
 
-func (f *fate) bad() bool { return f.state == "failed" || f.state == "cancelled" }
+func (f *modelTask) bad() bool { return f.state == "failed" || f.state == "cancelled" }
 
-func (g *gamble) stopping() bool {
-	return slices.ContainsFunc(g.fates, func(f *fate) bool {
+func (g *randomRun) stopping() bool {
+	return slices.ContainsFunc(g.tasks, func(f *modelTask) bool {
 		return !f.final && (f.bad() && f.OnError == "" || f.state == "invalid")
 	})
 }
 
-// judge decides about a task that has not begun, if that can be done now.
-func (g *gamble) judge(f *fate, stopping bool) bool {
+// decide starts, skips or invalidates a pending task. It returns false if the task must keep waiting.
+func (g *randomRun) decide(f *modelTask, stopping bool) bool {
 	skip := func(reason crds.SkippingReason) bool {
 		f.state, f.reason = "skipped", reason
 		return true
 	}
-	waits, parent, fell := false, false, false
+	waits, parent, parentFailed := false, false, false
 	for _, name := range f.needs {
 		p := g.by[name]
 		waits = waits || !p.over()
 		parent = parent || p.state == "skipped" && p.reason != crds.SkippingReasonWhen && !f.final
-		fell = fell || p.bad() && p.OnError == "" && !f.final
+		parentFailed = parentFailed || p.bad() && p.OnError == "" && !f.final
 	}
 	if f.final {
-		for _, other := range g.fates {
+		for _, other := range g.tasks {
 			waits = waits || !other.final && !other.over()
 		}
 	}
-	early := g.early(f, stopping)
+	runSkipReason := g.runSkipReason(f, stopping)
 	switch {
-	case (waits || fell) && early != "":
-		return skip(early)
+	case (waits || parentFailed) && runSkipReason != "":
+		return skip(runSkipReason)
 	case waits && parent && len(f.When) == 0:
 		return skip(crds.SkippingReasonParentTasks)
 	case waits:
 		return false
 	}
-	state, reason := g.inTurn(f, parent)
-	if early != "" && state != "invalid" {
-		return skip(early)
+	state, reason := g.readyState(f, parent)
+	if runSkipReason != "" && state != "invalid" {
+		return skip(runSkipReason)
 	}
 	f.state, f.reason = state, reason
 	return true
 }
 
-// early is why a task of the graph is not begun, whatever it says itself.
-func (g *gamble) early(f *fate, stopping bool) crds.SkippingReason {
+// runSkipReason returns the reason for skipping f because the whole run is stopping, or "".
+func (g *randomRun) runSkipReason(f *modelTask, stopping bool) crds.SkippingReason {
 	switch {
 	case f.final:
 		return ""
@@ -365,8 +363,8 @@ func (g *gamble) early(f *fate, stopping bool) crds.SkippingReason {
 	}
 }
 
-// inTurn is for a task of which all that it needs is over.
-func (g *gamble) inTurn(f *fate, parent bool) (state string, reason crds.SkippingReason) {
+// readyState returns the next state of a task whose dependencies have all finished.
+func (g *randomRun) readyState(f *modelTask, parent bool) (state string, reason crds.SkippingReason) {
 	unknown := ""
 	if f.when != "" && !g.has(f.when) {
 		unknown = f.when
@@ -390,54 +388,55 @@ func (g *gamble) inTurn(f *fate, parent bool) (state string, reason crds.Skippin
 	}
 }
 
-func (g *gamble) has(name string) bool {
+func (g *randomRun) has(name string) bool {
 	f := g.by[name]
-	return f.left && (f.bad() || f.state == "succeeded")
+	return f.emitted && (f.bad() || f.state == "succeeded")
 }
 
-// compare holds the world to what the interpreter says.
-func (g *gamble) compare() {
+// compare checks the run's children, skipped tasks and condition against the interpreter.
+func (g *randomRun) compare() {
 	g.t.Helper()
-	for _, f := range g.fates {
-		made := 0
+	for _, f := range g.tasks {
+		created := 0
 		for _, name := range g.w.created {
 			if name == "run-"+f.Name || strings.HasPrefix(name, "run-"+f.Name+"-") {
-				made++
+				created++
 			}
 		}
 		want := 0
 		if f.state == "running" || f.bad() || f.state == "succeeded" {
 			want = f.runs
 		}
-		if made != want {
-			g.t.Errorf("task %s has %d runs and must have %d: it is %s %s", f.Name, made, want, f.state, f.reason)
+		if created != want {
+			g.t.Errorf("task %s has %d runs and must have %d: it is %s %s", f.Name, created, want, f.state, f.reason)
 		}
 	}
 	if g.w.run.Spec.Status == crds.PipelineRunSpecStatusCancelled {
 		return
 	}
-	for _, f := range g.fates {
+	for _, f := range g.tasks {
 		i := slices.IndexFunc(g.w.run.Status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == f.Name })
 		var reason crds.SkippingReason
 		if i >= 0 {
 			reason = g.w.run.Status.SkippedTasks[i].Reason
 		}
-		if early := g.early(f, g.stopping()); g.w.run.IsDone() && f.state == "skipped" && early != "" {
-			f.reason = early
+		if runSkipReason := g.runSkipReason(f, g.stopping()); g.w.run.IsDone() && f.state == "skipped" && runSkipReason != "" {
+			f.reason = runSkipReason
 		}
 		if reason != f.reason {
 			g.t.Errorf("task %s is skipped because %q, and the interpreter says %q", f.Name, reason, f.reason)
 		}
 	}
 	if want, done := g.end(); done != g.w.run.IsDone() || done && want != g.w.run.Succeeded().Reason {
-		g.t.Errorf("the run is done: %t, %s %s; the interpreter says %t, %s", g.w.run.IsDone(), g.w.run.Succeeded().Reason, g.w.run.Succeeded().Message, done, want)
+		g.t.Errorf("the run is done: %t, %s %s; the interpreter says %t, %s", g.w.run.IsDone(),
+			g.w.run.Succeeded().Reason, g.w.run.Succeeded().Message, done, want)
 	}
 }
 
-// end is the reason with which the run ends, once all is over.
-func (g *gamble) end() (reason string, done bool) {
+// end returns the run's expected final reason, and whether all tasks have finished.
+func (g *randomRun) end() (reason string, done bool) {
 	count := map[string]int{}
-	for _, f := range g.fates {
+	for _, f := range g.tasks {
 		if !f.over() {
 			return "", false
 		}

@@ -15,9 +15,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// The previous release started this run and stopped at each point of creating its
-// matrix. It merged the first two include entries, hashed the index into long names
-// and did not expand param values.
+// An earlier release started this run and created zero, one or both matrix children. The run must keep that release's behaviour:
+// the first two include entries are merged, long child names hash the index, and param values are not expanded.
 func TestLegacyRunCompletes(t *testing.T) {
 	names := []string{
 		"rrrrrrrrrrrrrrrrrrrrrrrrrrrrrrrfa85bc3e53ff9608682883b906660db3",
@@ -50,7 +49,8 @@ status:
       taskSpec: {steps: [{image: x, script: $(params.greeting), args: ["$(tasks.mmmmmmmmmmmmmmmmmmmmmmmmmmmmmm.results.r[*])"]}]}
 `))
 		for _, name := range names[:existing] {
-			w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: name, UID: types.UID(name), PipelineTask: w.run.Status.PipelineSpec.Tasks[0].Name})
+			w.children = append(w.children,
+				dag.Child{Kind: crds.KindTaskRun, Name: name, UID: types.UID(name), PipelineTask: w.run.Status.PipelineSpec.Tasks[0].Name})
 		}
 		w.reconcile()
 		if !slices.Equal(w.created, names[existing:]) {
@@ -138,7 +138,7 @@ status:
   conditions: [{type: Succeeded, status: Unknown, reason: Started}]
   pipelineSpec:`
 
-// The expected values are those that release 383e0e7 gives.
+// A run that an earlier release started must give its steps the same param values as that release did.
 func TestLegacyRunKeepsParamValues(t *testing.T) {
 	want := map[string]string{
 		"string": "dflt", "required": "from-run", "undeclared": "from-run r0 r1 ra", "passed": "own-from-run r0 r1",
@@ -146,7 +146,7 @@ func TestLegacyRunKeepsParamValues(t *testing.T) {
 		"matrix-0": "linux dflt", "matrix-1": "mac included", "final": "dflt",
 	}
 	pipeline := legacyPipeline
-	for depth := range 3 { // of nesting
+	for depth := range 3 {
 		w := newWorld(t, parse(t, legacyRun+pipeline))
 		for w.reconcile(); len(w.pipelines) > 0; w.reconcile() {
 			w = newWorld(t, w.pipelines[w.run.Name+"-inner"])

@@ -15,8 +15,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// crafted are runs of many parts of two kinds, whose product would keep a worker for
-// minutes.
+// crafted builds runs with two lists of n items each. A nested loop over both lists could block a worker for minutes.
 var crafted = map[string]func(n int, run *crds.PipelineRun, spec *crds.PipelineSpec){
 	"taskRunSpecs and tasks": func(n int, run *crds.PipelineRun, spec *crds.PipelineSpec) {
 		for i := range n {
@@ -45,8 +44,7 @@ var crafted = map[string]func(n int, run *crds.PipelineRun, spec *crds.PipelineS
 	},
 }
 
-// Whatever a run is made of, its first plan takes work that grows with its size. It is
-// the work of the thread that is measured, so that a busy machine does not matter.
+// The test measures thread CPU time, so load on the machine does not affect it.
 func TestCraftedRunIsPlannedInLinearTime(t *testing.T) {
 	for name, craft := range crafted {
 		t.Run(name, func(t *testing.T) {
@@ -56,7 +54,8 @@ func TestCraftedRunIsPlannedInLinearTime(t *testing.T) {
 				run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{}}}
 				run.Name = "run"
 				craft(n, run, run.Spec.PipelineSpec)
-				o := planner.Observation{Run: run, Definitions: check.Definitions{Tasks: map[string]check.LocalTask{"x": {Spec: &crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}}}}
+				o := planner.Observation{Run: run,
+					Definitions: check.Definitions{Tasks: map[string]check.LocalTask{"x": {Spec: &crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}}}}
 				best := time.Hour
 				for range 3 {
 					from := threadTime()
@@ -75,7 +74,7 @@ func TestCraftedRunIsPlannedInLinearTime(t *testing.T) {
 	}
 }
 
-// What a matrix gives all its runs together is limited as all that is put in for values.
+// The params of all matrix combinations together count against the size limit for variable substitution.
 func TestMatrixOverTheMemoryBudgetIsRejected(t *testing.T) {
 	wide := &crds.Matrix{Params: crds.Params{{Name: "p", Value: crds.NewArray(strings.Split(strings.Repeat("a,", 255)+"a", ",")...)}}}
 	included := &crds.Matrix{Params: wide.Params}
@@ -88,7 +87,8 @@ func TestMatrixOverTheMemoryBudgetIsRejected(t *testing.T) {
 	}
 	embedded := &crds.EmbeddedTask{TaskSpec: crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}
 	for name, matrix := range map[string]*crds.Matrix{"include": included, "product": product} {
-		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", TaskSpec: embedded, Matrix: matrix}}}}}
+		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a",
+			TaskSpec: embedded, Matrix: matrix}}}}}
 		run.Name = "run"
 		if p := plan(planner.Observation{Run: run}, time.Unix(1, 0), Config{}); !strings.Contains(p.String(), "too large") {
 			t.Errorf("%s: %s", name, p)

@@ -22,7 +22,7 @@ spec: {params: [{name: need}], tasks: [{name: t, taskSpec: {steps: [{image: x}]}
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			cl := newCluster(t, pipeline, "apiVersion: tekton.dev/v1\nkind: PipelineRun\nmetadata: {name: run, generateName: nightly-}\nspec: "+c.spec)
-			time.Sleep(3 * time.Second) // a younger run waits for a missing Pipeline
+			time.Sleep(3 * time.Second) // a newly created run waits briefly for a missing Pipeline
 			cl.settleAll()
 			if run := cl.run(); run.Succeeded().Reason != c.reason || fmt.Sprint(run.Labels) != c.labels || len(run.Status.ChildReferences) > 0 {
 				t.Errorf("%s: want %s with %s and no children, got %s", c.spec, c.reason, c.labels, text(run))

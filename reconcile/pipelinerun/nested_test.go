@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-// settleAll reconciles every PipelineRun that there is until none has anything to do.
+// settleAll reconciles all PipelineRuns until no reconcile makes an API call.
 func (c *cluster) settleAll() {
 	c.t.Helper()
 	for range 100 {
@@ -33,7 +33,7 @@ func (c *cluster) settleAll() {
 			return
 		}
 	}
-	c.t.Fatal("does not settle")
+	c.t.Fatal("the reconciler is still making API calls after 100 rounds")
 }
 
 func (c *cluster) pipelineRun(name string) *crds.PipelineRun {
@@ -48,7 +48,8 @@ func (c *cluster) pipelineRun(name string) *crds.PipelineRun {
 }
 
 func pipelineOfOne(name, task string) string {
-	return fmt.Sprintf("apiVersion: tekton.dev/v1\nkind: Pipeline\nmetadata: {name: %s}\nspec: {params: [{name: next, default: none}], tasks: [%s]}", name, task)
+	return fmt.Sprintf("apiVersion: tekton.dev/v1\nkind: Pipeline\nmetadata: {name: %s}\nspec: {params: [{name: next, default: none}], tasks: [%s]}",
+		name, task)
 }
 
 const outerRun = `
@@ -59,33 +60,36 @@ spec: {pipelineRef: {name: outer}}
 `
 
 // Guarantee 9: nested pipelines.
-// The run of a pipeline within a pipeline is a child like others: made once, known by
-// its owner, told of, its results read; it carries the labels of its own pipeline.
+// A nested PipelineRun is labelled with its own Pipeline, appears in childReferences and passes results to later tasks.
 func TestNestedPipelineRunsAsAChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t,
-			pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}, {name: b, params: [{name: p, value: $(tasks.a.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}"),
-			"apiVersion: tekton.dev/v1\nkind: Pipeline\nmetadata: {name: inner}\nspec: {tasks: [{name: c, taskSpec: {results: [{name: r}], steps: [{image: x}]}}], results: [{name: r, value: $(tasks.c.results.r)}]}",
+			pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}, "+
+				"{name: b, params: [{name: p, value: $(tasks.a.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}"),
+			"apiVersion: tekton.dev/v1\nkind: Pipeline\nmetadata: {name: inner}\n"+
+				"spec: {tasks: [{name: c, taskSpec: {results: [{name: r}], steps: [{image: x}]}}], results: [{name: r, value: $(tasks.c.results.r)}]}",
 			outerRun)
 		c.settleAll()
 		inner := c.pipelineRun("run-a")
-		for label, want := range map[string]string{crds.LabelPipeline: "inner", runinfo.LabelPipelineRun: "run", runinfo.LabelPipelineTask: "a", "tekton.dev/memberOf": "tasks"} {
+		for label, want := range map[string]string{crds.LabelPipeline: "inner", runinfo.LabelPipelineRun: "run",
+			runinfo.LabelPipelineTask: "a", "tekton.dev/memberOf": "tasks"} {
 			if got := inner.Labels[label]; got != want {
 				t.Errorf("%s is %q, want %q", label, got, want)
 			}
 		}
-		if got := c.taskRun("run-a-c").Labels; got[runinfo.LabelPipelineRun] != "run-a" || got[crds.LabelPipeline] != "inner" || got[runinfo.LabelPipelineTask] != "c" || got[defaulting.LabelManagedBy] != "tekton-pipelines" {
+		if got := c.taskRun("run-a-c").Labels; got[runinfo.LabelPipelineRun] != "run-a" || got[crds.LabelPipeline] != "inner" ||
+			got[runinfo.LabelPipelineTask] != "c" || got[defaulting.LabelManagedBy] != "tekton-pipelines" {
 			t.Errorf("labels of the TaskRun: %v", got)
 		}
-		c.patch(crds.ResourceTaskRuns, "run-a-c", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
-		c.ends("run-a-c", corev1.ConditionTrue, "Succeeded")
+		c.succeedsWith("run-a-c", "x")
 		c.settleAll()
 		if got := c.taskRun("run-b").Spec.Params[0].Value.StringVal; got != "x" {
-			t.Errorf("the result of the pipeline within is %q", got)
+			t.Errorf("got nested pipeline result %q, want x", got)
 		}
-		c.ends("run-b", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 		c.settleAll()
-		if run := c.run(); run.Succeeded().Status != corev1.ConditionTrue || len(run.Status.ChildReferences) != 2 || run.Status.ChildReferences[0].Kind != crds.KindPipelineRun {
+		if run := c.run(); run.Succeeded().Status != corev1.ConditionTrue || len(run.Status.ChildReferences) != 2 ||
+			run.Status.ChildReferences[0].Kind != crds.KindPipelineRun {
 			t.Errorf("%+v", run.Status)
 		}
 	})
@@ -95,12 +99,13 @@ func TestNestedPipelineRunsAsAChild(t *testing.T) {
 // Cancellation reaches a nested run and its TaskRun. Neither PipelineRun waits for the TaskRun.
 func TestCancelReachesNestedPipelines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}"), pipelineOfOne("inner", "{name: c, taskSpec: {steps: [{image: x}]}}"), outerRun)
+		c := newCluster(t, pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}"),
+			pipelineOfOne("inner", "{name: c, taskSpec: {steps: [{image: x}]}}"), outerRun)
 		c.settleAll()
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 		c.settleAll()
 		if got := c.taskRun("run-a-c").Spec.Status; got != crds.TaskRunSpecStatusCancelled {
-			t.Errorf("the TaskRun is asked %q", got)
+			t.Errorf("the TaskRun has spec.status %q, want it cancelled", got)
 		}
 		for _, name := range []string{"run", "run-a"} {
 			if got := c.pipelineRun(name).Succeeded().Reason; got != "Cancelled" {
@@ -111,43 +116,41 @@ func TestCancelReachesNestedPipelines(t *testing.T) {
 }
 
 // Guarantee 9: nested pipelines.
-// A pipeline that is within itself ends with a reason, and not with ever more runs: by
-// its name at once, through others, through a parameter, and by a depth where names tell
-// nothing.
+// A Pipeline that refers to itself, directly or indirectly, must fail instead of creating runs forever.
 func TestRecursivePipelineFails(t *testing.T) {
 	again := func(name string) string {
 		return fmt.Sprintf("{name: a, params: [{name: next, value: $(params.next)}], pipelineRef: %s}", name)
 	}
 	const byParam = "{resolver: cluster, params: [{name: kind, value: pipeline}, {name: namespace, value: default}, {name: name, value: $(params.next)}]}"
 	for name, one := range map[string]struct {
-		pipelines []string
-		runs      int
-		says      string
+		pipelines   []string
+		runs        int
+		wantMessage string
 	}{
 		"itself":  {[]string{pipelineOfOne("outer", again("{name: outer}"))}, 1, "outer runs outer"},
 		"another": {[]string{pipelineOfOne("outer", again("{name: other}")), pipelineOfOne("other", again("{name: outer}"))}, 2, "outer runs other runs outer"},
-		// The first level may be another Pipeline of that name, in the resolver's default namespace.
+		// The resolver's default namespace could hold a different Pipeline named outer, so the cycle is detected one level later.
 		"default namespace": {[]string{pipelineOfOne("outer", again("{resolver: cluster, params: [{name: name, value: outer}]}"))}, 2, "outer runs outer"},
 		"a parameter":       {[]string{strings.Replace(pipelineOfOne("outer", again(byParam)), "none", "outer", 1)}, 1, "outer runs outer"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, append(one.pipelines, outerRun)...)
 			c.settleAll()
-			var said []string
+			var messages []string
 			for name := range c.Objects[crds.ResourcePipelineRuns] {
 				if condition := c.pipelineRun(name).Succeeded(); condition.Status == corev1.ConditionFalse {
-					said = append(said, condition.Reason+condition.Message)
+					messages = append(messages, condition.Reason+condition.Message)
 				}
 			}
-			if len(said) != one.runs || !strings.Contains(strings.Join(said, "\n"), "PipelineInvalidGraph") || !strings.Contains(strings.Join(said, "\n"), one.says) {
-				t.Errorf("%s: %d runs say %q", name, len(said), said)
+			if len(messages) != one.runs || !strings.Contains(strings.Join(messages, "\n"), "PipelineInvalidGraph") ||
+				!strings.Contains(strings.Join(messages, "\n"), one.wantMessage) {
+				t.Errorf("%s: %d runs say %q", name, len(messages), messages)
 			}
 		})
 	}
 }
 
-// Embedded pipelines have no names to tell them apart: what is within itself there would
-// have no end as a document, and is as deep as it is.
+// Embedded pipelines have no names for cycle detection to compare, so only the depth limit applies to them.
 func TestNestingDepthIsLimited(t *testing.T) {
 	for depth, want := range map[int]corev1.ConditionStatus{check.MaxNesting: corev1.ConditionUnknown, check.MaxNesting + 1: corev1.ConditionFalse} {
 		synctest.Test(t, func(t *testing.T) {

@@ -87,13 +87,13 @@ func (c objectCluster) DeleteObject(ctx context.Context, object *metav1.PartialO
 
 func TestOwnPVCThatFillsTheQuotaDoesNotBlockTheRun(t *testing.T) {
 	c := newObjectCluster(t, "", withClaim)
-	c.refuse = overQuota("taskruns") // so that the next reconcile creates the PVC again
+	c.createErr = overQuota("taskruns") // so that the next reconcile creates the PVC again
 	if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || len(c.names(planner.KindPVC)) != 1 {
 		t.Fatalf("got the PVCs %v and the error %v, want one PVC", c.names(planner.KindPVC), err)
 	}
-	c.refuse, c.ClaimError = nil, overQuota("persistentvolumeclaims")
+	c.createErr, c.ClaimError = nil, overQuota("persistentvolumeclaims")
 	c.settle(nil)
-	if !slices.Equal(c.made, []string{"run-a"}) {
-		t.Errorf("created the TaskRuns %v, want run-a; the run reports %q", c.made, c.run().Succeeded().Message)
+	if !slices.Equal(c.created, []string{"run-a"}) {
+		t.Errorf("created the TaskRuns %v, want run-a; the run reports %q", c.created, c.run().Succeeded().Message)
 	}
 }

@@ -30,7 +30,8 @@ func TestLimitsStartTasksInOrder(t *testing.T) {
 		tasks: [{name: m, MATRIX, STEPS}, {name: z, STEPS}, {name: a, STEPS}, {name: use, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}],
 		finally: [{name: f, MATRIX, params: [{name: p, value: $(tasks.status)}], STEPS}]}`)
 	c.wantUnfinished("m-0 m-1 z")
-	c.wantCondition(`Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 5, Skipped: 0; 1 waiting for millrace.dev/max-parallel=3; 2 of task "m" waiting for millrace.dev/matrix-max-parallel=2`)
+	c.wantCondition(`Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 5, Skipped: 0; ` +
+		`1 waiting for millrace.dev/max-parallel=3; 2 of task "m" waiting for millrace.dev/matrix-max-parallel=2`)
 	c.finish("Succeeded", "m-1")
 	c.wantUnfinished("m-0 m-2 z")
 	c.finish("Succeeded", "m-0", "m-2")
@@ -70,14 +71,17 @@ func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 		"graceful stop":    {stop, "Succeeded", "Succeeded", "Cancelled", "Completed None", fmt.Sprintf(skipped, crds.SkippingReasonGracefullyStopped)},
 		"tasks timeout": {func(*cluster) { time.Sleep(time.Minute) }, "Succeeded", "Succeeded", "PipelineRunTimeout", "Completed None",
 			"m: PipelineRun Tasks timeout has been reached; use: Parent Tasks were skipped; results: Results were missing"},
-		"ignored failure": {stop, "Succeeded", "FailureIgnored", "Cancelled", "Failed Failed", "use: PipelineRun was gracefully stopped; results: Results were missing"},
+		"ignored failure": {stop, "Succeeded", "FailureIgnored", "Cancelled", "Failed Failed",
+			"use: PipelineRun was gracefully stopped; results: Results were missing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := startControlledRun(t, twoCombinationsAtATime, `timeouts: {pipeline: 1h, tasks: 1m}, pipelineSpec: {
 					results: [{name: all, type: array, value: "$(tasks.m.results.r[*])"}],
-					tasks: [{name: m, onError: continue, MATRIX, STEPS}, {name: other, STEPS}, {name: use, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}],
-					finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.m.status)}], STEPS}, {name: results, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}]}`)
+					tasks: [{name: m, onError: continue, MATRIX, STEPS}, {name: other, STEPS}, `+
+					`{name: use, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}],
+					finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.m.status)}], STEPS}, `+
+					`{name: results, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}]}`)
 				tc.event(c)
 				c.finish(tc.other, "other")
 				c.finish("Succeeded", "m-0")
@@ -100,15 +104,16 @@ func TestMatrixFailsIfItsInputIsDeleted(t *testing.T) {
 	c.finish("Succeeded", "a")
 	c.Remove(crds.ResourceTaskRuns, "run-a")
 	c.finish("Succeeded", "m-0", "m-1")
-	c.wantCondition(`CreateRunFailed: pipeline task "m": cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered`)
+	c.wantCondition(`CreateRunFailed: pipeline task "m": cannot start the remaining combinations, ` +
+		`because a result that they use was deleted or the limit on combinations was lowered`)
 }
 
-// A process creates c and dies before it records c. Its successor does not see c in the cache, but
-// sees that first is ready, which precedes c.
+// The leader creates task c's TaskRun and crashes before recording it. The next leader's cache lacks that TaskRun,
+// but it must still count towards max-parallel.
 func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
 	c := startControlledRun(t, twoAtATime, `pipelineSpec: {tasks: [
 		{name: first, runAfter: [b], STEPS}, {name: second, runAfter: [b], STEPS}, {name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
-	c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+	c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 	c.Faults[len(c.Calls)] = fakeapi.LostReply
 	c.frozen = true
 	if _, err := c.rec.Reconcile(t.Context(), runKey); err == nil {
@@ -116,7 +121,7 @@ func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
 	}
 	c.frozen, c.late = false, nil // the cache never learns of c
 	c.restart()
-	c.ends("run-b", corev1.ConditionTrue, "Succeeded")
+	c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 	must(c.rec.Reconcile(t.Context(), runKey))
 	c.wantUnfinished("c first")
 }
@@ -157,18 +162,19 @@ func TestLimitsHoldDespiteFaults(t *testing.T) {
 
 func TestRejectedCombinationKeepsItsSlot(t *testing.T) {
 	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}]}`)
-	c.ends("run-m-0", corev1.ConditionTrue, "Succeeded")
-	c.refuse = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, "run-m-2", errors.New("exceeded quota"))
+	c.setCondition("run-m-0", corev1.ConditionTrue, "Succeeded")
+	c.createErr = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, "run-m-2", errors.New("exceeded quota"))
 	must(c.rec.Reconcile(t.Context(), runKey))
 	wantText(t, text(len(c.run().Status.ChildReferences)), "2")
-	c.refuse = nil
+	c.createErr = nil
 	c.settle(nil)
 	c.wantUnfinished("m-1 m-2")
 }
 
 func TestFinallyTimeoutSkipsWhatWaitsForASlot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startControlledRun(t, twoAtATime, `timeouts: {pipeline: 1h, finally: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, MATRIX, STEPS}, {name: g, STEPS}]}`)
+		c := startControlledRun(t, twoAtATime,
+			`timeouts: {pipeline: 1h, finally: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, MATRIX, STEPS}, {name: g, STEPS}]}`)
 		c.finish("Succeeded", "a")
 		time.Sleep(time.Minute)
 		c.settle(nil)
@@ -186,7 +192,7 @@ func BenchmarkLimitedMatrix(b *testing.B) {
 			defer runtime.UnlockOSThread()
 			var spent time.Duration
 			for b.Loop() {
-				spent += wholeLife(b, wideMatrix(n), n+1)
+				spent += reconcilerCPUTime(b, wideMatrix(n), n+1)
 			}
 			b.ReportMetric(float64(spent.Microseconds())/float64(b.N*n), "cpu-µs/combination")
 		})
@@ -213,8 +219,9 @@ func TestLimitedMatrixCostsOneCreateAndOneAppendPerCombination(t *testing.T) {
 		c.finish("Succeeded", fmt.Sprintf("m-%d", i))
 	}
 	c.wantCondition("Succeeded: Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0")
-	wantText(t, fmt.Sprintf("%d calls, %d decoded", len(c.Calls)-calls, c.decodedTRs), "113 calls, 1 decoded") // 56 creates, 56 status writes, and the final one
-	if got := c.appends - appends; got < 52 {                                                                  // the whole list is sent only when its capacity grows
+	// Expect 56 creates, 56 status writes and the final status write.
+	wantText(t, fmt.Sprintf("%d calls, %d decoded", len(c.Calls)-calls, c.decodedTRs), "113 calls, 1 decoded")
+	if got := c.appends - appends; got < 52 { // childReferences is sent in full only when the slice is reallocated
 		t.Errorf("only %d of 56 status writes append to childReferences", got)
 	}
 }
@@ -235,7 +242,7 @@ func TestRerunStartsTheMissingCombinations(t *testing.T) {
 			c.emitsList("run-list")
 			c.settle(nil)
 			stop(c)
-			c.finish("Succeeded", "m-0", "m-1") // they complete before they notice the cancellation
+			c.finish("Succeeded", "m-0", "m-1") // both TaskRuns complete before the cancellation takes effect
 			c.rerun("run", "again")
 			wantText(t, c.step("again"), "again-m-2 again-m-3 again-other")
 			c.succeeds("again-m-2", "r")
@@ -252,12 +259,14 @@ func TestPrestartPredictsOnlyWhatGetsASlot(t *testing.T) {
 	for _, tc := range []struct{ annotations, tasks, want string }{
 		{`millrace.dev/max-parallel: "1"`, `{name: b, runAfter: [a], STEPS}, {name: c, runAfter: [a], STEPS}`, "b"},
 		{`millrace.dev/max-parallel: "1"`, `{name: held, STEPS}, {name: b, runAfter: [a], STEPS}`, ""},
-		{`millrace.dev/max-parallel: "1"`, `{name: custom, runAfter: [a], taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: b, runAfter: [a], STEPS}`, ""},
+		{`millrace.dev/max-parallel: "1"`,
+			`{name: custom, runAfter: [a], taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: b, runAfter: [a], STEPS}`, ""},
 		{twoAtATime, `{name: running, STEPS}, {name: m, runAfter: [a], MATRIX, STEPS}`, "m-0"},
 		{twoCombinationsAtATime, `{name: m, runAfter: [a], MATRIX, STEPS}, {name: b, runAfter: [a], STEPS}`, "m-0 m-1 b"},
 		{twoCombinationsAtATime, `{name: m, MATRIX, STEPS}, {name: b, runAfter: [m], STEPS}`, ""},
 	} {
-		c, f := newCluster(t, controlledRun(tc.annotations+`, millrace.dev/prestart: "true"`, `pipelineSpec: {tasks: [{name: a, STEPS}, `+tc.tasks+`]}`)), &fakePrestarter{}
+		c, f := newCluster(t, controlledRun(tc.annotations+`, millrace.dev/prestart: "true"`, `pipelineSpec: {tasks: [{name: a, STEPS}, `+tc.tasks+`]}`)),
+			&fakePrestarter{}
 		c.rec.parts.Prestart = f
 		c.settle(nil)
 		got := make([]string, 0, len(f.upcoming))

@@ -19,9 +19,11 @@ func TestParamsAreSubstituted(t *testing.T) {
 		"run beats embedded default":      {run: "{name: p, value: staging}", embedded: "{name: p, default: production}", want: "staging"},
 		"pipeline beats embedded default": {pipeline: "{name: p, default: outer}", embedded: "{name: p, default: inner}", want: "outer"},
 		"pipeline task beats run":         {run: "{name: p, value: run}", task: "{name: p, value: $(params.p)-task}", want: "run-task"},
-		"default refers to params":        {run: "{name: r, value: a}", pipeline: "{name: p, default: $(params.q)/c}, {name: q, default: $(params.r)/b}", want: "a/b/c"},
-		"context in a value":              {run: "{name: p, value: $(context.pipelineRun.name)-$(context.taskRun.name)}", want: "run-$(context.taskRun.name)"},
-		"object keys merge":               {run: "{name: p, value: {a: run, b: run}}", task: "{name: p, value: {a: task}}", script: "$(params.p.a) $(params.p.b)", want: "task run"},
+		"default refers to params": {run: "{name: r, value: a}",
+			pipeline: "{name: p, default: $(params.q)/c}, {name: q, default: $(params.r)/b}", want: "a/b/c"},
+		"context in a value": {run: "{name: p, value: $(context.pipelineRun.name)-$(context.taskRun.name)}", want: "run-$(context.taskRun.name)"},
+		"object keys merge": {run: "{name: p, value: {a: run, b: run}}", task: "{name: p, value: {a: task}}",
+			script: "$(params.p.a) $(params.p.b)", want: "task run"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, parse(t, fmt.Sprintf(`
@@ -55,8 +57,8 @@ func TestInvalidDefaultsAreNamed(t *testing.T) {
 }
 
 // Guarantee 2: results are never expanded.
-// A result forms no reference, alone or with the text around it, on any path to a
-// TaskRun. The author's reference beside it is still expanded.
+// A result value must not be interpreted as a $(...) reference, either alone or joined with the surrounding text.
+// References that the pipeline's author wrote in the same string are still expanded.
 func TestResultsAreNeverExpanded(t *testing.T) {
 	const result = "$(tasks.a.results.r)"
 	for _, c := range []struct{ template, value string }{
@@ -87,7 +89,7 @@ spec:
 `, "$(credentials.path) "+c.template))
 			cl.settleAll()
 			cl.patch(crds.ResourceTaskRuns, "run-a", fmt.Sprintf(`{"status":{"results":[{"name":"r","type":"string","value":%q}]}}`, c.value))
-			cl.ends("run-a", "True", "Succeeded")
+			cl.setCondition("run-a", "True", "Succeeded")
 			cl.settleAll()
 			v := variables.New().With(map[string]string{"params.secret": "hidden", "workspaces.w.path": "/w", "credentials.path": "/creds"})
 			for _, name := range []string{"run-script", "run-param", "run-matrix", "run-nested-t"} {
@@ -115,7 +117,7 @@ spec:
     params: [{name: kind, value: pipeline}, {name: name, value: $(params.which)}, {name: namespace, value: $(context.pipelineRun.namespace)}]
 `)
 		c.settleAll()
-		c.ends("run-a", "True", "Succeeded")
+		c.setCondition("run-a", "True", "Succeeded")
 		c.settleAll()
 		if run := c.run(); run.Succeeded().Status != "True" || run.Labels[crds.LabelPipeline] != "p" || len(run.Status.Annotations) > 0 {
 			t.Errorf("got %s", text(run))
@@ -144,7 +146,7 @@ spec:
 	}
 }
 
-func TestRunValueThatRefersToAParam(t *testing.T) {
+func TestParamReferenceInARunValueExpandsOnlyWithPipelineRef(t *testing.T) {
 	const task = "params: [{name: v, value: $(params.p)}], taskSpec: {steps: [{image: x}]}"
 	for referenced, want := range map[bool]string{false: "$(params.q)", true: "other"} {
 		w := newWorld(t, parse(t, `

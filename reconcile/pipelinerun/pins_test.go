@@ -22,7 +22,7 @@ import (
 type remoteCluster struct {
 	objectCluster
 
-	commit  int  // of the branch; 0 if the repository is gone
+	commit  int  // the branch's head; 0 if the repository was deleted
 	revoked bool // the verifier rejects every Pipeline
 	signed  bool // the verifier rejects Pipelines without the annotation "signature"
 }
@@ -48,7 +48,8 @@ func (c *remoteCluster) fetch(_ context.Context, q resolution.Query) ([]byte, re
 	document := fmt.Sprintf("{apiVersion: tekton.dev/v1, kind: Task, spec: {description: commit %d, steps: [{image: x}]}}", c.commit)
 	if q.Kind == crds.KindPipeline {
 		document = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p, labels: {team: a}, annotations: {signature: s}}, spec: {
-  tasks: [{name: a, taskRef: &ref {resolver: git, params: [{name: path, value: t}]}}, {name: b, runAfter: [a], taskRef: *ref, matrix: {params: [{name: os, value: [one, two]}]}}],
+  tasks: [{name: a, taskRef: &ref {resolver: git, params: [{name: path, value: t}]}}, ` +
+			`{name: b, runAfter: [a], taskRef: *ref, matrix: {params: [{name: os, value: [one, two]}]}}],
   finally: [{name: cleanup, taskRef: *ref}]}}`
 		if c.signed && c.commit > 1 {
 			document = strings.Replace(document, "team: a", "team: b", 1)
@@ -94,7 +95,7 @@ func TestChildrenUseThePinnedTaskDespiteACrash(t *testing.T) {
 			clear(c.Faults)
 			c.commit = 0
 			c.restart()
-			c.ends("run-a", "True", "Succeeded")
+			c.setCondition("run-a", "True", "Succeeded")
 			c.complete("run")
 			for _, child := range []string{"run-a", "run-b-0", "run-b-1", "run-cleanup"} {
 				if got := c.taskOf(child); got != "commit 1 from 1" {
@@ -108,14 +109,14 @@ func TestChildrenUseThePinnedTaskDespiteACrash(t *testing.T) {
 	}
 }
 
-// Releases without pins left such runs.
+// Earlier releases did not store (pin) resolved Tasks, so the children of their runs must fetch the Task themselves.
 func TestChildWithoutAPinResolvesItsTask(t *testing.T) {
 	c := newRemoteCluster(t, "run")
 	c.rec.parts.Pins = nil
 	c.settle(nil)
 	c.commit = 2
 	c.restart()
-	c.ends("run-a", "True", "Succeeded")
+	c.setCondition("run-a", "True", "Succeeded")
 	c.complete("run")
 	if got, reason := c.taskOf("run-cleanup"), c.run().Succeeded().Reason; got != "commit 2 from 2" || reason != "Succeeded" {
 		t.Errorf("cleanup has %s, and the run is %s", got, reason)
@@ -124,12 +125,12 @@ func TestChildWithoutAPinResolvesItsTask(t *testing.T) {
 
 func TestRunWaitsWhileItsPinIsRejected(t *testing.T) {
 	c := newRemoteCluster(t, "run")
-	c.refuse = apierrors.NewForbidden(schema.GroupResource{}, "pin", errors.New("exceeded quota"))
+	c.createErr = apierrors.NewForbidden(schema.GroupResource{}, "pin", errors.New("exceeded quota"))
 	must(c.rec.Reconcile(t.Context(), runKey))
 	if run := c.run(); run.HasStarted() || !strings.Contains(run.Succeeded().Message, "exceeded quota") {
 		t.Fatalf("got %+v", run.Status)
 	}
-	c.refuse = nil
+	c.createErr = nil
 	if ran := c.complete("run"); ran != "a b-0 b-1 cleanup" {
 		t.Errorf("ran %s", ran)
 	}
@@ -158,7 +159,7 @@ func TestRerunVerifiesItsPipelineAgain(t *testing.T) {
 		c.commit, c.signed, c.revoked = test.commit, test.signed, test.revoked
 		c.restart()
 
-		// The source and its pins are deleted while the rerun is pending.
+		// Delete the original run and its stored definitions (pins) while the rerun is pending.
 		sourcePins := c.names(crds.ResourceResolutionRequests)
 		c.apply(fmt.Sprintf(remoteRun, "run", "", crds.AnnotationRerunOf+": first"))
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"PipelineRunPending"}}`)
@@ -190,10 +191,11 @@ func TestRerunInheritsMetadata(t *testing.T) {
 		want    string
 	}{
 		{"pipelineRef: {name: p}", false, "a b "},
-		{"pipelineRef: {name: p}", true, "a b push"}, // the source's, which include the Pipeline's
+		{"pipelineRef: {name: p}", true, "a b push"}, // without the Pipeline, the rerun inherits all of the original run's labels
 		{"pipelineSpec: " + spec, false, "  "},
 	} {
-		c := newObjectCluster(t, "", pipeline, "{kind: PipelineRun, metadata: {name: first, labels: {trigger: push}, annotations: {chains.tekton.dev/signed: 'true'}}, spec: {"+test.spec+"}}")
+		c := newObjectCluster(t, "", pipeline,
+			"{kind: PipelineRun, metadata: {name: first, labels: {trigger: push}, annotations: {chains.tekton.dev/signed: 'true'}}, spec: {"+test.spec+"}}")
 		c.complete("first", "a")
 		if test.deleted {
 			c.Remove(crds.ResourcePipelines, "p")
@@ -201,7 +203,8 @@ func TestRerunInheritsMetadata(t *testing.T) {
 		c.apply("{kind: PipelineRun, metadata: {name: run, annotations: {" + crds.AnnotationRerunOf + ": first}}, spec: {" + test.spec + "}}")
 		c.complete("run")
 		child := c.taskRun("run-a")
-		if got := child.Labels["team"] + " " + child.Annotations["owner"] + " " + child.Labels["trigger"]; got != test.want || c.run().Annotations["chains.tekton.dev/signed"] != "" {
+		if got := child.Labels["team"] + " " + child.Annotations["owner"] + " " + child.Labels["trigger"]; got != test.want ||
+			c.run().Annotations["chains.tekton.dev/signed"] != "" {
 			t.Errorf("%+v: got %q and %v", test, got, c.run().Annotations)
 		}
 	}

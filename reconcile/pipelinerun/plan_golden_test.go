@@ -24,42 +24,38 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-// A story is a file of YAML: a PipelineRun, the Pipeline and the Tasks that are there,
-// and what happens then. Its golden file says what was planned at each moment, what
-// was created, and what the status said afterwards. Every moment is planned from
-// nothing but what the server has.
-//
-//	make no change to a golden file that you cannot explain
+// Each YAML file holds a PipelineRun, its definitions and a series of events (kind Moment). The golden file records the
+// plans, created objects and status changes after each event. The planner keeps no state between events.
 func TestPlanGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/plans/*.yaml")
 	if err != nil || len(files) == 0 {
-		t.Fatal("no stories", err)
+		t.Fatal("no test cases in testdata/plans:", err)
 	}
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		t.Run(name, func(t *testing.T) {
-			compareGolden(t, strings.TrimSuffix(file, ".yaml")+".golden", tellPlan(t, file))
+			compareGolden(t, strings.TrimSuffix(file, ".yaml")+".golden", recordPlans(t, file))
 		})
 	}
 }
 
-// A moment is one document after the PipelineRun.
+// A planMoment describes the events that happen at one point in a golden-file test.
 type planMoment struct {
-	Kind string `json:"kind"` // Moment
-	At   string `json:"at"`   // since the run was created
+	Kind string `json:"kind"`
+	At   string `json:"at"` // time since the run was created
 	Say  string `json:"say"`
 
-	End    map[string]ending `json:"end,omitempty"`    // children that have ended, by name
-	Delete []string          `json:"delete,omitempty"` // children that somebody deletes
-	Forget []string          `json:"forget,omitempty"` // the references to children, that a writer died before it wrote
+	End    map[string]ending `json:"end,omitempty"`    // children that complete, by name
+	Delete []string          `json:"delete,omitempty"` // children that a user deletes
+	Forget []string          `json:"forget,omitempty"` // children to drop from the status, as if the controller crashed before recording them
 	Run    map[string]any    `json:"run,omitempty"`    // a user's merge patch
-	Answer *answer           `json:"answer,omitempty"` // of a resolver
-	Refuse map[string]string `json:"refuse,omitempty"` // what the server says to the creation of objects of these names
+	Answer *answer           `json:"answer,omitempty"` // the resolver's response
+	Refuse map[string]string `json:"refuse,omitempty"` // error messages for create requests, by object name
 }
 
 type answer struct {
-	Pipeline string `json:"pipeline,omitempty"` // as the resolver has found it
-	Failure  string `json:"failure,omitempty"`  // why it has not
+	Pipeline string `json:"pipeline,omitempty"` // the resolved Pipeline's YAML
+	Failure  string `json:"failure,omitempty"`  // the error message if resolution fails
 }
 
 type ending struct {
@@ -67,7 +63,7 @@ type ending struct {
 	Results map[string]crds.ParamValue `json:"results,omitempty"`
 }
 
-// planConfig is the first document of a story, if it is of kind Config.
+// planConfig is the optional Config document at the start of a test file.
 type planConfig struct {
 	Kind           string          `json:"kind"`
 	DefaultTimeout metav1.Duration `json:"defaultTimeout,omitzero"`
@@ -79,20 +75,20 @@ type planConfig struct {
 	Namespace      string          `json:"namespace,omitempty"`
 }
 
-type teller struct {
+type planRecorder struct {
 	*world
 
-	out  bytes.Buffer
-	told bool
+	out      bytes.Buffer
+	recorded bool
 }
 
-func tellPlan(t *testing.T, file string) string {
+func recordPlans(t *testing.T, file string) string {
 	t.Helper()
 	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &teller{}
+	s := &planRecorder{}
 	var config planConfig
 	var pipeline *crds.Pipeline
 	tasks := map[string]*crds.TaskSpec{}
@@ -116,13 +112,14 @@ func tellPlan(t *testing.T, file string) string {
 			readDocument(t, document, run)
 			s.world = newWorld(t, run)
 			s.tasks, s.pipeline = tasks, pipeline
-			s.config = Config{Namespace: config.Namespace, DefaultTimeout: config.DefaultTimeout.Duration, MaxMatrix: config.MaxMatrix, CEL: config.CEL, Alpha: config.Alpha, ParamEnum: config.ParamEnum,
+			s.config = Config{Namespace: config.Namespace, DefaultTimeout: config.DefaultTimeout.Duration,
+				MaxMatrix: config.MaxMatrix, CEL: config.CEL, Alpha: config.Alpha, ParamEnum: config.ParamEnum,
 				Resolver: func(name string) bool { return slices.Contains(config.Resolvers, name) }}
 		case "Moment":
 			s.begin()
 			var m planMoment
 			readDocument(t, document, &m)
-			s.happen(m)
+			s.applyMoment(m)
 		default:
 			t.Fatalf("%s: kind %q", file, kind.Kind)
 		}
@@ -138,14 +135,14 @@ func readDocument(t *testing.T, document string, into any) {
 	}
 }
 
-func (s *teller) begin() {
-	if !s.told {
-		s.told = true
-		s.tell("0s", "the run is created")
+func (s *planRecorder) begin() {
+	if !s.recorded {
+		s.recorded = true
+		s.record("0s", "the run is created")
 	}
 }
 
-func (s *teller) happen(m planMoment) {
+func (s *planRecorder) applyMoment(m planMoment) {
 	at, err := time.ParseDuration(m.At)
 	if err != nil {
 		s.t.Fatalf("moment %q: %v", m.Say, err)
@@ -159,9 +156,10 @@ func (s *teller) happen(m planMoment) {
 		s.end(name, m.End[name].Reason, results...)
 	}
 	for _, name := range m.Delete {
-		s.vanish(name)
+		s.deleteChild(name)
 	}
-	s.run.Status.ChildReferences = slices.DeleteFunc(s.run.Status.ChildReferences, func(r crds.ChildStatusReference) bool { return slices.Contains(m.Forget, r.Name) })
+	s.run.Status.ChildReferences = slices.DeleteFunc(s.run.Status.ChildReferences,
+		func(r crds.ChildStatusReference) bool { return slices.Contains(m.Forget, r.Name) })
 	if m.Answer != nil {
 		s.resolve(*m.Answer)
 	}
@@ -169,18 +167,18 @@ func (s *teller) happen(m planMoment) {
 		s.patch(m.Run)
 	}
 	for name, message := range m.Refuse {
-		s.refuse[name] = apierrors.NewForbidden(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns}, name, fmt.Errorf("%s", message))
+		s.createErr[name] = apierrors.NewForbidden(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns}, name, fmt.Errorf("%s", message))
 		if message == "" {
-			delete(s.refuse, name)
+			delete(s.createErr, name)
 		}
 		if rest, bad := strings.CutPrefix(message, "bad: "); bad {
-			s.refuse[name] = apierrors.NewBadRequest(rest)
+			s.createErr[name] = apierrors.NewBadRequest(rest)
 		}
 	}
-	s.tell(m.At, m.Say)
+	s.record(m.At, m.Say)
 }
 
-func (s *teller) resolve(a answer) {
+func (s *planRecorder) resolve(a answer) {
 	condition := crds.Condition{Type: crds.ConditionSucceeded, Status: "True"}
 	if a.Failure != "" {
 		condition.Status, condition.Reason, condition.Message = "False", "ResolutionFailed", a.Failure
@@ -190,22 +188,13 @@ func (s *teller) resolve(a answer) {
 	s.request.Status.RefSource = &crds.RefSource{URI: "git+https://example.dev/repository", EntryPoint: "pipeline.yaml"}
 }
 
-func (s *teller) patch(change map[string]any) {
-	patch, err := json.Marshal(change)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	raw, err := jsonpatch.MergePatch([]byte(text(s.run)), patch)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+func (s *planRecorder) patch(change map[string]any) {
+	raw := must(jsonpatch.MergePatch([]byte(text(s.run)), []byte(text(change))))
 	s.run = &crds.PipelineRun{}
-	if err := json.Unmarshal(raw, s.run); err != nil {
-		s.t.Fatal(err)
-	}
+	mustSucceed(json.Unmarshal(raw, s.run))
 }
 
-func (s *teller) tell(at, say string) {
+func (s *planRecorder) record(at, say string) {
 	fmt.Fprintf(&s.out, "%s after its creation: %s\n", at, say)
 	before := len(s.created)
 	status := s.run.Status
@@ -215,12 +204,12 @@ func (s *teller) tell(at, say string) {
 	for _, name := range s.created[before:] {
 		s.out.WriteString("-> created\n" + indented(s.createdObject(name)))
 	}
-	s.tellStatus(status)
+	s.recordStatus(status)
 	s.out.WriteString("\n")
 }
 
-// tellStatus tells what is new in the status; the condition is in the plan.
-func (s *teller) tellStatus(before crds.PipelineRunStatus) {
+// recordStatus prints the changed status fields. It omits the condition, which the printed plan already shows.
+func (s *planRecorder) recordStatus(before crds.PipelineRunStatus) {
 	after := *clone(&s.run.Status)
 	after.PipelineSpec, after.ObservedGeneration, after.Conditions = nil, 0, nil
 	delete(after.Annotations, runinfo.AnnotationSubstituted)
@@ -237,14 +226,14 @@ func (s *teller) tellStatus(before crds.PipelineRunStatus) {
 		after.FinallyStartTime = nil
 	}
 	if before.CompletionTime == nil || after.CompletionTime == nil {
-		if told := text(after); told != "{}" {
+		if recorded := text(after); recorded != "{}" {
 			s.out.WriteString("-> new in the status\n" + indented(after))
 		}
 	}
 }
 
-// createdObject leaves out what all children have.
-func (s *teller) createdObject(name string) any {
+// createdObject returns a copy of a child without the fields that are the same in every child.
+func (s *planRecorder) createdObject(name string) any {
 	if run, ok := s.taskRuns[name]; ok {
 		run = clone(run)
 		if run.Spec.Timeout.Duration == time.Hour {
@@ -263,9 +252,10 @@ func (s *teller) createdObject(name string) any {
 	return run
 }
 
-func (s *teller) strip(meta *metav1.ObjectMeta) {
+func (s *planRecorder) strip(meta *metav1.ObjectMeta) {
 	meta.OwnerReferences, meta.Namespace = nil, ""
-	for _, usual := range []string{crds.LabelPipeline, runinfo.LabelPipelineRun, "tekton.dev/pipelineRunUID", runinfo.LabelPipelineTask, defaulting.LabelManagedBy} {
+	for _, usual := range []string{crds.LabelPipeline, runinfo.LabelPipelineRun, "tekton.dev/pipelineRunUID",
+		runinfo.LabelPipelineTask, defaulting.LabelManagedBy} {
 		delete(meta.Labels, usual)
 	}
 	if meta.Labels["tekton.dev/memberOf"] == "tasks" {
@@ -274,9 +264,6 @@ func (s *teller) strip(meta *metav1.ObjectMeta) {
 }
 
 func indented(value any) string {
-	raw, err := yaml.Marshal(value)
-	if err != nil {
-		panic(err)
-	}
+	raw := must(yaml.Marshal(value))
 	return "   " + strings.ReplaceAll(strings.TrimSuffix(string(raw), "\n"), "\n", "\n   ") + "\n"
 }

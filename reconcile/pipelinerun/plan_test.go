@@ -32,7 +32,6 @@ spec:
     - {name: b, taskSpec: {steps: [{image: x}]}}
 `
 
-// What is somebody else's, or on its way out, is left alone.
 func TestForeignAndDeletingRunsAreIgnored(t *testing.T) {
 	deleted := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	other := "somebody.else/controller"
@@ -49,7 +48,6 @@ func TestForeignAndDeletingRunsAreIgnored(t *testing.T) {
 	}
 }
 
-// A run that nobody can read ends, and so do its children.
 func TestUndecodableRunCancelsItsChildren(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
@@ -57,21 +55,21 @@ func TestUndecodableRunCancelsItsChildren(t *testing.T) {
 	o.Run.Spec, o.Run.Status.PipelineSpec, o.Unreadable = crds.PipelineRunSpec{}, nil, errors.New("spec.params: cannot unmarshal")
 	p := plan(o, w.now, w.config)
 	if len(p.Kinds) != 3 || len(p.Actions) != 0 {
-		t.Errorf("of whatever kind its children are, it asks for them first: %s", p)
+		t.Errorf("want a plan that only lists all three kinds of children, got %s", p)
 	}
 	o.ChildrenListed = true
 	p = plan(o, w.now, w.config)
 	want := `the run fails: PipelineValidationFailed
   cancel TaskRun run-a, uid uid-1: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
   cancel TaskRun run-b, uid uid-2: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
-  patch status: Succeeded False PipelineValidationFailed: [User error] the PipelineRun cannot be decoded: spec.params: cannot unmarshal; correct and recreate it`
+  patch status: Succeeded False PipelineValidationFailed: [User error] the PipelineRun cannot be decoded: spec.params: cannot unmarshal; ` +
+		`correct and recreate it`
 	if p.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", p, want)
 	}
 }
 
-// A status that the server will not take ends the run, with one that it has taken
-// before, but for the condition (issue 6076 of Tekton).
+// If the API server rejects the status as too large, the planner keeps the last stored status and adds a failed condition.
 func TestUnstorableRunFails(t *testing.T) {
 	tooLarge := errors.New("etcdserver: request is too large")
 	w := newWorld(t, parse(t, twoAtOnce))
@@ -93,8 +91,7 @@ func TestUnstorableRunFails(t *testing.T) {
 	}
 }
 
-// A run that is done and whose children are not is tidied up: its controller died
-// between the two writes.
+// A crash between two writes can leave a completed run with running children.
 func TestDoneRunStopsItsChildren(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
@@ -104,12 +101,11 @@ func TestDoneRunStopsItsChildren(t *testing.T) {
 		t.Errorf("cancelled: %v", w.cancelled)
 	}
 	if p := w.reconcile(); len(p) != 1 || len(p[0].Actions) > 0 {
-		t.Errorf("once more: %v", p)
+		t.Errorf("the second reconcile planned %v, want no actions", p)
 	}
 }
 
-// A child that this very reconcile has made has no UID yet. It is not forgotten when
-// the same reconcile ends the run.
+// A child created in the current reconcile has no known UID, which cancellation needs, so the planner requeues the run.
 func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
@@ -121,7 +117,6 @@ func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
 	}
 }
 
-// A child whose task is not in the pipeline is no task, whatever wrote the reference.
 func TestReferencesToUnknownTasksAreKept(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
@@ -135,7 +130,7 @@ func TestReferencesToUnknownTasksAreKept(t *testing.T) {
 	}
 }
 
-// A status that somebody has made a circle of is refused, not followed for ever.
+// A user can edit status.pipelineSpec after validation. A cycle there must not send the planner into an infinite loop.
 func TestCycleInStoredPipelineIsRejected(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
@@ -147,8 +142,8 @@ func TestCycleInStoredPipelineIsRejected(t *testing.T) {
 	}
 }
 
-// What all children carry: tkn and dashboards find them by it.
-func TestLabelsOfChildren(t *testing.T) {
+// tkn and the Tekton Dashboard find a run's children by these labels.
+func TestChildrenHaveTektonLabels(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce+"    finally: [{name: f, taskSpec: {steps: [{image: x}]}}]\n"))
 	w.run.Annotations = map[string]string{"kubectl.kubernetes.io/last-applied-configuration": "{}", "tekton.dev/v1beta1TaskRuns": "{}", "kept": "yes"}
 	w.reconcile()
@@ -171,8 +166,7 @@ func TestLabelsOfChildren(t *testing.T) {
 	}
 }
 
-// Thousands of tasks are planned with work that grows with them, and no faster; it is
-// counted in allocations, which do not depend on how busy the machine is.
+// The test counts allocations instead of time, so load on the machine does not affect it.
 func TestLargeGraphsTakeLinearWork(t *testing.T) {
 	work := map[int]float64{}
 	for _, n := range []int{500, 2000} {
@@ -185,7 +179,6 @@ func TestLargeGraphsTakeLinearWork(t *testing.T) {
 	}
 }
 
-// So it is with a question to a resolver.
 func TestRejectedResolutionRequestIsReportedAndRetried(t *testing.T) {
 	run := parse(t, "metadata: {name: run}\nspec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}")
 	w := newWorld(t, run)
@@ -194,15 +187,15 @@ func TestRejectedResolutionRequestIsReportedAndRetried(t *testing.T) {
 	name := w.request.Name
 	w.run, w.request = parse(t, "metadata: {name: run}\nspec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}"), nil
 	w.run.Namespace, w.run.UID = "default", "uid-of-run"
-	w.refuse[name] = overQuota("resolutionrequests")
+	w.createErr[name] = overQuota("resolutionrequests")
 	w.reconcile()
 	w.now = w.now.Add(20 * time.Second)
 	plans := w.reconcile()
 	if message := w.run.Succeeded().Message; !strings.Contains(message, "exceeded quota: resolutionrequests") {
-		t.Errorf("the run says %q", message)
+		t.Errorf("unexpected message %q", message)
 	}
 	if last := plans[len(plans)-1]; last.Requeue < 10*time.Second {
-		t.Errorf("after 20 s it is asked again in %s", last.Requeue)
+		t.Errorf("after 20s the retry delay is %s, want at least 10s", last.Requeue)
 	}
 }
 
@@ -218,8 +211,7 @@ spec:
       taskSpec: {params: [{name: p}], steps: [{image: x}]}
 `
 
-// The children that a run names are those that were made: not those that were about to
-// be, when it turned out that the run cannot go on.
+// Task b becomes ready in the same plan that rejects task c. childReferences must not list b unless it was created.
 func TestFailedRunListsOnlyCreatedChildren(t *testing.T) {
 	w := newWorld(t, parse(t, tooManyLater))
 	w.config.MaxMatrix = 2
@@ -228,18 +220,16 @@ func TestFailedRunListsOnlyCreatedChildren(t *testing.T) {
 	w.reconcile()
 	w.reconcile() // acts on the stored rejection
 	if !w.run.IsFailed() {
-		t.Fatalf("the run is at %+v", w.run.Succeeded())
+		t.Fatalf("unexpected condition %+v", w.run.Succeeded())
 	}
 	for _, ref := range w.run.Status.ChildReferences {
 		if w.child(ref.Name) == nil {
-			t.Errorf("%s is named, and was not made", ref.Name)
+			t.Errorf("%s is in childReferences but was not created", ref.Name)
 		}
 	}
 }
 
-// How many runs a matrix has may be known only when other tasks have ended. The bound
-// holds all the same, before the first of them is made, and for tasks that are tried beside
-// it, and the run says what was too much.
+// The matrix size depends on a result, so the limit is checked at run time, before any task that is ready gets a child.
 func TestOversizedDynamicMatrixCreatesNoChild(t *testing.T) {
 	for _, values := range []int{2, 3, 10_000} {
 		w := newWorld(t, parse(t, tooManyLater))
@@ -250,23 +240,22 @@ func TestOversizedDynamicMatrixCreatesNoChild(t *testing.T) {
 		w.reconcile() // acts on a stored rejection
 		if values <= 2 {
 			if w.child("run-c-0") == nil || w.child("run-c-1") == nil || w.run.IsDone() {
-				t.Errorf("of %d values: %+v, and the run is at %+v", values, w.children, w.run.Succeeded())
+				t.Errorf("of %d values: %+v, and unexpected condition %+v", values, w.children, w.run.Succeeded())
 			}
 			continue
 		}
 		if len(w.children) != 1 {
-			t.Errorf("of %d values: something was made: %+v", values, w.children)
+			t.Errorf("%d values: got children %+v, want only run-first", values, w.children)
 		}
 		end := w.run.Succeeded()
 		if end.Status != corev1.ConditionFalse || end.Reason != string(crds.PipelineRunReasonInvalidMatrixParameterTypes) ||
 			!strings.Contains(end.Message, `expected 0 <= combinations of the matrix of pipelineTask "c" <= 2; use fewer values`) {
-			t.Errorf("of %d values: the run ends with %+v", values, end)
+			t.Errorf("of %d values: unexpected condition %+v", values, end)
 		}
 	}
 }
 
-// What Tekton Chains notes on a PipelineRun is of that run: a child that had
-// the note of Chains would pass for signed. Annotations for Results are inherited.
+// A child that inherited chains.tekton.dev/signed would appear to be signed. Tekton Results annotations are inherited.
 func TestReservedAnnotationsStayWithTheRun(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.run.Annotations = map[string]string{"chains.tekton.dev/signed": "true", "results.tekton.dev/record": "a/b", "kept": "yes"}
@@ -276,7 +265,7 @@ func TestReservedAnnotationsStayWithTheRun(t *testing.T) {
 	}
 }
 
-// A child is created past admission, which drops those from other runs.
+// Children bypass the admission webhook that strips reserved annotations, so the planner must strip them itself.
 func TestReservedAnnotationsAreDroppedFromChildren(t *testing.T) {
 	run := parse(t, twoAtOnce)
 	reserved := map[string]string{"chains.tekton.dev/signed": "true", "results.tekton.dev/record": "a/b", "kept": "yes"}
@@ -291,8 +280,7 @@ func TestReservedAnnotationsAreDroppedFromChildren(t *testing.T) {
 	}
 }
 
-// To Tekton it is no matrix; taken as one, the task would have no run, and the pipeline
-// would succeed without it.
+// Tekton treats an empty matrix as no matrix. With zero combinations, the pipeline would succeed without running the task.
 func TestEmptyMatrixCreatesOneChild(t *testing.T) {
 	run, config := runOf(t, "spec: {tasks: [{name: a, matrix: {}, taskRef: {name: t}}]}")
 	w := newWorld(t, run)
@@ -300,6 +288,6 @@ func TestEmptyMatrixCreatesOneChild(t *testing.T) {
 	w.tasks = map[string]*crds.TaskSpec{"t": {Steps: []crds.Step{{Image: "x"}}}}
 	w.reconcile()
 	if len(w.created) != 1 || w.run.IsDone() {
-		t.Errorf("%v were created, and the run says %s", w.created, w.run.Succeeded().Message)
+		t.Errorf("%v were created, and unexpected message %s", w.created, w.run.Succeeded().Message)
 	}
 }

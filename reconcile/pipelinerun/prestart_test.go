@@ -48,11 +48,13 @@ func (f *fakePrestarter) String() string {
 	return strings.NewReplacer("run-", "", variables.Pending, "?", `"`, "").Replace(strings.Join(lines, "; "))
 }
 
-// newPrestartCluster starts an opted-in run. In spec, STEPS stands for a task's embedded steps.
+// newPrestartCluster starts a run with prestart enabled. In spec, STEPS stands for a task's embedded steps.
 func newPrestartCluster(t *testing.T, spec string, documents ...string) (*cluster, *fakePrestarter) {
 	t.Helper()
-	spec = strings.ReplaceAll(spec, "STEPS", "taskSpec: {results: [{name: r}, {name: list, type: array}, {name: obj, properties: {k: {}, l: {}}}], steps: [{image: busybox}]}")
-	c := newCluster(t, append(documents, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {millrace.dev/prestart: "true"}}, spec: {`+spec+`}}`)...)
+	spec = strings.ReplaceAll(spec, "STEPS",
+		"taskSpec: {results: [{name: r}, {name: list, type: array}, {name: obj, properties: {k: {}, l: {}}}], steps: [{image: busybox}]}")
+	c := newCluster(t, append(documents,
+		`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run, annotations: {millrace.dev/prestart: "true"}}, spec: {`+spec+`}}`)...)
 	f := &fakePrestarter{}
 	c.rec.parts.Prestart, c.rec.config.CEL = f, true
 	c.settle(nil)
@@ -64,12 +66,12 @@ func newPrestartCluster(t *testing.T, spec string, documents ...string) (*cluste
 
 // storeTaskSpecs writes status.taskSpec, as the TaskRun reconciler does before it creates a pod.
 func (c *cluster) storeTaskSpecs() {
-	for _, name := range c.made {
+	for _, name := range c.created {
 		c.patch(crds.ResourceTaskRuns, name, `{"status":{"taskSpec":`+text(c.taskRun(name).Spec.TaskSpec)+`}}`)
 	}
 }
 
-func TestUpcomingTaskRuns(t *testing.T) {
+func TestPrestartPredictsUpcomingTaskRuns(t *testing.T) {
 	const chain = `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, runAfter: [b], STEPS}`
 	// Each event is followed by the prediction that it leads to. "a" means that task a succeeds with
 	// the result r=A, "!a" that it fails, and anything in braces is a patch of the run.
@@ -84,11 +86,13 @@ func TestUpcomingTaskRuns(t *testing.T) {
 			want:  "c<a,b ?+?", then: [][2]string{{"a", "c<b A+?"}},
 		},
 		"result that was not emitted": {
-			tasks: `{name: a, onError: continue, STEPS}, {name: b, STEPS}, {name: c, runAfter: [b], params: [{name: p, value: "$(tasks.a.results.r)"}], STEPS}, {name: d, runAfter: [a, b], STEPS}`,
-			want:  "c<a,b ?; d<a,b", then: [][2]string{{"!a", "d<b"}},
+			tasks: `{name: a, onError: continue, STEPS}, {name: b, STEPS}, {name: c, runAfter: [b], ` +
+				`params: [{name: p, value: "$(tasks.a.results.r)"}], STEPS}, {name: d, runAfter: [a, b], STEPS}`,
+			want: "c<a,b ?; d<a,b", then: [][2]string{{"!a", "d<b"}},
 		},
 		"arrays and objects": {
-			tasks: `{name: a, STEPS}, {name: b, STEPS, params: [{name: o, value: "$(tasks.a.results.obj[*])"}, {name: k, value: "$(tasks.a.results.obj.k)"}, {name: l, value: "$(tasks.a.results.list[*])"}]},
+			tasks: `{name: a, STEPS}, {name: b, STEPS, params: [{name: o, value: "$(tasks.a.results.obj[*])"}, ` +
+				`{name: k, value: "$(tasks.a.results.obj.k)"}, {name: l, value: "$(tasks.a.results.list[*])"}]},
 				{name: c, STEPS, params: [{name: i, value: "$(tasks.a.results.list[2]) $(tasks.a.results.list[0])"}]},
 				{name: d, STEPS, params: [{name: i, value: "$(tasks.a.results.list[999999999999])"}]}`,
 			want: "b<a {k:?,l:?} ? [?,?,?]; c<a ? ?",
@@ -112,18 +116,21 @@ func TestUpcomingTaskRuns(t *testing.T) {
 		},
 		"custom tasks and nested pipelines": {
 			tasks: `{name: a, STEPS}, {name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: b, runAfter: [a, custom], STEPS},
-				{name: c, runAfter: [a], taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: d, runAfter: [a], pipelineSpec: {tasks: [{name: x, STEPS}]}}`,
+				{name: c, runAfter: [a], taskRef: {apiVersion: example.dev/v1, kind: Wait}}, ` +
+				`{name: d, runAfter: [a], pipelineSpec: {tasks: [{name: x, STEPS}]}}`,
 		},
 		"concurrency group": {
-			tasks: `{name: a, STEPS}, {name: b, runAfter: [a], taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: g}}, steps: [{image: busybox}]}}`,
+			tasks: `{name: a, STEPS}, {name: b, runAfter: [a], ` +
+				`taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: g}}, steps: [{image: busybox}]}}`,
 		},
 		"reference that needs a result": {
 			tasks: `{name: a, STEPS}, {name: b, taskRef: {resolver: cluster, params: [{name: name, value: "$(tasks.a.results.r)"}]}}`,
 		},
 		"finally": {
-			tasks:   `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}`,
-			finally: `{name: f, params: [{name: p, value: "$(tasks.a.status) $(tasks.b.status) $(tasks.status)"}], STEPS}, {name: g, when: [{input: "$(tasks.a.status)", operator: in, values: [Failed]}], STEPS}`,
-			want:    "b<a", then: [][2]string{{"a", "f<b Succeeded ? ?"}, {"b", ""}},
+			tasks: `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}`,
+			finally: `{name: f, params: [{name: p, value: "$(tasks.a.status) $(tasks.b.status) $(tasks.status)"}], STEPS}, ` +
+				`{name: g, when: [{input: "$(tasks.a.status)", operator: in, values: [Failed]}], STEPS}`,
+			want: "b<a", then: [][2]string{{"a", "f<b Succeeded ? ?"}, {"b", ""}},
 		},
 		"a failure leaves only finally": {
 			tasks: chain + `, {name: x, STEPS}`, finally: `{name: f, STEPS}`, want: "b<a", then: [][2]string{{"!x", "f<a"}},
@@ -150,7 +157,7 @@ func TestUpcomingTaskRuns(t *testing.T) {
 					case '{':
 						c.patch(crds.ResourcePipelineRuns, "run", event)
 					case '!':
-						c.ends("run-"+event[1:], corev1.ConditionFalse, "Failed")
+						c.setCondition("run-"+event[1:], corev1.ConditionFalse, "Failed")
 					default:
 						c.succeedsWith("run-"+event, strings.ToUpper(event))
 					}
@@ -163,10 +170,10 @@ func TestUpcomingTaskRuns(t *testing.T) {
 
 func (c *cluster) succeedsWith(taskRun, result string) {
 	c.patch(crds.ResourceTaskRuns, taskRun, fmt.Sprintf(`{"status":{"results":[{"name":"r","type":"string","value":%q}]}}`, result))
-	c.ends(taskRun, corev1.ConditionTrue, "Succeeded")
+	c.setCondition(taskRun, corev1.ConditionTrue, "Succeeded")
 }
 
-// Guarantee 10: an upcoming TaskRun equals the real one, apart from pending values.
+// Guarantee 10: a TaskRun predicted for prestart equals the one created later, except for results that were not yet known.
 func TestUpcomingTaskRunEqualsTheRealOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, f := newPrestartCluster(t, `taskRunSpecs: [{pipelineTaskName: b, serviceAccountName: builder}], workspaces: [{name: w, emptyDir: {}}],
@@ -178,7 +185,7 @@ func TestUpcomingTaskRunEqualsTheRealOne(t *testing.T) {
 		c.settle(nil)
 		created := c.taskRun("run-b")
 		created.UID, created.ResourceVersion, created.CreationTimestamp, created.Generation = "", "", predicted.CreationTimestamp, 0
-		delete(created.Annotations, variables.LiteralsAnnotation) // says where the result's text is; pods do not inherit it
+		delete(created.Annotations, variables.LiteralsAnnotation) // pods do not inherit this annotation, so it cannot affect prestart
 		if diff := cmp.Diff(text(created), strings.ReplaceAll(text(predicted), variables.Pending, "value")); diff != "" {
 			t.Errorf("(-created +predicted):\n%s", diff)
 		}
@@ -191,9 +198,9 @@ func TestPrestartErrorOnlyRequeues(t *testing.T) {
 		c, f := newPrestartCluster(t, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}]}`)
 		f.err = errors.New("unavailable")
 		c.succeedsWith("run-a", "")
-		result, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"})
-		if err != nil || result.RequeueAfter != prestartRetry || len(c.made) != 2 {
-			t.Errorf("Reconcile = %+v, %v, and created %v; want a requeue after %v and both TaskRuns", result, err, c.made, prestartRetry)
+		result, err := c.rec.Reconcile(t.Context(), runKey)
+		if err != nil || result.RequeueAfter != prestartRetry || len(c.created) != 2 {
+			t.Errorf("Reconcile = %+v, %v, and created %v; want a requeue after %v and both TaskRuns", result, err, c.created, prestartRetry)
 		}
 	})
 }

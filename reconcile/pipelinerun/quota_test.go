@@ -16,11 +16,11 @@ import (
 // exceedQuota rejects every create of the named children.
 func (w *world) exceedQuota(children ...string) {
 	for _, name := range children {
-		w.refuse[name] = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, name, errors.New("exceeded quota"))
+		w.createErr[name] = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, name, errors.New("exceeded quota"))
 	}
 }
 
-// Guarantee 12: a quota admits two of four combinations, and then the run stops.
+// Guarantee 12: a run must not succeed if it stops while a quota blocks two of its four matrix combinations.
 func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 	after := func(d time.Duration) func(*world) { return func(w *world) { w.now = w.now.Add(d) } }
 	setStatus := func(status crds.PipelineRunSpecStatus) func(*world) {
@@ -44,7 +44,8 @@ func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 					t.Run(strings.Join([]string{name, limit, values, second}, ","), func(t *testing.T) {
 						w := newWorld(t, parse(t, controlledRun(limit, `timeouts: {pipeline: 1h, tasks: 1m}, pipelineSpec: {
 							results: [{name: all, type: array, value: "$(tasks.m.results.r[*])"}],
-							tasks: [{name: list, STEPS}, {name: other, STEPS}, {name: m, runAfter: [list], onError: continue, matrix: {params: [{name: x, value: `+values+`}]}, STEPS}],
+							tasks: [{name: list, STEPS}, {name: other, STEPS}, {name: m, runAfter: [list], onError: continue, `+
+							`matrix: {params: [{name: x, value: `+values+`}]}, STEPS}],
 							finally: [{name: f, params: [{name: p, value: $(tasks.m.status)}], STEPS}]}`)))
 						w.exceedQuota("run-m-2", "run-m-3")
 						w.reconcile()
@@ -56,7 +57,7 @@ func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 						w.end("run-m-1", second, result)
 						w.reconcile()
 						c.stop(w)
-						clear(w.refuse) // too late
+						clear(w.createErr) // lifting the quota after the stop must not start more combinations
 						w.reconcile()
 						want := "run-list run-other run-m-0 run-m-1"
 						if c.finally {
@@ -97,7 +98,8 @@ func TestFinallyTimeoutCountsWhileAQuotaBlocksFinally(t *testing.T) {
 		"ignored failure": {"MATRIX, onError: continue, ", "FailureIgnored", "(Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, parse(t, controlledRun("", `timeouts: {pipeline: 5m, finally: 10s}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, `+c.task+`STEPS}]}`)))
+			w := newWorld(t, parse(t, controlledRun("",
+				`timeouts: {pipeline: 5m, finally: 10s}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, `+c.task+`STEPS}]}`)))
 			w.exceedQuota("run-f", "run-f-1", "run-f-2", "run-f-3")
 			w.reconcile()
 			w.end("run-a", "Succeeded")

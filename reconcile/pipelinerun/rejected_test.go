@@ -47,7 +47,8 @@ func TestFinallyRunsAfterARejectedTask(t *testing.T) {
 		},
 		"too many combinations": {
 			result: crds.NewArray("x", "y", "z"),
-			want:   `False InvalidMatrixParameterTypes: expected 0 <= combinations of the matrix of pipelineTask "b" <= 2; use fewer values or raise default-max-matrix-combinations-count`,
+			want: `False InvalidMatrixParameterTypes: expected 0 <= combinations of the matrix of pipelineTask "b" <= 2; ` +
+				`use fewer values or raise default-max-matrix-combinations-count`,
 		},
 		"name taken": {
 			result: crds.NewArray("x", "y"), taken: "r-b-1", children: []string{"r-b-0"},
@@ -68,12 +69,12 @@ pipelineSpec:
   finally:
   - {name: cleanup, params: [{name: b, value: $(tasks.b.status)}], taskSpec: {params: [{name: b}], steps: [{image: x}]}}`)
 			w.config.MaxMatrix = 2
-			w.refuse[c.taken] = apierrors.NewAlreadyExists(schema.GroupResource{Resource: "taskruns"}, c.taken)
+			w.createErr[c.taken] = apierrors.NewAlreadyExists(schema.GroupResource{Resource: "taskruns"}, c.taken)
 			w.reconcile()
 			w.end("r-a", "Succeeded", crds.TaskRunResult{Name: "l", Value: c.result})
 			w.reconcile()
-			w.config.MaxMatrix = 10 // the rejection outlasts its cause
-			clear(w.refuse)
+			w.config.MaxMatrix = 10 // raising the limit afterwards must not undo the rejection
+			clear(w.createErr)
 			for _, child := range append(c.children, "r-other", "r-cleanup") {
 				if w.reconcile(); w.run.IsDone() {
 					t.Fatalf("the run completed before %s", child)
@@ -96,7 +97,7 @@ pipelineSpec:
 	}
 }
 
-func TestRejectedPVC(t *testing.T) {
+func TestRejectedPVCFailsTheRunUnlessTheErrorIsTransient(t *testing.T) {
 	start := func(err error) (w *world, claim string) {
 		w = worldOf(t, `
 workspaces: [{name: w, volumeClaimTemplate: {}}]
@@ -104,7 +105,7 @@ pipelineSpec:
   workspaces: [{name: w}]
   tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]
   finally: [{name: f, taskSpec: {steps: [{image: x}]}}]`)
-		w.refuse[planner.KindPVC] = err
+		w.createErr[planner.KindPVC] = err
 		w.reconcile()
 		if len(w.created) > 0 {
 			t.Errorf("%v: created %v", err, w.created)
@@ -114,14 +115,16 @@ pipelineSpec:
 	forbidden := func(why string) error {
 		return apierrors.NewForbidden(schema.GroupResource{Resource: "persistentvolumeclaims"}, "c", errors.New(why))
 	}
-	for _, err := range []error{apierrors.NewInvalid(schema.GroupKind{Kind: planner.KindPVC}, "c", nil), forbidden("maximum storage usage per PersistentVolumeClaim is 1Mi")} {
+	for _, err := range []error{apierrors.NewInvalid(schema.GroupKind{Kind: planner.KindPVC}, "c", nil),
+		forbidden("maximum storage usage per PersistentVolumeClaim is 1Mi")} {
 		w, claim := start(err)
 		if apierrors.IsForbidden(err) {
 			wantText(t, w.run.Succeeded().Reason, "PipelineRunPending")
 			w.now = w.now.Add(time.Minute)
 			w.reconcile()
 		}
-		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " + claim + ": " + err.Error())
+		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " +
+			claim + ": " + err.Error())
 	}
 
 	for _, err := range []error{
@@ -132,7 +135,7 @@ pipelineSpec:
 		w.now = w.now.Add(10 * time.Minute)
 		w.reconcile()
 		w.wantCondition("Unknown PipelineRunPending: Waiting for PVC creation to succeed: PVC creation error, retryable for " + claim + ": " + err.Error())
-		clear(w.refuse)
+		clear(w.createErr)
 		w.reconcile()
 		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
 	}

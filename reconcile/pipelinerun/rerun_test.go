@@ -52,18 +52,18 @@ func (c objectCluster) complete(name string, failing ...string) string {
 	c.t.Helper()
 	var children []string
 	for range 30 {
-		c.made = nil
+		c.created = nil
 		if _, err := c.rec.Reconcile(c.t.Context(), keyInSameNamespace(runKey, name)); err != nil {
 			c.restart()
 		}
-		for _, child := range c.made {
+		for _, child := range c.created {
 			task := strings.TrimPrefix(child, name+"-")
 			children = append(children, task)
 			c.patch(crds.ResourceTaskRuns, child, fmt.Sprintf(`{"status":{"results":[{"name":"r","value":%q}]}}`, child))
 			if slices.Contains(failing, task) {
-				c.ends(child, corev1.ConditionFalse, "Failed")
+				c.setCondition(child, corev1.ConditionFalse, "Failed")
 			} else {
-				c.ends(child, corev1.ConditionTrue, "Succeeded")
+				c.setCondition(child, corev1.ConditionTrue, "Succeeded")
 			}
 		}
 	}
@@ -139,7 +139,8 @@ func TestRerunRepeatsACombinationWhoseRecordIsGone(t *testing.T) {
 	c.apply(releaseRun("run", "first"))
 	wantText(t, c.complete("run"), "deploy notify test-0 test-1")
 	wantText(t, text(c.run().Status.Results[0].Value), `["run-test-0","run-test-1","first-test-2"]`)
-	if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue || !strings.Contains(got.Message, "test (its TaskRun first-test-0 has been deleted and may have succeeded)") {
+	if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue ||
+		!strings.Contains(got.Message, "test (its TaskRun first-test-0 has been deleted and may have succeeded)") {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -165,7 +166,8 @@ func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 		c.apply(releaseRun("run", "first"))
 		change(c)
 		ran := c.complete("run")
-		if got := c.run().Succeeded(); ran != "" || got.Status != corev1.ConditionFalse || !strings.Contains(got.Message, want) || !strings.Contains(got.Message, crds.AnnotationRerunOf) {
+		if got := c.run().Succeeded(); ran != "" || got.Status != corev1.ConditionFalse ||
+			!strings.Contains(got.Message, want) || !strings.Contains(got.Message, crds.AnnotationRerunOf) {
 			t.Errorf("want %q: ran %q, %+v", want, ran, got)
 		}
 	}
@@ -186,11 +188,11 @@ func TestCompletedRerunListsReusedTasksAsSkipped(t *testing.T) {
 	for range 10 {
 		must(c.rec.Reconcile(t.Context(), keyInSameNamespace(runKey, "second")))
 	}
-	if got := skipped("second"); got != never { // a release that reads a running rerun would skip the others
+	if got := skipped("second"); got != never { // listing reused tasks before completion would make a controller skip their dependents
 		t.Errorf("while the rerun is running: %s", got)
 	}
 	c.patch(crds.ResourceTaskRuns, "second-test-1", `{"status":{"results":[{"name":"r","value":"x"}]}}`)
-	c.ends("second-test-1", corev1.ConditionTrue, "Succeeded")
+	c.setCondition("second-test-1", corev1.ConditionTrue, "Succeeded")
 	c.complete("second", "deploy")
 	wantText(t, skipped("second"), "never: PipelineRun was stopping; clone"+reused+"first; lint"+reused+"first; report"+reused+"first")
 

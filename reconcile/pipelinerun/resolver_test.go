@@ -46,7 +46,8 @@ func TestRemoteTasksAreCheckedBeforeAnyChildStarts(t *testing.T) {
 		}
 		c.settle(nil)
 		got, children := c.run().Status.Conditions, len(c.Objects[crds.ResourceTaskRuns])
-		if len(got) != 2 || got[0].Reason != reason || (got[1].Status == corev1.ConditionFalse) != (test.verdict.Condition != nil) || children != test.children {
+		if len(got) != 2 || got[0].Reason != reason || (got[1].Status == corev1.ConditionFalse) != (test.verdict.Condition != nil) ||
+			children != test.children {
 			t.Errorf("%s: got %d children and %+v", reason, children, got)
 		}
 	}
@@ -83,7 +84,8 @@ func TestInvalidRemoteTaskFailsTheRunBeforeAnyTaskStarts(t *testing.T) {
 		return []byte("{apiVersion: tekton.dev/v1, kind: Task, spec: {steps: [{" + q.Ref.Params[0].Value.StringVal + "}]}}"), resolution.Outcome{}, nil
 	}
 	c.settle(nil)
-	if got := c.run().Succeeded(); got.Reason != "CouldntGetTask" || !strings.Contains(got.Message, `task "b"`) || !strings.Contains(got.Message, "spec.steps[0].image") || len(c.made) > 0 {
-		t.Errorf("got %+v and the children %v", got, c.made)
+	if got := c.run().Succeeded(); got.Reason != "CouldntGetTask" || !strings.Contains(got.Message, `task "b"`) ||
+		!strings.Contains(got.Message, "spec.steps[0].image") || len(c.created) > 0 {
+		t.Errorf("got %+v and the children %v", got, c.created)
 	}
 }

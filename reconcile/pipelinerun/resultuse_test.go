@@ -22,15 +22,18 @@ func TestFinallyRunsAfterAMisusedResult(t *testing.T) {
 		return `{name: b, ` + fields + `params: [{name: p, value: "` + value + `"}], taskSpec: {params: [{name: p, type: ` + paramType + `}], ` + step + `}}`
 	}
 	for name, c := range map[string]struct{ task, finally, status, want string }{
-		"past the end":             {task: consumer("", "$(tasks.a.results.l[1])", "string"), status: "Failed", want: pastEnd},
-		"before the task's turn":   {task: consumer("runAfter: [slow], ", "$(tasks.a.results.l[1])", "string"), status: "Failed", want: pastEnd},
-		"past the end, ignored":    {task: consumer("onError: continue, ", "$(tasks.a.results.l[1])", "string"), status: "Completed", want: skipped},
-		"past the end, guarded":    {task: consumer(never, "$(tasks.a.results.l[1])", "string"), status: "Completed", want: skipped},
-		"past the end in finally":  {finally: consumer("", "$(tasks.a.results.l[1])", "string"), status: "Succeeded", want: skipped},
-		"array to a string param":  {task: consumer("", "$(tasks.a.results.l[*])", "string"), status: "Failed", want: "False PipelineValidationFailed: " + mistyped + asArray},
-		"string to an array param": {task: consumer("", "$(tasks.a.results.s)", "array"), status: "Failed", want: "False PipelineValidationFailed: " + mistyped + "$(tasks.a.results.s) has the type string"},
-		"wrong type, guarded":      {task: consumer(never, "$(tasks.a.results.l[*])", "string"), status: "Completed", want: skipped},
-		"wrong type in finally":    {finally: consumer("", "$(tasks.a.results.l[*])", "string"), status: "Succeeded", want: "False PipelineValidationFailed: " + mistyped + asArray},
+		"past the end":            {task: consumer("", "$(tasks.a.results.l[1])", "string"), status: "Failed", want: pastEnd},
+		"before the task's turn":  {task: consumer("runAfter: [slow], ", "$(tasks.a.results.l[1])", "string"), status: "Failed", want: pastEnd},
+		"past the end, ignored":   {task: consumer("onError: continue, ", "$(tasks.a.results.l[1])", "string"), status: "Completed", want: skipped},
+		"past the end, guarded":   {task: consumer(never, "$(tasks.a.results.l[1])", "string"), status: "Completed", want: skipped},
+		"past the end in finally": {finally: consumer("", "$(tasks.a.results.l[1])", "string"), status: "Succeeded", want: skipped},
+		"array to a string param": {task: consumer("", "$(tasks.a.results.l[*])", "string"), status: "Failed",
+			want: "False PipelineValidationFailed: " + mistyped + asArray},
+		"string to an array param": {task: consumer("", "$(tasks.a.results.s)", "array"), status: "Failed",
+			want: "False PipelineValidationFailed: " + mistyped + "$(tasks.a.results.s) has the type string"},
+		"wrong type, guarded": {task: consumer(never, "$(tasks.a.results.l[*])", "string"), status: "Completed", want: skipped},
+		"wrong type in finally": {finally: consumer("", "$(tasks.a.results.l[*])", "string"),
+			status: "Succeeded", want: "False PipelineValidationFailed: " + mistyped + asArray},
 		"wrong type, ignored": {
 			task: consumer("onError: continue, ", "$(tasks.a.results.l[*])", "string"), status: "Failed",
 			want: "True Succeeded: Tasks Completed: 4 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; " + mistyped + asArray,
@@ -45,7 +48,7 @@ pipelineSpec:
 			w.end("r-a", "Succeeded", crds.TaskRunResult{Name: "l", Value: crds.NewArray("x")}, crds.TaskRunResult{Name: "s", Value: crds.NewString("x")})
 			for _, child := range []string{"r-slow", "r-f"} {
 				w.reconcile()
-				w.reconcile() // a rejected task is stored by a write of its own
+				w.reconcile() // recording a rejected task takes an extra reconcile
 				w.end(child, "Succeeded")
 			}
 			w.reconcile()
@@ -69,7 +72,7 @@ pipelineSpec:
 	w.wantCondition("True Completed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1")
 }
 
-func TestCustomRunResultThatIsAJSONArray(t *testing.T) {
+func TestCustomRunResultIsParsedAsAJSONStringArray(t *testing.T) {
 	w := newWorld(t, parse(t, `
 metadata: {name: run}
 spec:

@@ -19,11 +19,12 @@ func rerunInput(t *testing.T, name string) objectCluster {
 	return newObjectCluster(t, "", string(must(os.ReadFile("testdata/rerun/"+name+".yaml"))))
 }
 
-// copyRun creates a run with the spec, labels and annotations of another, and these as well.
+// copyRun creates a copy of the run named from, with additional labels and annotations.
 func (c objectCluster) copyRun(from, name string, labels, annotations map[string]string) {
 	c.t.Helper()
 	source := c.pipelineRun(from)
-	run := crds.PipelineRun{TypeMeta: source.TypeMeta, ObjectMeta: metav1.ObjectMeta{Name: name, Labels: source.Labels, Annotations: source.Annotations}, Spec: source.Spec}
+	run := crds.PipelineRun{TypeMeta: source.TypeMeta,
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: source.Labels, Annotations: source.Annotations}, Spec: source.Spec}
 	run.Spec.Status = ""
 	for key, value := range labels {
 		metav1.SetMetaDataLabel(&run.ObjectMeta, key, value)
@@ -42,11 +43,11 @@ func (c objectCluster) rerun(source, name string) {
 // step reconciles a run until it waits, and returns the children that it created.
 func (c objectCluster) step(name string) string {
 	c.t.Helper()
-	c.made = nil
+	c.created = nil
 	for range 5 {
 		must(c.rec.Reconcile(c.t.Context(), keyInSameNamespace(runKey, name)))
 	}
-	return strings.Join(c.made, " ")
+	return strings.Join(c.created, " ")
 }
 
 func (c objectCluster) succeeds(child string, results ...string) {
@@ -56,7 +57,7 @@ func (c objectCluster) succeeds(child string, results ...string) {
 		all = append(all, crds.TaskRunResult{Name: name, Value: crds.NewString(child)})
 	}
 	c.patch(crds.ResourceTaskRuns, child, fmt.Sprintf(`{"status":{"results":%s}}`, text(all)))
-	c.ends(child, corev1.ConditionTrue, "Succeeded")
+	c.setCondition(child, corev1.ConditionTrue, "Succeeded")
 }
 
 func wantText(t *testing.T, got, want string) {
@@ -73,7 +74,8 @@ func TestRerunKeepsAnIgnoredFailureBeforeASucceededTask(t *testing.T) {
 	wantText(t, c.complete("second", "notify"), "notify")
 	c.rerun("second", "run")
 	wantText(t, c.complete("run"), "notify")
-	wantText(t, c.run().Succeeded().Message, `Tasks Completed: 3 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; reused from PipelineRun "second": lint (ignored failure), publish`)
+	wantText(t, c.run().Succeeded().Message,
+		`Tasks Completed: 3 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; reused from PipelineRun "second": lint (ignored failure), publish`)
 }
 
 func TestFinallySeesAReusedFailure(t *testing.T) {
@@ -94,7 +96,7 @@ spec:
 	wantText(t, c.taskRun("run-notify").Spec.Params[0].Value.StringVal, "Failed Succeeded")
 }
 
-func TestRerunAnnouncesARepeatAndKeepsTheOrder(t *testing.T) {
+func TestRerunReportsRepeatedTasksAndKeepsDependencyOrder(t *testing.T) {
 	c := newObjectCluster(t, "", `
 kind: PipelineRun
 metadata: {name: first}
@@ -110,14 +112,15 @@ spec:
 	wantText(t, c.complete("first", "scan"), "publish scan upload")
 	c.rerun("first", "run")
 	wantText(t, c.step("run"), "run-scan")
-	wantText(t, c.run().Succeeded().Message, `Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 5, Skipped: 0; reused from PipelineRun "first": publish; `+
-		`repeated after success: upload (it succeeded, but it uses a result of scan, which runs again)`)
+	wantText(t, c.run().Succeeded().Message,
+		`Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 5, Skipped: 0; reused from PipelineRun "first": publish; `+
+			`repeated after success: upload (it succeeded, but it uses a result of scan, which runs again)`)
 	c.succeeds("run-scan", "r", "score")
 	wantText(t, c.complete("run"), "gate tell upload")
 	wantText(t, c.run().Succeeded().Reason, "Succeeded")
 }
 
-func TestRerunNeedsNoRecordOfAProvenFailure(t *testing.T) {
+func TestRerunRepeatsTasksWhoseTaskRunsWereDeleted(t *testing.T) {
 	c := rerunInput(t, "dashboard-rerun")
 	c.complete("src", "test")
 	c.Remove(crds.ResourceTaskRuns, "src-test")
@@ -152,7 +155,7 @@ func TestCopyOfARerunRunsEveryTask(t *testing.T) {
 				wantText(t, c.complete("third", "test"), "build test")
 				c.copyRun("third", "fourth", nil, nil)
 				wantText(t, c.complete("fourth"), "build test")
-				c.rerun("third", "run") // by hand, with all that the copy has inherited
+				c.rerun("third", "run") // an explicit rerun of the copy reuses tasks despite the inherited metadata
 				wantText(t, c.complete("run"), "test")
 			})
 		}
@@ -164,10 +167,11 @@ func TestPendingRerunOfAnEarlierReleaseStillReuses(t *testing.T) {
 	c.apply(releaseRun("run", "first") + "  status: PipelineRunPending\n")
 	c.complete("run")
 	c.Remove(crds.ResourcePipelineRuns, "first")
-	c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"metadata":{"annotations":{%q:null}},"spec":{"status":null},"status":{"annotations":{%q:null,%q:%q}}}`,
-		crds.AnnotationReuseRequest, rerun.AnnotationRepeated, rerun.AnnotationReused,
-		`{"clone":[{"pipelineRun":"first","name":"first-clone","reason":"Succeeded","results":[{"name":"r","value":"bsd"}]}],`+
-			`"test":[{"pipelineRun":"first","name":"first-test-2","reason":"Succeeded","matrix":{"os":"bsd"},"results":[{"name":"r","value":"x"}]}]}`))
+	c.patch(crds.ResourcePipelineRuns, "run",
+		fmt.Sprintf(`{"metadata":{"annotations":{%q:null}},"spec":{"status":null},"status":{"annotations":{%q:null,%q:%q}}}`,
+			crds.AnnotationReuseRequest, rerun.AnnotationRepeated, rerun.AnnotationReused,
+			`{"clone":[{"pipelineRun":"first","name":"first-clone","reason":"Succeeded","results":[{"name":"r","value":"bsd"}]}],`+
+				`"test":[{"pipelineRun":"first","name":"first-test-2","reason":"Succeeded","matrix":{"os":"bsd"},"results":[{"name":"r","value":"x"}]}]}`))
 	wantText(t, c.complete("run"), "deploy lint notify report test-0 test-1")
 	wantText(t, c.run().Annotations[crds.AnnotationReuseRequest], "run/first")
 }
@@ -218,7 +222,7 @@ func TestRerunWithholdsReusedSubjectsFromChains(t *testing.T) {
 	}
 }
 
-func TestSubjectsDownstreamOfReusedTasks(t *testing.T) {
+func TestRerunWithholdsChainsSubjectsThatDependOnReusedTasks(t *testing.T) {
 	for emitted, signed := range map[string]string{"r": "", "IMAGES": "failed"} {
 		c := newObjectCluster(t, "", `
 kind: PipelineRun
@@ -239,7 +243,7 @@ spec:
 		c.step("first")
 		c.succeeds("first-clone", "r")
 		c.complete("first", "build", "push")
-		c.ends("first-docs", corev1.ConditionFalse, "Failed")
+		c.setCondition("first-docs", corev1.ConditionFalse, "Failed")
 		c.step("first")
 		c.rerun("first", "run")
 		c.step("run")
@@ -252,8 +256,9 @@ spec:
 	}
 }
 
-func TestRanPipeline(t *testing.T) {
-	document := strings.Replace(rerunPipeline, "steps: [{image: x}]", `steps: [{image: x, script: "$(params.version) $(context.pipelineRun.uid) $(context.pipeline.name)"}]`, 1)
+func TestRanPipelineDetectsAChangedPipeline(t *testing.T) {
+	document := strings.Replace(rerunPipeline, "steps: [{image: x}]",
+		`steps: [{image: x, script: "$(params.version) $(context.pipelineRun.uid) $(context.pipeline.name)"}]`, 1)
 	c := newObjectCluster(t, "", document, releaseRun("first", ""))
 	c.complete("first", "deploy")
 	c.rerun("first", "run")

@@ -38,22 +38,23 @@ type server struct {
 	scan   map[string]*wire.Scanner
 
 	ofTask, ofCustom, ofPipeline Children
-	frozen                       bool     // the caches learn of nothing until thawed
-	late                         []func() // what they have to learn then
-	refuse                       error    // the answer to the creation of children, if set
+	frozen                       bool     // if set, watch events are held until thaw
+	late                         []func() // cache updates held while frozen
+	createErr                    error    // if set, every create returns this error
 	decodedPRs                   int
 	decodedTRs                   int
-	made                         []string      // TaskRuns, in their order
-	inServer                     time.Duration // of the thread, in calls
-	largestStatus                int
-	appends                      int // JSON patches of the status
+	created                      []string      // names of the created TaskRuns, in order
+	inServer                     time.Duration // thread CPU time spent handling API calls
+	appends                      int           // number of JSON patches to the status
 }
 
 func newServer(tb testing.TB, documents ...string) *server {
 	tb.Helper()
 	s := &server{Server: fakeapi.New(), t: tb, caches: map[string]*indexer.Indexer{}, scan: map[string]*wire.Scanner{}}
 	eventTypes := map[watch.EventType]fifo.DeltaType{watch.Added: fifo.Added, watch.Modified: fifo.Updated, watch.Deleted: fifo.Deleted}
-	s.OnEvent = func(resource string, event watch.EventType, raw []byte) { s.tell(resource, raw, eventTypes[event]) }
+	s.OnEvent = func(resource string, event watch.EventType, raw []byte) {
+		s.sendEvent(resource, raw, eventTypes[event])
+	}
 	for resource, facets := range map[string][]wire.Facet{
 		crds.ResourcePipelineRuns: InnerFacets().List(), crds.ResourcePipelines: nil, crds.ResourceTasks: nil,
 		crds.ResourceResolutionRequests: nil,
@@ -71,7 +72,7 @@ func newServer(tb testing.TB, documents ...string) *server {
 	return s
 }
 
-// apply is kubectl's, of one document, into the namespace default.
+// apply creates the object in a YAML document, in the default namespace.
 func (s *server) apply(document string) {
 	s.t.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(document))
@@ -88,27 +89,27 @@ var resourceOf = map[string]string{
 	crds.KindTaskRun: crds.ResourceTaskRuns, crds.KindCustomRun: crds.ResourceCustomRuns,
 }
 
-func (s *server) tell(resource string, raw []byte, kind fifo.DeltaType) {
+func (s *server) sendEvent(resource string, raw []byte, kind fifo.DeltaType) {
 	o := must(s.scan[resource].Scan(wire.JSON, raw)).Own()
-	learn := func() {
+	updateCache := func() {
 		s.caches[resource].Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: kind, Object: o, UID: o.UID()}}})
 	}
 	if s.frozen {
-		s.late = append(s.late, learn)
+		s.late = append(s.late, updateCache)
 		return
 	}
-	learn()
+	updateCache()
 }
 
 func (s *server) thaw() {
 	s.frozen = false
-	for _, learn := range s.late {
-		learn()
+	for _, updateCache := range s.late {
+		updateCache()
 	}
 	s.late = nil
 }
 
-// patch is somebody else's merge patch, on the object and its status.
+// patch applies a merge patch to an object and its status, as another client would.
 func (s *server) patch(resource, name, patch string) {
 	s.t.Helper()
 	if s.Objects[resource][name] == nil {
@@ -117,7 +118,7 @@ func (s *server) patch(resource, name, patch string) {
 	s.Put(resource, name, must(jsonpatch.MergePatch(s.Objects[resource][name], []byte(patch))))
 }
 
-// caught is what the reconciler reads.
+// cachesOf returns the reconciler's caches, instrumented to count decodes.
 func (s *server) cachesOf() Caches {
 	runs := indexer.Read[crds.PipelineRun](s.caches[crds.ResourcePipelineRuns]).Get
 	taskRuns := indexer.Read[crds.TaskRun](s.caches[crds.ResourceTaskRuns]).Get
@@ -178,7 +179,7 @@ func (s *server) ListPipelineRuns(_ context.Context, run types.NamespacedName) (
 	return list[crds.PipelineRun](s, crds.ResourcePipelineRuns, run)
 }
 
-// list is what has the label of a run.
+// list returns the objects whose tekton.dev/pipelineRun label names the run.
 func list[T any](s *server, resource string, run types.NamespacedName) ([]T, error) {
 	if done, err := s.Begin("list "+resource+" of "+run.Name, nil); !done || err != nil {
 		return nil, err
@@ -223,9 +224,7 @@ func (s *server) PatchPipelineRunStatus(_ context.Context, key types.NamespacedN
 
 func (s *server) change(verb string, key types.NamespacedName, change func(raw []byte) ([]byte, error)) (string, error) {
 	defer s.timed(threadTime())
-	version, err := s.Update(verb, nil, crds.ResourcePipelineRuns, key.Name, change)
-	s.largestStatus = max(s.largestStatus, len(s.Objects[crds.ResourcePipelineRuns][key.Name]))
-	return version, err
+	return s.Update(verb, nil, crds.ResourcePipelineRuns, key.Name, change)
 }
 
 func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
@@ -250,20 +249,20 @@ func (s *server) CreatePipelineRun(_ context.Context, run *crds.PipelineRun) (st
 }
 
 func (s *server) create(verb, resource, name string, object any) (string, error) {
-	raw := must(json.Marshal(object)) // which is not the server's work
+	raw := must(json.Marshal(object)) // encoding is the client's work, so it is not counted as server time
 	defer s.timed(threadTime())
 	done, err := s.Begin(verb+" "+name, nil)
 	switch {
 	case !done:
 		return "", err
-	case s.refuse != nil:
-		return "", s.refuse
+	case s.createErr != nil:
+		return "", s.createErr
 	case s.Objects[resource][name] != nil:
 		return "", apierrors.NewAlreadyExists(schema.GroupResource{Group: crds.Group, Resource: resource}, name)
 	}
 	s.Insert(resource, name, raw)
 	if resource == crds.ResourceTaskRuns {
-		s.made = append(s.made, name)
+		s.created = append(s.created, name)
 	}
 	return strconv.Itoa(s.Version), err
 }
@@ -276,7 +275,8 @@ func (s *server) CancelCustomRun(_ context.Context, key types.NamespacedName, ui
 	return s.cancel(crds.ResourceCustomRuns, key, uid, version, string(crds.CustomRunSpecStatusCancelled), message)
 }
 
-func (s *server) EndPipelineRun(_ context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (string, error) {
+func (s *server) EndPipelineRun(_ context.Context, key types.NamespacedName, uid types.UID,
+	version string, as crds.PipelineRunSpecStatus, message string) (string, error) {
 	return s.cancel(crds.ResourcePipelineRuns, key, uid, version, string(as), message)
 }
 
@@ -284,7 +284,8 @@ func (s *server) cancel(resource string, key types.NamespacedName, uid types.UID
 	return s.Update("cancel "+resource+" "+key.Name, nil, resource, key.Name, func(raw []byte) ([]byte, error) {
 		switch current := fakeapi.Metadata(raw); {
 		case current.UID != uid:
-			return nil, apierrors.NewInvalid(schema.GroupKind{}, key.Name, field.ErrorList{field.Invalid(field.NewPath("metadata", "uid"), uid, "field is immutable")})
+			return nil, apierrors.NewInvalid(schema.GroupKind{}, key.Name,
+				field.ErrorList{field.Invalid(field.NewPath("metadata", "uid"), uid, "field is immutable")})
 		case current.ResourceVersion != version:
 			return nil, fakeapi.Conflict(resource, key.Name)
 		}
@@ -292,7 +293,7 @@ func (s *server) cancel(resource string, key types.NamespacedName, uid types.UID
 	})
 }
 
-// timed counts the thread's time since then as the server's.
+// timed adds the thread CPU time used since from to s.inServer.
 func (s *server) timed(from time.Duration) { s.inServer += threadTime() - from }
 
 func mustSucceed(err error) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 )
@@ -23,9 +22,8 @@ spec:
     - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: exit 0}]}}
 `
 
-// An administrator shortens the default time-out while a PipelineRun is at work. The
-// run keeps the time that it began with, over a restart of the controller as well. A task
-// that starts later gets the new default, as in Tekton.
+// An administrator shortens the default timeout during a run. The run keeps its original timeout, even across a
+// controller restart. A task that starts later gets the new default, as in Tekton.
 func TestStartedRunKeepsItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		byDefault := 2 * time.Hour
@@ -41,7 +39,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		c.restart()
 		c.rec.parts.Settings = settings
-		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
+		c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
 		if c.run().IsDone() {
 			t.Fatalf("ended: %+v", c.run().Succeeded())
@@ -52,22 +50,22 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 
 		time.Sleep(2 * time.Hour)
 		c.settle(nil)
-		c.ends("run-b", corev1.ConditionFalse, "TaskRunCancelled")
+		c.setCondition("run-b", corev1.ConditionFalse, "TaskRunCancelled")
 		c.settle(nil)
 		if got := c.run().Succeeded(); got.Reason != string(crds.PipelineRunReasonTimedOut) {
-			t.Errorf("after its two hours it is %+v", got)
+			t.Errorf("after two hours: got %+v, want a timeout", got)
 		}
 	})
 }
 
-// All that one reconcile looks at and does goes by one moment of the settings.
+// Reading the settings once keeps a reconcile consistent if the configuration changes while it runs.
 func TestReconcileReadsSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneTask)
 	c.rec.parts.Settings = func(*Config) { asked++ }
-	_, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
+	_, err := c.rec.Reconcile(context.Background(), runKey)
 	if err != nil || len(c.Calls) < 2 || asked != 1 {
-		t.Errorf("asked %d times for %q: %v", asked, c.Calls, err)
+		t.Errorf("got %d reads of the settings, want 1; calls %q, error %v", asked, c.Calls, err)
 	}
 }
 

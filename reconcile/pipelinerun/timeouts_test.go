@@ -11,8 +11,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-// What a run and its parts may take, and what a TaskRun of each part gets.
-func TestTimeouts(t *testing.T) {
+func TestTimeoutsAreDefaultedAndPassedToChildren(t *testing.T) {
 	for _, c := range []struct {
 		given        string
 		want         runinfo.Timeouts
@@ -22,14 +21,17 @@ func TestTimeouts(t *testing.T) {
 		{"timeouts: {pipeline: 30m}", runinfo.Timeouts{Pipeline: 30 * time.Minute}, "1h0m0s", "1h0m0s"},
 		{"timeouts: {pipeline: 2h}", runinfo.Timeouts{Pipeline: 2 * time.Hour}, "1h0m0s", "1h0m0s"},
 		{"timeouts: {pipeline: 3h, tasks: 2h}", runinfo.Timeouts{Pipeline: 3 * time.Hour, Tasks: 2 * time.Hour, Finally: time.Hour}, "2h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: 3h, finally: 30m}", runinfo.Timeouts{Pipeline: 3 * time.Hour, Tasks: 150 * time.Minute, Finally: 30 * time.Minute}, "2h30m0s", "1h0m0s"},
+		{"timeouts: {pipeline: 3h, finally: 30m}", runinfo.Timeouts{Pipeline: 3 * time.Hour, Tasks: 150 * time.Minute, Finally: 30 * time.Minute},
+			"2h30m0s", "1h0m0s"},
 		{"timeouts: {pipeline: '0'}", runinfo.Timeouts{}, "1h0m0s", "1h0m0s"},
 		{"timeouts: {pipeline: '0', tasks: '0'}", runinfo.Timeouts{}, "0s", "1h0m0s"},
 		{"timeouts: {pipeline: '0', finally: '0'}", runinfo.Timeouts{}, "1h0m0s", "0s"},
-		{"timeouts: {pipeline: '0', tasks: 2h, finally: 5m}", runinfo.Timeouts{Pipeline: 0, Tasks: 2 * time.Hour, Finally: 5 * time.Minute}, "2h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: '0', tasks: 2h, finally: 5m}",
+			runinfo.Timeouts{Pipeline: 0, Tasks: 2 * time.Hour, Finally: 5 * time.Minute}, "2h0m0s", "1h0m0s"},
 		{"timeouts: {tasks: 20m}", runinfo.Timeouts{Pipeline: time.Hour, Tasks: 20 * time.Minute, Finally: 40 * time.Minute}, "1h0m0s", "1h0m0s"},
 	} {
-		run := parse(t, "metadata: {name: run}\nspec:\n  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}], finally: [{name: f, taskSpec: {steps: [{image: x}]}}]}\n  "+c.given)
+		run := parse(t, "metadata: {name: run}\nspec:\n"+
+			"  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}], finally: [{name: f, taskSpec: {steps: [{image: x}]}}]}\n  "+c.given)
 		w := newWorld(t, run)
 		if got := runinfo.TimeoutsOf(w.run, w.config.plannerConfig().DefaultTimeout); got != c.want {
 			t.Errorf("%s: %v, want %v", c.given, got, c.want)
@@ -49,8 +51,7 @@ func TestTimeouts(t *testing.T) {
 	}
 }
 
-// A server that is an hour ahead has made the run: its time is over when it is by the
-// clock that the program goes by, and not an hour later.
+// The API server's clock is an hour ahead. The timeout must follow the controller's clock, not creationTimestamp.
 func TestTimeoutIgnoresServerClockSkew(t *testing.T) {
 	run := parse(t, "metadata: {name: run}\nspec:\n  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}\n  timeouts: {pipeline: 5s}")
 	w := newWorld(t, run)
@@ -59,7 +60,7 @@ func TestTimeoutIgnoresServerClockSkew(t *testing.T) {
 	w.now = w.now.Add(6 * time.Second)
 	w.reconcile()
 	if got := w.cancelled["run-a"]; got == "" {
-		t.Errorf("six seconds after it began, a run of five seconds, which starts at %s, has cancelled %v", w.run.Status.StartTime, w.cancelled)
+		t.Errorf("the run started at %s and timed out, but cancelled %v; want run-a", w.run.Status.StartTime, w.cancelled)
 	}
 }
 
@@ -70,12 +71,13 @@ func TestZeroTimeoutsNeverExpire(t *testing.T) {
 		byDefault time.Duration
 		children  string // spec.timeout of the task, the custom task and the finally task
 	}{
-		"default":      {byDefault: -1, children: `"0s" null "0s"`},
-		"pipeline":     {run: "timeouts: {pipeline: 0s}", children: `"1h0m0s" null "1h0m0s"`},
-		"tasks":        {run: "timeouts: {pipeline: 0s, tasks: 0s}", children: `"0s" "0s" "1h0m0s"`},
-		"finally":      {run: "timeouts: {pipeline: 0s, finally: 0s}", children: `"1h0m0s" null "0s"`},
-		"task":         {run: "timeouts: {pipeline: 0s}", task: ", timeout: 0s", children: `"0s" "0s" "0s"`},
-		"taskRunSpecs": {run: "taskRunSpecs: [{pipelineTaskName: a, timeout: 0s}, {pipelineTaskName: c, timeout: 0s}]", byDefault: -1, children: `"0s" "0s" "0s"`},
+		"default":  {byDefault: -1, children: `"0s" null "0s"`},
+		"pipeline": {run: "timeouts: {pipeline: 0s}", children: `"1h0m0s" null "1h0m0s"`},
+		"tasks":    {run: "timeouts: {pipeline: 0s, tasks: 0s}", children: `"0s" "0s" "1h0m0s"`},
+		"finally":  {run: "timeouts: {pipeline: 0s, finally: 0s}", children: `"1h0m0s" null "0s"`},
+		"task":     {run: "timeouts: {pipeline: 0s}", task: ", timeout: 0s", children: `"0s" "0s" "0s"`},
+		"taskRunSpecs": {run: "taskRunSpecs: [{pipelineTaskName: a, timeout: 0s}, {pipelineTaskName: c, timeout: 0s}]",
+			byDefault: -1, children: `"0s" "0s" "0s"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, parse(t, fmt.Sprintf(`
@@ -110,7 +112,8 @@ spec:
 // discard the remaining retries.
 func TestCustomTaskTimeoutIsPerAttempt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, pipelineOfOne("outer", "{name: nap, timeout: 4s, retries: 3, taskRef: {apiVersion: wait.testing.tekton.dev/v1beta1, kind: Wait}}"), outerRun)
+		c := newCluster(t,
+			pipelineOfOne("outer", "{name: nap, timeout: 4s, retries: 3, taskRef: {apiVersion: wait.testing.tekton.dev/v1beta1, kind: Wait}}"), outerRun)
 		c.settleAll()
 		for attempt := range 4 {
 			c.patch(crds.ResourceCustomRuns, "run-nap", fmt.Sprintf(`{"status":{"startTime":%q}}`, time.Now().Format(time.RFC3339)))
@@ -159,7 +162,7 @@ func TestTasksTimeoutStopsCountingWhenTheTasksComplete(t *testing.T) {
 		w.end("run-a", "Succeeded")
 		w.reconcile()
 		w.now = w.now.Add(5 * time.Minute)
-		w.run.Status.Conditions[0].Reason = string(crds.PipelineRunReasonTimeoutRunningFinally) // as 0.3.0 stored it
+		w.run.Status.Conditions[0].Reason = string(crds.PipelineRunReasonTimeoutRunningFinally) // version 0.3.0 stored this reason
 		w.reconcile()
 		w.wantCondition("Unknown Running: Tasks Completed: 1 (Failed: 0, Cancelled 0), Incomplete: 1, Skipped: 0")
 		w.end("run-f", "Succeeded")

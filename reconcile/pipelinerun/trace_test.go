@@ -26,7 +26,8 @@ func TestTracedPlanHasExportedActionsAndTheSameText(t *testing.T) {
 	if traced.String() != p.String() {
 		t.Errorf("got\n%s\nwant\n%s", traced, p)
 	}
-	for i, want := range []Action{PatchMetadata{}, PatchStatus{}, CreateTaskRun{}, CreateCustomRun{}, CreatePipelineRun{}, CreateClaim{}, CreateRequest{}, CancelChild{}} {
+	for i, want := range []Action{PatchMetadata{}, PatchStatus{}, CreateTaskRun{}, CreateCustomRun{},
+		CreatePipelineRun{}, CreateClaim{}, CreateRequest{}, CancelChild{}} {
 		if got, want := fmt.Sprintf("%T", traced.Actions[i]), fmt.Sprintf("%T", want); got != want {
 			t.Errorf("action %d is a %s, want %s", i, got, want)
 		}

@@ -14,10 +14,10 @@ import (
 // Guarantee 4: a deleted child is not recreated.
 func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.Faults[3] = fakeapi.LostRequest // the status write after the create
+	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
 	c.settle(func() { c.Remove(crds.ResourceTaskRuns, "run-a") })
-	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.made, got)
+	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
+		t.Errorf("created %v: %+v", c.created, got)
 	}
 	if left := c.rec.unrecordedChildren.byParent; len(left) > 0 {
 		t.Errorf("still remembered: %v", left)
@@ -26,26 +26,26 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 
 func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.Faults[2] = fakeapi.LostReply // the create
+	c.Faults[2] = fakeapi.LostReply // drops the response to the TaskRun create
 	c.settle(func() {
 		c.rec.ChildSeen(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
 		c.Remove(crds.ResourceTaskRuns, "run-a")
 	})
-	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.made, got)
+	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
+		t.Errorf("created %v: %+v", c.created, got)
 	}
 }
 
 func TestChildOfAStoppedControllerIsNotRepeatedOnceSeenDeleted(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.Faults[3] = fakeapi.LostRequest // the status write after the create
+	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
 	c.settle(func() {
 		c.restart()
 		NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
 		c.Remove(crds.ResourceTaskRuns, "run-a")
 	})
-	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
-		t.Errorf("created %v: %+v", c.made, got)
+	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
+		t.Errorf("created %v: %+v", c.created, got)
 	}
 }
 
@@ -64,9 +64,9 @@ func TestForgetFreesOnlyThatRunsRecords(t *testing.T) {
 
 func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.Faults[2] = fakeapi.LostRequest // the create
+	c.Faults[2] = fakeapi.LostRequest // drops the TaskRun create request
 	c.settle(nil)
-	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Running" || len(c.rec.unrecordedChildren.byParent) > 0 {
-		t.Errorf("created %v: %+v, still remembered: %v", c.made, got, c.rec.unrecordedChildren.byParent)
+	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Running" || len(c.rec.unrecordedChildren.byParent) > 0 {
+		t.Errorf("created %v: %+v, still remembered: %v", c.created, got, c.rec.unrecordedChildren.byParent)
 	}
 }

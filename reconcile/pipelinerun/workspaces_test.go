@@ -1,7 +1,6 @@
 package pipelinerun
 
 import (
-	"encoding/json"
 	"testing"
 	"testing/synctest"
 
@@ -11,8 +10,6 @@ import (
 	"millrace/crds"
 )
 
-// A directory that a task asks for, by a result even, is one below that of the run's
-// workspace, however it is spelled.
 func TestSubPathCannotEscapeTheWorkspace(t *testing.T) {
 	for asked, want := range map[string]string{
 		"":              "team/a",
@@ -37,16 +34,15 @@ spec:
       taskSpec: {workspaces: [{name: w}], steps: [{image: x}]}
 `))
 		w.reconcile()
-		made := w.taskRuns["run-a"]
-		if made == nil || len(made.Spec.Workspaces) != 1 || made.Spec.Workspaces[0].SubPath != want {
-			t.Errorf("%q: %+v, want %q", asked, made, want)
+		created := w.taskRuns["run-a"]
+		if created == nil || len(created.Spec.Workspaces) != 1 || created.Spec.Workspaces[0].SubPath != want {
+			t.Errorf("%q: %+v, want %q", asked, created, want)
 		}
 	}
 }
 
-// A run is told which of the claims that it is bound to were made for its pipeline, also
-// through a pipeline in between, and of no others: who waits for a claim that is gone
-// must know whether anybody will make it.
+// The annotation lists the PVCs that a parent PipelineRun created from templates. A TaskRun whose PVC is missing
+// uses it to decide whether the PVC can still appear.
 func TestChildIsAnnotatedWithItsPipelinesPVCs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `
@@ -71,14 +67,13 @@ spec:
 `)
 		c.settleAll()
 		claim := func(name, template string) string {
-			return templateClaimName(c.pipelineRun("run"), crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
+			return templateClaimName(c.pipelineRun("run"),
+				crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
 		}
 		source, cache := claim("source", "src"), claim("cache", "big")
 		for name, want := range map[string]string{"run-both": source + "," + cache, "run-none": "", "run-within-one": source} {
-			run := &crds.TaskRun{}
-			mustSucceed(json.Unmarshal(c.Objects[crds.ResourceTaskRuns][name], run))
-			if got := run.Annotations["millrace.dev/pipeline-claims"]; got != want {
-				t.Errorf("%s is told of %q, want %q", name, got, want)
+			if got := c.taskRun(name).Annotations["millrace.dev/pipeline-claims"]; got != want {
+				t.Errorf("%s has the annotation %q, want %q", name, got, want)
 			}
 		}
 	})

@@ -24,8 +24,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A world is what a server would keep for one PipelineRun, and carries plans out at
-// once and without fail. It knows nothing of graphs.
+// A world holds one PipelineRun and its related objects in memory, and applies the planner's actions to them directly.
 type world struct {
 	t      testing.TB
 	config Config
@@ -43,11 +42,10 @@ type world struct {
 	customs   map[string]*crds.CustomRun
 	pipelines map[string]*crds.PipelineRun
 	claims    map[string]bool
-	refuse    map[string]error
-	created   []string // every creation of a child, in order
-	statuses  int      // writes of the status
+	createErr map[string]error
+	created   []string // names of the created children, in order
+	statuses  int      // number of status writes
 	cancelled map[string]string
-	decoded   int // children whose results were read
 }
 
 func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
@@ -64,12 +62,11 @@ func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
 		t: tb, start: start, now: start, run: run,
 		tasks: map[string]*crds.TaskSpec{}, results: map[string][]crds.TaskRunResult{}, deleted: map[string]bool{},
 		taskRuns: map[string]*crds.TaskRun{}, customs: map[string]*crds.CustomRun{}, pipelines: map[string]*crds.PipelineRun{}, claims: map[string]bool{},
-		refuse: map[string]error{}, cancelled: map[string]string{},
+		createErr: map[string]error{}, cancelled: map[string]string{},
 	}
 }
 
-// observe looks anew, as a process does that was started just now: all that a plan
-// knows is what the server has.
+// observe builds an Observation from the stored objects alone, as a freshly started controller would.
 func (w *world) observe() planner.Observation {
 	o := planner.Observation{
 		Run: clone(w.run), Confirmed: true, Children: pointers(w.children),
@@ -90,7 +87,7 @@ func (w *world) observe() planner.Observation {
 		Run: w.run, Owner: runinfo.OwnerReference(w.run), External: w.config.Resolver, Now: w.now,
 		GetRequest: func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) {
 			if w.request == nil {
-				return &crds.ResolutionRequest{}, nil // not this run's
+				return &crds.ResolutionRequest{}, nil // the run does not own this request, so it plans to create one
 			}
 			return w.request, nil
 		},
@@ -105,7 +102,7 @@ func (w *world) observe() planner.Observation {
 	return o
 }
 
-// answer gives a plan what it asks for.
+// answer performs the lookups that p requests and adds the results to o.
 func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Tasks {
 		o.Definitions.Tasks[name] = check.LocalTask{Spec: w.tasks[name]}
@@ -121,18 +118,16 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	}
 	for _, name := range p.Results {
 		o.Results[name] = w.results[name]
-		w.decoded++
 	}
 	for _, name := range p.Missing {
 		o.Gone[name] = w.deleted[name]
 	}
 	if len(p.Kinds) > 0 {
-		o.ChildrenListed, o.AllChildrenKnown = true, true // and all were in the cache
+		o.ChildrenListed, o.AllChildrenKnown = true, true // o.Children already holds every child
 	}
 }
 
-// reconcile plans and acts until nothing more is asked for; it returns the plans.
-// A plan is made twice, to hold it to being a function.
+// reconcile plans and acts until no lookups remain, and returns the plans. It plans twice each time to check that the planner is pure.
 func (w *world) reconcile() []planner.Plan {
 	w.t.Helper()
 	o := w.observe()
@@ -142,7 +137,7 @@ func (w *world) reconcile() []planner.Plan {
 		p := plan(o, w.now, w.config)
 		again := plan(o, w.now, w.config)
 		if a, b := text(p), text(again); a != b {
-			w.t.Errorf("two plans for one observation:\n%s", cmp.Diff(a, b))
+			w.t.Errorf("the planner is not deterministic:\n%s", cmp.Diff(a, b))
 		}
 		if after := text(o); before != after {
 			w.t.Errorf("plan has changed its arguments:\n%s", cmp.Diff(before, after))
@@ -156,7 +151,7 @@ func (w *world) reconcile() []planner.Plan {
 		}
 		w.answer(&o, p)
 	}
-	w.t.Fatalf("no end of plans; the last is\n%s", plans[len(plans)-1])
+	w.t.Fatalf("planning did not finish; the last plan is\n%s", plans[len(plans)-1])
 	return nil
 }
 
@@ -179,14 +174,14 @@ func (w *world) do(o *planner.Observation, action planner.Action) error {
 		w.run.Status = *clone(&a.Status)
 		o.Run = clone(w.run)
 	case planner.CreateRequest:
-		if err := w.refuse[a.Request.Name]; err != nil {
+		if err := w.createErr[a.Request.Name]; err != nil {
 			reject(o, a.Request.Name, err)
 			return err
 		}
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
 	case planner.CreateClaim:
-		if err := w.refuse[planner.KindPVC]; err != nil {
+		if err := w.createErr[planner.KindPVC]; err != nil {
 			reject(o, a.Claim.Name, err)
 			return err
 		}
@@ -211,7 +206,7 @@ func (w *world) do(o *planner.Observation, action planner.Action) error {
 }
 
 func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMeta, keep func()) error {
-	if err := w.refuse[meta.Name]; err != nil {
+	if err := w.createErr[meta.Name]; err != nil {
 		reject(o, meta.Name, err)
 		return err
 	}
@@ -231,7 +226,7 @@ func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMe
 	return nil
 }
 
-// pointers are to copies.
+// pointers returns pointers to copies of the children.
 func pointers(children []dag.Child) []*dag.Child {
 	all := make([]*dag.Child, len(children))
 	for i, c := range slices.Clone(children) {
@@ -248,7 +243,7 @@ func (w *world) child(name string) *dag.Child {
 	return &w.children[i]
 }
 
-// end has a child end so.
+// end completes a child with the given reason and results.
 func (w *world) end(name, reason string, results ...crds.TaskRunResult) {
 	w.t.Helper()
 	c := w.child(name)
@@ -262,17 +257,14 @@ func (w *world) end(name, reason string, results ...crds.TaskRunResult) {
 	w.results[name] = results
 }
 
-// vanish deletes a child.
-func (w *world) vanish(name string) {
+func (w *world) deleteChild(name string) {
 	w.children = slices.DeleteFunc(w.children, func(c dag.Child) bool { return c.Name == name })
 	w.deleted[name] = true
 }
 
 func clone[T any](value *T) *T {
 	out := new(T)
-	if err := json.Unmarshal([]byte(text(value)), out); err != nil {
-		panic(err)
-	}
+	mustSucceed(json.Unmarshal([]byte(text(value)), out))
 	return out
 }
 
@@ -283,7 +275,7 @@ func values(children []*dag.Child) (all []dag.Child) {
 	return all
 }
 
-// text is a value with all that is in it, for comparing.
+// text serializes a value for comparison.
 func text(value any) string {
 	switch v := value.(type) {
 	case planner.Plan:
@@ -296,11 +288,7 @@ func text(value any) string {
 	case planner.Observation:
 		return text(v.Run) + text(v.Pipeline) + fmt.Sprint(values(v.Children), v.Results, slices.Sorted(maps.Keys(v.Definitions.Tasks)))
 	}
-	raw, err := json.Marshal(value)
-	if err != nil {
-		panic(err)
-	}
-	return string(raw)
+	return string(must(json.Marshal(value)))
 }
 
 func plan(o planner.Observation, now time.Time, c Config) planner.Plan {

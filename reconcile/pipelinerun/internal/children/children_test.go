@@ -11,8 +11,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// What the runs of the tasks are given is put together once for all of a plan's: a copy of
-// the pod template for each of two hundred would be two hundred.
+// Merging for each child would allocate a copy of the pod template for every task in a large pipeline.
 func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 	class := "nvidia"
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{Spec: crds.PipelineRunSpec{
@@ -22,17 +21,17 @@ func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 	for _, task := range []string{"own", "a"} {
 		first := d.mergedRunSpec(task)
 		if n := testing.AllocsPerRun(1000, func() { d.mergedRunSpec(task) }); n != 0 {
-			t.Errorf("%s: it takes %v allocations again", task, n)
+			t.Errorf("%s: a repeated merge made %v allocations, want 0", task, n)
 		}
 		if again := d.mergedRunSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
 			t.Errorf("%s: %+v, then %+v", task, first.PodTemplate, again.PodTemplate)
 		}
 		if (first.PodTemplate.RuntimeClassName != nil) != (task == "own") {
-			t.Errorf("%s: it has the class %v", task, first.PodTemplate.RuntimeClassName)
+			t.Errorf("%s: unexpected runtimeClassName %v", task, first.PodTemplate.RuntimeClassName)
 		}
 	}
 	if d.mergedRunSpec("b").PodTemplate != d.mergedRunSpec("a").PodTemplate {
-		t.Error("another task without a spec of its own has another copy")
+		t.Error("tasks without taskRunSpecs do not share one pod template")
 	}
 }
 
@@ -40,11 +39,11 @@ func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{}}}
 	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
 	if b := d.childBinding(v, &graph.Node{PipelineTask: &crds.PipelineTask{}}, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
-		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
+		t.Errorf("got subPath %q, want x", b.SubPath)
 	}
 }
 
-// Custom task controllers do not read the annotation, so a nested run applies the outer defaults for them.
+// Custom task controllers do not read the binding defaults annotation, so the builder substitutes the defaults into the CustomRun.
 func TestCustomRunGetsTheOuterBindingDefault(t *testing.T) {
 	run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Workspaces: []crds.WorkspaceBinding{{Name: "w", SubPath: "$(params.p)"}}}}
 	run.Annotations = map[string]string{}

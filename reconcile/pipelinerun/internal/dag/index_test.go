@@ -12,8 +12,6 @@ import (
 	"millrace/crds"
 )
 
-// Whatever children come, change and go, and whatever is written down of them, what is
-// brought up to date is what would be found by a look at all.
 func TestUpdatedIndexMatchesARebuiltOne(t *testing.T) {
 	const seeds, rounds = 60, 120
 	amended := 0
@@ -35,39 +33,39 @@ func TestUpdatedIndexMatchesARebuiltOne(t *testing.T) {
 			if before == kept {
 				amended++
 			}
-			if diff := cmp.Diff(seen(newIndex(spec, kept.graph, refs, children)), seen(kept)); diff != "" {
-				t.Fatalf("seed %d, round %d: by a look at all (-), by what has changed (+):\n%s", seed, round, diff)
+			if diff := cmp.Diff(indexContents(newIndex(spec, kept.graph, refs, children)), indexContents(kept)); diff != "" {
+				t.Fatalf("seed %d, round %d (-rebuilt +updated):\n%s", seed, round, diff)
 			}
 			kept.NewDAG()
 		}
 	}
 	if amended < seeds*rounds/2 {
-		t.Errorf("only %d of %d were brought up to date", amended, seeds*rounds)
+		t.Errorf("only %d of %d updates were incremental", amended, seeds*rounds)
 	}
 }
 
-// mutate changes something, as a cache or the status would: never in place.
+// mutate adds, deletes, reorders or updates a random child. Like a cache, it never modifies a child in place.
 func mutate(random *rand.Rand, refs []crds.ChildStatusReference, children []*Child) ([]crds.ChildStatusReference, []*Child) {
 	children = slices.Clone(children)
 	at := random.IntN(len(children) + 1)
 	switch {
-	case at == len(children) || random.IntN(5) == 0: // another
+	case at == len(children) || random.IntN(5) == 0: // add a child
 		c := &Child{Name: fmt.Sprintf("run-%d", random.IntN(1000)), Kind: []string{crds.KindTaskRun, crds.KindCustomRun}[random.IntN(2)]}
 		if !slices.ContainsFunc(children, func(o *Child) bool { return o.ID() == c.ID() }) {
 			children = slices.Insert(children, at, c)
 		}
-		if task := random.IntN(14); random.IntN(3) > 0 { // 12 and 13 are none of the pipeline
+		if task := random.IntN(14); random.IntN(3) > 0 { // tasks 12 and 13 are not in the pipeline
 			if len(refs) == cap(refs) {
 				refs = slices.Grow(refs, 100)
 			}
 			refs = append(refs, crds.ChildStatusReference{Kind: c.Kind, Name: c.Name, PipelineTaskName: fmt.Sprintf("task-%d", task)})
 		}
-	case random.IntN(6) == 0: // it goes
+	case random.IntN(6) == 0: // delete a child
 		children = slices.Delete(children, at, at+1)
-	case random.IntN(4) == 0: // it is seen at another place, by another kind of look
+	case random.IntN(4) == 0: // move a child to the end of the list
 		c := *children[at]
 		children = append(slices.Delete(children, at, at+1), &c)
-	default: // it ends, or not yet
+	default: // update a child's status
 		c := *children[at]
 		c.Status, c.Version = []corev1.ConditionStatus{"Unknown", "True", "False"}[random.IntN(3)], fmt.Sprint(random.Int())
 		children[at] = &c
@@ -75,8 +73,8 @@ func mutate(random *rand.Rand, refs []crds.ChildStatusReference, children []*Chi
 	return refs, children
 }
 
-// seen is what a plan sees of a tally.
-func seen(t *Index) any {
+// indexContents returns the parts of an Index that the planner reads, in a comparable form.
+func indexContents(t *Index) any {
 	type oneTask struct {
 		Name     string
 		Recorded bool

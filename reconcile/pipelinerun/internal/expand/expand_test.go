@@ -9,10 +9,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// FuzzReferences: what is found is in the text as it stands, in time; a result that is
-// found is one that has a spelling by which its value would be put in.
+// FuzzReferences checks that each parsed reference occurs in the input, and that SetResult defines each parsed result reference.
 func FuzzReferences(f *testing.F) {
-	for _, seed := range []string{"$(tasks.a.results.r)", `$(tasks.a.results["r"][0])$(tasks.b.results['c'].k)`, "$(tasks.$(tasks.a.status))", "$(tasks.a.matrix..length)", "$(tasks.a.results[\"\"])", "$(tasks.a.results.r[*]))"} {
+	for _, seed := range []string{"$(tasks.a.results.r)", `$(tasks.a.results["r"][0])$(tasks.b.results['c'].k)`, "$(tasks.$(tasks.a.status))",
+		"$(tasks.a.matrix..length)", "$(tasks.a.results[\"\"])", "$(tasks.a.results.r[*]))"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, in string) {
@@ -30,7 +30,7 @@ func FuzzReferences(f *testing.F) {
 			SetResult(v, r.Task, r.Result, crds.NewString("value"))
 			after := r.Name[strings.Index(r.Name, r.Result)+len(r.Result):]
 			if plain := after == "" || after == `"]` || after == "']"; plain && !v.Known(r.Name) {
-				t.Errorf("the result of %q is not put in", r.Name)
+				t.Errorf("SetResult does not define %q", r.Name)
 			}
 		})
 	})

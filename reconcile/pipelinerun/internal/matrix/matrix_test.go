@@ -32,9 +32,8 @@ func combinationsOf(t *testing.T, text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// The example of Tekton's documentation: what is common goes to all, what fits some to
-// those, and what fits none is one more.
-func TestMatrixInclude(t *testing.T) {
+// The input is the example in Tekton's matrix documentation.
+func TestIncludeExtendsMatchingCombinationsOrAddsOne(t *testing.T) {
 	got := combinationsOf(t, `
 params: [{name: GOARCH, value: [linux/amd64, linux/ppc64le, linux/s390x]}, {name: version, value: [go1.17, go1.18.1]}]
 include:
@@ -62,7 +61,7 @@ func TestMatrixOfIncludesOnly(t *testing.T) {
 	}
 }
 
-// The limit is found before the memory is spent.
+// The matrix has 10^40 combinations, so the limit must be checked before they are allocated.
 func TestMatrixHasALimit(t *testing.T) {
 	var params []string
 	for i := range 40 {
@@ -74,8 +73,8 @@ func TestMatrixHasALimit(t *testing.T) {
 	}
 }
 
-// The order is Tekton's: the first parameter changes fastest.
-func TestMatrixOrder(t *testing.T) {
+// The order of the combinations matches Tekton's.
+func TestFirstMatrixParamVariesFastest(t *testing.T) {
 	got := combinationsOf(t, `params: [{name: os, value: [linux, mac]}, {name: browser, value: [chrome, safari]}]`)
 	if want := "browser=chrome os=linux\nbrowser=chrome os=mac\nbrowser=safari os=linux\nbrowser=safari os=mac"; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
