@@ -67,13 +67,13 @@ tour: ### learn tour: trace one object through every stage (STEP=1: pause at eac
 check: ## lint and test what changed since main (or BASE=COMMIT); needs no root or cluster
 	@SKIP='$(SLOW)' hack/check.sh
 
-test: ## lint, run unit tests, and run pipelines on a temporary cluster; needs root
+test: ## run the unit tests, then run pipelines on a temporary cluster; needs root
 	$(VARIANT)
 
-test-quick: ### test quick: check the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
+test-quick: ### test quick: test the main module and run the core end-to-end tests (KEEP=1: keep the cluster)
 	@test/e2e/gate.sh
 
-verify: ### test all: also run the slow suites: race detector, simulations, fuzzing, fault injection and the devcluster's self-test
+verify: ### test all: add make lint and the slow suites: race detector, simulations, fuzzing, fault injection and the devcluster's self-test
 	FULL=1 $(MAKE) test
 	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachMutationIsCaught ./...
 	$(MAKE) parity-packaged

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make test: lints, runs the unit tests, installs Millrace on a temporary cluster and runs pipelines on it.
+# make test: runs the unit tests, installs Millrace on a temporary cluster and runs pipelines on it.
 # "gate.sh e2e" (make e2e WHAT=fresh) runs only end-to-end tests: the core tests, or those that match ONLY.
 #   KEEP=1                            leave the cluster running
 #   BINARIES                          see devcluster/up.sh; the default is auto, or compiled with EXTRA=1
@@ -18,7 +18,7 @@ mkdir -p .build
 exec 9>.build/gate.lock
 flock -n 9 || die "make test is already running in this checkout; wait for it to finish"
 
-# Check the requirements now, not after minutes of linting.
+# Check the requirements now, not after minutes of unit tests.
 [ "$(id -u)" = 0 ] || die "starting a cluster needs root; without root, run make check, make lint or make unit"
 command -v go >/dev/null || die "go is not on the PATH"
 
@@ -146,7 +146,6 @@ if [ -n "$extra" ]; then
   start_job lint 19 lint
   step "cluster" cluster compiled
 else
-  step "lint" make lint WHAT=go
   step "unit tests" make unit WHAT=quick
   step "cluster" cluster auto
 fi
@@ -164,7 +163,7 @@ elif [ -n "$extra" ]; then
   step "end-to-end tests" e2e -skip OverlaysAreApplied
 else
   step "core end-to-end tests" core_e2e
-  report+=("" "Left to .ci/run: the race detector, other modules, API compatibility, parity, and the slow unit and end-to-end tests.")
+  report+=("" "Left to .ci/run: golangci-lint, the race detector, other modules, API compatibility, parity, and the slow unit and end-to-end tests.")
 fi
 [ -z "${BESIDE:-}" ] || step "$BESIDE" await_job beside
 [ -z "$extra" ] || step "lint" await_job lint
