@@ -18,18 +18,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// A sample is an object, and whether a server should take it.
+// A sample is an object, and whether the API server should accept it.
 type sample struct {
 	Name    string `json:"name"`
 	Verdict string `json:"verdict"` // accept or refuse
-	// Paths of fields, one of which the refusal must be about: itself, or a field
-	// above or below it. None: any refusal will do.
+	// Paths lists field paths. The rejection must name one of them, or a parent or child of one. If it is empty, any
+	// rejection passes.
 	Paths  []string       `json:"paths"`
 	Object map[string]any `json:"object"`
 }
 
-// readSamples reads a file of them. What it does not understand is an error: a
-// misspelt verdict must not pass as another.
+// readSamples reads a JSON list of samples. It decodes strictly, so that a typo cannot make a case pass.
 func readSamples(path string) ([]sample, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -42,7 +41,7 @@ func readSamples(path string) ([]sample, error) {
 		return nil, fmt.Errorf("cases in %s: %w", path, err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("cases in %s: there is more after the list", path)
+		return nil, fmt.Errorf("cases in %s: unexpected data after the list", path)
 	}
 	if len(samples) == 0 {
 		return nil, fmt.Errorf("no cases in %s", path)
@@ -55,17 +54,16 @@ func readSamples(path string) ([]sample, error) {
 	return samples, nil
 }
 
-// An answer is what a server said to an object.
+// An answer is the API server's response to a dry-run create.
 type answer struct {
 	refused bool
-	fields  []string // that the refusal is about
-	words   string   // the server's
-	err     error    // there was no verdict
+	fields  []string // the field paths that the rejection names
+	message string   // the server's error message
+	err     error    // set if the request failed for a reason other than validation
 }
 
-// ask creates the object, but for storing it. Unknown fields are cut in silence, as
-// with `kubectl create --dry-run=server --validate=ignore`.
-func (c *cluster) ask(ctx context.Context, ns string, object map[string]any) answer {
+// dryRunCreate is the equivalent of `kubectl create --dry-run=server --validate=ignore`.
+func (c *cluster) dryRunCreate(ctx context.Context, ns string, object map[string]any) answer {
 	o := &unstructured.Unstructured{Object: object}
 	resource, err := c.resourceOf(o.GroupVersionKind())
 	if err != nil {
@@ -76,8 +74,8 @@ func (c *cluster) ask(ctx context.Context, ns string, object map[string]any) ans
 	return answerOf(err)
 }
 
-// answerOf reads a refusal: by a schema, a rule or an admission webhook. All of them
-// say by causes which fields they mean.
+// answerOf interprets the error of a create. Schemas, CEL rules and admission webhooks all list invalid fields in
+// the status causes.
 func answerOf(err error) answer {
 	var status apierrors.APIStatus
 	switch {
@@ -86,14 +84,14 @@ func answerOf(err error) answer {
 	case !errors.As(err, &status):
 		return answer{err: err}
 	}
-	said := status.Status()
-	if !slices.Contains([]int32{http.StatusBadRequest, http.StatusForbidden, http.StatusUnprocessableEntity}, said.Code) {
+	response := status.Status()
+	if !slices.Contains([]int32{http.StatusBadRequest, http.StatusForbidden, http.StatusUnprocessableEntity}, response.Code) {
 		return answer{err: err}
 	}
-	a := answer{refused: true, words: said.Message}
-	if said.Details != nil {
-		for _, cause := range said.Details.Causes {
-			if cause.Field != "<nil>" { // "some rules were not checked": about no field
+	a := answer{refused: true, message: response.Message}
+	if response.Details != nil {
+		for _, cause := range response.Details.Causes {
+			if cause.Field != "<nil>" { // the cause "some rules were not checked" has no field
 				a.fields = append(a.fields, cause.Field)
 			}
 		}
@@ -104,7 +102,7 @@ func answerOf(err error) answer {
 func (c *cluster) resourceOf(kind schema.GroupVersionKind) (schema.GroupVersionResource, error) {
 	list, err := c.discovery.ServerResourcesForGroupVersion(kind.GroupVersion().String())
 	if err != nil {
-		return schema.GroupVersionResource{}, fmt.Errorf("which resources there are: %w", err)
+		return schema.GroupVersionResource{}, fmt.Errorf("discover API resources: %w", err)
 	}
 	for _, r := range list.APIResources {
 		if r.Kind == kind.Kind && !strings.Contains(r.Name, "/") {
@@ -114,17 +112,17 @@ func (c *cluster) resourceOf(kind schema.GroupVersionKind) (schema.GroupVersionR
 	return schema.GroupVersionResource{}, fmt.Errorf("the cluster has no %s of %s", kind.Kind, kind.GroupVersion())
 }
 
-// judge returns what is wrong with an answer, or "".
+// judge describes how the server's response differs from the expected one, or returns "" if it matches.
 func (s sample) judge(a answer) string {
 	switch {
 	case a.err != nil:
 		return "no verdict: " + a.err.Error()
 	case a.refused && s.Verdict == "accept":
-		return "refused, and should be accepted: " + a.words
+		return "refused, and should be accepted: " + a.message
 	case !a.refused && s.Verdict == "refuse":
 		return "accepted, and should be refused at " + s.where()
 	case a.refused && len(s.Paths) > 0 && !s.hit(a.fields):
-		return fmt.Sprintf("refused, but at none of %s: %s", s.where(), a.words)
+		return fmt.Sprintf("refused, but at none of %s: %s", s.where(), a.message)
 	}
 	return ""
 }
@@ -142,13 +140,13 @@ func (s sample) hit(fields []string) bool {
 	})
 }
 
-// within tells whether a path is another, or that of a field inside it.
+// within reports whether a field path equals the path above, or is nested in it.
 func within(path, above string) bool {
 	rest, ok := strings.CutPrefix(path, above)
 	return ok && above != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// tryCases asks for a verdict on each sample, and tells how many were wrong.
+// tryCases submits each sample as a dry run, prints the results and returns the number of failures.
 func tryCases(ctx context.Context, out io.Writer, c *cluster, samples []sample) (failed int, err error) {
 	ns, err := c.namespace(ctx)
 	if err != nil {
@@ -163,7 +161,7 @@ func tryCases(ctx context.Context, out io.Writer, c *cluster, samples []sample) 
 		if err := ctx.Err(); err != nil {
 			return failed, err
 		}
-		a := c.ask(ctx, ns, s.Object)
+		a := c.dryRunCreate(ctx, ns, s.Object)
 		line := s.line(a, width)
 		if strings.HasPrefix(line, "fail") {
 			failed++
@@ -176,9 +174,9 @@ func tryCases(ctx context.Context, out io.Writer, c *cluster, samples []sample) 
 	return failed, err
 }
 
-// line is what is printed of a sample.
+// line formats a sample's result as one line of output.
 func (s sample) line(a answer, width int) string {
-	wrong := strings.Join(strings.Fields(s.judge(a)), " ") // a refusal of many fields has many lines
+	wrong := strings.Join(strings.Fields(s.judge(a)), " ") // a rejection of several fields spans several lines
 	switch {
 	case wrong != "":
 		return fmt.Sprintf("fail  %-*s  %s", width, s.Name, wrong)

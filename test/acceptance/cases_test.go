@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// A webhook's refusal as the API server passes it on: its status, with words before.
+// refusedByWebhook returns the error that the API server sends when an admission webhook rejects the given fields.
 func refusedByWebhook(code int32, fields ...string) error {
 	status := metav1.Status{Status: metav1.StatusFailure, Code: code, Message: "admission webhook denied the request: no", Details: &metav1.StatusDetails{}}
 	for _, f := range fields {
@@ -23,7 +23,7 @@ func refusedByWebhook(code int32, fields ...string) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-func TestACasePassesByVerdictAndPath(t *testing.T) {
+func TestCasePassesOnlyIfVerdictAndFieldPathMatch(t *testing.T) {
 	bySchema := apierrors.NewInvalid(schema.GroupKind{Kind: "Task"}, "x", field.ErrorList{
 		field.Required(field.NewPath("spec", "steps").Index(0).Child("image"), "x")})
 	refuse := func(paths ...string) sample { return sample{Verdict: "refuse", Paths: paths} }
@@ -33,32 +33,32 @@ func TestACasePassesByVerdictAndPath(t *testing.T) {
 		got  error
 		pass bool
 	}{
-		{"refused there, by the schema", refuse("spec.steps[0].image"), bySchema, true},
-		{"refused there, by a webhook", refuse("spec.tasks"), refusedByWebhook(http.StatusForbidden, "spec.tasks"), true},
-		{"refused above it", refuse("spec.steps[0].image"), refusedByWebhook(http.StatusUnprocessableEntity, "spec.steps[0]"), true},
-		{"refused below it", refuse("spec.tasks"), refusedByWebhook(http.StatusBadRequest, "spec.tasks[1].runAfter[0]"), true},
-		{"refused at one of several", refuse("spec.taskRef", "spec.taskSpec"), refusedByWebhook(http.StatusForbidden, "metadata.name", "spec.taskSpec"), true},
-		{"refused anywhere", refuse(), refusedByWebhook(http.StatusForbidden), true},
+		{"schema rejects the expected field", refuse("spec.steps[0].image"), bySchema, true},
+		{"webhook rejects the expected field", refuse("spec.tasks"), refusedByWebhook(http.StatusForbidden, "spec.tasks"), true},
+		{"parent field rejected", refuse("spec.steps[0].image"), refusedByWebhook(http.StatusUnprocessableEntity, "spec.steps[0]"), true},
+		{"child field rejected", refuse("spec.tasks"), refusedByWebhook(http.StatusBadRequest, "spec.tasks[1].runAfter[0]"), true},
+		{"either field rejected", refuse("spec.taskRef", "spec.taskSpec"), refusedByWebhook(http.StatusForbidden, "metadata.name", "spec.taskSpec"), true},
+		{"no field expected", refuse(), refusedByWebhook(http.StatusForbidden), true},
 		{"accepted", sample{Verdict: "accept"}, nil, true},
-		{"refused beside it", refuse("spec.taskSpec"), refusedByWebhook(http.StatusForbidden, "spec.taskRef"), false},
-		{"refused at what begins like it", refuse("spec.task"), refusedByWebhook(http.StatusForbidden, "spec.tasks"), false},
-		{"refused without a field", refuse("spec"), refusedByWebhook(http.StatusForbidden, ""), false},
-		{"accepted, and should not be", refuse(), nil, false},
-		{"refused, and should not be", sample{Verdict: "accept"}, bySchema, false},
-		{"the webhook was away", refuse(), apierrors.NewInternalError(errors.New("failed calling webhook")), false},
-		{"the server was away", refuse(), errors.New("connection refused"), false},
+		{"sibling field rejected", refuse("spec.taskSpec"), refusedByWebhook(http.StatusForbidden, "spec.taskRef"), false},
+		{"field with the same prefix rejected", refuse("spec.task"), refusedByWebhook(http.StatusForbidden, "spec.tasks"), false},
+		{"rejection names no field", refuse("spec"), refusedByWebhook(http.StatusForbidden, ""), false},
+		{"unexpectedly accepted", refuse(), nil, false},
+		{"unexpectedly rejected", sample{Verdict: "accept"}, bySchema, false},
+		{"webhook unavailable", refuse(), apierrors.NewInternalError(errors.New("failed calling webhook")), false},
+		{"API server unavailable", refuse(), errors.New("connection refused"), false},
 		{"the name is taken", refuse(), apierrors.NewAlreadyExists(schema.GroupResource{}, "x"), false},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			if wrong := c.want.judge(answerOf(c.got)); (wrong == "") != c.pass {
-				t.Errorf("judged: %q", wrong)
+				t.Errorf("unexpected result from judge: %q", wrong)
 			}
 		})
 	}
 }
 
-func TestTheServersWordsAreOnTheLine(t *testing.T) {
+func TestFailureLineIncludesTheServerMessage(t *testing.T) {
 	s := sample{Name: "x", Verdict: "refuse", Paths: []string{"spec.a"}}
 	line := s.line(answerOf(refusedByWebhook(http.StatusForbidden, "spec.b")), 5)
 	if want := "fail  x      refused, but at none of spec.a: admission webhook denied the request: no"; line != want {
@@ -66,7 +66,7 @@ func TestTheServersWordsAreOnTheLine(t *testing.T) {
 	}
 }
 
-func TestCasesThatCannotBeReadAreAnError(t *testing.T) {
+func TestMalformedCaseFileIsAnError(t *testing.T) {
 	for name, text := range map[string]string{
 		"no list":          `{}`,
 		"an empty list":    `[]`,
@@ -85,7 +85,7 @@ func TestCasesThatCannotBeReadAreAnError(t *testing.T) {
 	}
 }
 
-func TestOurOwnCasesCanBeRead(t *testing.T) {
+func TestCommittedCasesParseAndHaveUniqueNames(t *testing.T) {
 	samples, err := readSamples(filepath.Join("testdata", "validation.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestOurOwnCasesCanBeRead(t *testing.T) {
 	names := map[string]bool{}
 	for _, s := range samples {
 		if names[s.Name] {
-			t.Errorf("%s is there twice", s.Name)
+			t.Errorf("duplicate case name %s", s.Name)
 		}
 		names[s.Name] = true
 	}

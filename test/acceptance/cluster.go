@@ -20,8 +20,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// A cluster takes files as a user would give them: through kubectl. Only the
-// waiting is done by API calls of our own.
+// A cluster creates the objects in files through kubectl, as a user would, and polls their status through the API.
 type cluster struct {
 	kubectl    string
 	client     dynamic.Interface
@@ -33,9 +32,9 @@ func newCluster(kubectl string) (*cluster, error) {
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
 		clientcmd.NewDefaultClientConfigLoadingRules(), nil).ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("no cluster to try on: %w (set KUBECONFIG)", err)
+		return nil, fmt.Errorf("load kubeconfig: %w (set KUBECONFIG)", err)
 	}
-	config.QPS = -1 // polls of many files at once; the server has its own limits
+	config.QPS = -1 // disable client-side rate limiting, because many runs are polled at once
 	config.WarningHandler = rest.NoWarnings{}
 	client, err := dynamic.NewForConfig(config)
 	if err != nil {
@@ -62,8 +61,7 @@ func (r result) why() string {
 	return r.saw
 }
 
-// try creates what a file holds in a new namespace, waits for its runs, and
-// removes the namespace.
+// try creates a file's objects in a new namespace, waits for its runs, and deletes the namespace.
 func (c *cluster) try(ctx context.Context, path string) result {
 	start := time.Now()
 	saw, err := c.outcome(ctx, path)
@@ -116,28 +114,28 @@ func (c *cluster) namespace(ctx context.Context) (string, error) {
 		"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"generateName": "acceptance-"}}}
 	made, err := c.namespaces.Create(ctx, ns, metav1.CreateOptions{})
 	if err != nil {
-		return "", fmt.Errorf("making a namespace: %w", err)
+		return "", fmt.Errorf("create a namespace: %w", err)
 	}
 	return made.GetName(), nil
 }
 
-// remove does not wait: a namespace takes seconds to go, and no other file uses it.
+// remove deletes a namespace without waiting, because deletion takes seconds and the name is not reused.
 func (c *cluster) remove(ns string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	if err := c.namespaces.Delete(ctx, ns, metav1.DeleteOptions{}); err != nil {
-		fmt.Fprintf(os.Stderr, "acceptance: namespace %s stays behind: %v\n", ns, err)
+		fmt.Fprintf(os.Stderr, "acceptance: cannot delete namespace %s: %v\n", ns, err)
 	}
 }
 
-// create returns kubectl's names of what it made, such as taskrun.tekton.dev/x.
+// create runs kubectl create and returns the names of the new objects, such as taskrun.tekton.dev/x.
 func (c *cluster) create(ctx context.Context, ns, text string) ([]string, error) {
 	cmd := exec.CommandContext(ctx, c.kubectl, "create", "-n", ns, "-f", "-", "-o", "name")
 	cmd.Stdin = strings.NewReader(text)
-	var out, complaint bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &complaint
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := cmd.Run(); err != nil {
-		return strings.Fields(out.String()), fmt.Errorf("kubectl create: %w: %s", err, strings.TrimSpace(complaint.String()))
+		return strings.Fields(out.String()), fmt.Errorf("kubectl create: %w: %s", err, strings.TrimSpace(stderr.String()))
 	}
 	return strings.Fields(out.String()), nil
 }
@@ -174,8 +172,8 @@ func (c *cluster) waitAll(ctx context.Context, ns string, runs []testedRun, want
 	return strings.Join(saw, ", "), nil
 }
 
-// wait polls: a file has one run or a few, and a poll cannot miss what a watch
-// that was cut would.
+// wait polls a run until it meets the expectation or completes. A file has few runs, so polling is cheap and
+// avoids handling dropped watches.
 func (c *cluster) wait(ctx context.Context, ns string, r testedRun, want expectation) (last condition, err error) {
 	poll := time.NewTicker(100 * time.Millisecond)
 	defer poll.Stop()
@@ -186,7 +184,7 @@ func (c *cluster) wait(ctx context.Context, ns string, r testedRun, want expecta
 			if want.met(last) {
 				return last, nil
 			}
-			if want.hopeless(last) {
+			if want.unreachable(last) {
 				return last, errors.New(last.String())
 			}
 		}

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// An expectation is what a file asks of its runs. Its zero value is not one:
-// use parseExpectation, which knows the default.
+// An expectation is the outcome that a YAML file expects of its runs. The zero value is invalid; use
+// parseExpectation.
 type expectation struct {
 	refused bool   // kubectl create must fail
-	status  string // of the condition Succeeded
+	status  string // the status of the Succeeded condition
 	reason  string // "" for any
 	message string // a part of the message; "" for any
 }
@@ -19,8 +19,8 @@ type expectation struct {
 var expectLine = regexp.MustCompile(`(?m)^#\s*expect:\s*(\S+)((?:\s+\w+=(?:"(?:[^"\\]|\\.)*"|\S+))*)\s*$`)
 var expectField = regexp.MustCompile(`(\w+)=(?:("(?:[^"\\]|\\.)*")|(\S+))`)
 
-// parseExpectation finds a file's "# expect:" comment. A comment that it
-// cannot read is an error: a misspelt expectation must not pass as the default.
+// parseExpectation parses a file's "# expect:" comment, and defaults to success. A malformed comment is an error,
+// so that a typo cannot silently select the default.
 func parseExpectation(text string) (expectation, error) {
 	m := expectLine.FindStringSubmatch(text)
 	if m == nil {
@@ -51,13 +51,13 @@ func parseExpectation(text string) (expectation, error) {
 		case "message":
 			e.message = value
 		default:
-			return e, fmt.Errorf("expect: unknown word %q", f[1])
+			return e, fmt.Errorf("expect: unknown key %q; use reason or message", f[1])
 		}
 	}
 	return e, nil
 }
 
-// A condition is what a run says of itself.
+// A condition is a run's Succeeded condition.
 type condition struct{ status, reason, message string }
 
 func (c condition) String() string {
@@ -71,7 +71,7 @@ func (e expectation) met(c condition) bool {
 	return c.status == e.status && (e.reason == "" || e.reason == c.reason) && strings.Contains(c.message, e.message)
 }
 
-// hopeless tells whether a run has ended in a way that it cannot leave.
-func (e expectation) hopeless(c condition) bool {
+// unreachable reports whether the run has completed with an outcome other than the expected one.
+func (e expectation) unreachable(c condition) bool {
 	return (c.status == "True" || c.status == "False") && !e.met(c)
 }

@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-func TestAFileAsksForSucceededUnlessItSaysOtherwise(t *testing.T) {
+func TestExpectCommentIsParsedAndDefaultsToSuccess(t *testing.T) {
 	for text, want := range map[string]expectation{
 		"kind: TaskRun\n": {status: "True"},
 		"# expect: Succeeded=False reason=Failed\nkind: TaskRun":            {status: "False", reason: "Failed"},
@@ -16,7 +16,7 @@ func TestAFileAsksForSucceededUnlessItSaysOtherwise(t *testing.T) {
 	}
 }
 
-func TestAMisspeltExpectationIsAnError(t *testing.T) {
+func TestMalformedExpectCommentIsAnError(t *testing.T) {
 	for _, text := range []string{
 		"# expect: Success=True\n", "# expect: Succeeded=True because=x\n", "# expect:\n", "x # expect: Succeeded=True\n",
 	} {
@@ -26,19 +26,19 @@ func TestAMisspeltExpectationIsAnError(t *testing.T) {
 	}
 }
 
-func TestARunThatEndedOtherwiseIsHopeless(t *testing.T) {
+func TestExpectationFailsOnceRunCompletesDifferently(t *testing.T) {
 	want := expectation{status: "True"}
-	for c, hopeless := range map[condition]bool{
+	for c, unreachable := range map[condition]bool{
 		{}:                                  false,
 		{status: "Unknown"}:                 false,
 		{status: "True"}:                    false,
 		{status: "False", reason: "Failed"}: true,
 	} {
-		if want.hopeless(c) != hopeless {
-			t.Errorf("%v: hopeless is not %v", c, hopeless)
+		if want.unreachable(c) != unreachable {
+			t.Errorf("%v: want unreachable to return %v", c, unreachable)
 		}
 	}
 	if failed := (expectation{status: "False", message: "code 3"}); failed.met(condition{status: "False", message: "code 4"}) {
-		t.Error("another message passes")
+		t.Error("a condition with a different message met the expectation")
 	}
 }

@@ -59,10 +59,10 @@ func run(args []string) (failed int, err error) {
 	defer stop()
 	flags := flag.NewFlagSet("acceptance", flag.ContinueOnError)
 	dir := flags.String("dir", "", "folder of YAML files")
-	cases := flags.String("cases", "", "file of objects and the verdicts that they should get, instead of -dir")
-	list := flags.String("list", "", "file that names the files to try, one path below -dir a line (default: all of them)")
-	parallel := flags.Int("parallel", 4, "how many files at once")
-	timeout := flags.Duration("timeout", 2*time.Minute, "how long the runs of one file may take")
+	cases := flags.String("cases", "", "JSON file of objects that the cluster should accept or reject; replaces -dir")
+	list := flags.String("list", "", "file that lists the YAML files to run, one path relative to -dir per line (default: all files)")
+	parallel := flags.Int("parallel", 4, "number of files to run in parallel")
+	timeout := flags.Duration("timeout", 2*time.Minute, "timeout for the runs of each file")
 	kubectl := flags.String("kubectl", "kubectl", "the kubectl to use; KUBECONFIG names the cluster")
 	if err := flags.Parse(args); err != nil {
 		return 0, err
@@ -110,7 +110,7 @@ func runFiles(ctx context.Context, dir, list string, parallel int, timeout time.
 			results[i] = cluster.try(one, filepath.Join(dir, file))
 		})
 	}
-	// In the order of the list, each as soon as it and those before it are known.
+	// Print the results in list order, each as soon as it is available.
 	width := len(slices.MaxFunc(files, func(a, b string) int { return len(a) - len(b) }))
 	for i, file := range files {
 		<-done[i]
@@ -126,7 +126,7 @@ func runFiles(ctx context.Context, dir, list string, parallel int, timeout time.
 	return failed, nil
 }
 
-var errTimeout = errors.New("time is up")
+var errTimeout = errors.New("timed out")
 
 // choose returns the files to try, as paths below dir.
 func choose(dir, list string) ([]string, error) {
@@ -193,7 +193,7 @@ func found(dir string) (files []string, err error) {
 	return files, err
 }
 
-// isProgram tells whether a folder holds Go source.
+// isProgram reports whether a folder contains Go source.
 func isProgram(path string) bool {
 	source, err := filepath.Glob(filepath.Join(path, "*.go"))
 	return err == nil && len(source) > 0

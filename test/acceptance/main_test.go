@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestTheYAMLOfAProgramIsNotTried(t *testing.T) {
+func TestYAMLInGoSourceFoldersIsSkipped(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"a.yaml", "b.txt", "runs/c.yml", "program/main.go", "program/d.yaml", "program/config/e.yaml"} {
 		path := filepath.Join(dir, name)

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// A chooser makes the random choices below one path.
+// A chooser makes deterministic random choices, each identified by a path such as "build/s1/env/A".
 type chooser struct {
 	path string
 	*choiceLog

@@ -11,7 +11,8 @@ func (g *generator) addEnv(c chooser, to object, s scope, percent uint64) {
 		case c.chance("empty", 12):
 			to.add("env", object{"name": name, "value": ""})
 		case c.chance("extends", 20):
-			to.add("env", object{"name": name, "value": "$(" + name + ") " + s.withoutNUL().text(c).content.(string)}) //nolint:forcetypeassert // text is a string
+			text := s.withoutNUL().text(c).content.(string) //nolint:forcetypeassert // text always returns a string
+			to.add("env", object{"name": name, "value": "$(" + name + ") " + text})
 		default:
 			to.add("env", object{"name": name, "value": s.withoutNUL().text(c).content})
 		}

@@ -24,7 +24,8 @@ func checkValid(t *testing.T, in Input) {
 		if kind.Kind == "ConfigMap" {
 			continue
 		}
-		if errs, _ := webhook.Admit(kind.GroupVersionKind(), raw, validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}); len(errs) > 0 {
+		options := validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}
+		if errs, _ := webhook.Admit(kind.GroupVersionKind(), raw, options); len(errs) > 0 {
 			t.Fatalf("seed %d: %v\n%s", in.seed, errs, in.YAML)
 		}
 	}
@@ -79,7 +80,8 @@ func TestShrinkKeepsOnlyWhatDiffers(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// The two features need at most a task, a step and a stepTemplate or mayFail each.
+		// envFrom and onError each need at most four choices: a task, a step, a stepTemplate or mayFail, and the feature
+		// itself.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

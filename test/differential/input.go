@@ -101,8 +101,8 @@ func (o object) add(field string, items ...any) {
 // A generator collects the objects of one input.
 type generator struct {
 	alpha      bool
-	enums      bool // Listed: a Task has an enum, and the pipeline param that it gets has none.
-	explicit   bool // Listed: a param without a type in an embedded nested Pipeline.
+	enums      bool // Avoid a known Tekton difference: passing a pipeline param without an enum to a Task param with one.
+	explicit   bool // Avoid a known Tekton difference: an untyped param in an embedded nested Pipeline.
 	objects    []object
 	usesConfig bool // the input needs configObjects
 }

@@ -30,13 +30,15 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 		passed := !hasDefault || c.chance("passed", 50)
 		if passed {
 			effective = caller(name).generate(c.at("value"), t)
-			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") && (strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
-				effective.content = "-" + text // Listed: a StepAction's param that starts with an artifact, or with a step result and more.
+			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") &&
+				(strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
+				// Avoid a known Tekton difference: a StepAction param that starts with an artifact, or with a step result followed by another variable.
+				effective.content = "-" + text
 			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
-			delete(declared, "default") // Listed: an array step result replaces a StepAction's default.
+			delete(declared, "default") // Avoid a known Tekton difference: an array step result that replaces a StepAction's default.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)
@@ -46,16 +48,17 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 	return p
 }
 
-// forAll returns a caller that has the same scope for every param.
+// forAll returns a function that gives every param the same scope.
 func forAll(s scope) func(string) scope { return func(string) scope { return s } }
 
 // when returns when expressions, most of which are true.
 func (g *generator) when(c chooser, s scope) []any {
 	c, s = c.at("when"), s.withoutNUL()
 	if g.alpha && c.chance("cel", 60) {
-		// Listed: a value with CEL syntax. A ConfigMap's name has none.
+		// Avoid a known Tekton difference: a substituted value that contains CEL syntax. ConfigMap names never do.
 		name := s.configName(c.at("input"))
-		return []any{object{"cel": pick(c, "expression", "'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}
+		return []any{object{"cel": pick(c, "expression",
+			"'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}
 	}
 	input := s.text(c.at("input")).content
 	values := append(s.items(c.at("values")), "never")

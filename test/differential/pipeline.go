@@ -65,7 +65,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("workspaces", object{"name": "w"})
 	}
 	p.runParams = literalScope().with(params.variables...)
-	// Listed: "$(WORD)" in a pipeline task, also through a param.
+	// Avoid a known Tekton difference: a literal "$(WORD)" in a pipeline task, directly or through a param.
 	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
 	names := []string{"fetch", "build", "test"}
 	if p.nested {
@@ -75,7 +75,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("tasks", p.task(c.at(name), name, false))
 	}
 	if p.nested {
-		return // Listed: the results of a nested Pipeline.
+		return // Avoid a known Tekton difference: results of a nested Pipeline.
 	}
 	for _, name := range c.at("results").some(40, "a", "list", "obj") {
 		from := p.results
@@ -105,7 +105,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope)
 	}
 	embedded := !c.chance("ref", 40)
-	// Listed: a nested Pipeline in a run that stops.
+	// Avoid a known Tekton difference: a nested Pipeline in a run that stops after a failure.
 	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
 	if nests && embedded {
 		p.explicit = true
@@ -123,13 +123,14 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
 		child.generate(c.at("nested"), params)
 		child.addTo(pt)
-		return pt // Listed: the status of a nested Pipeline in finally.
+		return pt // Avoid a known Tekton difference: a finally task that reads the status of a nested Pipeline.
 	}
 
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Listed: an artifact in a param, or in a task that need not wait for it.
+		// Avoid a known Tekton difference: an artifact reference in a param, or in a task that does not run after the
+		// producer.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -160,7 +161,8 @@ func (p *pipeline) scopeOfParam(name string, embedded bool) scope {
 	if !embedded || !p.runParams.has("params."+name) {
 		return p.scope
 	}
-	// Listed: a whole result or a status in a param that shadows a pipeline param.
+	// Avoid a known Tekton difference: a whole array or object result, or a task status, in a param that shadows a
+	// pipeline param.
 	return p.scope.without(func(v variable) bool {
 		return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
 	})
@@ -171,7 +173,8 @@ func (p *pipeline) inheritedScope(own params) scope {
 	s := p.runParams.with(own.variables...)
 	for _, outer := range p.runParams.variables {
 		if i := slices.IndexFunc(own.variables, func(v variable) bool { return v.name == outer.name }); i >= 0 {
-			// The pipeline's value replaces a default. Listed: an element of an array that shadows a pipeline param.
+			// The pipeline's value replaces the task's default. Avoid a known Tekton difference: indexing an array param that
+			// shadows a pipeline param.
 			s = s.with(variable{outer.name, outer.kind, value{literals: outer.literals + own.variables[i].literals}})
 		}
 	}
@@ -179,18 +182,19 @@ func (p *pipeline) inheritedScope(own params) scope {
 }
 
 // matrix returns a matrix, and declares its params in the task.
-// Listed: a matrix param that shadows another, and an include entry with a new value.
+// Avoid two known Tekton differences: a matrix param that shadows another param, and an include entry with a new
+// value.
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
-	// Listed: a task's status in a matrix.
+	// Avoid a known Tekton difference: a task's status as a matrix value.
 	s := p.scope.without(func(v variable) bool { return v.name == "tasks.status" || slices.Contains(p.statuses, v.name) })
-	if p.mayLackResults { // Listed: a matrix over the result of a skipped task.
+	if p.mayLackResults { // Avoid a known Tekton difference: a matrix over the result of a skipped task.
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
 	if os.minLength == 0 && len(p.tasks) > 1 && !strings.Contains(fmt.Sprint(os.content), ".results.") {
-		os = value{content: []any{"linux"}} // Listed: an empty matrix after another task.
+		os = value{content: []any{"linux"}} // Avoid a known Tekton difference: an empty matrix after another task.
 	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
@@ -217,7 +221,7 @@ func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {
 		case !fansOut:
 			p.scope, p.results = p.scope.with(v), p.results.with(v)
 		case !slices.ContainsFunc(t.results, func(r variable) bool { return r.kind != stringType }):
-			v.kind = arrayType // Listed: a matrix's result in a pipeline result.
+			v.kind = arrayType // Avoid a known Tekton difference: a matrix task's result in a pipeline result.
 			p.scope = p.scope.with(v)
 		}
 	}

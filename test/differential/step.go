@@ -9,7 +9,7 @@ import (
 
 const (
 	image = "busybox"
-	// printEnvironment is the start of every step. It has no "$(", so nothing substitutes in it.
+	// printEnvironment starts every step's script. It contains no "$(", so variable substitution leaves it unchanged.
 	printEnvironment = `printf '<%s>' args "$@"; echo
 printf '<%s>' env "${A-unset}" "${B-unset}" "${C-unset}" "$PWD"; id -u
 `
@@ -38,12 +38,12 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // Listed: the securityContext of a step that uses a StepAction.
+	addUser(c, container, 20) // Avoid a known Tekton difference: a securityContext on a step that refers to a StepAction.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
-	if !guarded { // Listed: a missing result.
+	if !guarded { // Avoid a known Tekton difference: a result that is missing because its step was skipped.
 		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
 	}
 	asCommand := c.chance("command", 30)
@@ -62,7 +62,7 @@ func (t *task) stepWhen(c chooser, s scope) []any {
 	if c.chance("whenEnv", 15) {
 		return []any{object{"input": "$(KUBERNETES_SERVICE_PORT)", "operator": "in", "values": []any{"443"}}}
 	}
-	// Listed: a step's when expression refers to an env variable with JSON syntax.
+	// Avoid a known Tekton difference: a step's when expression that refers to an env variable containing JSON.
 	return t.when(c, s.without(isArtifact).withoutText("$("))
 }
 
@@ -97,11 +97,11 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 		}
 	}
 	if isAction {
-		return script // Listed: a StepAction's script that writes a task result.
+		return script // Avoid a known Tekton difference: a StepAction's script that writes a task result.
 	}
 	for _, name := range c.at("results").some(35, resultNames()...) {
 		if slices.Contains(stepResults, name) {
-			continue // Listed: a step that writes a task result and a step result of one name.
+			continue // Avoid a known Tekton difference: a step that writes a task result and a step result with the same name.
 		}
 		if v, command := resultValue(c.at("results").at(name), name, taskResultScope(name)); t.declareResult(name, v) {
 			t.spec.add("results", declaration(name))
@@ -113,7 +113,8 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 
 func resultNames() []string { return []string{"a", "b", "list", "obj"} }
 
-// Listed: a result that contains "$(…)".
+// taskResultScope returns the values that a task result can have. Avoid a known Tekton difference: a result that
+// contains "$(…)".
 func taskResultScope(name string) scope {
 	s := literalScope().withoutLiterals("$(")
 	if typeOf(name) == stringType {
@@ -124,7 +125,7 @@ func taskResultScope(name string) scope {
 
 func stepResultScope(name string) scope {
 	s := taskResultScope(name).withoutNUL()
-	if typeOf(name) == stringType { // Listed: a string step result that reads as an array or object.
+	if typeOf(name) == stringType { // Avoid a known Tekton difference: a string step result that parses as an array or object.
 		return s.withoutLiterals(`["x"]`).withoutLiterals(`{"k"`)
 	}
 	return s

@@ -25,7 +25,7 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 	t.spec = object{}
 	t.spec.add("params", declaredParams...)
 	context := []string{"context.taskRun.name", "context.taskRun.namespace", "context.task.name"}
-	if embedded || !t.retries { // Listed: the retry count in a referenced Task.
+	if embedded || !t.retries { // Avoid a known Tekton difference: the retry count in a referenced Task.
 		context = append(context, "context.task.retry-count")
 	}
 	t.scope = t.scope.withStrings(pick(c, "context", context...))

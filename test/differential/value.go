@@ -49,7 +49,8 @@ func declaration(name string) object {
 // otherScript is Japanese text, with three bytes per character.
 const otherScript = "\u65e5\u672c\u8a9e"
 
-// awkwardStrings returns the literals. A and B are env variables.
+// awkwardStrings returns literals that are likely to expose quoting and substitution bugs. A and B are env
+// variables.
 func awkwardStrings() []string {
 	return []string{
 		"plain", "other", "", "$$", "$", "$(A)", "$$(A)", "$(B) x", `{"k":"v"}`, `{"n":1}`, `["x"]`, `"q"`, "null", "007",
@@ -57,10 +58,10 @@ func awkwardStrings() []string {
 	}
 }
 
-// A value is a generated value.
+// A value is the generated content of a param or result.
 type value struct {
 	content   any
-	minLength int    // of an array
+	minLength int    // the minimum number of elements, if the value is an array
 	literals  string // every literal that the value contains after substitution
 }
 
@@ -107,7 +108,7 @@ func (s scope) withoutText(text string) scope {
 	return s.withoutLiterals(text).without(func(v variable) bool { return strings.Contains(v.literals, text) })
 }
 
-// withoutNUL returns the scope of an argument or env variable.
+// withoutNUL removes the values that contain a NUL byte, which arguments and env variables cannot hold.
 func (s scope) withoutNUL() scope { return s.withoutText("\x00") }
 
 func (s scope) withoutLiterals(containing string) scope {

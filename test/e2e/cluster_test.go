@@ -14,14 +14,14 @@ import (
 	"time"
 )
 
-// A space is a namespace that a test has for itself.
+// A space is a namespace that belongs to one test.
 type space struct {
 	t  *testing.T
 	ns string
 }
 
-// newSpace fails where there is no cluster: a test that did not run must not
-// look like one that passed.
+// newSpace creates a namespace named after the test. Without a cluster it fails instead of skipping, so that a
+// test that did not run cannot look like one that passed.
 func newSpace(t *testing.T) space {
 	t.Helper()
 	if os.Getenv("KUBECONFIG") == "" {
@@ -42,7 +42,7 @@ func newSpace(t *testing.T) space {
 	return s
 }
 
-// kubectl runs it and fails the test if it fails; must adds the namespace.
+// kubectl runs kubectl without a namespace flag, and fails the test on error.
 func (s space) kubectl(args ...string) string {
 	s.t.Helper()
 	out, err := kubectl("", args...)
@@ -65,7 +65,7 @@ func (s space) create(yaml string) {
 }
 
 func kubectl(stdin string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*patience) // of which kubectl may have been told to wait one
+	ctx, cancel := context.WithTimeout(context.Background(), 2*patience) // longer than any --timeout that the tests pass to kubectl
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "kubectl", args...)
 	cmd.Stdin = strings.NewReader(stdin)
@@ -76,13 +76,13 @@ func kubectl(stdin string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// rolledOut waits until all that the Deployment of an install asks for is there.
-func (s space) rolledOut(install string) {
+// waitForRollout waits for the rollout of the controller's Deployment in the given namespace.
+func (s space) waitForRollout(install string) {
 	s.t.Helper()
 	s.kubectl("-n", install, "rollout", "status", "deployment/millrace-controller", "--timeout="+patience.String())
 }
 
-// A run is what these tests look at in a TaskRun.
+// A run holds the fields of a TaskRun or PipelineRun that the tests check.
 type run struct {
 	Metadata struct{ UID, Name string }
 	Status   struct {
@@ -119,11 +119,10 @@ func (s space) get(name string) (r run) {
 	return r
 }
 
-// patience is for a machine that is slow and has much else to do: what takes so long has
-// stopped.
+// patience is the timeout of every wait. It is long enough for a slow, busy machine.
 const patience = 5 * time.Minute
 
-// eventually polls: the news is in another process.
+// eventually polls a condition, and fails the test if it is still false after patience.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
 	poll := time.NewTicker(100 * time.Millisecond)
@@ -132,12 +131,12 @@ func eventually(t *testing.T, what string, is func() bool) {
 		select {
 		case <-poll.C:
 		case <-end:
-			t.Fatalf("waited %s in vain for %s", patience, what)
+			t.Fatalf("timed out after %s waiting for %s", patience, what)
 		}
 	}
 }
 
-// until waits for the TaskRun to be as wanted.
+// until waits for a TaskRun to satisfy wanted, and returns the TaskRun.
 func (s space) until(name, what string, wanted func(run) bool) (last run) {
 	s.t.Helper()
 	defer func() {

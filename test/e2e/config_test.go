@@ -27,8 +27,8 @@ func (s space) resetSettings(configMap string) {
 	s.kubectl("-n", install, "patch", "configmap", configMap, "-p", `{"data":null}`)
 }
 
-// setsDefault writes the ConfigMap config-defaults, with that default time-out alone.
-func (s space) setsDefault(minutes string) {
+// setDefaultTimeout applies a config-defaults ConfigMap that sets only default-timeout-minutes.
+func (s space) setDefaultTimeout(minutes string) {
 	s.t.Helper()
 	yaml := fmt.Sprintf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: config-defaults}\ndata: {default-timeout-minutes: %q}\n", minutes)
 	if out, err := kubectl(yaml, "-n", install, "apply", "-f", "-"); err != nil {
@@ -36,7 +36,7 @@ func (s space) setsDefault(minutes string) {
 	}
 }
 
-// deadline is what the pod of a run was made with: one and a half times the run's time.
+// deadline returns the activeDeadlineSeconds of a TaskRun's pod, which is 1.5 times the run's timeout.
 func (s space) deadline(name string) string {
 	s.t.Helper()
 	pod := s.until(name, "given a pod", func(r run) bool { return r.Status.PodName != "" }).Status.PodName
@@ -50,35 +50,36 @@ func (s space) deadline(name string) string {
 
 const anHour, sevenMinutes = "5400", "630"
 
-// An administrator changes the default time-out while a run is at work: the next run has
-// it, and the one at work has what it began with. Then the value is mistyped: the last
-// good one stays in force, and the ConfigMap has an event that says what is wrong.
-func TestASettingChangesWhileRunsAreAtWork(t *testing.T) {
+// A new default timeout applies to new runs but not to running ones. If the value is invalid, the last valid one
+// stays in effect and the controller records an Event on the ConfigMap.
+func TestChangedDefaultTimeoutAppliesOnlyToNewRuns(t *testing.T) {
 	s := newSpace(t)
 	t.Cleanup(func() { s.resetSettings("config-defaults") })
 	created := 0
 	create := func() string {
 		created++
 		name := fmt.Sprint("run-", created)
-		s.create(fmt.Sprintf("apiVersion: tekton.dev/v1\nkind: TaskRun\nmetadata: {name: %s}\nspec:\n  taskSpec:\n    steps: [{name: s, image: busybox, script: sleep 600}]\n", name))
+		s.create(fmt.Sprintf("apiVersion: tekton.dev/v1\nkind: TaskRun\nmetadata: {name: %s}\n"+
+			"spec:\n  taskSpec:\n    steps: [{name: s, image: busybox, script: sleep 600}]\n", name))
 		return name
 	}
 	before := create()
 	s.until(before, "running", firstStepRuns)
 
-	s.setsDefault("7")
+	s.setDefaultTimeout("7")
 	eventually(t, "a run that is given seven minutes", func() bool { return s.deadline(create()) == sevenMinutes })
 	if got := s.get(before); s.deadline(before) != anHour || !firstStepRuns(got) || got.reason() != "Running" {
-		t.Errorf("the run that was at work has %s s, and is %s", s.deadline(before), got)
+		t.Errorf("the run that started before the change has a deadline of %s s and the status %s", s.deadline(before), got)
 	}
 
-	s.setsDefault("7 minutes")
+	s.setDefaultTimeout("7 minutes")
 	eventually(t, "an event of the ConfigMap", func() bool {
-		told := s.kubectl("-n", install, "get", "events", "--field-selector=reason=InvalidSetting,involvedObject.name=config-defaults", "-o", "jsonpath={.items[*].message}")
-		return strings.Contains(told, "default-timeout-minutes") && strings.Contains(told, "7 minutes")
+		out := s.kubectl("-n", install, "get", "events", "--field-selector=reason=InvalidSetting,involvedObject.name=config-defaults",
+			"-o", "jsonpath={.items[*].message}")
+		return strings.Contains(out, "default-timeout-minutes") && strings.Contains(out, "7 minutes")
 	})
 	if got := s.deadline(create()); got != sevenMinutes {
-		t.Errorf("the next run has %s s", got)
+		t.Errorf("after an invalid value, a new run has a deadline of %s s, want the last valid one", got)
 	}
 
 	s.resetSettings("config-defaults")

@@ -34,7 +34,7 @@ func quotedNumbers(n int) string {
 	return strings.Join(numbers, ", ")
 }
 
-// setPodPhase does the kubelet's part for pods, which are given as pod/NAME.
+// setPodPhase sets the phase of pods in place of a kubelet. Each pod is given as pod/NAME.
 func setPodPhase(ns, phase string, pods ...string) error {
 	_, err := kubectl("", append([]string{"-n", ns, "patch", "--subresource=status", "--type=merge", "-p", `{"status":{"phase":"` + phase + `"}}`}, pods...)...)
 	return err

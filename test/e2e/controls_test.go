@@ -42,7 +42,8 @@ spec:
       taskSpec: {params: [{name: status}], steps: [{image: busybox, script: test $(params.status) = Failed}]}
 `)
 	s.untilPipelineRun("r", "Failed")
-	s.wantField("pipelinerun/r", ".status.conditions[0].message", `Tasks Completed: 3 (Failed: 1, Cancelled 1), Skipped: 1; fail-fast: task "broken" failed first`)
+	s.wantField("pipelinerun/r", ".status.conditions[0].message",
+		`Tasks Completed: 3 (Failed: 1, Cancelled 1), Skipped: 1; fail-fast: task "broken" failed first`)
 	s.wantTaskRuns("r-broken r-report r-slow")
 	s.wantField("taskrun/r-slow", ".status.conditions[0].reason", "TaskRunCancelled")
 	s.wantField("taskrun/r-report", ".status.conditions[0].reason", "Succeeded")
@@ -65,10 +66,10 @@ func TestTasksOverAParallelismLimitHaveNoTaskRun(t *testing.T) {
 			}
 			s.create(unscheduledMatrix("r", "millrace.dev/"+annotation+`: "2"`, 4))
 			s.untilMessage("pipelinerun/r", waiting)
-			s.untilMade("r-m-1")
+			s.untilCreated("r-m-1")
 			s.wantTaskRuns("r-m-0 r-m-1")
 			finish("r-m-1")
-			s.untilMade("r-m-2")
+			s.untilCreated("r-m-2")
 			s.wantTaskRuns("r-m-0 r-m-1 r-m-2")
 			for _, taskRun := range []string{"r-m-0", "r-m-2", "r-m-3"} {
 				finish(taskRun)
@@ -99,7 +100,7 @@ spec:
         steps: [{image: busybox, script: exit 1}]
     - {name: busy, retries: 1, taskSpec: {steps: [{image: busybox, script: exit 75}]}}
 `)
-	s.untilMade("r-evicted")
+	s.untilCreated("r-evicted")
 	s.until("r-evicted", "running", firstStepRuns)
 	eventually(t, "the script to start", func() bool { return strings.Contains(s.must("logs", "r-evicted-pod"), "started") })
 	eviction := `{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"r-evicted-pod"}}`
@@ -119,7 +120,7 @@ spec:
 	s.untilReason("r-busy", "TaskRunCancelled")
 }
 
-func TestInvalidControlIsRejectedByName(t *testing.T) {
+func TestInvalidAnnotationIsRejectedWithItsName(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create("{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskRef: {name: t}}]}}")

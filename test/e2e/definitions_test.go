@@ -40,7 +40,7 @@ func serveFiles(t *testing.T) *fileServer {
 	return f
 }
 
-// serve returns a reference to a document.
+// serve publishes a document and returns an http resolver reference to it.
 func (f *fileServer) serve(name, content string) string {
 	f.files.Store(name, content)
 	return resolverRef("http", "url="+f.url+"/"+name)
@@ -57,7 +57,7 @@ func (s space) requireSignature() ed25519.PrivateKey {
 	der, _ := x509.MarshalPKIXPublicKey(public)
 	policy := fmt.Sprintf(`{apiVersion: tekton.dev/v1alpha1, kind: VerificationPolicy, metadata: {name: signed},
   spec: {resources: [{pattern: ".*/pipeline"}], authorities: [{name: k, key: {data: %q}}]}}`, pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}))
-	if out, err := s.says(policy, "apply", "-f", "-"); err != nil {
+	if out, err := s.try(policy, "apply", "-f", "-"); err != nil {
 		s.t.Fatal(out, err)
 	}
 	return private
@@ -81,7 +81,7 @@ func (s space) startPipeline(way string, files *fileServer, spec, pipeline strin
 	case "embedded":
 		manifest = runYAML("PipelineRun", "run, labels: {team: a}", "pipelineSpec: "+spec)
 	case "name":
-		if out, err := s.says(pipeline, "create", "--validate=false", "-f", "-"); err != nil {
+		if out, err := s.try(pipeline, "create", "--validate=false", "-f", "-"); err != nil {
 			return out
 		}
 		manifest = runYAML("PipelineRun", "run", "pipelineRef: {name: p}")
@@ -93,7 +93,7 @@ func (s space) startPipeline(way string, files *fileServer, spec, pipeline strin
 		change()
 		manifest = strings.Replace(manifest, "name: run", "name: run, annotations: {millrace.dev/rerun-of: source}", 1)
 	}
-	if out, err := s.says(manifest, "create", "--validate=false", "-f", "-"); err != nil {
+	if out, err := s.try(manifest, "create", "--validate=false", "-f", "-"); err != nil {
 		return out
 	}
 	if way == "external" {
@@ -105,21 +105,22 @@ func (s space) startPipeline(way string, files *fileServer, spec, pipeline strin
 	return ""
 }
 
-// Each fault is in the Pipeline. The exception is a rerun, whose source must have started:
-// there the fault is in the Task, which is read again.
-func TestEveryWayIn(t *testing.T) {
+// A Pipeline must get the same checks whether it is embedded, referenced by name, resolved or rerun. Each case
+// puts a mistake in the Pipeline. A rerun needs a source run that started, so its mistake is in the Task, which is
+// resolved again.
+func TestChecksForEachPipelineSource(t *testing.T) {
 	const rejected, succeeded = "is invalid", "Succeeded Tasks Completed: 1 (Failed: 0"
 	ways := []string{"embedded", "name", "builtin", "external", "rerun"}
 	settings := newSpace(t)
 	settings.configure("config-defaults", "default-resolver-type=http")
 	eventually(t, "the default resolver to apply", func() bool {
-		_, err := settings.says(runYAML("TaskRun", "probe", "taskRef: {params: [{name: url, value: u}]}"), "create", "--dry-run=server", "-f", "-")
+		_, err := settings.try(runYAML("TaskRun", "probe", "taskRef: {params: [{name: url, value: u}]}"), "create", "--dry-run=server", "-f", "-")
 		return err == nil
 	})
 	for name, test := range map[string]struct {
-		task, step string // the pipeline task after its name, and the faulty step of a rerun
+		task, step string // the pipeline task's fields other than its name, and the invalid step used for a rerun
 		revoke     bool
-		want       [5]string // by way
+		want       [5]string // the expected outcome for each entry of ways
 		field      string
 	}{
 		"unknown": {
@@ -166,7 +167,8 @@ func TestEveryWayIn(t *testing.T) {
 				if test.want[i] == succeeded {
 					want = "run-a a"
 				}
-				if got := s.must("get", "taskruns", "-l", "tekton.dev/pipelineRun=run", "-o", "jsonpath={.items[*].metadata.name} {.items[*].metadata.labels.team}"); got != want {
+				if got := s.must("get", "taskruns", "-l", "tekton.dev/pipelineRun=run",
+					"-o", "jsonpath={.items[*].metadata.name} {.items[*].metadata.labels.team}"); got != want {
 					t.Errorf("children and their labels: got %q, want %q", got, want)
 				}
 			})
@@ -190,7 +192,7 @@ func TestRemoteTasksAreResolvedOnce(t *testing.T) {
 	for _, child := range []string{"taskrun/run-b", "taskrun/run-cleanup"} {
 		s.completes(child, "{.status.provenance.refSource.digest.sha1} {.status.taskSpec.steps[0].script}", commit+" echo first")
 	}
-	s.rolledOut(install)
+	s.waitForRollout(install)
 }
 
 func TestAdmissionPoliciesApplyToRemoteDefinitions(t *testing.T) {
@@ -211,19 +213,22 @@ kind: ValidatingAdmissionPolicyBinding
 metadata: {name: %[1]s}
 spec: {policyName: %[1]s, validationActions: [Deny]}`, s.ns)
 	s.create(policy)
-	t.Cleanup(func() { _, _ = s.says(policy, "delete", "-f", "-") })
+	t.Cleanup(func() { _, _ = s.try(policy, "delete", "-f", "-") })
 	denied := strings.Replace(remoteTask, "spec: {", "spec: {description: d, ", 1)
 	eventually(t, "the policy to apply", func() bool {
-		out, _ := s.says(denied, "create", "--dry-run=server", "-f", "-")
+		out, _ := s.try(denied, "create", "--dry-run=server", "-f", "-")
 		return strings.Contains(out, "no descriptions")
 	})
 	good, bad := files.serve("good", remoteTask), files.serve("bad", denied)
 	s.create(runYAML("TaskRun", "good", "taskRef: "+good) + runYAML("TaskRun", "bad", "taskRef: "+bad) +
-		runYAML("TaskRun", "action", "taskSpec: {steps: [{ref: "+files.serve("action", "{apiVersion: tekton.dev/v1beta1, kind: StepAction, spec: {description: d, image: busybox}}")+"}]}") +
-		runYAML("PipelineRun", "pipeline", "pipelineRef: "+files.serve("p", "{apiVersion: tekton.dev/v1, kind: Pipeline, spec: {description: d, tasks: [{name: a, taskRef: "+good+"}]}}")) +
+		runYAML("TaskRun", "action", "taskSpec: {steps: [{ref: "+files.serve("action",
+			"{apiVersion: tekton.dev/v1beta1, kind: StepAction, spec: {description: d, image: busybox}}")+"}]}") +
+		runYAML("PipelineRun", "pipeline", "pipelineRef: "+files.serve("p",
+			"{apiVersion: tekton.dev/v1, kind: Pipeline, spec: {description: d, tasks: [{name: a, taskRef: "+good+"}]}}")) +
 		runYAML("PipelineRun", "task", "pipelineSpec: {tasks: [{name: a, taskRef: "+good+"}, {name: b, runAfter: [a], taskRef: "+bad+"}]}"))
 	for object, reason := range map[string]string{
-		"taskrun/bad": "TaskValidationFailed", "taskrun/action": "TaskValidationFailed", "pipelinerun/pipeline": "PipelineValidationFailed", "pipelinerun/task": "CouldntGetTask",
+		"taskrun/bad": "TaskValidationFailed", "taskrun/action": "TaskValidationFailed",
+		"pipelinerun/pipeline": "PipelineValidationFailed", "pipelinerun/task": "CouldntGetTask",
 	} {
 		s.completes(object, "", reason, "no descriptions")
 	}

@@ -36,7 +36,8 @@ func BenchmarkDescribe(b *testing.B) {
 	must(kubectl("", "create", "namespace", ns))
 	b.Cleanup(func() { must(kubectl("", "delete", "namespace", ns, "--wait=false")) })
 	const step = "{image: busybox, script: 'true'}"
-	must(kubectl(runYAML("PipelineRun", "seed", "pipelineSpec: {tasks: [{name: t000, taskSpec: {steps: ["+step+", "+step+", "+step+"]}}]}"), "-n", ns, "create", "-f", "-"))
+	must(kubectl(runYAML("PipelineRun", "seed", "pipelineSpec: {tasks: [{name: t000, taskSpec: {steps: ["+step+", "+step+", "+step+"]}}]}"),
+		"-n", ns, "create", "-f", "-"))
 	must(kubectl("", "-n", ns, "wait", "pipelinerun/seed", "--for=condition=Succeeded", "--timeout="+patience.String()))
 
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(clientcmd.NewDefaultClientConfigLoadingRules(), nil).ClientConfig()

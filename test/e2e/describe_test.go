@@ -15,7 +15,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// The tasks of release form a chain, so that its critical path does not depend on timing.
+// The tasks of the PipelineRun "release" run in sequence, so that its critical path does not depend on timing.
 const describedRuns = `
 apiVersion: tekton.dev/v1
 kind: PipelineRun

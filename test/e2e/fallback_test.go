@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// volumePolicy takes Validating or Mutating, a namespace, the rules and more of the binding.
+// volumePolicy is a format string for an admission policy and its binding. The arguments are "Validating" or
+// "Mutating", a namespace, the policy's rules and extra fields of the binding.
 const volumePolicy = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: %[1]sAdmissionPolicy
@@ -34,12 +35,12 @@ spec:
   volumes: [{name: a, image: {reference: busybox}}]
 `
 
-func TestAPolicyRejectsImageVolumes(t *testing.T) {
+func TestInitContainerIsUsedIfPolicyRejectsImageVolumes(t *testing.T) {
 	expectFallback(t, "Validating", "validationActions: [Deny]",
 		`validations: [{expression: "object.spec.volumes.all(v, !has(v.image))", message: no image volumes, reason: Forbidden}]`)
 }
 
-func TestAPolicyRemovesImageVolumes(t *testing.T) {
+func TestInitContainerIsUsedIfPolicyRemovesImageVolumes(t *testing.T) {
 	expectFallback(t, "Mutating", "", `reinvocationPolicy: Never
   mutations:
   - patchType: JSONPatch

@@ -19,7 +19,7 @@ func TestArtifactsBreakpointsAndHermeticMode(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-api-fields=alpha", "enable-artifacts=true")
 	eventually(t, "the feature flags to apply", func() bool {
-		_, err := s.says(scenario(t, "artifacts"), "create", "-f", "-")
+		_, err := s.try(scenario(t, "artifacts"), "create", "-f", "-")
 		return err == nil
 	})
 	s.create(scenario(t, "breakpoints"))
@@ -29,10 +29,10 @@ func TestArtifactsBreakpointsAndHermeticMode(t *testing.T) {
 	for i, script := range []string{"continue", "fail-continue", "beforestep-continue", "beforestep-fail-continue"} {
 		container, script := "step-"+"abcd"[i:i+1], "/tekton/debug/scripts/debug-"+script
 		eventually(t, container+" to pause", func() bool {
-			log, err := s.says("", "logs", pod, "-c", container)
+			log, err := s.try("", "logs", pod, "-c", container)
 			return err == nil && strings.Contains(log, script)
 		})
-		if out, err := s.says("", "exec", pod, "-c", container, "--", script); err != nil {
+		if out, err := s.try("", "exec", pod, "-c", container, "--", script); err != nil {
 			t.Logf("the container may have exited before %s did: %s", script, out)
 		}
 	}

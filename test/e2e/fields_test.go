@@ -19,21 +19,15 @@ func (s space) input(name string) string {
 	return string(text)
 }
 
-// createLax creates objects as client libraries do, and returns kubectl's output with its warnings.
+// createLax creates objects without field validation, as client libraries do, and returns kubectl's output and
+// warnings.
 func (s space) createLax(objects string) string {
 	s.t.Helper()
-	out, err := s.says(objects, "create", "--validate=false", "-f", "-")
+	out, err := s.try(objects, "create", "--validate=false", "-f", "-")
 	if err != nil {
 		s.t.Fatal(out, err)
 	}
 	return out
-}
-
-func (s space) expectField(object, path, want string) {
-	s.t.Helper()
-	if got := s.must("get", object, "-o", "jsonpath={"+path+"}"); got != want {
-		s.t.Errorf("%s %s = %q, want %q", object, path, got, want)
-	}
 }
 
 // expectFailure waits for a run to fail with a message that names a field.
@@ -55,19 +49,19 @@ func (s space) expectMiscasedFieldsToApply() {
 		s.t.Errorf("the step ran in %q, want /tmp", got)
 	}
 	s.untilPipelineRun("lax", "Failed")
-	s.expectField("pipelinerun/lax", ".status.skippedTasks[*].name", "deploy")
+	s.wantField("pipelinerun/lax", ".status.skippedTasks[*].name", "deploy")
 }
 
-func TestMiscasedFieldsApply(t *testing.T) {
+func TestFieldNamesWithWrongCaseStillApply(t *testing.T) {
 	s := newSpace(t)
 	s.expectMiscasedFieldsToApply()
-	s.expectField("pipelinerun/lax", ".spec.pipelineSpec.tasks[1].runAfter[0]", "test")
+	s.wantField("pipelinerun/lax", ".spec.pipelineSpec.tasks[1].runAfter[0]", "test")
 }
 
-func TestUnknownGuardsAreRejected(t *testing.T) {
+func TestUnknownConditionFieldsAreRejected(t *testing.T) {
 	s := newSpace(t)
 	for _, validate := range []string{"--validate=false", "--validate=strict"} {
-		out, err := s.says(s.input("misspelt-guard-lax"), "create", validate, "-f", "-")
+		out, err := s.try(s.input("misspelt-guard-lax"), "create", validate, "-f", "-")
 		if err == nil || strings.Contains(out, "created") || !strings.Contains(out, "tasks[0].conditions") || !strings.Contains(out, "tasks[0].taskSpec.when") {
 			t.Errorf("%s: %v: %s", validate, err, out)
 		}
@@ -77,7 +71,8 @@ func TestUnknownGuardsAreRejected(t *testing.T) {
 func TestStrayFieldsAreDroppedWithAWarning(t *testing.T) {
 	s := newSpace(t)
 	objects := s.input("v1beta1-unknown-field")
-	if out, err := s.says(objects, "create", "--dry-run=server", "-f", "-"); err == nil || strings.Count(out, "created") != 1 || !strings.Contains(out, "/r created") {
+	if out, err := s.try(objects, "create", "--dry-run=server", "-f", "-"); err == nil ||
+		strings.Count(out, "created") != 1 || !strings.Contains(out, "/r created") {
 		t.Errorf("with strict validation: %v: %s", err, out)
 	}
 	out := s.createLax(objects)
@@ -86,30 +81,30 @@ func TestStrayFieldsAreDroppedWithAWarning(t *testing.T) {
 			t.Errorf("no warning for %s: %s", field, out)
 		}
 	}
-	s.expectField("task/t", ".spec.steps[0].description", "")
+	s.wantField("task/t", ".spec.steps[0].description", "")
 	s.untilPipelineRun("r", "Succeeded")
 	s.untilPipelineRun("q", "Succeeded")
 }
 
-func TestClaimTemplateWithFullMetadata(t *testing.T) {
+func TestVolumeClaimTemplateKeepsItsMetadata(t *testing.T) {
 	s := newSpace(t)
 	s.create(strings.Replace(s.input("exported-run"), "kubernetes.io/pvc-protection", "example.com/keep", 1))
 	s.untilPipelineRun("r", "Succeeded")
 	claim := s.must("get", "pvc", "-o", "name")
-	s.expectField(claim, ".metadata.annotations.a", "b")
-	s.expectField(claim, ".metadata.ownerReferences[*].name", "r")
-	s.expectField(claim, ".metadata.finalizers[0]", "example.com/keep")
+	s.wantField(claim, ".metadata.annotations.a", "b")
+	s.wantField(claim, ".metadata.ownerReferences[*].name", "r")
+	s.wantField(claim, ".metadata.finalizers[0]", "example.com/keep")
 	s.must("patch", claim, "--type=json", "-p", `[{"op": "remove", "path": "/metadata/finalizers/0"}]`)
 }
 
 func TestGoClientsCanApplyAndLabel(t *testing.T) {
 	s := newSpace(t)
 	for range 2 {
-		if out, err := s.says(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
+		if out, err := s.try(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
 			t.Fatal(out, err)
 		}
 	}
-	s.expectField("pipeline/exported", ".metadata.generation", "1")
+	s.wantField("pipeline/exported", ".metadata.generation", "1")
 
 	s.create(s.input("v1beta1-update"))
 	s.untilPipelineRun("beta", "Succeeded")
@@ -120,19 +115,20 @@ func TestGoClientsCanApplyAndLabel(t *testing.T) {
 		{"op": "add", "path": "/spec/pipelineSpec/tasks/0/taskSpec/spec", "value": null},
 		{"op": "add", "path": "/spec/pipelineSpec/tasks/0/taskSpec/metadata", "value": {}},
 		{"op": "add", "path": "/spec/pipelineSpec/tasks/0/taskSpec/steps/0/resources", "value": {}}]`)
-	s.expectField("pipelinerun/beta", ".metadata.labels.a", "b")
-	s.expectField("pipelinerun/beta", ".spec", spec)
+	s.wantField("pipelinerun/beta", ".metadata.labels.a", "b")
+	s.wantField("pipelinerun/beta", ".spec", spec)
 }
 
-func TestFieldsDuringAWebhookOutage(t *testing.T) {
+func TestControllerChecksUnknownFieldsDuringWebhookOutage(t *testing.T) {
 	s := newSpace(t)
 	// Removing the Service's endpoints would leave the API server's open connections working.
 	usePort := func(port string, admitted bool) {
 		for _, kind := range []string{"mutatingwebhookconfiguration", "validatingwebhookconfiguration"} {
-			s.kubectl("patch", kind, "millrace-webhook", "--type=json", "-p", `[{"op": "replace", "path": "/webhooks/0/clientConfig/service/port", "value": `+port+`}]`)
+			s.kubectl("patch", kind, "millrace-webhook", "--type=json",
+				"-p", `[{"op": "replace", "path": "/webhooks/0/clientConfig/service/port", "value": `+port+`}]`)
 		}
 		eventually(t, "the API server to use port "+port, func() bool {
-			_, err := s.says(runOutOfOrder, "create", "--dry-run=server", "-f", "-")
+			_, err := s.try(invalidRun, "create", "--dry-run=server", "-f", "-")
 			return (err == nil) == admitted
 		})
 	}
@@ -161,14 +157,15 @@ func TestFieldsDuringAWebhookOutage(t *testing.T) {
 	s.createLax(object("TaskRun", "stray", `{taskRef: {name: stray}}`))
 	s.expectMiscasedFieldsToApply()
 	s.untilReason("stray", "Succeeded")
-	if out, err := s.says(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
+	if out, err := s.try(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
 		t.Error(out, err)
 	}
 }
 
 func TestExplainDescribesEmbeddedSpecs(t *testing.T) {
 	s := newSpace(t)
-	if out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir"); !strings.Contains(out, "WorkingDir is the initial directory.") {
+	out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir")
+	if !strings.Contains(out, "WorkingDir is the initial directory.") {
 		t.Errorf("kubectl explain printed %s", out)
 	}
 }

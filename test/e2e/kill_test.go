@@ -11,10 +11,9 @@ import (
 	"millrace/internal/testing/cgroup"
 )
 
-// killController sends SIGKILL to the controller's process, which runs on this
-// machine: the node is one. It is found by its pod's cgroup, so that no other
-// process of that name can be meant. One that is just being started again after
-// an earlier kill is waited for.
+// killController sends SIGKILL to the controller, whose node is the local machine. It finds the process through
+// the pod's cgroup, so it cannot kill another process with the same name. If the container is restarting, it
+// waits.
 func killController(t *testing.T) {
 	t.Helper()
 	eventually(t, "a controller's process to kill", func() bool {
@@ -30,7 +29,7 @@ func killController(t *testing.T) {
 				switch err := syscall.Kill(pid, syscall.SIGKILL); {
 				case err == nil:
 					killed++
-				case !errors.Is(err, syscall.ESRCH): // which has just ended by itself
+				case !errors.Is(err, syscall.ESRCH): // ESRCH means that the process has already exited
 					t.Fatalf("kill -9 of the controller: %v", err)
 				}
 			}

@@ -63,7 +63,7 @@ func (s *logsSession) compareWith(golden string) {
 	}
 }
 
-func TestLogsAndRunArguments(t *testing.T) {
+func TestLogsCommandOutputAndRunSelectionFlags(t *testing.T) {
 	t.Parallel()
 	s := newLogsSession(t)
 	s.create(runYAML("TaskRun", "stuck", "podTemplate: {priorityClassName: nope}, taskSpec: {steps: [{image: busybox, script: 'true'}]}"))
@@ -87,12 +87,12 @@ func TestLogsAndRunArguments(t *testing.T) {
 	s.compareWith("testdata/logs/failing.txt")
 }
 
-func TestLogsOfRunsWithControls(t *testing.T) {
+func TestLogsWithRetryFailFastAndParallelLimits(t *testing.T) {
 	t.Parallel()
 	s := newLogsSession(t)
 	s.must("create", "-f", "local/logs-controls.yaml")
 	s.record("millrace logs -f flaky --exit-status")
-	s.record("millrace logs -f gradual | sort") // combinations do not depend on each other
+	s.record("millrace logs -f gradual | sort") // matrix combinations can log in any order
 	s.record("millrace logs -f fast --failed")
 	s.compareWith("testdata/logs/controls.txt")
 }

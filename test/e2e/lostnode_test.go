@@ -74,12 +74,13 @@ func (s space) wantRetried(name, text string) {
 	}
 }
 
-func TestWorkersPartition(t *testing.T) {
+func TestWorkersPartitionDelaysRetryUntilOutOfService(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	other := workers[(slices.Index(workers, node)+1)%len(workers)]
 	s.startOn(node, "cut-off")
-	s.create(strings.Replace(gatedPipelineRun("early", true, "x", taskB), "\nspec:\n", fmt.Sprintf("\nspec:\n  taskRunSpecs: [{pipelineTaskName: b, podTemplate: %s},\n"+
-		"    {pipelineTaskName: a, podTemplate: {nodeSelector: {kubernetes.io/hostname: %s}}}]\n", prefers(node, 3600), other), 1))
+	s.create(strings.Replace(gatedPipelineRun("early", true, "x", taskB), "\nspec:\n",
+		fmt.Sprintf("\nspec:\n  taskRunSpecs: [{pipelineTaskName: b, podTemplate: %s},\n"+
+			"    {pipelineTaskName: a, podTemplate: {nodeSelector: {kubernetes.io/hostname: %s}}}]\n", prefers(node, 3600), other), 1))
 	waiting := s.untilWaitingPod("early-b")
 	s.wantField("pod/early-b-pod", ".spec.nodeName", node)
 
@@ -104,34 +105,34 @@ func TestWorkersPartition(t *testing.T) {
 	s.wantRetried("cut-off", `"reason":"PodDeleted"`)
 }
 
-func TestWorkersDeletedNode(t *testing.T) {
+func TestWorkersDeletedNodeCausesRetry(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	names := strings.Fields("a b c d e f g h")
 	s.startOn(node, names...)
 	s.fault("delete", node)
 	for _, name := range names {
-		s.wantRetried(name, "") // the pod garbage collector fails the pod and deletes it, and the controller sees either
+		s.wantRetried(name, "") // the pod garbage collector fails and then deletes the pod, so the reason depends on timing
 		t.Log(s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus[0].conditions[0].message}"))
 		s.wantField("taskrun/"+name, ".status.retriesStatus[*].podName", name+"-pod")
 	}
 }
 
-func TestWorkersReboot(t *testing.T) {
+func TestWorkersRebootCausesRetry(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	s.startOn(node, "r")
 	s.fault("reboot", node)
 	s.wantRetried("r", "exited with code 255: Unknown: its node or container runtime restarted")
 }
 
-func TestWorkersDrain(t *testing.T) {
+func TestWorkersDrainCausesRetry(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	s.startOn(node, "r")
 	s.fault("drain", node)
 	s.wantRetried("r", "EvictionByEvictionAPI")
 }
 
-// Compatibility requires that PodEvicted matches this eviction, although the pod caused it.
-func TestWorkersOwnStorageLimitIsRetried(t *testing.T) {
+// For compatibility, retry-on: PodEvicted also matches a pod that is evicted for exceeding its own storage limit.
+func TestWorkersStorageLimitEvictionCausesRetry(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1
@@ -140,19 +141,22 @@ metadata: {name: r, annotations: {millrace.dev/retry-on: PodEvicted}}
 spec:
   retries: 1
   workspaces: [{name: w, emptyDir: {sizeLimit: 1Mi}}]
-  taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: "test $(context.task.retry-count) = 1 && exit; head -c 4000000 /dev/zero >/workspace/w/file; exec sleep 3600"}]}`)
+  taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, ` +
+		`script: "test $(context.task.retry-count) = 1 && exit; head -c 4000000 /dev/zero >/workspace/w/file; exec sleep 3600"}]}`)
 	s.wantRetried("r", "Usage of EmptyDir volume")
 }
 
 func TestWorkersCoscheduleLocalVolumes(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	task := func(name, script string) string {
-		return fmt.Sprintf("{name: %s, workspaces: [{name: w}], taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: 'cd /workspace/w; %s'}]}}", name, script)
+		return fmt.Sprintf("{name: %s, workspaces: [{name: w}], taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: 'cd /workspace/w; %s'}]}}",
+			name, script)
 	}
 	const runs = 6
 	for i := range runs {
 		s.create(runYAML("PipelineRun", fmt.Sprint("r", i), localVolume+", pipelineSpec: {workspaces: [{name: w}], tasks: ["+
-			task("a", "touch a; until test -e b; do sleep 1; done")+", "+task("b", "touch b; until test -e a; do sleep 1; done")+", "+task("c, runAfter: [a, b]", "ls a b")+"]}"))
+			task("a", "touch a; until test -e b; do sleep 1; done")+", "+task("b", "touch b; until test -e a; do sleep 1; done")+", "+
+			task("c, runAfter: [a, b]", "ls a b")+"]}"))
 	}
 	used := map[string]bool{}
 	for i := range runs {

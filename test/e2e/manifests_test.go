@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// What is installed, once more, as it would be applied by hand: a real server knows every
-// field, admits the pods to a namespace that is restricted, and has nothing to warn of.
+// A server-side dry run of each overlay checks that the API server knows every field, and that the pods meet the
+// restricted Pod Security level.
 func TestOverlaysAreAppliedWithoutAWarning(t *testing.T) {
 	folders, err := filepath.Glob("../../manifests/overlays/*")
 	if err != nil || len(folders) < 3 {
-		t.Fatalf("there are the overlays %q: %v", folders, err)
+		t.Fatalf("found the overlays %q, want at least 3: %v", folders, err)
 	}
 	const crd = "customresourcedefinition.apiextensions.k8s.io/taskruns.tekton.dev"
 	for _, folder := range append(folders, "../../crds") {
@@ -26,13 +26,13 @@ func TestOverlaysAreAppliedWithoutAWarning(t *testing.T) {
 		switch filepath.Base(folder) {
 		case "crds":
 			wants = []string{crd}
-		case "namespaced": // which is without them
+		case "namespaced": // this overlay has no CRDs
 		default:
 			wants = append(wants, crd)
 		}
 		for _, want := range wants {
 			if !slices.ContainsFunc(strings.Split(out, "\n"), func(line string) bool { return strings.HasPrefix(line, want+" ") }) {
-				t.Errorf("%s: the server said nothing of %s:\n%s", folder, want, out)
+				t.Errorf("%s: the output of kubectl apply lacks %s:\n%s", folder, want, out)
 			}
 		}
 	}

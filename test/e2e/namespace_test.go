@@ -13,17 +13,17 @@ import (
 	"millrace/internal/testing/audit"
 )
 
-// oneOnly is whose runs are those of the second install.
-const oneOnly = "e2e.millrace.dev/one-namespace"
+// localOwner is the spec.managedBy value of the runs that the single-namespace installation handles.
+const localOwner = "e2e.millrace.dev/one-namespace"
 
-// installs applies the overlay for one namespace, as docs/operate/install.md says, with the image
-// that the cluster has already, for runs of its own.
-func (s space) installs(externalResolvers ...string) {
+// installNamespaced installs a second controller in the test's namespace, from the namespaced overlay. It reuses
+// the installed image and handles only runs whose managedBy is localOwner.
+func (s space) installNamespaced(externalResolvers ...string) {
 	s.t.Helper()
 	s.installWith(nil, "--resolvers="+strings.Join(externalResolvers, ","))
 }
 
-// installWith is installs with kustomize components and one more flag.
+// installWith is like installNamespaced, but adds kustomize components and a controller flag.
 func (s space) installWith(components []string, flag string) {
 	s.t.Helper()
 	image := s.kubectl("-n", "tekton-pipelines", "get", "deployment", "millrace-controller", "-o", "jsonpath={.spec.template.spec.containers[0].image}")
@@ -52,17 +52,17 @@ patches:
     - {op: replace, path: /spec/template/spec/containers/0/image, value: %q}
     - {op: add, path: /spec/template/spec/containers/0/args/-, value: --managed-by=%s}
     - {op: add, path: /spec/template/spec/containers/0/args/-, value: %q}
-`, overlay, strings.Join(components, ", "), s.ns, image, oneOnly, flag)
+`, overlay, strings.Join(components, ", "), s.ns, image, localOwner, flag)
 	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(text), 0o644); err != nil {
 		s.t.Fatal(err)
 	}
 	s.kubectl("apply", "-k", dir, "--validate=strict", "--warnings-as-errors")
-	s.rolledOut(s.ns)
+	s.waitForRollout(s.ns)
 }
 
-// hears follows what a user asks of the server; what it returns ends that, and is the
-// requests that the user was refused, or that were for more than one namespace.
-func hears(t *testing.T, user, namespace string) (tooMuch func() []audit.Request) {
+// auditRequests follows a user's requests in the audit log. The returned function stops it, and returns the
+// requests that were forbidden or not limited to namespace.
+func auditRequests(t *testing.T, user, namespace string) (violations func() []audit.Request) {
 	t.Helper()
 	log := os.Getenv("AUDIT_LOG")
 	if log == "" {
@@ -73,17 +73,17 @@ func hears(t *testing.T, user, namespace string) (tooMuch func() []audit.Request
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	var heard []audit.Request
-	asked := 0
+	var outsideRole []audit.Request
+	total := 0
 	ended := make(chan error, 1)
 	go func() {
 		ended <- tail.Follow(ctx, func(r audit.Request) {
 			if r.User != user {
 				return
 			}
-			asked++
+			total++
 			if r.Code == 403 || r.Namespace != namespace {
-				heard = append(heard, r)
+				outsideRole = append(outsideRole, r)
 			}
 		})
 	}()
@@ -92,34 +92,34 @@ func hears(t *testing.T, user, namespace string) (tooMuch func() []audit.Request
 		if err := <-ended; err != nil && ctx.Err() == nil {
 			t.Error(err)
 		}
-		if asked < 20 {
-			t.Errorf("%s has asked for %d things: was it heard?", user, asked)
+		if total < 20 {
+			t.Errorf("the audit log shows that %s made only %d requests, want at least 20", user, total)
 		}
-		return heard
+		return outsideRole
 	}
 }
 
-// An install for one namespace runs what is in it, leaves others alone, and asks the server
-// for nothing that a Role there does not grant.
-func TestOneNamespaceIsServedByARoleInIt(t *testing.T) {
+// A single-namespace installation executes the runs in its namespace, ignores all others, and makes no request
+// beyond its Role.
+func TestNamespacedInstallNeedsOnlyARole(t *testing.T) {
 	s := newSpace(t)
 	other := space{t, s.ns + "-not"}
 	s.kubectl("create", "namespace", other.ns)
 	t.Cleanup(func() { s.kubectl("delete", "namespace", other.ns, "--wait=false") })
-	tooMuch := hears(t, "system:serviceaccount:"+s.ns+":millrace-controller", s.ns)
-	s.installs()
+	violations := auditRequests(t, "system:serviceaccount:"+s.ns+":millrace-controller", s.ns)
+	s.installNamespaced()
 
 	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: one}, spec: {steps: [{name: s, image: busybox, script: "true"}]}}`
 	const runs = `
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: ours}
-spec: {managedBy: ` + oneOnly + `, taskRef: {name: one}}
+spec: {managedBy: ` + localOwner + `, taskRef: {name: one}}
 ---
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata: {name: pipe}
-spec: {managedBy: ` + oneOnly + `, pipelineSpec: {tasks: [{name: a, taskRef: {name: one}}]}}
+spec: {managedBy: ` + localOwner + `, pipelineSpec: {tasks: [{name: a, taskRef: {name: one}}]}}
 `
 	for _, in := range []space{other, s} {
 		in.create(task)
@@ -132,15 +132,16 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: reaches-out}
 spec:
-  managedBy: ` + oneOnly + `
+  managedBy: ` + localOwner + `
   taskRef: {resolver: cluster, params: [{name: kind, value: task}, {name: name, value: one}, {name: namespace, value: ` + other.ns + `}]}
 `)
 	s.untilReason("reaches-out", "TaskRunResolutionFailed")
 
-	if left := other.get("ours"); len(left.Status.Conditions) > 0 || len(other.pipelineRun("pipe").Status.Conditions) > 0 || other.must("get", "pods", "-o", "name") != "" {
-		t.Errorf("runs of another namespace were worked on: %s", left)
+	if left := other.get("ours"); len(left.Status.Conditions) > 0 || len(other.pipelineRun("pipe").Status.Conditions) > 0 ||
+		other.must("get", "pods", "-o", "name") != "" {
+		t.Errorf("the controller reconciled runs in another namespace: %s", left)
 	}
-	for _, r := range tooMuch() {
-		t.Errorf("%s %s of namespace %q, answered with %d", r.Verb, r.Resource, r.Namespace, r.Code)
+	for _, r := range violations() {
+		t.Errorf("request beyond the Role: %s %s in namespace %q returned %d", r.Verb, r.Resource, r.Namespace, r.Code)
 	}
 }

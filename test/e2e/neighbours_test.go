@@ -23,7 +23,8 @@ func TestServerSideApplyKeepsOtherControllersFields(t *testing.T) {
 	}
 	apply()
 	s.untilReason("r", "Succeeded")
-	s.must("patch", "taskrun", "r", "--type=merge", "--field-manager=chains", "-p", `{"metadata":{"finalizers":["example.com/sign"],"labels":{"signed":"yes"}}}`)
+	s.must("patch", "taskrun", "r", "--type=merge", "--field-manager=chains",
+		"-p", `{"metadata":{"finalizers":["example.com/sign"],"labels":{"signed":"yes"}}}`)
 	apply("--server-side")
 	apply("--server-side")
 	s.wantField("taskrun/r", ".metadata.finalizers[*]", "example.com/sign")
@@ -65,7 +66,7 @@ spec: {policyName: %[1]s}`, s.ns, condition, list))
 	})
 }
 
-// A webhook that changes a pod makes the API server call earlier webhooks again, so one that appends a
+// If Millrace's webhook changed pods, the API server would reinvoke earlier webhooks, and one that appends a
 // volume would append it twice.
 func TestNoWebhookChangesPods(t *testing.T) {
 	t.Parallel()
@@ -86,14 +87,14 @@ func (s space) wantNoWaitingPod(run string) {
 	s.t.Helper()
 	s.create(gatedPipelineRun(run, true, "x", taskB))
 	s.openGate(run, 0)
-	s.untilMade(run + "-b")
+	s.untilCreated(run + "-b")
 	s.untilPod(run+"-b", ".metadata.labels", "taskRunUID")
 	if command := s.must("get", "pod", run+"-b-pod", "-o", "jsonpath={.spec.containers[0].command}"); strings.Contains(command, "await") {
 		s.t.Errorf("%s: the pod of task b was a waiting pod", run)
 	}
 }
 
-func TestNoWaitingPodBehindASchedulingGate(t *testing.T) {
+func TestPodWithSchedulingGateIsNotPrestarted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.mutatePods("object.metadata.name == 'r-b-pod'", "schedulingGates")
@@ -103,7 +104,7 @@ func TestNoWaitingPodBehindASchedulingGate(t *testing.T) {
 }
 
 // PriorityClasses affect every namespace, so this test is not parallel.
-func TestNoWaitingPodWhereItCouldPreempt(t *testing.T) {
+func TestPodThatCouldPreemptIsNotPrestarted(t *testing.T) {
 	s := newSpace(t)
 	t.Cleanup(func() { s.kubectl("delete", "priorityclass", s.ns, "--ignore-not-found") })
 	for run, flags := range map[string][]string{"negative": {"--value=-1"}, "global": {"--value=5", "--global-default"}} {

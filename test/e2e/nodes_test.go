@@ -20,7 +20,7 @@ func needKwok(tb testing.TB) {
 	}
 }
 
-// newNodeSpace sets the coschedule mode. Its PVC "disk" can be attached to any node.
+// newNodeSpace sets the coschedule mode, and returns a namespace with a PVC "disk" that any node can attach.
 func newNodeSpace(t *testing.T, mode string) space {
 	t.Helper()
 	needKwok(t)
@@ -57,7 +57,7 @@ spec: {workspaces: [{name: w, optional: true}], steps: [{image: busybox, script:
 	return s
 }
 
-// diskRun is a PipelineRun with a task for each "NAME[, FIELD...]".
+// diskRun returns a PipelineRun that binds the PVC "disk". Each task is given as "NAME[, FIELD...]".
 func diskRun(name string, tasks ...string) string {
 	return fmt.Sprintf(`
 ---
@@ -109,7 +109,7 @@ func (s space) placeRuns(n int) (together int, byNode map[string]int) {
 	return together, byNode
 }
 
-func TestNodesShareAPVC(t *testing.T) {
+func TestNodesPodsSharingAPVCAreColocated(t *testing.T) {
 	if together, byNode := newNodeSpace(t, "workspaces").placeRuns(50); together != 50 || min(byNode["kwok-0"], byNode["kwok-1"], byNode["kwok-2"]) < 10 {
 		t.Error("want every run on one node, and at least 10 runs on each node")
 	}
@@ -117,7 +117,7 @@ func TestNodesShareAPVC(t *testing.T) {
 
 func TestNodesConsecutiveTasksStayOnTheirNode(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
-	const runs = 6 // more than there are nodes, so that each node has other groups
+	const runs = 6 // more runs than nodes, so that every node also has pods of other runs
 	for i := range runs {
 		s.create(diskRun(fmt.Sprint("r", i), "a"+withDisk, "b, runAfter: [a]"+withDisk))
 	}
@@ -131,13 +131,13 @@ func TestNodesConsecutiveTasksStayOnTheirNode(t *testing.T) {
 	}
 }
 
-func TestNodesWithoutCoscheduling(t *testing.T) {
+func TestNodesPodsSpreadWithoutCoscheduling(t *testing.T) {
 	if together, _ := newNodeSpace(t, "disabled").placeRuns(10); together == 10 {
-		t.Error("the pods stay together anyway, so the other tests show nothing")
+		t.Error("pods are colocated even without coscheduling, so the coscheduling tests prove nothing")
 	}
 }
 
-func TestNodesCordonedUnderAGroup(t *testing.T) {
+func TestNodesRunLeavesCordonedNodeOncePVCIsFree(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
 	s.create(diskRun("r", "slow"+withDisk, "quick"+withDisk, "next, runAfter: [quick]"+withDisk))
 	s.nodeOf("r-quick")
@@ -155,7 +155,7 @@ func TestNodesCordonedUnderAGroup(t *testing.T) {
 	s.untilPipelineRun("r", "Succeeded")
 }
 
-func TestNodesPerRun(t *testing.T) {
+func TestNodesPipelineRunsModeColocatesAllTasks(t *testing.T) {
 	s := newNodeSpace(t, "pipelineruns")
 	s.create(diskRun("r", "a"+withDisk, "b, runAfter: [a]", "c, runAfter: [b]"))
 	first := s.nodeOf("r-a")
@@ -167,7 +167,7 @@ func TestNodesPerRun(t *testing.T) {
 		t.Errorf("tasks ran on %s and %s, and after the cordon on %s", first, second, third)
 	}
 	s.finish("r-c")
-	// On the real node, the assistant's container runs and the PVC is provisioned.
+	// Use the real node, where the affinity assistant's container runs and the PVC is provisioned.
 	s.must("create", "-f", "../../examples/rerun.yaml")
 	s.untilPipelineRun("r", "Succeeded")
 	s.untilPipelineRun("flaky", "Failed")
@@ -180,7 +180,7 @@ func TestNodesPerRun(t *testing.T) {
 	s.must("wait", "--for=condition=Ready", "pods", "-l", "tekton.dev/pipelineRun=long", "--timeout="+patience.String())
 }
 
-func TestNodesIsolated(t *testing.T) {
+func TestNodesIsolateModeAllowsOneRunPerNode(t *testing.T) {
 	s := newNodeSpace(t, "isolate-pipelinerun")
 	s.create(diskRun("r0", "a") + diskRun("r1", "a") + diskRun("r2", "a"))
 	a, b, c := s.nodeOf("r0-a"), s.nodeOf("r1-a"), s.nodeOf("r2-a")

@@ -64,7 +64,8 @@ func (s space) drawPicture(name string) {
 	colours := map[string]string{"": "#c9d1d9", "1": "#ffffff", "2": "#8b949e", "31": "#ff7b72", "32": "#7ee787", "33": "#d29922", "36": "#79c0ff"}
 	width, height := 2*margin+100*columnWidth, 2*margin+len(lines)*lineHeight
 	var svg strings.Builder
-	fmt.Fprintf(&svg, `<svg xmlns="http://www.w3.org/2000/svg" width="%v" height="%v" viewBox="0 0 %[1]v %[2]v" font-family="ui-monospace, Menlo, 'DejaVu Sans Mono', Consolas, monospace" font-size="13">
+	fmt.Fprintf(&svg, `<svg xmlns="http://www.w3.org/2000/svg" width="%v" height="%v" viewBox="0 0 %[1]v %[2]v" `+
+		`font-family="ui-monospace, Menlo, 'DejaVu Sans Mono', Consolas, monospace" font-size="13">
 <!-- TestRunCommand/Picture in test/e2e checks this text against a cluster, and redraws it with UPDATE=1. -->
 <rect width="%[1]v" height="%[2]v" rx="6" fill="#161b22"/>
 `, width, height)

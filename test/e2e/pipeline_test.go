@@ -9,7 +9,6 @@ import (
 	"time"
 )
 
-// pipelineRun is the PipelineRun as it is now.
 func (s space) pipelineRun(name string) (r run) {
 	s.t.Helper()
 	if err := json.Unmarshal([]byte(s.must("get", "pipelinerun", name, "-o", "json")), &r); err != nil {
@@ -27,9 +26,9 @@ func (s space) untilPipelineRun(name, reason string) (last run) {
 	return last
 }
 
-// Five calls for the PipelineRun and five for its TaskRun, events aside; and what it costs that
-// a pod is slow to start.
-func TestAPipelineOfOneStepCostsAtMostTenCalls(t *testing.T) {
+// The budget is five API calls for the PipelineRun and five for its TaskRun. Events and the status updates for a
+// slow pod start do not count.
+func TestOneStepPipelineRunMakesAtMostTenAPICalls(t *testing.T) {
 	s := newSpace(t)
 	before := calls(t, s.ns)
 	s.create(`
@@ -39,7 +38,7 @@ metadata: {name: one}
 spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}]}}
 `)
 	s.untilPipelineRun("one", "Succeeded")
-	time.Sleep(2 * time.Second) // what the controller still does after the end would show now
+	time.Sleep(2 * time.Second) // also count calls that the controller makes after the run completes
 	made, total := calls(t, s.ns), 0
 	for call, n := range made {
 		made[call] = n - before[call]
@@ -71,15 +70,15 @@ spec:
       taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}
 `
 
-// Killed when the run is made, while its first task runs, and when the second one is
-// there: each task runs once, and the run ends as if nothing had been.
+// The controller is killed three times: after the run is created, and after each of the first two TaskRuns is
+// created. Each task must still run exactly once.
 func TestAPipelineSurvivesKill9OfTheController(t *testing.T) {
 	s := newSpace(t)
 	s.create(threeTasks)
 	killController(t)
-	s.untilMade("three-first")
+	s.untilCreated("three-first")
 	killController(t)
-	s.untilMade("three-second")
+	s.untilCreated("three-second")
 	killController(t)
 	r := s.untilPipelineRun("three", "Succeeded")
 	if len(r.Status.Results) != 1 || r.Status.Results[0].Value != "first second third" {
@@ -93,8 +92,8 @@ func TestAPipelineSurvivesKill9OfTheController(t *testing.T) {
 	}
 }
 
-// untilMade waits for a TaskRun to be there.
-func (s space) untilMade(name string) {
+// untilCreated waits for a TaskRun to exist.
+func (s space) untilCreated(name string) {
 	s.t.Helper()
 	eventually(s.t, "TaskRun "+name, func() bool {
 		_, err := kubectl("", "-n", s.ns, "get", "taskrun", name)
@@ -103,7 +102,7 @@ func (s space) untilMade(name string) {
 }
 
 // A cancelled run cancels its tasks. With CancelledRunFinally, finally runs.
-func TestCancelOfAPipeline(t *testing.T) {
+func TestCancelledPipelineRunCancelsItsTasks(t *testing.T) {
 	s := newSpace(t)
 	for _, how := range []struct{ name, status, reason, last string }{
 		{"all", "Cancelled", "Cancelled", ""},
@@ -118,13 +117,13 @@ func TestCancelOfAPipeline(t *testing.T) {
 			t.Errorf("%s: finally is %s", how.status, s.get(how.name+"-last"))
 		}
 		if _, err := kubectl("", "-n", s.ns, "get", "taskrun", how.name+"-second"); err == nil {
-			t.Errorf("%s: the next task was begun", how.status)
+			t.Errorf("%s: the next task started after the cancellation", how.status)
 		}
 	}
 }
 
-// What kubectl shows, and what tkn looks for.
-func TestAPipelineRunLooksAsTektons(t *testing.T) {
+// kubectl output and tkn depend on these printer columns, labels and Events.
+func TestPipelineRunHasTektonColumnsLabelsAndEvents(t *testing.T) {
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

@@ -18,7 +18,7 @@ func scenario(t *testing.T, name string) string {
 	return string(text)
 }
 
-func TestInjectedSidecar(t *testing.T) {
+func TestInjectedSidecarIsAwaitedAndStopped(t *testing.T) {
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar.setup"), "spec-mesh", s.ns))
 	t.Cleanup(func() { s.kubectl("delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", s.ns) })
@@ -45,7 +45,8 @@ func TestPolicyRejectsAReadyPodWithASidecar(t *testing.T) {
 		"containers: [" + step + ", {name: proxy, image: busybox}]":                                          true,
 		"containers: [" + step + "], initContainers: [{name: proxy, image: busybox, restartPolicy: Always}]": true,
 	} {
-		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app.kubernetes.io/managed-by: x}, annotations: {millrace.dev/no-sidecars: 'true'}}, spec: {" + spec + "}}"
+		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app.kubernetes.io/managed-by: x}, " +
+			"annotations: {millrace.dev/no-sidecars: 'true'}}, spec: {" + spec + "}}"
 		_, err := kubectl(pod, "-n", s.ns, "create", "-f", "-", "--dry-run=server", "--as=system:serviceaccount:tekton-pipelines:millrace-controller")
 		if strings.Contains(fmt.Sprint(err), "ValidatingAdmissionPolicy 'millrace-sidecars'") != rejected {
 			t.Errorf("%s: got %v, want a rejection by the policy: %t", spec, err, rejected)

@@ -39,16 +39,17 @@ spec:
 // openGate makes task a of a gatedPipelineRun exit with code.
 func (s space) openGate(run string, code int) {
 	s.t.Helper()
-	s.untilMade(run + "-a")
+	s.untilCreated(run + "-a")
 	s.until(run+"-a", "running", firstStepRuns)
 	s.must("exec", run+"-a-pod", "-c", "step-s", "--", "sh", "-c", fmt.Sprintf("echo %d >/workspace/exit", code))
 }
 
-// untilWaitingPod waits until a task's waiting pod is running, and returns the pod's UID.
+// untilWaitingPod waits until a task's prestarted pod is running, and returns the pod's UID.
 func (s space) untilWaitingPod(taskRun string) (uid string) {
 	s.t.Helper()
 	eventually(s.t, "the waiting pod of "+taskRun, func() bool {
-		uid = s.must("get", "pods", "-l", "millrace.dev/waiting=true", "--field-selector=status.phase=Running,metadata.name="+taskRun+"-pod", "-o", "jsonpath={.items[*].metadata.uid}")
+		uid = s.must("get", "pods", "-l", "millrace.dev/waiting=true", "--field-selector=status.phase=Running,metadata.name="+taskRun+"-pod",
+			"-o", "jsonpath={.items[*].metadata.uid}")
 		return uid != ""
 	})
 	return uid
@@ -89,7 +90,7 @@ func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
 	s.openGate("plain", 0)
 	s.untilPipelineRun("plain", "Succeeded")
 
-	// By now an ordinary pod has started and run both steps, so the waiting pod had time to do so.
+	// The run without prestart has completed, so the prestarted pod had enough time to run a step too early.
 	if log := s.must("logs", "early-b-pod", "-c", "step-args"); log != "" {
 		t.Errorf("a step ran early and logged %q", log)
 	}
@@ -109,7 +110,7 @@ func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
 	}
 }
 
-func TestBranchThatDoesNotRunLeavesNoWaitingPod(t *testing.T) {
+func TestPrestartedPodIsDeletedIfItsTaskNeverRuns(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	const next = `
@@ -135,7 +136,7 @@ func TestBranchThatDoesNotRunLeavesNoWaitingPod(t *testing.T) {
 	}
 }
 
-func TestWaitingPodGivesWayToAQuota(t *testing.T) {
+func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "two", "--hard=pods=2")
@@ -143,7 +144,8 @@ func TestWaitingPodGivesWayToAQuota(t *testing.T) {
 	s.create(gatedPipelineRun("r", true, "x", `    - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: echo}]}}`))
 	s.untilWaitingPod("r-b")
 
-	// Task a holds one of the two pods until its gate opens, so this run needs the waiting pod's place.
+	// The quota allows two pods and task a still uses one, so this run can start only if the prestarted pod is
+	// deleted.
 	s.create(runYAML("TaskRun", "real", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
 	s.untilReason("real", "Succeeded")
 	s.openGate("r", 0)

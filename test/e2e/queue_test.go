@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestConcurrencyGroups(t *testing.T) {
+func TestConcurrencyGroupQueuesAndSupersedesRuns(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -33,7 +33,7 @@ metadata: {name: %s, annotations: {millrace.dev/concurrency-group: %q, millrace.
 spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, policy)
 	}
 	s.create(runYAML("PipelineRun", "first", "pipelineRef: {name: deploy}"))
-	s.untilMade("first-a")
+	s.untilCreated("first-a")
 	s.until("first-a", "running in its parent's slot", firstStepRuns)
 	s.create(runYAML("PipelineRun", "second", "pipelineRef: {name: deploy}"))
 	s.create(taskRun("third", "deploy-prod", "queue"))
@@ -45,7 +45,8 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, pol
 	s.must("patch", "taskrun", "third", "--type=merge", "-p", `{"spec":{"status":"TaskRunCancelled"}}`)
 	s.untilReason("third", "TaskRunCancelled")
 
-	if out, err := s.says(taskRun("typo", "deploy-prod", "cancel"), "create", "-f", "-"); err == nil || !strings.Contains(out, "millrace.dev/concurrency-policy") {
+	if out, err := s.try(taskRun("typo", "deploy-prod", "cancel"), "create", "-f", "-"); err == nil ||
+		!strings.Contains(out, "millrace.dev/concurrency-policy") {
 		t.Errorf("an invalid policy: %v: %s", err, out)
 	}
 	s.create(taskRun("unknown", "deploy-prod$(params.none)", "cancel-in-progress"))
@@ -57,7 +58,8 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, pol
 	s.create(taskRun("newest", "deploy-prod", "cancel-in-progress"))
 	s.untilReason("newest", "Succeeded")
 	s.wantField("taskrun/first-unlock", ".status.conditions[0].reason", "Succeeded")
-	s.wantField("pipelinerun/first", ".status.conditions[0].message", `PipelineRun "first" was cancelled. Superseded by "newest" in concurrency group "deploy-prod".`)
+	s.wantField("pipelinerun/first", ".status.conditions[0].message",
+		`PipelineRun "first" was cancelled. Superseded by "newest" in concurrency group "deploy-prod".`)
 	s.untilPipelineRun("second", "Cancelled")
 	s.wantField("pipelinerun/second", ".status.childReferences", "")
 }
@@ -74,7 +76,7 @@ spec:
   pipelineSpec:
     tasks:
     - {name: t, taskSpec: {steps: [{name: s, image: busybox, script: "trap '' TERM; echo testing; while true; do sleep 1; done"}]}}`)
-	s.untilMade("writer-t")
+	s.untilCreated("writer-t")
 	s.until("writer-t", "running its step", firstStepRuns)
 	s.create(`
 apiVersion: tekton.dev/v1
@@ -85,12 +87,13 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
 	s.must("patch", "pipelinerun", "writer", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
 	s.untilPipelineRun("writer", "Cancelled")
 	s.untilReason("next", "Succeeded")
-	if running := s.must("get", "pods", "-l", "tekton.dev/pipelineRun=writer", "-o", "jsonpath={.items[*].status.containerStatuses[*].state.running}"); running != "" {
+	if running := s.must("get", "pods", "-l", "tekton.dev/pipelineRun=writer",
+		"-o", "jsonpath={.items[*].status.containerStatuses[*].state.running}"); running != "" {
 		t.Errorf("the next run completed while a step of the cancelled run was running: %s", running)
 	}
 }
 
-func TestDeletedHolderWithAFinalizerFreesItsSlot(t *testing.T) {
+func TestDeletedRunWithFinalizerFreesItsConcurrencySlot(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -104,24 +107,17 @@ kind: PipelineRun
 metadata: {name: next, annotations: {millrace.dev/concurrency-group: prod}}
 spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: busybox, script: "true"}]}}]}}`)
 	defer s.must("patch", "pipelinerun", "h", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
-	s.untilMade("h-a")
+	s.untilCreated("h-a")
 	s.until("h-a", "running its step", firstStepRuns)
 	s.must("delete", "pipelinerun", "h", "--wait=false")
-	s.untilQueuedWith("pipelinerun/next", `held by the remaining pods of PipelineRun "h"`)
+	s.untilMessage("pipelinerun/next", `held by the remaining pods of PipelineRun "h"`)
 	s.must("exec", "h-a-pod", "-c", "step-s", "--", "touch", "/tmp/go")
 	s.untilPipelineRun("next", "Succeeded")
 	s.wantField("pipelinerun/h", ".metadata.finalizers[0]", "example.com/archive")
 }
 
-func (s space) untilQueuedWith(run, message string) {
-	s.t.Helper()
-	eventually(s.t, run+" to report "+message, func() bool {
-		return strings.Contains(s.must("get", run, "--ignore-not-found", "-o", "jsonpath={.status.conditions[0].message}"), message)
-	})
-}
-
 // The test answers the ResolutionRequest, so it decides how long resolution takes.
-func TestSlowResolutionKeepsTheOrder(t *testing.T) {
+func TestSlowResolutionKeepsConcurrencyQueueOrder(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -134,18 +130,19 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: a-newer, annotations: {millrace.dev/concurrency-group: prod}}
 spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
-	s.untilQueuedWith("taskrun/a-newer", `for the older TaskRun "z-older"`)
+	s.untilMessage("taskrun/a-newer", `for the older TaskRun "z-older"`)
 	var request string
 	eventually(t, "the ResolutionRequest", func() bool { request = s.must("get", "resolutionrequests", "-o", "name"); return request != "" })
 	task := `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t, annotations: {millrace.dev/concurrency-group: prod}},
   spec: {steps: [{image: busybox, command: [sleep, "3600"]}]}}`
-	s.must("patch", request, "--subresource=status", "--type=merge", "-p", fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(task))))
-	s.untilQueuedWith("taskrun/a-newer", `held by TaskRun "z-older"`)
+	s.must("patch", request, "--subresource=status", "--type=merge",
+		"-p", fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(task))))
+	s.untilMessage("taskrun/a-newer", `held by TaskRun "z-older"`)
 	s.must("delete", "taskrun", "z-older")
 	s.untilReason("a-newer", "Succeeded")
 }
 
-func TestCycleOfGroupsIsReported(t *testing.T) {
+func TestDeadlockBetweenConcurrencyGroupsIsReported(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	for _, groups := range [][2]string{{"db", "web"}, {"web", "db"}} {
@@ -157,15 +154,16 @@ spec:
   pipelineSpec:
     tasks:
     - {name: a, taskSpec: {steps: [{name: s, image: busybox, script: "until [ -e /tmp/go ]; do sleep 1; done"}]}}
-    - {name: b, runAfter: [a], taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: %[2]s}}, steps: [{image: busybox, script: "true"}]}}`, groups[0], groups[1]))
-		s.untilMade(groups[0] + "-a")
+    - {name: b, runAfter: [a], taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: %[2]s}}, steps: [{image: busybox, script: "true"}]}}`,
+			groups[0], groups[1]))
+		s.untilCreated(groups[0] + "-a")
 		s.until(groups[0]+"-a", "running its step", firstStepRuns)
 	}
 	for _, run := range []string{"db", "web"} {
 		s.must("exec", run+"-a-pod", "-c", "step-s", "--", "touch", "/tmp/go")
 	}
 	for _, task := range []string{"taskrun/db-b", "taskrun/web-b"} {
-		s.untilQueuedWith(task, `cycle: PipelineRun "db" holds "db" and waits for "web", PipelineRun "web" holds "web" and waits for "db"`)
+		s.untilMessage(task, `cycle: PipelineRun "db" holds "db" and waits for "web", PipelineRun "web" holds "web" and waits for "db"`)
 	}
 	s.must("patch", "pipelinerun", "db", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
 	s.untilPipelineRun("web", "Succeeded")

@@ -68,7 +68,7 @@ func TestQuotaOnTasksDoesNotBlockARemoteTask(t *testing.T) {
 	s, files := newSpace(t), serveFiles(t)
 	s.must("create", "quota", "tasks", "--hard=count/tasks.tekton.dev=0")
 	eventually(t, "the quota to apply", func() bool {
-		out, _ := s.says(remoteTask, "create", "--dry-run=server", "-f", "-")
+		out, _ := s.try(remoteTask, "create", "--dry-run=server", "-f", "-")
 		return strings.Contains(out, "exceeded quota")
 	})
 	s.create(runYAML("TaskRun", "r", "taskRef: "+files.serve("task", remoteTask)))

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/remotes"
 )
 
-func TestBundlesThatEarlierReleasesRan(t *testing.T) {
+func TestBundlesAcceptedByEarlierReleasesStillRun(t *testing.T) {
 	t.Parallel()
 	s, host := newSpace(t), remotes.New(t)
 	bundle := serveOnNode(t, host) + "/tasks"
@@ -23,7 +23,8 @@ func TestBundlesThatEarlierReleasesRan(t *testing.T) {
   {name: skipped, when: [{input: a, operator: in, values: [b]}], taskRef: {name: invalid, bundle: %[1]q}}]}}`, bundle)})
 	s.create(strings.ReplaceAll(
 		runYAML("TaskRun", "stray", fmt.Sprintf("taskRef: {name: stray, bundle: %q}", bundle))+
-			runYAML("PipelineRun", "p", fmt.Sprintf("pipelineRef: {name: p, bundle: %q}, taskRunTemplate: {podTemplate: {env: [{name: X, value: set}]}}", bundle)),
+			runYAML("PipelineRun", "p",
+				fmt.Sprintf("pipelineRef: {name: p, bundle: %q}, taskRunTemplate: {podTemplate: {env: [{name: X, value: set}]}}", bundle)),
 		"tekton.dev/v1", "tekton.dev/v1beta1"))
 
 	s.completes("taskrun/stray", "{.status.taskSpec.steps[0].script}", "Succeeded", "echo stray")

@@ -23,7 +23,7 @@ func TestRunWaitsWhileAQuotaDemandsLimits(t *testing.T) {
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
 	eventually(t, "the quota to apply", func() bool {
-		out, _ := s.says("", "run", "probe", "--image=busybox", "--dry-run=server")
+		out, _ := s.try("", "run", "probe", "--image=busybox", "--dry-run=server")
 		return strings.Contains(out, "must specify limits.memory")
 	})
 	s.create(runYAML("TaskRun", "r", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
@@ -68,8 +68,8 @@ spec:
 	s.wantField("pipelinerun/"+name, `.metadata.annotations.chains\.tekton\.dev/signed`, "failed")
 }
 
-// The second task needs its own user to create a directory in the first task's, and the image's
-// user to create one in root's.
+// Task b has two missing working directories. One must be created as the step's user, under a directory that UID
+// 1000 owns. The other must be created as the image's user, under a directory that root owns.
 func TestStepsOfDifferentUsersShareMissingWorkingDirs(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -97,8 +97,9 @@ spec:
 	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }
 
-// Without the initializer, the pod has at most three containers, so a step can report 4 KiB.
-// The second step sleeps, so that the status is written before the log of the first is read.
+// Without an init container for working directories, the pod has at most three containers, so each can have a 4
+// KiB termination message. The second step sleeps, so that the controller writes the status before it reads the
+// first step's log.
 func TestWorkingDirDoesNotLowerTheResultLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// The reasons and prefixes are those of Tekton.
-func TestMistakesAreReportedAsByTekton(t *testing.T) {
+// The expected condition reasons and message prefixes match Tekton's.
+func TestUserErrorsHaveTektonReasons(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(scenario(t, "user-errors") + "---\n" + scenario(t, "stepspecs-unknown-step"))
@@ -43,7 +43,7 @@ func TestQuotaThatDemandsLimitsFailsTheRun(t *testing.T) {
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
 	eventually(t, "the quota to apply", func() bool {
-		out, _ := s.says("", "run", "probe", "--image=busybox", "--dry-run=server")
+		out, _ := s.try("", "run", "probe", "--image=busybox", "--dry-run=server")
 		return strings.Contains(out, "must specify limits.memory")
 	})
 	s.create(runYAML("TaskRun", "r", "taskSpec: {steps: [{image: busybox, script: echo}]}"))

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestRerunAndPVCCleanup(t *testing.T) {
+func TestRerunReusesPVCAndFailsIfItWasDeleted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "-f", "../../examples/rerun.yaml")
@@ -51,5 +51,5 @@ spec:
 	if out, err = millrace(t, cli, "rerun", s.ns+"/"+path.Base(rerun)); err != nil {
 		t.Fatal(err)
 	}
-	s.untilMade(path.Base(strings.TrimSpace(out)) + "-build")
+	s.untilCreated(path.Base(strings.TrimSpace(out)) + "-build")
 }

@@ -25,7 +25,7 @@ import (
 	"millrace/internal/testing/remotes"
 )
 
-// Run these with -benchtime=1x, on a controller that has just started.
+// Run the benchmarks in this file with -benchtime=1x, against a controller that has just started.
 
 // BenchmarkLargeRepository resolves the last file of a 200 MB commit, from a server
 // without partial clone.
@@ -74,7 +74,8 @@ func BenchmarkTwentyTasks(b *testing.B) {
 	host.Git("repack", "-ad")
 	loopback := httptest.NewServer(host)
 	defer loopback.Close()
-	run := runYAML("PipelineRun", "run", "taskRunTemplate: {podTemplate: {schedulerName: none}}, pipelineSpec: {tasks: ["+strings.Join(pipelineTasks, ", ")+"]}")
+	run := runYAML("PipelineRun", "run",
+		"taskRunTemplate: {podTemplate: {schedulerName: none}}, pipelineSpec: {tasks: ["+strings.Join(pipelineTasks, ", ")+"]}")
 	idle, clone := controllerMiB(b, "VmRSS"), filepath.Join(b.TempDir(), "clone")
 	var ratios []float64
 	for b.Loop() {
@@ -154,8 +155,8 @@ func benchNamespace(b *testing.B) (namespace string, run func(stdin string, args
 	return namespace, run
 }
 
-// startRuns returns the controller's API calls until n TaskRuns report their pods,
-// which are never scheduled.
+// startRuns creates n TaskRuns whose pods are never scheduled. It returns the API calls that the controller made
+// until every run had a pod.
 func startRuns(b *testing.B, n int, ref string) map[string]int {
 	b.Helper()
 	namespace, run := benchNamespace(b)

@@ -76,7 +76,8 @@ func runYAML(kind, name, spec string) string {
 	return fmt.Sprintf("---\n{apiVersion: tekton.dev/v1, kind: %s, metadata: {name: %s}, spec: {%s}}\n", kind, name, spec)
 }
 
-// completes waits for a run and checks "REASON MESSAGE" followed by the given fields.
+// completes waits for a run to complete. Each string of want must appear in its reason, its message or the given
+// JSONPath fields.
 func (s space) completes(object, fields string, want ...string) {
 	s.t.Helper()
 	s.must("wait", object, "--for=jsonpath={.status.completionTime}", "--timeout="+patience.String())
@@ -88,7 +89,7 @@ func (s space) completes(object, fields string, want ...string) {
 	}
 }
 
-func TestRemotePipeline(t *testing.T) {
+func TestPipelineResolvesFromGitAndBundles(t *testing.T) {
 	s, host := newSpace(t), remotes.New(t)
 	public, private := serveOnNode(t, host), serveOnNode(t, remotes.RequireLogin("git", "canary", host))
 	gitRef := func(path string) string {
@@ -106,7 +107,8 @@ func TestRemotePipeline(t *testing.T) {
 	s.must("create", "secret", "generic", "login", "--type=kubernetes.io/dockerconfigjson", "--from-literal=token=canary",
 		`--from-literal=.dockerconfigjson={"auths":{"`+private+`":{"username":"git","password":"canary"}}}`)
 	pipelineRun := func(name, path, host, secret string) string {
-		return runYAML("PipelineRun", name, fmt.Sprintf("params: [{name: host, value: %q}, {name: secret, value: %q}], pipelineRef: %s", host, secret, gitRef(path)))
+		return runYAML("PipelineRun", name,
+			fmt.Sprintf("params: [{name: host, value: %q}, {name: secret, value: %q}], pipelineRef: %s", host, secret, gitRef(path)))
 	}
 	busy := serveOnNode(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "canary", http.StatusTooManyRequests) }))
 	runs := pipelineRun("public", "pipeline", public, "") + pipelineRun("private", "pipeline", private, "login") +
@@ -152,9 +154,9 @@ func TestResolutionSurvivesRestart(t *testing.T) {
 	s.must("create", "configmap", "config-defaults", "--from-literal=default-maximum-resolution-timeout=1h")
 	s.must("create", "configmap", "http-resolver-config", "--from-literal=fetch-timeout=1h")
 	s.must("create", "configmap", "resolvers-feature-flags", "--from-literal=enable-cluster-resolver=false", "--from-literal=enable-git-resolver=false")
-	s.installs("git")
+	s.installNamespaced("git")
 
-	const managedBy = "managedBy: " + oneOnly
+	const managedBy = "managedBy: " + localOwner
 	s.create(runYAML("TaskRun", "hangs", managedBy+", taskRef: "+resolverRef("http", "url=https://"+server)))
 	eventually(t, "the download to start", func() bool { return requests.Load() == 1 })
 	s.create(strings.Replace(scenario(t, "resolver-answer"), "\nspec:", "\nspec:\n  "+managedBy, 1) +

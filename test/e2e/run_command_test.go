@@ -65,7 +65,8 @@ func TestRunCommand(t *testing.T) {
 	t.Parallel()
 	cli := program(t)
 	for name, test := range map[string]func(space, string){
-		"Embed": space.embeddedBehavesLikeReferenced, "Rerun": space.failedRunCanBeRerun, "CtrlC": space.interruptLeavesTheRunRunning, "Picture": space.pictureShowsRealOutput,
+		"Embed": space.embeddedBehavesLikeReferenced, "Rerun": space.failedRunCanBeRerun,
+		"CtrlC": space.interruptLeavesTheRunRunning, "Picture": space.pictureShowsRealOutput,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -99,7 +100,7 @@ Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 0
 Critical path: Ns queueing, Ns pod start, Ns steps`)
 	s.expectOutput(s.must("get", "pipelineruns,pipelines,tasks,stepactions", "-o", "name"), "pipelinerun.tekton.dev/release-xxxxx")
 
-	// The same definitions, applied and referenced, print the same.
+	// The definitions must produce the same logs when they are applied to the cluster and referenced by name.
 	s.must("apply", "-f", definitions)
 	referenced := s.expectExit(s.runCommand(cli, `
 apiVersion: tekton.dev/v1

@@ -28,8 +28,8 @@ func calls(t *testing.T, namespace string) map[string]int {
 	return calls
 }
 
-// slowStarts is how many calls it has cost a TaskRun that its pod had not started after five
-// seconds: one for each thing that it said it waits for, of which there is an event.
+// slowStarts counts the extra status updates of a TaskRun whose pod took over five seconds to start. Each such
+// update has a Pending Event.
 func (s space) slowStarts(name string) (calls int) {
 	s.t.Helper()
 	var events struct {
@@ -39,8 +39,8 @@ func (s space) slowStarts(name string) (calls int) {
 		}
 	}
 	eventually(s.t, "the last event of "+name, func() bool {
-		told := s.must("get", "events", "--field-selector=involvedObject.kind=TaskRun,involvedObject.name="+name, "-o", "json")
-		if err := json.Unmarshal([]byte(told), &events); err != nil {
+		out := s.must("get", "events", "--field-selector=involvedObject.kind=TaskRun,involvedObject.name="+name, "-o", "json")
+		if err := json.Unmarshal([]byte(out), &events); err != nil {
 			s.t.Fatal(err)
 		}
 		calls = 0
@@ -56,7 +56,7 @@ func (s space) slowStarts(name string) (calls int) {
 	return calls
 }
 
-func TestAOneStepRunCostsAtMostFiveCalls(t *testing.T) {
+func TestOneStepTaskRunMakesAtMostFiveAPICalls(t *testing.T) {
 	s := newSpace(t)
 	const step = `steps: [{name: s, image: busybox, script: "true"}]`
 	s.create(`{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: one}, spec: {` + step + `}}`)
@@ -64,7 +64,7 @@ func TestAOneStepRunCostsAtMostFiveCalls(t *testing.T) {
 		before := calls(t, s.ns)
 		s.create(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: ` + name + `}, spec: {` + task + `}}`)
 		s.untilReason(name, "Succeeded")
-		time.Sleep(2 * time.Second) // what the controller still does after the end would show now
+		time.Sleep(2 * time.Second) // also count calls that the controller makes after the run completes
 		made := calls(t, s.ns)
 		total := 0
 		for call, n := range made {
@@ -106,7 +106,7 @@ func TestARunSurvivesKill9OfTheController(t *testing.T) {
 	}
 }
 
-// The window that crashes are made for: the run is there, its pod may not be.
+// The controller is killed just after a TaskRun is created, when it may or may not have created the pod.
 func TestKill9RightAfterCreateMakesOnePod(t *testing.T) {
 	s := newSpace(t)
 	for i, name := range []string{"a", "b", "c", "d"} {
@@ -118,7 +118,7 @@ func TestKill9RightAfterCreateMakesOnePod(t *testing.T) {
 	for _, name := range []string{"a", "b", "c", "d"} {
 		s.untilReason(name, "Succeeded")
 	}
-	if made := calls(t, s.ns); made["create pods"] > 6 { // four, and at most one repeat a kill that the name refuses
+	if made := calls(t, s.ns); made["create pods"] > 6 { // four pods, plus at most one create per kill that fails with AlreadyExists
 		t.Errorf("calls: %v", made)
 	}
 	if pods := strings.Fields(s.must("get", "pods", "-o", "name")); len(pods) != 4 {
@@ -137,7 +137,7 @@ func TestAPodDeletedAfterAStepStartedFailsTheRun(t *testing.T) {
 	}
 }
 
-func TestAPodDeletedBeforeAnyStepIsMadeAgain(t *testing.T) {
+func TestPodDeletedBeforeAnyStepIsRecreated(t *testing.T) {
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1
@@ -157,7 +157,7 @@ spec:
 	s.untilReason("waits", "Pending")
 }
 
-func TestCancel(t *testing.T) {
+func TestCancelledTaskRunTerminatesItsSteps(t *testing.T) {
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(threeSteps, "sleep 4", "sleep 300"))
 	s.until("three", "running its first step", firstStepRuns)
@@ -173,11 +173,11 @@ func TestCancel(t *testing.T) {
 	}
 }
 
-func TestTheEntrypointComesByInitContainerToo(t *testing.T) {
+func TestInitContainerCanDeliverTheEntrypoint(t *testing.T) {
 	s := newSpace(t)
 	set := func(value string) {
 		s.kubectl("-n", "tekton-pipelines", "set", "env", "deployment/millrace-controller", "ENTRYPOINT_MODE"+value)
-		s.rolledOut("tekton-pipelines")
+		s.waitForRollout("tekton-pipelines")
 	}
 	set("=init-container")
 	t.Cleanup(func() { set("-") })
@@ -192,8 +192,8 @@ func TestMetricsShowQueueDepthAndCacheSize(t *testing.T) {
 	newSpace(t)
 	var text string
 	leads := `leader_election_master_status{name="millrace-controller"} 1`
-	eventually(t, "a controller that leads", func() bool {
-		var err error // the proxy may know of nobody yet, or still of one that has gone
+	eventually(t, "a controller to become the leader", func() bool {
+		var err error // the Service may have no endpoint yet, or a stale one
 		text, err = kubectl("", "get", "--raw", "/api/v1/namespaces/tekton-pipelines/services/millrace-controller:metrics/proxy/metrics")
 		return err == nil && strings.Contains(text, leads)
 	})
@@ -212,8 +212,8 @@ func TestMetricsShowQueueDepthAndCacheSize(t *testing.T) {
 	}
 }
 
-// Linux takes no argument of more than 128 KiB; scripts reach a step as arguments.
-func TestAScriptMayBeLargerThanAnArgument(t *testing.T) {
+// Scripts are passed to a step as arguments, and Linux limits one argument to 128 KiB.
+func TestScriptCanExceedTheArgumentSizeLimit(t *testing.T) {
 	s := newSpace(t)
 	var script strings.Builder
 	for i := range 6000 {

@@ -34,7 +34,8 @@ func TestStoppedSidecarIsReportedAsCompleted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(runYAML("TaskRun", "run", `taskSpec: {steps: [{image: busybox, script: "true"}], sidecars: [{name: db, image: busybox,
-  script: 'trap "exit 4" TERM; touch /tmp/up; sleep 600 & wait', readinessProbe: {exec: {command: [test, -e, /tmp/up]}, periodSeconds: 1, timeoutSeconds: 10}}]}`))
+  script: 'trap "exit 4" TERM; touch /tmp/up; sleep 600 & wait', `+
+		`readinessProbe: {exec: {command: [test, -e, /tmp/up]}, periodSeconds: 1, timeoutSeconds: 10}}]}`))
 	s.untilReason("run", "Succeeded")
 	eventually(t, "the sidecar to terminate", func() bool {
 		return s.must("get", "taskrun", "run", "-o", "jsonpath={.status.sidecars[0].terminated}") != ""

@@ -55,7 +55,8 @@ func soakKinds() []soakKind {
 	}
 	chain := soakKind{"chain", "", []string{"a" + then("true"), "b, runAfter: [a]" + then("true")}, 2, "Succeeded"}
 	matrix := soakKind{"matrix", "", []string{`a, retries: 4, matrix: {params: [{name: then, value: ["true 1", "true 2", "true 3"]}]}`}, 3, "Succeeded"}
-	volume := soakKind{"volume", localVolume + ",", []string{"a" + withDisk + then("touch /workspace/w/a"), "b, runAfter: [a]" + withDisk + then("ls /workspace/w/a")}, 2, "Succeeded"}
+	volume := soakKind{"volume", localVolume + ",",
+		[]string{"a" + withDisk + then("touch /workspace/w/a"), "b, runAfter: [a]" + withDisk + then("ls /workspace/w/a")}, 2, "Succeeded"}
 	flaky := soakKind{"flaky", "", []string{"a, timeout: 70s" + then("test $attempt != 0 || exit 75")}, 1, "Succeeded"}
 	return []soakKind{
 		chain, matrix, volume, flaky, {"failing", "", []string{"a" + then("exit 1")}, 1, "Failed"},
@@ -128,7 +129,7 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 		s.t.Fatal(err)
 	}
 	s.must("wait", "pipelineruns", "--all", "--for=jsonpath={.status.completionTime}", "--timeout="+patience.String())
-	s.rolledOut("tekton-pipelines")
+	s.waitForRollout("tekton-pipelines")
 }
 
 // podsGivenUp reports whether every unfinished pod on the node is being deleted, and every attempt with

@@ -28,7 +28,7 @@ func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
 	s.must("create", "configmap", "config-observability", "--from-literal=metrics.count.enable-reason=true")
 	s.installWith([]string{"pruning"}, "--prune-interval=1s")
 
-	const ours = "managedBy: " + oneOnly + ", "
+	const ours = "managedBy: " + localOwner + ", "
 	s.create(runYAML("Pipeline", "release", "tasks: [{name: build, taskSpec: {steps: [{image: busybox, command: ['true']}]}}]") +
 		runYAML("PipelineRun", "done", ours+"pipelineRef: {name: release}") +
 		runYAML("PipelineRun", "pending", ours+"pipelineRef: {name: release}, status: PipelineRunPending") +
@@ -36,7 +36,8 @@ func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
 		runYAML("TaskRun", "kept, labels: {keep: 'true'}", ours+"taskRef: {name: missing}"))
 	t.Cleanup(func() { s.must("patch", "taskrun/held", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`) })
 
-	for _, want := range []string{"pipelinerun.started.v1 done", "pipelinerun.successful.v1 done", "taskrun.successful.v1 done-build", "taskrun.failed.v1 held", "taskrun.failed.v1 kept"} {
+	for _, want := range []string{"pipelinerun.started.v1 done", "pipelinerun.successful.v1 done", "taskrun.successful.v1 done-build",
+		"taskrun.failed.v1 held", "taskrun.failed.v1 kept"} {
 		eventually(t, "the CloudEvent "+want, func() bool {
 			body, _ := events.Load("dev.tekton.event." + want)
 			return strings.Contains(fmt.Sprint(body), `Run":{"apiVersion":"tekton.dev/v1beta1"`)
@@ -61,7 +62,8 @@ func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
 	t.Cleanup(func() { s.kubectl("delete", "namespace", preview.ns, "--wait=false") })
 	preview.must(policy...)
 	out, err := millrace(t, cli, "prune", s.ns, "--dry-run", "--namespace", preview.ns)
-	if err != nil || strings.Count(out, "ttlSecondsAfterFinished is 0 in ns-config") != 2 || !strings.Contains(out, "pipelinerun/done ") || !strings.Contains(out, "taskrun/held ") {
+	if err != nil || strings.Count(out, "ttlSecondsAfterFinished is 0 in ns-config") != 2 ||
+		!strings.Contains(out, "pipelinerun/done ") || !strings.Contains(out, "taskrun/held ") {
 		t.Errorf("dry run: %v\n%s", err, out)
 	}
 
@@ -82,7 +84,7 @@ func TestTektonsMetricsServiceWorks(t *testing.T) {
 	})
 }
 
-// copyAsDashboard creates what the Dashboard's Rerun posts for a run.
+// copyAsDashboard copies a run in the same way as the Rerun button of the Tekton Dashboard.
 func (s space) copyAsDashboard(source, name string) {
 	var run struct {
 		APIVersion string `json:"apiVersion"`
@@ -115,7 +117,7 @@ func TestSupersededRunsCanBeCopiedAndQueuedRunsCancelled(t *testing.T) {
 		task     = "taskSpec: {steps: [{image: busybox, command: [sleep, '600']}]}"
 		pipeline = "pipelineSpec: {tasks: [{name: a, " + task + "}]}"
 	)
-	cancel := func(name string) { // as tkn does
+	cancel := func(name string) { // tkn sends the same patch
 		s.must("patch", "pipelinerun", name, "--type=json", "-p", `[{"op":"replace","path":"/spec/status","value":"Cancelled"}]`)
 		s.untilPipelineRun(name, "Cancelled")
 		s.wantField("pipelinerun/"+name, ".status.conditions[0].message", fmt.Sprintf("PipelineRun %q was cancelled", name))
@@ -124,13 +126,13 @@ func TestSupersededRunsCanBeCopiedAndQueuedRunsCancelled(t *testing.T) {
 	s.untilReason("task", "Running")
 	s.create(runYAML("PipelineRun", "pipeline"+latest, pipeline))
 	s.untilMessage("taskrun/task", `Superseded by "pipeline"`)
-	s.untilMade("pipeline-a")
+	s.untilCreated("pipeline-a")
 
 	s.copyAsDashboard("taskrun/task", "task-copy")
 	s.wantField("taskrun/task-copy", ".spec.statusMessage", "")
 	s.untilMessage("pipelinerun/pipeline", `Superseded by "task-copy"`)
 	s.copyAsDashboard("pipelinerun/pipeline", "pipeline-copy")
-	s.untilMade("pipeline-copy-a")
+	s.untilCreated("pipeline-copy-a")
 
 	s.create(runYAML("PipelineRun", "queued, annotations: {millrace.dev/concurrency-group: g}", pipeline))
 	s.untilPipelineRun("queued", "Queued")
@@ -145,7 +147,8 @@ func (s space) lintPredictsAFailedRun(cli string) {
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := millrace(t, cli, "lint", file); err == nil || !strings.HasPrefix(out, file+`:4:65: spec.params: Task "t" requires the param "version"`) || !strings.Contains(out, "[missing-param]\n") {
+	if out, err := millrace(t, cli, "lint", file); err == nil || !strings.HasPrefix(out, file+`:4:65: spec.params: Task "t" requires the param "version"`) ||
+		!strings.Contains(out, "[missing-param]\n") {
 		t.Errorf("lint: %v\n%s", err, out)
 	}
 	s.create(text)

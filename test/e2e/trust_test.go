@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestSignedResources(t *testing.T) {
+func TestSignedResourcesRunAndTamperedOnesFail(t *testing.T) {
 	const fixtures, library = "../../internal/trust/testdata/", "millrace-signed" // the signatures cover the namespace
 	s := newSpace(t)
 	s.kubectl("create", "namespace", library)
@@ -20,7 +20,7 @@ apiVersion: tekton.dev/v1alpha1
 kind: VerificationPolicy
 metadata: {name: signed}
 spec: {resources: [{pattern: %q}], authorities: [{name: release, key: {secretRef: {name: key}}}]}`
-	if out, err := s.says(fmt.Sprintf(policy, "*"), "create", "-f", "-"); err == nil || !strings.Contains(out, "spec.resources[0].pattern") {
+	if out, err := s.try(fmt.Sprintf(policy, "*"), "create", "-f", "-"); err == nil || !strings.Contains(out, "spec.resources[0].pattern") {
 		t.Fatalf("an invalid pattern was not rejected by name: %s", out)
 	}
 	s.create(fmt.Sprintf(policy, ".*/namespaces/"+library+"/.*"))
@@ -30,7 +30,8 @@ apiVersion: tekton.dev/v1
 kind: %sRun
 metadata: {name: %s}
 spec:
-  %[3]sRef: {resolver: cluster, params: [{name: kind, value: %[3]s}, {name: name, value: signed}, {name: namespace, value: %s}]}`, kind, name, strings.ToLower(kind), library))
+  %[3]sRef: {resolver: cluster, params: [{name: kind, value: %[3]s}, {name: name, value: signed}, {name: namespace, value: %s}]}`,
+			kind, name, strings.ToLower(kind), library))
 	}
 	const verified = `.status.conditions[?(@.type=="TrustedResourcesVerified")].status`
 
@@ -38,7 +39,8 @@ spec:
 	s.untilPipelineRun("good", "Succeeded")
 	s.wantField("pipelinerun/good", verified, "True")
 	s.wantField("taskrun/good-a", verified, "True")
-	s.wantField("taskrun/good-a", ".status.provenance.refSource.digest.sha256", "31204b978a87d918903eb572f27cf00497f7fdb94dd8fdfae587be244deaa751") // Tekton's checksum
+	// The expected digest is the one that Tekton computes.
+	s.wantField("taskrun/good-a", ".status.provenance.refSource.digest.sha256", "31204b978a87d918903eb572f27cf00497f7fdb94dd8fdfae587be244deaa751")
 
 	s.kubectl("-n", library, "patch", "task", "signed", "--type=json", "-p", `[{"op":"replace","path":"/spec/steps/0/script","value":"echo changed"}]`)
 	start("Task", "changed")

@@ -17,43 +17,42 @@ import (
 	"millrace/crds"
 )
 
-// restored: the cluster goes back to a backup while the program runs, as etcd's
-// documentation wants it: with the numbers of its versions raised over those that
-// anybody has seen, and all history before that thrown away. What was made since the
-// backup is gone, what has ended since goes on, and the cache has to see both.
-func restored(s *stage) {
-	s.withoutLease() // or it would be another process that comes through
+// restored restores an etcd backup while the controller runs, with the revision bumped and compacted as etcd
+// recommends. The cache must drop the runs created after the backup, and runs that completed after it must
+// complete again.
+func restored(s *testEnv) {
+	s.withoutLease() // keeps the same controller process alive through the outage
 	s.start()
-	first := s.now()
+	first := s.current()
 	s.create("done", quick)
 	s.succeeds("done")
-	s.create("goes-on", midway)
-	s.steps("goes-on")
+	s.create("goes-on", sleep15s)
+	s.awaitRunning("goes-on")
 	s.must(s.cluster.backUp(s.ctx))
 	s.succeeds("goes-on")
 	s.create("lost", slow(600))
-	s.steps("lost")
+	s.awaitRunning("lost")
 	s.deleteRun("done")
 	s.must(s.proxy.RefuseConnections())
 	s.must(s.cluster.restore(s.ctx))
-	s.rewound = time.Now()
+	s.restoredAt = time.Now()
 	s.must(s.proxy.AcceptConnections())
 	s.succeeds("goes-on")
 	if _, err := s.get("lost"); err == nil {
-		s.fatalf("run lost was made after the backup, and is there after it was restored")
+		s.fatalf("run lost was created after the backup, but still exists after the restore")
 	}
 	if why, _ := reason(s.mustGet("done")); why != "Succeeded" {
-		s.fatalf("run done was deleted after the backup, and is %q after it was restored", why)
+		s.fatalf("run done is %q after the restore, want Succeeded", why)
 	}
-	s.eventually("the cache of TaskRuns to be what the server has (I7)", s.cacheIsTrue)
-	s.recovered()
-	if s.now() != first {
-		s.fatalf("the process did not come through: %s", first.reason)
+	s.eventually("the TaskRun cache to match the API server (I7)", s.cacheSizeMatches)
+	s.checkRecovery()
+	if s.current() != first {
+		s.fatalf("the controller exited: %s", first.reason)
 	}
 }
 
-// cacheIsTrue compares by number: the cache is of all namespaces.
-func (s *stage) cacheIsTrue() bool {
+// cacheSizeMatches reports whether the controller caches as many TaskRuns as the API server has in all namespaces.
+func (s *testEnv) cacheSizeMatches() bool {
 	raw, err := s.cluster.tekton.Get().Resource(crds.ResourceTaskRuns).Do(s.ctx).Raw()
 	if err != nil {
 		return false
@@ -76,7 +75,7 @@ func (s *stage) cacheIsTrue() bool {
 	return held == len(list.Items)
 }
 
-// backUp copies what etcd has, while nothing is written.
+// backUp stops etcd, copies its data directory and restarts it.
 func (c *cluster) backUp(ctx context.Context) error {
 	if err := c.stop("kube-apiserver", "etcd"); err != nil {
 		return err
@@ -84,12 +83,11 @@ func (c *cluster) backUp(ctx context.Context) error {
 	if err := c.sh(ctx, "cp", "-a", c.etcdFiles(), c.etcdFiles()+".backup"); err != nil {
 		return err
 	}
-	return c.mend(ctx)
+	return c.restartStopped(ctx)
 }
 
-// restore goes back to the backup. The control plane is started anew on it twice: etcd
-// has to run for its numbers to be raised, and who has begun before that would take
-// them for the server's.
+// restore replaces etcd's data with the backup. It restarts the control plane twice: etcd must be running to bump
+// its revision, and components that start before the bump would keep stale resourceVersions.
 func (c *cluster) restore(ctx context.Context) error {
 	seen, err := c.revision(ctx)
 	if err != nil {
@@ -105,21 +103,21 @@ func (c *cluster) restore(ctx context.Context) error {
 	if err := os.Rename(c.etcdFiles()+".backup", c.etcdFiles()); err != nil {
 		return err
 	}
-	if err := c.mend(ctx); err != nil {
+	if err := c.restartStopped(ctx); err != nil {
 		return err
 	}
-	if err := c.raise(ctx, seen+1000); err != nil {
+	if err := c.bumpRevision(ctx, seen+1000); err != nil {
 		return err
 	}
 	if err := c.stop(controlPlane...); err != nil {
 		return err
 	}
-	return c.mend(ctx)
+	return c.restartStopped(ctx)
 }
 
 func (c *cluster) etcdFiles() string { return filepath.Join(c.state, "etcd") }
 
-// stop kills parts, which is all that a restore can count on.
+// stop sends SIGKILL to control plane components.
 func (c *cluster) stop(parts ...string) error {
 	for _, part := range parts {
 		if err := c.kill(part, syscall.SIGKILL); err != nil {
@@ -129,9 +127,9 @@ func (c *cluster) stop(parts ...string) error {
 	return nil
 }
 
-// raise has etcd count on until its revision is past one, and forget all before.
-// etcdutl does that to the files, as --bump-revision --mark-compacted.
-func (c *cluster) raise(ctx context.Context, past int) error {
+// bumpRevision writes to etcd until its revision exceeds past, and then compacts it. This has the effect of
+// etcdutl's --bump-revision --mark-compacted.
+func (c *cluster) bumpRevision(ctx context.Context, past int) error {
 	key := base64.StdEncoding.EncodeToString([]byte("raised"))
 	put := fmt.Sprintf(`{"requestPut":{"key":%q,"value":%q}}`, key, key)
 	for {
@@ -142,9 +140,8 @@ func (c *cluster) raise(ctx context.Context, past int) error {
 		if now > past {
 			return c.compact(ctx)
 		}
-		// A transaction counts as one however much it does; so they are many, in one
-		// call of curl.
-		if err := c.etcdOften(ctx, "kv/txn", fmt.Sprintf(`{"success":[%s]}`, put), min(past-now+1, 500)); err != nil {
+		// Each transaction raises the revision by only one, so send many with one curl command.
+		if err := c.etcdRepeat(ctx, "kv/txn", fmt.Sprintf(`{"success":[%s]}`, put), min(past-now+1, 500)); err != nil {
 			return err
 		}
 	}

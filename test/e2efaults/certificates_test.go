@@ -13,59 +13,58 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// certificates: those of the API server, as the process sees it.
+// certificates returns the scenarios in which the API server's certificate expires or its CA changes.
 func certificates() []scenario {
 	return []scenario{
 		{name: "api-servers-certificate-has-expired", numbers: []int{21}, try: serverExpired},
-		{name: "api-servers-authority-is-rotated", numbers: []int{21}, try: authorityRotated, long: true},
+		{name: "api-servers-authority-is-rotated", numbers: []int{21}, try: caRotated, long: true},
 	}
 }
 
-// serverExpired: nobody who connects anew believes the server, until it has another
-// certificate. The Lease may be lost over it.
-func serverExpired(s *stage) {
-	s.exits = 1000
+// serverExpired checks that the controller rejects an expired API server certificate and recovers once it is
+// renewed. The controller may lose its Lease in the meantime.
+func serverExpired(s *testEnv) {
+	s.allowedExits = 1000
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	s.must(s.proxy.Present(s.proxy.CA(), time.Now().Add(-time.Minute)))
 	s.proxy.Reset()
 	s.create("b", quick)
-	s.pass(20 * time.Second)
+	s.sleep(20 * time.Second)
 	if run := s.mustGet("b"); len(run.Status.Conditions) > 0 {
-		s.fatalf("the server's certificate has expired, and it was written to: %+v", run.Status.Conditions)
+		s.fatalf("the controller wrote a status although the server's certificate had expired: %+v", run.Status.Conditions)
 	}
 	s.must(s.proxy.Present(s.proxy.CA(), time.Now().Add(time.Hour)))
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// authorityRotated: the file of those that are believed has the old authority and the
-// new one for as long as it takes that everybody has read it; then the server presents what the new one
-// has signed. Nobody may notice.
-func authorityRotated(s *stage) {
-	bundle := s.bundled()
+// caRotated adds a new CA to the controller's CA file, waits for the reload, and then switches the server to a
+// certificate from that CA. The controller must keep working without a restart.
+func caRotated(s *testEnv) {
+	bundle := s.useCAFile()
 	s.start()
 	s.create("a", slow(400))
-	s.steps("a")
+	s.awaitRunning("a")
 	next, err := faultproxy.NewCA()
 	s.must(err)
 	both := bytes.Join([][]byte{s.proxy.CABundle(), next.PEM()}, nil)
 	s.must(os.WriteFile(bundle, both, 0o600))
-	s.pass(5*time.Minute + 10*time.Second) // client-go looks at the file every five minutes
+	s.sleep(5*time.Minute + 10*time.Second) // client-go reloads the CA file every five minutes
 	s.must(s.proxy.Present(next, time.Now().Add(time.Hour)))
 	s.proxy.Reset()
 	from := time.Now()
 	s.create("b", quick)
 	s.succeeds("a")
 	s.succeeds("b")
-	s.again(from, patience, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
-	s.recovered()
+	s.awaitRequest(from, waitLimit, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
+	s.checkRecovery()
 }
 
-// bundled has the kubeconfig name a file of authorities, as that of a pod does.
-func (s *stage) bundled() (file string) {
+// useCAFile makes the kubeconfig read its CA from a file, as an in-cluster client does.
+func (s *testEnv) useCAFile() (file string) {
 	s.t.Helper()
 	file = filepath.Join(s.dir, "ca.crt")
 	s.must(os.WriteFile(file, s.proxy.CABundle(), 0o600))

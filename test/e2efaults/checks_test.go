@@ -18,51 +18,54 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// recovered asks for a run of a controller that has come through, and then looks
-// at all that it has asked the server for.
-func (s *stage) recovered() {
+// checkRecovery checks that the controller can complete a new run, and that its recorded requests violate no
+// invariant.
+func (s *testEnv) checkRecovery() {
 	s.t.Helper()
 	s.create("afterwards", quick)
 	s.succeeds("afterwards")
-	s.pass(time.Second) // what is still written after the end would show now
-	for _, check := range []func() error{s.everyRunHasEnded, s.noPodTwice, s.nothingAfterTheEnd, s.writesInsist, s.writesUnderALease, s.processesLive, s.nothingPanicked} {
+	s.sleep(time.Second) // also catch writes that follow the run's completion
+	for _, check := range []func() error{
+		s.everyRunHasEnded, s.noDuplicatePods, s.noWriteAfterCompletion, s.writesHavePreconditions, s.writesUnderALease, s.processesLive, s.nothingPanicked,
+	} {
 		s.must(check())
 	}
 }
 
-func (s *stage) everyRunHasEnded() error {
+func (s *testEnv) everyRunHasEnded() error {
 	var list struct{ Items []crds.TaskRun }
 	if err := s.list(&list); err != nil {
 		return err
 	}
 	for _, run := range list.Items {
 		if why, over := reason(run); !over && run.DeletionTimestamp == nil {
-			return fmt.Errorf("lost (I2): run %s has not ended: %s", run.Name, why)
+			return fmt.Errorf("lost (I2): run %s has not completed: %s", run.Name, why)
 		}
 	}
 	return nil
 }
 
-// noPodTwice: what the server has made, whoever heard of it.
-func (s *stage) noPodTwice() error {
+// noDuplicatePods checks that no run has two active pods, and that each run had the expected number of pods in
+// total.
+func (s *testEnv) noDuplicatePods() error {
 	pods, err := s.cluster.core.Pods(s.ns).List(s.ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
 	}
 	live := map[string]int{}
 	for i, pod := range pods.Items {
-		s.cluster.witness.see(&pods.Items[i])
+		s.cluster.podRecorder.see(&pods.Items[i])
 		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
-			continue // as that of an attempt before
+			continue // a completed pod may belong to an earlier attempt
 		}
 		if live[runOf(pod.Name)]++; live[runOf(pod.Name)] > 1 {
 			return fmt.Errorf("duplicated (I1): run %s has two pods", runOf(pod.Name))
 		}
 	}
-	made := s.cluster.witness.made(s.ns)
-	for run, want := range s.made {
+	made := s.cluster.podRecorder.podCounts(s.ns)
+	for run, want := range s.podCounts {
 		if made[run] != want {
-			return fmt.Errorf("duplicated or lost (I3): %d pods were made for run %s, want %d", made[run], run, want)
+			return fmt.Errorf("duplicated or lost (I3): %d pods were created for run %s, want %d", made[run], run, want)
 		}
 	}
 	return nil
@@ -73,24 +76,24 @@ func runOf(pod string) string {
 	return name
 }
 
-// nothingAfterTheEnd: a completed run is immutable.
-func (s *stage) nothingAfterTheEnd() error {
+// noWriteAfterCompletion checks that the controller never patched a TaskRun after completing it.
+func (s *testEnv) noWriteAfterCompletion() error {
 	for _, r := range s.replicas {
 		ended := map[types.NamespacedName]faultproxy.Exchange{}
 		for _, x := range r.proxy.Matching(faultproxy.Selector{Verb: "patch"}) {
 			if x.Resource != crds.ResourceTaskRuns || !x.Committed() {
 				continue
 			}
-			if x.Sent.Before(s.rewound) {
-				continue // it has not ended any more
+			if x.Sent.Before(s.restoredAt) {
+				continue // the backup restore may have undone this write
 			}
 			end, over := ended[x.Key]
-			again := s.created[x.Key.Name] // another run, made under its name
+			again := s.created[x.Key.Name] // the run may have been recreated with the same name
 			if over && !(end.Sent.Before(again) && x.Sent.After(again)) {
-				return fmt.Errorf("written after its end (I5): %s, which ended with %s", x, end)
+				return fmt.Errorf("write after completion (I5): %s; the run was completed by %s", x, end)
 			}
 			delete(ended, x.Key)
-			if ends(x.Body) {
+			if completesRun(x.Body) {
 				ended[x.Key] = x
 			}
 		}
@@ -98,9 +101,9 @@ func (s *stage) nothingAfterTheEnd() error {
 	return nil
 }
 
-// ends tells whether a patch ends a run, and not an attempt, which is filed away with a
-// time of its own.
-func ends(patch []byte) bool {
+// completesRun reports whether a patch sets status.completionTime. The completion time of a retried attempt is in
+// retriesStatus and does not count.
+func completesRun(patch []byte) bool {
 	var p struct {
 		Status struct {
 			CompletionTime *metav1.Time `json:"completionTime"`
@@ -109,32 +112,33 @@ func ends(patch []byte) bool {
 	return json.Unmarshal(patch, &p) == nil && p.Status.CompletionTime != nil
 }
 
-// writesInsist: on a version, or on a UID.
-func (s *stage) writesInsist() error {
+// writesHavePreconditions checks that every TaskRun patch has a resourceVersion precondition, and every delete a
+// UID precondition.
+func (s *testEnv) writesHavePreconditions() error {
 	for _, r := range s.replicas {
 		for _, x := range r.proxy.Exchanges() {
 			switch {
 			case !faultproxy.IsWorkloadWrite(x.Request):
 			case x.Verb == "patch" && x.Resource == crds.ResourceTaskRuns && x.ResourceVersion == "":
-				return fmt.Errorf("without a version (I8): %s", x)
+				return fmt.Errorf("patch without a resourceVersion precondition (I8): %s", x)
 			case x.Verb == "delete" && x.UID == "":
-				return fmt.Errorf("without a UID (I8): %s", x)
+				return fmt.Errorf("delete without a UID precondition (I8): %s", x)
 			}
 		}
 	}
 	return nil
 }
 
-// renewDeadline is the program's default; busy is what a busy machine may take
-// between the moment that a request is made and the moment that the proxy has it.
+// renewDeadline is the controller's default Lease renew deadline. slack is how long a request may take to reach
+// the proxy on a busy machine.
 const (
 	renewDeadline = 10 * time.Second
-	busy          = 2 * time.Second
+	slack         = 2 * time.Second
 )
 
-// writesUnderALease: none later than the last renewal that was done and the renew
-// deadline.
-func (s *stage) writesUnderALease() error {
+// writesUnderALease checks that every write was sent within the renew deadline of the last successful Lease
+// renewal.
+func (s *testEnv) writesUnderALease() error {
 	if s.leaseless {
 		return nil
 	}
@@ -144,7 +148,7 @@ func (s *stage) writesUnderALease() error {
 			if x.Resource == "leases" && x.Committed() {
 				renewed = x.Sent
 			}
-			if faultproxy.IsWorkloadWrite(x.Request) && x.Sent.Sub(renewed) > renewDeadline+busy {
+			if faultproxy.IsWorkloadWrite(x.Request) && x.Sent.Sub(renewed) > renewDeadline+slack {
 				return fmt.Errorf("written %v after the last renewal (I8): %s", x.Sent.Sub(renewed).Round(time.Millisecond), x)
 			}
 		}
@@ -152,20 +156,20 @@ func (s *stage) writesUnderALease() error {
 	return nil
 }
 
-func (s *stage) processesLive() error {
-	var deaths []string
+func (s *testEnv) processesLive() error {
+	var exits []string
 	for _, r := range s.replicas {
-		for _, l := range r.deaths() {
-			deaths = append(deaths, r.name+": "+l.reason)
+		for _, l := range r.unexpectedExits() {
+			exits = append(exits, r.name+": "+l.reason)
 		}
 	}
-	if len(deaths) > s.exits {
-		return fmt.Errorf("%d processes ended by themselves, want %d at most: %s", len(deaths), s.exits, strings.Join(deaths, ", "))
+	if len(exits) > s.allowedExits {
+		return fmt.Errorf("%d controller processes exited unexpectedly, want at most %d: %s", len(exits), s.allowedExits, strings.Join(exits, ", "))
 	}
 	return nil
 }
 
-func (s *stage) nothingPanicked() error {
+func (s *testEnv) nothingPanicked() error {
 	for _, r := range s.replicas {
 		log, err := os.ReadFile(r.log)
 		if err != nil {
@@ -180,10 +184,9 @@ func (s *stage) nothingPanicked() error {
 	return nil
 }
 
-// rate is the most requests in a second, on average, that were made about a
-// resource in a time: Leases and Events aside, since the first have their own
-// period and the second are not waited for.
-func (s *stage) rate(from, to time.Time) (resource string, perSecond float64) {
+// rate returns the most requested resource in a period, and its average request rate. It ignores Leases, which are
+// renewed on a timer, and Events, which are sent asynchronously.
+func (s *testEnv) rate(from, to time.Time) (resource string, perSecond float64) {
 	counts := map[string]int{}
 	for _, x := range s.proxy.Exchanges() {
 		if x.Sent.After(from) && x.Sent.Before(to) && x.Resource != "leases" && x.Resource != "events" {
@@ -198,19 +201,19 @@ func (s *stage) rate(from, to time.Time) (resource string, perSecond float64) {
 	return resource, perSecond
 }
 
-// calm fails if there was more traffic about a resource than one request a second,
-// and the few that are made at first.
-func (s *stage) calm(from time.Time) {
+// checkRequestRate fails if any resource got more than one request per second since from, apart from a small
+// initial burst.
+func (s *testEnv) checkRequestRate(from time.Time) {
 	s.t.Helper()
 	const atFirst = 6
 	lasted := time.Since(from)
 	resource, perSecond := s.rate(from, time.Now())
 	if n := perSecond * lasted.Seconds(); n > lasted.Seconds()+atFirst {
-		s.fatalf("in an outage of %v there were %.0f requests about %s (I11)", lasted.Round(time.Second), n, resource)
+		s.fatalf("during an outage of %v, the controller sent %.0f requests for %s (I11)", lasted.Round(time.Second), n, resource)
 	}
 }
 
-func (s *stage) list(into any) error {
+func (s *testEnv) list(into any) error {
 	raw, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Do(s.ctx).Raw()
 	if err != nil {
 		return err

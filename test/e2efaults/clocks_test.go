@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// clocks: that on the wall jumps. See testdata/clock, and faults.sh.
+// clocks returns the scenarios in which the controller's wall clock jumps. faults.sh builds their binary with
+// testdata/clock.
 func clocks() []scenario {
 	return []scenario{
 		{name: "clock-jumps-an-hour-ahead-in-mid-run", numbers: []int{15}, try: clockJumps(syscall.SIGUSR1)},
 		{name: "clock-jumps-an-hour-back-in-mid-run", numbers: []int{15}, try: clockJumps(syscall.SIGUSR2)},
-		{name: "clock-jumps-to-and-fro-beside-a-second-replica", numbers: []int{14, 15}, try: clockJumpsBesideAnother, long: true},
+		{name: "clock-jumps-to-and-fro-beside-a-second-replica", numbers: []int{14, 15}, try: clockJumpsWithStandby, long: true},
 	}
 }
 
-// jumping gives the first replica a clock that jumps, and no Lease trouble to hide
-// behind: a jump is no reason to end.
-func (s *stage) jumping() {
+// useJumpingClock makes the first replica run the binary whose wall clock can be shifted with a signal.
+func (s *testEnv) useJumpingClock() {
 	with := s.command
 	s.command = func() *exec.Cmd {
 		cmd := with()
@@ -28,61 +28,61 @@ func (s *stage) jumping() {
 	}
 }
 
-// clockJumps: runs that began before and that begin after, one of which waits for its
-// time-out. What is measured, is measured by the monotonic clock; a time-out is told
-// from what is written down, and by the clock on the wall.
-func clockJumps(how syscall.Signal) func(*stage) {
-	return func(s *stage) {
-		s.jumping()
+// clockJumps shifts the controller's wall clock by an hour. Runs from before and after the jump must complete, a
+// timeout must still fire, and the controller must not exit. Intervals use the monotonic clock, but run timeouts
+// compare the stored start time with the wall clock.
+func clockJumps(how syscall.Signal) func(*testEnv) {
+	return func(s *testEnv) {
+		s.useJumpingClock()
 		s.start()
-		s.create("a", "timeout: 3h, "+midway)
-		s.steps("a")
-		first := s.now()
+		s.create("a", "timeout: 3h, "+sleep15s)
+		s.awaitRunning("a")
+		first := s.current()
 		s.signal(how)
-		s.create("b", midway)
+		s.create("b", sleep15s)
 		s.create("c", "timeout: 5s, "+slow(600))
 		s.succeeds("a")
 		s.succeeds("b")
 		s.ends("c", "TaskRunTimeout")
-		s.pass(renewDeadline + 5*time.Second) // the Lease goes on, too
-		s.recovered()
-		s.sane("a", "b", "c")
-		if s.now() != first {
-			s.fatalf("its clock jumped, and it ended: %s", first.reason)
+		s.sleep(renewDeadline + 5*time.Second) // long enough to lose the Lease if renewals had stopped
+		s.checkRecovery()
+		s.checkTimestamps("a", "b", "c")
+		if s.current() != first {
+			s.fatalf("the controller exited after its clock jumped: %s", first.reason)
 		}
 	}
 }
 
-// sane fails if a run ended before it began.
-func (s *stage) sane(names ...string) {
+// checkTimestamps fails if a run's startTime or completionTime is missing, or if they are out of order.
+func (s *testEnv) checkTimestamps(names ...string) {
 	s.t.Helper()
 	for _, name := range names {
 		status := s.mustGet(name).Status
 		if status.StartTime == nil || status.CompletionTime == nil || status.CompletionTime.Before(status.StartTime) {
-			s.fatalf("run %s began at %v and ended at %v (I4)", name, status.StartTime, status.CompletionTime)
+			s.fatalf("run %s started at %v and completed at %v (I4)", name, status.StartTime, status.CompletionTime)
 		}
 	}
 }
 
-// clockJumpsBesideAnother: the leader's clock is an hour ahead, and then an hour
-// behind; the Lease is its own all the time.
-func clockJumpsBesideAnother(s *stage) {
-	s.jumping()
+// clockJumpsWithStandby checks that the leader keeps its Lease when its clock is an hour ahead, and then an hour
+// behind.
+func clockJumpsWithStandby(s *testEnv) {
+	s.useJumpingClock()
 	s.start()
-	b := s.second()
-	first := s.now()
+	b := s.startStandby()
+	first := s.current()
 	for i, how := range []syscall.Signal{syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGUSR2} {
 		s.signal(how)
 		name := string(rune('a' + i))
 		s.create(name, slow(5))
 		s.succeeds(name)
-		s.pass(20 * time.Second)
+		s.sleep(20 * time.Second)
 		if holder := s.holder(); holder != s.ns+"-"+s.name {
 			s.fatalf("the leader's clock jumped, and %s took over", holder)
 		}
 	}
-	if s.now() != first || b.now().over() {
-		s.fatalf("a clock jumped, and a process ended: %s, %s", first.reason, b.now().reason)
+	if s.current() != first || b.current().over() {
+		s.fatalf("a replica exited after the clock jump: %s, %s", first.reason, b.current().reason)
 	}
-	s.recovered()
+	s.checkRecovery()
 }

@@ -14,7 +14,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// wholeCluster: what befalls everybody. These run one after the other.
+// wholeCluster returns the scenarios that break the cluster itself, and so must run one at a time.
 func wholeCluster() []scenario {
 	all := []scenario{
 		{name: "api-server-restarts", numbers: []int{10}, try: restarts("kube-apiserver", syscall.SIGTERM)},
@@ -33,59 +33,59 @@ func wholeCluster() []scenario {
 	return all
 }
 
-// restarts: the part ends in mid-run and is started again. The Lease may be lost
-// over it, and the process with it.
-func restarts(part string, signal syscall.Signal) func(*stage) {
-	return func(s *stage) {
-		s.exits = 1000
+// restarts stops a control plane component during a run and starts it again. The controller may lose its Lease and
+// exit.
+func restarts(part string, signal syscall.Signal) func(*testEnv) {
+	return func(s *testEnv) {
+		s.allowedExits = 1000
 		s.start()
-		s.create("a", midway)
-		s.steps("a")
+		s.create("a", sleep15s)
+		s.awaitRunning("a")
 		s.create("b", quick)
 		s.must(s.cluster.kill(part, signal))
 		over := func() bool { _, err := s.cluster.pid(part); return err != nil }
 		for end := time.Now().Add(10 * time.Second); !over() && time.Now().Before(end); {
-			s.pass(time.Second / 4)
+			s.sleep(time.Second / 4)
 		}
-		if !over() { // an API server that was told to stop waits for those who watch, for a minute
+		if !over() { // after SIGTERM, the API server waits up to a minute for open watches
 			s.must(s.cluster.kill(part, syscall.SIGKILL))
 			s.eventually(part+" to end", over)
 		}
-		s.must(s.cluster.mend(s.ctx))
+		s.must(s.cluster.restartStopped(s.ctx))
 		s.succeeds("a")
 		s.succeeds("b")
-		s.recovered()
+		s.checkRecovery()
 	}
 }
 
-func bothDown(s *stage) {
-	s.withoutLease() // or it would be another process that comes through
+func bothDown(s *testEnv) {
+	s.withoutLease() // keeps the same controller process alive through the outage
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	from := time.Now()
 	s.must(s.cluster.kill("kube-apiserver", syscall.SIGKILL))
 	s.must(s.cluster.kill("etcd", syscall.SIGKILL))
-	s.pass(60 * time.Second)
-	s.calm(from)
-	s.must(s.cluster.mend(s.ctx))
+	s.sleep(60 * time.Second)
+	s.checkRequestRate(from)
+	s.must(s.cluster.restartStopped(s.ctx))
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// compacted: the server forgets what happened while we could not hear of it. Its
-// cache of events would still know, so it is started anew, too.
-func compacted(s *stage) {
+// compacted compacts etcd while the controller is disconnected, so that its watches fail with 410. It also
+// restarts the API server, whose watch cache would otherwise still have the events.
+func compacted(s *testEnv) {
 	s.withoutLease()
 	s.start()
-	s.create("a", midway)
+	s.create("a", sleep15s)
 	s.create("gone", slow(600))
-	s.steps("a")
-	s.steps("gone")
+	s.awaitRunning("a")
+	s.awaitRunning("gone")
 	s.must(s.proxy.RefuseConnections())
 	cut := time.Now()
 	s.deleteRun("gone")
-	s.gone("gone-pod")
+	s.awaitPodDeleted("gone-pod")
 	s.create("b", quick)
 	s.eventually("the pod of a to end", func() bool {
 		pod, err := s.cluster.core.Pods(s.ns).Get(s.ctx, "a-pod", metav1.GetOptions{})
@@ -93,7 +93,7 @@ func compacted(s *stage) {
 	})
 	s.must(s.cluster.compact(s.ctx))
 	s.must(s.cluster.kill("kube-apiserver", syscall.SIGKILL))
-	s.must(s.cluster.mend(s.ctx))
+	s.must(s.cluster.restartStopped(s.ctx))
 	s.must(s.proxy.AcceptConnections())
 	s.succeeds("a")
 	s.succeeds("b")
@@ -104,74 +104,73 @@ func compacted(s *stage) {
 		}
 	}
 	if !expired[crds.ResourceTaskRuns] || !expired["pods"] {
-		s.fatalf("the server has forgotten nothing: %v", expired)
+		s.fatalf("want expired watches of TaskRuns and pods, got %v", expired)
 	}
-	s.recovered()
+	s.checkRecovery()
 }
 
-// crdDeleted: with the type go all its objects. The controller waits for it to come
-// back.
-func crdDeleted(s *stage) {
+// crdDeleted deletes the TaskRun CRD, and with it all TaskRuns. The controller must keep running and resume when
+// the CRD is reapplied.
+func crdDeleted(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
-	first := s.now()
+	s.awaitRunning("a")
+	first := s.current()
 	s.must(s.cluster.sh(s.ctx, "devcluster/.build/bin/kubectl", "delete", "crd", "taskruns.tekton.dev", "--timeout=60s"))
 	from := time.Now()
-	s.gone("a-pod")
-	s.pass(5 * time.Second)
-	s.calm(from)
+	s.awaitPodDeleted("a-pod")
+	s.sleep(5 * time.Second)
+	s.checkRequestRate(from)
 	s.must(s.cluster.sh(s.ctx, "devcluster/.build/bin/kubectl", "apply", "-k", "crds"))
-	s.eventually("the type to be served again", func() bool { return s.list(&struct{}{}) == nil })
-	s.recovered()
-	if first != s.now() {
-		s.fatalf("the process did not come through: %s", first.reason)
+	s.eventually("the TaskRun CRD to be served again", func() bool { return s.list(&struct{}{}) == nil })
+	s.checkRecovery()
+	if first != s.current() {
+		s.fatalf("the controller exited: %s", first.reason)
 	}
 }
 
-// kubeletStopped: the node says nothing for a while, and goes on.
-func kubeletStopped(s *stage) {
+// kubeletStopped suspends the kubelet for 20 s during a run.
+func kubeletStopped(s *testEnv) {
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	pid, err := s.cluster.kubelet()
 	s.must(err)
 	s.must(syscall.Kill(pid, syscall.SIGSTOP))
 	s.create("b", quick)
-	s.pass(20 * time.Second)
+	s.sleep(20 * time.Second)
 	s.must(syscall.Kill(pid, syscall.SIGCONT))
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// nodeLost: the node is silent for so long that it is given up, and then somebody
-// says that it will not come back, which has its pods deleted without its consent.
-// (The taints that come by themselves do not come where no node is ready: Kubernetes
-// then takes it for the network's fault.)
-func nodeLost(s *stage) {
+// nodeLost suspends the kubelet until the node is NotReady, and then adds the out-of-service taint, which
+// force-deletes its pods. Kubernetes would not evict them itself, because it assumes a network fault when no node
+// is Ready.
+func nodeLost(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
+	s.awaitRunning("a")
 	pid, err := s.cluster.kubelet()
 	s.must(err)
 	s.must(syscall.Kill(pid, syscall.SIGSTOP))
-	defer syscall.Kill(pid, syscall.SIGCONT) //nolint:errcheck // it may be going on already
-	s.eventually("the node to be given up", func() bool { return !s.nodeReady() })
+	defer syscall.Kill(pid, syscall.SIGCONT) //nolint:errcheck // the kubelet may have been resumed already
+	s.eventually("the node to become NotReady", func() bool { return !s.nodeReady() })
 	s.taintNode(corev1.Taint{Key: corev1.TaintNodeOutOfService, Effect: corev1.TaintEffectNoExecute})
 	defer s.taintNode()
-	s.gone("a-pod")
+	s.awaitPodDeleted("a-pod")
 	s.ends("a", "PodDeleted")
 	s.must(syscall.Kill(pid, syscall.SIGCONT))
 	s.eventually("the node to be ready", s.nodeReady)
 	s.taintNode()
-	s.recovered()
+	s.checkRecovery()
 }
 
-// taintNode gives the node these taints and no others of that key.
-func (s *stage) taintNode(taints ...corev1.Taint) {
+// taintNode replaces the node's out-of-service taints with the given ones.
+func (s *testEnv) taintNode(taints ...corev1.Taint) {
 	s.t.Helper()
-	s.eventually("the node to take taints", func() bool {
+	s.eventually("the update of the node's taints", func() bool {
 		node, err := s.cluster.core.Nodes().Get(s.ctx, "localhost", metav1.GetOptions{})
 		if err != nil {
 			return false
@@ -182,7 +181,7 @@ func (s *stage) taintNode(taints ...corev1.Taint) {
 	})
 }
 
-func (s *stage) nodeReady() bool {
+func (s *testEnv) nodeReady() bool {
 	node, err := s.cluster.core.Nodes().Get(s.ctx, "localhost", metav1.GetOptions{})
 	return err == nil && ready(node)
 }

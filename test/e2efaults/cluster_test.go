@@ -33,28 +33,27 @@ import (
 	"millrace/crds"
 )
 
-// A cluster is the devcluster that faults.sh has started, as its administrator
-// sees it: not through any proxy.
+// A cluster holds admin clients for the devcluster that faults.sh started. They bypass the fault proxy.
 type cluster struct {
-	core      typedcorev1.CoreV1Interface
-	rbac      typedrbacv1.RbacV1Interface
-	leases    coordination.CoordinationV1Interface
-	hooks     admission.AdmissionregistrationV1Interface
-	witness   *witness
-	tekton    rest.Interface
-	server    *url.URL
-	transport http.RoundTripper // without credentials
+	core        typedcorev1.CoreV1Interface
+	rbac        typedrbacv1.RbacV1Interface
+	leases      coordination.CoordinationV1Interface
+	hooks       admission.AdmissionregistrationV1Interface
+	podRecorder *podRecorder
+	tekton      rest.Interface
+	server      *url.URL
+	transport   http.RoundTripper // without credentials
 
-	root    string // of the repository
-	state   string // of the cluster: its folder
+	root    string // the repository root
+	state   string // the devcluster's state directory
 	program string
-	image   string // that holds the entrypoint
+	image   string // the entrypoint image
 }
 
 func newCluster() (*cluster, error) {
 	c := &cluster{state: os.Getenv("CLUSTER"), program: os.Getenv("PROGRAM"), image: os.Getenv("IMAGE")}
 	if c.state == "" || c.program == "" || c.image == "" {
-		return nil, fmt.Errorf("CLUSTER, PROGRAM and IMAGE say what to try, and on what: make e2e-faults sets them")
+		return nil, fmt.Errorf("CLUSTER, PROGRAM and IMAGE must be set; run these tests with make e2e-faults")
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -78,7 +77,7 @@ func newCluster() (*cluster, error) {
 	if c.hooks, err = admission.NewForConfig(rc); err != nil {
 		return nil, err
 	}
-	c.witness = newWitness(c.core)
+	c.podRecorder = newPodRecorder(c.core)
 	tekton := rest.CopyConfig(rc)
 	tekton.GroupVersion, tekton.APIPath = &schema.GroupVersion{Group: crds.Group, Version: crds.Version}, "/apis"
 	tekton.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
@@ -92,9 +91,9 @@ func newCluster() (*cluster, error) {
 	return c, err
 }
 
-// admit makes a namespace with all that the shipped RBAC gives a controller: the
-// names in it are the namespace's, so that scenarios do not share rights.
-func (c *cluster) admit(ctx context.Context, ns string) error {
+// createNamespace creates a namespace with its own copy of the controller's RBAC objects, so that a scenario can
+// change permissions without affecting the others.
+func (c *cluster) createNamespace(ctx context.Context, ns string) error {
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}
 	if _, err := c.core.Namespaces().Create(ctx, namespace, metav1.CreateOptions{}); err != nil {
 		return err
@@ -127,7 +126,7 @@ func (c *cluster) grant(ctx context.Context, ns string, doc []byte) error {
 		if err := yaml.Unmarshal(doc, role); err != nil {
 			return err
 		}
-		role.Name = own(ns, role.Name)
+		role.Name = scopedName(ns, role.Name)
 		_, err := c.rbac.ClusterRoles().Create(ctx, role, made)
 		return err
 	case "ClusterRoleBinding":
@@ -135,7 +134,7 @@ func (c *cluster) grant(ctx context.Context, ns string, doc []byte) error {
 		if err := yaml.Unmarshal(doc, binding); err != nil {
 			return err
 		}
-		binding.Name, binding.RoleRef.Name, binding.Subjects[0].Namespace = own(ns, binding.Name), own(ns, binding.RoleRef.Name), ns
+		binding.Name, binding.RoleRef.Name, binding.Subjects[0].Namespace = scopedName(ns, binding.Name), scopedName(ns, binding.RoleRef.Name), ns
 		_, err := c.rbac.ClusterRoleBindings().Create(ctx, binding, made)
 		return err
 	case "Role":
@@ -155,29 +154,29 @@ func (c *cluster) grant(ctx context.Context, ns string, doc []byte) error {
 		_, err := c.rbac.RoleBindings(ns).Create(ctx, binding, made)
 		return err
 	default:
-		return fmt.Errorf("what is a %q?", kind.Kind)
+		return fmt.Errorf("unsupported kind %q", kind.Kind)
 	}
 }
 
-// account is the name of the ServiceAccount in the shipped RBAC, and of the ClusterRole
-// for runs; unbounded is the one for what is in no namespace.
-const account, unbounded = "millrace-controller", "millrace-cluster"
+// account names the controller's ServiceAccount and its ClusterRole for runs. clusterScopedRole names its
+// ClusterRole for cluster-scoped resources.
+const account, clusterScopedRole = "millrace-controller", "millrace-cluster"
 
-// own is a name of the shipped RBAC as a namespace has it for itself.
-func own(ns, name string) string {
+// scopedName returns the name of a scenario's copy of a cluster-scoped RBAC object.
+func scopedName(ns, name string) string {
 	if name == account {
 		return ns
 	}
 	return ns + "-" + name
 }
 
-// dismiss takes away what admit has made, and all that is in the namespace.
-func (c *cluster) dismiss(ctx context.Context, ns string) error {
+// deleteNamespace deletes a scenario's namespace and its copies of the RBAC objects.
+func (c *cluster) deleteNamespace(ctx context.Context, ns string) error {
 	for _, err := range []error{
 		c.rbac.ClusterRoleBindings().Delete(ctx, ns, metav1.DeleteOptions{}),
 		c.rbac.ClusterRoles().Delete(ctx, ns, metav1.DeleteOptions{}),
-		c.rbac.ClusterRoleBindings().Delete(ctx, own(ns, unbounded), metav1.DeleteOptions{}),
-		c.rbac.ClusterRoles().Delete(ctx, own(ns, unbounded), metav1.DeleteOptions{}),
+		c.rbac.ClusterRoleBindings().Delete(ctx, scopedName(ns, clusterScopedRole), metav1.DeleteOptions{}),
+		c.rbac.ClusterRoles().Delete(ctx, scopedName(ns, clusterScopedRole), metav1.DeleteOptions{}),
 		c.core.Namespaces().Delete(ctx, ns, metav1.DeleteOptions{}),
 	} {
 		if err != nil {
@@ -187,7 +186,7 @@ func (c *cluster) dismiss(ctx context.Context, ns string) error {
 	return nil
 }
 
-// pid is the process of a part of the control plane, which devcluster started.
+// pid returns the PID of a control plane component that devcluster started.
 func (c *cluster) pid(part string) (int, error) {
 	text, err := os.ReadFile(filepath.Join(c.state, "pid", part))
 	if err != nil {
@@ -199,13 +198,12 @@ func (c *cluster) pid(part string) (int, error) {
 		return 0, err
 	}
 	if now, err := startOf(pid); err != nil || now != started {
-		return 0, fmt.Errorf("%s does not run", part)
+		return 0, fmt.Errorf("%s is not running", part)
 	}
 	return pid, nil
 }
 
-// startOf is when a process was started (proc(5), stat, field 22): a pid alone may
-// by now be another's.
+// startOf returns a process's start time (field 22 of /proc/PID/stat), which is used to detect PID reuse.
 func startOf(pid int) (started uint64, err error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -228,7 +226,7 @@ func (c *cluster) kill(part string, signal syscall.Signal) error {
 	return syscall.Kill(pid, signal)
 }
 
-// kubelet is its process: a child of the node's first one.
+// kubelet returns the kubelet's PID. The kubelet is a child of the node's init process.
 func (c *cluster) kubelet() (int, error) {
 	node, err := c.pid("node")
 	if err != nil {
@@ -258,10 +256,10 @@ func childrenOf(pid int) (children []int) {
 	return children
 }
 
-// mend starts what has died.
-func (c *cluster) mend(ctx context.Context) error { return c.sh(ctx, "devcluster/up.sh") }
+// restartStopped starts the cluster components that are not running.
+func (c *cluster) restartStopped(ctx context.Context) error { return c.sh(ctx, "devcluster/up.sh") }
 
-// sh runs a command in the repository, where KUBECONFIG and NAME mean this cluster.
+// sh runs a command in the repository root, with KUBECONFIG and NAME set for this cluster.
 func (c *cluster) sh(ctx context.Context, command string, args ...string) error {
 	cmd := exec.CommandContext(ctx, command, args...)
 	cmd.Dir = c.root
@@ -272,9 +270,9 @@ func (c *cluster) sh(ctx context.Context, command string, args ...string) error 
 	return nil
 }
 
-// etcd asks etcd itself, through its gateway for JSON.
-func (c *cluster) etcd(ctx context.Context, path string, ask, answer any) error {
-	body, err := json.Marshal(ask)
+// etcd sends a request to etcd's JSON gateway and decodes the response.
+func (c *cluster) etcd(ctx context.Context, path string, request, answer any) error {
+	body, err := json.Marshal(request)
 	if err != nil {
 		return err
 	}
@@ -285,9 +283,9 @@ func (c *cluster) etcd(ctx context.Context, path string, ask, answer any) error 
 	return json.Unmarshal(out, answer)
 }
 
-// etcdOften asks the same n times, and looks at no answer.
-func (c *cluster) etcdOften(ctx context.Context, path, ask string, n int) error {
-	_, err := c.curlEtcd(ctx, path, []byte(ask), n)
+// etcdRepeat sends the same request to etcd n times and discards the responses.
+func (c *cluster) etcdRepeat(ctx context.Context, path, request string, n int) error {
+	_, err := c.curlEtcd(ctx, path, []byte(request), n)
 	return err
 }
 
@@ -303,12 +301,12 @@ func (c *cluster) curlEtcd(ctx context.Context, path string, body []byte, n int)
 	cmd := exec.CommandContext(ctx, "nsenter", args...)
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("asking etcd for %s: %w", path, err)
+		return nil, fmt.Errorf("etcd request %s: %w", path, err)
 	}
 	return out, nil
 }
 
-// revision is the number of etcd's last change.
+// revision returns etcd's current revision.
 func (c *cluster) revision(ctx context.Context) (int, error) {
 	var now struct {
 		Header struct{ Revision string }
@@ -319,7 +317,7 @@ func (c *cluster) revision(ctx context.Context) (int, error) {
 	return strconv.Atoi(now.Header.Revision)
 }
 
-// compact has etcd forget every version but the last one.
+// compact compacts etcd's history up to the current revision.
 func (c *cluster) compact(ctx context.Context) error {
 	now, err := c.revision(ctx)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// connections: what happens below HTTP.
+// connections returns the scenarios with TCP-level faults.
 func connections() []scenario {
 	return []scenario{
 		{name: "connection-refused-for-60-s", numbers: []int{11, 14}, try: refused, long: true},
@@ -22,25 +22,25 @@ func connections() []scenario {
 	}
 }
 
-// refused: the Lease is lost, and a process without a server ends at its start, so
-// there are many. A kubelet would pause longer between them than we do.
-func refused(s *stage) {
-	s.exits = 1000
+// refused makes the API server unreachable for 60 s. The controller loses its Lease and may exit many times,
+// because the test restarts it without the kubelet's backoff.
+func refused(s *testEnv) {
+	s.allowedExits = 1000
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	s.must(s.proxy.RefuseConnections())
 	s.create("b", quick)
-	s.pass(60 * time.Second)
+	s.sleep(60 * time.Second)
 	s.must(s.proxy.AcceptConnections())
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// withoutLease has the replica work without one: it lives through outages that
-// would cost it the Lease, and so its reflectors do.
-func (s *stage) withoutLease(env ...string) {
+// withoutLease disables leader election. The controller then survives long outages, which tests the recovery of
+// its reflectors.
+func (s *testEnv) withoutLease(env ...string) {
 	s.leaseless = true
 	with := s.command
 	s.command = func() *exec.Cmd {
@@ -51,64 +51,64 @@ func (s *stage) withoutLease(env ...string) {
 	}
 }
 
-func refusedWithoutLease(s *stage) {
+func refusedWithoutLease(s *testEnv) {
 	s.withoutLease()
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	s.must(s.proxy.RefuseConnections())
 	s.create("b", quick)
-	s.pass(60 * time.Second)
+	s.sleep(60 * time.Second)
 	s.must(s.proxy.AcceptConnections())
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// halfOpen: the connections there are say nothing any more and take everything; new
-// ones are well. It has to be found in that time that they are dead.
-func halfOpen(found time.Duration, env ...string) func(*stage) {
-	return func(s *stage) {
+// halfOpen silently drops all traffic on existing connections, while new ones work. The controller must detect
+// this and reopen its watches within the given time.
+func halfOpen(found time.Duration, env ...string) func(*testEnv) {
+	return func(s *testEnv) {
 		s.withoutLease(env...)
 		s.start()
-		s.create("a", midway)
-		s.steps("a")
+		s.create("a", sleep15s)
+		s.awaitRunning("a")
 		from := time.Now()
 		s.proxy.Silence(false)
-		s.again(from, found, faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns})
-		s.again(from, found, faultproxy.Selector{Verb: "watch", Resource: "pods"})
+		s.awaitRequest(from, found, faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns})
+		s.awaitRequest(from, found, faultproxy.Selector{Verb: "watch", Resource: "pods"})
 		s.succeeds("a")
-		s.recovered()
+		s.checkRecovery()
 	}
 }
 
-func halfOpenWithoutPings(s *stage) {
-	halfOpen(90*time.Second+busy, "DISABLE_HTTP2=1")(s)
+func halfOpenWithoutPings(s *testEnv) {
+	halfOpen(90*time.Second+slack, "DISABLE_HTTP2=1")(s)
 }
 
-// blackHole: new connections say nothing either.
-func blackHole(s *stage) {
-	s.exits = 10
+// blackHole silently drops all traffic for 60 s, on both existing and new connections.
+func blackHole(s *testEnv) {
+	s.allowedExits = 10
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	s.proxy.Silence(true)
 	s.create("b", quick)
-	s.pass(60 * time.Second)
+	s.sleep(60 * time.Second)
 	s.must(s.proxy.AcceptConnections())
 	s.proxy.Reset()
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func resets(s *stage) {
+func resets(s *testEnv) {
 	s.start()
 	s.create("a", slow(5))
 	for range 10 {
 		s.proxy.Reset()
-		s.pass(time.Second)
+		s.sleep(time.Second)
 	}
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }

@@ -13,27 +13,28 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// writesOfARun are those of fromTask: labels, a first status, the pod, its ready mark, the status of
-// a step that runs, a last status.
+// writesOfARun is the number of writes for a run of fromTask: its labels, the initial status, the pod, the pod's
+// ready annotation, the running status and the final status.
 const writesOfARun = 6
 
-// moments are those at which a process dies at a write.
-var moments = []struct {
+// crashPhases lists the points during a write at which the controller can be killed.
+var crashPhases = []struct {
 	word string
 	at   apiserver.Phase
 }{{"before", apiserver.BeforeActing}, {"answer-lost", apiserver.BeforeResponse}, {"after", apiserver.AfterResponse}}
 
-// crashes: kill -9 at every write of a run, in three variants each, and others.
+// crashes returns the scenarios that kill the controller: at each write of a run, during its initial list, and
+// while it is idle.
 func crashes() []scenario {
 	var all []scenario
 	for write := 1; write <= writesOfARun; write++ {
-		for _, when := range moments {
+		for _, when := range crashPhases {
 			all = append(all, scenario{
 				name: fmt.Sprintf("kill-9-at-write-%d-%s", write, when.word), numbers: []int{13},
-				try: crash(simulation.Plan{Workload: "one step", Crash: &simulation.Crash{Write: write, When: when.at}}, oneOfATask()),
+				try: crash(simulation.Plan{Workload: "one step", Crash: &simulation.Crash{Write: write, When: when.at}}, singleRunOfTask()),
 			})
 		}
-		all = append(all, scenario{name: fmt.Sprintf("sigterm-at-write-%d", write), numbers: []int{13}, try: toldToStop(write)})
+		all = append(all, scenario{name: fmt.Sprintf("sigterm-at-write-%d", write), numbers: []int{13}, try: sigtermAtWrite(write)})
 	}
 	return append(all,
 		scenario{name: "kill-9-within-the-first-list", numbers: []int{13}, try: killedWithinTheFirstList},
@@ -41,35 +42,35 @@ func crashes() []scenario {
 	)
 }
 
-func crash(plan simulation.Plan, of story) func(*stage) {
-	return func(s *stage) {
+func crash(plan simulation.Plan, of workload) func(*testEnv) {
+	return func(s *testEnv) {
 		faults, err := faultproxy.Faults(plan)
 		s.must(err)
 		s.start()
-		over := s.plan(faults...)
-		first := s.now()
+		endFaults := s.plan(faults...)
+		first := s.current()
 		of.begin(s)
-		s.dies(s.replica, first)
+		s.awaitExit(s.replica, first)
 		of.end(s)
-		over()
-		s.recovered()
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-// toldToStop: a write that is in hand is done, and so is the rest of a reconcile;
-// the Lease is given back, so that a successor need not wait for it to run out.
-func toldToStop(write int) func(*stage) {
-	return func(s *stage) {
+// sigtermAtWrite sends SIGTERM during a write. The controller should finish the reconcile, exit with code 0, and
+// release its Lease so that the next leader need not wait for it to expire.
+func sigtermAtWrite(write int) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		s.makeTask()
-		over := s.plan(faultproxy.Fault{
+		s.createTask()
+		endFaults := s.plan(faultproxy.Fault{
 			On:      faultproxy.Selector{Filter: faultproxy.IsWorkloadWrite}.Nth(write),
 			Verdict: apiserver.Verdict{Fault: "told to stop at a write", Kill: apiserver.BeforeActing}, Signal: syscall.SIGTERM,
 		})
-		first := s.now()
+		first := s.current()
 		s.create("a", fromTask)
-		if s.dies(s.replica, first); first.code != 0 {
-			s.fatalf("told to stop, it ended with %s", first.reason)
+		if s.awaitExit(s.replica, first); first.code != 0 {
+			s.fatalf("after SIGTERM, the controller ended with %s, want exit status 0", first.reason)
 		}
 		releases := 0
 		for _, x := range s.proxy.Matching(faultproxy.Selector{Verb: "update", Resource: "leases"}) {
@@ -78,36 +79,38 @@ func toldToStop(write int) func(*stage) {
 			}
 		}
 		if releases == 0 {
-			s.fatalf("the Lease was not given back")
+			s.fatalf("the Lease was not released")
 		}
 		s.succeeds("a")
-		over()
-		s.recovered()
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-func killedWithinTheFirstList(s *stage) {
+func killedWithinTheFirstList(s *testEnv) {
 	for _, name := range []string{"a", "b", "c"} {
 		s.create(name, quick)
 	}
 	initial := faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Event: "ADDED"}
-	over := s.plan(faultproxy.Fault{On: initial.Nth(2), Verdict: apiserver.Verdict{Fault: "killed within the first list", Kill: apiserver.AfterResponse}, Event: apiserver.EventVerdict{Fault: "killed within the first list"}})
+	endFaults := s.plan(faultproxy.Fault{On: initial.Nth(2),
+		Verdict: apiserver.Verdict{Fault: "killed within the first list", Kill: apiserver.AfterResponse},
+		Event:   apiserver.EventVerdict{Fault: "killed within the first list"}})
 	s.start()
 	for _, name := range []string{"a", "b", "c"} {
 		s.succeeds(name)
 	}
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-func killedAtRest(s *stage) {
+func killedAtRest(s *testEnv) {
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	for range 3 {
 		s.kill()
-		s.pass(2 * time.Second)
+		s.sleep(2 * time.Second)
 	}
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }

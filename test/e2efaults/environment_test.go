@@ -25,13 +25,13 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// A stage is what a scenario has for itself: a namespace, a controller that takes
-// its runs and nobody else's, and the proxy between that and the API server.
-type stage struct {
-	*replica // the first one
+// A testEnv holds one scenario's resources: a namespace, a controller that handles only the scenario's runs, and a
+// fault proxy between that controller and the API server.
+type testEnv struct {
+	*replica // the first replica
 
 	t        *testing.T
-	ctx      context.Context //nolint:containedctx // of the test
+	ctx      context.Context //nolint:containedctx // the test's context
 	cluster  *cluster
 	ns       string
 	dir      string
@@ -39,26 +39,27 @@ type stage struct {
 	parts    sync.WaitGroup
 	stop     context.CancelFunc
 
-	made      map[string]int       // pods that a run may have had made, by its name
-	created   map[string]time.Time // when a run was created, by its name: the last one
-	exits     int                  // how many processes may end by themselves
-	leaseless bool                 // it works without a Lease
-	rewound   time.Time            // when the cluster went back to a backup
-	failed    string               // why
-	began     time.Time
+	podCounts    map[string]int       // the expected number of pods, by run name
+	created      map[string]time.Time // when each run name was last created
+	allowedExits int                  // how many times the controller may exit without being signalled
+	leaseless    bool                 // leader election is disabled
+	restoredAt   time.Time            // when the etcd backup was restored
+	failed       string               // the scenario's failure message
+	began        time.Time
 }
 
-// patience is how long anything may take that has to come: the machine may be busy.
-const patience = 4 * time.Minute
+// waitLimit is the default timeout of a wait. It is long enough for a busy machine.
+const waitLimit = 4 * time.Minute
 
-func newStage(t *testing.T, c *cluster, name string) *stage {
+func newTestEnv(t *testing.T, c *cluster, name string) *testEnv {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
-	s := &stage{t: t, ctx: ctx, stop: stop, cluster: c, ns: "f-" + name, dir: filepath.Join(c.root, ".build/e2e-faults", name), made: map[string]int{}, created: map[string]time.Time{}, began: time.Now()}
+	s := &testEnv{t: t, ctx: ctx, stop: stop, cluster: c, ns: "f-" + name, dir: filepath.Join(c.root, ".build/e2e-faults", name),
+		podCounts: map[string]int{}, created: map[string]time.Time{}, began: time.Now()}
 	s.must(os.RemoveAll(s.dir))
 	s.must(os.MkdirAll(s.dir, 0o755))
-	s.must(c.admit(ctx, s.ns))
-	t.Cleanup(s.leave)
+	s.must(c.createNamespace(ctx, s.ns))
+	t.Cleanup(s.tearDown)
 	s.replica = s.newReplica("a")
 	s.eventually("the namespace's default ServiceAccount", func() bool {
 		_, err := c.core.ServiceAccounts(s.ns).Get(ctx, "default", metav1.GetOptions{})
@@ -67,8 +68,8 @@ func newStage(t *testing.T, c *cluster, name string) *stage {
 	return s
 }
 
-// newReplica makes one, its proxy running and its process not.
-func (s *stage) newReplica(name string) *replica {
+// newReplica creates a replica and starts its proxy, but not its controller process.
+func (s *testEnv) newReplica(name string) *replica {
 	s.t.Helper()
 	r, err := newReplica(s.cluster, s.dir, s.ns, name)
 	s.must(err)
@@ -82,8 +83,8 @@ func (s *stage) newReplica(name string) *replica {
 	return r
 }
 
-// giveToken writes a new one, which may be bound to an object.
-func (s *stage) giveToken(r *replica, to *authenticationv1.BoundObjectReference) {
+// giveToken writes a new ServiceAccount token to the replica's token file, optionally bound to an object.
+func (s *testEnv) giveToken(r *replica, to *authenticationv1.BoundObjectReference) {
 	s.t.Helper()
 	lasts := int64(3600)
 	token, err := s.cluster.core.ServiceAccounts(s.ns).CreateToken(s.ctx, account,
@@ -93,30 +94,30 @@ func (s *stage) giveToken(r *replica, to *authenticationv1.BoundObjectReference)
 }
 
 // begin starts a replica's process without waiting for anything.
-func (s *stage) begin(r *replica) {
+func (s *testEnv) begin(r *replica) {
 	s.parts.Go(func() {
-		if err := r.keep(s.ctx); err != nil {
+		if err := r.supervise(s.ctx); err != nil {
 			s.t.Errorf("%v", err)
 		}
 	})
 }
 
-// start starts it, and waits until it leads and has its caches.
-func (s *stage) start() {
+// start starts the first replica, and waits until it is the leader and its caches have synced.
+func (s *testEnv) start() {
 	s.t.Helper()
 	s.begin(s.replica)
 	s.ready(s.replica)
 }
 
-func (s *stage) ready(r *replica) {
+func (s *testEnv) ready(r *replica) {
 	s.t.Helper()
-	s.eventually("the controller to lead with caches filled", func() bool {
+	s.eventually("the controller to become the leader and sync its caches", func() bool {
 		code, _ := r.get(s.ctx, "/readyz")
 		return code == 200 && (s.leaseless || s.holder() == s.ns+"-"+r.name)
 	})
 }
 
-func (s *stage) holder() string {
+func (s *testEnv) holder() string {
 	lease, err := s.cluster.leases.Leases(s.ns).Get(s.ctx, "millrace-controller", metav1.GetOptions{})
 	if err != nil || lease.Spec.HolderIdentity == nil {
 		return ""
@@ -124,9 +125,9 @@ func (s *stage) holder() string {
 	return *lease.Spec.HolderIdentity
 }
 
-// leave ends all that belongs to the stage.
-func (s *stage) leave() {
-	s.tell()
+// tearDown stops the scenario's processes and, unless KEEP=1, deletes its namespace.
+func (s *testEnv) tearDown() {
+	s.writeTimeline()
 	s.stop()
 	s.parts.Wait()
 	if os.Getenv("KEEP") == "1" {
@@ -134,20 +135,21 @@ func (s *stage) leave() {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.ctx), 30*time.Second)
 	defer cancel()
-	if err := s.cluster.dismiss(ctx, s.ns); err != nil {
+	if err := s.cluster.deleteNamespace(ctx, s.ns); err != nil {
 		s.t.Logf("cleaning up: %v", err)
 	}
 }
 
-// tell leaves what happened in a file beside the logs.
-func (s *stage) tell() {
+// writeTimeline saves the scenario's requests, process exits and TaskRuns in timeline.txt, next to the
+// controller's logs.
+func (s *testEnv) writeTimeline() {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n\n", s.ns, s.failed)
 	for _, r := range s.replicas {
 		for _, x := range r.proxy.Exchanges() {
 			fmt.Fprintf(&text, "%8.3f  %s\n", x.Sent.Sub(s.began).Seconds(), x)
 		}
-		for _, l := range r.lives {
+		for _, l := range r.history {
 			fmt.Fprintf(&text, "%s: began %.3f, ended %.3f: %s\n", r.name, l.began.Sub(s.began).Seconds(), l.ended.Sub(s.began).Seconds(), l.reason)
 		}
 	}
@@ -158,26 +160,26 @@ func (s *stage) tell() {
 	}
 }
 
-func (s *stage) must(err error) {
+func (s *testEnv) must(err error) {
 	s.t.Helper()
 	if err != nil {
 		s.fatalf("%v", err)
 	}
 }
 
-func (s *stage) fatalf(format string, args ...any) {
+func (s *testEnv) fatalf(format string, args ...any) {
 	s.t.Helper()
 	s.failed = fmt.Sprintf(format, args...)
 	s.t.Fatal(s.failed)
 }
 
-// eventually asks four times a second.
-func (s *stage) eventually(what string, is func() bool) {
+// eventually polls a condition, and fails the scenario if it is still false after waitLimit.
+func (s *testEnv) eventually(what string, is func() bool) {
 	s.t.Helper()
-	s.within(patience, what, is)
+	s.within(waitLimit, what, is)
 }
 
-func (s *stage) within(limit time.Duration, what string, is func() bool) {
+func (s *testEnv) within(limit time.Duration, what string, is func() bool) {
 	s.t.Helper()
 	poll := time.NewTicker(time.Second / 4)
 	defer poll.Stop()
@@ -185,63 +187,64 @@ func (s *stage) within(limit time.Duration, what string, is func() bool) {
 		select {
 		case <-poll.C:
 		case <-end:
-			s.fatalf("waited %v in vain for %s", limit, what)
+			s.fatalf("timed out after %v waiting for %s", limit, what)
 		case <-s.ctx.Done():
 			s.fatalf("interrupted, waiting for %s", what)
 		}
 	}
 }
 
-// pass waits for time to pass.
-func (s *stage) pass(d time.Duration) {
+// sleep waits for d, or until the scenario is cancelled.
+func (s *testEnv) sleep(d time.Duration) {
 	select {
 	case <-time.After(d):
 	case <-s.ctx.Done():
 	}
 }
 
-// create makes a TaskRun of a spec in YAML, and expects one pod of it.
-func (s *stage) create(name, spec string) { s.t.Helper(); s.createIn(s.ns, name, spec) }
+// create creates a TaskRun from a YAML spec, and records that it should get exactly one pod.
+func (s *testEnv) create(name, spec string) { s.t.Helper(); s.createIn(s.ns, name, spec) }
 
-func (s *stage) createIn(ns, name, spec string) {
+func (s *testEnv) createIn(ns, name, spec string) {
 	s.t.Helper()
 	run := fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: %s}, spec: {managedBy: %s, %s}}`, name, s.ns, spec)
 	s.created[name] = time.Now()
 	s.post(ns, crds.ResourceTaskRuns, run)
-	s.made[name] = 1
+	s.podCounts[name] = 1
 }
 
-func (s *stage) post(ns, resource, text string) {
+func (s *testEnv) post(ns, resource, text string) {
 	s.t.Helper()
 	body, err := yaml.YAMLToJSON([]byte(text))
 	s.must(err)
 	s.must(s.cluster.tekton.Post().Namespace(ns).Resource(resource).Body(body).Do(s.ctx).Error())
 }
 
-// Specs of runs.
+// TaskRun specs that the scenarios share.
 const (
 	quick = `taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`
 	fails = `taskSpec: {steps: [{name: s, image: busybox, script: "exit 3"}]}`
-	// fromTask takes over the Task's labels, which is a write more.
+	// fromTask refers to a Task with labels. Copying them to the run takes one extra write.
 	fromTask = `taskRef: {name: labelled}`
 )
 
-// midway is a run that is looked at in the midst of its step: on a busy machine a
-// shorter one is over before anybody has heard of its beginning.
-const midway = `taskSpec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}`
+// sleep15s is a TaskRun spec for faults that are injected while the step runs. On a busy machine, a shorter step
+// could complete before the test sees it start.
+const sleep15s = `taskSpec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}`
 
-// slow is a run whose step takes that many seconds.
+// slow returns a TaskRun spec whose step sleeps for the given number of seconds.
 func slow(seconds int) string {
 	return fmt.Sprintf(`taskSpec: {steps: [{name: s, image: busybox, script: "sleep %d"}]}`, seconds)
 }
 
-// makeTask makes the Task of fromTask, which takes as long as midway for the same reason.
-func (s *stage) makeTask() {
+// createTask creates the Task that fromTask refers to. Its step sleeps long enough to be seen running.
+func (s *testEnv) createTask() {
 	s.t.Helper()
-	s.post(s.ns, crds.ResourceTasks, `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: labelled, labels: {of: task}}, spec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}}`)
+	s.post(s.ns, crds.ResourceTasks, `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: labelled, labels: {of: task}}, `+
+		`spec: {steps: [{name: s, image: busybox, script: "sleep 15"}]}}`)
 }
 
-func (s *stage) get(name string) (crds.TaskRun, error) {
+func (s *testEnv) get(name string) (crds.TaskRun, error) {
 	var run crds.TaskRun
 	raw, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Do(s.ctx).Raw()
 	if err != nil {
@@ -250,14 +253,14 @@ func (s *stage) get(name string) (crds.TaskRun, error) {
 	return run, json.Unmarshal(raw, &run)
 }
 
-func (s *stage) mustGet(name string) crds.TaskRun {
+func (s *testEnv) mustGet(name string) crds.TaskRun {
 	s.t.Helper()
 	run, err := s.get(name)
 	s.must(err)
 	return run
 }
 
-// reason is that of the condition, and whether the run has ended.
+// reason returns the reason of a run's Succeeded condition, and whether the run has completed.
 func reason(run crds.TaskRun) (string, bool) {
 	for _, c := range run.Status.Conditions {
 		if c.Type == "Succeeded" {
@@ -267,12 +270,12 @@ func reason(run crds.TaskRun) (string, bool) {
 	return "", false
 }
 
-// until waits for a run to be as wanted.
-func (s *stage) until(name, what string, is func(crds.TaskRun) bool) crds.TaskRun {
+// until waits for a TaskRun to satisfy a condition. It fails if the run completes without doing so.
+func (s *testEnv) until(name, what string, is func(crds.TaskRun) bool) crds.TaskRun {
 	s.t.Helper()
 	var last crds.TaskRun
 	var failure error
-	end := time.Now().Add(patience)
+	end := time.Now().Add(waitLimit)
 	for {
 		run, err := s.get(name)
 		if failure = err; err == nil {
@@ -280,19 +283,19 @@ func (s *stage) until(name, what string, is func(crds.TaskRun) bool) crds.TaskRu
 				return run
 			}
 			if why, over := reason(run); over {
-				s.fatalf("run %s is not to be %s any more: it ended with %s: %+v", name, what, why, run.Status.Conditions)
+				s.fatalf("waiting for run %s to be %s, but it completed with %s: %+v", name, what, why, run.Status.Conditions)
 			}
 		}
 		if time.Now().After(end) {
-			s.fatalf("waited %v in vain for run %s to be %s: %v, %+v", patience, name, what, failure, last.Status.Conditions)
+			s.fatalf("timed out after %v waiting for run %s to be %s: %v, %+v", waitLimit, name, what, failure, last.Status.Conditions)
 		}
-		if s.pass(time.Second / 4); s.ctx.Err() != nil {
+		if s.sleep(time.Second / 4); s.ctx.Err() != nil {
 			s.fatalf("interrupted, waiting for run %s to be %s", name, what)
 		}
 	}
 }
 
-func (s *stage) ends(name, with string) {
+func (s *testEnv) ends(name, with string) {
 	s.t.Helper()
 	s.until(name, with, func(run crds.TaskRun) bool {
 		why, over := reason(run)
@@ -300,26 +303,26 @@ func (s *stage) ends(name, with string) {
 	})
 }
 
-func (s *stage) succeeds(name string) { s.t.Helper(); s.ends(name, "Succeeded") }
+func (s *testEnv) succeeds(name string) { s.t.Helper(); s.ends(name, "Succeeded") }
 
-// steps waits until the run's step runs, as the status tells.
-func (s *stage) steps(name string) crds.TaskRun {
+// awaitRunning waits until the TaskRun's status shows that its first step is running.
+func (s *testEnv) awaitRunning(name string) crds.TaskRun {
 	s.t.Helper()
 	return s.until(name, "running its step", func(run crds.TaskRun) bool {
 		return len(run.Status.Steps) > 0 && run.Status.Steps[0].Running != nil
 	})
 }
 
-func (s *stage) patch(name, patch string) error {
+func (s *testEnv) patch(name, patch string) error {
 	return s.cluster.tekton.Patch(types.MergePatchType).Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Body([]byte(patch)).Do(s.ctx).Error()
 }
 
-func (s *stage) deleteRun(name string) {
+func (s *testEnv) deleteRun(name string) {
 	s.t.Helper()
 	s.must(s.cluster.tekton.Delete().Namespace(s.ns).Resource(crds.ResourceTaskRuns).Name(name).Do(s.ctx).Error())
 }
 
-func (s *stage) deletePod(run string) {
+func (s *testEnv) deletePod(run string) {
 	s.t.Helper()
 	now := int64(0)
 	err := s.cluster.core.Pods(s.ns).Delete(s.ctx, run+"-pod", metav1.DeleteOptions{GracePeriodSeconds: &now})
@@ -328,8 +331,8 @@ func (s *stage) deletePod(run string) {
 	}
 }
 
-// gone waits until a pod is.
-func (s *stage) gone(pod string) {
+// awaitPodDeleted waits until the pod no longer exists.
+func (s *testEnv) awaitPodDeleted(pod string) {
 	s.t.Helper()
 	s.eventually("pod "+pod+" to be gone", func() bool {
 		_, err := s.cluster.core.Pods(s.ns).Get(s.ctx, pod, metav1.GetOptions{})
@@ -337,8 +340,8 @@ func (s *stage) gone(pod string) {
 	})
 }
 
-// annotate changes a run 20 times a second.
-func (s *stage) annotate(run string, stop <-chan struct{}) {
+// annotate patches a TaskRun's annotations 20 times per second until stop is closed.
+func (s *testEnv) annotate(run string, stop <-chan struct{}) {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for n := 0; ; n++ {
@@ -346,29 +349,28 @@ func (s *stage) annotate(run string, stop <-chan struct{}) {
 		case <-stop:
 			return
 		case <-tick.C:
-			s.patch(run, fmt.Sprintf(`{"metadata":{"annotations":{"n":"%d"}}}`, n)) //nolint:errcheck // another one follows
+			s.patch(run, fmt.Sprintf(`{"metadata":{"annotations":{"n":"%d"}}}`, n)) //nolint:errcheck // the next tick patches again
 		}
 	}
 }
 
-// plan adds faults, and must have them befall something by the time that the
-// function which it returns is called: it ends them.
-func (s *stage) plan(faults ...faultproxy.Fault) (over func()) {
+// plan activates faults. The returned function deactivates them, and fails the scenario if any was never injected.
+func (s *testEnv) plan(faults ...faultproxy.Fault) (endFaults func()) {
 	end := s.proxy.Plan(faults...)
 	return func() {
 		s.t.Helper()
 		for i, hits := range end() {
 			if hits == 0 {
-				s.fatalf("the fault has befallen nothing: %s", faults[i].On)
+				s.fatalf("the fault was never injected: %s", faults[i].On)
 			}
 		}
 	}
 }
 
-// happens waits until a fault has befallen something.
-func (s *stage) happens(fault string) {
+// awaitFault waits until the proxy has injected the named fault.
+func (s *testEnv) awaitFault(fault string) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.ctx, patience)
+	ctx, cancel := context.WithTimeout(s.ctx, waitLimit)
 	defer cancel()
 	err := s.proxy.Await(ctx, func(all []faultproxy.Exchange) bool {
 		for _, x := range all {
@@ -379,12 +381,12 @@ func (s *stage) happens(fault string) {
 		return false
 	})
 	if err != nil {
-		s.fatalf("waited in vain for the fault to befall something: %s", fault)
+		s.fatalf("timed out waiting for the fault to be injected: %s", fault)
 	}
 }
 
-// again waits until such a request is answered well that was sent later than from.
-func (s *stage) again(from time.Time, within time.Duration, on faultproxy.Selector) {
+// awaitRequest waits for a matching request that was sent after from and got HTTP 200.
+func (s *testEnv) awaitRequest(from time.Time, within time.Duration, on faultproxy.Selector) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.ctx, time.Until(from.Add(within)))
 	defer cancel()
@@ -397,16 +399,16 @@ func (s *stage) again(from time.Time, within time.Duration, on faultproxy.Select
 		return false
 	})
 	if err != nil {
-		s.fatalf("no %s was answered within %v", on, within)
+		s.fatalf("no request %s succeeded within %v", on, within)
 	}
 }
 
-// dies waits until the process that runs now has ended, and tells how.
-func (s *stage) dies(r *replica, l *life) *life {
+// awaitExit waits for a controller process to exit, and returns it.
+func (s *testEnv) awaitExit(r *replica, l *process) *process {
 	s.t.Helper()
 	s.eventually("a process of replica "+r.name+" to end", l.over)
 	return l
 }
 
-// kill is kill -9 at rest.
-func (s *stage) kill() { s.signal(syscall.SIGKILL) }
+// kill sends SIGKILL to the first replica immediately, instead of at a chosen request.
+func (s *testEnv) kill() { s.signal(syscall.SIGKILL) }

@@ -15,26 +15,26 @@ import (
 	"time"
 )
 
-// A scenario is something that goes wrong, and a controller that has to come
-// through: what it does then is checked by recovered, with which most end.
+// A scenario injects a fault that the controller must recover from. Most scenarios end by calling checkRecovery.
 type scenario struct {
 	name string
-	// numbers are those of the faults in internal/testing/simulation/README.md.
+	// numbers identifies the scenario's faults in the numbered list in internal/testing/simulation/README.md.
 	numbers []int
-	try     func(*stage)
-	// alone: it would disturb others, so it has the cluster for itself.
+	try     func(*testEnv)
+	// alone marks a scenario that disrupts the whole cluster, so no other may run at the same time.
 	alone bool
-	// long ones are begun first.
+	// long marks a slow scenario. Slow scenarios start first, to shorten the suite.
 	long bool
 }
 
 func scenarios() []scenario {
-	return slices.Concat(watches(), lists(), answers(), connections(), writes(), crashes(), pipelines(), staleness(), leases(), rights(), pods(), webhooks(), certificates(), objects(), processes(), clocks(), plans(), wholeCluster())
+	return slices.Concat(watches(), lists(), responses(), connections(), writes(), crashes(), pipelines(), staleness(), leases(),
+		permissions(), pods(), webhooks(), certificates(), objects(), processes(), clocks(), plans(), wholeCluster())
 }
 
 var (
-	list     = flag.Bool("list", false, "print the scenarios with the numbers of their faults, and try none")
-	parallel = flag.Int("at-once", 12, "how many scenarios are tried at once, of those that do not disturb others")
+	list     = flag.Bool("list", false, "print the scenarios and their fault numbers without running them")
+	parallel = flag.Int("at-once", 12, "maximum number of scenarios to run in parallel")
 
 	passed, failed atomic.Int32
 	printing       sync.Mutex
@@ -51,7 +51,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// table is what -list prints.
+// table returns the output of -list: each scenario's name and fault numbers.
 func table() string {
 	var text strings.Builder
 	for _, sc := range scenarios() {
@@ -61,7 +61,7 @@ func table() string {
 	return text.String()
 }
 
-func TestTheListIsTheOneThatIsWrittenDown(t *testing.T) {
+func TestScenarioListMatchesGoldenFile(t *testing.T) {
 	const golden = "testdata/scenarios.txt"
 	if os.Getenv("UPDATE") == "1" {
 		if err := os.WriteFile(golden, []byte(table()), 0o644); err != nil {
@@ -70,26 +70,25 @@ func TestTheListIsTheOneThatIsWrittenDown(t *testing.T) {
 	}
 	want, err := os.ReadFile(golden)
 	if err != nil || string(want) != table() {
-		t.Errorf("%s is not what -list prints (%v); UPDATE=1 writes it anew", golden, err)
+		t.Errorf("%s differs from the output of -list (%v); UPDATE=1 rewrites it", golden, err)
 	}
 	if n := len(scenarios()); n < 40 {
-		t.Errorf("%d scenarios", n)
+		t.Errorf("got %d scenarios, want at least 40", n)
 	}
 }
 
-func TestFaults(t *testing.T) {
+func TestFaultsDoNotLoseOrDuplicateRuns(t *testing.T) {
 	c := startCluster(t)
-	// Those that need the cluster for themselves come first: go test holds the
-	// others back until these are through.
+	// Run the cluster-wide scenarios first. go test does not start the parallel subtests until these have finished.
 	alone, together := split(scenarios(), func(sc scenario) bool { return sc.alone })
 	for _, sc := range alone {
 		t.Run(sc.name, func(t *testing.T) { try(t, c, sc) })
 	}
 	long, short := split(together, func(sc scenario) bool { return sc.long })
-	places := newPlaces(*parallel)
+	semaphore := newSemaphore(*parallel)
 	for _, sc := range slices.Concat(long, short) {
 		t.Run(sc.name, func(t *testing.T) {
-			leave := places.queue()
+			leave := semaphore.queue()
 			t.Parallel()
 			defer leave()()
 			try(t, c, sc)
@@ -97,7 +96,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// startCluster makes one, and has its witness look until the test is over.
+// startCluster connects to the cluster, and records its pods until the test ends.
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
 	c, err := newCluster()
@@ -106,7 +105,7 @@ func startCluster(t *testing.T) *cluster {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	var looks sync.WaitGroup
-	looks.Go(func() { c.witness.run(ctx) })
+	looks.Go(func() { c.podRecorder.run(ctx) })
 	t.Cleanup(func() {
 		stop()
 		looks.Wait()
@@ -117,9 +116,9 @@ func startCluster(t *testing.T) *cluster {
 func try(t *testing.T, c *cluster, sc scenario) {
 	t.Helper()
 	begun := time.Now()
-	s := (*stage)(nil)
+	s := (*testEnv)(nil)
 	t.Cleanup(func() { progress(sc, begun, s, t.Failed()) })
-	s = newStage(t, c, sc.name)
+	s = newTestEnv(t, c, sc.name)
 	sc.try(s)
 }
 
@@ -134,22 +133,22 @@ func split(all []scenario, is func(scenario) bool) (those, others []scenario) {
 	return those, others
 }
 
-// places are taken in the order of the queue. (What go test lets go in parallel, it
-// lets go in any order.)
-type places struct {
+// A semaphore limits parallel scenarios and admits them in FIFO order, because go test resumes parallel subtests
+// in any order.
+type semaphore struct {
 	free chan struct{}
-	next chan struct{} // closed when it is the turn of who queues next
+	next chan struct{} // closed when the last queued caller has acquired its slot
 }
 
-func newPlaces(n int) *places {
-	p := &places{free: make(chan struct{}, n), next: make(chan struct{})}
+func newSemaphore(n int) *semaphore {
+	p := &semaphore{free: make(chan struct{}, n), next: make(chan struct{})}
 	close(p.next)
 	return p
 }
 
-// queue is called by one after the other. What it returns waits for a place, and
-// returns what gives it back.
-func (p *places) queue() (take func() (leave func())) {
+// queue reserves the next position in line, and is not safe for concurrent use. take blocks until a slot is free,
+// and leave releases that slot.
+func (p *semaphore) queue() (take func() (leave func())) {
 	mine, next := p.next, make(chan struct{})
 	p.next = next
 	return func() func() {
@@ -160,8 +159,8 @@ func (p *places) queue() (take func() (leave func())) {
 	}
 }
 
-// progress is one line for each scenario as it ends.
-func progress(sc scenario, begun time.Time, s *stage, fails bool) {
+// progress counts a completed scenario and prints its result.
+func progress(sc scenario, begun time.Time, s *testEnv, fails bool) {
 	printing.Lock()
 	defer printing.Unlock()
 	verdict := "PASS"
@@ -175,9 +174,3 @@ func progress(sc scenario, begun time.Time, s *stage, fails bool) {
 	}
 	fmt.Printf("%-56s %6.1f s  %s\n", sc.name, time.Since(begun).Seconds(), verdict)
 }
-
-// switched is a switch that anybody may ask for and turn.
-type switched struct{ on atomic.Bool }
-
-func (s *switched) isOn() bool   { return s.on.Load() }
-func (s *switched) turn(on bool) { s.on.Store(on) }

@@ -14,7 +14,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// leases: who leads, and who only believes so.
+// leases returns the scenarios that disrupt leader election.
 func leases() []scenario {
 	return []scenario{
 		{name: "leader-stopped-for-60-s-beside-a-second-replica", numbers: []int{14}, try: leaderStopped, long: true},
@@ -28,33 +28,32 @@ func leases() []scenario {
 	}
 }
 
-// second starts another replica, and waits until its caches are warm.
-func (s *stage) second() *replica {
+// startStandby starts a second replica, and waits until its caches have synced.
+func (s *testEnv) startStandby() *replica {
 	s.t.Helper()
 	b := s.newReplica("b")
 	s.begin(b)
-	s.eventually("the second replica to have its caches", func() bool {
+	s.eventually("the second replica to sync its caches", func() bool {
 		code, _ := b.get(s.ctx, "/readyz")
 		return code == 200
 	})
 	return b
 }
 
-func (s *stage) leads(r *replica) {
+func (s *testEnv) leads(r *replica) {
 	s.t.Helper()
 	s.eventually("replica "+r.name+" to lead", func() bool { return s.holder() == s.ns+"-"+r.name })
 }
 
-// leaderStopped: the leader cannot know that time goes by. The other one takes
-// over, and the first one, when it goes on, may not write anything: its timer for
-// the Lease and the work in hand wake at the same moment.
-func leaderStopped(s *stage) {
+// leaderStopped suspends the leader with SIGSTOP until the standby has taken over. After SIGCONT the old leader
+// must not write, although its in-flight reconciles resume at the same time as its Lease timer.
+func leaderStopped(s *testEnv) {
 	s.start()
-	b := s.second()
+	b := s.startStandby()
 	s.create("a", slow(30))
-	s.steps("a")
-	s.create("b", quick) // the leader is stopped in the midst of it
-	stopped := s.now()
+	s.awaitRunning("a")
+	s.create("b", quick) // this run is in flight when the leader is suspended
+	stopped := s.current()
 	s.signal(syscall.SIGSTOP)
 	from := time.Now()
 	s.leads(b)
@@ -62,20 +61,19 @@ func leaderStopped(s *stage) {
 	s.succeeds("a")
 	s.succeeds("b")
 	s.succeeds("c")
-	s.pass(time.Until(from.Add(60 * time.Second)))
-	s.exits = 1
+	s.sleep(time.Until(from.Add(60 * time.Second)))
+	s.allowedExits = 1
 	on := time.Now()
 	s.signal(syscall.SIGCONT)
-	if s.dies(s.replica, stopped); stopped.code == 0 {
-		s.fatalf("it lost its Lease, and ended with %s", stopped.reason)
+	if s.awaitExit(s.replica, stopped); stopped.code == 0 {
+		s.fatalf("the controller lost its Lease but ended with %s, want a failure", stopped.reason)
 	}
-	s.noWorkSince(on, stopped.ended)
-	s.recovered()
+	s.checkNoWrites(on, stopped.ended)
+	s.checkRecovery()
 }
 
-// noWorkSince fails if replica a has asked for a write that a crash can fall
-// between, in that time, and has had it done.
-func (s *stage) noWorkSince(from, to time.Time) {
+// checkNoWrites fails if the first replica sent a successful write for a run between from and to.
+func (s *testEnv) checkNoWrites(from, to time.Time) {
 	s.t.Helper()
 	for _, x := range s.proxy.Exchanges() {
 		if faultproxy.IsWorkloadWrite(x.Request) && x.Committed() && x.Sent.After(from) && x.Sent.Before(to) {
@@ -84,11 +82,11 @@ func (s *stage) noWorkSince(from, to time.Time) {
 	}
 }
 
-func leaderKilled(s *stage) {
+func leaderKilled(s *testEnv) {
 	s.start()
-	b := s.second()
+	b := s.startStandby()
 	s.create("a", slow(25))
-	s.steps("a")
+	s.awaitRunning("a")
 	s.hold()
 	s.kill()
 	s.create("b", quick)
@@ -96,80 +94,81 @@ func leaderKilled(s *stage) {
 	s.succeeds("a")
 	s.succeeds("b")
 	s.resume()
-	s.recovered()
+	s.checkRecovery()
 }
 
-// leaderCutOff: the leader lives and works, and the server does not hear of it.
-func leaderCutOff(s *stage) {
-	s.exits = 1000
+// leaderCutOff partitions the running leader from the API server. The leader must exit and the standby must take
+// over.
+func leaderCutOff(s *testEnv) {
+	s.allowedExits = 1000
 	s.start()
-	b := s.second()
+	b := s.startStandby()
 	s.create("a", slow(30))
-	s.steps("a")
-	first := s.now()
+	s.awaitRunning("a")
+	first := s.current()
 	s.proxy.Silence(true)
 	s.create("b", quick)
 	s.leads(b)
-	s.dies(s.replica, first)
+	s.awaitExit(s.replica, first)
 	s.succeeds("a")
 	s.succeeds("b")
 	s.must(s.proxy.AcceptConnections())
 	s.proxy.Reset()
-	s.recovered()
+	s.checkRecovery()
 }
 
-// stolen: somebody else's name is in the Lease, by a clock that may be off, and nobody
-// behind it.
-func stolen(clock time.Duration) func(*stage) {
-	return func(s *stage) {
+// stolen assigns the Lease to a holder that does not exist, with timestamps skewed by clock. The leader must exit,
+// and its successor must acquire the Lease.
+func stolen(clock time.Duration) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		s.create("a", midway)
-		s.steps("a")
-		first := s.now()
-		s.exits = 1
+		s.create("a", sleep15s)
+		s.awaitRunning("a")
+		first := s.current()
+		s.allowedExits = 1
 		now := time.Now().Add(clock).UTC().Format("2006-01-02T15:04:05.000000Z07:00")
 		_, err := s.cluster.leases.Leases(s.ns).Patch(s.ctx, "millrace-controller", types.MergePatchType, fmt.Appendf(nil,
 			`{"spec":{"holderIdentity":"a-thief","renewTime":%q,"acquireTime":%q,"leaseDurationSeconds":15}}`, now, now), metav1.PatchOptions{})
 		s.must(err)
-		if s.dies(s.replica, first); first.code == 0 {
-			s.fatalf("its Lease was stolen, and it ended with %s", first.reason)
+		if s.awaitExit(s.replica, first); first.code == 0 {
+			s.fatalf("the controller's Lease was stolen but it ended with %s, want a failure", first.reason)
 		}
 		s.create("b", quick)
 		s.succeeds("a")
 		s.succeeds("b")
-		s.recovered()
+		s.checkRecovery()
 	}
 }
 
-func notRenewed(s *stage) {
+func notRenewed(s *testEnv) {
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
-	first := s.now()
-	s.exits = 4
-	over := s.plan(faultproxy.Fault{
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
+	first := s.current()
+	s.allowedExits = 4
+	endFaults := s.plan(faultproxy.Fault{
 		On:      faultproxy.Selector{Verb: "update", Resource: "leases"},
 		Verdict: apiserver.Verdict{Fault: "Lease cannot be renewed", Reject: faultproxy.StatusError(503, "", "etcdserver: request timed out")},
 	})
 	from := time.Now()
-	s.dies(s.replica, first)
-	if took := time.Since(from); took > renewDeadline+2*busy {
-		s.fatalf("it could not renew its Lease, and went on for %v", took)
+	s.awaitExit(s.replica, first)
+	if took := time.Since(from); took > renewDeadline+2*slack {
+		s.fatalf("the controller kept running for %v without renewing its Lease", took)
 	}
 	s.create("b", quick)
-	s.pass(time.Until(from.Add(30 * time.Second)))
-	over()
+	s.sleep(time.Until(from.Add(30 * time.Second)))
+	endFaults()
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func leaseDeleted(s *stage) {
-	s.exits = 1
+func leaseDeleted(s *testEnv) {
+	s.allowedExits = 1
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	s.must(s.cluster.leases.Leases(s.ns).Delete(s.ctx, "millrace-controller", metav1.DeleteOptions{}))
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }

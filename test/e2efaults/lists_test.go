@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// lists: what happens to the first look at a resource, and to a later one.
+// lists returns the scenarios in which a list fails, or a list item or watch event is malformed.
 func lists() []scenario {
 	return []scenario{
 		{name: "streamed-lists-are-refused", numbers: []int{1}, try: noStreamedLists},
@@ -28,31 +28,33 @@ func lists() []scenario {
 
 func refusesStreamedLists(resource string) faultproxy.Fault {
 	return faultproxy.Fault{
-		On:      faultproxy.Selector{Verb: "watch", Resource: resource, Filter: func(r apiserver.Request) bool { return r.Initial }},
-		Verdict: apiserver.Verdict{Fault: "no streamed list", Reject: faultproxy.Invalid("sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")},
+		On: faultproxy.Selector{Verb: "watch", Resource: resource, Filter: func(r apiserver.Request) bool { return r.Initial }},
+		Verdict: apiserver.Verdict{Fault: "no streamed list",
+			Reject: faultproxy.Invalid("sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")},
 	}
 }
 
-func noStreamedLists(s *stage) {
-	over := s.plan(refusesStreamedLists(""))
+func noStreamedLists(s *testEnv) {
+	endFaults := s.plan(refusesStreamedLists(""))
 	s.start()
 	s.create("a", slow(2))
 	s.succeeds("a")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-// expiredContinuation: the second page of a list of pages of one is refused once,
-// so the list has to be made again, and may not lose anybody.
-func expiredContinuation(s *stage) {
+// expiredContinuation fails the second page of a paginated list with 410. The controller must list again and miss
+// no run.
+func expiredContinuation(s *testEnv) {
 	for _, name := range []string{"a", "b", "c"} {
 		s.create(name, quick)
 	}
-	over := s.plan(
+	endFaults := s.plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
 		faultproxy.Fault{
-			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, Filter: func(r apiserver.Request) bool { return r.Continues }}.Nth(1),
-			Verdict: apiserver.Verdict{Fault: "410 on a continuation", Reject: faultproxy.StatusError(410, "Expired", "The provided continue parameter is too old to display a consistent list result.")},
+			On: faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, Filter: func(r apiserver.Request) bool { return r.Continues }}.Nth(1),
+			Verdict: apiserver.Verdict{Fault: "410 on a continuation",
+				Reject: faultproxy.StatusError(410, "Expired", "The provided continue parameter is too old to display a consistent list result.")},
 		},
 		faultproxy.Fault{
 			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, Filter: func(r apiserver.Request) bool { return !r.Continues }}.Nth(1),
@@ -63,11 +65,11 @@ func expiredContinuation(s *stage) {
 	for _, name := range []string{"a", "b", "c"} {
 		s.succeeds(name)
 	}
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-func initialEventsCut(s *stage) {
+func initialEventsCut(s *testEnv) {
 	s.create("a", quick)
 	var faults []faultproxy.Fault
 	for _, resource := range watched {
@@ -76,17 +78,17 @@ func initialEventsCut(s *stage) {
 			Verdict: apiserver.Verdict{Fault: "watch ends before its initial events do", End: apiserver.Close},
 		})
 	}
-	over := s.plan(faults...)
+	endFaults := s.plan(faults...)
 	s.start()
 	s.succeeds("a")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-// truncatedList ends in mid-object, with all the marks of a good answer.
-func truncatedList(s *stage) {
+// truncatedList returns lists that have HTTP status 200 but end in the middle of an object.
+func truncatedList(s *testEnv) {
 	s.create("a", slow(2))
-	over := s.plan(
+	endFaults := s.plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
 		faultproxy.Fault{
 			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, To: 2},
@@ -95,38 +97,39 @@ func truncatedList(s *stage) {
 	)
 	s.start()
 	s.succeeds("a")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-// malformedItem: one run of a list is none, as long as the fault lasts. The others
-// are done meanwhile, and it is done afterwards.
-func malformedItem(s *stage) {
+// malformedItem makes one TaskRun in a list undecodable. The other run must complete during the fault, and the
+// affected run after it.
+func malformedItem(s *testEnv) {
 	s.create("bad", slow(2))
 	s.create("good", slow(2))
-	// The list is of all namespaces, and another scenario may have a run of that name.
+	// Match the namespace too, because the list spans all namespaces and another scenario may use the same run name.
 	name := fmt.Sprintf(`"name":"bad","namespace":%q`, s.ns)
-	spoil := func(b []byte) []byte { return spoilItem(b, name) }
+	spoil := func(b []byte) []byte { return corruptItem(b, name) }
 	end := s.proxy.Plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
-		faultproxy.Fault{On: faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns}, Verdict: apiserver.Verdict{Fault: "malformed item"}, Garble: spoil},
+		faultproxy.Fault{On: faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns},
+			Verdict: apiserver.Verdict{Fault: "malformed item"}, Garble: spoil},
 	)
 	s.start()
 	s.succeeds("good")
 	if why, over := reason(s.mustGet("bad")); over {
-		s.fatalf("the run that could not be read has ended: %s", why)
+		s.fatalf("the undecodable run completed during the fault: %s", why)
 	}
 	for i, hits := range end() {
 		if hits == 0 {
-			s.fatalf("fault %d has befallen nothing", i)
+			s.fatalf("fault %d was never injected", i)
 		}
 	}
 	s.succeeds("bad")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// spoilItem makes the labels of the item with that text, wherever in it, a number.
-func spoilItem(b []byte, text string) []byte {
+// corruptItem makes the JSON object whose metadata contains text undecodable, by setting its labels to a number.
+func corruptItem(b []byte, text string) []byte {
 	before, _, ok := bytes.Cut(b, []byte(text))
 	const key = `"metadata":{`
 	start := bytes.LastIndex(before, []byte(key))
@@ -137,26 +140,26 @@ func spoilItem(b []byte, text string) []byte {
 	return slices.Concat(b[:start], []byte(`"labels":7,`), b[start:])
 }
 
-// malformedEvent: the news of a run cannot be read; the run is asked for.
-func malformedEvent(s *stage) {
+// malformedEvent corrupts a run's ADDED event, so the controller has to read the run from the API server.
+func malformedEvent(s *testEnv) {
 	s.start()
-	over := s.plan(faultproxy.Fault{
+	endFaults := s.plan(faultproxy.Fault{
 		On:     faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "bad", Event: "ADDED"}.Nth(1),
 		Event:  apiserver.EventVerdict{Fault: "malformed event"},
-		Garble: func(b []byte) []byte { return spoilItem(b, `"name":"bad"`) },
+		Garble: func(b []byte) []byte { return corruptItem(b, `"name":"bad"`) },
 	})
 	s.create("bad", slow(2))
 	s.create("good", slow(2))
 	s.succeeds("good")
 	s.succeeds("bad")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-// oddEvent is what another version of a server might say.
-func oddEvent(s *stage) {
+// oddEvent adds null maps and unknown fields to watch events, as a different API server version might.
+func oddEvent(s *testEnv) {
 	s.start()
-	over := s.plan(faultproxy.Fault{
+	endFaults := s.plan(faultproxy.Fault{
 		On:    faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "a", Event: faultproxy.Any},
 		Event: apiserver.EventVerdict{Fault: "null maps and unknown fields"},
 		Garble: func(b []byte) []byte {
@@ -164,8 +167,8 @@ func oddEvent(s *stage) {
 		},
 	})
 	s.create("a", slow(2))
-	s.pass(time.Second)
+	s.sleep(time.Second)
 	s.succeeds("a")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }

@@ -14,8 +14,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// pipelines: a PipelineRun of two tasks, one after the other, killed at writes of
-// its own: its status, and the TaskRuns that it makes.
+// pipelines returns the scenarios for a PipelineRun of two sequential tasks. Each kills the controller, or loses
+// the response, at a status update or a TaskRun create.
 func pipelines() []scenario {
 	var all []scenario
 	for _, of := range []struct {
@@ -27,7 +27,7 @@ func pipelines() []scenario {
 		{"second-child", faultproxy.Selector{Verb: "create", Resource: crds.ResourceTaskRuns}.Nth(2)},
 		{"third-status", faultproxy.Selector{Verb: "patch", Resource: "pipelineruns/status"}.Nth(3)},
 	} {
-		for _, when := range moments {
+		for _, when := range crashPhases {
 			fault := faultproxy.Fault{On: of.on, Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: when.at}}
 			all = append(all, scenario{name: "pipeline-kill-9-at-" + of.name + "-" + when.word, numbers: []int{13}, try: pipelineKilled(fault)})
 		}
@@ -37,43 +37,43 @@ func pipelines() []scenario {
 	return all
 }
 
-func pipelineKilled(fault faultproxy.Fault) func(*stage) {
-	return func(s *stage) {
+func pipelineKilled(fault faultproxy.Fault) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		first := s.now()
-		over := s.plan(fault)
+		first := s.current()
+		endFaults := s.plan(fault)
 		s.createPipeline()
-		s.dies(s.replica, first)
+		s.awaitExit(s.replica, first)
 		s.pipelineSucceeds()
-		over()
-		s.recovered()
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-func pipelineDone(fault faultproxy.Fault) func(*stage) {
-	return func(s *stage) {
+func pipelineDone(fault faultproxy.Fault) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		over := s.plan(fault)
+		endFaults := s.plan(fault)
 		s.createPipeline()
 		s.pipelineSucceeds()
-		over()
-		s.recovered()
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-func (s *stage) createPipeline() {
+func (s *testEnv) createPipeline() {
 	s.t.Helper()
 	task := func(name, after string) string {
 		return fmt.Sprintf(`{name: %s, runAfter: [%s], taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}`, name, after)
 	}
 	s.post(s.ns, "pipelineruns", fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: p}, spec: {managedBy: %s,
 	  pipelineSpec: {tasks: [%s, %s]}}}`, s.ns, task("one", ""), task("two", "one")))
-	s.made["p-one"], s.made["p-two"] = 1, 1
+	s.podCounts["p-one"], s.podCounts["p-two"] = 1, 1
 }
 
-// pipelineSucceeds waits for the PipelineRun's end, and looks for its children on
-// record: one for each task (I3).
-func (s *stage) pipelineSucceeds() {
+// pipelineSucceeds waits for the PipelineRun to succeed, and checks that exactly one TaskRun was created per task
+// (invariant I3).
+func (s *testEnv) pipelineSucceeds() {
 	s.t.Helper()
 	var run crds.PipelineRun
 	s.eventually("PipelineRun p to end", func() bool {
@@ -98,6 +98,6 @@ func (s *stage) pipelineSucceeds() {
 		}
 	}
 	if len(children) != 2 || children["p-one"] != 1 || children["p-two"] != 1 {
-		s.fatalf("duplicated or lost (I3): TaskRuns made: %v", children)
+		s.fatalf("duplicated or lost (I3): TaskRuns created: %v", children)
 	}
 }

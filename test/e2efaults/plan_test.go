@@ -11,9 +11,9 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// plans are some of the simulation's, so that what is done with them here is tried,
-// too: of several steps, tasks and attempts. A run is sure to have four writes: that
-// its steps are at work is written only if somebody sees it in time.
+// plans returns scenarios that replay simulation plans with several steps, tasks or attempts on the real cluster.
+// A plan can rely on only four writes per run, because the controller writes the running status only if it sees
+// the step in time.
 func plans() []scenario {
 	return []scenario{
 		planned("plan-three-steps-killed", []int{13}, `seed=1 workload="three steps, the middle one fails" crash=3:unanswered`),
@@ -26,17 +26,17 @@ func plans() []scenario {
 }
 
 func planned(name string, numbers []int, text string) scenario {
-	return scenario{name: name, numbers: numbers, try: func(s *stage) {
+	return scenario{name: name, numbers: numbers, try: func(s *testEnv) {
 		plan, err := simulation.ParsePlan(text)
 		s.must(err)
-		of, err := usersOf(s.t, plan)
+		of, err := workloadOf(s.t, plan)
 		s.must(err)
-		played(plan, of)(s)
+		replay(plan, of)(s)
 	}}
 }
 
-// TestAPlan tries one plan of the simulation: what PLAN says.
-func TestAPlan(t *testing.T) {
+// The PLAN environment variable holds the simulation plan to replay.
+func TestAPlanFromTheSimulationReplaysOnACluster(t *testing.T) {
 	text := os.Getenv("PLAN")
 	if text == "" {
 		t.Skip("PLAN is not set")
@@ -47,18 +47,18 @@ func TestAPlan(t *testing.T) {
 	try(t, startCluster(t), planned("plan-"+time.Now().UTC().Format("150405"), nil, text))
 }
 
-// usersOf is what the users of a plan's workload do.
-func usersOf(t *testing.T, plan simulation.Plan) (of story, err error) {
+// workloadOf returns the user actions of a simulation plan as a workload for the real cluster.
+func workloadOf(t *testing.T, plan simulation.Plan) (of workload, err error) {
 	t.Helper()
 	synctest.Test(t, func(*testing.T) {
 		all, failure := simulation.UserActions(plan)
-		of, err = deeds(all), failure
+		of, err = fromActions(all), failure
 	})
 	return of, err
 }
 
-// played does what a plan says.
-func played(plan simulation.Plan, of story) func(*stage) {
+// replay returns a scenario function that runs the workload with the plan's fault.
+func replay(plan simulation.Plan, of workload) func(*testEnv) {
 	switch {
 	case plan.StaleRestart != nil:
 		return stale(*plan.StaleRestart, of)
@@ -67,6 +67,6 @@ func played(plan simulation.Plan, of story) func(*stage) {
 	case plan.Crash != nil:
 		return crash(plan, of)
 	default:
-		return func(s *stage) { s.start(); of.begin(s); of.end(s); s.recovered() }
+		return func(s *testEnv) { s.start(); of.begin(s); of.end(s); s.checkRecovery() }
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// pods: what happens to them, and what keeps them from being made.
+// pods returns the scenarios in which a pod is deleted or killed, or cannot be created.
 func pods() []scenario {
 	return []scenario{
 		{name: "pod-deleted-before-its-first-step", numbers: []int{16}, try: podDeletedBefore},
@@ -32,20 +32,20 @@ func pods() []scenario {
 	}
 }
 
-// nowhere is a run whose pod fits no node, until there is a label on ours.
-func (s *stage) nowhere() string {
+// unschedulable returns a TaskRun spec whose pod stays pending until labelNode labels the node.
+func (s *testEnv) unschedulable() string {
 	return fmt.Sprintf(`podTemplate: {nodeSelector: {%s: here}}, taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`, s.ns)
 }
 
-func (s *stage) labelNode(value string) {
+func (s *testEnv) labelNode(value string) {
 	s.t.Helper()
 	patch := fmt.Sprintf(`{"metadata":{"labels":{%q:%s}}}`, s.ns, value)
 	_, err := s.cluster.core.Nodes().Patch(s.ctx, "localhost", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
 	s.must(err)
 }
 
-// aPod waits until a run has a pod, of another UID than that.
-func (s *stage) aPod(run string, but types.UID) types.UID {
+// awaitPod waits for a run to have a pod whose UID differs from the given one, and returns the new UID.
+func (s *testEnv) awaitPod(run string, but types.UID) types.UID {
 	s.t.Helper()
 	var uid types.UID
 	s.eventually("run "+run+" to have a pod", func() bool {
@@ -56,85 +56,87 @@ func (s *stage) aPod(run string, but types.UID) types.UID {
 	return uid
 }
 
-func podDeletedBefore(s *stage) {
+func podDeletedBefore(s *testEnv) {
 	s.start()
-	s.create("a", s.nowhere())
-	first := s.aPod("a", "")
+	s.create("a", s.unschedulable())
+	first := s.awaitPod("a", "")
 	s.deletePod("a")
-	s.made["a"] = 2
-	s.aPod("a", first)
+	s.podCounts["a"] = 2
+	s.awaitPod("a", first)
 	s.labelNode(`"here"`)
 	defer s.labelNode("null")
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func podDeletedAfter(s *stage) {
+func podDeletedAfter(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
+	s.awaitRunning("a")
 	s.deletePod("a")
 	s.ends("a", "PodDeleted")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// podDeletedUnseen: the status says that the step had begun.
-func podDeletedUnseen(s *stage) {
+// podDeletedUnseen deletes a pod while the controller is down. The run's status shows that the step had started,
+// so the run must fail instead of getting a new pod.
+func podDeletedUnseen(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
+	s.awaitRunning("a")
 	s.hold()
 	s.kill()
 	s.deletePod("a")
-	s.gone("a-pod")
+	s.awaitPodDeleted("a-pod")
 	s.resume()
 	s.ends("a", "PodDeleted")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func podEvicted(s *stage) {
+func podEvicted(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
+	s.awaitRunning("a")
 	s.must(s.cluster.core.Pods(s.ns).EvictV1(s.ctx, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: "a-pod", Namespace: s.ns},
 		DeleteOptions: &metav1.DeleteOptions{GracePeriodSeconds: new(int64)},
 	}))
 	s.ends("a", "PodDeleted")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func outOfMemory(s *stage) {
+func outOfMemory(s *testEnv) {
 	s.start()
 	s.create("a", `taskSpec: {steps: [{name: s, image: busybox, computeResources: {limits: {memory: 16Mi}}, script: "x=y; while :; do x=$x$x; done"}]}`)
 	s.until("a", "Failed", func(run crds.TaskRun) bool {
 		_, over := reason(run)
 		return over && len(run.Status.Steps) == 1 && run.Status.Steps[0].Terminated != nil && run.Status.Steps[0].Terminated.Reason == "OOMKilled"
 	})
-	s.recovered()
+	s.checkRecovery()
 }
 
-// refusedPod is a run that waits, and says why, while pods are refused.
-func (s *stage) refusedPod(code int, says string, lift func()) {
+// checkRejectedPod creates a run while pod creation fails with the given code. The run must report the error,
+// retry at a low rate, and succeed after lift removes the cause.
+func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
 	s.t.Helper()
 	from := time.Now()
 	s.create("a", quick)
-	s.answered(from, code)
-	s.pass(10 * time.Second)
+	s.awaitStatusCode(from, code)
+	s.sleep(10 * time.Second)
 	run := s.mustGet("a")
 	why, over := reason(run)
-	if text := fmt.Sprint(run.Status.Conditions); over || why == "" || !strings.Contains(text, says) {
-		s.fatalf("a run whose pod is refused for now, with %q: ended %v, conditions %s", says, over, text)
+	if text := fmt.Sprint(run.Status.Conditions); over || why == "" || !strings.Contains(text, message) {
+		s.fatalf("want a pending run that reports %q, got completed=%v with conditions %s", message, over, text)
 	}
 	if _, rate := s.rate(from, time.Now()); rate > 3 {
-		s.fatalf("%.1f requests a second for a pod that is refused", rate)
+		s.fatalf("%.1f requests per second while pod creation is rejected, want at most 3", rate)
 	}
 	lift()
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func quota(s *stage) {
+func quota(s *testEnv) {
 	s.start()
 	quotas := s.cluster.core.ResourceQuotas(s.ns)
 	_, err := quotas.Create(s.ctx, &corev1.ResourceQuota{
@@ -146,10 +148,10 @@ func quota(s *stage) {
 		q, err := quotas.Get(s.ctx, "none", metav1.GetOptions{})
 		return err == nil && len(q.Status.Hard) > 0
 	})
-	s.refusedPod(403, "exceeded quota", func() { s.must(quotas.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
+	s.checkRejectedPod(403, "exceeded quota", func() { s.must(quotas.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
 }
 
-func limitRange(s *stage) {
+func limitRange(s *testEnv) {
 	s.start()
 	ranges := s.cluster.core.LimitRanges(s.ns)
 	_, err := ranges.Create(s.ctx, &corev1.LimitRange{
@@ -159,14 +161,14 @@ func limitRange(s *stage) {
 		}}},
 	}, metav1.CreateOptions{})
 	s.must(err)
-	s.pass(2 * time.Second) // the server's admission hears of it by a watch
-	s.refusedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
+	s.sleep(2 * time.Second) // wait for the admission plugin's informer to see the LimitRange
+	s.checkRejectedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
 }
 
-func noServiceAccount(s *stage) {
+func noServiceAccount(s *testEnv) {
 	s.start()
 	s.create("a", `serviceAccountName: builder, `+quick)
-	s.pass(10 * time.Second)
+	s.sleep(10 * time.Second)
 	run := s.mustGet("a")
 	if c := run.Succeeded(); c.Reason != "Pending" || !strings.Contains(c.Message, "builder") {
 		s.fatalf("got %+v, want a pending run that names its ServiceAccount", c)
@@ -174,12 +176,12 @@ func noServiceAccount(s *stage) {
 	_, err := s.cluster.core.ServiceAccounts(s.ns).Create(s.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "builder"}}, metav1.CreateOptions{})
 	s.must(err)
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// namespaceTerminating: a run that a finalizer holds in a namespace that is going
-// gets no pod, and costs no hot loop.
-func namespaceTerminating(s *stage) {
+// namespaceTerminating keeps a run in a terminating namespace with a finalizer. The controller cannot recreate the
+// run's pod, and must not retry in a hot loop.
+func namespaceTerminating(s *testEnv) {
 	s.start()
 	going := s.ns + "-going"
 	_, err := s.cluster.core.Namespaces().Create(s.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: going}}, metav1.CreateOptions{})
@@ -192,24 +194,24 @@ func namespaceTerminating(s *stage) {
 	})
 	from := time.Now()
 	s.must(s.cluster.core.Namespaces().Delete(s.ctx, going, metav1.DeleteOptions{}))
-	s.eventually("the pod to go with the namespace", func() bool {
+	s.eventually("the pod to be deleted with the namespace", func() bool {
 		list, err := s.cluster.core.Pods(going).List(s.ctx, metav1.ListOptions{})
 		return err == nil && len(list.Items) == 0
 	})
 	s.create("elsewhere", quick)
 	s.succeeds("elsewhere")
-	s.pass(10 * time.Second)
+	s.sleep(10 * time.Second)
 	if n := len(s.proxy.Matching(faultproxy.Selector{Verb: "create", Resource: "pods", Namespace: going})); n > 8 {
-		s.fatalf("%d tries to make a pod in a namespace that is going", n)
+		s.fatalf("%d pod creates in a terminating namespace, want at most 8", n)
 	}
 	if what, rate := s.rate(from, time.Now()); rate > 4 {
-		s.fatalf("%.1f requests a second about %s", rate, what)
+		s.fatalf("%.1f requests per second for %s, want at most 4", rate, what)
 	}
 	s.must(s.cluster.tekton.Patch(types.MergePatchType).Namespace(going).Resource("taskruns").Name("held").
 		Body([]byte(`{"metadata":{"finalizers":null}}`)).Do(s.ctx).Error())
-	s.eventually("the namespace to go", func() bool {
+	s.eventually("the namespace to be deleted", func() bool {
 		_, err := s.cluster.core.Namespaces().Get(s.ctx, going, metav1.GetOptions{})
 		return err != nil
 	})
-	s.recovered()
+	s.checkRecovery()
 }

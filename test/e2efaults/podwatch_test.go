@@ -14,22 +14,22 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// A witness knows every pod that the server has made. What a proxy saw does not tell:
-// the answer to a creation may be lost on its way to the proxy, too.
-type witness struct {
+// A podRecorder watches the API server directly and records every pod that was created. The proxy's records are
+// not enough, because the proxy can also miss the response to a create.
+type podRecorder struct {
 	core typedcorev1.CoreV1Interface
 
 	mu   sync.Mutex
 	pods map[types.NamespacedName]map[types.UID]bool
 }
 
-func newWitness(core typedcorev1.CoreV1Interface) *witness {
-	return &witness{core: core, pods: map[types.NamespacedName]map[types.UID]bool{}}
+func newPodRecorder(core typedcorev1.CoreV1Interface) *podRecorder {
+	return &podRecorder{core: core, pods: map[types.NamespacedName]map[types.UID]bool{}}
 }
 
-// run looks until ctx ends. It goes on where it was when a watch ends, so that it
-// misses a pod only if that is made and gone while history is thrown away.
-func (w *witness) run(ctx context.Context) {
+// run lists and watches pods until ctx is cancelled. Watches resume from the last resourceVersion, so a pod is
+// missed only if its whole lifetime falls in compacted history.
+func (w *podRecorder) run(ctx context.Context) {
 	version := ""
 	for ctx.Err() == nil {
 		if version == "" {
@@ -44,7 +44,7 @@ func (w *witness) run(ctx context.Context) {
 	}
 }
 
-func (w *witness) list(ctx context.Context) (version string) {
+func (w *podRecorder) list(ctx context.Context) (version string) {
 	list, err := w.core.Pods("").List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return ""
@@ -55,8 +55,9 @@ func (w *witness) list(ctx context.Context) (version string) {
 	return list.ResourceVersion
 }
 
-// watch returns the version to go on from; none: that is gone.
-func (w *witness) watch(ctx context.Context, version string) string {
+// watch records pods until the watch ends. It returns the resourceVersion to resume from, or "" if a new list is
+// needed.
+func (w *podRecorder) watch(ctx context.Context, version string) string {
 	events, err := w.core.Pods("").Watch(ctx, metav1.ListOptions{ResourceVersion: version, AllowWatchBookmarks: true})
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
 		return ""
@@ -67,7 +68,7 @@ func (w *witness) watch(ctx context.Context, version string) string {
 	defer events.Stop()
 	for e := range events.ResultChan() {
 		pod, ok := e.Object.(*corev1.Pod)
-		if !ok { // an error, of which the one that matters is that the version has expired
+		if !ok { // an ERROR event, such as an expired resourceVersion
 			return ""
 		}
 		w.see(pod)
@@ -76,7 +77,7 @@ func (w *witness) watch(ctx context.Context, version string) string {
 	return version
 }
 
-func (w *witness) see(pod *corev1.Pod) {
+func (w *podRecorder) see(pod *corev1.Pod) {
 	if pod.UID == "" {
 		return // a bookmark
 	}
@@ -89,15 +90,15 @@ func (w *witness) see(pod *corev1.Pod) {
 	w.pods[key][pod.UID] = true
 }
 
-// made counts the pods that were made in a namespace, by their runs.
-func (w *witness) made(ns string) map[string]int {
+// podCounts returns the number of pods created in a namespace, by run name.
+func (w *podRecorder) podCounts(ns string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	made := map[string]int{}
+	podCounts := map[string]int{}
 	for key, uids := range w.pods {
 		if key.Namespace == ns {
-			made[runOf(key.Name)] += len(uids)
+			podCounts[runOf(key.Name)] += len(uids)
 		}
 	}
-	return made
+	return podCounts
 }

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// processes: what surrounds the process is not as it should be.
+// processes returns the scenarios with a broken stderr, stalled metrics clients or a blocked worker.
 func processes() []scenario {
 	return []scenario{
 		{name: "nobody-reads-standard-error-any-more", numbers: []int{25}, try: stderrBroken},
@@ -23,16 +23,16 @@ func processes() []scenario {
 	}
 }
 
-// stderrBroken: whoever read the log has gone, so writes to it fail, and could end
-// the process by SIGPIPE.
-func stderrBroken(s *stage) {
+// stderrBroken closes the read end of the controller's stderr pipe. The resulting SIGPIPE must not kill the
+// controller.
+func stderrBroken(s *testEnv) {
 	with := s.command
 	s.command = func() *exec.Cmd {
 		read, write, err := os.Pipe()
 		if err != nil {
 			panic(err)
 		}
-		read.Close() //nolint:errcheck // it is to be gone
+		read.Close() //nolint:errcheck // the pipe is being broken on purpose
 		cmd := with()
 		cmd.Stderr = write
 		return cmd
@@ -40,10 +40,10 @@ func stderrBroken(s *stage) {
 	s.start()
 	s.create("a", slow(2))
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-func stderrClosed(s *stage) {
+func stderrClosed(s *testEnv) {
 	with := s.command
 	s.command = func() *exec.Cmd {
 		cmd := with()
@@ -54,20 +54,20 @@ func stderrClosed(s *stage) {
 	s.start()
 	s.create("a", slow(2))
 	s.succeeds("a")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// oneHangs: a worker is stuck with one run for ten minutes, and others have the
-// remaining ones.
-func oneHangs(s *stage) {
+// oneHangs makes all API calls for one run hang for ten minutes. The remaining workers must keep completing other
+// runs.
+func oneHangs(s *testEnv) {
 	s.start()
-	over := s.plan(faultproxy.Fault{
+	endFaults := s.plan(faultproxy.Fault{
 		On:      faultproxy.Selector{Namespace: s.ns, Name: "stuck*", Filter: func(r apiserver.Request) bool { return r.Verb != "list" && r.Verb != "watch" }},
 		Verdict: apiserver.Verdict{Fault: "calls for one run hang", Lose: apiserver.BeforeActing, Hang: true},
 	})
 	from := time.Now()
 	s.create("stuck", quick)
-	s.happens("calls for one run hang")
+	s.awaitFault("calls for one run hang")
 	for i := 0; time.Since(from) < 10*time.Minute; i++ {
 		name := fmt.Sprint("free-", i)
 		s.create(name, quick)
@@ -76,18 +76,19 @@ func oneHangs(s *stage) {
 			why, over := reason(run)
 			return err == nil && over && why == "Succeeded"
 		})
-		s.pass(20 * time.Second)
+		s.sleep(20 * time.Second)
 	}
 	if why, ended := reason(s.mustGet("stuck")); ended {
-		s.fatalf("no call for run stuck came through, and it ended with %s", why)
+		s.fatalf("run stuck completed with %s although all its API calls hang", why)
 	}
-	over()
+	endFaults()
 	s.succeeds("stuck")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// metricsUnread: connections that ask again and again, and read nothing.
-func metricsUnread(s *stage) {
+// metricsUnread opens many connections that request /metrics and never read the responses. Runs and other scrapes
+// must still work.
+func metricsUnread(s *testEnv) {
 	s.start()
 	for range 100 {
 		c, err := net.Dial("tcp", s.metrics)
@@ -102,7 +103,7 @@ func metricsUnread(s *stage) {
 	s.create("a", slow(2))
 	s.succeeds("a")
 	if code, _ := s.replica.get(s.ctx, "/metrics"); code != 200 {
-		s.fatalf("/metrics answers others with %d", code)
+		s.fatalf("/metrics returned %d to another client, want 200", code)
 	}
-	s.recovered()
+	s.checkRecovery()
 }

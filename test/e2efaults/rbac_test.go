@@ -15,22 +15,22 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// rights: those of the controller are taken away and given back.
-func rights() []scenario {
+// permissions returns the scenarios that revoke and restore the controller's RBAC permissions or token.
+func permissions() []scenario {
 	return []scenario{
-		{name: "rbac-patch-taskruns-status-taken-and-given-back", numbers: []int{22}, try: withoutRight("taskruns/status", "patch")},
+		{name: "rbac-patch-taskruns-status-taken-and-given-back", numbers: []int{22}, try: withoutPermission("taskruns/status", "patch")},
 		{name: "rbac-create-pods-taken-and-given-back", numbers: []int{22}, try: withoutCreatingPods},
-		{name: "rbac-watch-taskruns-taken-and-given-back", numbers: []int{22}, try: withoutRight("taskruns", "list", "watch")},
-		{name: "rbac-watch-pods-taken-and-given-back", numbers: []int{22}, try: withoutRight("pods", "list", "watch")},
+		{name: "rbac-watch-taskruns-taken-and-given-back", numbers: []int{22}, try: withoutPermission("taskruns", "list", "watch")},
+		{name: "rbac-watch-pods-taken-and-given-back", numbers: []int{22}, try: withoutPermission("pods", "list", "watch")},
 		{name: "rbac-delete-pods-taken-and-given-back", numbers: []int{22}, try: withoutDeletingPods},
 		{name: "token-rotated", numbers: []int{22}, try: tokenRotated, long: true},
 		{name: "token-revoked-and-replaced-later", numbers: []int{22}, try: tokenRevoked, long: true},
 	}
 }
 
-// take removes verbs on a resource from the scenario's ClusterRole; what it returns
-// gives them back.
-func (s *stage) take(resource string, verbs ...string) (giveBack func()) {
+// revokeVerbs removes verbs on a resource from the scenario's ClusterRole, and returns a function that restores
+// them.
+func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restoreVerbs func()) {
 	s.t.Helper()
 	role, err := s.cluster.rbac.ClusterRoles().Get(s.ctx, s.ns, metav1.GetOptions{})
 	s.must(err)
@@ -48,7 +48,8 @@ func (s *stage) take(resource string, verbs ...string) (giveBack func()) {
 	}
 }
 
-// without splits rules of several resources, so that one can lose verbs.
+// without removes verbs from one resource. It splits the rules by resource, so that other resources keep those
+// verbs.
 func without(rules []rbacv1.PolicyRule, resource string, verbs []string) (all []rbacv1.PolicyRule) {
 	for _, r := range rules {
 		for _, one := range r.Resources {
@@ -63,29 +64,29 @@ func without(rules []rbacv1.PolicyRule, resource string, verbs []string) (all []
 	return all
 }
 
-func withoutRight(resource string, verbs ...string) func(*stage) {
-	return func(s *stage) {
+func withoutPermission(resource string, verbs ...string) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		s.create("before", midway)
-		s.steps("before")
-		giveBack := s.take(resource, verbs...)
-		s.pass(2 * time.Second) // the server's authorizer hears of it by a watch
+		s.create("before", sleep15s)
+		s.awaitRunning("before")
+		restoreVerbs := s.revokeVerbs(resource, verbs...)
+		s.sleep(2 * time.Second) // wait for the RBAC authorizer to see the change
 		from := time.Now()
-		s.proxy.Reset() // rights are looked at when a watch begins
+		s.proxy.Reset() // a watch is authorized only when it starts
 		s.create("amidst", quick)
 		s.forbidden(from)
-		s.pass(15 * time.Second)
-		s.backsOff(from)
-		giveBack()
+		s.sleep(15 * time.Second)
+		s.checkBackoff(from)
+		restoreVerbs()
 		s.succeeds("before")
 		s.succeeds("amidst")
-		s.recovered()
+		s.checkRecovery()
 	}
 }
 
-// backsOff fails if something was asked for more often than a backoff does that
-// doubles from a few milliseconds on.
-func (s *stage) backsOff(from time.Time) {
+// checkBackoff fails if the controller repeated a forbidden request more often than exponential backoff from a few
+// milliseconds allows.
+func (s *testEnv) checkBackoff(from time.Time) {
 	s.t.Helper()
 	counts := map[string]int{}
 	for _, x := range s.proxy.Exchanges() {
@@ -95,15 +96,15 @@ func (s *stage) backsOff(from time.Time) {
 		same := x.Request
 		same.Nth = 0
 		if counts[same.String()]++; counts[same.String()] > 18 {
-			s.fatalf("refused, and asked for %d times in %v (I11): %s", counts[same.String()], time.Since(from).Round(time.Second), x)
+			s.fatalf("a forbidden request was sent %d times in %v (I11): %s", counts[same.String()], time.Since(from).Round(time.Second), x)
 		}
 	}
 }
 
-// forbidden waits until the server has said 403.
-func (s *stage) forbidden(from time.Time) { s.t.Helper(); s.answered(from, 403) }
+// forbidden waits until a request sent after from gets HTTP 403.
+func (s *testEnv) forbidden(from time.Time) { s.t.Helper(); s.awaitStatusCode(from, 403) }
 
-func (s *stage) answered(from time.Time, code int) {
+func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	s.t.Helper()
 	s.eventually("the server to answer "+strconv.Itoa(code), func() bool {
 		for _, x := range s.proxy.Exchanges() {
@@ -116,35 +117,37 @@ func (s *stage) answered(from time.Time, code int) {
 }
 
 // withoutCreatingPods checks that a run waits for the permission, and then succeeds.
-func withoutCreatingPods(s *stage) {
+func withoutCreatingPods(s *testEnv) {
 	s.start()
-	giveBack := s.take("pods", "create")
-	s.pass(2 * time.Second) // the server's authorizer hears of it by a watch
-	s.refusedPod(403, "cannot create resource", func() {
-		giveBack()
-		s.pass(2 * time.Second)
+	restoreVerbs := s.revokeVerbs("pods", "create")
+	s.sleep(2 * time.Second) // wait for the RBAC authorizer to see the change
+	s.checkRejectedPod(403, "cannot create resource", func() {
+		restoreVerbs()
+		s.sleep(2 * time.Second)
 	})
 }
 
-// withoutDeletingPods: a cancelled run cannot have its pod deleted for a while.
-func withoutDeletingPods(s *stage) {
+// withoutDeletingPods cancels a run while the controller may not delete pods. The pod must be deleted once the
+// permission is restored.
+func withoutDeletingPods(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))
-	s.steps("a")
-	giveBack := s.take("pods", "delete")
-	s.pass(2 * time.Second)
+	s.awaitRunning("a")
+	restoreVerbs := s.revokeVerbs("pods", "delete")
+	s.sleep(2 * time.Second)
 	from := time.Now()
 	s.must(s.patch("a", `{"spec":{"status":"TaskRunCancelled"}}`))
 	s.forbidden(from)
-	s.pass(10 * time.Second)
-	giveBack()
+	s.sleep(10 * time.Second)
+	restoreVerbs()
 	s.ends("a", "TaskRunCancelled")
-	s.gone("a-pod")
-	s.recovered()
+	s.awaitPodDeleted("a-pod")
+	s.checkRecovery()
 }
 
-// revocable gives the controller a token that is void when a Secret is deleted.
-func (s *stage) revocable() (revoke func()) {
+// revocable gives the controller a token that is bound to a Secret. The returned function revokes the token by
+// deleting the Secret.
+func (s *testEnv) revocable() (revoke func()) {
 	s.t.Helper()
 	secret, err := s.cluster.core.Secrets(s.ns).Create(s.ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "token"}}, metav1.CreateOptions{})
 	s.must(err)
@@ -155,41 +158,42 @@ func (s *stage) revocable() (revoke func()) {
 	}
 }
 
-// tokenRotated: the file has another token before the first one is void, as the
-// kubelet sees to. Nobody may notice.
-func tokenRotated(s *stage) {
+// tokenRotated replaces the token file before the old token becomes invalid, as the kubelet does. The controller
+// must keep working without a restart.
+func tokenRotated(s *testEnv) {
 	revoke := s.revocable()
 	s.start()
 	s.create("a", slow(100))
-	s.steps("a")
+	s.awaitRunning("a")
 	s.giveToken(s.replica, nil)
-	s.pass(70 * time.Second) // client-go reads the file once a minute
+	s.sleep(70 * time.Second) // client-go reads the file once a minute
 	revoke()
-	s.pass(12 * time.Second) // the server remembers for 10 s that a token was good
+	s.sleep(12 * time.Second) // the API server caches successful authentication for 10 s
 	from := time.Now()
 	s.create("b", quick)
 	s.succeeds("a")
 	s.succeeds("b")
-	s.proxy.Reset() // watches go on with what they began with
-	s.again(from, patience, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
-	s.recovered()
+	s.proxy.Reset() // force the watches to authenticate again
+	s.awaitRequest(from, waitLimit, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
+	s.checkRecovery()
 }
 
-// tokenRevoked: the Lease is lost over it, and no process can begin.
-func tokenRevoked(s *stage) {
+// tokenRevoked revokes the controller's token and replaces it only later. In between, the controller loses its
+// Lease and cannot start.
+func tokenRevoked(s *testEnv) {
 	revoke := s.revocable()
-	s.exits = 1000
+	s.allowedExits = 1000
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
 	revoke()
 	from := time.Now()
 	s.proxy.Reset()
 	s.create("b", quick)
-	s.answered(from, 401) // the server remembers for 10 s that the token was good
-	s.pass(20 * time.Second)
+	s.awaitStatusCode(from, 401) // the API server caches successful authentication for 10 s
+	s.sleep(20 * time.Second)
 	s.giveToken(s.replica, nil)
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }

@@ -19,34 +19,34 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// A replica is a controller's process behind a proxy of its own. Like a kubelet,
-// its keeper starts it again when it has ended.
+// A replica is a controller with its own fault proxy. Its process is restarted when it exits, as a kubelet would
+// restart a container.
 type replica struct {
 	name    string
 	proxy   *faultproxy.Proxy
 	metrics string // host:port
 	kubecfg string
-	token   string // file
-	log     string // file
+	token   string // path of the token file
+	log     string // path of the log file
 	command func() *exec.Cmd
 
-	mu    sync.Mutex
-	lives []*life
-	held  chan struct{} // closed, but between hold and resume
+	mu      sync.Mutex
+	history []*process
+	held    chan struct{} // blocks restarts between hold and resume; closed otherwise
 }
 
-// A life is one process of a replica.
-type life struct {
-	cmd    *exec.Cmd
-	began  time.Time
-	told   bool          // it was sent a signal that ends it
-	dead   chan struct{} // closed when it is
-	ended  time.Time
-	reason string // how it ended
-	code   int    // its exit code; -1 for a signal
+// A process is one execution of a replica's controller binary.
+type process struct {
+	cmd       *exec.Cmd
+	began     time.Time
+	signalled bool          // the test sent SIGKILL or SIGTERM
+	dead      chan struct{} // closed when the process has exited
+	ended     time.Time
+	reason    string // the exit status as text
+	code      int    // the exit code, or -1 if a signal killed the process
 }
 
-func (l *life) over() bool {
+func (l *process) over() bool {
 	select {
 	case <-l.dead:
 		return true
@@ -55,8 +55,8 @@ func (l *life) over() bool {
 	}
 }
 
-// keep runs the replica's processes until ctx ends, one after the other.
-func (r *replica) keep(ctx context.Context) error {
+// supervise runs the controller and restarts it whenever it exits, until ctx is cancelled.
+func (r *replica) supervise(ctx context.Context) error {
 	for ctx.Err() == nil {
 		l, err := r.start()
 		if err != nil {
@@ -85,13 +85,13 @@ func (r *replica) keep(ctx context.Context) error {
 	return nil
 }
 
-func (r *replica) start() (*life, error) {
+func (r *replica) start() (*process, error) {
 	log, err := os.OpenFile(r.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close()
-	l := &life{cmd: r.command(), began: time.Now(), dead: make(chan struct{})}
+	l := &process{cmd: r.command(), began: time.Now(), dead: make(chan struct{})}
 	if l.cmd.Stderr == nil {
 		l.cmd.Stderr = log
 	}
@@ -100,7 +100,7 @@ func (r *replica) start() (*life, error) {
 	if err := l.cmd.Start(); err != nil {
 		return nil, err
 	}
-	r.lives = append(r.lives, l)
+	r.history = append(r.history, l)
 	return l, nil
 }
 
@@ -111,7 +111,7 @@ func reasonOf(err error) string {
 	return err.Error()
 }
 
-// hold has no further process started until resume.
+// hold prevents restarts of the controller until resume is called.
 func (r *replica) hold() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -120,40 +120,40 @@ func (r *replica) hold() {
 
 func (r *replica) resume() { close(r.held) }
 
-// now is the process that runs, or the last one that did.
-func (r *replica) now() *life {
+// current returns the most recently started process, which may have exited.
+func (r *replica) current() *process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.lives) == 0 {
+	if len(r.history) == 0 {
 		return nil
 	}
-	return r.lives[len(r.lives)-1]
+	return r.history[len(r.history)-1]
 }
 
-// signal sends it to the process that runs now. A kill is waited for.
+// signal signals the running controller process. After SIGKILL, it waits for the process to exit.
 func (r *replica) signal(s syscall.Signal) {
-	l := r.now()
+	l := r.current()
 	if l == nil || l.over() {
 		return
 	}
 	r.mu.Lock()
-	l.told = l.told || s == syscall.SIGKILL || s == syscall.SIGTERM
+	l.signalled = l.signalled || s == syscall.SIGKILL || s == syscall.SIGTERM
 	r.mu.Unlock()
-	l.cmd.Process.Signal(s) //nolint:errcheck // it may just have ended
+	l.cmd.Process.Signal(s) //nolint:errcheck // the process may have just exited
 	if s == syscall.SIGKILL {
 		select {
 		case <-l.dead:
-		case <-time.After(10 * time.Second): // it is on its way
+		case <-time.After(10 * time.Second):
 		}
 	}
 }
 
-// deaths are the processes that have ended though nobody told them to.
-func (r *replica) deaths() (all []*life) {
+// unexpectedExits returns the processes that exited without a SIGKILL or SIGTERM from the test.
+func (r *replica) unexpectedExits() (all []*process) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, l := range r.lives {
-		if !l.ended.IsZero() && !l.told {
+	for _, l := range r.history {
+		if !l.ended.IsZero() && !l.signalled {
 			all = append(all, l)
 		}
 	}
@@ -179,7 +179,7 @@ func (r *replica) get(ctx context.Context, path string) (int, string) {
 	return resp.StatusCode, string(text)
 }
 
-// newReplica makes one; nothing runs yet.
+// newReplica prepares a replica's proxy, kubeconfig and command, but starts nothing.
 func newReplica(c *cluster, dir, ns, name string) (*replica, error) {
 	r := &replica{
 		name: name, kubecfg: filepath.Join(dir, name+".kubeconfig"), token: filepath.Join(dir, name+".token"),
@@ -213,7 +213,7 @@ current-context: c
 		cmd := exec.Command(c.program,
 			"--kubeconfig="+r.kubecfg, "--namespace="+ns, "--managed-by="+ns, "--pod-name="+ns+"-"+name,
 			"--entrypoint-image="+c.image, "--bind-address="+r.metrics, "--webhook-bind-address=", "--v=4")
-		cmd.Env = []string{} // none of ours
+		cmd.Env = []string{} // do not inherit the test's environment
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		return cmd
 	}

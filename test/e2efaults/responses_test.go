@@ -13,10 +13,10 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// answers: a server that answers, and not as it should.
-func answers() []scenario {
+// responses returns the scenarios in which the API server returns errors or responds slowly.
+func responses() []scenario {
 	storm := func(name string, e *apierrors.StatusError) scenario {
-		return scenario{name: name, numbers: []int{6}, try: stormOf(e)}
+		return scenario{name: name, numbers: []int{6}, try: errorBurst(e)}
 	}
 	var all []scenario
 	for _, a := range []struct {
@@ -41,61 +41,63 @@ func answers() []scenario {
 	)
 }
 
-// stormOf has everything but the Lease refused for 20 s, also new watches, and the
-// present ones end. Runs are created just before and in it; none may end for it.
-func stormOf(e *apierrors.StatusError) func(*stage) {
-	return func(s *stage) {
+// errorBurst drops the open watches and fails all requests except those for Leases for 20 s. Runs created before
+// and during the outage must still succeed.
+func errorBurst(e *apierrors.StatusError) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		s.create("before", midway)
-		s.steps("before")
-		over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Filter: butLeases}, Verdict: apiserver.Verdict{Fault: "storm", Reject: e}})
+		s.create("before", sleep15s)
+		s.awaitRunning("before")
+		endFaults := s.plan(faultproxy.Fault{On: faultproxy.Selector{Filter: butLeases}, Verdict: apiserver.Verdict{Fault: "storm", Reject: e}})
 		from := time.Now()
 		s.proxy.Reset()
 		s.create("amidst", quick)
-		s.pass(20 * time.Second)
-		s.calm(from)
-		over()
+		s.sleep(20 * time.Second)
+		s.checkRequestRate(from)
+		endFaults()
 		s.succeeds("before")
 		s.succeeds("amidst")
-		s.recovered()
+		s.checkRecovery()
 	}
 }
 
 func butLeases(r apiserver.Request) bool { return r.Resource != "leases" }
 
-// latencyForAll: a Lease that takes 30 s to be renewed is lost, so the process ends
-// and another one begins; it has to come through when the latency is over.
-func latencyForAll(s *stage) {
-	s.exits = 4
+// latencyForAll delays every request by 30 s, so the controller loses its Lease and restarts. It must recover once
+// the delay ends.
+func latencyForAll(s *testEnv) {
+	s.allowedExits = 4
 	s.start()
-	s.create("a", midway)
-	s.steps("a")
-	over := s.plan(faultproxy.Fault{Verdict: apiserver.Verdict{Fault: "latency of 30 s", RequestDelay: 30 * time.Second}})
+	s.create("a", sleep15s)
+	s.awaitRunning("a")
+	endFaults := s.plan(faultproxy.Fault{Verdict: apiserver.Verdict{Fault: "latency of 30 s", RequestDelay: 30 * time.Second}})
 	s.create("b", quick)
-	s.pass(45 * time.Second)
-	over()
+	s.sleep(45 * time.Second)
+	endFaults()
 	s.succeeds("a")
 	s.succeeds("b")
-	s.recovered()
+	s.checkRecovery()
 }
 
-// latencyForWork: everything but the Lease takes 30 s, for as long as a run lasts.
-func latencyForWork(s *stage) {
+// latencyForWork delays all requests except those for Leases by 30 s. A run must succeed despite the delay.
+func latencyForWork(s *testEnv) {
 	s.start()
-	over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Filter: butLeases}, Verdict: apiserver.Verdict{Fault: "latency of 30 s", RequestDelay: 30 * time.Second}})
+	endFaults := s.plan(faultproxy.Fault{On: faultproxy.Selector{Filter: butLeases},
+		Verdict: apiserver.Verdict{Fault: "latency of 30 s", RequestDelay: 30 * time.Second}})
 	s.create("a", quick)
 	s.succeeds("a")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }
 
-func latencyOfPatches(s *stage) {
+func latencyOfPatches(s *testEnv) {
 	s.start()
-	over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "patch"}, Verdict: apiserver.Verdict{Fault: "latency of 10 s", ResponseDelay: 10 * time.Second}})
+	endFaults := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "patch"},
+		Verdict: apiserver.Verdict{Fault: "latency of 10 s", ResponseDelay: 10 * time.Second}})
 	s.create("a", quick)
 	s.create("b", slow(3))
 	s.succeeds("a")
 	s.succeeds("b")
-	over()
-	s.recovered()
+	endFaults()
+	s.checkRecovery()
 }

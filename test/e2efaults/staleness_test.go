@@ -14,25 +14,26 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// staleness: a process that is started again is shown a resource as it was some
-// writes before its predecessor died: time goes backwards for it.
+// staleness returns the scenarios in which a restarted controller lists a resource at an old resourceVersion, and
+// so does not see the last writes of the previous process.
 func staleness() []scenario {
 	var all []scenario
 	for _, resource := range watched {
 		for _, p := range []simulation.StaleRestart{{Seen: 1, Lost: 3}, {Seen: 2, Lost: 5}, {Seen: 3, Lost: writesOfARun}} {
 			p.Resource = resource
 			all = append(all, scenario{
-				name: fmt.Sprintf("stale-%s-of-write-%d-after-write-%d", resource, p.Seen, p.Lost), numbers: []int{9, 13}, try: stale(p, oneOfATask()), long: true,
+				name: fmt.Sprintf("stale-%s-of-write-%d-after-write-%d", resource, p.Seen, p.Lost), numbers: []int{9, 13},
+				try: stale(p, singleRunOfTask()), long: true,
 			})
 		}
 	}
-	return append(all, scenario{name: "deleted-and-made-again-under-its-name-unseen", numbers: []int{3, 18}, try: madeAgain})
+	return append(all, scenario{name: "deleted-and-made-again-under-its-name-unseen", numbers: []int{3, 18}, try: recreatedUnseen})
 }
 
-func stale(p simulation.StaleRestart, of story) func(*stage) {
-	return func(s *stage) {
+func stale(p simulation.StaleRestart, of workload) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		var seen string // the version of the resource when that write had been done
+		var seen string // the list resourceVersion after write number p.Seen
 		watching := make(chan struct{})
 		go func() {
 			defer close(watching)
@@ -40,20 +41,20 @@ func stale(p simulation.StaleRestart, of story) func(*stage) {
 				seen = s.versionOf(p.Resource)
 			}
 		}()
-		s.hold() // the next process, until the view is frozen
-		over := s.plan(faultproxy.Crash(simulation.Crash{Write: p.Lost, When: apiserver.AfterResponse}))
-		first := s.now()
+		s.hold() // delay the restart until the stale list is set up
+		endFaults := s.plan(faultproxy.Crash(simulation.Crash{Write: p.Lost, When: apiserver.AfterResponse}))
+		first := s.current()
 		of.begin(s)
 		<-watching
-		s.dies(s.replica, first)
+		s.awaitExit(s.replica, first)
 		thaw := s.plan(faultproxy.AsOf(p.Resource, seen)...)
 		s.resume()
-		s.pass(20 * time.Second)
+		s.sleep(20 * time.Second)
 		thaw()
 		s.proxy.Reset()
 		of.end(s)
-		over()
-		s.recovered()
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
@@ -66,8 +67,8 @@ func written(all []faultproxy.Exchange) (n int) {
 	return n
 }
 
-// versionOf is the version of a list of a resource.
-func (s *stage) versionOf(resource string) string {
+// versionOf returns the current list resourceVersion of a resource.
+func (s *testEnv) versionOf(resource string) string {
 	var list metav1.PartialObjectMetadataList
 	raw, err := s.cluster.tekton.Get().AbsPath(s.path(resource)).Param("limit", "1").Do(s.ctx).Raw()
 	if err != nil || json.Unmarshal(raw, &list) != nil {
@@ -76,24 +77,25 @@ func (s *stage) versionOf(resource string) string {
 	return list.ResourceVersion
 }
 
-// madeAgain: while the watch is cut, a run that has ended is deleted, and another
-// one is made under its name. It is another run.
-func madeAgain(s *stage) {
+// recreatedUnseen deletes a completed run and recreates it with the same name while the watches are down. The
+// controller must treat it as a new run.
+func recreatedUnseen(s *testEnv) {
 	s.start()
 	s.create("a", quick)
 	s.succeeds("a")
 	old := s.mustGet("a").UID
-	over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "watch", Filter: butLeases}, Verdict: apiserver.Verdict{Fault: "no watch", Reject: faultproxy.StatusError(503, metav1.StatusReasonServiceUnavailable, "not now")}})
+	endFaults := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "watch", Filter: butLeases},
+		Verdict: apiserver.Verdict{Fault: "no watch", Reject: faultproxy.StatusError(503, metav1.StatusReasonServiceUnavailable, "not now")}})
 	s.proxy.Reset()
 	s.deleteRun("a")
-	s.gone("a-pod")
+	s.awaitPodDeleted("a-pod")
 	s.create("a", fails)
-	s.made["a"] = 2
-	s.pass(2 * time.Second)
-	over()
+	s.podCounts["a"] = 2
+	s.sleep(2 * time.Second)
+	endFaults()
 	s.ends("a", "StepFailed")
 	if now := s.mustGet("a").UID; now == old {
 		s.fatalf("run a is still the old one")
 	}
-	s.recovered()
+	s.checkRecovery()
 }

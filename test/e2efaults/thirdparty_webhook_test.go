@@ -25,25 +25,26 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// A foreign webhook is somebody else's, who has a say in what is written in the
-// stage's namespace. It listens where the API server does: on the node's loopback.
-type foreign struct {
-	stage     *stage
+// A policyWebhook imitates a third-party validating webhook for the scenario's namespace. It listens on the node's
+// loopback interface, where the API server can reach it.
+type policyWebhook struct {
+	testEnv   *testEnv
 	authority *faultproxy.CA
 	address   string
 
 	mu          sync.Mutex
-	says        string // why not; empty: yes
-	waits       time.Duration
+	message     string // the denial message; empty to allow requests
+	delay       time.Duration
 	certificate *tls.Certificate
 }
 
-// foreign makes one that says no to all that the rules are about, and serves it.
-func (s *stage) foreign(says string, rules ...admissionregistrationv1.RuleWithOperations) *foreign {
+// startWebhook starts and registers a webhook. It denies matching requests with message, or allows them if message
+// is empty.
+func (s *testEnv) startWebhook(message string, rules ...admissionregistrationv1.RuleWithOperations) *policyWebhook {
 	s.t.Helper()
 	authority, err := faultproxy.NewCA()
 	s.must(err)
-	f := &foreign{stage: s, authority: authority, address: "127.0.0.1:0", says: says}
+	f := &policyWebhook{testEnv: s, authority: authority, address: "127.0.0.1:0", message: message}
 	f.certify(time.Now().Add(24 * time.Hour))
 	l, err := s.cluster.listen(f.address)
 	s.must(err)
@@ -53,7 +54,7 @@ func (s *stage) foreign(says string, rules ...admissionregistrationv1.RuleWithOp
 	return f
 }
 
-// on is a rule about what is done to a resource of a group.
+// on returns a webhook rule that matches the given operations on a resource.
 func on(group, resource string, does ...admissionregistrationv1.OperationType) admissionregistrationv1.RuleWithOperations {
 	return admissionregistrationv1.RuleWithOperations{
 		Operations: does,
@@ -61,10 +62,9 @@ func on(group, resource string, does ...admissionregistrationv1.OperationType) a
 	}
 }
 
-// register tells the API server, and waits until it asks. It gives the webhook two
-// seconds, and takes no answer for a no.
-func (f *foreign) register(rules []admissionregistrationv1.RuleWithOperations) {
-	s := f.stage
+// register creates the ValidatingWebhookConfiguration, with a 2 s timeout and failurePolicy Fail.
+func (f *policyWebhook) register(rules []admissionregistrationv1.RuleWithOperations) {
+	s := f.testEnv
 	s.t.Helper()
 	url, none, fail, seconds := "https://"+f.address, admissionregistrationv1.SideEffectClassNone, admissionregistrationv1.Fail, int32(2)
 	hooks := s.cluster.hooks.ValidatingWebhookConfigurations()
@@ -83,17 +83,17 @@ func (f *foreign) register(rules []admissionregistrationv1.RuleWithOperations) {
 			s.t.Logf("cleaning up: %v", err)
 		}
 	})
-	s.pass(2 * time.Second) // the server hears of it by a watch
+	s.sleep(2 * time.Second) // wait for the API server to load the configuration
 }
 
-// believes has the API server believe another authority than the webhook's.
-func (f *foreign) believes(authority *faultproxy.CA) {
-	f.stage.t.Helper()
+// setCABundle sets the CA that the API server trusts for this webhook.
+func (f *policyWebhook) setCABundle(authority *faultproxy.CA) {
+	f.testEnv.t.Helper()
 	f.configure(func(c *admissionregistrationv1.WebhookClientConfig) { c.CABundle = authority.PEM() })
 }
 
-func (f *foreign) configure(change func(*admissionregistrationv1.WebhookClientConfig)) {
-	s := f.stage
+func (f *policyWebhook) configure(change func(*admissionregistrationv1.WebhookClientConfig)) {
+	s := f.testEnv
 	s.t.Helper()
 	hooks := s.cluster.hooks.ValidatingWebhookConfigurations()
 	s.eventually("the webhook's configuration to be written", func() bool {
@@ -105,37 +105,37 @@ func (f *foreign) configure(change func(*admissionregistrationv1.WebhookClientCo
 		_, err = hooks.Update(s.ctx, config, metav1.UpdateOptions{})
 		return err == nil
 	})
-	s.pass(2 * time.Second)
+	s.sleep(2 * time.Second)
 }
 
-// moves has the API server ask at another address.
-func (f *foreign) moves(address string) {
-	f.stage.t.Helper()
+// setAddress changes the address at which the API server calls the webhook.
+func (f *policyWebhook) setAddress(address string) {
+	f.testEnv.t.Helper()
 	f.configure(func(c *admissionregistrationv1.WebhookClientConfig) {
 		url := "https://" + address
 		c.URL = &url
 	})
 }
 
-// certify gives it a certificate that is good until then.
-func (f *foreign) certify(until time.Time) {
-	f.stage.t.Helper()
+// certify gives the webhook a serving certificate that expires at until.
+func (f *policyWebhook) certify(until time.Time) {
+	f.testEnv.t.Helper()
 	certificate, err := f.authority.Sign(until)
-	f.stage.must(err)
+	f.testEnv.must(err)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.certificate = certificate
 }
 
-// answers has it say no for a reason, or yes for none, after a wait.
-func (f *foreign) answers(says string, waits time.Duration) {
+// setResponse sets the webhook's denial message and response delay. An empty message allows requests.
+func (f *policyWebhook) setResponse(message string, delay time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.says, f.waits = says, waits
+	f.message, f.delay = message, delay
 }
 
-// serve answers until the stage is over, or what it returns is called.
-func (f *foreign) serve(l net.Listener) (away func()) {
+// serve handles admission requests until the scenario ends or the returned function is called.
+func (f *policyWebhook) serve(l net.Listener) (away func()) {
 	server := &http.Server{
 		Handler: http.HandlerFunc(f.review), ReadHeaderTimeout: time.Minute, ErrorLog: log.New(io.Discard, "", 0),
 		TLSConfig: &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -144,16 +144,16 @@ func (f *foreign) serve(l net.Listener) (away func()) {
 			return f.certificate, nil
 		}},
 	}
-	server.SetKeepAlivesEnabled(false)                      // so that each question looks at the certificate
-	f.stage.parts.Go(func() { server.ServeTLS(l, "", "") }) //nolint:errcheck // it is closed
-	away = func() { server.Close() }                        //nolint:errcheck // it is not needed any more
-	context.AfterFunc(f.stage.ctx, away)
+	server.SetKeepAlivesEnabled(false)                        // make the API server verify the certificate on every request
+	f.testEnv.parts.Go(func() { server.ServeTLS(l, "", "") }) //nolint:errcheck // returns ErrServerClosed on shutdown
+	away = func() { server.Close() }                          //nolint:errcheck // shutting down
+	context.AfterFunc(f.testEnv.ctx, away)
 	return away
 }
 
-func (f *foreign) review(w http.ResponseWriter, r *http.Request) {
+func (f *policyWebhook) review(w http.ResponseWriter, r *http.Request) {
 	f.mu.Lock()
-	says, waits := f.says, f.waits
+	message, delay := f.message, f.delay
 	f.mu.Unlock()
 	var review admissionv1.AdmissionReview
 	if err := json.NewDecoder(r.Body).Decode(&review); err != nil || review.Request == nil {
@@ -161,12 +161,12 @@ func (f *foreign) review(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	select {
-	case <-time.After(waits):
+	case <-time.After(delay):
 	case <-r.Context().Done():
 	}
-	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: says == ""}
-	if says != "" {
-		review.Response.Result = &metav1.Status{Message: says, Code: http.StatusForbidden}
+	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: message == ""}
+	if message != "" {
+		review.Response.Result = &metav1.Status{Message: message, Code: http.StatusForbidden}
 	}
 	review.Request = nil
 	answer, err := json.Marshal(review)
@@ -175,12 +175,11 @@ func (f *foreign) review(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	w.Write(answer) //nolint:errcheck // whoever asked may have gone
+	w.Write(answer) //nolint:errcheck // the API server may have timed out
 }
 
-// listen listens in the node's network: a socket stays where it was made. The thread
-// that goes there comes back, and does not end: with it would end the processes that
-// were started from it (Pdeathsig).
+// listen opens a listener in the node's network namespace. The OS thread then switches back instead of exiting,
+// because its exit would kill any controller that it started (Pdeathsig).
 func (c *cluster) listen(address string) (l net.Listener, err error) {
 	node, err := c.pid("node")
 	if err != nil {
@@ -198,11 +197,11 @@ func (c *cluster) listen(address string) (l net.Listener, err error) {
 	}
 	defer here.Close()
 	if err := unix.Setns(int(there.Fd()), unix.CLONE_NEWNET); err != nil {
-		return nil, fmt.Errorf("the node's network: %w", err)
+		return nil, fmt.Errorf("enter the node's network namespace: %w", err)
 	}
 	l, err = net.Listen("tcp", address)
 	if back := unix.Setns(int(here.Fd()), unix.CLONE_NEWNET); back != nil {
-		panic(back) // nobody may go on from here
+		panic(back) // the thread is stuck in the wrong network namespace
 	}
 	runtime.UnlockOSThread()
 	return l, err

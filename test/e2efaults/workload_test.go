@@ -17,47 +17,47 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// A story is what users do while a fault lies in wait, and what has to come of it.
-type story struct {
-	begin func(*stage) // returns soon
-	end   func(*stage)
+// A workload creates runs while a fault is active, and then checks their outcomes.
+type workload struct {
+	begin func(*testEnv) // must not wait for the runs
+	end   func(*testEnv)
 }
 
-// one is a run, which succeeds.
-func one(spec string) story {
-	return story{
-		begin: func(s *stage) { s.t.Helper(); s.create("a", spec) },
-		end:   func(s *stage) { s.t.Helper(); s.succeeds("a") },
+// singleRun returns a workload of one TaskRun that must succeed.
+func singleRun(spec string) workload {
+	return workload{
+		begin: func(s *testEnv) { s.t.Helper(); s.create("a", spec) },
+		end:   func(s *testEnv) { s.t.Helper(); s.succeeds("a") },
 	}
 }
 
-// oneOfATask has its Task made, too.
-func oneOfATask() story {
-	of := one(fromTask)
-	return story{begin: func(s *stage) { s.t.Helper(); s.makeTask(); of.begin(s) }, end: of.end}
+// singleRunOfTask returns a workload that creates a Task and one TaskRun that refers to it.
+func singleRunOfTask() workload {
+	of := singleRun(fromTask)
+	return workload{begin: func(s *testEnv) { s.t.Helper(); s.createTask(); of.begin(s) }, end: of.end}
 }
 
-// deeds are what the users of a workload of the simulation do, at their times, in one
-// namespace.
-func deeds(all []simulation.UserAction) story {
+// fromActions returns a workload that replays a simulation's user actions in one namespace, with their original
+// timing.
+func fromActions(all []simulation.UserAction) workload {
 	var done chan error
-	return story{
-		begin: func(s *stage) {
+	return workload{
+		begin: func(s *testEnv) {
 			done = make(chan error, 1)
 			s.parts.Go(func() {
 				err := s.doAll(all)
 				if done <- err; err != nil && s.ctx.Err() == nil {
 					s.t.Error(err)
-					s.stop() // nobody need wait for what comes of it
+					s.stop() // abort the scenario instead of waiting for a timeout
 				}
 			})
 		},
-		end: func(s *stage) {
+		end: func(s *testEnv) {
 			s.t.Helper()
 			s.must(<-done)
 			for _, d := range all {
 				if d.Verb == "create" && d.Expect.Reason != "" {
-					s.comesTo(d, slices.ContainsFunc(all, func(o simulation.UserAction) bool {
+					s.checkOutcome(d, slices.ContainsFunc(all, func(o simulation.UserAction) bool {
 						return o.Verb != "create" && o.Resource == d.Resource && o.Name == d.Name
 					}))
 				}
@@ -66,10 +66,10 @@ func deeds(all []simulation.UserAction) story {
 	}
 }
 
-func (s *stage) doAll(all []simulation.UserAction) error {
+func (s *testEnv) doAll(all []simulation.UserAction) error {
 	from := time.Now()
 	for _, d := range all {
-		s.pass(time.Until(from.Add(d.At)))
+		s.sleep(time.Until(from.Add(d.At)))
 		if s.ctx.Err() != nil {
 			return s.ctx.Err()
 		}
@@ -80,19 +80,19 @@ func (s *stage) doAll(all []simulation.UserAction) error {
 	return nil
 }
 
-// do does one of them in the stage's namespace, to the program of this stage.
-func (s *stage) do(d simulation.UserAction) error {
+// do performs one user action in the scenario's namespace.
+func (s *testEnv) do(d simulation.UserAction) error {
 	client, path := s.cluster.tekton, s.path(d.Resource)
 	switch d.Verb {
 	case "create":
-		body, err := s.real(d.Body)
+		body, err := s.forCluster(d.Body)
 		if err != nil {
 			return err
 		}
 		s.created[d.Name] = time.Now()
 		return client.Post().AbsPath(path).Body(body).Do(s.ctx).Error()
 	case "update":
-		body, err := s.real(d.Body)
+		body, err := s.forCluster(d.Body)
 		if err != nil {
 			return err
 		}
@@ -102,12 +102,12 @@ func (s *stage) do(d simulation.UserAction) error {
 	case "delete":
 		return client.Delete().AbsPath(path, d.Name).Do(s.ctx).Error()
 	default:
-		return fmt.Errorf("what is it to %s?", d.Verb)
+		return fmt.Errorf("unsupported verb %s", d.Verb)
 	}
 }
 
-// path is where the namespace's objects of a resource are.
-func (s *stage) path(resource string) string {
+// path returns the API path of a resource in the scenario's namespace.
+func (s *testEnv) path(resource string) string {
 	group := "apis/" + crds.Group + "/v1"
 	switch resource {
 	case "pods", "persistentvolumeclaims", "serviceaccounts":
@@ -118,9 +118,9 @@ func (s *stage) path(resource string) string {
 	return fmt.Sprintf("/%s/namespaces/%s/%s", group, s.ns, resource)
 }
 
-// real makes an object of the simulation one for a real server: what the server gives
-// goes, the words of its steps are read by a shell, and it is this program's.
-func (s *stage) real(object []byte) ([]byte, error) {
+// forCluster adapts an object from the simulation to the real cluster. It removes server-set fields, makes the
+// steps run in a shell, and assigns runs to this scenario's controller.
+func (s *testEnv) forCluster(object []byte) ([]byte, error) {
 	var o map[string]any
 	if err := json.Unmarshal(object, &o); err != nil {
 		return nil, err
@@ -132,43 +132,44 @@ func (s *stage) real(object []byte) ([]byte, error) {
 	if o["kind"] == "TaskRun" || o["kind"] == "PipelineRun" {
 		spec["managedBy"] = s.ns
 	}
-	spoken(spec, meta["name"])
+	rewriteSteps(spec, meta["name"])
 	return json.Marshal(o)
 }
 
 //go:embed testdata/words.sh
-var words string
+var stepInterpreter string
 
-// spoken has a shell read the words of every step in an object. The step of a
-// StepAction is taken to have its name.
-func spoken(v, of any) {
+// rewriteSteps replaces each simulated "sim" command with a shell script that interprets the step's arguments. A
+// StepAction's name is used as its step name.
+func rewriteSteps(v, of any) {
 	switch v := v.(type) {
 	case map[string]any:
 		if name, ok := v["name"]; ok {
 			of = name
 		}
 		if command, ok := v["command"].([]any); ok && len(command) == 1 && command[0] == "sim" {
-			v["command"] = []any{"sh", "-c", words, of}
+			v["command"] = []any{"sh", "-c", stepInterpreter, of}
 		}
 		for _, inner := range v {
-			spoken(inner, of)
+			rewriteSteps(inner, of)
 		}
 	case []any:
 		for _, inner := range v {
-			spoken(inner, of)
+			rewriteSteps(inner, of)
 		}
 	}
 }
 
-// comesTo waits for a run's end. What users have changed ends in some way, or is gone.
-func (s *stage) comesTo(d simulation.UserAction, changed bool) {
+// checkOutcome waits for a run to complete with the same reason as in the simulation. If a user action changed the
+// run, it may have any outcome or be deleted.
+func (s *testEnv) checkOutcome(d simulation.UserAction, changed bool) {
 	s.t.Helper()
 	var got struct {
 		metav1.ObjectMeta `json:"metadata"`
 		Status            struct{ Conditions crds.Conditions }
 	}
 	ended := false
-	s.within(patience, d.Resource+" "+d.Name+" to end", func() bool {
+	s.within(waitLimit, d.Resource+" "+d.Name+" to end", func() bool {
 		raw, err := s.cluster.tekton.Get().Namespace(s.ns).Resource(d.Resource).Name(d.Name).Do(s.ctx).Raw()
 		if err != nil || json.Unmarshal(raw, &got) != nil {
 			return changed && err != nil && strings.Contains(err.Error(), "not found")
@@ -184,14 +185,14 @@ func (s *stage) comesTo(d simulation.UserAction, changed bool) {
 		s.fatalf("%s %s ended with %s (%s), and ends with %s in the simulation (I16)", d.Resource, d.Name, c.Reason, c.Message, d.Expect.Reason)
 	}
 	if d.Resource == crds.ResourceTaskRuns {
-		s.made[d.Name] = max(1, d.Expect.Attempts)
+		s.podCounts[d.Name] = max(1, d.Expect.Attempts)
 		return
 	}
-	s.childrenAre(d)
+	s.checkChildren(d)
 }
 
-// childrenAre fails unless each task of a PipelineRun has had its TaskRuns (I3).
-func (s *stage) childrenAre(d simulation.UserAction) {
+// checkChildren checks that each task of a PipelineRun has the expected number of TaskRuns (invariant I3).
+func (s *testEnv) checkChildren(d simulation.UserAction) {
 	s.t.Helper()
 	var list struct{ Items []crds.TaskRun }
 	s.must(s.list(&list))

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// writes: the answer to one is lost, or the write itself is.
+// writes returns the scenarios in which a write request or its response is lost, or the write conflicts.
 func writes() []scenario {
 	lost := apiserver.Verdict{Fault: "connection breaks after the server acted", Lose: apiserver.BeforeResponse}
 	never := apiserver.Verdict{Fault: "connection breaks before the server acts", Lose: apiserver.BeforeActing}
@@ -36,42 +36,43 @@ func writes() []scenario {
 	}
 }
 
-// atWrite has one run of a Task be done with a fault at one of its writes.
-func atWrite(on faultproxy.Selector, v apiserver.Verdict) func(*stage) {
-	return func(s *stage) {
+// atWrite injects a fault into one of the writes for a TaskRun, which must still succeed.
+func atWrite(on faultproxy.Selector, v apiserver.Verdict) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		s.makeTask()
+		s.createTask()
 		if on.From == 0 && on.To == 0 {
 			on = on.Nth(1)
 		}
-		over := s.plan(faultproxy.Fault{On: on, Verdict: v})
+		endFaults := s.plan(faultproxy.Fault{On: on, Verdict: v})
 		s.create("a", fromTask)
 		s.succeeds("a")
-		s.happens(v.Fault)
-		over()
-		s.recovered()
+		s.awaitFault(v.Fault)
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-// deletingLost: a run that is cancelled has its pod deleted.
-func deletingLost(v apiserver.Verdict) func(*stage) {
-	return func(s *stage) {
+// deletingLost cancels a run and injects a fault into the request that deletes its pod. The pod must still be
+// deleted.
+func deletingLost(v apiserver.Verdict) func(*testEnv) {
+	return func(s *testEnv) {
 		s.start()
-		over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "delete", Resource: "pods"}.Nth(1), Verdict: v})
+		endFaults := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "delete", Resource: "pods"}.Nth(1), Verdict: v})
 		s.create("a", slow(600))
-		s.steps("a")
+		s.awaitRunning("a")
 		s.must(s.patch("a", `{"spec":{"status":"TaskRunCancelled"}}`))
 		s.ends("a", "TaskRunCancelled")
-		s.happens(v.Fault)
-		s.gone("a-pod")
-		over()
-		s.recovered()
+		s.awaitFault(v.Fault)
+		s.awaitPodDeleted("a-pod")
+		endFaults()
+		s.checkRecovery()
 	}
 }
 
-// foreignWriter changes the run all the time, so that what we know is mostly old. On
-// a slow machine it is always: then the run is done when he has gone, and soon.
-func foreignWriter(s *stage) {
+// foreignWriter patches a run continuously, so that the controller's writes conflict. On a slow machine they all
+// do, so the run only has to complete soon after the patching stops.
+func foreignWriter(s *testEnv) {
 	s.start()
 	s.create("a", slow(3))
 	stop, stopped := make(chan struct{}), make(chan struct{})
@@ -79,10 +80,10 @@ func foreignWriter(s *stage) {
 		defer close(stopped)
 		s.annotate("a", stop)
 	}()
-	s.pass(30 * time.Second)
+	s.sleep(30 * time.Second)
 	close(stop)
 	<-stopped
-	s.within(time.Minute, "the run to end after the foreign writer has gone", func() bool {
+	s.within(time.Minute, "the run to complete after the competing writer has stopped", func() bool {
 		_, over := reason(s.mustGet("a"))
 		return over
 	})
@@ -91,5 +92,5 @@ func foreignWriter(s *stage) {
 	if patches > 60 {
 		s.fatalf("the run took %d patches", patches)
 	}
-	s.recovered()
+	s.checkRecovery()
 }

@@ -45,7 +45,7 @@ func taskRuns() schema.GroupVersionResource {
 const controller = "system:serviceaccount:tekton-pipelines:millrace-controller"
 
 func main() {
-	n := flag.Int("n", 20, "how often each is measured")
+	n := flag.Int("n", 20, "number of samples of each variant")
 	image := flag.String("image", "busybox", "image of the step and of the pod")
 	log := flag.String("audit", "", "the API server's audit log, to count the controller's calls")
 	flag.Parse()
@@ -79,7 +79,7 @@ func run(n int, image, log string) error {
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
 		clientcmd.NewDefaultClientConfigLoadingRules(), nil).ClientConfig()
 	if err != nil {
-		return fmt.Errorf("no cluster to measure on: %w (set KUBECONFIG)", err)
+		return fmt.Errorf("load kubeconfig: %w (set KUBECONFIG)", err)
 	}
 	config.QPS = -1
 	client, err := dynamic.NewForConfig(config)
@@ -88,9 +88,9 @@ func run(n int, image, log string) error {
 	}
 	ns, err := client.Resource(namespaces()).Create(ctx, object("v1", "Namespace", "bench-", nil), metav1.CreateOptions{})
 	if err != nil {
-		return fmt.Errorf("making a namespace: %w", err)
+		return fmt.Errorf("create a namespace: %w", err)
 	}
-	defer client.Resource(namespaces()).Delete(context.WithoutCancel(ctx), ns.GetName(), metav1.DeleteOptions{}) //nolint:errcheck // the cluster is a test's
+	defer client.Resource(namespaces()).Delete(context.WithoutCancel(ctx), ns.GetName(), metav1.DeleteOptions{}) //nolint:errcheck // best-effort cleanup
 	all := contenders()
 	if err := measure(ctx, client, ns.GetName(), image, n, all); err != nil {
 		return err
@@ -102,8 +102,8 @@ func run(n int, image, log string) error {
 	return reportCalls(log, ns.GetName(), 2*(n+1))
 }
 
-// measure takes turns, so that what else the machine does hits all alike. The
-// first turn is not counted: it pulls images and warms caches.
+// measure alternates between the contenders, so that background load affects them equally. It discards the first
+// round, which pulls images and warms caches.
 func measure(ctx context.Context, client dynamic.Interface, ns, image string, n int, all []*contender) error {
 	for turn := range n + 1 {
 		for _, c := range all {
@@ -145,7 +145,7 @@ func once(ctx context.Context, client dynamic.ResourceInterface, c *contender, i
 			return time.Since(start), err
 		}
 	}
-	return 0, errors.New("the watch ended before the end")
+	return 0, errors.New("the watch closed before the object completed")
 }
 
 func object(apiVersion, kind, prefix string, spec map[string]any) *unstructured.Unstructured {
@@ -167,9 +167,8 @@ func taskRun(what map[string]any) func(string) map[string]any {
 	}
 }
 
-// command lasts long enough for kubelet to see it run: a container that is gone
-// before its start was noticed is found by the next full look only, which can
-// take a second and has nothing to do with us.
+// command sleeps long enough for the kubelet to see the container running. The kubelet notices an earlier exit
+// only at its next relist, which would add up to a second of noise.
 func command() []any { return []any{"sleep", "0.5"} }
 
 func podDone(o *unstructured.Unstructured) (bool, error) {
@@ -182,8 +181,8 @@ func podDone(o *unstructured.Unstructured) (bool, error) {
 	return false, nil
 }
 
-// containerDone is what a TaskRun is made of: kubelet tells first that the
-// container has ended, and ends the pod up to a second later.
+// containerDone reports whether the pod's container has terminated, which is all that a TaskRun waits for. The
+// kubelet updates the pod's phase up to a second later.
 func containerDone(o *unstructured.Unstructured) (bool, error) {
 	statuses, _, _ := unstructured.NestedSlice(o.Object, "status", "containerStatuses")
 	for _, each := range statuses {

@@ -1,5 +1,5 @@
-// Package library_test uses the stages as another module does: through their exported
-// API only, against an API server, in both wire formats.
+// Package library_test tests the informer pipeline as an external module would use it: through the exported API
+// only, against a simulated API server, in JSON and protobuf.
 package library_test
 
 import (
@@ -118,7 +118,9 @@ func TestIndexesWorkInEveryFormatAndTransform(t *testing.T) {
 		}}
 	}
 	typed := transform.Typed(func(pod *corev1.Pod) { pod.Spec = corev1.PodSpec{} })
-	transforms := map[string]transform.Func{"none": nil, "Default": transform.Default(), "Typed": typed, "Chain": transform.Chain(transform.Default(), typed, typed)}
+	transforms := map[string]transform.Func{
+		"none": nil, "Default": transform.Default(), "Typed": typed, "Chain": transform.Chain(transform.Default(), typed, typed),
+	}
 	for name, i := range informers {
 		for transformName, fn := range transforms {
 			for _, format := range []wire.Format{wire.JSON, wire.Protobuf} {
@@ -138,7 +140,7 @@ func TestIndexesWorkInEveryFormatAndTransform(t *testing.T) {
 	}
 }
 
-func TestImpossibleTransformFailsAtStartup(t *testing.T) {
+func TestJSONOnlyTransformFailsAtStartupWithProtobuf(t *testing.T) {
 	for want, fn := range map[error]transform.Func{
 		wire.ErrPath:        transform.Chain(transform.Default(), transform.Cut(wire.Path{"spec", "containers"})),
 		wire.ErrNoUnmarshal: transform.Typed(func(*map[string]any) {}),

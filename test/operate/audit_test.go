@@ -12,25 +12,25 @@ import (
 	"millrace/internal/testing/audit"
 )
 
-// A witness has what the replicas have had the API server do, by its audit log.
-type witness struct {
-	namespaces []string // of the runs
+// An auditRecorder collects the controller replicas' requests from the API server's audit log.
+type auditRecorder struct {
+	namespaces []string // the namespaces that contain test runs
 
 	mu       sync.Mutex
-	renewals []audit.Request // of the leader's Lease, by whoever holds it
-	writes   []audit.Request // for runs; events are no work
-	asked    []audit.Request // of replicas, through the API server's proxy, by whoever it was
+	renewals []audit.Request // writes to the leader Lease
+	writes   []audit.Request // writes in the test namespaces, excluding Events
+	proxied  []audit.Request // requests that any user sent to a replica through pods/proxy
 }
 
-// newWitness begins to listen, until the test ends.
-func newWitness(t *testing.T, c *cluster, namespaces ...string) *witness {
+// newAuditRecorder follows the audit log until the test ends.
+func newAuditRecorder(t *testing.T, c *cluster, namespaces ...string) *auditRecorder {
 	t.Helper()
-	w := &witness{namespaces: namespaces}
+	w := &auditRecorder{namespaces: namespaces}
 	tail, err := audit.FromNow(c.audit)
 	must(t, err)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 	done := make(chan error, 1)
-	go func() { done <- tail.Follow(ctx, w.hear) }()
+	go func() { done <- tail.Follow(ctx, w.record) }()
 	t.Cleanup(func() {
 		cancel()
 		if err := <-done; err != nil {
@@ -40,15 +40,15 @@ func newWitness(t *testing.T, c *cluster, namespaces ...string) *witness {
 	return w
 }
 
-// unanswered is what the log says of a request whose sender was gone before its answer:
-// it may have been done.
+// unanswered is the status code that the audit log records when a client disconnects before the response. The
+// write may still have been applied.
 const unanswered = 504
 
-func (w *witness) hear(r audit.Request) {
+func (w *auditRecorder) record(r audit.Request) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if r.Resource == "pods/proxy" && r.Namespace == system {
-		w.asked = append(w.asked, r)
+		w.proxied = append(w.proxied, r)
 	}
 	if r.User != controller || (r.Code < 200 || r.Code > 299) && r.Code != unanswered {
 		return
@@ -61,34 +61,33 @@ func (w *witness) hear(r audit.Request) {
 	}
 }
 
-// creations are how often each object of a resource was made in a namespace, by its name.
-// One that was asked for by somebody who was killed before the answer was made then, if
-// nobody had to make it later: there is no other way for it to be there.
-func (w *witness) creations(ns, resource string) map[string]int {
+// creations counts how many times each object was created in a namespace, by name. A create whose sender was
+// killed before the response counts only if no other create of that name succeeded.
+func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	made, unsure := map[string]int{}, map[string]bool{}
+	counts, unsure := map[string]int{}, map[string]bool{}
 	for _, r := range w.writes {
 		switch {
 		case r.Verb != "create" || r.Resource != resource || r.Namespace != ns:
 		case r.Code == unanswered:
 			unsure[r.Name] = true
 		default:
-			made[r.Name]++
+			counts[r.Name]++
 		}
 	}
 	for name := range unsure {
-		made[name] = max(made[name], 1)
+		counts[name] = max(counts[name], 1)
 	}
-	return made
+	return counts
 }
 
-// next is the first renewal of the Lease after that moment, by a replica that may be it,
-// and the first write for a run after that renewal.
-func (w *witness) next(after time.Time, may func(pod string) bool) (renewal, write audit.Request, both bool) {
+// next returns the first Lease renewal after the given time by an eligible replica, and that replica's first write
+// for a run.
+func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	renewal, held := first(w.renewals, after, may)
+	renewal, held := first(w.renewals, after, eligible)
 	if !held {
 		return renewal, write, false
 	}
@@ -96,44 +95,43 @@ func (w *witness) next(after time.Time, may func(pod string) bool) (renewal, wri
 	return renewal, write, both
 }
 
-func first(of []audit.Request, after time.Time, may func(pod string) bool) (found audit.Request, is bool) {
+func first(of []audit.Request, after time.Time, eligible func(pod string) bool) (found audit.Request, is bool) {
 	for _, r := range slices.Backward(of) {
 		switch {
 		case r.Received.Before(after.Add(-time.Minute)):
-			return found, is // the log is in the order of answers: nothing older is of interest
-		case r.Received.After(after) && may(r.Pod) && (!is || r.Received.Before(found.Received)):
+			return found, is // the log is in response order, so earlier entries are also too old
+		case r.Received.After(after) && eligible(r.Pod) && (!is || r.Received.Before(found.Received)):
 			found, is = r, true
 		}
 	}
 	return found, is
 }
 
-// oneAtATime: no replica writes for a run while the Lease is another's.
-func (w *witness) oneAtATime(t *testing.T) {
+// checkOnlyLeaderWrote fails the test if a replica wrote for a run while another replica held the Lease.
+func (w *auditRecorder) checkOnlyLeaderWrote(t *testing.T) {
 	t.Helper()
 	w.mu.Lock()
 	l := leadersOf(w.renewals, w.writes)
 	w.mu.Unlock()
-	for _, each := range l.wrong() {
+	for _, each := range l.problems() {
 		t.Error(each)
 	}
-	sayf("%d writes for runs by the replica that had the Lease, %d by others, %d before it was heard of; it went from one to another %d times", l.held, len(l.others), l.before, max(l.led-1, 0))
+	logf("writes for runs: %d by the leader, %d by other replicas, %d before a leader was seen; %d failovers", l.held, len(l.others), l.before, max(l.led-1, 0))
 }
 
-// handsSince are those of what was written since a moment.
-func (w *witness) handsSince(from time.Time) hands {
+// ownersSince returns the replicas that have written in each namespace since the given time.
+func (w *auditRecorder) ownersSince(from time.Time) ownerHistory {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	before := func(r audit.Request) bool { return r.Received.Before(from) }
-	return handsOf(slices.DeleteFunc(slices.Clone(w.writes), before))
+	return ownersOf(slices.DeleteFunc(slices.Clone(w.writes), before))
 }
 
-// askedSince are the replicas, and their ports, that were asked since a moment, in order:
-// http:NAME:PORT.
-func (w *witness) askedSince(from time.Time) (names []string) {
+// proxiedSince returns the targets of the pods/proxy requests since the given time, in order, as http:POD:PORT.
+func (w *auditRecorder) proxiedSince(from time.Time) (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, r := range w.asked {
+	for _, r := range w.proxied {
 		if !r.Received.Before(from) {
 			names = append(names, r.Name)
 		}

@@ -30,20 +30,20 @@ const (
 	leaderLease = "millrace-controller"
 )
 
-// A cluster is the devcluster that operate.sh has started, as its administrator sees it.
+// A cluster holds admin clients for the devcluster that operate.sh started.
 type cluster struct {
 	core   typedcorev1.CoreV1Interface
 	leases coordination.LeaseInterface
 	tekton rest.Interface
-	audit  string // the API server's log
-	disk   string // what pods see as /tmp/hostpath_pv
+	audit  string // path of the API server's audit log
+	disk   string // the local directory that the node mounts at /tmp/hostpath_pv
 }
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{audit: os.Getenv("AUDIT_LOG"), disk: os.Getenv("DISK")}
 	if os.Getenv("KUBECONFIG") == "" || c.audit == "" || c.disk == "" {
-		t.Fatal("KUBECONFIG, AUDIT_LOG and DISK name the cluster: make e2e-kill and make e2e-install set them")
+		t.Fatal("KUBECONFIG, AUDIT_LOG and DISK must be set; run make e2e-kill or make e2e-install")
 	}
 	rc, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
 	must(t, err)
@@ -67,7 +67,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// namespace makes one, and has it removed in the end, if it is there still.
+// namespace creates a namespace, and deletes it after the test if it still exists.
 func (c *cluster) namespace(t *testing.T, name string) {
 	t.Helper()
 	_, err := c.core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
@@ -81,7 +81,7 @@ func (c *cluster) namespace(t *testing.T, name string) {
 	})
 }
 
-// within asks four times a second whether it is so, and ends the test when the time is up.
+// within polls a condition, and fails the test if it is still false after limit.
 func within(t *testing.T, limit time.Duration, what string, is func() bool) {
 	t.Helper()
 	poll := time.NewTicker(time.Second / 4)
@@ -90,12 +90,12 @@ func within(t *testing.T, limit time.Duration, what string, is func() bool) {
 		select {
 		case <-poll.C:
 		case <-end:
-			t.Fatalf("waited %v in vain for %s", limit, what)
+			t.Fatalf("timed out after %v waiting for %s", limit, what)
 		}
 	}
 }
 
-// load is how many processes of the machine wanted a processor in the last minute.
+// load returns the machine's one-minute load average.
 func load() string {
 	text, err := os.ReadFile("/proc/loadavg")
 	if err != nil {
@@ -105,8 +105,8 @@ func load() string {
 	return one
 }
 
-// number is a setting from the environment.
-func number(t *testing.T, name string, otherwise int) int {
+// envInt reads a positive integer from an environment variable, or returns the default if the variable is unset.
+func envInt(t *testing.T, name string, otherwise int) int {
 	t.Helper()
 	text := os.Getenv(name)
 	if text == "" {
@@ -114,12 +114,12 @@ func number(t *testing.T, name string, otherwise int) int {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		t.Fatalf("%s=%s is no number of at least one", name, text)
+		t.Fatalf("%s=%s must be a positive integer", name, text)
 	}
 	return n
 }
 
-// sayf prints a line of progress.
-func sayf(format string, args ...any) {
+// logf prints a progress message with a timestamp.
+func logf(format string, args ...any) {
 	fmt.Printf("%s  "+format+"\n", append([]any{time.Now().Format("15:04:05")}, args...)...)
 }

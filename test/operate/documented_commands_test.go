@@ -8,51 +8,50 @@ import (
 	"testing"
 )
 
-// A reader has nothing but the pages: each block is typed as it stands there, with names of
-// an image for the placeholders, and crossed off.
-type reader struct {
+// A docRunner runs code blocks from the documentation exactly as written, apart from image placeholders. It tracks
+// which blocks have not been run yet.
+type docRunner struct {
 	t       *testing.T
-	dir     string // a checkout; the pages' commands are run in it
-	tag     string // of its image
+	dir     string // the checkout in which the commands run
+	tag     string // the tag of that checkout's image
 	replace []string
 	left    *[]block
-	applies *int // how often kubectl apply was typed
+	applies *int // counts the kubectl apply commands
 }
 
-// in is the reader with another checkout, and another image's tag.
-func (r reader) in(dir, tag string) reader {
+// in returns a copy of the runner for another checkout and image tag.
+func (r docRunner) in(dir, tag string) docRunner {
 	r.dir, r.tag = dir, tag
 	r.replace = append(slices.Clone(r.replace), "TAG", tag)
 	return r
 }
 
-// take is the next block under a heading that begins so, crossed off, with its
-// placeholders replaced.
-func (r reader) take(page, heading, begins string) string {
+// take returns the next unused code block under a heading that starts with the given prefix, and marks it as used.
+func (r docRunner) take(page, heading, prefix string) string {
 	r.t.Helper()
 	i := slices.IndexFunc(*r.left, func(b block) bool {
-		return b.page == page && b.heading == heading && strings.HasPrefix(b.text, begins)
+		return b.page == page && b.heading == heading && strings.HasPrefix(b.text, prefix)
 	})
 	if i < 0 {
-		r.t.Fatalf("%s has nothing (more) under %q that begins with %q", page, heading, begins)
+		r.t.Fatalf("%s has no unused code block under %q that starts with %q", page, heading, prefix)
 	}
 	text := (*r.left)[i].text
 	*r.left = slices.Delete(*r.left, i, i+1)
 	return text
 }
 
-// words are a block as it is typed.
-func (r reader) words(text string) string { return strings.NewReplacer(r.replace...).Replace(text) }
+// expand replaces placeholders such as REGISTRY and TAG in a code block.
+func (r docRunner) expand(text string) string { return strings.NewReplacer(r.replace...).Replace(text) }
 
-// play types a block, line by line. No apply may draw a warning.
-func (r reader) play(text string) {
+// run executes a code block line by line. A warning from kubectl apply fails the test.
+func (r docRunner) run(text string) {
 	r.t.Helper()
-	for line := range strings.Lines(r.words(text)) {
+	for line := range strings.Lines(r.expand(text)) {
 		line = strings.TrimSpace(line)
-		sayf("$ %s", line)
+		logf("$ %s", line)
 		s := shell(r.t, r.dir, line)
-		if s.err != nil && !(strings.HasPrefix(line, "kubectl diff") && s.code == 1) { // which says that something differs
-			r.t.Fatalf("%s: %v\n%s\n%s", line, s.err, s.out, s.complaints)
+		if s.err != nil && !(strings.HasPrefix(line, "kubectl diff") && s.code == 1) { // kubectl diff exits with 1 if it finds differences
+			r.t.Fatalf("%s: %v\n%s\n%s", line, s.err, s.out, s.stderr)
 		}
 		if strings.HasPrefix(line, "kubectl apply") {
 			*r.applies++

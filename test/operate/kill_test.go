@@ -17,68 +17,68 @@ import (
 	"millrace/internal/testing/cgroup"
 )
 
-// others is how often each other end is tried, after the ten minutes of kill -9.
-const others = 5
+// extraRounds is how many times each of the other failure modes is tested after the SIGKILL phase.
+const extraRounds = 5
 
-// underway is how long a request may be on its way that a process had sent before it was
-// killed. No other process leads so soon: to start a container takes longer.
+// underway is how long a killed leader's last request may take to reach the API server. A new leader cannot appear
+// that fast, because starting a container takes longer.
 const underway = 50 * time.Millisecond
 
-// An end is one way for a leader to go.
-type end struct {
+// A failureMode is a way to stop the leader, with the time limit for the failover.
+type failureMode struct {
 	name  string
 	bound time.Duration
-	// It may come back, and lead again.
+	// back is true if the same pod may restart and become the leader again.
 	back bool
 	do   func(t *testing.T, c *cluster, leader *corev1.Pod)
 }
 
 var (
-	killed = end{"killed, and started again", 20 * time.Second, true, kill}
-	gone   = end{"killed, and its pod is gone", 20 * time.Second, false, vanish}
-	told   = end{"told to stop (SIGTERM)", 5 * time.Second, false, tell}
-	// The time that the kubelet takes to pass it on is not ours to promise.
-	deleted = end{"its pod is deleted", 0, false, remove}
+	killed     = failureMode{"killed, and started again", 20 * time.Second, true, kill}
+	gone       = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete}
+	terminated = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate}
+	// Pod deletion has no time limit, because the delay until SIGTERM depends on the kubelet.
+	deleted = failureMode{"its pod is deleted", 0, false, remove}
 )
 
-// process is that of a leader.
+// process returns the PID of the controller in the leader's pod.
 func process(t *testing.T, leader *corev1.Pod) int {
 	t.Helper()
 	pids, err := cgroup.Find(string(leader.UID), "millrace")
 	if err != nil || len(pids) != 1 {
-		t.Fatalf("%s has the Lease, and these processes: %v, %v", leader.Name, pids, err)
+		t.Fatalf("want one controller process in the leader %s, got %v, %v", leader.Name, pids, err)
 	}
 	return pids[0]
 }
 
-// kill ends the leader's process, which the kubelet starts again.
+// kill sends SIGKILL to the leader's process, which the kubelet then restarts.
 func kill(t *testing.T, _ *cluster, leader *corev1.Pod) {
 	t.Helper()
 	must(t, syscall.Kill(process(t, leader), syscall.SIGKILL))
 }
 
-// vanish ends it so that nothing is started again under its name, as with its node.
-func vanish(t *testing.T, c *cluster, leader *corev1.Pod) {
+// killAndDelete kills the leader and deletes its pod so that it cannot restart, as if its node were lost.
+func killAndDelete(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
 	kill(t, c, leader)
-	c.forget(t, leader)
+	c.forceDelete(t, leader)
 }
 
-// forget deletes a pod without asking its kubelet.
-func (c *cluster) forget(t *testing.T, pod *corev1.Pod) {
+// forceDelete deletes a pod without waiting for the kubelet.
+func (c *cluster) forceDelete(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
 	now := int64(0)
 	must(t, c.core.Pods(system).Delete(t.Context(), pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &now}))
 }
 
-// tell sends the process what the kubelet would send it. When it has ended, its pod goes,
-// so that it is not the next leader itself.
-func tell(t *testing.T, c *cluster, leader *corev1.Pod) {
+// terminate sends SIGTERM to the leader. After the process exits, it deletes the pod so that the same pod cannot
+// become the leader again.
+func terminate(t *testing.T, c *cluster, leader *corev1.Pod) {
 	t.Helper()
 	pid := process(t, leader)
 	must(t, syscall.Kill(pid, syscall.SIGTERM))
 	within(t, time.Minute, leader.Name+" to end", func() bool { return syscall.Kill(pid, 0) != nil })
-	c.forget(t, leader)
+	c.forceDelete(t, leader)
 }
 
 func remove(t *testing.T, c *cluster, leader *corev1.Pod) {
@@ -86,11 +86,11 @@ func remove(t *testing.T, c *cluster, leader *corev1.Pod) {
 	must(t, c.core.Pods(system).Delete(t.Context(), leader.Name, metav1.DeleteOptions{}))
 }
 
-// leader is the pod that has the Lease, once its process runs and, if wanted, every replica
-// is ready.
+// leader waits until the Lease holder has a running process, and returns its pod. With allReady, it also waits for
+// two ready replicas.
 func (c *cluster) leader(t *testing.T, allReady bool) (leader *corev1.Pod) {
 	t.Helper()
-	within(t, 3*time.Minute, "a leader to be ended", func() bool {
+	within(t, 3*time.Minute, "a running leader", func() bool {
 		lease, err := c.leases.Get(t.Context(), leaderLease, metav1.GetOptions{})
 		if err != nil || lease.Spec.HolderIdentity == nil {
 			return false
@@ -127,8 +127,8 @@ func isReady(pod corev1.Pod) bool {
 	return false
 }
 
-// endLeader ends the leader in that way, and waits for the next one's first write.
-func endLeader(t *testing.T, c *cluster, w *witness, how end) (h handover, line string) {
+// endLeader stops the leader, and measures the time until the next leader's first write.
+func endLeader(t *testing.T, c *cluster, w *auditRecorder, how failureMode) (h failover, line string) {
 	t.Helper()
 	leader := c.leader(t, !how.back)
 	at := time.Now()
@@ -136,13 +136,13 @@ func endLeader(t *testing.T, c *cluster, w *witness, how end) (h handover, line 
 	if how.back {
 		at = time.Now()
 	}
-	may := func(pod string) bool { return how.back || pod != leader.Name }
+	eligible := func(pod string) bool { return how.back || pod != leader.Name }
 	within(t, 2*time.Minute, "another leader's first write, after "+leader.Name+" was "+how.name, func() bool {
-		renewal, write, both := w.next(at.Add(underway), may)
+		renewal, write, both := w.next(at.Add(underway), eligible)
 		if !both {
 			return false
 		}
-		h = handover{how: how.name, bound: how.bound, lease: renewal.Received.Sub(at), write: write.Received.Sub(at)}
+		h = failover{how: how.name, bound: how.bound, lease: renewal.Received.Sub(at), write: write.Received.Sub(at)}
 		next := renewal.Pod
 		if next == leader.Name {
 			next = "itself"
@@ -153,42 +153,42 @@ func endLeader(t *testing.T, c *cluster, w *witness, how end) (h handover, line 
 	return h, line
 }
 
-// Leaders are killed every EVERY (20 s) for MINUTES (10) under RUNS (50) at a time, and
-// then end in other ways. Every run is done once, and each leader is followed soon.
-func TestLeadersEndAndEveryRunIsDoneOnce(t *testing.T) {
+// The test keeps $RUNS runs in flight, kills the leader at intervals of $EVERY for $MINUTES minutes, and then
+// tries the other failure modes. Each failover must meet its time limit.
+func TestRunsExecuteExactlyOnceAcrossLeaderFailovers(t *testing.T) {
 	c := newCluster(t)
 	every, err := time.ParseDuration(orElse(os.Getenv("EVERY"), "20s"))
 	must(t, err)
-	minutes, runs := number(t, "MINUTES", 10), number(t, "RUNS", 50)
-	made := newWitness(t, c, "kill")
-	w := newWork(t, c, "kill", runs)
-	enough := begin(t, w)
+	minutes, runs := envInt(t, "MINUTES", 10), envInt(t, "RUNS", 50)
+	audited := newAuditRecorder(t, c, "kill")
+	w := newWorkload(t, c, "kill", runs)
+	drain := begin(t, w)
 	within(t, patience, "the first runs to end", func() bool { return w.ended() >= 3 })
 
-	var all []handover
+	var all []failover
 	n := 0
-	ended := func(how end) {
+	ended := func(how failureMode) {
 		t.Helper()
 		must(t, w.failed())
-		h, line := endLeader(t, c, made, how)
+		h, line := endLeader(t, c, audited, how)
 		n++
 		all = append(all, h)
-		sayf("%3d  %s; %d in flight, %d ended, load %s", n, line, w.inFlight(), w.ended(), load())
+		logf("%3d  %s; %d in flight, %d ended, load %s", n, line, w.inFlight(), w.ended(), load())
 	}
 	kills := time.NewTicker(every)
 	defer kills.Stop()
 	for until := time.Now().Add(time.Duration(minutes) * time.Minute); time.Now().Before(until); <-kills.C {
 		ended(killed)
 	}
-	for range others {
+	for range extraRounds {
 		ended(gone)
-		ended(told)
+		ended(terminated)
 		ended(deleted)
 	}
-	sayf("no more runs are begun; %d are in flight", w.inFlight())
-	enough()
-	w.wereDoneOnce(t, made)
-	made.oneAtATime(t)
+	logf("waiting for the last %d runs", w.inFlight())
+	drain()
+	w.checkExactlyOnce(t, audited)
+	audited.checkOnlyLeaderWrote(t)
 	fmt.Printf("\n%s\n%d runs at a time, kill -9 every %v for %d minutes, on %d processors with a load of %s in the end\n\n",
 		table(all), runs, every, minutes, runtime.NumCPU(), load())
 	for _, h := range all {

@@ -4,34 +4,34 @@ package operate
 
 import "strings"
 
-// runs: an example of the README's is run by somebody who has nothing but the ClusterRole
-// edit in one namespace, while somebody who has view there looks on. Neither may do more.
-func (p *play) runs() {
+// checkUserRoles checks that the built-in edit role lets a user run an example in one namespace, that the view
+// role lets a user watch it, and that neither role allows more.
+func (p *installTest) checkUserRoles() {
 	p.t.Helper()
 	sh(p.t, p.new.dir, `kubectl create namespace try
 		kubectl -n try create rolebinding edits --clusterrole=edit --user=ed
 		kubectl -n try create rolebinding views --clusterrole=view --user=vi`)
-	p.refused("kubectl --as=vi -n try create -f examples/hello.yaml")
-	p.refused("kubectl --as=ed -n default create -f examples/hello.yaml")
+	p.wantForbidden("kubectl --as=vi -n try create -f examples/hello.yaml")
+	p.wantForbidden("kubectl --as=ed -n default create -f examples/hello.yaml")
 	sh(p.t, p.new.dir, "kubectl --as=ed -n try create -f examples/hello.yaml")
-	// It takes a second or two, so both have to watch it.
+	// Wait as both users while the run is still in progress, so that both need the watch permission.
 	const ended = " -n try wait --for=condition=Succeeded taskrun --all --timeout=180s"
 	sh(p.t, p.new.dir, "kubectl --as=vi"+ended+" & kubectl --as=ed"+ended+" && wait $!")
 	if out := sh(p.t, p.new.dir, "kubectl --as=vi -n try get tasks,taskruns -o name"); strings.Count(out, "hello") != 2 {
-		p.t.Errorf("who may view sees of a Task and its run: %q", out)
+		p.t.Errorf("the viewer sees %q, want the Task and its TaskRun", out)
 	}
-	p.refused("kubectl --as=vi -n try annotate task hello seen-by=vi")
-	p.refused("kubectl --as=vi -n try delete taskrun --all")
-	p.refused(`kubectl --as=ed -n try patch "$(kubectl -n try get taskrun -o name)" --subresource=status --type=merge -p '{"status":{"podName":"mine"}}'`)
+	p.wantForbidden("kubectl --as=vi -n try annotate task hello seen-by=vi")
+	p.wantForbidden("kubectl --as=vi -n try delete taskrun --all")
+	p.wantForbidden(`kubectl --as=ed -n try patch "$(kubectl -n try get taskrun -o name)" --subresource=status --type=merge -p '{"status":{"podName":"mine"}}'`)
 	sh(p.t, p.new.dir, "kubectl --as=ed -n try annotate task hello seen-by=ed && kubectl --as=ed -n try delete task,taskrun --all")
-	sayf("who may edit in a namespace has run the example there, who may view has watched it, and neither may do more")
+	logf("the edit and view roles grant the expected permissions")
 	sh(p.t, p.new.dir, "kubectl delete namespace try")
 }
 
-// refused: this may not be done by who does it.
-func (p *play) refused(line string) {
+// wantForbidden checks that a command fails with a Forbidden error.
+func (p *installTest) wantForbidden(line string) {
 	p.t.Helper()
-	if s := shell(p.t, p.new.dir, line); s.err == nil || !strings.Contains(s.complaints, "(Forbidden)") {
-		p.t.Errorf("%s is not forbidden: %v\n%s\n%s", line, s.err, s.out, s.complaints)
+	if s := shell(p.t, p.new.dir, line); s.err == nil || !strings.Contains(s.stderr, "(Forbidden)") {
+		p.t.Errorf("%s is not forbidden: %v\n%s\n%s", line, s.err, s.out, s.stderr)
 	}
 }

@@ -19,18 +19,18 @@ func TestReleaseFilesInstallUpgradeAndUninstall(t *testing.T) {
 	text, err := os.ReadFile("../../" + releasePage)
 	must(t, err)
 	left, applies := blocks(releasePage, string(text)), 0
-	p := &play{t: t, c: newCluster(t)}
+	p := &installTest{t: t, c: newCluster(t)}
 	// The test registry speaks plain HTTP.
-	r := reader{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", p.registry(), "skopeo copy", "skopeo copy --dest-tls-verify=false"}}
+	r := docRunner{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", p.registry(), "skopeo copy", "skopeo copy --dest-tls-verify=false"}}
 
 	p.new = r.in(p.buildRelease("VERSION=1.0.0+abcdef1"), "1.0.0")
-	p.before = p.everything()
-	if s := shell(t, p.new.dir, "kubectl apply -k ."); s.err == nil || !strings.Contains(s.complaints, "image.env") {
-		t.Fatalf("without image.env, kubectl apply must fail and name that file: %v\n%s", s.err, s.complaints)
+	p.before = p.allObjects()
+	if s := shell(t, p.new.dir, "kubectl apply -k ."); s.err == nil || !strings.Contains(s.stderr, "image.env") {
+		t.Fatalf("without image.env, kubectl apply must fail and name that file: %v\n%s", s.err, s.stderr)
 	}
 	install := r.take(releasePage, "Install", "sha256sum")
 	p.installRelease(install, "1.0.0+abcdef1")
-	p.new.play(r.take(releasePage, "Install", "kubectl create"))
+	p.new.run(r.take(releasePage, "Install", "kubectl create"))
 	const succeeded = "kubectl wait --for=condition=Succeeded pipelinerun --all --timeout=300s"
 	sh(t, p.new.dir, succeeded)
 	p.wantOutput(`kubectl get taskruns -o jsonpath='{.items[0].metadata.annotations.pipeline\.tekton\.dev/release}'`, "abcdef1")
@@ -40,34 +40,35 @@ func TestReleaseFilesInstallUpgradeAndUninstall(t *testing.T) {
 	p.wantOutput("grep -c 'image: "+published+"$' release.yaml", "1")
 	p.installRelease(install, "1.1.0+abcdef2")
 
-	p.new.play(r.take(releasePage, "Uninstall", "kubectl -n tekton-pipelines delete deployment"))
+	p.new.run(r.take(releasePage, "Uninstall", "kubectl -n tekton-pipelines delete deployment"))
 	p.wantOutput("kubectl -n tekton-pipelines get deployments,pods,secrets,leases -o name", "")
 	sh(t, p.new.dir, succeeded) // fails if the run is gone
-	p.new.play(r.take(releasePage, "Uninstall", "kubectl delete -f"))
-	p.asBefore("the release is removed")
+	p.new.run(r.take(releasePage, "Uninstall", "kubectl delete -f"))
+	p.checkNoLeftovers("the release is removed")
 	for _, b := range left {
 		t.Errorf("%s, under %q: these commands were not run:\n%s", b.page, b.heading, b.text)
 	}
 }
 
 // buildRelease runs make release with variables, and returns a copy of dist/ outside the checkout.
-func (p *play) buildRelease(variables string) string {
+func (p *installTest) buildRelease(variables string) string {
 	p.t.Helper()
-	sayf("make release %s", variables)
+	logf("make release %s", variables)
 	dir := p.t.TempDir()
 	sh(p.t, filepath.Join(os.Getenv("TREES"), "new", "millrace"), "make release "+variables+" && cp dist/* "+dir)
 	return dir
 }
 
 // installRelease runs the install commands, and checks that every part reports version.
-func (p *play) installRelease(commands, version string) {
+func (p *installTest) installRelease(commands, version string) {
 	p.t.Helper()
 	layout := p.t.TempDir()
-	sh(p.t, p.new.dir, "tar -xf image.tar -C "+layout+" && "+os.Getenv("LOAD_IMAGE")+" "+layout+p.new.words(" REGISTRY/millrace:TAG"))
-	p.new.play(commands)
-	p.pushed()
+	sh(p.t, p.new.dir, "tar -xf image.tar -C "+layout+" && "+os.Getenv("LOAD_IMAGE")+" "+layout+p.new.expand(" REGISTRY/millrace:TAG"))
+	p.new.run(commands)
+	p.checkPushed()
 	const get = "kubectl -n tekton-pipelines get "
-	p.wantOutput(get+`deployment/millrace-controller -o jsonpath='{..image} {.metadata.labels.app\.kubernetes\.io/version}'`, p.new.words("REGISTRY/millrace:TAG TAG"))
+	p.wantOutput(get+`deployment/millrace-controller -o jsonpath='{..image} {.metadata.labels.app\.kubernetes\.io/version}'`,
+		p.new.expand("REGISTRY/millrace:TAG TAG"))
 	p.wantOutput(`skopeo inspect --format '{{index .Labels "org.opencontainers.image.version"}}' oci-archive:image.tar:`+p.new.tag, version)
 	p.wantOutput("tar -xzf millrace_"+p.new.tag+"_linux_*.tar.gz && ./millrace --version | cut -d' ' -f2", version)
 	within(p.t, time.Minute, "pipelines-info to show "+version, func() bool {
@@ -75,7 +76,7 @@ func (p *play) installRelease(commands, version string) {
 	})
 }
 
-func (p *play) wantOutput(line, want string) {
+func (p *installTest) wantOutput(line, want string) {
 	p.t.Helper()
 	if got := sh(p.t, p.new.dir, line); got != want {
 		p.t.Errorf("%s: got %q, want %q", line, got, want)

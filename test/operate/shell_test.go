@@ -11,39 +11,39 @@ import (
 	"time"
 )
 
-// said is what a command has printed.
-type said struct {
-	out, complaints string
-	err             error
-	code            int // with which it has ended
+// A commandResult holds a command's output and exit status.
+type commandResult struct {
+	out, stderr string
+	err         error
+	code        int // the exit code
 }
 
-// shell runs a line in a folder, for ten minutes at most.
-func shell(t *testing.T, dir, line string) said {
+// shell runs a bash command in dir, with a timeout of ten minutes.
+func shell(t *testing.T, dir, line string) commandResult {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", line)
 	cmd.Dir = dir
-	var out, complaints bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &complaints
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	err := cmd.Run()
-	return said{strings.TrimSpace(out.String()), strings.TrimSpace(complaints.String()), err, cmd.ProcessState.ExitCode()}
+	return commandResult{strings.TrimSpace(out.String()), strings.TrimSpace(stderr.String()), err, cmd.ProcessState.ExitCode()}
 }
 
-// sh is shell for what has to succeed.
+// sh runs a bash command and returns its stdout. It fails the test if the command fails.
 func sh(t *testing.T, dir, line string) string {
 	t.Helper()
 	s := shell(t, dir, line)
 	if s.err != nil {
-		t.Fatalf("%s: %v\n%s\n%s", line, s.err, s.out, s.complaints)
+		t.Fatalf("%s: %v\n%s\n%s", line, s.err, s.out, s.stderr)
 	}
 	return s.out
 }
 
-// warnings are the lines in which kubectl passes on what the server warns of.
-func (s said) warnings() (found []string) {
-	for line := range strings.Lines(s.out + "\n" + s.complaints) {
+// warnings returns the API server warnings in kubectl's output.
+func (s commandResult) warnings() (found []string) {
+	for line := range strings.Lines(s.out + "\n" + s.stderr) {
 		if strings.HasPrefix(strings.ToLower(line), "warning") {
 			found = append(found, strings.TrimSpace(line))
 		}

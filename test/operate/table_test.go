@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// A handover is from the end of one leader to the next.
-type handover struct {
+// A failover holds timings that are measured from the moment the leader was stopped.
+type failover struct {
 	how   string
-	bound time.Duration // zero: none is promised
-	lease time.Duration // until the next one has the Lease
-	write time.Duration // until it first writes for a run
+	bound time.Duration // the time limit for the first write; 0 means none
+	lease time.Duration // time until the next leader acquired the Lease
+	write time.Duration // time until the next leader's first write for a run
 }
 
-// bounds are those of the columns in which handovers are counted.
+// bounds are the upper bounds of the failover histogram's buckets.
 var bounds = []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 20 * time.Second}
 
-// table has a line for each way in which a leader ended, in the order in which they came.
-func table(all []handover) string {
+// table formats the failover times, with one row per failure mode in order of first occurrence.
+func table(all []failover) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%-28s %5s   %-15s   %-15s   %s\n", "", "", "has the Lease", "first write", "first writes after")
 	fmt.Fprintf(&text, "%-28s %5s   %7s %7s   %7s %7s ", "the leader", "times", "p50", "max", "p50", "max")
@@ -38,8 +38,8 @@ func table(all []handover) string {
 	return text.String()
 }
 
-// row is that of all handovers of one kind.
-func row(kind handover, all []handover) string {
+// row summarizes the failovers that have the same failure mode as kind.
+func row(kind failover, all []failover) string {
 	var leases, writes []time.Duration
 	counts := make([]int, len(bounds)+1)
 	for _, h := range all {
@@ -74,9 +74,9 @@ func median(of []time.Duration) time.Duration {
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.2fs", d.Seconds()) }
 
-func TestATableHasMedianMaximumAndCounts(t *testing.T) {
+func TestFailoverTableShowsMedianMaximumAndHistogram(t *testing.T) {
 	const s = time.Second
-	got := table([]handover{
+	got := table([]failover{
 		{"killed", 20 * s, 3 * s, 4 * s}, {"killed", 20 * s, 1 * s, 1 * s}, {"killed", 20 * s, 2 * s, 21 * s},
 		{"deleted", 0, s / 2, s * 3 / 4},
 	})

@@ -20,7 +20,7 @@ const strayTask = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {
 
 // holdGatedRuns starts runs that wait for a custom task. The returned function completes the
 // custom tasks, and checks that the next task of each run succeeds at its first attempt.
-func (p *play) holdGatedRuns() (check func()) {
+func (p *installTest) holdGatedRuns() (check func()) {
 	p.t.Helper()
 	const resolverConfig = " -n tekton-pipelines-resolvers configmap cluster-resolver-config"
 	sh(p.t, p.new.dir, "kubectl create"+resolverConfig+" --from-literal=default-kind=task --from-literal=default-namespace=")
@@ -40,12 +40,12 @@ func (p *play) holdGatedRuns() (check func()) {
 			p.wantHeld("get pods -l tekton.dev/pipelineRun="+run+" -o name", "pod/"+run+"-b-pod")
 		}
 		sh(p.t, p.new.dir, "kubectl delete"+resolverConfig)
-		sayf("%d runs that waited for a custom task succeeded", len(runs))
+		logf("%d runs that waited for a custom task succeeded", len(runs))
 	}
 }
 
 // loadStrayBundle gives the cluster's registry a bundle whose Task has an unknown step field.
-func (p *play) loadStrayBundle() {
+func (p *installTest) loadStrayBundle() {
 	p.t.Helper()
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -66,17 +66,17 @@ func (p *play) loadStrayBundle() {
 
 // checkRollbackPreflight checks that the documented command names a run with a limited matrix until
 // the run has completed, and that the run does not deploy.
-func (p *play) checkRollbackPreflight(command string) {
+func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)
 	p.createHeld("rollback-matrix-limit.yaml")
 	p.awaitLog("limited-test-0", "testing")
 	if s := shell(p.t, p.new.dir, command); s.code != 1 || !strings.Contains(s.out, "PipelineRun "+heldNamespace+"/limited\n") {
-		p.t.Errorf("%s: exit code %d, want 1 and the run's name:\n%s%s", command, s.code, s.out, s.complaints)
+		p.t.Errorf("%s: exit code %d, want 1 and the run's name:\n%s%s", command, s.code, s.out, s.stderr)
 	}
 	p.release("limited-test-0")
 	p.awaitReason("limited", "Failed")
 	p.wantHeld("get pipelinerun limited -o jsonpath={.status.childReferences[*].name}", "limited-test-0 limited-test-1 limited-test-2")
 	sh(p.t, p.new.dir, command)
-	sayf("preflight named the limited matrix until its run had completed")
+	logf("preflight named the limited matrix until its run had completed")
 }

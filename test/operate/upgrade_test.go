@@ -19,12 +19,12 @@ const (
 )
 
 // upgradedFrom upgrades an installed older version under load, rolls back, and upgrades again.
-func (p *play) upgradedFrom(old reader, upgrade, preflight string) {
+func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	p.t.Helper()
 	ns := "upgrade-" + old.tag
-	sayf("%s is installed, and has work", old.tag)
-	made := newWitness(p.t, p.c, ns)
-	w := newWork(p.t, p.c, ns, 8)
+	logf("%s is installed; starting runs", old.tag)
+	audited := newAuditRecorder(p.t, p.c, ns)
+	w := newWorkload(p.t, p.c, ns, 8)
 	p.c.namespace(p.t, heldNamespace)
 	checks := []func(){p.holdParamRun(old)}
 	if old.tag != firstRelease {
@@ -33,15 +33,15 @@ func (p *play) upgradedFrom(old reader, upgrade, preflight string) {
 	if old.tag == secondRelease {
 		checks = append(checks, p.holdGatedRuns(), func() { p.checkRollbackPreflight(preflight) })
 	}
-	enough := begin(p.t, w)
+	drain := begin(p.t, w)
 	more := func() {
 		p.t.Helper()
 		n := w.ended() + 8
 		within(p.t, patience, "runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= n })
 	}
 	more()
-	sayf("upgrade, with %d runs in flight", w.inFlight())
-	p.new.play(upgrade)
+	logf("upgrade, with %d runs in flight", w.inFlight())
+	p.new.run(upgrade)
 	within(p.t, patience, "the old controller's pod to be gone", func() bool {
 		return !strings.Contains(sh(p.t, p.new.dir, "kubectl -n tekton-pipelines get pods -o jsonpath={..image}"), ":"+old.tag)
 	})
@@ -49,21 +49,21 @@ func (p *play) upgradedFrom(old reader, upgrade, preflight string) {
 	for _, check := range checks {
 		check()
 	}
-	sayf("and back, with %d runs in flight", w.inFlight())
-	old.play(upgrade)
+	logf("rolling back with %d runs in flight", w.inFlight())
+	old.run(upgrade)
 	more()
-	sayf("and upgrade again, with %d runs in flight", w.inFlight())
-	p.new.play(upgrade)
+	logf("upgrading again with %d runs in flight", w.inFlight())
+	p.new.run(upgrade)
 	more()
-	enough()
-	w.wereDoneOnce(p.t, made)
-	made.oneAtATime(p.t)
+	drain()
+	w.checkExactlyOnce(p.t, audited)
+	audited.checkOnlyLeaderWrote(p.t)
 	sh(p.t, p.new.dir, "kubectl delete namespace "+ns+" "+heldNamespace)
 }
 
 // holdParamRun starts a run with two tasks that use one param. The returned function
 // releases the first task and checks that the second gets the same value.
-func (p *play) holdParamRun(old reader) (check func()) {
+func (p *installTest) holdParamRun(old docRunner) (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-param-default.yaml")
 	p.awaitLog("fly-a", "p=")
@@ -77,13 +77,13 @@ func (p *play) holdParamRun(old reader) (check func()) {
 		p.awaitReason("fly", "Succeeded")
 		p.wantHeld("logs fly-a-pod -c step-s", want)
 		p.wantHeld("logs fly-b-pod -c step-s", want)
-		sayf("both tasks of a run from %s logged %s", old.tag, want)
+		logf("both tasks of a run from %s logged %s", old.tag, want)
 	}
 }
 
 // holdQueuedRun queues a run behind another. The returned function checks that it is
 // still queued, and that it runs when the slot is free.
-func (p *play) holdQueuedRun() (check func()) {
+func (p *installTest) holdQueuedRun() (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-holder.yaml")
 	p.awaitLog("holder-a", "holding")
@@ -95,13 +95,13 @@ func (p *play) holdQueuedRun() (check func()) {
 		p.release("holder-a")
 		p.awaitReason("holder", "Succeeded")
 		p.awaitReason("queued", "Succeeded")
-		sayf("the queued run waited for its slot")
+		logf("the queued run waited for its slot")
 	}
 }
 
 // holdRerun starts a rerun with the older version's CLI. The returned function checks
 // that its last task gets the result of the reused task, which does not run again.
-func (p *play) holdRerun(old reader) (check func()) {
+func (p *installTest) holdRerun(old docRunner) (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-rerun.yaml")
 	p.awaitLog("source-flaky", "trying")
@@ -117,24 +117,24 @@ func (p *play) holdRerun(old reader) (check func()) {
 		p.awaitReason(rerun, "Succeeded")
 		p.wantHeld("logs "+rerun+"-deploy-pod -c step-s", "deploying source-build")
 		p.wantHeld("get taskruns -l tekton.dev/pipelineTask=build -o jsonpath={.items[*].metadata.name}", "source-build")
-		sayf("the rerun completed without repeating its reused task")
+		logf("the rerun completed without repeating its reused task")
 	}
 }
 
 // held runs kubectl in heldNamespace and returns its output.
-func (p *play) held(args string) string {
+func (p *installTest) held(args string) string {
 	p.t.Helper()
 	return sh(p.t, p.new.dir, "kubectl -n "+heldNamespace+" "+args)
 }
 
-func (p *play) wantHeld(args, want string) {
+func (p *installTest) wantHeld(args, want string) {
 	p.t.Helper()
 	if got := p.held(args); got != want {
 		p.t.Errorf("kubectl %s: got %q, want %q", args, got, want)
 	}
 }
 
-func (p *play) createHeld(file string) {
+func (p *installTest) createHeld(file string) {
 	p.t.Helper()
 	dir, err := os.Getwd()
 	must(p.t, err)
@@ -142,7 +142,7 @@ func (p *play) createHeld(file string) {
 	p.held("create -f " + filepath.Join(dir, "testdata", file))
 }
 
-func (p *play) awaitLog(taskRun, text string) {
+func (p *installTest) awaitLog(taskRun, text string) {
 	p.t.Helper()
 	within(p.t, patience, taskRun+" to log "+text, func() bool {
 		time.Sleep(time.Second)
@@ -150,16 +150,16 @@ func (p *play) awaitLog(taskRun, text string) {
 	})
 }
 
-func (p *play) awaitReason(pipelineRun, reason string) {
+func (p *installTest) awaitReason(pipelineRun, reason string) {
 	p.t.Helper()
 	p.held("wait pipelinerun/" + pipelineRun + " --for=jsonpath={.status.conditions[0].reason}=" + reason + " --timeout=5m")
 }
 
 // release lets a waiting step complete. The step can exit before kubectl exec returns,
 // so the caller checks the run instead of kubectl's exit code.
-func (p *play) release(taskRun string) {
+func (p *installTest) release(taskRun string) {
 	p.t.Helper()
 	if s := shell(p.t, p.new.dir, "kubectl -n "+heldNamespace+" exec "+taskRun+"-pod -c step-s -- touch /tmp/go"); s.err != nil {
-		sayf("releasing %s: %v: %s", taskRun, s.err, s.complaints)
+		logf("releasing %s: %v: %s", taskRun, s.err, s.stderr)
 	}
 }

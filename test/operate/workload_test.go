@@ -31,43 +31,44 @@ var (
 )
 
 const (
-	// One run of so many is a PipelineRun, of two tasks.
+	// Every fifth run is a PipelineRun with two tasks. The others are TaskRuns.
 	pipelines = 5
-	// keep is how long a run stays that has ended: what is written to it late, shows.
+	// keep is how long a completed run is kept, so that the test can detect late writes to it.
 	keep = 20 * time.Second
-	// patience is how long runs may take after the last trouble.
+	// patience is how long runs may take to complete after the last disruption.
 	patience = 10 * time.Minute
 )
 
-// work is runs of one namespace: so many in flight at a time. Each is looked at once a
-// second until it is deleted, some time after its end.
-type work struct {
+// A workload keeps a fixed number of runs in flight in one namespace. It checks each run once a second, and
+// deletes it shortly after completion.
+type workload struct {
 	c      *cluster
 	ns     string
-	ledger string // the file on this machine
-	want   int    // in flight
+	ledger string // local path of the file to which every step appends a line
+	want   int    // the number of runs to keep in flight
 
-	mu      sync.Mutex
-	flying  map[string]*job // those that have not ended
-	landed  []*job          // those that have, and are there still
-	all     []*job
-	finally map[string]string // the status with which a run has ended, by resource and name
-	uids    map[string]string // of each pod and run that was ever seen, by resource and name
-	failure error
+	mu          sync.Mutex
+	running     map[string]*job // runs that have not completed
+	completed   []*job          // completed runs that have not been deleted yet
+	all         []*job
+	finalStatus map[string]string // each completed run's final status, by resource/name
+	uids        map[string]string // the UID of every pod and run seen, by resource/name
+	failure     error
 }
 
-// A job is one run that we have made.
+// A job is one TaskRun or PipelineRun that the workload created.
 type job struct {
 	resource, name string
-	taskRuns       []string // that it takes
+	taskRuns       []string // the names of the TaskRuns that the job should have
 	result         string
 	ended          time.Time
 }
 
-func newWork(t *testing.T, c *cluster, ns string, want int) *work {
+func newWorkload(t *testing.T, c *cluster, ns string, want int) *workload {
 	t.Helper()
 	c.namespace(t, ns)
-	w := &work{c: c, ns: ns, want: want, ledger: filepath.Join(c.disk, "ledger", ns), flying: map[string]*job{}, finally: map[string]string{}, uids: map[string]string{}}
+	w := &workload{c: c, ns: ns, want: want, ledger: filepath.Join(c.disk, "ledger", ns),
+		running: map[string]*job{}, finalStatus: map[string]string{}, uids: map[string]string{}}
 	must(t, os.MkdirAll(filepath.Dir(w.ledger), 0o755))
 	must(t, os.WriteFile(w.ledger, nil, 0o644))
 	must(t, w.post(t.Context(), crds.ResourceTasks, taskYAML))
@@ -78,16 +79,16 @@ func newWork(t *testing.T, c *cluster, ns string, want int) *work {
 	return w
 }
 
-// begin has each work done by a goroutine of its own. What it returns tells them to begin
-// no more runs, and waits until all have come to their end and are gone.
-func begin(t *testing.T, all ...*work) (end func()) {
+// begin runs each workload in a goroutine. The returned function stops creating runs, and waits until the existing
+// ones have completed and been deleted.
+func begin(t *testing.T, all ...*workload) (end func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	enough := make(chan struct{})
+	drain := make(chan struct{})
 	var doing sync.WaitGroup
 	for _, w := range all {
 		doing.Go(func() {
-			err := w.run(ctx, enough)
+			err := w.run(ctx, drain)
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			w.failure = err
@@ -96,7 +97,7 @@ func begin(t *testing.T, all ...*work) (end func()) {
 	t.Cleanup(func() { cancel(); doing.Wait() })
 	return func() {
 		t.Helper()
-		close(enough)
+		close(drain)
 		doing.Wait()
 		for _, w := range all {
 			must(t, w.failed())
@@ -104,39 +105,39 @@ func begin(t *testing.T, all ...*work) (end func()) {
 	}
 }
 
-// failed is what has gone wrong so far.
-func (w *work) failed() error {
+// failed returns the error that stopped the workload, if any.
+func (w *workload) failed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.failure
 }
 
-// run keeps runs in flight until enough is closed, and then waits for the last of them.
-func (w *work) run(ctx context.Context, enough <-chan struct{}) error {
+// run keeps runs in flight until drain is closed, and then waits for the remaining ones.
+func (w *workload) run(ctx context.Context, drain <-chan struct{}) error {
 	poll := time.NewTicker(time.Second)
 	defer poll.Stop()
 	var last <-chan time.Time
 	for {
 		select {
-		case <-enough:
-			enough, last = nil, time.After(patience)
+		case <-drain:
+			drain, last = nil, time.After(patience)
 		case <-last:
-			return fmt.Errorf("not ended %v after the last trouble, or not gone: %v", patience, w.names())
+			return fmt.Errorf("runs are still incomplete or not deleted %v after the last disruption: %v", patience, w.names())
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-poll.C:
 		}
-		there, err := w.look(ctx)
+		there, err := w.checkRuns(ctx)
 		if err != nil {
 			return err
 		}
 		if err := w.clear(ctx); err != nil {
 			return err
 		}
-		if enough == nil && there == 0 && w.inFlight() == 0 {
+		if drain == nil && there == 0 && w.inFlight() == 0 {
 			return nil
 		}
-		for enough != nil && w.inFlight() < w.want {
+		for drain != nil && w.inFlight() < w.want {
 			if err := w.start(ctx); err != nil {
 				return err
 			}
@@ -144,7 +145,7 @@ func (w *work) run(ctx context.Context, enough <-chan struct{}) error {
 	}
 }
 
-func (w *work) post(ctx context.Context, resource, text string) error {
+func (w *workload) post(ctx context.Context, resource, text string) error {
 	body, err := yaml.YAMLToJSON([]byte(text))
 	if err != nil {
 		return err
@@ -152,8 +153,8 @@ func (w *work) post(ctx context.Context, resource, text string) error {
 	return w.c.tekton.Post().Namespace(w.ns).Resource(resource).Body(body).Do(ctx).Error()
 }
 
-// start makes the next run.
-func (w *work) start(ctx context.Context) error {
+// start creates the next run.
+func (w *workload) start(ctx context.Context) error {
 	w.mu.Lock()
 	n := len(w.all) + 1
 	w.mu.Unlock()
@@ -165,17 +166,17 @@ func (w *work) start(ctx context.Context) error {
 		text = pipelineRunYAML
 	}
 	if err := w.post(ctx, j.resource, strings.ReplaceAll(text, "NAME", name)); err != nil {
-		return fmt.Errorf("make %s: %w", name, err)
+		return fmt.Errorf("create %s: %w", name, err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.flying[name] = j
+	w.running[name] = j
 	w.all = append(w.all, j)
 	return nil
 }
 
-// seen is what we read of a run.
-type seen struct {
+// observedRun holds the fields of a TaskRun or PipelineRun that the workload checks.
+type observedRun struct {
 	Metadata struct{ Name, UID string }
 	Status   json.RawMessage
 }
@@ -186,14 +187,14 @@ type status struct {
 	RetriesStatus []json.RawMessage
 }
 
-// look sees how each run fares, and says how many there are.
-func (w *work) look(ctx context.Context) (there int, err error) {
+// checkRuns lists and checks the namespace's runs and pods, and returns how many exist.
+func (w *workload) checkRuns(ctx context.Context) (there int, err error) {
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
 		raw, err := w.c.tekton.Get().Namespace(w.ns).Resource(resource).Do(ctx).Raw()
 		if err != nil {
 			return 0, fmt.Errorf("list %s: %w", resource, err)
 		}
-		var list struct{ Items []seen }
+		var list struct{ Items []observedRun }
 		if err := json.Unmarshal(raw, &list); err != nil {
 			return 0, err
 		}
@@ -211,32 +212,33 @@ func (w *work) look(ctx context.Context) (there int, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, pod := range pods.Items {
-		if err := w.isTheFirst("pods/"+pod.Name, string(pod.UID)); err != nil {
+		if err := w.checkNotRecreated("pods/"+pod.Name, string(pod.UID)); err != nil {
 			return 0, err
 		}
 	}
 	return there + len(pods.Items), nil
 }
 
-// isTheFirst: no other object had this name. (Each is there for longer than we look away.)
-func (w *work) isTheFirst(name, uid string) error {
+// checkNotRecreated returns an error if the name was seen earlier with another UID. Objects live longer than the
+// polling interval, so none is missed.
+func (w *workload) checkNotRecreated(name, uid string) error {
 	if first, known := w.uids[name]; known && first != uid {
-		return fmt.Errorf("%s was made twice: %s and %s", name, first, uid)
+		return fmt.Errorf("%s was created twice: %s and %s", name, first, uid)
 	}
 	w.uids[name] = uid
 	return nil
 }
 
-func (w *work) see(resource string, run seen) error {
+func (w *workload) see(resource string, run observedRun) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	name := resource + "/" + run.Metadata.Name
-	if err := w.isTheFirst(name, run.Metadata.UID); err != nil {
+	if err := w.checkNotRecreated(name, run.Metadata.UID); err != nil {
 		return err
 	}
-	if before, ended := w.finally[name]; ended {
+	if before, ended := w.finalStatus[name]; ended {
 		if before != string(run.Status) {
-			return fmt.Errorf("%s was written to after its end:\n%s\n%s", name, before, run.Status)
+			return fmt.Errorf("the status of %s changed after completion:\n%s\n%s", name, before, run.Status)
 		}
 		return nil
 	}
@@ -252,65 +254,65 @@ func (w *work) see(resource string, run seen) error {
 	if c := s.Conditions[0]; c.Reason != "Succeeded" && c.Reason != "Completed" || len(s.RetriesStatus) > 0 {
 		return fmt.Errorf("%s ended with %s: %s", name, c.Reason, run.Status)
 	}
-	w.finally[name] = string(run.Status)
-	j := w.flying[run.Metadata.Name]
+	w.finalStatus[name] = string(run.Status)
+	j := w.running[run.Metadata.Name]
 	if j == nil {
-		return nil // of a PipelineRun, which is looked at itself
+		return nil // a child TaskRun, whose result is checked through its PipelineRun
 	}
 	if len(s.Results) != 1 || s.Results[0].Value != j.result {
-		return fmt.Errorf("%s has other results than %s: %v", name, j.result, s.Results)
+		return fmt.Errorf("%s: want the result %s, got %v", name, j.result, s.Results)
 	}
 	j.ended = time.Now()
-	delete(w.flying, j.name)
-	w.landed = append(w.landed, j)
+	delete(w.running, j.name)
+	w.completed = append(w.completed, j)
 	return nil
 }
 
-// clear deletes what has ended a while ago.
-func (w *work) clear(ctx context.Context) error {
+// clear deletes the completed runs whose retention time has passed.
+func (w *workload) clear(ctx context.Context) error {
 	for {
 		w.mu.Lock()
-		if len(w.landed) == 0 || time.Since(w.landed[0].ended) < keep {
+		if len(w.completed) == 0 || time.Since(w.completed[0].ended) < keep {
 			w.mu.Unlock()
 			return nil
 		}
-		j := w.landed[0]
-		w.landed = w.landed[1:]
+		j := w.completed[0]
+		w.completed = w.completed[1:]
 		w.mu.Unlock()
 		err := w.c.tekton.Delete().Namespace(w.ns).Resource(j.resource).Name(j.name).Do(ctx).Error()
 		if apierrors.IsNotFound(err) {
-			return fmt.Errorf("somebody else has deleted %s", j.name)
+			return fmt.Errorf("%s was deleted unexpectedly", j.name)
 		} else if err != nil {
 			return err
 		}
 	}
 }
 
-func (w *work) inFlight() int {
+func (w *workload) inFlight() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return len(w.flying)
+	return len(w.running)
 }
 
-// ended is how many runs have.
-func (w *work) ended() int {
+// ended returns the number of runs that have completed.
+func (w *workload) ended() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return len(w.all) - len(w.flying)
+	return len(w.all) - len(w.running)
 }
 
-func (w *work) names() (names []string) {
+func (w *workload) names() (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for name := range w.flying {
+	for name := range w.running {
 		names = append(names, name)
 	}
 	return names
 }
 
-// wereDoneOnce holds all runs against the steps' own ledger and the witness: each step
-// has run once, and nothing was made twice, or for nobody.
-func (w *work) wereDoneOnce(t *testing.T, made *witness) {
+// checkExactlyOnce uses the file that the steps write and the audit log to check that each step ran once, and that
+// each pod and child TaskRun was created once.
+func (w *workload) checkExactlyOnce(t *testing.T, audited *auditRecorder) {
 	t.Helper()
 	steps, pods, children := map[string]int{}, map[string]int{}, map[string]int{}
 	for _, j := range w.all {
@@ -328,26 +330,26 @@ func (w *work) wereDoneOnce(t *testing.T, made *witness) {
 	for line := range strings.Lines(string(text)) {
 		done[strings.TrimSuffix(line, "\n")]++
 	}
-	same(t, "steps in the ledger", done, steps)
-	same(t, "pods in the audit log", made.creations(w.ns, "pods"), pods)
-	same(t, "TaskRuns of PipelineRuns in the audit log", made.creations(w.ns, crds.ResourceTaskRuns), children)
-	sayf("%d runs (%d PipelineRuns among them): %d steps, each once; %d pods, each made once", len(w.all), len(children)/2, len(done), len(pods))
+	checkCounts(t, "steps in the ledger", done, steps)
+	checkCounts(t, "pods in the audit log", audited.creations(w.ns, "pods"), pods)
+	checkCounts(t, "TaskRuns of PipelineRuns in the audit log", audited.creations(w.ns, crds.ResourceTaskRuns), children)
+	logf("%d runs (including %d PipelineRuns): %d steps each ran once, %d pods were each created once", len(w.all), len(children)/2, len(done), len(pods))
 }
 
-// same tells of each that is not as often there as wanted.
-func same(t *testing.T, what string, got, want map[string]int) {
+// checkCounts reports every key whose count differs between got and want.
+func checkCounts(t *testing.T, what string, got, want map[string]int) {
 	t.Helper()
 	if len(want) == 0 {
-		t.Errorf("%s: there is nothing to be looked at", what)
+		t.Errorf("%s: no entries are expected, so nothing was checked", what)
 	}
 	for each, n := range want {
 		if got[each] != n {
-			t.Errorf("%s: %s is there %d times, want %d", what, each, got[each], n)
+			t.Errorf("%s: %s occurs %d times, want %d", what, each, got[each], n)
 		}
 	}
 	for each, n := range got {
 		if want[each] == 0 {
-			t.Errorf("%s: nobody has asked for %s (%d times)", what, each, n)
+			t.Errorf("%s: unexpected entry %s (%d times)", what, each, n)
 		}
 	}
 }

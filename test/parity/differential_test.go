@@ -23,7 +23,7 @@ var (
 	firstSeed    = flag.Int("from", 1, "the first seed")
 	seeds        = flag.Int("seeds", 100, "the number of seeds")
 	shrink       = flag.Bool("shrink", true, "shrink each input that differs")
-	onlyPromises = flag.Bool("only-promises", false, "the reference is a release: values may differ, but what succeeded there must succeed")
+	onlyPromises = flag.Bool("only-promises", false, "the reference is an earlier release: values may differ, but runs that succeeded there must succeed")
 	outDir       = flag.String("out", "", "the folder for the inputs that differ, and an expected.json with the reference's outcomes")
 )
 

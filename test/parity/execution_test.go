@@ -35,7 +35,7 @@ var (
 	defaultNamespace = regexp.MustCompile(`namespace:\s*default\b`)
 )
 
-// A cluster runs inputs.
+// A cluster holds the clients of a cluster on which input files are run.
 type cluster struct {
 	*kubernetes.Clientset
 
@@ -65,7 +65,7 @@ func connect(t *testing.T, kubeconfig string) cluster {
 	return cluster{Clientset: client, dynamic: dynamic.NewForConfigOrDie(config), mapper: restmapper.NewDiscoveryRESTMapper(resources), kubeconfig: kubeconfig}
 }
 
-// An execution is one input file in a namespace of its own.
+// An execution is one run of an input file, in its own namespace.
 type execution struct {
 	client    cluster
 	namespace string
@@ -96,7 +96,8 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 		text = withPrestart(t, text)
 	}
 	core := client.CoreV1()
-	// The recorded namespaces had 11 characters too, which matters where names are truncated.
+	// Keep the name 11 characters long, as in the recordings, because its length affects how derived names are
+	// truncated.
 	ns, err := core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity"}}, metav1.CreateOptions{})
 	check(t, err)
 	check(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
@@ -174,7 +175,8 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome describes the runs as last listed. want tells it which slow values are needed.
+// outcome describes the runs as last listed. Values that are slow to collect are included only if want has their
+// keys.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {

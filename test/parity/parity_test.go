@@ -27,9 +27,9 @@ var (
 	only = flag.String("only", "", "run only the files whose path matches this regular expression")
 )
 
-// TestRecordedOutcomes runs each input once, and compares its outcome with expected.json and with
-// what the releases did.
-func TestRecordedOutcomes(t *testing.T) {
+// Each input runs once. Its outcome is compared with expected.json and with the recorded outcomes of earlier
+// releases.
+func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	client := newClient(t)
 	expected, promises := loadExpected(t), map[string][]promise{}
 	if usesRepository() {
@@ -72,7 +72,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 		t.Log(err) // a failure only if the file must be accepted, which is checked below
 	}
 	awaited := e.created
-	if len(want) == 0 { // the file's other runs may wait for a user
+	if len(want) == 0 { // wait only for runs with a recorded outcome to check, because the others may need user action
 		awaited = slices.DeleteFunc(slices.Clone(awaited), func(r createdRun) bool {
 			return !slices.ContainsFunc(promised, func(p promise) bool { return p.run() == r.path })
 		})

@@ -44,7 +44,8 @@ func withPrestart(t *testing.T, text []byte) []byte {
 	return bytes.Join(documents, []byte("\n---\n"))
 }
 
-// checkWaitingPods fails if completed runs leave a waiting pod, and logs how many were adopted.
+// checkWaitingPods fails if an unused prestarted pod remains after the runs complete, and logs how many prestarted
+// pods were used.
 func checkWaitingPods(t *testing.T, pods typedcorev1.PodInterface) {
 	t.Helper()
 	if err := wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {

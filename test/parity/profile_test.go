@@ -27,7 +27,7 @@ func selectedProfile(t *testing.T) differential.Profile {
 	return p
 }
 
-// needsFlags is accepted only while the alpha profile's flags apply.
+// needsFlags is a Task that admission accepts only while the alpha profile's feature flags are set.
 const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
 	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
 

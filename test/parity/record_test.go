@@ -15,8 +15,8 @@ import (
 
 var release = flag.String("release", "", "the commit that is installed on the cluster, for TestRecordRelease and TestUpgradeBetweenTasks")
 
-// TestRecordRelease records the inputs that the installed release's recording lacks, or those
-// that match -only. It drops the inputs that no longer exist.
+// TestRecordRelease runs inputs on the installed release and saves their outcomes. It runs the inputs that match
+// -only, or else those not yet recorded, and removes the records of deleted inputs.
 func TestRecordRelease(t *testing.T) {
 	if *release == "" {
 		t.Skip("run make record-releases")

@@ -80,7 +80,8 @@ func factsOf(values map[string]any) (facts []string) {
 	return append(facts, fmt.Sprint("TaskRuns ", taskRuns))
 }
 
-// A promise is a recorded fact that must stay true.
+// A promise is an outcome recorded on an earlier release, such as "run0 succeeded", that this version must
+// reproduce.
 type promise struct{ release, fact string }
 
 func isPromise(fact string) bool {
@@ -90,8 +91,8 @@ func isPromise(fact string) bool {
 // run returns the path of the run that the file itself creates, such as run0.
 func (p promise) run() string { return p.fact[:strings.IndexAny(p.fact, "/ ")] }
 
-// loadWrong returns the facts that need not stay true, as "FILE: FACT". The file has the lines of a
-// recording, in groups that each end with an indented reason.
+// loadWrong returns the recorded outcomes that were bugs and need not be reproduced, as "FILE: FACT". wrong.txt
+// has the format of a recording, with an indented reason after each group of lines.
 func loadWrong(t *testing.T) map[string]bool {
 	t.Helper()
 	wrong, unexplained := map[string]bool{}, ""
@@ -110,7 +111,7 @@ func loadWrong(t *testing.T) map[string]bool {
 	return wrong
 }
 
-// loadPromises returns the promises of all releases, by input.
+// loadPromises returns the outcomes of earlier releases that this version must reproduce, by input file.
 func loadPromises(t *testing.T) map[string][]promise {
 	t.Helper()
 	promises, wrong := map[string][]promise{}, loadWrong(t)
@@ -126,7 +127,7 @@ func loadPromises(t *testing.T) map[string][]promise {
 	return promises
 }
 
-// brokenPromises describes each promise that an outcome does not keep.
+// brokenPromises describes each regression from the outcomes recorded on earlier releases.
 func brokenPromises(promises []promise, values map[string]any) (problems []string) {
 	for _, p := range promises {
 		path, property, _ := strings.Cut(p.fact, " ")
@@ -149,7 +150,7 @@ func TestEveryInputIsRecordedForEveryRelease(t *testing.T) {
 	}
 }
 
-func TestWrongListsOnlyRecordedPromises(t *testing.T) {
+func TestEveryExemptionMatchesARecordedOutcome(t *testing.T) {
 	unused := loadWrong(t)
 	for _, release := range releases(t) {
 		for file, facts := range loadRecording(t, release) {
@@ -163,7 +164,7 @@ func TestWrongListsOnlyRecordedPromises(t *testing.T) {
 	}
 }
 
-func TestBrokenPromises(t *testing.T) {
+func TestRegressionsFromEarlierReleasesAreDetected(t *testing.T) {
 	before := map[string]any{
 		"run0 succeeded": "True", "run0 retries": 0, "run0/guarded skipped": true,
 		"run1 succeeded": "False", "run1 reason": "Failed", "run1 skipped": []any{"deploy"},

@@ -85,7 +85,8 @@ func TestUpgradeBetweenTasks(t *testing.T) {
 	}
 }
 
-// canPause reports whether a file has only PipelineRuns, which rightly succeeded and can wait.
+// canPause reports whether a file suits the upgrade test: it has only PipelineRuns, they succeeded on the release
+// with no exemption in wrong.txt, and no timeout could expire during the pause.
 func canPause(t *testing.T, file string, facts []string, wrong map[string]bool) bool {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))

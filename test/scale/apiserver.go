@@ -14,7 +14,7 @@ import (
 )
 
 // apiServer returns the process of the devcluster's API server.
-func (s stage) apiServer() (server pid, err error) {
+func (s benchEnv) apiServer() (server pid, err error) {
 	text, err := os.ReadFile(filepath.Join(s.state, "pid", "kube-apiserver"))
 	if err == nil {
 		_, err = fmt.Sscan(string(text), &server)
@@ -22,7 +22,7 @@ func (s stage) apiServer() (server pid, err error) {
 	return server, err
 }
 
-func (s stage) apiServerUsage() (usage, error) {
+func (s benchEnv) apiServerUsage() (usage, error) {
 	server, err := s.apiServer()
 	if err != nil {
 		return usage{}, err
@@ -47,7 +47,7 @@ func (c *cluster) converted(ctx context.Context) error {
 }
 
 // restartAPIServer measures a restart of the API server while the controller runs.
-func (s stage) restartAPIServer(ctx context.Context, p *process, namespace string, m numbers) error {
+func (s benchEnv) restartAPIServer(ctx context.Context, p *process, namespace string, m numbers) error {
 	server, err := s.apiServer()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (s stage) restartAPIServer(ctx context.Context, p *process, namespace strin
 
 // outage measures the API server for a minute without a webhook. The first write in that
 // time cannot be converted, so the API server tries to rebuild its v1beta1 cache.
-func (s stage) outage(ctx context.Context, namespace string, m numbers) error {
+func (s benchEnv) outage(ctx context.Context, namespace string, m numbers) error {
 	before, err := s.apiServerUsage()
 	if err != nil {
 		return err

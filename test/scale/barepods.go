@@ -14,7 +14,7 @@ import (
 )
 
 // floor measures the pods of n TaskRuns, created directly and with no controller.
-func floor(ctx context.Context, s stage, n int) (numbers, error) {
+func floor(ctx context.Context, s benchEnv, n int) (numbers, error) {
 	where := spread("pods")
 	if err := s.namespaces(ctx, where); err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func floor(ctx context.Context, s stage, n int) (numbers, error) {
 }
 
 // samplePod runs one TaskRun and returns its pod's spec, without what the cluster added.
-func (s stage) samplePod(ctx context.Context, namespace string) (spec corev1.PodSpec, err error) {
+func (s benchEnv) samplePod(ctx context.Context, namespace string) (spec corev1.PodSpec, err error) {
 	p, err := s.startShipped(ctx, "pods")
 	if err != nil {
 		return spec, err

@@ -17,21 +17,20 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// cluster is what runs are made on. Its clients send and get JSON as it is.
+// A cluster holds REST clients that exchange raw JSON with the cluster under test.
 type cluster struct {
 	kubeconfig string
 
 	core, tekton rest.Interface
 }
 
-// writers is how many requests are under way at once when many are made: enough for
-// the server to be what is waited for.
+// writers is the number of concurrent create requests. It is high enough to make the API server the bottleneck.
 const writers = 16
 
 func connect() (*cluster, error) {
 	path := os.Getenv("KUBECONFIG")
 	if path == "" {
-		return nil, errors.New("no cluster to measure on: KUBECONFIG is not set")
+		return nil, errors.New("KUBECONFIG is not set; point it at the cluster to measure")
 	}
 	rc, err := clientcmd.BuildConfigFromFlags("", path)
 	if err != nil {
@@ -69,7 +68,7 @@ func clientsOf(rc *rest.Config) (*cluster, error) {
 	return c, nil
 }
 
-// A head is what is read of an object.
+// A head holds the fields of a run or pod that the benchmark reads.
 type head struct {
 	Metadata struct {
 		Namespace       string `json:"namespace"`
@@ -88,7 +87,7 @@ type head struct {
 	} `json:"status"`
 }
 
-// succeeded is how a run has ended: True, False, or Unknown if it has not.
+// succeeded returns the status of a run's Succeeded condition: True, False or Unknown.
 func (h head) succeeded() string {
 	for _, c := range h.Status.Conditions {
 		if c.Type == "Succeeded" {
@@ -98,16 +97,16 @@ func (h head) succeeded() string {
 	return "Unknown"
 }
 
-// create makes an object, and says what the server made of it.
+// create creates an object and decodes the server's response.
 func create(ctx context.Context, client rest.Interface, resource, namespace string, body []byte) (h head, err error) {
-	answer, err := client.Post().Namespace(namespace).Resource(resource).Body(body).Do(ctx).Raw()
+	response, err := client.Post().Namespace(namespace).Resource(resource).Body(body).Do(ctx).Raw()
 	if err != nil {
-		return h, fmt.Errorf("create one of %s: %w", resource, err)
+		return h, fmt.Errorf("create %s: %w", resource, err)
 	}
-	return h, json.Unmarshal(answer, &h)
+	return h, json.Unmarshal(response, &h)
 }
 
-// namespace makes one, and waits for the ServiceAccount that its pods need.
+// namespace creates a namespace, and waits for the default ServiceAccount that its pods need.
 func (c *cluster) namespace(ctx context.Context, name string) error {
 	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": name}})
 	if err != nil {
@@ -140,12 +139,12 @@ func each(ctx context.Context, client rest.Interface, resource, namespace string
 			} `json:"metadata"`
 			Items []head `json:"items"`
 		}
-		answer, err := client.Get().Namespace(namespace).Resource(resource).
+		response, err := client.Get().Namespace(namespace).Resource(resource).
 			Param("limit", "500").Param("continue", next).Do(ctx).Raw()
 		if err != nil {
 			return fmt.Errorf("list %s of %q: %w", resource, namespace, err)
 		}
-		if err := json.Unmarshal(answer, &list); err != nil {
+		if err := json.Unmarshal(response, &list); err != nil {
 			return fmt.Errorf("list %s of %q: %w", resource, namespace, err)
 		}
 		for _, h := range list.Items {
@@ -157,8 +156,8 @@ func each(ctx context.Context, client rest.Interface, resource, namespace string
 	}
 }
 
-// clear deletes the runs of namespaces and their pods, and returns when they have
-// gone: garbage of one part is no load for the next.
+// clear deletes the runs, pods and Events in the namespaces. It waits until the pods are gone, so that the cleanup
+// does not slow down the next scenario.
 func (c *cluster) clear(ctx context.Context, names []string) error {
 	background := []byte(`{"propagationPolicy":"Background"}`)
 	all, ctx := errgroup.WithContext(ctx)
@@ -173,7 +172,7 @@ func (c *cluster) clear(ctx context.Context, names []string) error {
 					return fmt.Errorf("delete %s of %s: %w", each.resource, name, err)
 				}
 			}
-			return poll(ctx, "the end of the pods of "+name, func() (bool, error) {
+			return poll(ctx, "the deletion of the pods in "+name, func() (bool, error) {
 				left := 0
 				err := each(ctx, c.core, "pods", name, func(head) { left++ })
 				return left == 0, err

@@ -11,10 +11,9 @@ import (
 	"time"
 )
 
-// amongCompleted measures what a cluster costs that is full of runs that have ended: a
-// start, the memory once all is quiet, and how soon a new run starts after a crash and
-// after a stop.
-func amongCompleted(ctx context.Context, s stage, n int) (numbers, error) {
+// amongCompleted measures the controller in a cluster with n completed runs: its startup time, its idle memory,
+// and how soon a new run starts after SIGKILL and after SIGTERM.
+func amongCompleted(ctx context.Context, s benchEnv, n int) (numbers, error) {
 	where := spread("completed")
 	if err := prepare(ctx, s, n, where); err != nil {
 		return nil, err
@@ -32,7 +31,7 @@ func amongCompleted(ctx context.Context, s stage, n int) (numbers, error) {
 	if err := s.rest(ctx, p, m); err != nil {
 		return nil, err
 	}
-	for _, c := range []change{
+	for _, c := range []restartCase{
 		{"standby-crash", "completed: a kill -9, beside a standby", "crash", syscall.SIGKILL, true},
 		{"standby-stop", "completed: a stop, beside a standby", "stop", syscall.SIGTERM, true},
 		{"after-crash", "completed: after a kill -9", "crash", syscall.SIGKILL, false},
@@ -40,12 +39,12 @@ func amongCompleted(ctx context.Context, s stage, n int) (numbers, error) {
 	} {
 		began = time.Now()
 		var took time.Duration
-		if p, took, err = s.again(ctx, p, c, where[0]); err != nil {
+		if p, took, err = s.measureRestart(ctx, p, c, where[0]); err != nil {
 			return nil, err
 		}
 		m[c.id] = took.Seconds()
 		s.progress.done(c.step, fmt.Sprintf("a new run has its pod after %.1f s", m[c.id]))
-		if err := s.looked(ctx, p, n); err != nil {
+		if err := s.awaitReconciled(ctx, p, n); err != nil {
 			return nil, err
 		}
 	}
@@ -60,13 +59,13 @@ func amongCompleted(ctx context.Context, s stage, n int) (numbers, error) {
 	return m, s.outage(ctx, where[0], m)
 }
 
-// prepare brings the cluster to n completed runs with their pods. What a former try has
-// left is taken, if it is all.
-func prepare(ctx context.Context, s stage, n int, where []string) error {
+// prepare fills the cluster with n completed runs and their pods. It reuses those of an earlier benchmark if there
+// are enough.
+func prepare(ctx context.Context, s benchEnv, n int, where []string) error {
 	if err := s.namespaces(ctx, where); err != nil {
 		return err
 	}
-	p, err := s.startShipped(ctx, "completed") // for its conversion webhook
+	p, err := s.startShipped(ctx, "completed") // the API server needs the controller's conversion webhook
 	if err != nil {
 		return err
 	}
@@ -99,16 +98,15 @@ func prepare(ctx context.Context, s stage, n int, where []string) error {
 		return err
 	}
 	if found["True"] < n || len(found) != 1 || pods < n {
-		return fmt.Errorf("%d runs were to be there with their pods: there are %d pods, and of runs, by the status of Succeeded, %v", n, pods, found)
+		return fmt.Errorf("want %d succeeded runs with pods, got %d pods and these runs by Succeeded status: %v", n, pods, found)
 	}
 	return nil
 }
 
-// settle measures a start: until the caches are full, and until each run has been
-// looked at.
-func (s stage) settle(ctx context.Context, p *process, began time.Time, n int, m numbers) error {
+// settle measures the time from startup until the caches have synced, and until every run has been reconciled.
+func (s benchEnv) settle(ctx context.Context, p *process, began time.Time, n int, m numbers) error {
 	m["start-ready"] = time.Since(began).Seconds()
-	if err := s.looked(ctx, p, n); err != nil {
+	if err := s.awaitReconciled(ctx, p, n); err != nil {
 		return err
 	}
 	m["start-steady"] = time.Since(began).Seconds()
@@ -117,31 +115,32 @@ func (s stage) settle(ctx context.Context, p *process, began time.Time, n int, m
 		return err
 	}
 	m["cpu"], m["rss-peak"] = r.cpu.Seconds(), r.peak
-	s.progress.done("completed: start", fmt.Sprintf("ready after %.1f s, quiet after %.1f s, %.0f MiB at most", m["start-ready"], m["start-steady"], r.peak/(1<<20)))
+	s.progress.done("completed: start",
+		fmt.Sprintf("ready after %.1f s, quiet after %.1f s, %.0f MiB at most", m["start-ready"], m["start-steady"], r.peak/(1<<20)))
 	return s.keepHeap(ctx, p, "start")
 }
 
-// looked waits until each of n runs has been reconciled, and no key waits.
-func (s stage) looked(ctx context.Context, p *process, n int) error {
-	return p.until(ctx, "look at each run", func() (bool, error) {
+// awaitReconciled waits until the controller has done n TaskRun reconciles and its work queues are empty.
+func (s benchEnv) awaitReconciled(ctx context.Context, p *process, n int) error {
+	return p.until(ctx, "reconcile every run", func() (bool, error) {
 		all, err := p.scrape(ctx)
 		if err != nil {
 			return false, err
 		}
 		done := int(all.sum("controller_runtime_reconcile_total", "controller", "taskrun"))
-		s.progress.at("completed: looking at each run", min(done, n), n, "reconciles")
+		s.progress.at("completed: reconciling", min(done, n), n, "reconciles")
 		return done >= n && all.sum("workqueue_depth") == 0, nil
 	})
 }
 
-// rest waits until the caches are packed and the memory that this freed has gone back,
-// and measures what is left.
-func (s stage) rest(ctx context.Context, p *process, m numbers) error {
+// rest measures idle memory, after the cached objects have been compressed and the freed memory returned to the
+// OS.
+func (s benchEnv) rest(ctx context.Context, p *process, m numbers) error {
 	began := time.Now()
 	least, since, scraped := 0.0, time.Now(), time.Time{}
 	packed, plain := 0, 0
-	err := p.until(ctx, "come to rest", func() (bool, error) {
-		if time.Since(scraped) > seldom { // who asks all the time keeps nothing at rest
+	err := p.until(ctx, "become idle", func() (bool, error) {
+		if time.Since(scraped) > logInterval { // scrape rarely, because each scrape allocates memory in the controller
 			all, err := p.scrape(ctx)
 			if err != nil {
 				return false, err
@@ -156,7 +155,7 @@ func (s stage) rest(ctx context.Context, p *process, m numbers) error {
 		if least == 0 || now.now < least-1<<20 {
 			least, since = now.now, time.Now()
 		}
-		s.progress.at("completed: coming to rest", packed, packed+plain, fmt.Sprintf("objects packed, %.0f MiB", now.now/(1<<20)))
+		s.progress.at("completed: waiting until idle", packed, packed+plain, fmt.Sprintf("objects packed, %.0f MiB", now.now/(1<<20)))
 		m["rss-rest"] = now.now
 		return plain < packed/100 && time.Since(since) > quiet, nil
 	})
@@ -164,15 +163,15 @@ func (s stage) rest(ctx context.Context, p *process, m numbers) error {
 		return err
 	}
 	m["rest-after"] = time.Since(began).Seconds()
-	s.progress.done("completed: at rest", fmt.Sprintf("%.0f MiB, after %.0f s", m["rss-rest"]/(1<<20), m["rest-after"]))
+	s.progress.done("completed: idle", fmt.Sprintf("%.0f MiB, after %.0f s", m["rss-rest"]/(1<<20), m["rest-after"]))
 	return s.keepHeap(ctx, p, "rest")
 }
 
-// quiet is how long the memory of a process at rest has not become a MiB less: longer
-// than the pause between two sweeps of the packer.
+// quiet is how long RSS must go without dropping by 1 MiB for the controller to count as idle. It exceeds the
+// interval between cache compression sweeps.
 const quiet = 70 * time.Second
 
-// tiers is how many TaskRuns and pods are packed, and how many are not.
+// tiers returns the numbers of cached TaskRuns and pods that are compressed and uncompressed.
 func tiers(all samples) (packed, plain int) {
 	for _, resource := range []string{"taskruns", "pods"} {
 		packed += int(all.sum("informer_store_objects", "resource", resource, "tier", "packed"))
@@ -181,17 +180,17 @@ func tiers(all samples) (packed, plain int) {
 	return packed, plain
 }
 
-// change is how one process comes after another: when that has ended, as in the overlay
-// single, or with full caches beside it, as in ha.
-type change struct {
+// A restartCase describes how the controller is replaced: by a new process, as in the single overlay, or by a
+// standby with synced caches, as in the ha overlay.
+type restartCase struct {
 	id, step, run string
 	signal        syscall.Signal
 	standby       bool
 }
 
-// again ends a process, asks for a new run, and returns the next process when the run has
-// a pod, and how long after the end that is.
-func (s stage) again(ctx context.Context, p *process, c change, namespace string) (next *process, took time.Duration, err error) {
+// measureRestart stops the controller and creates a run. It returns the next controller process, and the time
+// until the run had a pod.
+func (s benchEnv) measureRestart(ctx context.Context, p *process, c restartCase, namespace string) (next *process, took time.Duration, err error) {
 	if c.standby {
 		if next, err = s.startShipped(ctx, "completed"); err != nil {
 			return p, 0, err
@@ -201,7 +200,7 @@ func (s stage) again(ctx context.Context, p *process, c change, namespace string
 	_ = p.cmd.Process.Signal(c.signal)
 	defer func() { <-p.ended }()
 	// After SIGTERM the process serves its webhook for five more seconds, but starts no runs.
-	if err := pause(ctx, often); err != nil {
+	if err := pause(ctx, pollInterval); err != nil {
 		return p, 0, err
 	}
 	run, err := s.createOne(ctx, c.run, namespace)
@@ -217,27 +216,26 @@ func (s stage) again(ctx context.Context, p *process, c change, namespace string
 	return next, time.Since(began), err
 }
 
-// hasPod waits until a process has made the pod of a run.
-func (s stage) hasPod(ctx context.Context, p *process, namespace, run string) error {
-	return p.until(ctx, "make the pod of a new run", func() (bool, error) {
-		answer, err := s.core.Get().Namespace(namespace).Resource("pods").Param("labelSelector", "tekton.dev/taskRun="+run).Do(ctx).Raw()
+// hasPod waits until the controller has created a run's pod.
+func (s benchEnv) hasPod(ctx context.Context, p *process, namespace, run string) error {
+	return p.until(ctx, "create the pod of a new run", func() (bool, error) {
+		response, err := s.core.Get().Namespace(namespace).Resource("pods").Param("labelSelector", "tekton.dev/taskRun="+run).Do(ctx).Raw()
 		if err != nil {
 			return false, err
 		}
 		var list struct {
 			Items []head `json:"items"`
 		}
-		err = json.Unmarshal(answer, &list)
+		err = json.Unmarshal(response, &list)
 		return len(list.Items) > 0, err
 	})
 }
 
-// keepHeap leaves a profile of the heap beside the log, for whoever asks what it is
-// that takes the memory.
-func (s stage) keepHeap(ctx context.Context, p *process, when string) error {
+// keepHeap saves a heap profile next to the controller's log, for later analysis.
+func (s benchEnv) keepHeap(ctx context.Context, p *process, when string) error {
 	profile, status, err := p.get(ctx, p.debug, "/debug/pprof/heap")
 	if err != nil || status != 200 {
-		return errors.Join(fmt.Errorf("profile of the heap: status %d", status), err)
+		return errors.Join(fmt.Errorf("fetch the heap profile: status %d", status), err)
 	}
 	return os.WriteFile(filepath.Join(s.logs, "heap-"+when+".pb.gz"), profile, 0o644)
 }

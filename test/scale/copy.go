@@ -10,24 +10,23 @@ import (
 	"time"
 )
 
-// A run of two steps and its pod, as a real node has left them (testdata/README.md).
+// recorded holds a completed two-step TaskRun and its pod, captured on a real node. See testdata/README.md.
 //
 //go:embed testdata/taskrun.json testdata/pod.json
 var recorded embed.FS
 
-// What is said of the recorded run only.
+// These values identify the recorded run, and are replaced in each copy.
 const (
 	recordedName      = "build-00001"
 	recordedNamespace = `"namespace": "real"`
 	recordedUID       = "2d27d1eb-ed57-43a7-9e13-2cefeff751b3"
 )
 
-// original is what copies are made of.
+// An original holds the JSON of the recorded run and pod, as a template for copies.
 type original struct {
 	taskRun, pod string
 
-	// varying are the texts that two runs have not in common: digests, commits, IDs of
-	// containers, times.
+	// hexes and times are the strings that differ between runs: digests, commits, container IDs and timestamps.
 	hexes, times []string
 }
 
@@ -67,15 +66,15 @@ func distinct(all []string) (some []string) {
 	return some
 }
 
-// A twin is copy number n, in a namespace.
-type twin struct {
+// A runCopy holds the JSON of one copy of the recorded run and its pod.
+type runCopy struct {
 	taskRun, pod string
 
-	uid string // what stands for the UID of the run
+	uid string // the placeholder for the run's UID in the pod
 }
 
-// copyOf makes the run again, with another name, and with all else of the same length.
-func (o *original) copyOf(n int, namespace string) (twin, error) {
+// copyOf returns copy number n of the run. Its hashes and timestamps are randomized but keep their length.
+func (o *original) copyOf(n int, namespace string) (runCopy, error) {
 	random := rand.New(rand.NewPCG(1, uint64(n)))
 	pairs := []string{recordedName, fmt.Sprintf("build-%05d", n), recordedNamespace, fmt.Sprintf(`"namespace": %q`, namespace)}
 	for _, hex := range o.hexes {
@@ -85,7 +84,7 @@ func (o *original) copyOf(n int, namespace string) (twin, error) {
 	for _, text := range o.times {
 		t, err := time.Parse(time.RFC3339, text)
 		if err != nil {
-			return twin{}, err
+			return runCopy{}, err
 		}
 		layout := time.RFC3339
 		if strings.Contains(text, ".") {
@@ -94,7 +93,7 @@ func (o *original) copyOf(n int, namespace string) (twin, error) {
 		pairs = append(pairs, text, t.Add(-shift).Format(layout))
 	}
 	with := strings.NewReplacer(pairs...)
-	return twin{taskRun: with.Replace(o.taskRun), pod: with.Replace(o.pod), uid: recordedUID}, nil
+	return runCopy{taskRun: with.Replace(o.taskRun), pod: with.Replace(o.pod), uid: recordedUID}, nil
 }
 
 func hexOf(random *rand.Rand, n int) string {
@@ -106,10 +105,10 @@ func hexOf(random *rand.Rand, n int) string {
 	return string(b)
 }
 
-// podOf is the pod of the run that the server gave that UID.
-func (t twin) podOf(uid string) []byte { return []byte(strings.ReplaceAll(t.pod, t.uid, uid)) }
+// podOf returns the pod's JSON with the given UID as that of its TaskRun.
+func (t runCopy) podOf(uid string) []byte { return []byte(strings.ReplaceAll(t.pod, t.uid, uid)) }
 
-// withoutStatus is the run as somebody asks for it.
+// withoutStatus removes the status from a run's JSON, so that it can be created as a new run.
 func withoutStatus(taskRun string) ([]byte, error) {
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(taskRun), &object); err != nil {

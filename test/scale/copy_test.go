@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-func copyOf(t *testing.T, n int, namespace string) twin {
+func copyOf(t *testing.T, n int, namespace string) runCopy {
 	t.Helper()
 	o, err := newOriginal()
 	if err != nil {
@@ -22,7 +22,7 @@ func copyOf(t *testing.T, n int, namespace string) twin {
 	return made
 }
 
-func TestACopyAgreesWithItself(t *testing.T) {
+func TestCopiedRunAndPodReferToEachOther(t *testing.T) {
 	made := copyOf(t, 42, "completed-07")
 	var run head
 	if err := json.Unmarshal([]byte(made.taskRun), &run); err != nil {
@@ -45,22 +45,22 @@ func TestACopyAgreesWithItself(t *testing.T) {
 	}
 	result := run.Status.Results[0]
 	if message := pod.Status.ContainerStatuses[1].State.Terminated.Message; !strings.Contains(message, result.Value) {
-		t.Errorf("the run has the result %s, and its step said %s", result.Value, message)
+		t.Errorf("the run has the result %s, but its step's termination message is %s", result.Value, message)
 	}
 	for _, left := range []string{recordedName, recordedUID, `"real"`} {
 		if strings.Contains(made.taskRun+string(made.podOf("u")), left) {
-			t.Errorf("a copy still says %s", left)
+			t.Errorf("the copy still contains %s", left)
 		}
 	}
 }
 
-func TestNoTwoCopiesAreTheSame(t *testing.T) {
+func TestRunCopiesAreDeterministicAndDistinct(t *testing.T) {
 	a, b, again := copyOf(t, 1, "n"), copyOf(t, 2, "n"), copyOf(t, 1, "n")
 	if a != again {
-		t.Error("number 1 is another one the second time")
+		t.Error("generating copy 1 twice gave different results")
 	}
 	if len(a.taskRun) != len(b.taskRun) || len(a.pod) != len(b.pod) {
-		t.Error("copies are not of one length")
+		t.Error("the copies differ in length")
 	}
 	for _, pattern := range []string{`"value": "sha256:`, `"containerID": "containerd://`, `"completionTime": "`, `"startTime": "`} {
 		one, other := after(a.taskRun+a.pod, pattern), after(b.taskRun+b.pod, pattern)
@@ -70,14 +70,14 @@ func TestNoTwoCopiesAreTheSame(t *testing.T) {
 	}
 }
 
-// after is the text up to the next quote.
+// after returns the text between the first occurrence of begin and the next double quote.
 func after(text, begin string) string {
 	_, rest, _ := strings.Cut(text, begin)
 	value, _, _ := strings.Cut(rest, `"`)
 	return value
 }
 
-func TestEntriesAreWhatTheAPIServerStores(t *testing.T) {
+func TestSeededEtcdEntriesUseTheAPIServerEncoding(t *testing.T) {
 	o, err := newOriginal()
 	if err != nil {
 		t.Fatal(err)

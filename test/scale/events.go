@@ -7,7 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// drained waits until the controller has stopped writing events. It renews its Lease with PUT.
+// drained waits until the controller has stopped writing Events. It ignores PUT requests, which are Lease
+// renewals.
 func (p *process) drained(ctx context.Context) error {
 	last, since := 0.0, time.Now()
 	return p.until(ctx, "send its events", func() (bool, error) {
@@ -21,7 +22,7 @@ func (p *process) drained(ctx context.Context) error {
 }
 
 // countEvents counts the events that the API server stores for a workload's runs.
-func (s stage) countEvents(ctx context.Context, w workload, n numbers) error {
+func (s benchEnv) countEvents(ctx context.Context, w workload, n numbers) error {
 	n["events"], n["events-final-missing"] = 0, float64(w.taskRuns)
 	if w.pipelines {
 		n["events-final-missing"] += float64(w.runs)

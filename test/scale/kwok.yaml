@@ -1,6 +1,5 @@
-# What kwok makes of the nodes and pods of a measurement: nodes that are ready, and pods
-# that run at once and then have succeeded, each step with the termination message that our
-# entrypoint would have left (doc.go of package entrypoint).
+# kwok stages for the scale benchmark. Nodes become Ready, and pods run and succeed immediately.
+# Each step gets the termination message that the entrypoint would write (see entrypoint/doc.go).
 apiVersion: config.kwok.x-k8s.io/v1alpha1
 kind: KwokConfiguration
 metadata: {name: kwok}

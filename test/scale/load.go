@@ -12,9 +12,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// load measures a flood of runs. The rate counts until the last run completes. CPU time
-// also includes the events and conversions that follow.
-func load(ctx context.Context, s stage, w workload) (n numbers, err error) {
+// load creates a workload's runs all at once and measures them. The rate is measured until the last run completes.
+// CPU time also includes the Events and conversions that follow.
+func load(ctx context.Context, s benchEnv, w workload) (n numbers, err error) {
 	if err := s.namespaces(ctx, w.namespaces()); err != nil {
 		return nil, err
 	}
@@ -28,7 +28,7 @@ func load(ctx context.Context, s stage, w workload) (n numbers, err error) {
 		return nil, err
 	}
 	began := time.Now()
-	if err := w.play(ctx, s, p); err != nil {
+	if err := w.execute(ctx, s, p); err != nil {
 		return nil, err
 	}
 	took := time.Since(began)
@@ -48,8 +48,8 @@ func load(ctx context.Context, s stage, w workload) (n numbers, err error) {
 	return n, s.clear(ctx, w.namespaces())
 }
 
-// whenIdle reads the controller and the API server after their background work is done.
-func (s stage) whenIdle(ctx context.Context, p *process) (controller reading, server usage, err error) {
+// whenIdle samples the resource usage of the controller and the API server after their background work is done.
+func (s benchEnv) whenIdle(ctx context.Context, p *process) (controller reading, server usage, err error) {
 	if err := errors.Join(p.drained(ctx), s.converted(ctx)); err != nil {
 		return controller, server, err
 	}
@@ -59,7 +59,7 @@ func (s stage) whenIdle(ctx context.Context, p *process) (controller reading, se
 	return controller, server, err
 }
 
-// A reading is what a process is measured by, at one moment.
+// A reading is a snapshot of the controller's resource usage and metrics.
 type reading struct {
 	usage
 
@@ -73,27 +73,27 @@ func (p *process) reading(ctx context.Context) (r reading, err error) {
 	return r, err
 }
 
-// play asks for the runs, and returns when all of them have ended.
-func (w workload) play(ctx context.Context, s stage, p *process) error {
-	var asked atomic.Int64
+// execute creates the workload's runs and waits until all have completed.
+func (w workload) execute(ctx context.Context, s benchEnv, p *process) error {
+	var created atomic.Int64
 	both, ctx := errgroup.WithContext(ctx)
-	both.Go(func() error { return w.ask(ctx, s.tekton, &asked) })
+	both.Go(func() error { return w.createAll(ctx, s.tekton, &created) })
 	both.Go(func() error {
-		began, news, last := time.Now(), time.Now(), 0
-		return p.until(ctx, "end all runs", func() (bool, error) {
+		began, lastProgress, last := time.Now(), time.Now(), 0
+		return p.until(ctx, "complete all runs", func() (bool, error) {
 			all, err := p.scrape(ctx)
 			if err != nil {
 				return false, err
 			}
 			ended := int(all.sum("tekton_pipelines_controller_taskrun_total"))
 			if ended > last {
-				news, last = time.Now(), ended
+				lastProgress, last = time.Now(), ended
 			}
-			if time.Since(news) > stalled {
-				return false, fmt.Errorf("no run has ended for %s: %d were asked for, %d TaskRuns of %d have ended", stalled, asked.Load(), ended, w.taskRuns)
+			if time.Since(lastProgress) > stalled {
+				return false, fmt.Errorf("no run has completed for %s: %d runs created, %d of %d TaskRuns completed", stalled, created.Load(), ended, w.taskRuns)
 			}
-			s.progress.at(w.name, ended, w.taskRuns, fmt.Sprintf("TaskRuns, %.1f a second, %s asked for",
-				float64(ended)/time.Since(began).Seconds(), thousands(int(asked.Load()))))
+			s.progress.at(w.name, ended, w.taskRuns, fmt.Sprintf("TaskRuns, %.1f per second, %s created",
+				float64(ended)/time.Since(began).Seconds(), thousands(int(created.Load()))))
 			over := ended >= w.taskRuns
 			if w.pipelines {
 				over = over && int(all.sum("tekton_pipelines_controller_pipelinerun_total")) >= w.runs
@@ -110,7 +110,7 @@ func (w workload) play(ctx context.Context, s stage, p *process) error {
 
 const webhookCalls = "controller_runtime_webhook_requests_total"
 
-// difference is what the runs have cost.
+// difference computes a workload's throughput and cost from the readings before and after it.
 func difference(w workload, before, after reading, took time.Duration) numbers {
 	n := numbers{
 		"rate":     float64(w.taskRuns) / took.Seconds(),
@@ -135,7 +135,8 @@ func difference(w workload, before, after reading, took time.Duration) numbers {
 	const waited = "workqueue_queue_duration_seconds"
 	n["wait-p50"], n["wait-p99"] = after.metrics.within(0.5, waited, "name", "taskrun"), after.metrics.within(0.99, waited, "name", "taskrun")
 	if w.pipelines {
-		n["pipelines-wait-p50"], n["pipelines-wait-p99"] = after.metrics.within(0.5, waited, "name", "pipelinerun"), after.metrics.within(0.99, waited, "name", "pipelinerun")
+		n["pipelines-wait-p50"] = after.metrics.within(0.5, waited, "name", "pipelinerun")
+		n["pipelines-wait-p99"] = after.metrics.within(0.99, waited, "name", "pipelinerun")
 	}
 	return n
 }

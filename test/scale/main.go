@@ -16,11 +16,10 @@ func main() {
 	defer stop()
 	if err := run(ctx, os.Args[1:]); err != nil && !errors.Is(err, flag.ErrHelp) {
 		fmt.Fprintln(os.Stderr, "scale:", err)
-		os.Exit(1) //nolint:gocritic // The signals of a process that ends need no stop.
+		os.Exit(1) //nolint:gocritic // skipping the deferred stop is harmless on exit
 	}
 }
 
-// options are the flags.
 type options struct {
 	only    *regexp.Regexp
 	runs    int
@@ -38,15 +37,15 @@ type options struct {
 func parse(args []string) (options, error) {
 	var o options
 	flags := flag.NewFlagSet("scale", flag.ContinueOnError)
-	only := flags.String("only", "", "measure only the parts whose names match this pattern")
-	flags.IntVar(&o.runs, "runs", 0, "how many runs a part has, instead of what its name says; to try it")
-	flags.StringVar(&o.program, "program", ".build/bin/millrace", "the controller")
-	flags.StringVar(&o.image, "entrypoint-image", "localhost/millrace:scale", "image of the entrypoint, which no node of kwok's pulls")
+	only := flags.String("only", "", "run only the scenarios whose names match this regular expression")
+	flags.IntVar(&o.runs, "runs", 0, "override the number of runs in each scenario, for a quick trial")
+	flags.StringVar(&o.program, "program", ".build/bin/millrace", "path of the controller binary")
+	flags.StringVar(&o.image, "entrypoint-image", "localhost/millrace:scale", "entrypoint image name; kwok nodes never pull it")
 	flags.StringVar(&o.logs, "logs", ".build/scale", "folder for the controller's logs and heap profiles")
-	flags.StringVar(&o.results, "results", "", "file for the numbers; those of parts that were not measured stay in it")
+	flags.StringVar(&o.results, "results", "", "JSON file to merge the results into; other scenarios keep their results")
 	flags.StringVar(&o.page, "write-docs", "", "page to write the table into, between its markers")
-	flags.BoolVar(&o.shards, "shards", false, "measure nothing but replicas that share the namespaces; AUDIT_LOG names the API server's audit log")
-	flags.IntVar(&o.rounds, "rounds", 2, "how often the small flood and the bare pods alternate")
+	flags.BoolVar(&o.shards, "shards", false, "run only the sharding benchmark; set AUDIT_LOG to the API server's audit log")
+	flags.IntVar(&o.rounds, "rounds", 2, "number of alternating rounds of the taskruns-few and floor scenarios")
 	flags.StringVar(&o.state, "state", "devcluster/.state/scale", "the devcluster's state folder")
 	flags.StringVar(&o.account, "account", ".build/scale/controller.kubeconfig", "kubeconfig of the controller's ServiceAccount")
 	if err := flags.Parse(args); err != nil {
@@ -74,15 +73,15 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	s := stage{cluster: cluster, options: o, progress: newProgress(os.Stderr)}
+	s := benchEnv{cluster: cluster, options: o, progress: newProgress(os.Stderr)}
 	if o.shards {
-		return shared(ctx, s, os.Getenv("AUDIT_LOG"))
+		return benchmarkSharding(ctx, s, os.Getenv("AUDIT_LOG"))
 	}
 	var measured []result
 	for _, group := range groups(parts(o.runs), o.only) {
 		results, err := alternate(ctx, s, group)
 		if err != nil {
-			addRatios(measured) // keep the parts that finished
+			addRatios(measured) // still report the scenarios that finished
 			return errors.Join(err, report(os.Stdout, o, measured))
 		}
 		measured = append(measured, results...)

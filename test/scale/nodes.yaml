@@ -1,5 +1,5 @@
-# Of kwok's nodes each takes a million pods. On worker-0 are the pods of runs that have
-# ended: it is never ready, and gets no others.
+# Each kwok node has room for a million pods. worker-0 holds the pods of the seeded completed runs.
+# It is never Ready, so no other pods are scheduled on it.
 apiVersion: v1
 kind: Node
 metadata: {name: kwok-0, labels: {type: kwok}}

@@ -6,11 +6,10 @@ import (
 	"time"
 )
 
-// often is how often something is asked how far it is. What that costs the controller
-// is a hundredth of a core.
-const often = 100 * time.Millisecond
+// pollInterval is long enough that polling costs the controller only about 1% of a core.
+const pollInterval = 100 * time.Millisecond
 
-// poll waits until done says so, or fails, or ctx ends.
+// poll calls done until it returns true or an error, or until ctx is cancelled.
 func poll(ctx context.Context, what string, done func() (bool, error)) error {
 	for {
 		if yes, err := done(); yes || err != nil {
@@ -19,7 +18,7 @@ func poll(ctx context.Context, what string, done func() (bool, error)) error {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, context.Cause(ctx))
-		case <-time.After(often):
+		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// process is a controller at work.
+// A process is a running controller.
 type process struct {
 	pid
 
@@ -21,13 +21,12 @@ type process struct {
 	metrics string // host:port
 	debug   string
 	client  *http.Client
-	ended   chan struct{} // closed when it has
+	ended   chan struct{} // closed when the process has exited
 }
 
-// start starts the program with its default flags, but for what a process needs that is
-// no pod: it does not know its image, and no Service leads to its webhook. More flags
-// come after these.
-func (s stage) start(ctx context.Context, part string, more ...string) (*process, error) {
+// start runs the controller as a local process. Outside a pod it needs an explicit entrypoint image, and its
+// webhook is disabled because no Service routes to it. Flags in more take precedence.
+func (s benchEnv) start(ctx context.Context, part string, more ...string) (*process, error) {
 	p := &process{client: &http.Client{Timeout: 30 * time.Second}, ended: make(chan struct{})}
 	var err error
 	if p.metrics, err = freePort(ctx); err != nil {
@@ -45,7 +44,7 @@ func (s stage) start(ctx context.Context, part string, more ...string) (*process
 		"--bind-address=" + p.metrics, "--debug-bind-address=" + p.debug, "--webhook-bind-address="}, more...)...)
 	p.cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // as in the Deployment
 	p.cmd.Stdout, p.cmd.Stderr = log, log
-	// It must not live longer than who measures it.
+	// Kill the controller if the benchmark exits.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the controller: %w", err)
@@ -58,13 +57,13 @@ func (s stage) start(ctx context.Context, part string, more ...string) (*process
 	return p, nil
 }
 
-// end sends a signal, and returns when the process has ended.
+// end signals the controller and waits for it to exit.
 func (p *process) end(signal os.Signal) {
 	_ = p.cmd.Process.Signal(signal)
 	<-p.ended
 }
 
-// get is what the process answers.
+// get sends an HTTP GET to one of the controller's endpoints.
 func (p *process) get(ctx context.Context, host, path string) (body []byte, status int, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+host+path, nil)
 	if err != nil {
@@ -80,7 +79,7 @@ func (p *process) get(ctx context.Context, host, path string) (body []byte, stat
 	return body, resp.StatusCode, err
 }
 
-// scrape is its metrics.
+// scrape fetches and parses the controller's metrics.
 func (p *process) scrape(ctx context.Context) (samples, error) {
 	body, status, err := p.get(ctx, p.metrics, "/metrics")
 	if err != nil {
@@ -92,7 +91,7 @@ func (p *process) scrape(ctx context.Context) (samples, error) {
 	return parseMetrics(body)
 }
 
-// ready waits until the caches are full.
+// ready waits until /readyz reports that the caches have synced.
 func (p *process) ready(ctx context.Context) error {
 	return p.until(ctx, "be ready", func() (bool, error) {
 		_, status, err := p.get(ctx, p.metrics, "/readyz")
@@ -100,12 +99,12 @@ func (p *process) ready(ctx context.Context) error {
 	})
 }
 
-// until waits for what the process shall come to, for as long as it lives.
+// until polls done, and returns an error if the controller exits first.
 func (p *process) until(ctx context.Context, what string, done func() (bool, error)) error {
 	return poll(ctx, "the controller to "+what, func() (bool, error) {
 		select {
 		case <-p.ended:
-			return false, fmt.Errorf("it has ended before it could %s: %s", what, p.cmd.ProcessState)
+			return false, fmt.Errorf("the controller exited before it could %s: %s", what, p.cmd.ProcessState)
 		default:
 			return done()
 		}

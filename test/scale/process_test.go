@@ -16,7 +16,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-func TestMetricsThatAreRefusedAreAnErrorWithTheStatus(t *testing.T) {
+func TestFailedScrapeReportsHTTPStatusOrConnectionError(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
 	defer server.Close()
 	p := &process{client: server.Client(), metrics: strings.TrimPrefix(server.URL, "http://")}
@@ -25,14 +25,14 @@ func TestMetricsThatAreRefusedAreAnErrorWithTheStatus(t *testing.T) {
 	}
 	server.Close()
 	if _, err := p.scrape(t.Context()); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("from nobody: %v", err)
+		t.Errorf("scrape of a closed server: got %v, want ECONNREFUSED", err)
 	}
 }
 
-// The second replica gets no token: the first one, which runs by then, is ended.
-func TestATeamThatIsNotCompleteIsEnded(t *testing.T) {
+// The second replica's token request is denied after the first replica has started.
+func TestStartedReplicasAreStoppedIfAnotherFailsToStart(t *testing.T) {
 	folder := t.TempDir()
-	s := stage{options: options{logs: folder, program: filepath.Join(folder, "replica")}}
+	s := benchEnv{options: options{logs: folder, program: filepath.Join(folder, "replica")}}
 	runs := func() (bool, error) {
 		_, err := os.Stat(s.program + ".runs")
 		if errors.Is(err, os.ErrNotExist) {
@@ -48,7 +48,7 @@ func TestATeamThatIsNotCompleteIsEnded(t *testing.T) {
 			}
 			w.WriteHeader(http.StatusForbidden)
 		}
-		_, _ = fmt.Fprint(w, `{"status":{"token":"t"}}`) // the client's to notice
+		_, _ = fmt.Fprint(w, `{"status":{"token":"t"}}`) // the client reports a failed write
 	}))
 	defer server.Close()
 	c, err := clientsOf(&rest.Config{Host: server.URL})
@@ -64,11 +64,11 @@ func TestATeamThatIsNotCompleteIsEnded(t *testing.T) {
 	if err := os.WriteFile(s.program, []byte(waits), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	all, err := s.startTeam(t.Context(), 2)
+	all, err := s.startReplicas(t.Context(), 2)
 	if err == nil || all != nil {
-		t.Errorf("a team of %d: %v", len(all), err)
+		t.Errorf("got %d replicas and error %v, want only an error", len(all), err)
 	}
 	if yes, err := runs(); yes || err != nil {
-		t.Errorf("the first replica runs still: %v, %v", yes, err)
+		t.Errorf("the first replica is still running: %v, %v", yes, err)
 	}
 }

@@ -8,33 +8,33 @@ import (
 	"golang.org/x/term"
 )
 
-// progress tells how far a step is, in one line that is redrawn where somebody looks,
-// and else in a line now and then.
+// progress prints the benchmark's progress. It redraws one line on a terminal, and otherwise prints a line
+// periodically.
 type progress struct {
-	out      *os.File
-	terminal bool
-	began    time.Time
-	said     time.Time
+	out         *os.File
+	terminal    bool
+	began       time.Time
+	lastPrinted time.Time
 }
 
-// seldom is how often a log gets a line of a step that goes on.
-const seldom = 15 * time.Second
+// logInterval is the time between progress lines when the output is not a terminal.
+const logInterval = 15 * time.Second
 
 func newProgress(out *os.File) *progress {
 	return &progress{out: out, terminal: term.IsTerminal(int(out.Fd())), began: time.Now()}
 }
 
-// at says that a step is at done of all.
+// at reports how many of a step's items are done.
 func (p *progress) at(step string, done, all int, note string) {
 	now := time.Now()
-	if !p.terminal && now.Sub(p.said) < seldom {
+	if !p.terminal && now.Sub(p.lastPrinted) < logInterval {
 		return
 	}
-	p.said = now
+	p.lastPrinted = now
 	p.line(step, fmt.Sprintf("%7s of %7s  %s", thousands(done), thousands(all), note), !p.terminal)
 }
 
-// done says what a step came to.
+// done prints a step's final result.
 func (p *progress) done(step, what string) { p.line(step, what, true) }
 
 func (p *progress) line(step, what string, keep bool) {

@@ -6,7 +6,7 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// addRatios compares the parts of one benchmark run with each other.
+// addRatios adds the ratios between scenarios that were measured in the same benchmark run.
 func addRatios(measured []result) {
 	byPart := map[string]numbers{}
 	for _, r := range measured {

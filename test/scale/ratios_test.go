@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestRatiosNeedBothParts(t *testing.T) {
+func TestRatioIsOmittedWithoutItsBaseline(t *testing.T) {
 	few := numbers{"rate": 40, "api-cpu-each": 20}
 	addRatios([]result{{Part: "floor", Numbers: numbers{"rate": 80, "api-cpu-each": 8}}, {Part: "taskruns-few", Numbers: few}})
 	if want := (numbers{"rate": 40, "api-cpu-each": 20, "api-cpu-to-bare": 2.5}); !maps.Equal(few, want) {
@@ -16,7 +16,7 @@ func TestRatiosNeedBothParts(t *testing.T) {
 	}
 	alone := numbers{"rate": 30}
 	if addRatios([]result{{Part: "pipelineruns", Numbers: alone}}); len(alone) != 1 {
-		t.Errorf("a part without its base has %v", alone)
+		t.Errorf("a scenario without its baseline has %v, want no ratio", alone)
 	}
 }
 
@@ -27,18 +27,18 @@ func TestTheMedianDoesNotHideMissingEvents(t *testing.T) {
 	}
 }
 
-func TestFloodAlternatesWithBarePods(t *testing.T) {
+func TestTaskRunAndBarePodScenariosAlternate(t *testing.T) {
 	var order []string
 	all := parts(0)
 	for i, p := range all {
-		all[i].measure = func(context.Context, stage) (numbers, error) {
+		all[i].measure = func(context.Context, benchEnv) (numbers, error) {
 			order = append(order, p.name)
 			return numbers{"rate": float64(len(order))}, nil
 		}
 	}
 	var rates []float64
 	for _, group := range groups(all, regexp.MustCompile("few|floor|many")) {
-		results, err := alternate(t.Context(), stage{options: options{rounds: 2}}, group)
+		results, err := alternate(t.Context(), benchEnv{options: options{rounds: 2}}, group)
 		if err != nil {
 			t.Fatal(err)
 		}

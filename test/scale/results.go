@@ -13,16 +13,17 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// A result is what a part has measured.
+// A result holds the measurements of one scenario.
 type result struct {
 	Part    string  `json:"part"`
 	Title   string  `json:"title"`
-	Cores   int     `json:"cores"` // of the machine that it was measured on
-	Took    float64 `json:"took"`  // to measure it, in seconds
+	Cores   int     `json:"cores"` // the machine's CPU count
+	Took    float64 `json:"took"`  // the scenario's duration in seconds
 	Numbers numbers `json:"numbers"`
 }
 
-// report prints the table, and keeps the numbers and shows them where it is told to.
+// report prints the results table. If the flags ask for it, it also updates the results file and the documentation
+// page.
 func report(w io.Writer, o options, measured []result) error {
 	_, _ = fmt.Fprint(w, cells(measured, rows()))
 	if o.results == "" {
@@ -42,8 +43,7 @@ func report(w io.Writer, o options, measured []result) error {
 	return benchreport.UpdatePage(o.page, func(page []byte) ([]byte, error) { return withTable(page, all) })
 }
 
-// merge has the new numbers of a part in place of its old ones, and the parts in their
-// order.
+// merge returns the results in scenario order. New measurements replace old ones of the same scenario.
 func merge(old, measured []result) (all []result) {
 	for _, p := range parts(0) {
 		is := func(r result) bool { return r.Part == p.name }
@@ -86,12 +86,13 @@ func withTable(page []byte, all []result) ([]byte, error) {
 		for _, r := range all {
 			took += r.Took
 		}
-		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(withOneRate(all), pageRows()).Markdown())
+		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n",
+			all[0].Cores, math.Ceil(took/60), cells(withOneRate(all), pageRows()).Markdown())
 	})
 }
 
-// withOneRate keeps the rate only for the small flood and its bare pods, so that the page
-// has one throughput figure.
+// withOneRate keeps the rate only for the taskruns-few scenario and its bare-pod baseline, so that the page has
+// one throughput figure.
 func withOneRate(all []result) []result {
 	all = slices.Clone(all)
 	for i, r := range all {

@@ -9,19 +9,19 @@ import (
 	"time"
 )
 
-// numbers are what a part has measured, by the id of the row.
+// numbers holds a scenario's measurements, keyed by the ID of their table row.
 type numbers map[string]float64
 
-// A part is a column of the table.
+// A part is one benchmark scenario, shown as a column of the results table.
 type part struct {
-	name  string // what -only goes by
+	name  string // matched by -only
 	title string
-	// measure waits until every run of the part has succeeded.
-	measure func(context.Context, stage) (numbers, error)
+	// measure runs the scenario, and returns its measurements once every run has succeeded.
+	measure func(context.Context, benchEnv) (numbers, error)
 }
 
-// stage is what a part is measured on.
-type stage struct {
+// A benchEnv holds the cluster and options that the scenarios share.
+type benchEnv struct {
 	*cluster
 	options
 
@@ -30,12 +30,12 @@ type stage struct {
 
 const (
 	pipelineTasks = 50
-	// namespaces are what the runs of a part are spread over.
+	// namespaces is the number of namespaces that a scenario spreads its runs over.
 	namespaces = 20
 )
 
-// parts are all that there are, in their order: those with runs that have ended come
-// last, since theirs stay.
+// parts returns all scenarios in execution order. The "completed" scenario is last because it leaves its runs in
+// the cluster.
 func parts(runs int) []part {
 	or := func(usual int) int {
 		if runs > 0 {
@@ -45,33 +45,35 @@ func parts(runs int) []part {
 	}
 	few, many, pipelines, completed := or(1000), or(10_000), max(1, or(5000)/pipelineTasks), or(50_000)
 	return []part{
-		{"taskruns-few", thousands(few) + " TaskRuns", func(ctx context.Context, s stage) (numbers, error) {
+		{"taskruns-few", thousands(few) + " TaskRuns", func(ctx context.Context, s benchEnv) (numbers, error) {
 			return load(ctx, s, workload{name: "few", runs: few, taskRuns: few})
 		}},
-		{"floor", thousands(few) + " bare pods", func(ctx context.Context, s stage) (numbers, error) {
+		{"floor", thousands(few) + " bare pods", func(ctx context.Context, s benchEnv) (numbers, error) {
 			return floor(ctx, s, few)
 		}},
-		{"taskruns-many", thousands(many) + " TaskRuns", func(ctx context.Context, s stage) (numbers, error) {
+		{"taskruns-many", thousands(many) + " TaskRuns", func(ctx context.Context, s benchEnv) (numbers, error) {
 			return load(ctx, s, workload{name: "many", runs: many, taskRuns: many})
 		}},
-		{"pipelineruns", fmt.Sprintf("%s PipelineRuns of %d", thousands(pipelines), pipelineTasks), func(ctx context.Context, s stage) (numbers, error) {
+		{"pipelineruns", fmt.Sprintf("%s PipelineRuns of %d", thousands(pipelines), pipelineTasks), func(ctx context.Context, s benchEnv) (numbers, error) {
 			return load(ctx, s, workload{name: "pipelines", runs: pipelines, taskRuns: pipelines * pipelineTasks, pipelines: true})
 		}},
-		{"completed", thousands(completed) + " completed", func(ctx context.Context, s stage) (numbers, error) {
+		{"completed", thousands(completed) + " completed", func(ctx context.Context, s benchEnv) (numbers, error) {
 			return amongCompleted(ctx, s, completed)
 		}},
 	}
 }
 
-// alternates reports whether the part is the small flood or the bare pods that it is compared with.
+// alternates reports whether the scenario is taskruns-few or its bare-pod baseline, which are measured in
+// alternating rounds.
 func (p part) alternates() bool { return p.name == "taskruns-few" || p.name == "floor" }
 
-// groups returns the selected parts: those that alternate in one group, and each other one alone.
+// groups returns the selected scenarios. Those measured in alternating rounds share a group, and every other has
+// its own.
 func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	for _, p := range all {
 		switch {
 		case !only.MatchString(p.name):
-		case p.alternates() && len(selected) > 0: // they come first
+		case p.alternates() && len(selected) > 0: // the alternating scenarios are first in the list
 			selected[0] = append(selected[0], p)
 		default:
 			selected = append(selected, []part{p})
@@ -80,9 +82,8 @@ func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	return selected
 }
 
-// alternate measures the parts of a group in turn, so that a change in the machine's speed
-// affects them equally.
-func alternate(ctx context.Context, s stage, group []part) ([]result, error) {
+// alternate measures a group's scenarios in turn, so that a change in the machine's speed affects them equally.
+func alternate(ctx context.Context, s benchEnv, group []part) ([]result, error) {
 	rounds := 1
 	if group[0].alternates() {
 		rounds = s.rounds
@@ -110,7 +111,7 @@ func names(all []part) (names []string) {
 	return names
 }
 
-// thousands is a number as people write it: 10,000.
+// thousands formats a number with separators, as in 10,000.
 func thousands(n int) string {
 	text := strconv.Itoa(n)
 	for at := len(text) - 3; at > 0; at -= 3 {

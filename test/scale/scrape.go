@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// A sample is one line of metrics.
+// A sample is one series from a Prometheus scrape, with its value.
 type sample struct {
 	name   string
 	labels map[string]string
@@ -20,8 +20,8 @@ type sample struct {
 
 type samples []sample
 
-// parseMetrics reads the text format of Prometheus, 0.0.4, as client_golang writes it:
-// without timestamps.
+// parseMetrics parses the Prometheus text format 0.0.4. It does not support timestamps, which client_golang does
+// not write.
 func parseMetrics(text []byte) (all samples, err error) {
 	for line := range bytes.Lines(text) {
 		line := strings.TrimSpace(string(line))
@@ -53,8 +53,8 @@ func parseSample(line string) (s sample, err error) {
 	return s, err
 }
 
-// parseLabels reads up to the brace, and returns what is behind it. Values are quoted
-// as in Go, as far as the format goes.
+// parseLabels parses labels up to the closing brace, and returns the rest of the line. Prometheus quoting is a
+// subset of Go's.
 func parseLabels(text string) (labels map[string]string, rest string, err error) {
 	labels = map[string]string{}
 	for {
@@ -65,7 +65,7 @@ func parseLabels(text string) (labels map[string]string, rest string, err error)
 		name, after, found := strings.Cut(text, "=")
 		quoted, err := strconv.QuotedPrefix(after)
 		if !found || err != nil {
-			return nil, "", fmt.Errorf("labels at %q", text)
+			return nil, "", fmt.Errorf("invalid labels at %q", text)
 		}
 		if labels[name], err = strconv.Unquote(quoted); err != nil {
 			return nil, "", err
@@ -74,7 +74,7 @@ func parseLabels(text string) (labels map[string]string, rest string, err error)
 	}
 }
 
-// has tells whether the sample has these labels, name and value in turn.
+// has reports whether the sample has the given labels, passed as name, value pairs.
 func (s sample) has(labels ...string) bool {
 	for i := 0; i+1 < len(labels); i += 2 {
 		if s.labels[labels[i]] != labels[i+1] {
@@ -84,7 +84,7 @@ func (s sample) has(labels ...string) bool {
 	return true
 }
 
-// sum is that of all samples with that name and these labels.
+// sum adds up the samples of a metric that have the given labels.
 func (all samples) sum(name string, labels ...string) (sum float64) {
 	for _, s := range all {
 		if s.name == name && s.has(labels...) {
@@ -94,7 +94,7 @@ func (all samples) sum(name string, labels ...string) (sum float64) {
 	return sum
 }
 
-// by is the sums by the values of one label.
+// by sums a metric's samples, grouped by one label.
 func (all samples) by(name, label string) map[string]float64 {
 	sums := map[string]float64{}
 	for _, s := range all {
@@ -105,8 +105,8 @@ func (all samples) by(name, label string) map[string]float64 {
 	return sums
 }
 
-// within is the least bound of a histogram below which that part of its observations
-// lie: how much less they are, it does not know. It is NaN if there are none.
+// within returns the upper bound of the histogram bucket that contains the given quantile, or NaN if there are no
+// observations.
 func (all samples) within(part float64, name string, labels ...string) float64 {
 	type bucket struct{ bound, count float64 }
 	var buckets []bucket

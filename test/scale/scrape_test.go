@@ -11,11 +11,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// What client_golang writes is what is read.
-func TestMetricsAreReadAsTheyAreWritten(t *testing.T) {
+func TestParseMetricsReadsPrometheusClientOutput(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	requests := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "requests_total", Help: "with \"quotes\" {and} braces"}, []string{"method", "path"})
-	waited := prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "waited_seconds", Help: "how long", Buckets: []float64{0.001, 0.01, 0.1}}, []string{"name"})
+	waited := prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "waited_seconds", Help: "how long", Buckets: []float64{0.001, 0.01, 0.1}},
+		[]string{"name"})
 	registry.MustRegister(requests, waited)
 	requests.WithLabelValues("GET", `a "b", {c}=\d`+"\n").Add(3)
 	requests.WithLabelValues("GET", "").Add(1e9)
@@ -34,15 +34,15 @@ func TestMetricsAreReadAsTheyAreWritten(t *testing.T) {
 		t.Errorf("by method: %v", got)
 	}
 	if got := all.sum("requests_total", "path", `a "b", {c}=\d`+"\n"); got != 3 {
-		t.Errorf("of the odd path: %v", got)
+		t.Errorf("sum for the label with escaped characters = %v, want 3", got)
 	}
 	for part, want := range map[float64]float64{0.5: 0.001, 0.75: 0.01, 0.99: math.Inf(1)} {
 		if got := all.within(part, "waited_seconds", "name", "runs"); got != want {
-			t.Errorf("%v of them waited at most %v, want %v", part, got, want)
+			t.Errorf("quantile %v = %v, want %v", part, got, want)
 		}
 	}
 	if got := all.within(0.5, "waited_seconds", "name", "nobody"); !math.IsNaN(got) {
-		t.Errorf("nobody has waited %v", got)
+		t.Errorf("quantile of an empty histogram = %v, want NaN", got)
 	}
 }
 
@@ -53,14 +53,14 @@ func FuzzParseMetrics(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		all, err := parseMetrics(text)
 		if err != nil && all != nil {
-			t.Error("samples beside an error")
+			t.Error("got both samples and an error")
 		}
 		_ = all.sum("a")
 		_ = all.within(0.5, "a")
 	})
 }
 
-func TestWhatTheKernelSaysOfAProcess(t *testing.T) {
+func TestMemoryAndCPUTimeAreParsedFromProc(t *testing.T) {
 	status := []byte("Name:\tVmRSS: 7\nVmHWM:\t  131072 kB\nVmRSS:\t   65536 kB\n")
 	for name, want := range map[string]float64{"VmHWM:": 128 << 20, "VmRSS:": 64 << 20} {
 		if got, err := kibibytes(status, name); err != nil || got != want {
@@ -68,13 +68,13 @@ func TestWhatTheKernelSaysOfAProcess(t *testing.T) {
 		}
 	}
 	if _, err := kibibytes(status, "VmSwap:"); err == nil {
-		t.Error("a line that is not there was read")
+		t.Error("no error for a missing line")
 	}
 	got, err := processorTime([]byte("12 (a (b) c) S 1 12 12 0 -1 4194560 100 0 0 0 250 50 7 7 20 0 9 0 1 2 3"))
 	if err != nil || got != 3*time.Second {
 		t.Errorf("%v, %v", got, err)
 	}
 	if _, err := processorTime([]byte("12 (x) S 1")); err == nil {
-		t.Error("a stat without times was read")
+		t.Error("no error for a truncated stat file")
 	}
 }

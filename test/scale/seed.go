@@ -22,7 +22,7 @@ const etcdPut = "http://127.0.0.1:2379/v3/kv/put"
 
 // seed stores completed runs and their pods directly in etcd, which saves four API writes
 // for each run. The pods are on a node without a kubelet.
-func seed(ctx context.Context, s stage, n int, where []string) error {
+func seed(ctx context.Context, s benchEnv, n int, where []string) error {
 	o, err := newOriginal()
 	if err != nil {
 		return err

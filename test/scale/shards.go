@@ -16,26 +16,25 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// Of the measuring of replicas that share the work.
+// Parameters of the sharding benchmark.
 const (
 	sharedNamespaces = 200
 	mostReplicas     = 4
 	installNamespace = "tekton-pipelines"
-	// steady is how long nobody's share has changed when the replicas are measured: longer
-	// than it takes to weigh one and to divide anew.
+	// steady is how long shard assignments must stay unchanged before measuring. It exceeds the time that the replicas
+	// need to measure their load and rebalance.
 	steady = 45 * time.Second
 )
 
-// A team is replicas that share the work. Each asks as a ServiceAccount of its own, so
-// that the audit log tells them apart.
-type team []*process
+// A replicaGroup is a set of sharded controllers. Each uses its own ServiceAccount, so that the audit log can tell
+// them apart.
+type replicaGroup []*process
 
-// shared measures one, two and four replicas, each time among the same completed runs,
-// while as many more are run as are measured in other parts. Of the four one is killed
-// in the midst of it.
-func shared(ctx context.Context, s stage, auditLog string) error {
+// benchmarkSharding measures one, two and four replicas with the same completed runs and the same new runs. It
+// then kills one of the four while runs are in flight.
+func benchmarkSharding(ctx context.Context, s benchEnv, auditLog string) error {
 	if auditLog == "" {
-		return errors.New("who wrote what? AUDIT_LOG is not set")
+		return errors.New("AUDIT_LOG is not set; set it to the path of the API server's audit log")
 	}
 	where := make([]string, sharedNamespaces)
 	for i := range where {
@@ -48,22 +47,23 @@ func shared(ctx context.Context, s stage, auditLog string) error {
 	if err := prepare(ctx, s, completed, where); err != nil {
 		return err
 	}
-	fmt.Println("| replicas | of them | namespaces it wrote in | cached, MB | … of one replica's | CPU at start, s | CPU for the new runs, s | memory, MiB | objects dropped |")
+	fmt.Println("| replicas | of them | namespaces it wrote in | cached, MB | … of one replica's | " +
+		"CPU at start, s | CPU for the new runs, s | memory, MiB | objects dropped |")
 	fmt.Println("| --- | --- | --- | --- | --- | --- | --- | --- | --- |")
 	whole := 0.0
 	for _, n := range []int{1, 2, mostReplicas} {
 		var err error
-		if whole, err = s.measureTeam(ctx, n, where, auditLog, whole); err != nil {
+		if whole, err = s.measureReplicas(ctx, n, where, auditLog, whole); err != nil {
 			return fmt.Errorf("%d replicas: %w", n, err)
 		}
 	}
 	return nil
 }
 
-// measureTeam prints a row for each of n replicas. It returns the bytes that one
-// replica alone has cached.
-func (s stage) measureTeam(ctx context.Context, n int, where []string, auditLog string, whole float64) (float64, error) {
-	all, err := s.startTeam(ctx, n)
+// measureReplicas prints a table row for each of n replicas. It returns the cache size of a single unsharded
+// replica, as the baseline for later calls.
+func (s benchEnv) measureReplicas(ctx context.Context, n int, where []string, auditLog string, whole float64) (float64, error) {
+	all, err := s.startReplicas(ctx, n)
 	if err != nil {
 		return 0, err
 	}
@@ -76,7 +76,7 @@ func (s stage) measureTeam(ctx context.Context, n int, where []string, auditLog 
 		return 0, err
 	}
 	var after []reading
-	w := newWritings()
+	w := newWriteTracker()
 	err = w.during(ctx, auditLog, where, func(ctx context.Context) error {
 		return s.runAmong(ctx, fmt.Sprintf("of-%d-%d", n, time.Now().Unix()), where, func() (err error) {
 			after, err = all.readings(ctx)
@@ -91,17 +91,17 @@ func (s stage) measureTeam(ctx context.Context, n int, where []string, auditLog 
 	}
 	for i := range all {
 		if cached(before[i]) == 0 {
-			return 0, fmt.Errorf("replica %d says of no byte that it caches it", i)
+			return 0, fmt.Errorf("replica %d reports an empty cache", i)
 		}
 		fmt.Printf("| %d | %d | %d | %.2f | %.2f | %.1f | %.1f | %.0f | %.0f |\n", n, i, len(w.writers[account(i)]),
 			cached(before[i])/1e6, cached(before[i])/whole, before[i].cpu.Seconds(), (after[i].cpu - before[i].cpu).Seconds(),
 			after[i].now/(1<<20), after[i].metrics.sum("informer_foreign_objects_total"))
 		if n == mostReplicas && cached(before[i]) > 0.35*whole {
-			return 0, fmt.Errorf("replica %d caches %.2f of what one alone does: want 0.35 at most", i, cached(before[i])/whole)
+			return 0, fmt.Errorf("replica %d caches %.2f of the single-replica baseline, want at most 0.35", i, cached(before[i])/whole)
 		}
 	}
-	if len(w.hands) > 0 {
-		return 0, fmt.Errorf("namespaces were written in by several replicas: %v", w.hands)
+	if len(w.ownerChanges) > 0 {
+		return 0, fmt.Errorf("several replicas wrote in the same namespace: %v", w.ownerChanges)
 	}
 	fmt.Printf("\nNo namespace of %d was written in by two of the %d replicas: %d writes.\n\n", len(w.by), n, w.n)
 	if n == mostReplicas {
@@ -110,11 +110,11 @@ func (s stage) measureTeam(ctx context.Context, n int, where []string, auditLog 
 	return whole, nil
 }
 
-// killOne has another replica finish what one has begun: each namespace passes from one
-// hand to another once at most, and never back.
-func (s stage) killOne(ctx context.Context, all team, where []string, auditLog string) error {
-	w := newWritings()
-	kill := make(chan time.Time, 1) // when it was
+// killOne kills a replica while runs are in flight. The other replicas must complete its runs, and each namespace
+// may change owner at most once.
+func (s benchEnv) killOne(ctx context.Context, all replicaGroup, where []string, auditLog string) error {
+	w := newWriteTracker()
+	kill := make(chan time.Time, 1) // receives the time of the kill
 	var took time.Duration
 	err := w.during(ctx, auditLog, where, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
@@ -125,12 +125,12 @@ func (s stage) killOne(ctx context.Context, all team, where []string, auditLog s
 					took = time.Since(at)
 					return nil
 				default:
-					return errors.New("all runs had ended before one was killed")
+					return errors.New("all runs completed before the replica was killed")
 				}
 			})
 		})
 		both.Go(func() error {
-			err := all[0].begins(ctx)
+			err := all[0].awaitNextReconcile(ctx)
 			kill <- time.Now()
 			all[0].end(syscall.SIGKILL)
 			return err
@@ -143,14 +143,15 @@ func (s stage) killOne(ctx context.Context, all team, where []string, auditLog s
 	if err := w.passedOnce(); err != nil {
 		return err
 	}
-	fmt.Printf("One of %d killed: all runs had ended %.0f s later; %d namespaces passed to another replica, each once.\n", len(all), took.Seconds(), len(w.hands))
+	fmt.Printf("One of %d killed: all runs had ended %.0f s later; %d namespaces passed to another replica, each once.\n",
+		len(all), took.Seconds(), len(w.ownerChanges))
 	return nil
 }
 
-// begins returns when a process has begun with new runs.
-func (p *process) begins(ctx context.Context) error {
+// awaitNextReconcile waits until the controller's TaskRun reconcile count increases.
+func (p *process) awaitNextReconcile(ctx context.Context) error {
 	before := -1.0
-	return p.until(ctx, "begin with the new runs", func() (bool, error) {
+	return p.until(ctx, "reconcile a new run", func() (bool, error) {
 		all, err := p.scrape(ctx)
 		if err != nil {
 			return false, err
@@ -163,9 +164,9 @@ func (p *process) begins(ctx context.Context) error {
 	})
 }
 
-// runAmong runs one TaskRun in each namespace, waits until all have succeeded, and calls
-// ended; then it deletes them.
-func (s stage) runAmong(ctx context.Context, name string, where []string, ended func() error) (err error) {
+// runAmong creates one TaskRun in each namespace and waits until all have succeeded. It then calls ended and
+// deletes the runs.
+func (s benchEnv) runAmong(ctx context.Context, name string, where []string, ended func() error) (err error) {
 	body, err := workload{name: name}.bodies()
 	if err != nil {
 		return err
@@ -179,13 +180,13 @@ func (s stage) runAmong(ctx context.Context, name string, where []string, ended 
 	if err != nil {
 		return err
 	}
-	defer func() { // the next team shall have the same to cache
+	defer func() { // delete the runs, so that every measurement starts with the same objects
 		err = errors.Join(err, inParallel(ctx, len(where), func(ctx context.Context, i int) error {
 			return s.tekton.Delete().Namespace(where[i]).Resource("taskruns").Name(names[i]).Do(ctx).Error()
 		}))
 	}()
 	n := 0
-	err = poll(ctx, "the runs among the completed ones", func() (bool, error) {
+	err = poll(ctx, "the new runs to succeed", func() (bool, error) {
 		for ; n < len(where); n++ {
 			if over, err := s.over(ctx, where[n], names[n]); !over || err != nil {
 				s.progress.at(name, n, len(where), "runs")
@@ -200,14 +201,14 @@ func (s stage) runAmong(ctx context.Context, name string, where []string, ended 
 	return ended()
 }
 
-// over tells whether a run has succeeded; one that has failed is an error.
-func (s stage) over(ctx context.Context, namespace, run string) (bool, error) {
-	answer, err := s.tekton.Get().Namespace(namespace).Resource("taskruns").Name(run).Do(ctx).Raw()
+// over reports whether a run has succeeded, and returns an error if it has failed.
+func (s benchEnv) over(ctx context.Context, namespace, run string) (bool, error) {
+	response, err := s.tekton.Get().Namespace(namespace).Resource("taskruns").Name(run).Do(ctx).Raw()
 	if err != nil {
 		return false, err
 	}
 	var h head
-	if err := json.Unmarshal(answer, &h); err != nil {
+	if err := json.Unmarshal(response, &h); err != nil {
 		return false, err
 	}
 	if h.succeeded() == "False" {
@@ -216,7 +217,7 @@ func (s stage) over(ctx context.Context, namespace, run string) (bool, error) {
 	return h.succeeded() == "True", nil
 }
 
-// pause lets time pass, unless ctx ends.
+// pause sleeps for d, or until ctx is cancelled.
 func pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
@@ -226,13 +227,13 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// cached is the bytes of all objects in a replica's caches.
+// cached returns the total size of a replica's informer caches in bytes.
 func cached(r reading) float64 { return r.metrics.sum("informer_store_bytes") }
 
 func account(i int) string { return fmt.Sprintf("millrace-replica-%d", i) }
 
-// startTeam starts n replicas, or none.
-func (s stage) startTeam(ctx context.Context, n int) (all team, err error) {
+// startReplicas starts n replicas. If one fails to start, it stops the others.
+func (s benchEnv) startReplicas(ctx context.Context, n int) (all replicaGroup, err error) {
 	for i := range n {
 		p, err := s.startReplica(ctx, i)
 		if err != nil {
@@ -244,22 +245,22 @@ func (s stage) startTeam(ctx context.Context, n int) (all team, err error) {
 	return all, nil
 }
 
-func (s stage) startReplica(ctx context.Context, i int) (*process, error) {
+func (s benchEnv) startReplica(ctx context.Context, i int) (*process, error) {
 	config, err := s.kubeconfigOf(ctx, account(i))
 	if err != nil {
 		return nil, err
 	}
 	return s.start(ctx, account(i), "--kubeconfig="+config, "--pod-name=", fmt.Sprintf("--shards=%d", mostReplicas),
-		"--pack-after=0") // a cache that is partly packed cannot be compared
+		"--pack-after=0") // disable cache compression, so that cache sizes are comparable
 }
 
-func (all team) end() {
+func (all replicaGroup) end() {
 	for _, p := range all {
 		p.end(syscall.SIGTERM)
 	}
 }
 
-func (all team) readings(ctx context.Context) ([]reading, error) {
+func (all replicaGroup) readings(ctx context.Context) ([]reading, error) {
 	readings := make([]reading, len(all))
 	for i, p := range all {
 		var err error
@@ -270,10 +271,10 @@ func (all team) readings(ctx context.Context) ([]reading, error) {
 	return readings, nil
 }
 
-// settle waits until everything is worked on, and has been divided the same for a while.
-func (all team) settle(ctx context.Context, s stage) error {
+// settle waits until the shards cover all namespaces and their assignments have stopped changing.
+func (all replicaGroup) settle(ctx context.Context, s benchEnv) error {
 	since, last := time.Now(), ""
-	return poll(ctx, "shares that stay", func() (bool, error) {
+	return poll(ctx, "stable shard assignments", func() (bool, error) {
 		sum, now := 0.0, ""
 		for _, p := range all {
 			if err := p.ready(ctx); err != nil {
@@ -293,23 +294,23 @@ func (all team) settle(ctx context.Context, s stage) error {
 		if now != last || sum < 0.999 || sum > 1.001 {
 			since, last = time.Now(), now
 		}
-		s.progress.at("settling", int(time.Since(since).Seconds()), int(steady.Seconds()), "s without a change; shares of the hashes, and division:"+now)
+		s.progress.at("settling", int(time.Since(since).Seconds()), int(steady.Seconds()), "s without a change; hash share/assignment version:"+now)
 		return time.Since(since) >= steady, nil
 	})
 }
 
-// kubeconfigOf makes a ServiceAccount that may do everything, and a file with a token of it.
-func (s stage) kubeconfigOf(ctx context.Context, name string) (string, error) {
+// kubeconfigOf creates a cluster-admin ServiceAccount, and returns the path of a kubeconfig with its token.
+func (s benchEnv) kubeconfigOf(ctx context.Context, name string) (string, error) {
 	post := func(path string, body any) ([]byte, error) {
 		text, err := json.Marshal(body)
 		if err != nil {
 			return nil, err
 		}
-		answer, err := s.core.Post().AbsPath(path).Body(text).Do(ctx).Raw()
+		response, err := s.core.Post().AbsPath(path).Body(text).Do(ctx).Raw()
 		if apierrors.IsAlreadyExists(err) {
 			err = nil
 		}
-		return answer, err
+		return response, err
 	}
 	accounts := "/api/v1/namespaces/" + installNamespace + "/serviceaccounts"
 	if _, err := post(accounts, map[string]any{"metadata": map[string]any{"name": name}}); err != nil {
@@ -320,9 +321,9 @@ func (s stage) kubeconfigOf(ctx context.Context, name string) (string, error) {
 		"roleRef":  map[string]any{"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "cluster-admin"},
 		"subjects": []any{map[string]any{"kind": "ServiceAccount", "name": name, "namespace": installNamespace}},
 	}); err != nil {
-		return "", fmt.Errorf("rights of %s: %w", name, err)
+		return "", fmt.Errorf("ClusterRoleBinding %s: %w", name, err)
 	}
-	answer, err := post(accounts+"/"+name+"/token", map[string]any{"spec": map[string]any{"expirationSeconds": 24 * 60 * 60}})
+	response, err := post(accounts+"/"+name+"/token", map[string]any{"spec": map[string]any{"expirationSeconds": 24 * 60 * 60}})
 	if err != nil {
 		return "", fmt.Errorf("token of %s: %w", name, err)
 	}
@@ -331,7 +332,7 @@ func (s stage) kubeconfigOf(ctx context.Context, name string) (string, error) {
 			Token string `json:"token"`
 		} `json:"status"`
 	}
-	if err := json.Unmarshal(answer, &request); err != nil {
+	if err := json.Unmarshal(response, &request); err != nil {
 		return "", err
 	}
 	config, err := clientcmd.LoadFromFile(s.kubeconfig)

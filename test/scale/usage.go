@@ -27,8 +27,7 @@ func (p pid) usage() (u usage, err error) {
 
 func millisecondsEach(total time.Duration, n int) float64 { return total.Seconds() * 1000 / float64(n) }
 
-// memory is what the kernel says of a process: bytes that it has in memory, and the
-// most that it has had.
+// memory holds a process's current and peak resident set size in bytes.
 type memory struct{ now, peak float64 }
 
 func (p pid) memory() (m memory, err error) {
@@ -43,7 +42,7 @@ func (p pid) memory() (m memory, err error) {
 	return m, err
 }
 
-// kibibytes is the line of proc_pid_status(5) with that name, in bytes.
+// kibibytes reads a field of /proc/PID/status that is given in kB, and returns it in bytes.
 func kibibytes(status []byte, name string) (float64, error) {
 	for line := range bytes.Lines(status) {
 		rest, is := bytes.CutPrefix(line, []byte(name))
@@ -56,7 +55,7 @@ func kibibytes(status []byte, name string) (float64, error) {
 	return 0, fmt.Errorf("no line %s in the status of a process", name)
 }
 
-// cpu is the processor time that the process has had.
+// cpu returns the CPU time that the process has used.
 func (p pid) cpu() (time.Duration, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p))
 	if err != nil {
@@ -65,24 +64,23 @@ func (p pid) cpu() (time.Duration, error) {
 	return processorTime(text)
 }
 
-// tick is the unit of utime and stime: USER_HZ, which is a hundred on every machine
-// that Go runs on.
+// tick is the unit of utime and stime. USER_HZ is 100 on all Linux platforms that Go supports.
 const tick = time.Second / 100
 
-// processorTime is utime and stime of proc_pid_stat(5). The name of the program, in
-// parentheses, may hold spaces: fields are counted behind it.
+// processorTime returns utime plus stime from /proc/PID/stat. It counts fields from the last parenthesis, because
+// the command name may contain spaces.
 func processorTime(stat []byte) (time.Duration, error) {
 	_, rest, _ := strings.Cut(string(stat[bytes.LastIndexByte(stat, ')')+1:]), " ")
 	fields := strings.Fields(rest)
 	const state, utime, stime = 3, 14, 15
 	if len(fields) <= stime-state {
-		return 0, fmt.Errorf("the stat of a process has %d fields behind its name", len(fields))
+		return 0, fmt.Errorf("/proc/PID/stat has only %d fields after the command name", len(fields))
 	}
 	var sum time.Duration
 	for _, field := range []string{fields[utime-state], fields[stime-state]} {
 		n, err := strconv.ParseInt(field, 10, 64)
 		if err != nil {
-			return 0, fmt.Errorf("the stat of a process: %w", err)
+			return 0, fmt.Errorf("parse /proc/PID/stat: %w", err)
 		}
 		sum += time.Duration(n) * tick
 	}

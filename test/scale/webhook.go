@@ -13,7 +13,7 @@ const nodeAddress = "10.99.0.1"
 
 // startShipped starts the controller as its Deployment would: with the ServiceAccount's
 // permissions, and as an endpoint of the webhook's Service. It returns a ready process.
-func (s stage) startShipped(ctx context.Context, part string) (*process, error) {
+func (s benchEnv) startShipped(ctx context.Context, part string) (*process, error) {
 	address, err := freePort(ctx)
 	if err != nil {
 		return nil, err

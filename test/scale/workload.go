@@ -12,19 +12,19 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// A workload is runs that are all asked for at once.
+// A workload is a batch of runs that are created at the same time.
 type workload struct {
-	name      string // begins the names of its namespaces
-	runs      int    // that are asked for
-	taskRuns  int    // that they come to
-	pipelines bool   // the runs are PipelineRuns of pipelineTasks
+	name      string // the prefix of the namespace and run names
+	runs      int    // the number of runs to create
+	taskRuns  int    // the resulting number of TaskRuns
+	pipelines bool   // create PipelineRuns instead of TaskRuns
 }
 
 func (w workload) namespaces() []string {
 	return spread(w.name)
 }
 
-// spread is the namespaces of a part.
+// spread returns the names of a scenario's namespaces.
 func spread(name string) []string {
 	all := make([]string, namespaces)
 	for i := range all {
@@ -33,7 +33,6 @@ func spread(name string) []string {
 	return all
 }
 
-// resource is what is asked for.
 func (w workload) resource() string {
 	if w.pipelines {
 		return "pipelineruns"
@@ -41,7 +40,7 @@ func (w workload) resource() string {
 	return "taskruns"
 }
 
-// bodies are the objects to create, number n for any n.
+// bodies returns a function that builds the JSON of the workload's nth run.
 func (w workload) bodies() (func(n int) []byte, error) {
 	o, err := newOriginal()
 	if err != nil {
@@ -71,11 +70,11 @@ func (w workload) bodies() (func(n int) []byte, error) {
 	}, nil
 }
 
-// lanes is how many tasks of a PipelineRun have no task before them.
+// lanes is the number of parallel task chains in each PipelineRun.
 const lanes = 10
 
-// asPipelineRun is a run of the TaskRun's Task, pipelineTasks times: in lanes, in
-// which each waits for a result of the one before.
+// asPipelineRun builds a PipelineRun with pipelineTasks copies of the TaskRun's Task. They form parallel chains,
+// in which each task uses a result of the previous one.
 func asPipelineRun(taskRun []byte) ([]byte, error) {
 	var run struct {
 		Spec struct {
@@ -102,8 +101,8 @@ func asPipelineRun(taskRun []byte) ([]byte, error) {
 	})
 }
 
-// ask creates all runs, as fast as the server takes them.
-func (w workload) ask(ctx context.Context, client rest.Interface, asked *atomic.Int64) error {
+// createAll creates the workload's runs as fast as the API server accepts them.
+func (w workload) createAll(ctx context.Context, client rest.Interface, created *atomic.Int64) error {
 	body, err := w.bodies()
 	if err != nil {
 		return err
@@ -111,7 +110,7 @@ func (w workload) ask(ctx context.Context, client rest.Interface, asked *atomic.
 	where := w.namespaces()
 	return inParallel(ctx, w.runs, func(ctx context.Context, n int) error {
 		_, err := create(ctx, client, w.resource(), where[n%len(where)], body(n))
-		asked.Add(1)
+		created.Add(1)
 		return err
 	})
 }
@@ -126,7 +125,7 @@ func (c *cluster) createOne(ctx context.Context, prefix, namespace string) (stri
 	return h.Metadata.Name, err
 }
 
-// inParallel does something for each number below n.
+// inParallel calls do for 0 to n-1 from a pool of workers, and stops at the first error.
 func inParallel(ctx context.Context, n int, do func(context.Context, int) error) error {
 	all, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64
@@ -146,10 +145,10 @@ func inParallel(ctx context.Context, n int, do func(context.Context, int) error)
 	return all.Wait()
 }
 
-// stalled is how long nothing may come of it.
+// stalled is how long the benchmark waits for the next run to complete before it fails.
 const stalled = 2 * time.Minute
 
-// counts is how many runs have ended, by how: status to number.
+// counts returns the number of runs for each status of the Succeeded condition.
 func counts(ctx context.Context, client rest.Interface, resource string, where []string) (map[string]int, error) {
 	found := map[string]int{}
 	for _, namespace := range where {
@@ -160,7 +159,7 @@ func counts(ctx context.Context, client rest.Interface, resource string, where [
 	return found, nil
 }
 
-// verify lists all runs: each of them must be there, and have succeeded.
+// verify checks that all of the workload's runs exist and have succeeded.
 func (w workload) verify(ctx context.Context, client rest.Interface) error {
 	want := map[string]int{w.resource(): w.runs, "taskruns": w.taskRuns}
 	for resource, n := range want {
@@ -169,7 +168,7 @@ func (w workload) verify(ctx context.Context, client rest.Interface) error {
 			return err
 		}
 		if len(found) != 1 || found["True"] != n {
-			return fmt.Errorf("%d %s were to succeed; of those that are there, by the status of Succeeded: %v", n, resource, found)
+			return fmt.Errorf("want %d succeeded %s, got these counts by Succeeded status: %v", n, resource, found)
 		}
 	}
 	return nil

@@ -17,13 +17,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// served is a server that keeps what is created, and lists it in pages of two.
-type served struct {
+// A fakeServer stores created objects and lists them in pages of two.
+type fakeServer struct {
 	mu    sync.Mutex
 	items map[string][]json.RawMessage // by path
 }
 
-func (s *served) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
@@ -53,9 +53,9 @@ func (s *served) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = fmt.Fprintf(w, `{"metadata":{"continue":%q},"items":%s}`, next, body)
 }
 
-func serve(t *testing.T) (*cluster, *served) {
+func serve(t *testing.T) (*cluster, *fakeServer) {
 	t.Helper()
-	s := &served{items: map[string][]json.RawMessage{}}
+	s := &fakeServer{items: map[string][]json.RawMessage{}}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
 	c, err := clientsOf(&rest.Config{Host: server.URL})
@@ -65,11 +65,11 @@ func serve(t *testing.T) (*cluster, *served) {
 	return c, s
 }
 
-func TestEveryRunIsAskedForHowItEnded(t *testing.T) {
+func TestVerifyFailsUnlessEveryRunSucceeded(t *testing.T) {
 	c, s := serve(t)
 	w := workload{name: "few", runs: 43, taskRuns: 43}
-	var asked atomic.Int64
-	if err := w.ask(t.Context(), c.tekton, &asked); err != nil || asked.Load() != 43 {
+	var created atomic.Int64
+	if err := w.createAll(t.Context(), c.tekton, &created); err != nil || created.Load() != 43 {
 		t.Fatal(err)
 	}
 	made := map[string]bool{}
@@ -87,14 +87,14 @@ func TestEveryRunIsAskedForHowItEnded(t *testing.T) {
 		t.Fatalf("%d runs in %d namespaces: %v", len(made), len(s.items), made)
 	}
 	if err := w.verify(t.Context(), c.tekton); err != nil {
-		t.Errorf("all have succeeded: %v", err)
+		t.Errorf("verify failed although all runs succeeded: %v", err)
 	}
 	const path = "/apis/tekton.dev/v1/namespaces/few-02/taskruns"
 	last := s.items[path]
 	for why, items := range map[string][]json.RawMessage{
-		"has failed":   append(slices.Clone(last[1:]), ended(t, last[0], "False")),
-		"goes on":      append(slices.Clone(last[1:]), ended(t, last[0], "Unknown")),
-		"is not there": last[1:],
+		"has failed": append(slices.Clone(last[1:]), ended(t, last[0], "False")),
+		"is running": append(slices.Clone(last[1:]), ended(t, last[0], "Unknown")),
+		"is missing": last[1:],
 	} {
 		s.items[path] = items
 		if err := w.verify(t.Context(), c.tekton); err == nil || !strings.Contains(err.Error(), "True:42") {
@@ -103,7 +103,7 @@ func TestEveryRunIsAskedForHowItEnded(t *testing.T) {
 	}
 }
 
-// ended is the run with that status.
+// ended returns the run's JSON with the given status in its Succeeded condition.
 func ended(t *testing.T, run json.RawMessage, succeeded string) json.RawMessage {
 	t.Helper()
 	var object map[string]any
@@ -118,8 +118,7 @@ func ended(t *testing.T, run json.RawMessage, succeeded string) json.RawMessage 
 	return raw
 }
 
-// A task waits for the one before it in its lane, and no other.
-func TestAPipelineRunHasItsLanes(t *testing.T) {
+func TestGeneratedPipelineHasParallelTaskChains(t *testing.T) {
 	body, err := workload{name: "p", runs: 1, taskRuns: pipelineTasks, pipelines: true}.bodies()
 	if err != nil {
 		t.Fatal(err)
@@ -151,9 +150,9 @@ func TestAPipelineRunHasItsLanes(t *testing.T) {
 	}
 }
 
-// Each document of kwok's configuration is one, and the pod that it lets succeed has
-// what a run waits for.
-func TestKwokSaysWhatTheEntrypointWould(t *testing.T) {
+// Every document in kwok.yaml must parse, and a succeeded pod must report the result and start time that the
+// controller reads.
+func TestKwokTerminationMessageHasEntrypointFormat(t *testing.T) {
 	raw, err := os.ReadFile("kwok.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -188,18 +187,18 @@ func TestKwokSaysWhatTheEntrypointWould(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(entries) != 2 || entries[0].Key != "digest" || entries[0].Type != 1 || entries[1].Key != "StartedAt" || entries[1].Type != 3 {
-		t.Errorf("the message says %+v", entries)
+		t.Errorf("unexpected termination message: %+v", entries)
 	}
 }
 
-func TestTheFirstErrorEndsAllOfThem(t *testing.T) {
+func TestInParallelStopsAtTheFirstError(t *testing.T) {
 	var done atomic.Int64
 	err := inParallel(t.Context(), 10_000, func(ctx context.Context, n int) error {
 		done.Add(1)
 		if n == 40 {
 			return fmt.Errorf("number %d", n)
 		}
-		if n > 40 { // who comes behind it goes on when all are told, and not while it only means to tell
+		if n > 40 { // block until the error cancels ctx, so that the other workers cannot run ahead
 			<-ctx.Done()
 		}
 		return nil

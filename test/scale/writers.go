@@ -12,20 +12,21 @@ import (
 	"millrace/internal/testing/audit"
 )
 
-// writings are who wrote of runs and their pods, by namespace.
-type writings struct {
-	n       int
-	by      map[string]string          // the last writer
-	hands   map[string]int             // how often it became another one
-	writers map[string]map[string]bool // the namespaces of each
+// A writeTracker records which replica wrote in each namespace, according to the audit log.
+type writeTracker struct {
+	n            int
+	by           map[string]string          // the last replica that wrote, by namespace
+	ownerChanges map[string]int             // how many times the writer changed, by namespace
+	writers      map[string]map[string]bool // the namespaces written in, by replica
 }
 
-func newWritings() *writings {
-	return &writings{by: map[string]string{}, hands: map[string]int{}, writers: map[string]map[string]bool{}}
+func newWriteTracker() *writeTracker {
+	return &writeTracker{by: map[string]string{}, ownerChanges: map[string]int{}, writers: map[string]map[string]bool{}}
 }
 
-// during follows the audit log while something is done that has each namespace written in.
-func (w *writings) during(ctx context.Context, log string, where []string, do func(context.Context) error) error {
+// during records the writes in the audit log while do runs. It returns an error unless every namespace in where
+// had a write.
+func (w *writeTracker) during(ctx context.Context, log string, where []string, do func(context.Context) error) error {
 	tail, err := audit.FromNow(log)
 	if err != nil {
 		return err
@@ -34,15 +35,15 @@ func (w *writings) during(ctx context.Context, log string, where []string, do fu
 	both, following := errgroup.WithContext(following)
 	both.Go(func() error { return tail.Follow(following, w.see) })
 	err = do(ctx)
-	err = errors.Join(err, pause(ctx, 2*time.Second)) // the log is written a little later
+	err = errors.Join(err, pause(ctx, 2*time.Second)) // the audit log lags behind the requests
 	stop()
 	if err = errors.Join(err, both.Wait()); err != nil {
 		return err
 	}
-	return w.heard(where)
+	return w.checkAllWritten(where)
 }
 
-func (w *writings) see(r audit.Request) {
+func (w *writeTracker) see(r audit.Request) {
 	const prefix = "system:serviceaccount:" + installNamespace + ":"
 	replica, ours := strings.CutPrefix(r.User, prefix)
 	if !ours || r.Namespace == "" || r.Namespace == installNamespace || r.Code >= 300 || r.Resource == "events" {
@@ -55,7 +56,7 @@ func (w *writings) see(r audit.Request) {
 	}
 	w.n++
 	if last := w.by[r.Namespace]; last != "" && last != replica {
-		w.hands[r.Namespace]++
+		w.ownerChanges[r.Namespace]++
 	}
 	w.by[r.Namespace] = replica
 	if w.writers[replica] == nil {
@@ -64,9 +65,9 @@ func (w *writings) see(r audit.Request) {
 	w.writers[replica][r.Namespace] = true
 }
 
-// heard is an error if there is a namespace in which nobody was seen to write: of a log
-// that is not heard nobody is accused.
-func (w *writings) heard(where []string) error {
+// checkAllWritten returns an error if a namespace had no write, so that an incomplete audit log cannot make the
+// ownership checks pass.
+func (w *writeTracker) checkAllWritten(where []string) error {
 	silent := 0
 	for _, namespace := range where {
 		if w.by[namespace] == "" {
@@ -74,20 +75,20 @@ func (w *writings) heard(where []string) error {
 		}
 	}
 	if silent > 0 {
-		return fmt.Errorf("in %d of %d namespaces no replica was seen to write, and each has had a run", silent, len(where))
+		return fmt.Errorf("the audit log shows no write in %d of %d namespaces, although each had a run", silent, len(where))
 	}
 	return nil
 }
 
-// passedOnce is an error if a namespace went through several hands, or if none went to
-// another at all: then nobody had to go on with anything.
-func (w *writings) passedOnce() error {
-	for namespace, hands := range w.hands {
-		if hands > 1 {
-			return fmt.Errorf("%s passed from hand to hand %d times", namespace, hands)
+// passedOnce returns an error if a namespace changed owner more than once. It also does so if none changed owner,
+// because then no failover was tested.
+func (w *writeTracker) passedOnce() error {
+	for namespace, ownerChanges := range w.ownerChanges {
+		if ownerChanges > 1 {
+			return fmt.Errorf("%s changed owner %d times", namespace, ownerChanges)
 		}
 	}
-	if len(w.hands) == 0 {
+	if len(w.ownerChanges) == 0 {
 		return errors.New("no namespace passed to another replica")
 	}
 	return nil

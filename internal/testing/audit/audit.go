@@ -13,19 +13,19 @@ import (
 	"time"
 )
 
-// A Request is one that the server has answered.
+// A Request is an API request that the server has completed.
 type Request struct {
-	Received time.Time // when the server had it
-	Code     int       // of HTTP
+	Received time.Time
+	Code     int // HTTP status code
 	User     string
-	Pod      string // whose token it came with; empty where that is not a pod's
+	Pod      string // the pod that the request's token is bound to, if any
 	Verb     string
 	Resource string // "pods", "taskruns/status"
-	// Namespace is empty for what is cluster-wide: watches and lists of a whole cluster, too.
+	// Namespace is empty for cluster-scoped objects, and for lists and watches across all namespaces.
 	Namespace, Name string
 }
 
-// event is what we read of one line of the log (audit.k8s.io/v1, JSON).
+// event holds the needed fields of an audit.k8s.io/v1 Event, which is one line of the log.
 type event struct {
 	Stage string `json:"stage"`
 	Verb  string `json:"verb"`
@@ -45,11 +45,11 @@ type event struct {
 	RequestReceivedTimestamp time.Time `json:"requestReceivedTimestamp"`
 }
 
-// answered is the request that a line tells of, if it tells that one was answered.
-func answered(line []byte) (Request, bool) {
+// parseCompleted parses a line of the log. It returns false unless the line records a completed request.
+func parseCompleted(line []byte) (Request, bool) {
 	var e event
 	if json.Unmarshal(line, &e) != nil || e.Stage != "ResponseComplete" {
-		return Request{}, false // the server may be writing this line just now
+		return Request{}, false // the server may still be writing this line
 	}
 	r := Request{
 		Received: e.RequestReceivedTimestamp, Code: e.ResponseStatus.Code, User: e.User.Username,
@@ -64,9 +64,8 @@ func answered(line []byte) (Request, bool) {
 	return r, true
 }
 
-// Calls returns how often user asked for each "verb resource" about objects in
-// namespace. Events are left out: they are news, sent when there is time.
-// Watches and lists of a whole cluster have no namespace, so they are not here.
+// Calls counts a user's requests in a namespace, keyed by "verb resource". It omits Events, which are sent
+// asynchronously, and cluster-wide lists and watches, which have no namespace.
 func Calls(log, user, namespace string) (map[string]int, error) {
 	f, err := os.Open(log)
 	if err != nil {
@@ -77,7 +76,7 @@ func Calls(log, user, namespace string) (map[string]int, error) {
 	lines := bufio.NewScanner(f)
 	lines.Buffer(nil, 4<<20)
 	for lines.Scan() {
-		r, is := answered(lines.Bytes())
+		r, is := parseCompleted(lines.Bytes())
 		if is && r.User == user && r.Namespace == namespace && r.Resource != "events" {
 			calls[r.Verb+" "+r.Resource]++
 		}
@@ -85,14 +84,14 @@ func Calls(log, user, namespace string) (map[string]int, error) {
 	return calls, lines.Err()
 }
 
-// A Tail is what a log says from some moment on. Make it with FromNow; its Follow closes it.
+// A Tail reads the entries that are appended to an audit log. Create it with FromNow. Follow closes it.
 type Tail struct {
 	name string
 	file *os.File
 }
 
-// FromNow is the tail that begins where the log ends at this moment: nothing that the server
-// answers after the return is missed, whenever it is read.
+// FromNow opens the log at its current end. The Tail sees every later request, even if Follow is called much
+// later.
 func FromNow(log string) (*Tail, error) {
 	f, err := os.Open(log)
 	if err != nil {
@@ -104,34 +103,33 @@ func FromNow(log string) (*Tail, error) {
 	return &Tail{log, f}, nil
 }
 
-// Follow hands to each every request of the tail that was answered, in the order of the log,
-// until ctx ends: that is no error. It goes on with the next file when the server begins one.
-// It is called once.
+// Follow calls each for every completed request, in log order, and continues across log rotation. It returns nil
+// when ctx is cancelled. Call it only once.
 func (t *Tail) Follow(ctx context.Context, each func(Request)) error {
 	f := t.file
 	defer func() { f.Close() }()
 	poll := time.NewTicker(20 * time.Millisecond)
 	defer poll.Stop()
 	lines := bufio.NewReader(f)
-	var begun []byte // of a line whose end is not there yet
+	var partial []byte // a line whose newline has not been written yet
 	for {
-		next := successor(f, t.name) // looked at before the rest is read: nothing is added to f after that
+		next := successor(f, t.name) // check for rotation before reading, so that the last lines of f are not missed
 		for {
 			part, err := lines.ReadBytes('\n')
-			begun = append(begun, part...)
+			partial = append(partial, part...)
 			if errors.Is(err, io.EOF) {
 				break
 			} else if err != nil {
 				return fmt.Errorf("audit log: %w", err)
 			}
-			if r, is := answered(begun); is {
+			if r, is := parseCompleted(partial); is {
 				each(r)
 			}
-			begun = begun[:0]
+			partial = partial[:0]
 		}
 		if next != nil {
-			f.Close() //nolint:errcheck // it was read
-			f, begun = next, nil
+			f.Close() //nolint:errcheck // the file is read-only
+			f, partial = next, nil
 			lines.Reset(f)
 			continue
 		}
@@ -143,7 +141,7 @@ func (t *Tail) Follow(ctx context.Context, each func(Request)) error {
 	}
 }
 
-// successor is the file that now has the log's name, if it is not f any more.
+// successor opens the new log file if the server has rotated f, and otherwise returns nil.
 func successor(f *os.File, log string) *os.File {
 	old, err := f.Stat()
 	if err != nil {
@@ -151,7 +149,7 @@ func successor(f *os.File, log string) *os.File {
 	}
 	now, err := os.Stat(log)
 	if err != nil || os.SameFile(old, now) {
-		return nil // while the server renames, there may be none
+		return nil // the file is briefly missing during rotation
 	}
 	next, err := os.Open(log)
 	if err != nil {

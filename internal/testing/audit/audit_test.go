@@ -21,7 +21,7 @@ const log = `{"stage":"RequestReceived","verb":"create","user":{"username":"us"}
 {"stage":"ResponseComplete","verb":"get","user":{"username":"us"},"requestURI":"/version"}
 {"stage":"ResponseComp`
 
-func TestCallsAreThoseOfOneUserInOneNamespaceWithoutEvents(t *testing.T) {
+func TestCallsFiltersByUserAndNamespaceAndOmitsEvents(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "audit.log")
 	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
 		t.Fatal(err)
@@ -32,22 +32,23 @@ func TestCallsAreThoseOfOneUserInOneNamespaceWithoutEvents(t *testing.T) {
 	}
 }
 
-func TestWithoutALogThereIsNoCount(t *testing.T) {
+func TestMissingAuditLogIsAnError(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "audit.log")
 	if _, err := Calls(file, "us", "ci"); err == nil {
-		t.Error("no error")
+		t.Error("Calls returned no error")
 	}
 	if _, err := FromNow(file); err == nil {
-		t.Error("followed without an error")
+		t.Error("FromNow returned no error")
 	}
 }
 
-// The server begins a new file when one is large: nothing is missed or seen twice, not even
-// a line that was half there.
-func TestALogIsFollowedIntoTheNextFile(t *testing.T) {
+// No entry may be missed or repeated when the log is rotated, including one that was only partly written when
+// first read.
+func TestFollowContinuesAcrossLogRotation(t *testing.T) {
 	const before, one, two, three = `{"stage":"ResponseComplete","verb":"before"}` + "\n",
 		`{"stage":"ResponseComplete","verb":"one","requestReceivedTimestamp":"2026-11-30T12:42:44.966193Z","responseStatus":{"code":201},` +
-			`"user":{"username":"us","extra":{"authentication.kubernetes.io/pod-name":["pod-1"]}},"objectRef":{"resource":"taskruns","subresource":"status","namespace":"ci","name":"a"}}` + "\n",
+			`"user":{"username":"us","extra":{"authentication.kubernetes.io/pod-name":["pod-1"]}},` +
+			`"objectRef":{"resource":"taskruns","subresource":"status","namespace":"ci","name":"a"}}` + "\n",
 		`{"stage":"ResponseComplete","verb":"two"}` + "\n", `{"stage":"ResponseComplete","verb":"three"}` + "\n"
 	file := filepath.Join(t.TempDir(), "audit.log")
 	add := func(text string) {
@@ -69,7 +70,7 @@ func TestALogIsFollowedIntoTheNextFile(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		add(one + two[:10]) // before anybody reads
+		add(one + two[:10]) // written before Follow starts
 		go func() { ended <- tail.Follow(ctx, func(r Request) { got = append(got, r) }) }()
 		time.Sleep(time.Second)
 		add(two[10:])

@@ -15,9 +15,8 @@ import (
 // root is where the kernel's cgroups are mounted.
 const root = "/sys/fs/cgroup"
 
-// Find returns the processes of the pod with this UID that run the program of this name
-// (the last part of its path). None is no error: a container that has died may be about to
-// be started again.
+// Find returns the PIDs in the pod with this UID whose executable has the base name program. An empty result is
+// not an error, because the container may be restarting.
 func Find(uid, program string) ([]int, error) {
 	pids, err := processes(root, uid)
 	if err != nil {
@@ -32,14 +31,14 @@ func Find(uid, program string) ([]int, error) {
 	return found, nil
 }
 
-// processes reads the cgroups of a pod (v1 and v2; cgroupfs and systemd spell the UID with
-// - and _). With v1, each process is in a cgroup of every hierarchy.
+// processes returns the PIDs in a pod's cgroups, for cgroup v1 and v2. The systemd driver writes the UID with
+// underscores instead of hyphens. The result is a set because v1 lists a process in every hierarchy.
 func processes(root, uid string) (map[int]bool, error) {
 	pids := map[int]bool{}
 	spellings := []string{uid, strings.ReplaceAll(uid, "-", "_")}
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // cgroups come and go while we walk
+			return nil // the cgroup was removed during the walk
 		}
 		if err != nil || d.Name() != "cgroup.procs" {
 			return err
@@ -47,7 +46,7 @@ func processes(root, uid string) (map[int]bool, error) {
 		if !strings.Contains(path, spellings[0]) && !strings.Contains(path, spellings[1]) {
 			return nil
 		}
-		text, _ := os.ReadFile(path) //nolint:gosec // the kernel's files, in which nobody makes links; gone since, or not
+		text, _ := os.ReadFile(path) //nolint:gosec // cgroupfs has no user-created symlinks, and a removed cgroup counts as empty
 		for field := range strings.FieldsSeq(string(text)) {
 			if pid, err := strconv.Atoi(field); err == nil {
 				pids[pid] = true

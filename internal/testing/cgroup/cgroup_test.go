@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestAPodsProcessesAreFoundInEitherSpelling(t *testing.T) {
+func TestProcessesAreFoundUnderCgroupfsAndSystemdPaths(t *testing.T) {
 	root := t.TempDir()
 	for path, pids := range map[string]string{
 		"memory/kubepods/pod0-1/c1":            "11\n12\n",
@@ -30,7 +30,7 @@ func TestAPodsProcessesAreFoundInEitherSpelling(t *testing.T) {
 	}
 }
 
-func TestNoProcessIsNoError(t *testing.T) {
+func TestFindReturnsNoErrorForUnknownPod(t *testing.T) {
 	if found, err := Find("no-such-pod", "millrace"); err != nil || len(found) != 0 {
 		t.Errorf("found %v, %v", found, err)
 	}

@@ -1,8 +1,8 @@
 // Package cputime limits the CPU time of work in a test. Unlike a wall-clock limit, this checks
 // the code's complexity without failing on a busy machine.
 //
-// Work that exceeds the limit is tried twice more and the lowest time counts, because a virtual
-// machine can be charged for its neighbours.
+// Work that exceeds the limit is tried twice more and the lowest time counts, because other virtual machines on
+// the same host can inflate the measured CPU time.
 package cputime
 
 import (
@@ -11,12 +11,11 @@ import (
 	"time"
 )
 
-// tries are how many there are for work that takes too long.
+// tries is the maximum number of times that Within runs the work.
 const tries = 3
 
-// Within fails the test if do takes more of the processors' time than bound, each time. The
-// time of all threads counts, the garbage collector's too: what other goroutines do should
-// be nothing. A do that takes no longer is called once.
+// Within fails the test if do uses more CPU time than bound on every try. It measures the whole process, including
+// the garbage collector, so other goroutines should be idle. It stops at the first try that meets the bound.
 func Within(tb testing.TB, bound time.Duration, what string, do func()) {
 	tb.Helper()
 	least := time.Duration(1<<63 - 1)
@@ -27,10 +26,10 @@ func Within(tb testing.TB, bound time.Duration, what string, do func()) {
 			return
 		}
 	}
-	tb.Errorf("%s: takes %v of the processors' time, and may take %v", what, least, bound)
+	tb.Errorf("%s: used %v of CPU time, want at most %v", what, least, bound)
 }
 
-// spent is the processors' time that the process has had so far.
+// spent returns the CPU time that the process has used so far.
 func spent(tb testing.TB) time.Duration {
 	tb.Helper()
 	var r syscall.Rusage

@@ -6,50 +6,50 @@ import (
 	"time"
 )
 
-// A recorder is a test that does not fail.
+// A recorder is a testing.TB that records errors instead of failing the test.
 type recorder struct {
 	testing.TB
 
-	said []string
+	failures []string
 }
 
 func (r *recorder) Helper() {}
 
 func (r *recorder) Errorf(format string, args ...any) {
-	r.said = append(r.said, fmt.Sprintf(format, args...))
+	r.failures = append(r.failures, fmt.Sprintf(format, args...))
 }
 
-// works for so long, by the processors' time.
-func works(t *testing.T, d time.Duration) {
+// burnCPU spins until the process has used d of CPU time.
+func burnCPU(t *testing.T, d time.Duration) {
 	t.Helper()
 	for before := spent(t); spent(t)-before < d; {
 	}
 }
 
-func TestWaitingIsNoWork(t *testing.T) {
+func TestSleepDoesNotCountAsCPUTime(t *testing.T) {
 	r := &recorder{TB: t}
 	Within(r, 500*time.Millisecond, "a sleep", func() { time.Sleep(time.Second) })
-	if len(r.said) > 0 {
-		t.Error(r.said)
+	if len(r.failures) > 0 {
+		t.Error(r.failures)
 	}
 }
 
-func TestWhatAlwaysTakesTooLongIsSaid(t *testing.T) {
+func TestWithinFailsIfEveryTryExceedsTheLimit(t *testing.T) {
 	r, n := &recorder{TB: t}, 0
-	Within(r, 20*time.Millisecond, "work", func() { n++; works(t, 50*time.Millisecond) })
-	if len(r.said) != 1 || n != tries {
-		t.Errorf("%d tries: %q", n, r.said)
+	Within(r, 20*time.Millisecond, "work", func() { n++; burnCPU(t, 50*time.Millisecond) })
+	if len(r.failures) != 1 || n != tries {
+		t.Errorf("%d tries: %q", n, r.failures)
 	}
 }
 
-func TestTheLeastOfThreeCounts(t *testing.T) {
+func TestWithinPassesIfTheLastTryMeetsTheLimit(t *testing.T) {
 	r, n := &recorder{TB: t}, 0
 	Within(r, 500*time.Millisecond, "work", func() {
 		if n++; n < tries {
-			works(t, time.Second)
+			burnCPU(t, time.Second)
 		}
 	})
-	if len(r.said) > 0 || n != tries {
-		t.Errorf("%d tries: %q", n, r.said)
+	if len(r.failures) > 0 || n != tries {
+		t.Errorf("%d tries: %q", n, r.failures)
 	}
 }

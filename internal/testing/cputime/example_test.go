@@ -9,15 +9,15 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-// printed is a test that says on standard output what it has to say.
-type printed struct{ testing.TB }
+// stdoutTB is a testing.TB that prints errors to stdout.
+type stdoutTB struct{ testing.TB }
 
-func (printed) Helper()                           {}
-func (printed) Errorf(format string, args ...any) { fmt.Printf(format+"\n", args...) }
+func (stdoutTB) Helper()                           {}
+func (stdoutTB) Errorf(format string, args ...any) { fmt.Printf(format+"\n", args...) }
 
-// A parser is given a megabyte of nothing but beginnings.
+// This example limits the CPU time for scanning a megabyte of unclosed variable references.
 func ExampleWithin() {
 	text := strings.Repeat("$(", 1<<19)
-	cputime.Within(printed{}, 2*time.Second, "a megabyte of brackets", func() { fmt.Println(strings.Count(text, "$(")) })
+	cputime.Within(stdoutTB{}, 2*time.Second, "a megabyte of brackets", func() { fmt.Println(strings.Count(text, "$(")) })
 	// Output: 524288
 }

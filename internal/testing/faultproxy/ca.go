@@ -20,15 +20,15 @@ type CA struct {
 	key         *ecdsa.PrivateKey
 }
 
-// NewCA makes one that is good for a day.
+// NewCA creates a CA that is valid for one day.
 func NewCA() (*CA, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("keys of an authority: %w", err)
+		return nil, fmt.Errorf("generate the CA key: %w", err)
 	}
 	now := time.Now()
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(now.UnixNano()), // no two have the same
+		SerialNumber: big.NewInt(now.UnixNano()), // unique per CA
 		Subject:      pkix.Name{CommonName: fmt.Sprintf("faultproxy %d", now.UnixNano())},
 		NotBefore:    now.Add(-time.Hour), NotAfter: now.Add(24 * time.Hour),
 		KeyUsage:              x509.KeyUsageCertSign,
@@ -36,23 +36,22 @@ func NewCA() (*CA, error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("an authority's certificate: %w", err)
+		return nil, fmt.Errorf("create the CA certificate: %w", err)
 	}
 	certificate, err := x509.ParseCertificate(der)
 	return &CA{certificate, key}, err
 }
 
-// PEM is what a client needs to believe the authority.
+// PEM returns the CA certificate, for use in a client's trust bundle.
 func (a *CA) PEM() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw})
 }
 
-// Sign makes keys, and signs a certificate for them that is good until then, and has
-// been for two hours before.
+// Sign issues a server certificate with a new key. It is valid from two hours ago to until.
 func (a *CA) Sign(until time.Time) (*tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("keys of a server: %w", err)
+		return nil, fmt.Errorf("generate the server key: %w", err)
 	}
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()),
@@ -64,15 +63,12 @@ func (a *CA) Sign(until time.Time) (*tls.Certificate, error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, key.Public(), a.key)
 	if err != nil {
-		return nil, fmt.Errorf("a server's certificate: %w", err)
+		return nil, fmt.Errorf("create the server certificate: %w", err)
 	}
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, nil
 }
 
-// aDay from now is longer than any test.
-func aDay() time.Time { return time.Now().Add(24 * time.Hour) }
-
-// Present has the proxy answer new connections with a certificate of an authority.
+// Present makes the proxy serve new connections with a certificate from the given CA that expires at until.
 func (p *Proxy) Present(of *CA, until time.Time) error {
 	certificate, err := of.Sign(until)
 	if err != nil {
@@ -84,5 +80,5 @@ func (p *Proxy) Present(of *CA, until time.Time) error {
 	return nil
 }
 
-// CA is the one that has signed the proxy's certificate at first.
+// CA returns the CA that signed the proxy's initial certificate.
 func (p *Proxy) CA() *CA { return p.authority }

@@ -4,8 +4,8 @@
 //	   ▲                                  │ │
 //	   └──────────── signal ──────────────┘ └──▶ Exchange: a request and its outcome
 //
-// A [Fault] selects requests or watch events and gives them a verdict of package
-// simulation/apiserver. [Faults] can therefore convert a simulation plan.
+// A [Fault] selects requests or watch events and says how they fail. It uses the fault types of the simulated API
+// server, so [Faults] can replay a simulation plan against a real server.
 //
 // # Guarantees
 //

@@ -10,35 +10,34 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// An Exchange is a request and what came of it. A watch is there from the moment
-// that it is asked for, and ends when its stream does.
+// An Exchange records a request and its outcome. A watch is recorded on arrival and ends when its stream closes.
 type Exchange struct {
 	apiserver.Request
 
-	Sent  time.Time // when the request had come in
-	Ended time.Time // when all of the answer was passed on, or given up; zero: not yet
-	Code  int       // of the answer that the server gave, or the proxy; 0: there was none
-	Fault string    // what the plan had for it
-	// Lost: whoever had asked did not get all of the answer.
+	Sent  time.Time // when the proxy received the request
+	Ended time.Time // when the response was completed or aborted; zero while in flight
+	Code  int       // the HTTP status from the server or the proxy; 0 if there was no response
+	Fault string    // the name of the injected fault, if any
+	// Lost is true if the client did not receive the whole response.
 	Lost bool
-	// Events are how many of a watch were passed on.
+	// Events counts the watch events that were forwarded to the client.
 	Events int
-	// Error: one of them was an ERROR, of the server's own.
+	// Error is true if the API server itself sent an ERROR watch event.
 	Error bool
 
-	// Body is of a patch.
+	// Body is the request body. It is recorded only for patches.
 	Body []byte
-	// UID and ResourceVersion are what a write insists on.
+	// UID and ResourceVersion are the preconditions of a write.
 	UID             types.UID
 	ResourceVersion string
-	// Version is that of the object, after a write.
+	// Version is the object's resourceVersion after a write.
 	Version string
 }
 
-// Committed tells whether a write was done.
+// Committed reports whether the request is a write that the server applied.
 func (e Exchange) Committed() bool { return e.IsWrite() && e.Code >= 200 && e.Code < 300 }
 
-// String is one line of a timeline, without the time.
+// String formats the exchange as one log line, without a timestamp.
 func (e Exchange) String() string {
 	var s strings.Builder
 	s.WriteString(e.Request.String())

@@ -10,59 +10,54 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A Fault is what goes wrong, and with which requests or events. What befalls
-// them is told in the words of the simulation: package apiserver.
+// A Fault describes a failure, and the requests or watch events to inject it into.
 //
-// Of a Verdict the proxy does Wait, Linger, Refuse, Lose, Hang, Kill,
-// BytesPerSecond and Slow, End (as soon as a watch is open) and Mute. Lag, AsOf
-// and Bookmarks are for a server that is a model: see Query and On.Event.
+// The proxy implements these fields of Verdict: RequestDelay, ResponseDelay, Reject, Lose, Hang, Kill,
+// BytesPerSecond, Slow, End and Mute. Lag, AsOf and Bookmarks need the simulated server; use Query and On.Event
+// instead.
 type Fault struct {
-	// On says which; the zero On means every request.
+	// On selects the requests or watch events. The zero value selects every request.
 	On Selector
-	// Verdict befalls a request; Verdict.Fault names it.
+	// Verdict says how a selected request fails. Verdict.Fault names the fault in logs.
 	apiserver.Verdict
-	// Event befalls an event, if On.Event is set. It is given with the events that
-	// On names, so it is not asked for in an Interference.
+	// Event says how a selected watch event fails. It applies only if On.Event is set.
 	Event apiserver.EventVerdict
-	// Drop does not tell the event.
+	// Drop discards the watch event instead of forwarding it to the client.
 	Drop bool
-	// Signal is what the process gets at the moment that Kill names. Default:
-	// SIGKILL. After any other one the request goes on its way.
+	// Signal is sent to the client process in the phase that Kill specifies. The default, SIGKILL, also aborts the
+	// request.
 	Signal syscall.Signal
-	// Query changes what is asked.
+	// Query rewrites the request's query parameters.
 	Query func(url.Values)
-	// Garble changes what is answered, or the event. It is not called for the
-	// answer to a watch.
+	// Garble rewrites a response body or a single watch event. It never receives a whole watch stream.
 	Garble func([]byte) []byte
 }
 
-// Selector says which requests, or which events of watches. Empty fields are any.
+// A Selector matches requests or watch events. An empty field matches anything.
 type Selector struct {
 	Verb     string // get, list, watch, create, update, patch, delete
-	Resource string // with its subresource: taskruns/status
-	// Namespace and Name are of what is asked for or, in an event, told of. Name may
-	// end in *.
+	Resource string // includes the subresource, as in taskruns/status
+	// Namespace and Name identify the object of the request or event. A trailing * matches any suffix.
 	Namespace, Name string
-	// Filter is asked last.
+	// Filter is an optional extra condition on the request.
 	Filter func(apiserver.Request) bool
-	// Event is the type of the events that are meant, or Any. Empty: requests are
-	// meant.
+	// Event selects watch events of this type, or of all types if it is Any. If it is empty, requests are selected.
 	Event string
-	// From and To are the first and the last that is meant of those that all else
-	// is true for, from 1, in the order in which they come. 0: no bound.
+	// From and To limit the fault to a range of the matches, counted from 1 in arrival order. 0 means no limit.
 	From, To int
 }
 
-// Any is every type of event.
+// Any matches every type of watch event.
 const Any = "*"
 
-// Nth means the n-th alone.
+// Nth returns a Selector for only the nth match.
 func (o Selector) Nth(n int) Selector {
 	o.From, o.To = n, n
 	return o
 }
 
-// String is "patch taskruns/status blue/a #2", or "watch pods blue/* MODIFIED #1-3".
+// String formats the selector, for example as "patch taskruns/status blue/a #2" or "watch pods blue/* MODIFIED
+// #1-3".
 func (o Selector) String() string {
 	words := []string{orAny(o.Verb), orAny(o.Resource)}
 	if o.Namespace != "" || o.Name != "" {
@@ -93,12 +88,12 @@ func orAny(word string) string {
 	return word
 }
 
-// Matches tells whether a request is one that o describes; it does not count.
+// Matches reports whether the selector matches a request, ignoring From, To and Event.
 func (o Selector) Matches(r apiserver.Request) bool {
 	return o.stream(r) && is(o.Namespace, r.Key.Namespace) && is(o.Name, r.Key.Name)
 }
 
-// stream is Request but for the object: an event's is in the event.
+// stream is like Matches but ignores the namespace and name, which for a watch come from each event.
 func (o Selector) stream(r apiserver.Request) bool {
 	return is(o.Verb, r.Verb) && is(o.Resource, resource(r)) && (o.Filter == nil || o.Filter(r))
 }
@@ -121,12 +116,11 @@ func is(want, have string) bool {
 	return want == "" || want == have
 }
 
-// IsWorkloadWrite tells whether a request is a write that a crash can fall between, as the
-// simulation counts them: see [simulation.Work].
+// IsWorkloadWrite reports whether the simulation counts the request as a write at which it can inject a crash.
 func IsWorkloadWrite(r apiserver.Request) bool { return simulation.IsWorkloadWrite(r) }
 
-// A planned fault knows how many have come that it is meant for.
-type planned struct {
+// An activeFault is a Fault with counts of how often it has matched and been injected.
+type activeFault struct {
 	Fault
 
 	seen  int
@@ -134,7 +128,7 @@ type planned struct {
 	ended bool
 }
 
-func (p *planned) turn() bool {
+func (p *activeFault) turn() bool {
 	p.seen++
 	hit := !p.ended && p.seen >= p.On.From && (p.On.To == 0 || p.seen <= p.On.To)
 	if hit {

@@ -6,26 +6,25 @@ import (
 	"sync"
 )
 
-// A door is a listener that can be shut and opened again at the same address, and
-// whose connections can be reset or fall silent.
-type door struct {
+// A faultListener can stop and resume listening at the same address, and can reset or blackhole its connections.
+type faultListener struct {
 	address string
 
 	mu       sync.Mutex
-	changed  chan struct{} // closed at each change of what follows
-	listener net.Listener  // nil while the door is shut
-	port     port          // while it is shut, and not closed
+	changed  chan struct{} // closed and replaced whenever listener or closed changes
+	listener net.Listener  // nil while connections are refused
+	port     port          // reserves the address while connections are refused
 	closed   bool
-	quiet    bool // for those that are still to come
+	quiet    bool // blackhole new connections too
 	conns    map[*conn]bool
 }
 
-func newDoor(l net.Listener) *door {
-	return &door{address: l.Addr().String(), listener: l, changed: make(chan struct{}), conns: map[*conn]bool{}}
+func newFaultListener(l net.Listener) *faultListener {
+	return &faultListener{address: l.Addr().String(), listener: l, changed: make(chan struct{}), conns: map[*conn]bool{}}
 }
 
-// Accept implements net.Listener: while the door is shut it waits.
-func (d *door) Accept() (net.Conn, error) {
+// Accept implements net.Listener. It blocks while connections are being refused.
+func (d *faultListener) Accept() (net.Conn, error) {
 	for {
 		l, changed, closed := d.now()
 		switch {
@@ -45,16 +44,16 @@ func (d *door) Accept() (net.Conn, error) {
 	}
 }
 
-func (d *door) now() (l net.Listener, changed chan struct{}, closed bool) {
+func (d *faultListener) now() (l net.Listener, changed chan struct{}, closed bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.listener, d.changed, d.closed
 }
 
-func (d *door) admit(c net.Conn) net.Conn {
+func (d *faultListener) admit(c net.Conn) net.Conn {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	admitted := &conn{Conn: c, door: d, silent: make(chan struct{}), over: make(chan struct{})}
+	admitted := &conn{Conn: c, listener: d, silent: make(chan struct{}), over: make(chan struct{})}
 	d.conns[admitted] = true
 	if d.quiet {
 		close(admitted.silent)
@@ -62,15 +61,15 @@ func (d *door) admit(c net.Conn) net.Conn {
 	return admitted
 }
 
-// Close implements net.Listener. Connections are the server's to close.
-func (d *door) Close() error {
+// Close implements net.Listener. It leaves accepted connections for the server to close.
+func (d *faultListener) Close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.closed {
 		return nil
 	}
 	d.closed = true
-	defer d.tellLocked()
+	defer d.notifyLocked()
 	if d.listener == nil {
 		d.port.release()
 		return nil
@@ -80,23 +79,23 @@ func (d *door) Close() error {
 	return err
 }
 
-func (d *door) shutLocked() (err error) {
+func (d *faultListener) shutLocked() (err error) {
 	if d.closed || d.listener == nil {
 		return nil
 	}
-	d.port, err = keep(d.listener)
+	d.port, err = reservePort(d.listener)
 	d.listener = nil
-	d.tellLocked()
+	d.notifyLocked()
 	return err
 }
 
-func (d *door) tellLocked() {
+func (d *faultListener) notifyLocked() {
 	close(d.changed)
 	d.changed = make(chan struct{})
 }
 
 // Addr implements net.Listener.
-func (d *door) Addr() net.Addr {
+func (d *faultListener) Addr() net.Addr {
 	a, err := net.ResolveTCPAddr("tcp", d.address)
 	if err != nil {
 		return &net.TCPAddr{}
@@ -104,8 +103,8 @@ func (d *door) Addr() net.Addr {
 	return a
 }
 
-// shut refuses connections, and resets those that there are.
-func (d *door) shut() error {
+// shut refuses new connections and resets the existing ones.
+func (d *faultListener) shut() error {
 	d.mu.Lock()
 	err := d.shutLocked()
 	d.mu.Unlock()
@@ -113,8 +112,8 @@ func (d *door) shut() error {
 	return err
 }
 
-// open takes connections again.
-func (d *door) open() error {
+// open resumes accepting connections.
+func (d *faultListener) open() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.quiet = false
@@ -126,20 +125,20 @@ func (d *door) open() error {
 		return err
 	}
 	d.listener = l
-	d.tellLocked()
+	d.notifyLocked()
 	return nil
 }
 
-// reset breaks all connections as a machine does that knows nothing of them.
-func (d *door) reset() {
+// reset closes all connections with a TCP RST.
+func (d *faultListener) reset() {
 	for _, c := range d.all() {
 		c.reset()
 	}
 }
 
-// silence has nothing come through the connections any more, in either direction,
-// and nobody told. With all it is so for new ones too, until open.
-func (d *door) silence(all bool) {
+// silence drops all traffic on existing connections without closing them. If all is true, it does the same to new
+// connections until open is called.
+func (d *faultListener) silence(all bool) {
 	d.mu.Lock()
 	d.quiet = all
 	d.mu.Unlock()
@@ -148,7 +147,7 @@ func (d *door) silence(all bool) {
 	}
 }
 
-func (d *door) all() []*conn {
+func (d *faultListener) all() []*conn {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	all := make([]*conn, 0, len(d.conns))
@@ -158,16 +157,15 @@ func (d *door) all() []*conn {
 	return all
 }
 
-// conn is a connection that can fall silent: from then on what is read waits, and
-// what is written is lost.
+// A conn is a connection that can be blackholed: reads then block and writes are discarded.
 type conn struct {
 	net.Conn
 
-	door   *door
-	once   sync.Once
-	silent chan struct{} // closed: it is
-	over   chan struct{} // closed: nobody needs it
-	mu     sync.Mutex
+	listener *faultListener
+	once     sync.Once
+	silent   chan struct{} // closed when the connection is blackholed
+	over     chan struct{} // closed by Close
+	mu       sync.Mutex
 }
 
 func (c *conn) Read(b []byte) (int, error) {
@@ -204,18 +202,18 @@ func (c *conn) silence() {
 
 func (c *conn) reset() {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {
-		tcp.SetLinger(0) //nolint:errcheck // of a connection that is about to go
+		tcp.SetLinger(0) //nolint:errcheck // the connection is about to be closed
 	}
-	c.Close() //nolint:errcheck // it is to break
+	c.Close() //nolint:errcheck // the connection is being broken on purpose
 }
 
-// Close ends it for the server.
+// Close closes the connection and unblocks a blackholed Read.
 func (c *conn) Close() error {
 	c.once.Do(func() {
 		close(c.over)
-		c.door.mu.Lock()
-		delete(c.door.conns, c)
-		c.door.mu.Unlock()
+		c.listener.mu.Lock()
+		delete(c.listener.conns, c)
+		c.listener.mu.Unlock()
 	})
 	return c.Conn.Close()
 }

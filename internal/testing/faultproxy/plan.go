@@ -8,16 +8,15 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Faults are the faults of a systematic plan of the simulation, so that what fails
-// there can be tried with a real server. A seed has no meaning here, and neither
-// has a chance; Stale is done by hand, since it needs a version that is known only
-// when its first write has been done: see [AsOf].
+// Faults converts a simulation plan, so that a failure found in simulation can be tried against a real API server.
+// It ignores the seed and rejects random faults. It also rejects StaleRestart, which needs a resourceVersion that
+// is known only at run time; use [AsOf] for that.
 func Faults(p simulation.Plan) ([]Fault, error) {
 	switch {
 	case p.Chaos > 0:
-		return nil, fmt.Errorf("plan %s: chances cannot be played again on a real server", p)
+		return nil, fmt.Errorf("plan %s: random faults cannot be replayed on a real server", p)
 	case p.StaleRestart != nil:
-		return nil, fmt.Errorf("plan %s: a stale view takes more than faults", p)
+		return nil, fmt.Errorf("plan %s: a restart with a stale cache cannot be converted; use AsOf", p)
 	}
 	var faults []Fault
 	if c := p.Crash; c != nil {
@@ -29,13 +28,13 @@ func Faults(p simulation.Plan) ([]Fault, error) {
 	return faults, nil
 }
 
-// Crash is a plan's crash.
+// Crash returns a Fault that kills the client process at the write that c specifies.
 func Crash(c simulation.Crash) Fault {
 	return Fault{On: Selector{Filter: IsWorkloadWrite}.Nth(c.Write), Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: c.When}}
 }
 
-// MissedEvent is a plan's unseen change. Until is not waited for, since it is the
-// simulation that knows when it has come: the change is kept for a while.
+// MissedEvent returns a Fault that holds back a watch event for up to wait, and drops it if the object changes
+// again. It ignores u.Until, which only the simulation can detect.
 func MissedEvent(u simulation.MissedEvent, wait time.Duration) Fault {
 	return Fault{
 		On:    Selector{Verb: "watch", Resource: u.Event.Resource, Namespace: u.Event.Key.Namespace, Name: u.Event.Key.Name, Event: Any}.Nth(u.Event.Nth),
@@ -43,12 +42,12 @@ func MissedEvent(u simulation.MissedEvent, wait time.Duration) Fault {
 	}
 }
 
-// AsOf are the faults that show a resource as it was at a version: streamed lists
-// are refused, and others ask for exactly that state. The watch that follows would
-// tell the rest at once, so it stays mute.
+// AsOf returns faults that freeze the client's view of a resource at a resourceVersion. They reject streaming
+// lists, pin ordinary lists to that version, and mute the next watch, which would otherwise catch up at once.
 func AsOf(resource, version string) []Fault {
 	return []Fault{
-		{On: Selector{Verb: "watch", Resource: resource, Filter: streamsList}, Verdict: apiserver.Verdict{Fault: "no streamed list", Reject: Invalid("sendInitialEvents: Forbidden")}},
+		{On: Selector{Verb: "watch", Resource: resource, Filter: streamsList},
+			Verdict: apiserver.Verdict{Fault: "no streamed list", Reject: Invalid("sendInitialEvents: Forbidden")}},
 		{On: Selector{Verb: "list", Resource: resource}, Verdict: apiserver.Verdict{Fault: "stale list"}, Query: exactly(version)},
 		{On: Selector{Verb: "watch", Resource: resource, Filter: followsList}, Verdict: apiserver.Verdict{Fault: "mute watch", Mute: true}},
 	}

@@ -10,61 +10,59 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A port is kept while nobody listens at it: who connects is refused, and no other program
-// is given it. Had it been let go, a listener of port 0 might have it by the time that it
-// is needed again, or anybody's connection to somewhere else.
-type port int // a socket that is bound, and does not listen
+// A port is a socket that is bound but not listening. Connections to it are refused, and the kernel cannot give
+// its number to another listener or outgoing connection before the proxy needs it again.
+type port int
 
-// nowhere is what there is of a port that could not be kept.
-const nowhere port = -1
+// noPort is returned when a port could not be reserved.
+const noPort port = -1
 
-// keep closes a listener, and keeps its port.
-func keep(l net.Listener) (port, error) {
-	fd, err := beside(l)
+// reservePort closes a listener but keeps its port bound.
+func reservePort(l net.Listener) (port, error) {
+	fd, err := bindSamePort(l)
 	if err = errors.Join(err, l.Close()); err != nil {
 		fd.release()
-		return nowhere, fmt.Errorf("keep the port of %s: %w", l.Addr(), err)
+		return noPort, fmt.Errorf("reserve the port of %s: %w", l.Addr(), err)
 	}
 	return fd, nil
 }
 
-// beside is a second socket at the port of a listener.
-func beside(l net.Listener) (port, error) {
+// bindSamePort binds a second socket to a listener's port.
+func bindSamePort(l net.Listener) (port, error) {
 	at, ok := l.Addr().(*net.TCPAddr)
 	listening, can := l.(syscall.Conn)
 	if !ok || !can || at.IP.To4() == nil {
-		return nowhere, fmt.Errorf("it is a %T", l)
+		return noPort, fmt.Errorf("got a %T, want an IPv4 TCP listener", l)
 	}
 	raw, err := listening.SyscallConn()
 	if err != nil {
-		return nowhere, err
+		return noPort, err
 	}
 	var shared error
-	if err := raw.Control(func(fd uintptr) { shared = share(int(fd)) }); err != nil || shared != nil {
-		return nowhere, errors.Join(err, shared)
+	if err := raw.Control(func(fd uintptr) { shared = allowReuse(int(fd)) }); err != nil || shared != nil {
+		return noPort, errors.Join(err, shared)
 	}
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
-		return nowhere, os.NewSyscallError("socket", err)
+		return noPort, os.NewSyscallError("socket", err)
 	}
-	if err := share(fd); err != nil {
+	if err := allowReuse(fd); err != nil {
 		return port(fd), err
 	}
 	return port(fd), os.NewSyscallError("bind", unix.Bind(fd, &unix.SockaddrInet4{Addr: [4]byte(at.IP.To4()), Port: at.Port}))
 }
 
-// share lets a socket have its port together with others that let it, and beside what is
-// left of connections.
-func share(fd int) error {
+// allowReuse lets a socket share its port with other such sockets, and with connections in TIME_WAIT.
+func allowReuse(fd int) error {
 	return os.NewSyscallError("setsockopt", errors.Join(
 		unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1),
 		unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEPORT, 1)))
 }
 
-// listen gives the port up for a listener.
+// listen turns the reserved port into a listener. The caller must not use p afterwards.
 func (p port) listen() (net.Listener, error) {
 	file := os.NewFile(uintptr(p), "port")
-	defer file.Close() // the listener has a copy
+	defer file.Close() // FileListener duplicates the descriptor
 	if err := unix.Listen(int(p), syscall.SOMAXCONN); err != nil {
 		return nil, os.NewSyscallError("listen", err)
 	}

@@ -7,9 +7,7 @@ import (
 	"testing"
 )
 
-// Neither for a listener nor for a connection to somewhere else: the kernel gives out no
-// port that somebody has bound.
-func TestNobodyIsGivenThePortOfAShutDoor(t *testing.T) {
+func TestPortStaysReservedWhileConnectionsAreRefused(t *testing.T) {
 	listen := func() net.Listener {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -17,7 +15,7 @@ func TestNobodyIsGivenThePortOfAShutDoor(t *testing.T) {
 		}
 		return l
 	}
-	d, elsewhere := newDoor(listen()), listen()
+	d, elsewhere := newFaultListener(listen()), listen()
 	defer d.Close()
 	defer elsewhere.Close()
 	for range 3 {
@@ -25,11 +23,11 @@ func TestNobodyIsGivenThePortOfAShutDoor(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := net.Dial("tcp", d.address); !errors.Is(err, syscall.ECONNREFUSED) {
-			t.Errorf("at a door that is shut: %v", err)
+			t.Errorf("dial the shut listener: got %v, want ECONNREFUSED", err)
 		}
 		with := net.Dialer{LocalAddr: d.Addr()}
 		if _, err := with.Dial("tcp", elsewhere.Addr().String()); !errors.Is(err, syscall.EADDRINUSE) {
-			t.Errorf("a connection from its port: %v", err)
+			t.Errorf("dial from the reserved port: got %v, want EADDRINUSE", err)
 		}
 		if err := d.open(); err != nil {
 			t.Fatal(err)
@@ -38,6 +36,6 @@ func TestNobodyIsGivenThePortOfAShutDoor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.Close() //nolint:errcheck // it has said all
+		c.Close() //nolint:errcheck // nothing was written
 	}
 }

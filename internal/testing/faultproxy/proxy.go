@@ -17,48 +17,46 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Config is what a Proxy needs to know.
+// Config configures a Proxy.
 type Config struct {
-	// Server is the API server's URL, Transport is how it is reached (its
-	// authority; no credentials, since those of the request are passed on).
+	// Server is the API server's URL. Transport must trust its CA, but needs no credentials because the client's are
+	// forwarded.
 	Server    *url.URL
 	Transport http.RoundTripper
-	// Listener is where the process will ask; it is the Proxy's from New on.
+	// Listener accepts the client's connections. The Proxy takes ownership of it.
 	Listener net.Listener
-	// Actor names the process in exchanges. Default: none.
+	// Actor is an optional name for the client in recorded exchanges.
 	Actor string
-	// Signal sends a signal to the process and, if that was SIGKILL, returns when
-	// it is dead. Nil: a plan must have no Kill.
+	// Signal signals the client process and, for SIGKILL, waits for it to exit. It may be nil if no fault sets Kill.
 	Signal func(syscall.Signal)
 }
 
-// Proxy is an API server in whose answers things go wrong as planned. Its methods
-// may be called from any goroutine.
+// A Proxy forwards requests to an API server and injects faults. It is safe for concurrent use.
 type Proxy struct {
 	cfg       Config
 	authority *CA
-	door      *door
+	listener  *faultListener
 	reverse   *httputil.ReverseProxy
 
-	serving sync.WaitGroup // of what enters before it is over
+	serving sync.WaitGroup // counts the running handlers
 
 	mu          sync.Mutex
-	over        bool // nobody enters any more
+	over        bool // the proxy has shut down and aborts new requests
 	certificate *tls.Certificate
-	plan        []*planned
+	plan        []*activeFault
 	exchanges   []*Exchange
 	counts      map[apiserver.Request]int
-	changed     chan struct{} // closed at each change of exchanges
+	changed     chan struct{} // closed and replaced whenever exchanges changes
 }
 
-// New makes a Proxy, and the keys that its listener answers with.
+// New creates a Proxy with its own CA and server certificate.
 func New(cfg Config) (*Proxy, error) {
 	authority, err := NewCA()
 	if err != nil {
-		return nil, fmt.Errorf("a proxy: %w", err)
+		return nil, fmt.Errorf("create the proxy: %w", err)
 	}
 	p := &Proxy{
-		cfg: cfg, authority: authority, door: newDoor(cfg.Listener),
+		cfg: cfg, authority: authority, listener: newFaultListener(cfg.Listener),
 		counts: map[apiserver.Request]int{}, changed: make(chan struct{}),
 	}
 	p.reverse = &httputil.ReverseProxy{
@@ -66,18 +64,18 @@ func New(cfg Config) (*Proxy, error) {
 			r.SetURL(cfg.Server)
 		},
 		Transport:      cfg.Transport,
-		FlushInterval:  -1, // an event is passed on when it has come
-		ModifyResponse: answered,
-		ErrorHandler:   unanswered,
-		ErrorLog:       log.New(io.Discard, "", 0), // what is broken is broken on purpose, and told in exchanges
+		FlushInterval:  -1, // forward each watch event immediately
+		ModifyResponse: modifyResponse,
+		ErrorHandler:   onUpstreamError,
+		ErrorLog:       log.New(io.Discard, "", 0), // errors are injected on purpose and recorded in exchanges
 	}
-	return p, p.Present(authority, aDay())
+	return p, p.Present(authority, time.Now().Add(24*time.Hour))
 }
 
-// URL is where the process is to ask, CA who vouches for that.
-func (p *Proxy) URL() string { return "https://" + p.door.address }
+// URL returns the address that the client should use as its API server.
+func (p *Proxy) URL() string { return "https://" + p.listener.address }
 
-// CABundle is the certificate, as PEM, of the authority that has signed the proxy's.
+// CABundle returns the PEM certificate of the CA that signed the proxy's initial certificate.
 func (p *Proxy) CABundle() []byte { return p.authority.PEM() }
 
 func (p *Proxy) presented(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -86,8 +84,7 @@ func (p *Proxy) presented(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return p.certificate, nil
 }
 
-// Run serves until ctx ends, and returns when every answer has ended. It is called
-// once.
+// Run serves until ctx is cancelled, and then waits for all handlers. Call it only once.
 func (p *Proxy) Run(ctx context.Context) error {
 	server := &http.Server{
 		Handler:           http.HandlerFunc(p.serve),
@@ -98,27 +95,27 @@ func (p *Proxy) Run(ctx context.Context) error {
 		BaseContext:       func(net.Listener) context.Context { return ctx },
 	}
 	defer context.AfterFunc(ctx, func() {
-		p.door.Close() //nolint:errcheck // it is not needed any more
-		p.door.reset()
-		server.Close() //nolint:errcheck // it is not needed any more
+		p.listener.Close() //nolint:errcheck // shutting down
+		p.listener.reset()
+		server.Close() //nolint:errcheck // shutting down
 	})()
-	err := server.ServeTLS(p.door, "", "")
+	err := server.ServeTLS(p.listener, "", "")
 	p.note(func() { p.over = true })
 	p.serving.Wait()
 	if ctx.Err() == nil {
-		return fmt.Errorf("proxy at %s: %w", p.door.address, err)
+		return fmt.Errorf("proxy at %s: %w", p.listener.address, err)
 	}
 	return nil
 }
 
-// Plan adds faults; of two that are meant for one request the first befalls it.
-// What it returns ends them, and says how often each has befallen something.
+// Plan activates faults. If several match a request, the first one applies. The returned function deactivates them
+// and reports how many times each was injected.
 func (p *Proxy) Plan(faults ...Fault) (end func() []int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	added := make([]*planned, len(faults))
+	added := make([]*activeFault, len(faults))
 	for i, f := range faults {
-		added[i] = &planned{Fault: f}
+		added[i] = &activeFault{Fault: f}
 	}
 	p.plan = append(p.plan, added...)
 	return func() []int {
@@ -133,20 +130,20 @@ func (p *Proxy) Plan(faults ...Fault) (end func() []int) {
 	}
 }
 
-// RefuseConnections refuses connections and resets those that there are, until Open.
-func (p *Proxy) RefuseConnections() error { return p.door.shut() }
+// RefuseConnections resets existing connections and refuses new ones until AcceptConnections is called.
+func (p *Proxy) RefuseConnections() error { return p.listener.shut() }
 
-// AcceptConnections ends what Shut and Silence began.
-func (p *Proxy) AcceptConnections() error { return p.door.open() }
+// AcceptConnections makes new connections work again after RefuseConnections or Silence.
+func (p *Proxy) AcceptConnections() error { return p.listener.open() }
 
-// Reset breaks every connection.
-func (p *Proxy) Reset() { p.door.reset() }
+// Reset closes every connection with a TCP RST.
+func (p *Proxy) Reset() { p.listener.reset() }
 
-// Silence makes every connection half-open: nobody is told anything, and nothing
-// comes through any more. With all, new ones are so too, until Open.
-func (p *Proxy) Silence(all bool) { p.door.silence(all) }
+// Silence drops all traffic on existing connections without closing them. If all is true, it does the same to new
+// connections until AcceptConnections is called.
+func (p *Proxy) Silence(all bool) { p.listener.silence(all) }
 
-// Exchanges are those so far, in the order in which they were asked for.
+// Exchanges returns a copy of the recorded requests, in arrival order.
 func (p *Proxy) Exchanges() []Exchange {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -157,7 +154,7 @@ func (p *Proxy) Exchanges() []Exchange {
 	return all
 }
 
-// Matching are the exchanges that on describes, its bounds and its Event aside.
+// Matching returns the recorded requests that the selector matches, ignoring its From, To and Event.
 func (p *Proxy) Matching(on Selector) []Exchange {
 	var some []Exchange
 	for _, x := range p.Exchanges() {
@@ -168,14 +165,13 @@ func (p *Proxy) Matching(on Selector) []Exchange {
 	return some
 }
 
-// Await returns when is is true of the exchanges, which it is asked at each change
-// of them; or ctx's error.
-func (p *Proxy) Await(ctx context.Context, is func([]Exchange) bool) error {
+// Await blocks until the recorded exchanges satisfy condition, or until ctx is cancelled.
+func (p *Proxy) Await(ctx context.Context, condition func([]Exchange) bool) error {
 	for {
 		p.mu.Lock()
 		changed := p.changed
 		p.mu.Unlock()
-		if is(p.Exchanges()) {
+		if condition(p.Exchanges()) {
 			return nil
 		}
 		select {
@@ -186,7 +182,7 @@ func (p *Proxy) Await(ctx context.Context, is func([]Exchange) bool) error {
 	}
 }
 
-// note changes what is known of exchanges.
+// note runs change under the lock and notifies the callers of Await.
 func (p *Proxy) note(change func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -195,7 +191,7 @@ func (p *Proxy) note(change func()) {
 	p.changed = make(chan struct{})
 }
 
-// request is the fault that befalls a request, if one does.
+// request returns the fault to inject into a request, if any.
 func (p *Proxy) request(r apiserver.Request) (Fault, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -207,7 +203,7 @@ func (p *Proxy) request(r apiserver.Request) (Fault, bool) {
 	return Fault{}, false
 }
 
-// event is the fault that befalls an event, if one does.
+// event returns the fault to inject into a watch event, if any.
 func (p *Proxy) event(e Event) (Fault, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -14,9 +14,9 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// name tells what a request asks, by its path and parameters; body is that of a
-// write. A path that is none of a resource's has the path as its resource.
-func name(r *http.Request, body []byte) apiserver.Request {
+// parseRequest derives the verb, resource and object of an API request. A non-resource request gets its path as
+// the resource.
+func parseRequest(r *http.Request, body []byte) apiserver.Request {
 	is := apiserver.Request{Verb: strings.ToLower(r.Method), Resource: r.URL.Path}
 	segments := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
@@ -50,7 +50,7 @@ func name(r *http.Request, body []byte) apiserver.Request {
 	return is
 }
 
-// readBody takes the body of a write, and leaves the request with one to send on.
+// readBody returns the body of a write, and restores r.Body so that the request can be forwarded.
 func readBody(r *http.Request) ([]byte, error) {
 	if r.Body == nil || r.Method == http.MethodGet {
 		return nil, nil
@@ -60,9 +60,8 @@ func readBody(r *http.Request) ([]byte, error) {
 	return body, err
 }
 
-// metadata is what an object of either format says of itself; of what is no
-// object it is empty. The metadata of all built-in types is field 1, so the type
-// need not be known.
+// metadata decodes the metadata of a JSON or protobuf object, or returns the zero value. It needs no type, because
+// metadata is protobuf field 1 of every built-in type.
 func metadata(object []byte) metav1.ObjectMeta {
 	var partial metav1.PartialObjectMetadata
 	if raw, ok := unwrap(object); ok {
@@ -75,7 +74,7 @@ func metadata(object []byte) metav1.ObjectMeta {
 	return partial.ObjectMeta
 }
 
-// unwrap is the message in the envelope that Kubernetes puts around protobuf.
+// unwrap removes the Kubernetes protobuf envelope. It returns false if there is none.
 func unwrap(object []byte) (raw []byte, ok bool) {
 	enveloped, ok := bytes.CutPrefix(object, []byte("k8s\x00"))
 	if !ok {
@@ -88,8 +87,8 @@ func unwrap(object []byte) (raw []byte, ok bool) {
 	return unknown.Raw, true
 }
 
-// insists is the UID and the version that a write is only done for.
-func insists(verb string, body []byte) (types.UID, string) {
+// preconditions returns the UID and resourceVersion preconditions of a write.
+func preconditions(verb string, body []byte) (types.UID, string) {
 	if verb != "delete" {
 		m := metadata(body)
 		return m.UID, m.ResourceVersion

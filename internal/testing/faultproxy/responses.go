@@ -16,25 +16,24 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// StatusError is a refusal with a code, as an API server words it. Without a reason it
-// has none: that is how a proxy or etcd answers through one.
+// StatusError returns an API error. An empty reason imitates an error from etcd or from an intermediate proxy.
 func StatusError(code int, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message,
 	}}
 }
 
-// Expired is what a server says that has forgotten a version.
+// Expired returns the 410 error for a resourceVersion that has been compacted.
 func Expired() *apierrors.StatusError {
 	return apierrors.NewResourceExpired("too old resource version")
 }
 
-// Invalid is what a server says to a parameter that it does not take.
+// Invalid returns the 422 error for an unsupported request parameter.
 func Invalid(why string) *apierrors.StatusError {
 	return StatusError(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, why)
 }
 
-// InPages is a Query that has a list come in pages of that many items.
+// InPages returns a Fault.Query function that sets the page size of a list.
 func InPages(items int) func(url.Values) {
 	return func(q url.Values) { q.Set("limit", strconv.Itoa(items)) }
 }
@@ -46,10 +45,10 @@ func exactly(version string) func(url.Values) {
 	}
 }
 
-// Truncated is a Garble that ends in the middle.
+// Truncated is a Fault.Garble function that drops the second half of the body.
 func Truncated(b []byte) []byte { return b[:len(b)/2] }
 
-// Replace is a Garble of JSON that puts a text in place of the first one like it.
+// Replace returns a Fault.Garble function that replaces the first occurrence of a string in a JSON body.
 func Replace(of, put string) func([]byte) []byte {
 	return func(b []byte) []byte { return bytes.Replace(b, []byte(of), []byte(put), 1) }
 }
@@ -60,7 +59,7 @@ const (
 	watchAsProto = asProtobuf + ";stream=watch"
 )
 
-// refuse writes a Status as JSON, which every client reads, whatever it asked for.
+// refuse writes an error Status as JSON, which clients decode even if they requested protobuf.
 func refuse(w http.ResponseWriter, e *apierrors.StatusError) int {
 	status := e.ErrStatus
 	status.TypeMeta = metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}
@@ -69,11 +68,11 @@ func refuse(w http.ResponseWriter, e *apierrors.StatusError) int {
 		w.Header().Set("Retry-After", strconv.Itoa(int(d.RetryAfterSeconds)))
 	}
 	w.WriteHeader(int(status.Code))
-	json.NewEncoder(w).Encode(status) //nolint:errcheck,errchkjson // who asked may have gone
+	json.NewEncoder(w).Encode(status) //nolint:errcheck,errchkjson // the client may have disconnected
 	return int(status.Code)
 }
 
-// errorEvent is an ERROR event of a watch, in the format of its stream.
+// errorEvent encodes an ERROR watch event in the stream's content type.
 func errorEvent(contentType string, e *apierrors.StatusError) ([]byte, error) {
 	status := e.ErrStatus
 	status.TypeMeta = metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}

@@ -15,17 +15,16 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// errBroken ends an answer that the plan has broken.
-var errBroken = errors.New("broken as planned")
+// errBroken aborts a response on behalf of an injected fault.
+var errBroken = errors.New("response aborted by an injected fault")
 
-// errLate is for an event that did not come in time.
-var errLate = errors.New("too late")
+// errLate means that no watch event arrived before the timeout.
+var errLate = errors.New("timed out waiting for a watch event")
 
-// settling is how long an answer needs from here to the process: what is killed
-// after its answer should have had it.
-const settling = 50 * time.Millisecond
+// deliveryDelay gives a response time to reach the client before an AfterResponse fault kills the client.
+const deliveryDelay = 50 * time.Millisecond
 
-// A call is a request on its way through the proxy.
+// A call holds the state of one in-flight request.
 type call struct {
 	proxy *Proxy
 	fault Fault
@@ -36,7 +35,7 @@ type call struct {
 type callKey struct{}
 type connKey struct{}
 
-// withConn puts the connection below TLS into the context of its requests.
+// withConn stores the underlying TCP connection in the request context, so that a fault can reset it.
 func withConn(ctx context.Context, c net.Conn) context.Context {
 	if over, ok := c.(*tls.Conn); ok {
 		c = over.NetConn()
@@ -44,9 +43,8 @@ func withConn(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, connKey{}, c)
 }
 
-// enter counts an answer that begins. A connection that has been accepted may still have
-// a request when the server is closed: whoever came while Run waits would be waited for
-// by nobody, or have its WaitGroup panic.
+// enter registers a handler, or returns false after shutdown. An accepted connection can deliver a request after
+// the server has closed, and adding to the WaitGroup at that point would race with Wait in Run.
 func (p *Proxy) enter() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -56,7 +54,7 @@ func (p *Proxy) enter() bool {
 	return !p.over
 }
 
-// serve takes a request through what the plan has for it.
+// serve forwards a request and injects the fault that matches it, if any.
 func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 	if !p.enter() {
 		panic(http.ErrAbortHandler)
@@ -64,12 +62,12 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 	defer p.serving.Done()
 	body, err := readBody(r)
 	if err != nil {
-		panic(http.ErrAbortHandler) // whoever asks has gone in mid-sentence
+		panic(http.ErrAbortHandler) // the client disconnected while sending the body
 	}
 	c := p.begin(r, body)
 	defer p.note(func() { c.x.Ended = time.Now() })
 	defer func() {
-		// A panic is how a handler tells its server to break the answer off.
+		// Handlers abort a response by panicking with http.ErrAbortHandler.
 		if broken := recover(); broken != nil {
 			p.note(func() { c.x.Ended, c.x.Lost = time.Now(), true })
 			panic(broken)
@@ -87,24 +85,24 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		r.URL.RawQuery = q.Encode()
 	}
 	if c.fault.Garble != nil || c.x.Verb == "watch" {
-		// What is to be changed has to be read; and streamed lists of 1.37 are
-		// compressed for whoever takes that.
+		// Disable compression, because the proxy must parse this response. Kubernetes 1.37 also compresses streaming
+		// lists.
 		r.Header.Set("Accept-Encoding", "identity")
 	}
 	p.reverse.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), callKey{}, c)))
 	if c.fault.Kill == apiserver.AfterResponse {
-		http.NewResponseController(w).Flush() //nolint:errcheck // the end of the handler does it, too
-		pause(context.Background(), settling)
+		http.NewResponseController(w).Flush() //nolint:errcheck // the client is about to be killed
+		pause(context.Background(), deliveryDelay)
 		c.kill()
 	}
 }
 
 func (p *Proxy) begin(r *http.Request, body []byte) *call {
-	c := &call{proxy: p, x: &Exchange{Request: name(r, body), Sent: time.Now()}}
+	c := &call{proxy: p, x: &Exchange{Request: parseRequest(r, body), Sent: time.Now()}}
 	c.conn, _ = r.Context().Value(connKey{}).(*conn)
 	c.x.Actor = p.cfg.Actor
 	if c.x.IsWrite() {
-		c.x.UID, c.x.ResourceVersion = insists(c.x.Verb, body)
+		c.x.UID, c.x.ResourceVersion = preconditions(c.x.Verb, body)
 	}
 	if c.x.Verb == "patch" {
 		c.x.Body = body
@@ -122,7 +120,7 @@ func (p *Proxy) begin(r *http.Request, body []byte) *call {
 	return c
 }
 
-// before is what befalls a request on its way to the server.
+// before injects the faults that apply before the request reaches the server.
 func (c *call) before(ctx context.Context) {
 	pause(ctx, c.fault.RequestDelay)
 	if c.fault.Kill == apiserver.BeforeActing {
@@ -133,7 +131,7 @@ func (c *call) before(ctx context.Context) {
 	}
 }
 
-// kill sends the signal. A process that is dead is told nothing more.
+// kill signals the client process. After SIGKILL, it also aborts the response.
 func (c *call) kill() {
 	signal := c.fault.Signal
 	if signal == 0 {
@@ -145,7 +143,7 @@ func (c *call) kill() {
 	}
 }
 
-// lose breaks the connection, or leaves whoever has asked waiting.
+// lose resets the connection or, for a Hang fault, blocks until the client gives up.
 func (c *call) lose(ctx context.Context) {
 	if c.fault.Hang {
 		<-ctx.Done()
@@ -155,10 +153,10 @@ func (c *call) lose(ctx context.Context) {
 	panic(http.ErrAbortHandler)
 }
 
-// answered is what befalls the server's answer.
-func answered(resp *http.Response) error {
+// modifyResponse records the server's response and injects the faults that apply to it.
+func modifyResponse(resp *http.Response) error {
 	ctx := resp.Request.Context()
-	c := ctx.Value(callKey{}).(*call) //nolint:forcetypeassert // serve has put it there
+	c := ctx.Value(callKey{}).(*call) //nolint:forcetypeassert // serve always sets this value
 	c.proxy.note(func() { c.x.Code = resp.StatusCode })
 	if c.x.IsWrite() {
 		if err := c.committed(resp); err != nil {
@@ -177,7 +175,7 @@ func answered(resp *http.Response) error {
 		resp.Body = newStream(ctx, c, resp)
 	case c.fault.Garble != nil:
 		body, err := io.ReadAll(resp.Body)
-		resp.Body.Close() //nolint:errcheck // all of it is here
+		resp.Body.Close() //nolint:errcheck // the body has been read
 		if err != nil {
 			return err
 		}
@@ -187,15 +185,16 @@ func answered(resp *http.Response) error {
 		resp.Header.Set("Content-Length", strconv.Itoa(len(body)))
 	}
 	if c.fault.BytesPerSecond > 0 {
-		resp.Body = &trickle{ReadCloser: resp.Body, ctx: ctx, rate: c.fault.BytesPerSecond, slow: c.fault.Slow}
+		resp.Body = &throttledReader{ReadCloser: resp.Body, ctx: ctx, rate: c.fault.BytesPerSecond, slow: c.fault.Slow}
 	}
 	return nil
 }
 
-// committed waits for all of the answer to a write: then the write is done.
+// committed reads the whole response to a write, so the write is known to be complete, and records the new
+// resourceVersion.
 func (c *call) committed(resp *http.Response) error {
 	body, err := io.ReadAll(resp.Body)
-	resp.Body.Close() //nolint:errcheck // all of it is here
+	resp.Body.Close() //nolint:errcheck // the body has been read
 	if err != nil {
 		return err
 	}
@@ -206,15 +205,15 @@ func (c *call) committed(resp *http.Response) error {
 	return nil
 }
 
-// unanswered is for a server that gives no answer: the connection ends without one.
-func unanswered(_ http.ResponseWriter, r *http.Request, _ error) {
+// onUpstreamError resets the client's connection when the API server does not respond.
+func onUpstreamError(_ http.ResponseWriter, r *http.Request, _ error) {
 	if c, ok := r.Context().Value(callKey{}).(*call); ok && c.conn != nil && r.Context().Err() == nil {
 		c.conn.reset()
 	}
 	panic(http.ErrAbortHandler)
 }
 
-// pause waits, but no longer than ctx lives.
+// pause sleeps for d, or until ctx is cancelled.
 func pause(ctx context.Context, d time.Duration) {
 	if d <= 0 {
 		return

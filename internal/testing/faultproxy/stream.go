@@ -17,7 +17,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// An Event is one of a watch, as far as faults ask for it.
+// An Event holds the fields of a watch event that a Selector can match.
 type Event struct {
 	Watch apiserver.Request
 	Type  string // ADDED, MODIFIED, DELETED, BOOKMARK, ERROR
@@ -25,24 +25,24 @@ type Event struct {
 	frame []byte
 }
 
-// A stream is the body of a watch, event by event.
+// A stream wraps the response body of a watch and injects faults into its events.
 //
 //	server ──▶ pump ──frames──▶ Read ──▶ ReverseProxy
 //
-// The pump is a goroutine of its own, so that an event can wait to see whether
-// another one follows. Close ends it and waits for it.
+// pump runs in its own goroutine, so that Read can hold back one event while it waits for a later one. Close stops
+// the goroutine and waits for it.
 type stream struct {
-	ctx    context.Context //nolint:containedctx // of the request whose answer this is
+	ctx    context.Context //nolint:containedctx // the context of the watch request
 	call   *call
-	format string // its Content-Type
+	format string // the response's Content-Type
 	body   io.ReadCloser
 	frames chan frame
 	pumped chan struct{}
 
-	out   []byte // of what is being passed on
+	out   []byte // the bytes that Read has yet to return
 	ahead []Event
 	last  map[types.NamespacedName][]byte
-	end   func() error // nil: it goes on
+	end   func() error // returns the stream's final error; nil while the stream is open
 }
 
 type frame struct {
@@ -66,7 +66,7 @@ func newStream(ctx context.Context, c *call, resp *http.Response) *stream {
 	return s
 }
 
-// pump reads frames until the body ends, which Close sees to.
+// pump reads frames until the body ends or is closed.
 func (s *stream) pump() {
 	defer close(s.pumped)
 	in := bufio.NewReader(s.body)
@@ -87,12 +87,12 @@ func (s *stream) pump() {
 	}
 }
 
-// readFrame reads one event: a line of JSON, or a message behind its length.
+// readFrame reads one watch event: a line of JSON, or a length-prefixed protobuf message.
 func readFrame(in *bufio.Reader, format string) ([]byte, error) {
 	if !strings.HasPrefix(format, asProtobuf) {
 		line, err := in.ReadBytes('\n')
 		if err != nil && len(line) > 0 {
-			err = fmt.Errorf("half an event: %w", err)
+			err = fmt.Errorf("truncated watch event: %w", err)
 		}
 		return line, err
 	}
@@ -144,7 +144,7 @@ func (s *stream) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// next makes the next event, or the end of the stream, ready to be read.
+// next applies faults to the next event, and prepares either its bytes or the end of the stream for Read.
 func (s *stream) next() error {
 	e, err := s.take(nil)
 	if err != nil {
@@ -194,8 +194,8 @@ func (s *stream) next() error {
 	return nil
 }
 
-// take is the next event: one that was looked at already, or one that comes
-// before late fires.
+// take returns the next event. With a timeout channel, it skips the events that were read ahead and waits for a
+// new one.
 func (s *stream) take(late <-chan time.Time) (Event, error) {
 	if len(s.ahead) > 0 && late == nil {
 		e := s.ahead[0]
@@ -212,8 +212,8 @@ func (s *stream) take(late <-chan time.Time) (Event, error) {
 	}
 }
 
-// followed waits for another version of the object. What comes meanwhile is told
-// afterwards.
+// followed reports whether another event for the same object arrives in time. It buffers the events that it reads,
+// for later delivery.
 func (s *stream) followed(e Event, within time.Duration) (bool, error) {
 	t := time.NewTimer(within)
 	defer t.Stop()
@@ -224,7 +224,7 @@ func (s *stream) followed(e Event, within time.Duration) (bool, error) {
 	}
 	for {
 		next, err := s.take(t.C)
-		if err == errLate { //nolint:errorlint // it is ours, and comes as it is
+		if err == errLate { //nolint:errorlint // take returns errLate unwrapped
 			return false, nil
 		}
 		if err != nil {
@@ -237,7 +237,7 @@ func (s *stream) followed(e Event, within time.Duration) (bool, error) {
 	}
 }
 
-// finish has the stream end in that way, after what is left of out.
+// finish sets how the stream ends once Read has drained s.out.
 func (s *stream) finish(how apiserver.WatchEnd, torn []byte) {
 	end := func(err error) func() error { return func() error { return err } }
 	switch how {
@@ -270,7 +270,7 @@ func (s *stream) Close() error {
 	err := s.body.Close()
 	for {
 		select {
-		case <-s.frames: // nobody wants it
+		case <-s.frames: // drain the channel so that pump can exit
 		case <-s.pumped:
 			return err
 		}

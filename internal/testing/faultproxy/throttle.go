@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// trickle passes a body on at a rate, a tenth of a second's bytes at a time.
-type trickle struct {
+// A throttledReader limits a response body to rate bytes per second, in ten chunks per second.
+type throttledReader struct {
 	io.ReadCloser
 
-	ctx  context.Context //nolint:containedctx // of the request whose answer this is
+	ctx  context.Context //nolint:containedctx // the context of the request
 	rate int
-	slow func() bool // nil: for good
+	slow func() bool // reports whether to throttle; nil means always
 }
 
-func (t *trickle) Read(b []byte) (int, error) {
+func (t *throttledReader) Read(b []byte) (int, error) {
 	if t.slow != nil && !t.slow() {
 		return t.ReadCloser.Read(b)
 	}

@@ -19,31 +19,31 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// A Cluster is a model server that listens on a real port, and the kubelets behind it.
+// A Cluster is a simulated API server on a loopback port, with simulated kubelets.
 type Cluster struct {
 	Server *apiserver.Server
-	Host   string // its URL
+	Host   string // the API server's URL
 }
 
-// Start starts both; they end with ctx.
+// Start runs the API server and the kubelets until ctx is cancelled.
 func Start(ctx context.Context) (*Cluster, error) {
 	agenda := schedule.NewAgenda()
 	var kubelets *kubelet.Kubelet
 	c := &Cluster{Server: apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) { kubelets.OnExchange(e) }})}
 	kubelets = kubelet.New(kubelet.Config{Server: c.Server, Agenda: agenda, Seed: 7})
 	go agenda.Run(ctx)
-	go c.Server.Run(ctx) //nolint:errcheck // it ends with ctx
+	go c.Server.Run(ctx) //nolint:errcheck // Run returns when ctx is cancelled
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	c.Host = "http://" + listener.Addr().String()
-	context.AfterFunc(ctx, func() { listener.Close() }) //nolint:errcheck // nobody else closes it
+	context.AfterFunc(ctx, func() { listener.Close() }) //nolint:errcheck // shutting down
 	go c.accept(ctx, listener)
 	return c, nil
 }
 
-// accept joins each connection from outside to one of the model's network.
+// accept bridges each TCP connection to the simulated server's in-memory network.
 func (c *Cluster) accept(ctx context.Context, listener net.Listener) {
 	link := c.Server.Connect("outside")
 	for {
@@ -53,7 +53,7 @@ func (c *Cluster) accept(ctx context.Context, listener net.Listener) {
 		}
 		far, err := link.Dial(ctx, "", "")
 		if err != nil {
-			near.Close() //nolint:errcheck // nobody is there
+			near.Close() //nolint:errcheck // the connection was never used
 			continue
 		}
 		go forward(near, far)
@@ -61,38 +61,39 @@ func (c *Cluster) accept(ctx context.Context, listener net.Listener) {
 	}
 }
 
-// forward ends both sides when one has ended.
+// forward copies data until either connection ends, and then closes both.
 func forward(to, from net.Conn) {
-	io.Copy(to, from) //nolint:errcheck // the end is what matters
+	io.Copy(to, from) //nolint:errcheck // an error is handled like EOF
 	to.Close()        //nolint:errcheck // it may be closed already
 	from.Close()      //nolint:errcheck // it may be closed already
 }
 
-// Program runs a controller on that server, with --kubeconfig behind its arguments. It is
-// interrupted when ctx ends; the channel tells how it has ended.
+// Program starts a controller binary and appends a --kubeconfig flag for this cluster. The process gets SIGINT
+// when ctx is cancelled. The channel receives its exit error.
 func (c *Cluster) Program(ctx context.Context, binary string, args ...string) (<-chan error, error) {
 	dir, err := os.MkdirTemp("", "modelcluster")
 	if err != nil {
 		return nil, err
 	}
 	kubeconfig := filepath.Join(dir, "kubeconfig")
-	text := fmt.Sprintf(`{"apiVersion":"v1","kind":"Config","current-context":"c","clusters":[{"name":"c","cluster":{"server":%q}}],"contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}],"users":[{"name":"u","user":{"token":"t"}}]}`, c.Host)
+	text := fmt.Sprintf(`{"apiVersion":"v1","kind":"Config","current-context":"c","clusters":[{"name":"c","cluster":{"server":%q}}],`+
+		`"contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}],"users":[{"name":"u","user":{"token":"t"}}]}`, c.Host)
 	if err := os.WriteFile(kubeconfig, []byte(text), 0o600); err != nil {
-		os.RemoveAll(dir) //nolint:errcheck // a directory of temporary files
+		os.RemoveAll(dir) //nolint:errcheck // best-effort cleanup
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, binary, append(args, "--kubeconfig="+kubeconfig)...)
-	cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // as the Deployment sets it
+	cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // the Deployment sets the same limit
 	cmd.Stderr = os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	if err := cmd.Start(); err != nil {
-		os.RemoveAll(dir) //nolint:errcheck // a directory of temporary files
+		os.RemoveAll(dir) //nolint:errcheck // best-effort cleanup
 		return nil, fmt.Errorf("start the program: %w", err)
 	}
 	ended := make(chan error, 1)
 	go func() {
 		err := cmd.Wait()
-		os.RemoveAll(dir) //nolint:errcheck // a directory of temporary files
+		os.RemoveAll(dir) //nolint:errcheck // best-effort cleanup
 		ended <- err
 		close(ended)
 	}()

@@ -21,7 +21,7 @@ func started(t *testing.T) *Cluster {
 	return c
 }
 
-func TestAClientReachesTheServer(t *testing.T) {
+func TestHTTPClientCanReadFromTheSimulatedServer(t *testing.T) {
 	c := started(t)
 	if _, err := c.Server.Actor("people").Create("configmaps", &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "a"}}); err != nil {
 		t.Fatal(err)
@@ -41,9 +41,8 @@ func TestAClientReachesTheServer(t *testing.T) {
 	}
 }
 
-// A program is what is run: here a script, which sees where the cluster is, and ends by
-// itself, or when it is interrupted.
-func TestAProgramThatEndsIsTold(t *testing.T) {
+// One script checks its kubeconfig and exits. The other runs until it is interrupted.
+func TestProgramReportsExitOnceAndRemovesItsKubeconfig(t *testing.T) {
 	c := started(t)
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -68,11 +67,11 @@ func TestAProgramThatEndsIsTold(t *testing.T) {
 			t.Errorf("%s: %v", script, err)
 		}
 		if _, more := <-ended; more {
-			t.Error("the end is told twice")
+			t.Error("the exit was reported twice")
 		}
 	}
 	if _, err := c.Program(t.Context(), filepath.Join(dir, "nothing")); err == nil {
-		t.Error("what is not there is started")
+		t.Error("starting a missing binary returned no error")
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v", left, err)

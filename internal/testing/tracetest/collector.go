@@ -19,7 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Collector is a server on a loopback port. Make it with New.
+// A Collector receives spans on a loopback port. Create it with New.
 type Collector struct {
 	*httptest.Server
 
@@ -36,15 +36,15 @@ func New() *Collector {
 	return c
 }
 
-// RoundTrip is a way to the Collector without a network, for tests in a bubble of
-// testing/synctest: a connection that is open there stops the clock.
+// RoundTrip serves a request in process. Tests under testing/synctest need it, because an open network connection
+// keeps the fake clock from advancing.
 func (c *Collector) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
 	c.ServeHTTP(w, r)
 	return w.Result(), nil
 }
 
-// ServeHTTP takes one request of an exporter.
+// ServeHTTP handles an OTLP export request.
 func (c *Collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	data, err := read(r)
 	if err != nil {
@@ -62,7 +62,7 @@ func (c *Collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			c.spans = append(c.spans, scope.GetSpans()...)
 		}
 	}
-	w.Header().Set("Content-Type", "application/x-protobuf") // an ExportTraceServiceResponse with nothing in it
+	w.Header().Set("Content-Type", "application/x-protobuf") // the empty body is a valid ExportTraceServiceResponse
 }
 
 func read(r *http.Request) (*tracepb.TracesData, error) {
@@ -73,7 +73,7 @@ func read(r *http.Request) (*tracepb.TracesData, error) {
 	if r.Header.Get("Content-Encoding") == "gzip" {
 		z, err := gzip.NewReader(r.Body)
 		if err != nil {
-			return nil, fmt.Errorf("unpack: %w", err)
+			return nil, fmt.Errorf("decompress: %w", err)
 		}
 		body = z
 	}
@@ -88,35 +88,35 @@ func read(r *http.Request) (*tracepb.TracesData, error) {
 	return data, nil
 }
 
-// Spans are those that have arrived.
+// Spans returns the spans received so far.
 func (c *Collector) Spans() []*tracepb.Span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.spans)
 }
 
-// Services are the attributes of the resources that have sent spans: name=value.
+// Services returns the received resource attributes, formatted as name=value.
 func (c *Collector) Services() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.services)
 }
 
-// Headers are those of all requests.
+// Headers returns the HTTP headers of each export request.
 func (c *Collector) Headers() []http.Header {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.headers)
 }
 
-// Named are the spans of that name, in order of their beginning.
+// Named returns the spans with the given name, sorted by start time.
 func (c *Collector) Named(name string) []*tracepb.Span {
 	named := slices.DeleteFunc(c.Spans(), func(s *tracepb.Span) bool { return s.GetName() != name })
 	slices.SortStableFunc(named, byStart)
 	return named
 }
 
-// Attribute is the text of a span's attribute; empty if it has none of that name.
+// Attribute returns a span's attribute as a string, or "" if it is not set.
 func Attribute(s *tracepb.Span, name string) string {
 	for _, a := range s.GetAttributes() {
 		if a.GetKey() != name {
@@ -138,8 +138,8 @@ func Attribute(s *tracepb.Span, name string) string {
 	return ""
 }
 
-// Tree draws traces: a line for each span, below its parent, with the names of what it
-// has links to.
+// Tree renders one line per span, indented below its parent and followed by the names of the spans that it links
+// to.
 func (c *Collector) Tree() string {
 	spans := c.Spans()
 	slices.SortStableFunc(spans, byStart)
@@ -151,7 +151,7 @@ func (c *Collector) Tree() string {
 	for _, s := range spans {
 		parent := id(s.GetParentSpanId())
 		if names[parent] == "" {
-			parent = "" // it is not here
+			parent = "" // the parent was not received, so show the span as a root
 		}
 		below[parent] = append(below[parent], s)
 	}

@@ -8,24 +8,23 @@ import (
 	"testing"
 )
 
-// A Verdict is what admission says of an object, as far as a run can tell.
+// A Verdict is the admission webhook's decision about an object.
 type Verdict string
 
-// The three: it is refused; it is accepted, and a warning says that its run will fail; it
-// is accepted, and its run begins.
+// Refused means that the object is rejected. Fails means that it is accepted with a warning that its run will
+// fail. Begins means that it is accepted and its run starts.
 const (
 	Refused Verdict = "refused"
 	Fails   Verdict = "fails"
 	Begins  Verdict = "begins"
 )
 
-// enough of each verdict have to be tried, or the tables have gone.
-const enough = 10
+// minCases is the minimum number of cases per verdict. It keeps the test from passing on empty test data.
+const minCases = 10
 
-// Play calls judge with each object of some tables, as YAML, and what admission says of
-// it. except has the beginnings of those on which the two may differ, with the reason;
-// one that begins no object is an error.
-func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, says Verdict)) {
+// Play calls judge with the YAML and the admission verdict of each object in the named test data files. except
+// maps the YAML prefixes of objects to skip to the reason for skipping them. An unused prefix fails the test.
+func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}
 	for _, name := range tables {
@@ -34,42 +33,42 @@ func Play(t *testing.T, tables []string, except map[string]string, judge func(t 
 			t.Fatal(err)
 		}
 		for block := range strings.SplitSeq(string(table), "\n\n") {
-			object, said, _ := strings.Cut(block, "\n----\n")
-			if beginning := excepted(object, except); beginning != "" {
-				used[beginning] = true
+			object, response, _ := strings.Cut(block, "\n----\n")
+			if prefix := excepted(object, except); prefix != "" {
+				used[prefix] = true
 				continue
 			}
-			says := verdictOf(said)
-			tried[says]++
-			judge(t, object, says)
+			verdict := verdictOf(response)
+			tried[verdict]++
+			judge(t, object, verdict)
 		}
 	}
 	for _, v := range []Verdict{Refused, Fails, Begins} {
-		if tried[v] < enough {
-			t.Errorf("only %d objects were tried of which admission says: %s", tried[v], v)
+		if tried[v] < minCases {
+			t.Errorf("only %d cases have the admission verdict %s", tried[v], v)
 		}
 	}
-	for beginning := range except {
-		if !used[beginning] {
-			t.Errorf("no object begins so, and needs an exception: %s", beginning)
+	for prefix := range except {
+		if !used[prefix] {
+			t.Errorf("unused exception: no object starts with %s", prefix)
 		}
 	}
 }
 
 func excepted(object string, except map[string]string) string {
-	for beginning := range except {
-		if strings.HasPrefix(object, beginning) {
-			return beginning
+	for prefix := range except {
+		if strings.HasPrefix(object, prefix) {
+			return prefix
 		}
 	}
 	return ""
 }
 
-func verdictOf(said string) Verdict {
+func verdictOf(response string) Verdict {
 	switch {
-	case strings.Contains(said, "refused "):
+	case strings.Contains(response, "refused "):
 		return Refused
-	case strings.Contains(said, "the run will fail"):
+	case strings.Contains(response, "the run will fail"):
 		return Fails
 	default:
 		return Begins

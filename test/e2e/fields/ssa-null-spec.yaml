@@ -1,6 +1,5 @@
-# kubectl apply --server-side -f ssa-null-spec.yaml
-# Tekton's Go types write `spec: null` in every embedded task; tekton-kueue's Stop applies such an object.
-# Right result: accepted, as by Tekton's CRDs and by client-side apply.
+# Tekton's Go types write `spec: null` in every embedded task, and tekton-kueue applies such objects to stop a run.
+# Server-side apply must accept this object, as it does with Tekton's CRDs.
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata: {name: exported}

@@ -1,6 +1,6 @@
 # Needs injected-sidecar.setup.yaml.
-# waits: right is Succeeded (the first step waits until the injected container is ready).
-# cut: right is the result, or a failure that names it.
+# The run "waits" must succeed: its first step waits until the injected container is ready.
+# The run "cut" must either report its result or fail with an error that names the result.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: waits, namespace: spec-mesh}

@@ -1,4 +1,4 @@
-# Two steps, of which each leaves a line on the node's disk, and a result that both make.
+# Each of the two steps appends a line to a file on the node. Both contribute to the result.
 apiVersion: tekton.dev/v1
 kind: Task
 metadata: {name: task}

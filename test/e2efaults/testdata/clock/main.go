@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The clock of this process jumps an hour ahead at SIGUSR1, and back at SIGUSR2.
+// SIGUSR1 moves this process's wall clock forward by an hour, and SIGUSR2 moves it back by an hour.
 func init() {
 	signals := make(chan os.Signal, 10)
 	signal.Notify(signals, syscall.SIGUSR1, syscall.SIGUSR2)

@@ -2,6 +2,6 @@ package time
 
 import "sync/atomic"
 
-// Jump is by how many seconds the clock on the wall is wrong. What the monotonic
-// clock says is not touched, as it is not by those who set a machine's clock.
+// Jump is an offset in seconds that is added to the wall clock. As when a system clock is set, the monotonic clock
+// is unaffected.
 var Jump atomic.Int64
