@@ -111,9 +111,11 @@ func (r run) String() string {
 	return fmt.Sprintf("%+v", r.Status)
 }
 
-func (s space) get(name string) (r run) {
+func (s space) get(name string) run { s.t.Helper(); return s.getRun("taskrun", name) }
+
+func (s space) getRun(kind, name string) (r run) {
 	s.t.Helper()
-	if err := json.Unmarshal([]byte(s.must("get", "taskrun", name, "-o", "json")), &r); err != nil {
+	if err := json.Unmarshal([]byte(s.must("get", kind, name, "-o", "json")), &r); err != nil {
 		s.t.Fatal(err)
 	}
 	return r

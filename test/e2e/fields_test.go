@@ -4,20 +4,12 @@ package e2e
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 )
 
-func (s space) input(name string) string {
-	s.t.Helper()
-	text, err := os.ReadFile("fields/" + name + ".yaml")
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return string(text)
-}
+func (s space) input(name string) string { s.t.Helper(); return readYAML(s.t, "fields/"+name) }
 
 // createLax creates objects without field validation, as client libraries do, and returns kubectl's output and
 // warnings.

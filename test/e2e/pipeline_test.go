@@ -3,19 +3,12 @@
 package e2e
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
 )
 
-func (s space) pipelineRun(name string) (r run) {
-	s.t.Helper()
-	if err := json.Unmarshal([]byte(s.must("get", "pipelinerun", name, "-o", "json")), &r); err != nil {
-		s.t.Fatal(err)
-	}
-	return r
-}
+func (s space) pipelineRun(name string) run { s.t.Helper(); return s.getRun("pipelinerun", name) }
 
 func (s space) untilPipelineRun(name, reason string) (last run) {
 	s.t.Helper()

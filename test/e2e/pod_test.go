@@ -9,9 +9,11 @@ import (
 	"testing"
 )
 
-func scenario(t *testing.T, name string) string {
+func scenario(t *testing.T, name string) string { t.Helper(); return readYAML(t, "scenarios/"+name) }
+
+func readYAML(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile("scenarios/" + name + ".yaml")
+	text, err := os.ReadFile(name + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,12 +3,13 @@
 package e2e
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/testing/audit"
 )
@@ -32,23 +33,14 @@ func calls(t *testing.T, namespace string) map[string]int {
 // update has a Pending Event.
 func (s space) slowStarts(name string) (calls int) {
 	s.t.Helper()
-	var events struct {
-		Items []struct {
-			Reason string
-			Count  int
-		}
-	}
 	eventually(s.t, "the last event of "+name, func() bool {
-		out := s.must("get", "events", "--field-selector=involvedObject.kind=TaskRun,involvedObject.name="+name, "-o", "json")
-		if err := json.Unmarshal([]byte(out), &events); err != nil {
-			s.t.Fatal(err)
-		}
+		events := listOf[corev1.Event](s, "events", "--field-selector=involvedObject.kind=TaskRun,involvedObject.name="+name)
 		calls = 0
 		ended := false
-		for _, e := range events.Items {
+		for _, e := range events {
 			ended = ended || e.Reason == "Succeeded"
 			if e.Reason == "Pending" {
-				calls += e.Count
+				calls += int(e.Count)
 			}
 		}
 		return ended

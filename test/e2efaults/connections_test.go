@@ -26,6 +26,10 @@ func connections() []scenario {
 // because the test restarts it without the kubelet's backoff.
 func refused(s *testEnv) {
 	s.allowedExits = 1000
+	refuseForAMinute(s)
+}
+
+func refuseForAMinute(s *testEnv) {
 	s.start()
 	s.create("a", sleep15s)
 	s.awaitRunning("a")
@@ -53,16 +57,7 @@ func (s *testEnv) withoutLease(env ...string) {
 
 func refusedWithoutLease(s *testEnv) {
 	s.withoutLease()
-	s.start()
-	s.create("a", sleep15s)
-	s.awaitRunning("a")
-	s.must(s.proxy.RefuseConnections())
-	s.create("b", quick)
-	s.sleep(60 * time.Second)
-	s.must(s.proxy.AcceptConnections())
-	s.succeeds("a")
-	s.succeeds("b")
-	s.checkRecovery()
+	refuseForAMinute(s)
 }
 
 // halfOpen silently drops all traffic on existing connections, while new ones work. The controller must detect

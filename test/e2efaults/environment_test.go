@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -373,12 +374,7 @@ func (s *testEnv) awaitFault(fault string) {
 	ctx, cancel := context.WithTimeout(s.ctx, waitLimit)
 	defer cancel()
 	err := s.proxy.Await(ctx, func(all []faultproxy.Exchange) bool {
-		for _, x := range all {
-			if strings.Contains(x.Fault, fault) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(all, func(x faultproxy.Exchange) bool { return strings.Contains(x.Fault, fault) })
 	})
 	if err != nil {
 		s.fatalf("timed out waiting for the fault to be injected: %s", fault)
@@ -391,12 +387,7 @@ func (s *testEnv) awaitRequest(from time.Time, within time.Duration, on faultpro
 	ctx, cancel := context.WithTimeout(s.ctx, time.Until(from.Add(within)))
 	defer cancel()
 	err := s.proxy.Await(ctx, func(all []faultproxy.Exchange) bool {
-		for _, x := range all {
-			if x.Sent.After(from) && on.Matches(x.Request) && x.Code == 200 {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(all, func(x faultproxy.Exchange) bool { return x.Sent.After(from) && on.Matches(x.Request) && x.Code == 200 })
 	})
 	if err != nil {
 		s.fatalf("no request %s succeeded within %v", on, within)

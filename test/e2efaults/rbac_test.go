@@ -107,12 +107,7 @@ func (s *testEnv) forbidden(from time.Time) { s.t.Helper(); s.awaitStatusCode(fr
 func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	s.t.Helper()
 	s.eventually("the server to answer "+strconv.Itoa(code), func() bool {
-		for _, x := range s.proxy.Exchanges() {
-			if x.Code == code && x.Sent.After(from) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(s.proxy.Exchanges(), func(x faultproxy.Exchange) bool { return x.Code == code && x.Sent.After(from) })
 	})
 }
 

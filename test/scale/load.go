@@ -90,7 +90,7 @@ func (w workload) execute(ctx context.Context, s benchEnv, p *process) error {
 				lastProgress, last = time.Now(), ended
 			}
 			if time.Since(lastProgress) > stalled {
-				return false, fmt.Errorf("no run has completed for %s: %d runs created, %d of %d TaskRuns completed", stalled, created.Load(), ended, w.taskRuns)
+				return false, fmt.Errorf("no run completed for %s: %d runs created, %d of %d TaskRuns completed", stalled, created.Load(), ended, w.taskRuns)
 			}
 			s.progress.at(w.name, ended, w.taskRuns, fmt.Sprintf("TaskRuns, %.1f per second, %s created",
 				float64(ended)/time.Since(began).Seconds(), thousands(int(created.Load()))))

@@ -90,8 +90,7 @@ type Tail struct {
 	file *os.File
 }
 
-// FromNow opens the log at its current end. The Tail sees every later request, even if Follow is called much
-// later.
+// FromNow opens the log at its current end. The Tail sees every later request, even if Follow is called much later.
 func FromNow(log string) (*Tail, error) {
 	f, err := os.Open(log)
 	if err != nil {

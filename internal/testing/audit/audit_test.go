@@ -42,8 +42,7 @@ func TestMissingAuditLogIsAnError(t *testing.T) {
 	}
 }
 
-// No entry may be missed or repeated when the log is rotated, including one that was only partly written when
-// first read.
+// No entry may be missed or repeated when the log is rotated, including one that was only partly written when first read.
 func TestFollowContinuesAcrossLogRotation(t *testing.T) {
 	const before, one, two, three = `{"stage":"ResponseComplete","verb":"before"}` + "\n",
 		`{"stage":"ResponseComplete","verb":"one","requestReceivedTimestamp":"2026-11-30T12:42:44.966193Z","responseStatus":{"code":201},` +

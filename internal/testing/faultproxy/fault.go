@@ -1,6 +1,7 @@
 package faultproxy
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strings"
@@ -59,9 +60,9 @@ func (o Selector) Nth(n int) Selector {
 // String formats the selector, for example as "patch taskruns/status blue/a #2" or "watch pods blue/* MODIFIED
 // #1-3".
 func (o Selector) String() string {
-	words := []string{orAny(o.Verb), orAny(o.Resource)}
+	words := []string{cmp.Or(o.Verb, Any), cmp.Or(o.Resource, Any)}
 	if o.Namespace != "" || o.Name != "" {
-		words = append(words, orAny(o.Namespace)+"/"+orAny(o.Name))
+		words = append(words, cmp.Or(o.Namespace, Any)+"/"+cmp.Or(o.Name, Any))
 	}
 	if o.Filter != nil {
 		words = append(words, "of some kind")
@@ -79,13 +80,6 @@ func (o Selector) String() string {
 		words = append(words, fmt.Sprintf("#%d-%d", max(1, o.From), o.To))
 	}
 	return strings.Join(words, " ")
-}
-
-func orAny(word string) string {
-	if word == "" {
-		return Any
-	}
-	return word
 }
 
 // Matches reports whether the selector matches a request, ignoring From, To and Event.
