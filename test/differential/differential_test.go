@@ -80,8 +80,7 @@ func TestShrinkKeepsOnlyWhatDiffers(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// envFrom and onError each need at most four choices: a task, a step, a stepTemplate or mayFail, and the feature
-		// itself.
+		// envFrom and onError each need at most four choices: a task, a step, a stepTemplate or mayFail, and the feature itself.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

@@ -129,8 +129,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Avoid a known Tekton difference: an artifact reference in a param, or in a task that does not run after the
-		// producer.
+		// Avoid a known Tekton difference: an artifact reference in a param, or in a task that does not run after the producer.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -182,8 +181,7 @@ func (p *pipeline) inheritedScope(own params) scope {
 }
 
 // matrix returns a matrix, and declares its params in the task.
-// Avoid two known Tekton differences: a matrix param that shadows another param, and an include entry with a new
-// value.
+// Avoid two known Tekton differences: a matrix param that shadows another param, and an include entry with a new value.
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})

@@ -49,8 +49,7 @@ func declaration(name string) object {
 // otherScript is Japanese text, with three bytes per character.
 const otherScript = "\u65e5\u672c\u8a9e"
 
-// awkwardStrings returns literals that are likely to expose quoting and substitution bugs. A and B are env
-// variables.
+// awkwardStrings returns literals that are likely to expose quoting and substitution bugs. A and B are env variables.
 func awkwardStrings() []string {
 	return []string{
 		"plain", "other", "", "$$", "$", "$(A)", "$$(A)", "$(B) x", `{"k":"v"}`, `{"n":1}`, `["x"]`, `"q"`, "null", "007",

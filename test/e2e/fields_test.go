@@ -11,8 +11,7 @@ import (
 
 func (s space) input(name string) string { s.t.Helper(); return readYAML(s.t, "fields/"+name) }
 
-// createLax creates objects without field validation, as client libraries do, and returns kubectl's output and
-// warnings.
+// createLax creates objects without field validation, as client libraries do, and returns kubectl's output and warnings.
 func (s space) createLax(objects string) string {
 	s.t.Helper()
 	out, err := s.try(objects, "create", "--validate=false", "-f", "-")

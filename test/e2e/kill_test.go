@@ -12,8 +12,7 @@ import (
 )
 
 // killController sends SIGKILL to the controller, whose node is the local machine. It finds the process through
-// the pod's cgroup, so it cannot kill another process with the same name. If the container is restarting, it
-// waits.
+// the pod's cgroup, so it cannot kill another process with the same name. If the container is restarting, it waits.
 func killController(t *testing.T) {
 	t.Helper()
 	eventually(t, "a controller's process to kill", func() bool {

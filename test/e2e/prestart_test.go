@@ -144,8 +144,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	s.create(gatedPipelineRun("r", true, "x", `    - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: echo}]}}`))
 	s.untilWaitingPod("r-b")
 
-	// The quota allows two pods and task a still uses one, so this run can start only if the prestarted pod is
-	// deleted.
+	// The quota allows two pods and task a still uses one, so this run can start only if the prestarted pod is deleted.
 	s.create(runYAML("TaskRun", "real", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
 	s.untilReason("real", "Succeeded")
 	s.openGate("r", 0)

@@ -166,8 +166,7 @@ func TestInvalidTaskSpecInStatusFailsTheRun(t *testing.T) {
 	s.untilReason("fine", "Succeeded")
 }
 
-// The controller restores a removed caBundle. Deleting the certificate Secret rotates the CA without interrupting
-// admission.
+// The controller restores a removed caBundle. Deleting the certificate Secret rotates the CA without interrupting admission.
 func TestCABundleIsRestoredAndRotatedWithoutOutage(t *testing.T) {
 	s := newSpace(t)
 	bundle := func() string {

@@ -18,8 +18,7 @@ import (
 )
 
 // restored restores an etcd backup while the controller runs, with the revision bumped and compacted as etcd
-// recommends. The cache must drop the runs created after the backup, and runs that completed after it must
-// complete again.
+// recommends. The cache must drop the runs created after the backup, and runs that completed after it must complete again.
 func restored(s *testEnv) {
 	s.withoutLease() // keeps the same controller process alive through the outage
 	s.start()

@@ -18,8 +18,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// checkRecovery checks that the controller can complete a new run, and that its recorded requests violate no
-// invariant.
+// checkRecovery checks that the controller can complete a new run, and that its recorded requests violate no invariant.
 func (s *testEnv) checkRecovery() {
 	s.t.Helper()
 	s.create("afterwards", quick)
@@ -45,8 +44,7 @@ func (s *testEnv) everyRunHasEnded() error {
 	return nil
 }
 
-// noDuplicatePods checks that no run has two active pods, and that each run had the expected number of pods in
-// total.
+// noDuplicatePods checks that no run has two active pods, and that each run had the expected number of pods in total.
 func (s *testEnv) noDuplicatePods() error {
 	pods, err := s.cluster.core.Pods(s.ns).List(s.ctx, metav1.ListOptions{})
 	if err != nil {
@@ -136,8 +134,7 @@ const (
 	slack         = 2 * time.Second
 )
 
-// writesUnderALease checks that every write was sent within the renew deadline of the last successful Lease
-// renewal.
+// writesUnderALease checks that every write was sent within the renew deadline of the last successful Lease renewal.
 func (s *testEnv) writesUnderALease() error {
 	if s.leaseless {
 		return nil
@@ -201,8 +198,7 @@ func (s *testEnv) rate(from, to time.Time) (resource string, perSecond float64) 
 	return resource, perSecond
 }
 
-// checkRequestRate fails if any resource got more than one request per second since from, apart from a small
-// initial burst.
+// checkRequestRate fails if any resource got more than one request per second since from, apart from a small initial burst.
 func (s *testEnv) checkRequestRate(from time.Time) {
 	s.t.Helper()
 	const atFirst = 6

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// clocks returns the scenarios in which the controller's wall clock jumps. faults.sh builds their binary with
-// testdata/clock.
+// clocks returns the scenarios in which the controller's wall clock jumps. faults.sh builds their binary with testdata/clock.
 func clocks() []scenario {
 	return []scenario{
 		{name: "clock-jumps-an-hour-ahead-in-mid-run", numbers: []int{15}, try: clockJumps(syscall.SIGUSR1)},
@@ -64,8 +63,7 @@ func (s *testEnv) checkTimestamps(names ...string) {
 	}
 }
 
-// clockJumpsWithStandby checks that the leader keeps its Lease when its clock is an hour ahead, and then an hour
-// behind.
+// clockJumpsWithStandby checks that the leader keeps its Lease when its clock is an hour ahead, and then an hour behind.
 func clockJumpsWithStandby(s *testEnv) {
 	s.useJumpingClock()
 	s.start()

@@ -33,8 +33,7 @@ func wholeCluster() []scenario {
 	return all
 }
 
-// restarts stops a control plane component during a run and starts it again. The controller may lose its Lease and
-// exit.
+// restarts stops a control plane component during a run and starts it again. The controller may lose its Lease and exit.
 func restarts(part string, signal syscall.Signal) func(*testEnv) {
 	return func(s *testEnv) {
 		s.allowedExits = 1000
@@ -146,8 +145,7 @@ func kubeletStopped(s *testEnv) {
 }
 
 // nodeLost suspends the kubelet until the node is NotReady, and then adds the out-of-service taint, which
-// force-deletes its pods. Kubernetes would not evict them itself, because it assumes a network fault when no node
-// is Ready.
+// force-deletes its pods. Kubernetes would not evict them itself, because it assumes a network fault when no node is Ready.
 func nodeLost(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))

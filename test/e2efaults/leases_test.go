@@ -97,8 +97,7 @@ func leaderKilled(s *testEnv) {
 	s.checkRecovery()
 }
 
-// leaderCutOff partitions the running leader from the API server. The leader must exit and the standby must take
-// over.
+// leaderCutOff partitions the running leader from the API server. The leader must exit and the standby must take over.
 func leaderCutOff(s *testEnv) {
 	s.allowedExits = 1000
 	s.start()

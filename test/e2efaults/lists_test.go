@@ -43,8 +43,7 @@ func noStreamedLists(s *testEnv) {
 	s.checkRecovery()
 }
 
-// expiredContinuation fails the second page of a paginated list with 410. The controller must list again and miss
-// no run.
+// expiredContinuation fails the second page of a paginated list with 410. The controller must list again and miss no run.
 func expiredContinuation(s *testEnv) {
 	for _, name := range []string{"a", "b", "c"} {
 		s.create(name, quick)

@@ -55,8 +55,7 @@ func (w *podRecorder) list(ctx context.Context) (version string) {
 	return list.ResourceVersion
 }
 
-// watch records pods until the watch ends. It returns the resourceVersion to resume from, or "" if a new list is
-// needed.
+// watch records pods until the watch ends. It returns the resourceVersion to resume from, or "" if a new list is needed.
 func (w *podRecorder) watch(ctx context.Context, version string) string {
 	events, err := w.core.Pods("").Watch(ctx, metav1.ListOptions{ResourceVersion: version, AllowWatchBookmarks: true})
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {

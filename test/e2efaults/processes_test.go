@@ -23,8 +23,7 @@ func processes() []scenario {
 	}
 }
 
-// stderrBroken closes the read end of the controller's stderr pipe. The resulting SIGPIPE must not kill the
-// controller.
+// stderrBroken closes the read end of the controller's stderr pipe. The resulting SIGPIPE must not kill the controller.
 func stderrBroken(s *testEnv) {
 	with := s.command
 	s.command = func() *exec.Cmd {
@@ -57,8 +56,7 @@ func stderrClosed(s *testEnv) {
 	s.checkRecovery()
 }
 
-// oneHangs makes all API calls for one run hang for ten minutes. The remaining workers must keep completing other
-// runs.
+// oneHangs makes all API calls for one run hang for ten minutes. The remaining workers must keep completing other runs.
 func oneHangs(s *testEnv) {
 	s.start()
 	endFaults := s.plan(faultproxy.Fault{

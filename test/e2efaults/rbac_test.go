@@ -28,8 +28,7 @@ func permissions() []scenario {
 	}
 }
 
-// revokeVerbs removes verbs on a resource from the scenario's ClusterRole, and returns a function that restores
-// them.
+// revokeVerbs removes verbs on a resource from the scenario's ClusterRole, and returns a function that restores them.
 func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restoreVerbs func()) {
 	s.t.Helper()
 	role, err := s.cluster.rbac.ClusterRoles().Get(s.ctx, s.ns, metav1.GetOptions{})
@@ -48,8 +47,7 @@ func (s *testEnv) revokeVerbs(resource string, verbs ...string) (restoreVerbs fu
 	}
 }
 
-// without removes verbs from one resource. It splits the rules by resource, so that other resources keep those
-// verbs.
+// without removes verbs from one resource. It splits the rules by resource, so that other resources keep those verbs.
 func without(rules []rbacv1.PolicyRule, resource string, verbs []string) (all []rbacv1.PolicyRule) {
 	for _, r := range rules {
 		for _, one := range r.Resources {

@@ -38,8 +38,7 @@ type policyWebhook struct {
 	certificate *tls.Certificate
 }
 
-// startWebhook starts and registers a webhook. It denies matching requests with message, or allows them if message
-// is empty.
+// startWebhook starts and registers a webhook. It denies matching requests with message, or allows them if message is empty.
 func (s *testEnv) startWebhook(message string, rules ...admissionregistrationv1.RuleWithOperations) *policyWebhook {
 	s.t.Helper()
 	authority, err := faultproxy.NewCA()

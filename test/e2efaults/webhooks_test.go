@@ -11,8 +11,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// webhooks returns the scenarios in which a third-party admission webhook rejects the controller's writes or is
-// unavailable.
+// webhooks returns the scenarios in which a third-party admission webhook rejects the controller's writes or is unavailable.
 func webhooks() []scenario {
 	return []scenario{
 		{name: "another-webhook-refuses-pods", numbers: []int{17}, try: webhookRefusesPods},

@@ -37,8 +37,7 @@ func singleRunOfTask() workload {
 	return workload{begin: func(s *testEnv) { s.t.Helper(); s.createTask(); of.begin(s) }, end: of.end}
 }
 
-// fromActions returns a workload that replays a simulation's user actions in one namespace, with their original
-// timing.
+// fromActions returns a workload that replays a simulation's user actions in one namespace, with their original timing.
 func fromActions(all []simulation.UserAction) workload {
 	var done chan error
 	return workload{

@@ -53,8 +53,7 @@ func atWrite(on faultproxy.Selector, v apiserver.Verdict) func(*testEnv) {
 	}
 }
 
-// deletingLost cancels a run and injects a fault into the request that deletes its pod. The pod must still be
-// deleted.
+// deletingLost cancels a run and injects a fault into the request that deletes its pod. The pod must still be deleted.
 func deletingLost(v apiserver.Verdict) func(*testEnv) {
 	return func(s *testEnv) {
 		s.start()

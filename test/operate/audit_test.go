@@ -82,8 +82,7 @@ func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	return counts
 }
 
-// next returns the first Lease renewal after the given time by an eligible replica, and that replica's first write
-// for a run.
+// next returns the first Lease renewal after the given time by an eligible replica, and that replica's first write for a run.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

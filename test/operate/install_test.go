@@ -31,8 +31,7 @@ type installTest struct {
 }
 
 // The test runs every documented command to install Millrace, upgrade it under load, enable and disable sharding,
-// and uninstall it. There must be no kubectl warning, Pod Security violation, lost or repeated run, or leftover
-// object.
+// and uninstall it. There must be no kubectl warning, Pod Security violation, lost or repeated run, or leftover object.
 func TestDocumentedInstallUpgradeAndUninstallCommandsWork(t *testing.T) {
 	p := newInstallTest(t)
 	p.runDemo()

@@ -17,8 +17,7 @@ type leaders struct {
 	others []string // writes by a replica that did not hold the Lease
 }
 
-// leadersOf replays Lease renewals and writes in time order. The replica that renewed the Lease last counts as its
-// holder.
+// leadersOf replays Lease renewals and writes in time order. The replica that renewed the Lease last counts as its holder.
 func leadersOf(renewals, writes []audit.Request) (l leaders) {
 	all := slices.Concat(renewals, writes)
 	slices.SortStableFunc(all, func(a, b audit.Request) int { return a.Received.Compare(b.Received) })

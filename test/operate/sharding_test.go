@@ -15,8 +15,7 @@ import (
 
 const sharing = "Enable or disable sharding"
 
-// teams lists the test namespaces. Two hash into each quarter of the hash space, so each of four equal shards gets
-// two.
+// teams lists the test namespaces. Two hash into each quarter of the hash space, so each of four equal shards gets two.
 var teams = []string{"mail", "search", "shop", "web", "build", "data", "docs", "api"}
 
 // A shardingTest changes the number of replicas while every test namespace has a run in flight.
@@ -206,8 +205,7 @@ func (c *cluster) replicas(t *testing.T) []corev1.Pod {
 	return pods.Items
 }
 
-// shardsAssigned reports whether the given number of replicas each own a shard, and together cover the whole hash
-// space.
+// shardsAssigned reports whether the given number of replicas each own a shard, and together cover the whole hash space.
 func (c *cluster) shardsAssigned(t *testing.T, replicas int) bool {
 	t.Helper()
 	pods, all := c.replicas(t), 0.0

@@ -96,8 +96,7 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 		text = withPrestart(t, text)
 	}
 	core := client.CoreV1()
-	// Keep the name 11 characters long, as in the recordings, because its length affects how derived names are
-	// truncated.
+	// Keep the name 11 characters long, as in the recordings, because its length affects how derived names are truncated.
 	ns, err := core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity"}}, metav1.CreateOptions{})
 	check(t, err)
 	check(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
@@ -175,8 +174,7 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome describes the runs as last listed. Values that are slow to collect are included only if want has their
-// keys.
+// outcome describes the runs as last listed. Values that are slow to collect are included only if want has their keys.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {

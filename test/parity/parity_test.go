@@ -27,8 +27,7 @@ var (
 	only = flag.String("only", "", "run only the files whose path matches this regular expression")
 )
 
-// Each input runs once. Its outcome is compared with expected.json and with the recorded outcomes of earlier
-// releases.
+// Each input runs once. Its outcome is compared with expected.json and with the recorded outcomes of earlier releases.
 func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	client := newClient(t)
 	expected, promises := loadExpected(t), map[string][]promise{}

@@ -80,8 +80,7 @@ func factsOf(values map[string]any) (facts []string) {
 	return append(facts, fmt.Sprint("TaskRuns ", taskRuns))
 }
 
-// A promise is an outcome recorded on an earlier release, such as "run0 succeeded", that this version must
-// reproduce.
+// A promise is an outcome recorded on an earlier release, such as "run0 succeeded", that this version must reproduce.
 type promise struct{ release, fact string }
 
 func isPromise(fact string) bool {

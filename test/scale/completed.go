@@ -133,8 +133,7 @@ func (s benchEnv) awaitReconciled(ctx context.Context, p *process, n int) error 
 	})
 }
 
-// rest measures idle memory, after the cached objects have been compressed and the freed memory returned to the
-// OS.
+// rest measures idle memory, after the cached objects have been compressed and the freed memory returned to the OS.
 func (s benchEnv) rest(ctx context.Context, p *process, m numbers) error {
 	began := time.Now()
 	least, since, scraped := 0.0, time.Now(), time.Time{}

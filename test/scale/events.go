@@ -7,8 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// drained waits until the controller has stopped writing Events. It ignores PUT requests, which are Lease
-// renewals.
+// drained waits until the controller has stopped writing Events. It ignores PUT requests, which are Lease renewals.
 func (p *process) drained(ctx context.Context) error {
 	last, since := 0.0, time.Now()
 	return p.until(ctx, "send its events", func() (bool, error) {

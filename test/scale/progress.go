@@ -8,8 +8,7 @@ import (
 	"golang.org/x/term"
 )
 
-// progress prints the benchmark's progress. It redraws one line on a terminal, and otherwise prints a line
-// periodically.
+// progress prints the benchmark's progress. It redraws one line on a terminal, and otherwise prints a line periodically.
 type progress struct {
 	out         *os.File
 	terminal    bool

@@ -22,8 +22,7 @@ type result struct {
 	Numbers numbers `json:"numbers"`
 }
 
-// report prints the results table. If the flags ask for it, it also updates the results file and the documentation
-// page.
+// report prints the results table. If the flags ask for it, it also updates the results file and the documentation page.
 func report(w io.Writer, o options, measured []result) error {
 	_, _ = fmt.Fprint(w, cells(measured, rows()))
 	if o.results == "" {

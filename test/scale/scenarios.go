@@ -34,8 +34,7 @@ const (
 	namespaces = 20
 )
 
-// parts returns all scenarios in execution order. The "completed" scenario is last because it leaves its runs in
-// the cluster.
+// parts returns all scenarios in execution order. The "completed" scenario is last because it leaves its runs in the cluster.
 func parts(runs int) []part {
 	or := func(usual int) int {
 		if runs > 0 {
@@ -67,8 +66,7 @@ func parts(runs int) []part {
 // alternating rounds.
 func (p part) alternates() bool { return p.name == "taskruns-few" || p.name == "floor" }
 
-// groups returns the selected scenarios. Those measured in alternating rounds share a group, and every other has
-// its own.
+// groups returns the selected scenarios. Those measured in alternating rounds share a group, and every other has its own.
 func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	for _, p := range all {
 		switch {

@@ -20,8 +20,7 @@ type sample struct {
 
 type samples []sample
 
-// parseMetrics parses the Prometheus text format 0.0.4. It does not support timestamps, which client_golang does
-// not write.
+// parseMetrics parses the Prometheus text format 0.0.4. It does not support timestamps, which client_golang does not write.
 func parseMetrics(text []byte) (all samples, err error) {
 	for line := range bytes.Lines(text) {
 		line := strings.TrimSpace(string(line))

@@ -24,8 +24,7 @@ func newWriteTracker() *writeTracker {
 	return &writeTracker{by: map[string]string{}, ownerChanges: map[string]int{}, writers: map[string]map[string]bool{}}
 }
 
-// during records the writes in the audit log while do runs. It returns an error unless every namespace in where
-// had a write.
+// during records the writes in the audit log while do runs. It returns an error unless every namespace in where had a write.
 func (w *writeTracker) during(ctx context.Context, log string, where []string, do func(context.Context) error) error {
 	tail, err := audit.FromNow(log)
 	if err != nil {

@@ -8,8 +8,7 @@ import (
 	"millrace/internal/testing/faultproxy"
 )
 
-// The client rejects an expired certificate and one from an unknown CA, and connects again once the proxy serves a
-// valid one.
+// The client rejects an expired certificate and one from an unknown CA, and connects again once the proxy serves a valid one.
 func TestNewConnectionsUseTheRotatedCertificate(t *testing.T) {
 	w := newFixture(t)
 	unknownCA, err := faultproxy.NewCA()

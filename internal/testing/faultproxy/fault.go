@@ -14,8 +14,7 @@ import (
 // A Fault describes a failure, and the requests or watch events to inject it into.
 //
 // The proxy implements these fields of Verdict: RequestDelay, ResponseDelay, Reject, Lose, Hang, Kill,
-// BytesPerSecond, Slow, End and Mute. Lag, AsOf and Bookmarks need the simulated server; use Query and On.Event
-// instead.
+// BytesPerSecond, Slow, End and Mute. Lag, AsOf and Bookmarks need the simulated server; use Query and On.Event instead.
 type Fault struct {
 	// On selects the requests or watch events. The zero value selects every request.
 	On Selector
@@ -25,8 +24,7 @@ type Fault struct {
 	Event apiserver.EventVerdict
 	// Drop discards the watch event instead of forwarding it to the client.
 	Drop bool
-	// Signal is sent to the client process in the phase that Kill specifies. The default, SIGKILL, also aborts the
-	// request.
+	// Signal is sent to the client process in the phase that Kill specifies. The default, SIGKILL, also aborts the request.
 	Signal syscall.Signal
 	// Query rewrites the request's query parameters.
 	Query func(url.Values)
@@ -57,8 +55,7 @@ func (o Selector) Nth(n int) Selector {
 	return o
 }
 
-// String formats the selector, for example as "patch taskruns/status blue/a #2" or "watch pods blue/* MODIFIED
-// #1-3".
+// String formats the selector, for example as "patch taskruns/status blue/a #2" or "watch pods blue/* MODIFIED #1-3".
 func (o Selector) String() string {
 	words := []string{cmp.Or(o.Verb, Any), cmp.Or(o.Resource, Any)}
 	if o.Namespace != "" || o.Name != "" {

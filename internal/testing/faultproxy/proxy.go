@@ -19,8 +19,7 @@ import (
 
 // Config configures a Proxy.
 type Config struct {
-	// Server is the API server's URL. Transport must trust its CA, but needs no credentials because the client's are
-	// forwarded.
+	// Server is the API server's URL. Transport must trust its CA, but needs no credentials because the client's are forwarded.
 	Server    *url.URL
 	Transport http.RoundTripper
 	// Listener accepts the client's connections. The Proxy takes ownership of it.

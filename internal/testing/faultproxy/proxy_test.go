@@ -289,8 +289,7 @@ func event(kind, name, version string) string {
 	return fmt.Sprintf(`{"type":%q,"object":{"metadata":{"name":%q,"namespace":"blue","resourceVersion":%q}}}`, kind, name, version)
 }
 
-// watchWithFault sends events through the proxy with a fault active, and summarizes the ones that the client
-// receives.
+// watchWithFault sends events through the proxy with a fault active, and summarizes the ones that the client receives.
 func (w *fixture) watchWithFault(f faultproxy.Fault, events ...string) ([]string, error) {
 	w.Plan(f)
 	go func() {

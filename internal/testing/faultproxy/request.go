@@ -14,8 +14,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// parseRequest derives the verb, resource and object of an API request. A non-resource request gets its path as
-// the resource.
+// parseRequest derives the verb, resource and object of an API request. A non-resource request gets its path as the resource.
 func parseRequest(r *http.Request, body []byte) apiserver.Request {
 	is := apiserver.Request{Verb: strings.ToLower(r.Method), Resource: r.URL.Path}
 	segments := strings.Split(strings.Trim(r.URL.Path, "/"), "/")

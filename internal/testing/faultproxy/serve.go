@@ -85,8 +85,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		r.URL.RawQuery = q.Encode()
 	}
 	if c.fault.Garble != nil || c.x.Verb == "watch" {
-		// Disable compression, because the proxy must parse this response. Kubernetes 1.37 also compresses streaming
-		// lists.
+		// Disable compression, because the proxy must parse this response. Kubernetes 1.37 also compresses streaming lists.
 		r.Header.Set("Accept-Encoding", "identity")
 	}
 	p.reverse.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), callKey{}, c)))

@@ -194,8 +194,7 @@ func (s *stream) next() error {
 	return nil
 }
 
-// take returns the next event. With a timeout channel, it skips the events that were read ahead and waits for a
-// new one.
+// take returns the next event. With a timeout channel, it skips the events that were read ahead and waits for a new one.
 func (s *stream) take(late <-chan time.Time) (Event, error) {
 	if len(s.ahead) > 0 && late == nil {
 		e := s.ahead[0]

@@ -138,8 +138,7 @@ func Attribute(s *tracepb.Span, name string) string {
 	return ""
 }
 
-// Tree renders one line per span, indented below its parent and followed by the names of the spans that it links
-// to.
+// Tree renders one line per span, indented below its parent and followed by the names of the spans that it links to.
 func (c *Collector) Tree() string {
 	spans := c.Spans()
 	slices.SortStableFunc(spans, byStart)
