@@ -14,25 +14,25 @@ func unknown(reason, message string) Condition {
 	return Condition{Type: ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// Guarantee 4, as a run would see it.
+// Guarantee 4: a new reason or message alone does not change lastTransitionTime.
 func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	var conditions Conditions
 
-	// The first condition is a transition.
+	// Adding the first condition sets lastTransitionTime.
 	set(t, &conditions, unknown("Started", ""), noon, true)
 	wantTime(t, conditions, noon)
 
-	// A minute later nothing is new.
+	// Setting an identical condition a minute later changes nothing.
 	set(t, &conditions, unknown("Started", ""), noon.Add(time.Minute), false)
 	wantTime(t, conditions, noon)
 
-	// The pod waits for a node, then for an image: news, but no transition.
+	// The reason and message change while the status stays Unknown, so lastTransitionTime stays the same.
 	set(t, &conditions, unknown("ExceededNodeResources", "no node has room"), noon.Add(2*time.Minute), true)
 	set(t, &conditions, unknown("Pending", "no node has room"), noon.Add(3*time.Minute), true)
 	set(t, &conditions, unknown("Pending", "pulling"), noon.Add(4*time.Minute), true)
 	wantTime(t, conditions, noon)
 
-	// It fails: a transition.
+	// The status changes to False, which updates lastTransitionTime.
 	failed := Condition{Type: ConditionSucceeded, Status: corev1.ConditionFalse, Reason: "Failed"}
 	set(t, &conditions, failed, noon.Add(5*time.Minute), true)
 	wantTime(t, conditions, noon.Add(5*time.Minute))
@@ -42,8 +42,7 @@ func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	}
 }
 
-// What Set reports as unchanged is unchanged in JSON too, also after the
-// condition has been to the API server and back: else every reconcile would write.
+// A condition must compare equal after a JSON round trip. Otherwise every reconcile would write the status.
 func TestConditionIsUnchangedAfterRoundTrip(t *testing.T) {
 	var conditions Conditions
 	odd := noon.Add(123456789 * time.Nanosecond).In(time.FixedZone("away", 3600))
@@ -74,7 +73,6 @@ func TestSetKeepsOtherConditionTypes(t *testing.T) {
 	}
 }
 
-// A condition that was never given a time does not claim the year 1, nor null.
 func TestConditionOmitsZeroTime(t *testing.T) {
 	raw, err := json.Marshal(Condition{Type: "Ready", Status: corev1.ConditionTrue})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 )
 
-func TestControlParsers(t *testing.T) {
+func TestControlAnnotationParsersAcceptOnlyValidValues(t *testing.T) {
 	const invalid = "invalid"
 	check := func(value, want string, got any, err error) {
 		t.Helper()

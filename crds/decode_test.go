@@ -13,7 +13,7 @@ import (
 func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
 	for _, c := range []struct {
 		into interface{ DecodeJSON(raw []byte) error }
-		// want is part of the error, or of the decoded object encoded again.
+		// want is a substring of the error or, if decoding succeeds, of the re-encoded object.
 		object, want string
 	}{
 		{new(PipelineRun), `spec: {pipelineSpec: {tasks: [{name: b, runafter: [a]}]}}`, `{"name":"b","runAfter":["a"]}`},
@@ -28,10 +28,10 @@ func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
 		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
 		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
 		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
-		// The run has failed for this field, and must not be rerun without it.
+		// Decoding must still fail for a run that already failed on an unknown field, or a rerun would silently drop the field.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.task: Forbidden`},
 
-		// Runs in flight, and what earlier releases admitted.
+		// Unknown fields are tolerated in runs that have already started, and where earlier releases accepted them.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {pipelineSpec: {description: d, hue: 1}}}`, `"pipelineSpec":{"description":"d"}`},
 		{new(TaskRun), `{spec: {taskSpec: {step: []}}, status: {taskSpec: {description: d}}}`, `"taskSpec":{"description":"d"}`},
 		{new(TaskRun), `spec: {hue: 1, taskSpec: {steps: [{workspaces: [{name: w, mountpath: /w, readOnly: true}]}]}}`, `[{"name":"w","mountPath":"/w"}]`},

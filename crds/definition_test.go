@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// kinds are the definitions beside the types, and the type each is made from.
+// kinds maps each CRD file to the Go type that it is generated from.
 var kinds = map[string]reflect.Type{
 	"tekton.dev_stepactions.yaml":                   reflect.TypeFor[StepAction](),
 	"tekton.dev_tasks.yaml":                         reflect.TypeFor[Task](),
@@ -25,7 +25,7 @@ var kinds = map[string]reflect.Type{
 	"tekton.dev_verificationpolicies.yaml":          reflect.TypeFor[VerificationPolicy](),
 }
 
-// definition is as much of a CustomResourceDefinition as is looked at here.
+// definition is the subset of a CustomResourceDefinition that these tests read.
 type definition struct {
 	Spec struct {
 		Group    string `json:"group"`
@@ -52,7 +52,7 @@ type schema struct {
 	Default              any               `json:"default"`
 }
 
-// Guarantee 5.
+// Guarantee 5: each CRD fits in the last-applied-configuration annotation that `kubectl apply` writes.
 func TestCRDsStayUnderSizeLimit(t *testing.T) {
 	const most = 240_000
 	for file := range kinds {
@@ -67,8 +67,7 @@ func TestCRDsStayUnderSizeLimit(t *testing.T) {
 	}
 }
 
-// The API server writes defaults into what it stores; ours are the
-// configuration's to give, so a schema has none.
+// Defaults come from the controller's configuration. The API server would store a schema default before those apply.
 func TestSchemaHasNoDefaults(t *testing.T) {
 	for file := range kinds {
 		walk(schemaOf(t, file), "", func(path string, s schema) {
@@ -79,7 +78,7 @@ func TestSchemaHasNoDefaults(t *testing.T) {
 	}
 }
 
-// Field selectors work on scalars only; the server would refuse the definition.
+// The API server rejects a CRD with a selectable field that is not a scalar.
 func TestSelectableFieldsAreScalars(t *testing.T) {
 	for _, file := range []string{"tekton.dev_taskruns.yaml", "tekton.dev_pipelineruns.yaml"} {
 		d := decodeDefinition(t, file)

@@ -10,8 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A run arrives as bytes, is decoded into a value of one's own, and its status
-// is told by one condition.
+// This example decodes a TaskRun and updates its Succeeded condition until the run is done.
 func Example() {
 	raw := []byte(`{
 		"apiVersion": "tekton.dev/v1", "kind": "TaskRun", "metadata": {"name": "build"},

@@ -10,9 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A field of the Go types is in the schema, and a property of the schema is a
-// field: an edit of the types without `make crds` fails here, before the tool
-// that makes the schema is even built.
+// This test fails if the Go types changed without `make crds`. It does not need to build the CRD generator.
 func TestSchemaMatchesGoTypes(t *testing.T) {
 	for file, kind := range kinds {
 		root := schemaOf(t, file)
@@ -44,7 +42,7 @@ func compareFields(t *testing.T, path string, goType reflect.Type, s schema) {
 func compareStruct(t *testing.T, path string, goType reflect.Type, s schema) {
 	t.Helper()
 	if goType == reflect.TypeFor[metav1.ObjectMeta]() {
-		return // A template's metadata is narrowed on purpose.
+		return // The schema deliberately allows only some ObjectMeta fields in a template.
 	}
 	fields := jsonFields(goType)
 	for name, field := range fields {
@@ -62,51 +60,50 @@ func compareStruct(t *testing.T, path string, goType reflect.Type, s schema) {
 	}
 }
 
-// `kubectl explain` has a sentence for every field of ours.
+// `kubectl explain` must show a description for every field declared in this package.
 func TestEveryFieldIsDescribed(t *testing.T) {
 	for file, kind := range kinds {
 		root := schemaOf(t, file)
-		described(t, kind.Name(), kind, root)
+		checkDescribed(t, kind.Name(), kind, root)
 	}
 }
 
-func described(t *testing.T, path string, goType reflect.Type, s schema) {
+func checkDescribed(t *testing.T, path string, goType reflect.Type, s schema) {
 	t.Helper()
 	switch goType = element(goType); goType.Kind() {
 	case reflect.Slice:
 		if s.Items != nil {
-			described(t, path+"[]", goType.Elem(), *s.Items)
+			checkDescribed(t, path+"[]", goType.Elem(), *s.Items)
 		}
 	case reflect.Map:
 		if s.AdditionalProperties != nil {
-			described(t, path+"{}", goType.Elem(), *s.AdditionalProperties)
+			checkDescribed(t, path+"{}", goType.Elem(), *s.AdditionalProperties)
 		}
 	case reflect.Struct:
-		if ours(goType) {
-			describedFields(t, path, goType, s)
+		if isLocalType(goType) {
+			checkFieldsDescribed(t, path, goType, s)
 		}
 	}
 }
 
-func describedFields(t *testing.T, path string, goType reflect.Type, s schema) {
+func checkFieldsDescribed(t *testing.T, path string, goType reflect.Type, s schema) {
 	t.Helper()
 	for name, field := range jsonFields(goType) {
 		if path == goType.Name() && slices.Contains([]string{"apiVersion", "kind", "metadata"}, name) {
-			continue // The API server describes these.
+			continue // The API server supplies the descriptions of apiVersion, kind and metadata.
 		}
 		property, ok := s.Properties[name]
 		if !ok {
-			continue // Loose, or missing, which is another test's matter.
+			continue // The field has no schema. TestSchemaMatchesGoTypes reports missing fields.
 		}
 		if text := property.Description; text == "" || !strings.HasSuffix(text, ".") {
 			t.Errorf("%s.%s is not described in a sentence: %q", path, name, text)
 		}
-		described(t, path+"."+name, field.Type, property)
+		checkDescribed(t, path+"."+name, field.Type, property)
 	}
 }
 
-// jsonFields are the fields of a struct by their names in JSON; those of structs
-// embedded without a name of their own are among them, as in JSON.
+// jsonFields returns a struct's fields by JSON name, including those of inlined embedded structs.
 func jsonFields(goType reflect.Type) map[string]reflect.StructField {
 	fields := map[string]reflect.StructField{}
 	for field := range goType.Fields() {
@@ -129,7 +126,7 @@ func element(goType reflect.Type) reflect.Type {
 	return goType
 }
 
-// ours tells whether a type is of this package, not of Kubernetes.
-func ours(goType reflect.Type) bool {
+// isLocalType reports whether goType is declared in this package.
+func isLocalType(goType reflect.Type) bool {
 	return goType.PkgPath() == reflect.TypeFor[Task]().PkgPath()
 }

@@ -5,13 +5,13 @@ import (
 	"testing"
 )
 
-// Guarantee 3: a value keeps the kind it came in; other JSON becomes its own text.
+// Guarantee 3: strings, string arrays and string maps keep their type. Any other JSON value is converted to a string.
 func TestParamValueKeepsItsType(t *testing.T) {
 	cases := []struct {
 		name string
 		json string
 		want ParamValue
-		// What it is written as; empty means: as it came.
+		// written is the expected encoding. If empty, the encoding must equal the input.
 		written string
 	}{
 		{"string", `"a"`, NewString("a"), ""},
@@ -19,9 +19,9 @@ func TestParamValueKeepsItsType(t *testing.T) {
 		{"string that looks like an array", `"[\"a\"]"`, NewString(`["a"]`), ""},
 		{"string with a variable", `"$(params.a[*])"`, NewString("$(params.a[*])"), ""},
 		{"array", `["a","b"]`, NewArray("a", "b"), ""},
-		{"array of none", `[]`, NewArray(), ""},
+		{"empty array", `[]`, NewArray(), ""},
 		{"object", `{"k":"v"}`, NewObject(map[string]string{"k": "v"}), ""},
-		{"object of none", `{}`, NewObject(map[string]string{}), ""},
+		{"empty object", `{}`, NewObject(map[string]string{}), ""},
 		{"number", `5`, NewString("5"), `"5"`},
 		{"number as written", `1.50e3`, NewString("1.50e3"), `"1.50e3"`},
 		{"boolean", `true`, NewString("true"), `"true"`},
@@ -53,8 +53,7 @@ func TestParamValueKeepsItsType(t *testing.T) {
 	}
 }
 
-// A list of results is decoded into one slice again and again: what an element
-// held before must not show through.
+// Decoders reuse slice elements, so UnmarshalJSON must clear the previous value.
 func TestParamValueUnmarshalReplacesPreviousValue(t *testing.T) {
 	value := NewObject(map[string]string{"old": "x"})
 	if err := json.Unmarshal([]byte(`{"new":"y"}`), &value); err != nil {
@@ -95,7 +94,7 @@ func TestParamValueRejectsInvalidJSONAndUnknownType(t *testing.T) {
 	}
 }
 
-func TestParamValueEqual(t *testing.T) {
+func TestParamValueEqualComparesTypeAndContent(t *testing.T) {
 	values := []ParamValue{
 		NewString(""), NewString("a"), NewArray(), NewArray("a"), NewArray("a", "b"),
 		NewObject(nil), NewObject(map[string]string{"a": "b"}),
@@ -112,8 +111,7 @@ func TestParamValueEqual(t *testing.T) {
 	}
 }
 
-// Any JSON is read, and what is written for it reads as the same value, of the
-// same kind: once through the types, a value no longer changes.
+// FuzzParamValue checks that any valid JSON decodes, and that the decoded value survives a round trip.
 func FuzzParamValue(f *testing.F) {
 	for _, seed := range []string{`"a"`, `["a"]`, `{"a":"b"}`, `5`, `[1]`, `null`, `[null]`, `{"a":null}`, `{"a":1,"a":"b"}`, "\"\u2028<&>\"", `"\ud800"`, "{\"\xd5\":0}"} {
 		f.Add([]byte(seed))

@@ -24,7 +24,6 @@ func TestPipelineRunStatePredicates(t *testing.T) {
 	}
 }
 
-// Each of the four things that a user may ask is told from the three others.
 func TestPipelineRunSpecStatusPredicates(t *testing.T) {
 	for status, want := range map[PipelineRunSpecStatus][4]bool{
 		"":                                       {},
@@ -41,8 +40,6 @@ func TestPipelineRunSpecStatusPredicates(t *testing.T) {
 	}
 }
 
-// A task given in place is either steps or somebody else's, whose spec is kept as
-// it was written.
 func TestEmbeddedCustomTaskKeepsItsSpec(t *testing.T) {
 	const text = `{"apiVersion":"example.com/v1","kind":"Wait","spec":{"b":[1,{"deep":null}],"a":"x"}}`
 	var task EmbeddedTask

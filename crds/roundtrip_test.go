@@ -10,8 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Guarantee 2, from the side of a user: YAML with every field decodes with nothing
-// left over, uses every field of ours, and comes out as it went in.
+// Guarantee 2: example YAML that sets every API field is unchanged after strict decoding and encoding.
 func TestEveryFieldRoundTrips(t *testing.T) {
 	examples := map[string]any{
 		"everything.yaml":                   &TaskRun{},
@@ -32,13 +31,12 @@ func TestEveryFieldRoundTrips(t *testing.T) {
 		if diff := cmp.Diff(generic(t, text), generic(t, written)); diff != "" {
 			t.Errorf("%s came back changed (-in +out):\n%s", file, diff)
 		}
-		note(reflect.ValueOf(into), seen)
+		recordSetFields(reflect.ValueOf(into), seen)
 	}
 	wantAllUsed(t, seen)
 }
 
-// wantAllUsed complains about fields of our types that no example sets: a new
-// field belongs into one.
+// wantAllUsed fails for each API field that no example sets. Add new fields to testdata/everything*.yaml.
 func wantAllUsed(t *testing.T, seen map[reflect.Type]map[string]bool) {
 	t.Helper()
 	for goType, fields := range seen {
@@ -50,28 +48,28 @@ func wantAllUsed(t *testing.T, seen map[reflect.Type]map[string]bool) {
 	}
 }
 
-// note records, for each type of ours in v, which fields some value sets.
-func note(v reflect.Value, seen map[reflect.Type]map[string]bool) {
+// recordSetFields records which fields are non-zero in v, for each struct type of this package.
+func recordSetFields(v reflect.Value, seen map[reflect.Type]map[string]bool) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
-			note(v.Elem(), seen)
+			recordSetFields(v.Elem(), seen)
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			note(v.Index(i), seen)
+			recordSetFields(v.Index(i), seen)
 		}
 	case reflect.Map:
 		for _, key := range v.MapKeys() {
-			note(v.MapIndex(key), seen)
+			recordSetFields(v.MapIndex(key), seen)
 		}
 	case reflect.Struct:
-		noteFields(v, seen)
+		recordStructFields(v, seen)
 	}
 }
 
-func noteFields(v reflect.Value, seen map[reflect.Type]map[string]bool) {
-	if !ours(v.Type()) {
+func recordStructFields(v reflect.Value, seen map[reflect.Type]map[string]bool) {
+	if !isLocalType(v.Type()) {
 		return
 	}
 	fields := seen[v.Type()]
@@ -82,7 +80,7 @@ func noteFields(v reflect.Value, seen map[reflect.Type]map[string]bool) {
 	for i := range v.NumField() {
 		name := v.Type().Field(i).Name
 		fields[name] = fields[name] || !v.Field(i).IsZero()
-		note(v.Field(i), seen)
+		recordSetFields(v.Field(i), seen)
 	}
 }
 

@@ -14,8 +14,8 @@ func TestTaskRunStatePredicates(t *testing.T) {
 		done, successful, failed bool
 	}{
 		{"new", "", false, false, false},
-		{"going on", corev1.ConditionUnknown, false, false, false},
-		{"ended well", corev1.ConditionTrue, true, true, false},
+		{"running", corev1.ConditionUnknown, false, false, false},
+		{"succeeded", corev1.ConditionTrue, true, true, false},
 		{"failed", corev1.ConditionFalse, true, false, true},
 	}
 	for _, c := range cases {
@@ -31,7 +31,6 @@ func TestTaskRunStatePredicates(t *testing.T) {
 	}
 }
 
-// What a user asks for is not yet what has happened.
 func TestCancelRequestDoesNotCompleteTaskRun(t *testing.T) {
 	tr := TaskRun{Spec: TaskRunSpec{Status: TaskRunSpecStatusCancelled}}
 	if !tr.IsCancelled() || tr.IsPending() || tr.IsDone() {
@@ -43,7 +42,7 @@ func TestCancelRequestDoesNotCompleteTaskRun(t *testing.T) {
 	}
 }
 
-func TestHasStarted(t *testing.T) {
+func TestTaskRunHasStartedOnceStartTimeIsSet(t *testing.T) {
 	var tr TaskRun
 	if tr.HasStarted() {
 		t.Error("started without a start time")
@@ -54,8 +53,7 @@ func TestHasStarted(t *testing.T) {
 	}
 }
 
-// Two retries are three attempts.
-func TestIsRetriable(t *testing.T) {
+func TestTwoRetriesAllowThreeAttempts(t *testing.T) {
 	tr := TaskRun{Spec: TaskRunSpec{Retries: 2}}
 	for attempt, want := range []bool{true, true, false} {
 		if got := tr.IsRetriable(); got != want {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestArtifacts(t *testing.T) {
+func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 	const description = `{"outputs":[{"name":"o","values":[{"uri":"$(steps.0.outputs.o)","digest":{"a":"1"}}]}]}`
 	const values = `[{"digest":{"a":"1"},"uri":"$(steps.0.outputs.o)"}]`
 	t.Setenv("A", "$(m=steps.0.outputs.o)$(m=steps.0.inputs.o)")
@@ -18,8 +18,8 @@ func TestArtifacts(t *testing.T) {
 	steps[1].Args = slices.Insert(steps[1].Args, 1, "-marker", "m", "-env", "A",
 		"-script", "#!/bin/sh\necho \"$A\" '", "-script_artifact", "steps.0.outputs.o", "-script", "'", "-script_file", script)
 	p.allSucceed()
-	steps[0].tells("5/"+own, description, "6/"+shared, "{}")
-	steps[1].tells().says("$(steps.0.inputs.o) is not replaced")
+	steps[0].wantMessage("5/"+own, description, "6/"+shared, "{}")
+	steps[1].wantMessage().wantStderr("$(steps.0.inputs.o) is not replaced")
 	equal(t, "output", steps[1].stdout.String(), values+"$(steps.0.inputs.o) "+values+"\n")
 
 	collector := p.collector("-artifacts", "-steps", "step-0,step-1", "-run_dir", p.path("run"))
@@ -29,5 +29,5 @@ func TestArtifacts(t *testing.T) {
 
 func TestStepHasArtifactsDirectoryWithoutTheFlag(t *testing.T) {
 	p := newPod(t)
-	equal(t, "files", p.sh("ls "+p.path("steps", "step-0")).wants(0).stdout.String(), "artifacts\nresults\n")
+	equal(t, "files", p.sh("ls "+p.path("steps", "step-0")).wantExit(0).stdout.String(), "artifacts\nresults\n")
 }

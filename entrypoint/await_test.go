@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// prestarted makes a step wait for the pod's late values, whose file is empty until release.
+// prestarted runs the step under `entrypoint await`, which blocks until release supplies its final arguments and environment.
 func (c *container) prestarted() *container {
 	c.pod.t.Helper()
 	c.pod.must(os.WriteFile(c.pod.path("late"), nil, 0o644))
@@ -19,7 +19,7 @@ func (c *container) prestarted() *container {
 	return c
 }
 
-// release publishes late values by a rename, as the kubelet does.
+// release unblocks waiting steps by atomically replacing their values file, as the kubelet updates a downward API volume.
 func (p *pod) release(values string) {
 	p.t.Helper()
 	p.must(os.WriteFile(p.path("late.new"), []byte(values), 0o644))
@@ -32,8 +32,8 @@ func TestAwaitRunsNothingBeforeReleaseAndPassesLateValuesUnchanged(t *testing.T)
 	first := p.step([]string{"-timeout", "1m"}, "/bin/sh", "-c", `printf '%s|' "$LATE" "$KEPT" "${EMPTY-unset}" "$@" > seen`, "sh", "pending").prestarted()
 	first.Env = []string{"LATE=pending", "KEPT=kept", "EMPTY=pending"}
 	second := p.sh("cp seen copy").prestarted()
-	first.start().waits()
-	second.start().waits()
+	first.start().waitUntilBlocked()
+	second.start().waitUntilBlocked()
 	for _, dir := range []string{"run", "steps", "workspace"} {
 		entries, err := os.ReadDir(p.path(dir))
 		p.must(err)
@@ -59,10 +59,10 @@ func TestAwaitRunsNothingBeforeReleaseAndPassesLateValuesUnchanged(t *testing.T)
 func TestAwaitReportsSkippedAfterSIGTERM(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ran").prestarted().start()
-	c.waits()
+	c.waitUntilBlocked()
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 143)
-	c.tells("3/Reason", "Skipped")
+	c.wantMessage("3/Reason", "Skipped")
 	equal(t, "posted", c.posted(), "out.err")
 	equal(t, "command's file", p.read("workspace", "ran"), "<none>")
 }
@@ -71,7 +71,7 @@ func TestAwaitStillWaitsForTheReadyAnnotation(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ran", "-wait_file", p.path("ready"), "-wait_file_content").prestarted()
 	p.release("[{}]")
-	c.start().waits()
+	c.start().waitUntilBlocked()
 	equal(t, "command's file", p.read("workspace", "ran"), "<none>")
 	p.must(os.WriteFile(p.path("ready"), []byte("READY"), 0o644))
 	equal(t, "exit status", c.exit(), 0)
@@ -90,7 +90,7 @@ func TestAwaitFailsTheStepOnInvalidLateValues(t *testing.T) {
 		p := newPod(t)
 		c := p.sh("echo > ran").prestarted()
 		p.release(values)
-		c.wants(exitFailed).says(message)
+		c.wantExit(exitFailed).wantStderr(message)
 		equal(t, "posted after "+values, c.posted(), "out.err")
 		equal(t, "command's file after "+values, p.read("workspace", "ran"), "<none>")
 	}

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// What a step pays for running under the program: `true` directly and through
-// it, by turns, medians. Run with -benchtime 100x.
+// BenchmarkStartUp compares the median time to run `true` with and without the entrypoint. Use -benchtime 100x.
 func BenchmarkStartUp(b *testing.B) {
 	message := filepath.Join(b.TempDir(), "message")
 	post := filepath.Join(b.TempDir(), "out")
@@ -34,8 +33,7 @@ func BenchmarkStartUp(b *testing.B) {
 	b.ReportMetric(median(through)-median(direct), "cost-µs")
 }
 
-// From the end of one step to the start of the next, which waits already:
-// seconds with a program that polls each second.
+// BenchmarkStepTransition measures the delay between the end of one step and the start of the next, waiting step.
 func BenchmarkStepTransition(b *testing.B) {
 	var gaps []time.Duration
 	for b.Loop() {
@@ -43,7 +41,7 @@ func BenchmarkStepTransition(b *testing.B) {
 		first := p.sh("date +%s%N > ended")
 		second := p.sh("date +%s%N > started").start()
 		time.Sleep(30 * time.Millisecond)
-		first.wants(0)
+		first.wantExit(0)
 		if status := second.exit(); status != 0 {
 			b.Fatal(second.stderr)
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestBreakpoints(t *testing.T) {
+func TestDebugScriptsResumeOrFailAStepAtABreakpoint(t *testing.T) {
 	for script, c := range map[string]struct {
 		before, ran bool
 		status      int
@@ -25,12 +25,12 @@ func TestBreakpoints(t *testing.T) {
 				line, flags = "echo ran", append(flags, "-debug_before_step")
 			}
 			step := p.sh(line, flags...).start()
-			step.waits()
-			p.appears("debug", "info", "0")
+			step.waitUntilBlocked()
+			p.waitForFile("debug", "info", "0")
 			p.must(exec.Command(p.path("debug", "scripts", script)).Run())
 			equal(t, "exit status", step.exit(), c.status)
 			equal(t, "command ran", step.stdout.String() == "ran\n", c.ran)
-			p.sh("true").wants(0)
+			p.sh("true").wantExit(0)
 		})
 	}
 }
@@ -38,8 +38,8 @@ func TestBreakpoints(t *testing.T) {
 func TestSignalEndsABreakpoint(t *testing.T) {
 	p := newPod(t)
 	step := p.sh("exit 3", "-debug_dir", p.path("debug"), "-on_error", "continue").start()
-	step.waits()
+	step.waitUntilBlocked()
 	p.must(step.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", step.exit(), 1)
-	p.sh("true").wants(1).says("Skipping step")
+	p.sh("true").wantExit(1).wantStderr("Skipping step")
 }

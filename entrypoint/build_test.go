@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A copy of the program is in every pod: it is small, static and ours alone.
+// The entrypoint runs in every task pod and in arbitrary images, so it must be small and statically linked.
 func TestBinaryIsSmallAndStatic(t *testing.T) {
 	for _, arch := range []string{"amd64", "arm64"} {
 		t.Run(arch, func(t *testing.T) {
@@ -40,7 +40,6 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 	}
 }
 
-// Nothing but the standard library, and of that no network.
 func TestImportsOnlyStandardLibraryWithoutNet(t *testing.T) {
 	list := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}foreign {{end}}{{.ImportPath}}", ".")
 	out, err := list.Output()

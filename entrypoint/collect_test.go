@@ -13,10 +13,10 @@ import (
 	"testing"
 )
 
-// Protocol rule 17: -compress.
+// Protocol rule 17: with -compress, a termination message that exceeds the size limit is compressed.
 func TestLargeMessagesAreCompressed(t *testing.T) {
 	p := newPod(t)
-	c := p.sh("yes 0123456789 | head -c 20000 > "+p.path("results", "r"), "-results", "r", "-compress").wants(0)
+	c := p.sh("yes 0123456789 | head -c 20000 > "+p.path("results", "r"), "-results", "r", "-compress").wantExit(0)
 	raw, err := os.ReadFile(c.message)
 	p.must(err)
 	text, ok := strings.CutPrefix(string(raw), compressedPrefix)
@@ -31,9 +31,9 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 	p.must(json.Unmarshal(plain, &entries))
 	equal(t, "bytes of the result", len(entries[0].Value), 20000)
 
-	p.sh("printf small > "+p.path("results", "r"), "-results", "r", "-compress").wants(0).tells("1/r", "small")
+	p.sh("printf small > "+p.path("results", "r"), "-results", "r", "-compress").wantExit(0).wantMessage("1/r", "small")
 	p.sh("head -c 8000 /dev/urandom | base64 -w0 > "+p.path("results", "r"), "-results", "r", "-compress").
-		wants(exitFailed).tells("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).says("Termination message is above max allowed size 4096, caused by large task result.")
+		wantExit(exitFailed).wantMessage("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).wantStderr("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
 func TestOverflowingMessageIsCompressedOrLogged(t *testing.T) {
@@ -42,18 +42,18 @@ func TestOverflowingMessageIsCompressedOrLogged(t *testing.T) {
 		return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r")
 	}
 	flags := []string{"-results", "r", "-max_message", "3072", "-overflow_up_to", "4096"}
-	raw, err := os.ReadFile(p.sh(write("3900"), flags...).wants(0).message)
+	raw, err := os.ReadFile(p.sh(write("3900"), flags...).wantExit(0).message)
 	p.must(err)
 	equal(t, "compressed", strings.HasPrefix(string(raw), compressedPrefix), true)
-	random := p.sh("head -c 2925 /dev/urandom | base64 -w0 > "+p.path("results", "r"), flags...).wants(0)
+	random := p.sh("head -c 2925 /dev/urandom | base64 -w0 > "+p.path("results", "r"), flags...).wantExit(0)
 	raw, err = os.ReadFile(random.message)
 	p.must(err)
 	equal(t, "the message of an incompressible result", string(raw), messageInLog)
-	random.says("entrypoint: termination message: " + compressedPrefix)
-	p.sh(write("4100"), flags...).wants(exitFailed).tells("3/TooLarge", `"r" has 4100 bytes (a step can report 3072 bytes, JSON included)`)
+	random.wantStderr("entrypoint: termination message: " + compressedPrefix)
+	p.sh(write("4100"), flags...).wantExit(exitFailed).wantMessage("3/TooLarge", `"r" has 4100 bytes (a step can report 3072 bytes, JSON included)`)
 }
 
-// collector runs `entrypoint results` in the pod.
+// collector returns an unstarted `entrypoint results` command that reads the pod's directories.
 func (p *pod) collector(flags ...string) *exec.Cmd {
 	p.t.Helper()
 	c := exec.Command(program, append([]string{"results", "-results_dir", p.path("results"), "-steps_dir", p.path("steps")}, flags...)...)
@@ -61,7 +61,7 @@ func (p *pod) collector(flags ...string) *exec.Cmd {
 	return c
 }
 
-// Protocol rule 17: the collector waits for all steps, including failed ones.
+// Protocol rule 17: the results sidecar waits for all steps, including failed ones.
 func TestResultsAreCollected(t *testing.T) {
 	p := newPod(t)
 	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"),
@@ -69,8 +69,8 @@ func TestResultsAreCollected(t *testing.T) {
 	p.must(c.Start())
 	p.must(os.WriteFile(p.path("secret"), []byte("token"), 0o600))
 	p.sh("cd "+p.path("results")+" && yes x€ | head -n 10000 | tr -d '\\n' > large && ln -s ../secret link && truncate -s 1G huge && printf mine > "+
-		p.path("steps", "step-0", "results", "own"), "-results", "large", "-step_results", "own", "-results_elsewhere").wants(0).tells()
-	p.sh("exit 1").wants(1)
+		p.path("steps", "step-0", "results", "own"), "-results", "large", "-step_results", "own", "-results_elsewhere").wantExit(0).wantMessage()
+	p.sh("exit 1").wantExit(1)
 	p.must(c.Wait())
 	var got []resultLine
 	for line := range bytes.Lines(c.Stdout.(*bytes.Buffer).Bytes()) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// secret puts a secret where the controller mounts it.
+// secret writes the files of a mounted Secret into the fake pod.
 func (p *pod) secret(name string, keys map[string]string) {
 	p.t.Helper()
 	for key, value := range keys {
@@ -16,7 +16,7 @@ func (p *pod) secret(name string, keys map[string]string) {
 	}
 }
 
-// withCredentials adds a step with flags for credentials, whose HOME is there.
+// withCredentials adds a step that has the credential flags and a HOME directory inside the fake pod.
 func (p *pod) withCredentials(line string, flags ...string) *container {
 	p.t.Helper()
 	p.must(os.MkdirAll(p.path("home"), 0o755))
@@ -35,7 +35,7 @@ func TestCredentialFilesMatchTekton(t *testing.T) {
 	p.secret("cfg", map[string]string{".dockercfg": `{"c.example":{"auth":"Qw=="},"a.example":{"auth":"older"}}`})
 	p.withCredentials("stat -c %a "+p.path("home", ".ssh", "id_key"),
 		"-basic-git", "login=https://github.com", "-ssh-git", "key=github.com", "-ssh-git", "other-key=git.example:2222",
-		"-docker-config", "config", "-docker-cfg", "cfg", "-basic-docker", "login=b.example").wants(0)
+		"-docker-config", "config", "-docker-cfg", "cfg", "-basic-docker", "login=b.example").wantExit(0)
 	equal(t, "mode of a key", p.steps[0].stdout.String(), "600\n")
 	for _, home := range []string{"home", "creds"} {
 		for file, want := range map[string]string{
@@ -52,14 +52,14 @@ func TestCredentialFilesMatchTekton(t *testing.T) {
 	}
 }
 
-func TestPerRepositoryCredentials(t *testing.T) {
+func TestGitCredentialsCanBeScopedToARepository(t *testing.T) {
 	p := newPod(t)
 	p.secret("repo", map[string]string{"username": `corp\me`, "password": "one"})
 	p.secret("host", map[string]string{"username": "a#b", "password": "two"})
 	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE"})
 	p.withCredentials("true", "-basic-git", "repo=https://git.test/org/one", "-basic-git", "host=https://git.test",
 		"-basic-git", "host=https://git.test/org/one", "-basic-git", "host=::", "-ssh-git", "key=https://git.test",
-		"-ssh-git", "key=git.test:2222/org/two").wants(0).says("an earlier secret").says("not a URL").says("not an SSH host")
+		"-ssh-git", "key=git.test:2222/org/two").wantExit(0).wantStderr("an earlier secret").wantStderr("not a URL").wantStderr("not an SSH host")
 	equal(t, "logins", p.read("home", ".git-credentials"), "https://a%23b:two@git.test\nhttps://corp%5Cme:one@git.test/org/one\n")
 	equal(t, "git config", p.read("home", ".gitconfig"), `[credential]
 	helper = store
@@ -82,33 +82,30 @@ func TestMountedCredentialsAreCopiedToHome(t *testing.T) {
 	p.must(os.MkdirAll(p.path("creds", ".ssh", "..data"), 0o755))
 	p.must(os.WriteFile(p.path("creds", ".ssh", "..data", "key"), []byte("PRIVATE"), 0o644))
 	p.must(os.Symlink("..data/key", p.path("creds", ".ssh", "key")))
-	c := p.withCredentials("cd ~/.ssh; ls -A; cat key").wants(0)
+	c := p.withCredentials("cd ~/.ssh; ls -A; cat key").wantExit(0)
 	equal(t, "files in HOME", c.stdout.String(), "key\nPRIVATE")
 }
 
-// Nothing is laid out that was not given.
 func TestOnlyRequestedCredentialsAreWritten(t *testing.T) {
 	p := newPod(t)
 	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE"})
-	p.withCredentials("true", "-ssh-git", "key=github.com").wants(0)
-	p.withCredentials("true").wants(0)
+	p.withCredentials("true", "-ssh-git", "key=github.com").wantExit(0)
+	p.withCredentials("true").wantExit(0)
 	found, err := filepath.Glob(p.path("home", ".*"))
 	p.must(err)
 	equal(t, "files", strings.Join(found, " "), p.path("home", ".ssh"))
 }
 
-// A home that belongs to somebody else is no reason to fail.
 func TestUnwritableHomeDoesNotFailStep(t *testing.T) {
 	p := newPod(t)
 	p.secret("login", map[string]string{"username": "me", "password": "x"})
 	c := p.withCredentials("cat "+p.path("creds", ".git-credentials"), "-basic-git", "login=https://github.com")
 	p.must(os.RemoveAll(p.path("home")))
 	p.must(os.WriteFile(p.path("home"), nil, 0o644))
-	c.wants(0).says("credentials are in ")
+	c.wantExit(0).wantStderr("credentials are in ")
 	equal(t, "credentials", c.stdout.String(), "https://me:x@github.com\n")
 }
 
-// What is wrong with a secret is told without what is in it.
 func TestErrorsDoNotLeakSecrets(t *testing.T) {
 	const canary = "canary-5b1c"
 	for flag, keys := range map[string]map[string]string{
@@ -124,23 +121,23 @@ func TestErrorsDoNotLeakSecrets(t *testing.T) {
 		if !strings.HasPrefix(flag, "-docker-") {
 			value = "s=https://example.com"
 		}
-		c := p.withCredentials("true", flag, value).wants(0).says("skipping secret s")
+		c := p.withCredentials("true", flag, value).wantExit(0).wantStderr("skipping secret s")
 		message, err := os.ReadFile(c.message)
 		p.must(err)
 		if strings.Contains(c.stderr.String()+string(message), canary) {
-			t.Errorf("%s tells: %s%s", flag, c.stderr, message)
+			t.Errorf("%s leaked the secret: %s%s", flag, c.stderr, message)
 		}
 	}
 }
 
 func TestSecretNamesRejectPathTraversal(t *testing.T) {
 	for _, value := range []string{"../x=https://a.example", "..=https://a.example", "=https://a.example", "x", "x="} {
-		newPod(t).withCredentials("true", "-basic-git", value).wants(exitUsage)
+		newPod(t).withCredentials("true", "-basic-git", value).wantExit(exitUsage)
 	}
-	newPod(t).withCredentials("true", "-docker-cfg", "a/b").wants(exitUsage)
+	newPod(t).withCredentials("true", "-docker-cfg", "a/b").wantExit(exitUsage)
 }
 
-func TestParseHostPort(t *testing.T) {
+func TestParseHostPortDefaultsTo22AndRejectsInvalidHosts(t *testing.T) {
 	for text, want := range map[string]string{
 		"github.com": "github.com 22", "host:2222": "host 2222", "*.example.com": "*.example.com 22",
 		"[::1]:2222": "::1 2222", "[::1]": "::1 22", "2001:db8::1": "2001:db8::1 22",

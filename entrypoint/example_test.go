@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 )
 
-// Two steps of one pod, started in the wrong order.
+// The second step's process starts first, but waits until the first step has finished.
 func Example() {
 	dir, _ := os.MkdirTemp("", "pod")
 	defer func() { _ = os.RemoveAll(dir) }()

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// Somebody puts a link in the place of a directory again and again, while it is
-// looked at: what the link leads to is never read, and never written.
+// A goroutine keeps swapping a directory with a symlink. Concurrent reads and writes must never reach the symlink's target.
 func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	dir := t.TempDir()
 	steps, private := filepath.Join(dir, "steps"), filepath.Join(dir, "private")
@@ -26,25 +25,24 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	must(os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
 	must(os.Symlink(private, filepath.Join(steps, "link")))
 
-	// Every other round waits for one whole look at the directory: a scheduler
-	// that lets the two run in step would else show the link at each look.
-	var over atomic.Bool
-	var looks, swaps atomic.Int64
+	// Every second swap pauses for one full read. Otherwise the goroutines could run in lockstep and no read would succeed.
+	var stop atomic.Bool
+	var attempts, swaps atomic.Int64
 	swapped := make(chan struct{})
 	go func() {
 		defer close(swapped)
-		for a, aside, link := filepath.Join(steps, "step-a"), filepath.Join(steps, "aside"), filepath.Join(steps, "link"); !over.Load(); {
+		for a, aside, link := filepath.Join(steps, "step-a"), filepath.Join(steps, "aside"), filepath.Join(steps, "link"); !stop.Load(); {
 			_ = os.Rename(a, aside)
 			_ = os.Rename(link, a)
 			_ = os.Rename(a, link)
 			_ = os.Rename(aside, a)
-			for from, n := looks.Load(), swaps.Add(1); n%2 == 0 && looks.Load() < from+2 && !over.Load(); {
+			for from, n := attempts.Load(), swaps.Add(1); n%2 == 0 && attempts.Load() < from+2 && !stop.Load(); {
 				runtime.Gosched()
 			}
 		}
 	}()
 	read := 0
-	for looks.Load() < 3000 || swaps.Load() < 100 || read == 0 { // else it would show nothing
+	for attempts.Load() < 3000 || swaps.Load() < 100 || read == 0 { // Run long enough to exercise the race.
 		content, _, err := readFileWithSize(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
 		if string(content) == "secret" {
 			t.Fatal("the secret was read")
@@ -53,9 +51,9 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 			read++
 		}
 		_ = overwriteFile(filepath.Join(steps, "step-a", "exitCode"), "0")
-		looks.Add(1)
+		attempts.Add(1)
 	}
-	over.Store(true)
+	stop.Store(true)
 	<-swapped
 	if _, err := os.Stat(filepath.Join(private, "exitCode")); err == nil {
 		t.Error("written through the link")

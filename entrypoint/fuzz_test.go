@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// A reference that is taken leads to a file of a step's results, and nowhere else.
+// FuzzReference checks that a valid result reference resolves to a file inside a step's results directory.
 func FuzzReference(f *testing.F) {
 	for _, seed := range []string{"step-a/r", "step-a/r[0]", "../x", "a/..", "a/b/c", "a/[0]", "/r", "a/", "./r", "a/r[../../x]", "a\x00/r"} {
 		f.Add(seed)
@@ -32,7 +32,7 @@ func FuzzReference(f *testing.F) {
 	})
 }
 
-// Conditions without references hold or not, as their words say.
+// FuzzConditions compares the evaluation of literal when expressions with a simple reference implementation.
 func FuzzConditions(f *testing.F) {
 	for _, seed := range []string{
 		`[{"input":"a","operator":"in","values":["a"]}]`,
@@ -74,7 +74,7 @@ func FuzzConditions(f *testing.F) {
 	})
 }
 
-// Whatever a result holds, a part of it is what encoding/json says it is.
+// FuzzPart checks that selecting an element or key of a result agrees with encoding/json.
 func FuzzPart(f *testing.F) {
 	for raw, key := range map[string]string{`["a"]`: "0", `{"0":"a"}`: "0", `{"k":"v"}`: "k", `[`: "0", `["a",1]`: "0", `null`: "0"} {
 		f.Add(raw, key)
@@ -111,8 +111,7 @@ func FuzzPart(f *testing.F) {
 	})
 }
 
-// Credentials are made of what others write: an annotation, a name, a password. Git
-// reads back what they are, one line for each, and no setting that nobody made.
+// FuzzGitCredentials checks that an untrusted URL, username or password cannot inject lines into Git's configuration files.
 func FuzzGitCredentials(f *testing.F) {
 	f.Add("https://github.com", "me", "p@ss:w/rd#")
 	f.Add("https://x\"]\n[core]\n\tsshCommand = evil", "me", "pw")
@@ -123,10 +122,10 @@ func FuzzGitCredentials(f *testing.F) {
 	f.Add("//host", "", "")
 	f.Fuzz(func(t *testing.T, at, user, password string) {
 		if strings.ContainsRune(at, 0) {
-			return // no argument has one
+			return // A command-line argument cannot contain NUL.
 		}
 		secrets := t.TempDir()
-		give(t, secrets, "s", map[string]string{"username": user, "password": password})
+		writeSecret(t, secrets, "s", map[string]string{"username": user, "password": password})
 		var c credentialConfig
 		c.secretsDir, c.outputDir = secrets, t.TempDir()
 		if secretURLFlag(&c.basicGitSecrets)("s="+at) != nil {
@@ -154,14 +153,14 @@ func FuzzGitCredentials(f *testing.F) {
 	})
 }
 
-// The configuration of ssh has one Host for each secret, whatever its annotation says.
+// FuzzSSHConfig checks that the host in a Secret's annotation cannot inject directives into the SSH configuration.
 func FuzzSSHConfig(f *testing.F) {
 	for _, seed := range []string{"github.com", "host:2222", "host/org/repo", "host/a\nb c", "a\n    ProxyCommand evil", "a b", "*", "host\tProxyCommand", "[::1]:22", ":", "!x", "h#x", "\"x\""} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, host string) {
 		secrets := t.TempDir()
-		give(t, secrets, "s", map[string]string{"ssh-privatekey": "key", "known_hosts": "known"})
+		writeSecret(t, secrets, "s", map[string]string{"ssh-privatekey": "key", "known_hosts": "known"})
 		c := credentialConfig{secretsDir: secrets, outputDir: "/tekton/creds"}
 		if strings.ContainsRune(host, 0) || secretURLFlag(&c.sshGitSecrets)("s="+host) != nil {
 			return
@@ -190,7 +189,7 @@ func FuzzSSHConfig(f *testing.F) {
 	})
 }
 
-func give(tb testing.TB, dir, secret string, keys map[string]string) {
+func writeSecret(tb testing.TB, dir, secret string, keys map[string]string) {
 	tb.Helper()
 	if err := os.MkdirAll(filepath.Join(dir, secret), 0o755); err != nil {
 		tb.Fatal(err)

@@ -17,7 +17,7 @@ func TestHermeticCommandNeverSharesTheNetwork(t *testing.T) {
 	byEnv.Env = append(os.Environ(), "TEKTON_HERMETIC=1")
 	for _, step := range []*container{byFlag, byEnv} {
 		if step.run() != 0 {
-			equal(t, "output", step.says("must allow user namespaces").stdout.String(), "")
+			equal(t, "output", step.wantStderr("must allow user namespaces").stdout.String(), "")
 		} else if got := strings.TrimSpace(step.stdout.String()); got == own || got == "" {
 			t.Errorf("network namespace %q, the test's is %q", got, own)
 		}

@@ -7,15 +7,15 @@ import (
 	"testing"
 )
 
-// The init container's work, where images cannot be mounted.
+// On clusters without image volumes, an init container copies the entrypoint binary into the pod.
 func TestInitCopiesTheProgram(t *testing.T) {
 	dir := t.TempDir()
 	to := filepath.Join(dir, "entrypoint")
-	// The first try was killed half-way, after it had made this.
+	// Simulate a partial file left by an init container that was killed.
 	if err := os.WriteFile(to+".part", []byte("half"), 0o444); err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // it may be run again
+	for range 2 { // Init containers can restart, so the copy must be idempotent.
 		if out, err := exec.Command(program, "init", program, to).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}

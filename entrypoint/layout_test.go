@@ -43,9 +43,9 @@ func (p *pod) allSucceed() {
 func TestFirstStepWaitsForAllContainers(t *testing.T) {
 	p := newPod(t)
 	steps := p.isolated(nil, "echo ran > ../step-1/f", "cat f ../../steps/1/0/exitCode ../../steps/1/step-0/exitCode")
-	steps[0].start().waits()
+	steps[0].start().waitUntilBlocked()
 	equal(t, "post file before the second container starts", p.read("run", "0", "out"), "<none>")
-	equal(t, "output", steps[1].wants(0).stdout.String(), "ran\n00")
+	equal(t, "output", steps[1].wantExit(0).stdout.String(), "ran\n00")
 	equal(t, "exit status", steps[0].exit(), 0)
 }
 
@@ -55,9 +55,9 @@ func TestUnchangedResultsAreReportedOnce(t *testing.T) {
 	steps := p.isolated([]string{"-results", "a,b,c"}, write+"a", write+"b", write+"c", "printf new > ../../results/a")
 	p.allSucceed()
 	for i, name := range []string{"a", "b", "c"} {
-		steps[i].tells("1/"+name, strings.Repeat("0", 1500))
+		steps[i].wantMessage("1/"+name, strings.Repeat("0", 1500))
 	}
-	steps[3].tells("1/a", "new")
+	steps[3].wantMessage("1/a", "new")
 }
 
 func TestResultMayLinkIntoAWorkspace(t *testing.T) {
@@ -65,9 +65,9 @@ func TestResultMayLinkIntoAWorkspace(t *testing.T) {
 	p := newPod(t)
 	steps := p.isolated([]string{"-results", "r"}, link, "true", "printf 2 > ../f")
 	p.allSucceed()
-	steps[0].tells("1/r", "1")
-	steps[1].tells()
-	steps[2].tells("1/r", "2")
+	steps[0].wantMessage("1/r", "1")
+	steps[1].wantMessage()
+	steps[2].wantMessage("1/r", "2")
 
 	p = newPod(t)
 	p.isolated([]string{"-results", "r", "-results_elsewhere"}, link, "rm ../f")
@@ -75,36 +75,36 @@ func TestResultMayLinkIntoAWorkspace(t *testing.T) {
 	equal(t, "copy for the collector", p.read("results", "r"), "1")
 }
 
-func TestInheritedLinkPublishesNothing(t *testing.T) {
+func TestResultSymlinkFromAnotherContainerIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "private"), []byte("secret"), 0o644))
 	p.must(os.Symlink(p.path("workspace", "private"), p.path("results", "r")))
-	p.isolated([]string{"-results", "r"}, "true")[0].wants(exitFailed).
-		tells("3/ResultError", `result "r" is another container's link to a file that this step did not write; copy the file instead`)
+	p.isolated([]string{"-results", "r"}, "true")[0].wantExit(exitFailed).
+		wantMessage("3/ResultError", `result "r" is another container's link to a file that this step did not write; copy the file instead`)
 }
 
 func TestScriptIsNotInTheCommandLine(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "s")
-	out := p.step([]string{"-script", "#!/bin/sh\ncat /proc/$PPID/cmdline # needle", "-script_file", file}, file).wants(0).stdout.String()
+	out := p.step([]string{"-script", "#!/bin/sh\ncat /proc/$PPID/cmdline # needle", "-script_file", file}, file).wantExit(0).stdout.String()
 	if strings.Contains(out, "needle") || !strings.Contains(out, "-script_file") {
 		t.Errorf("command line: %q", out)
 	}
 }
 
-func TestLateOutputIsCopied(t *testing.T) {
+func TestBackgroundOutputAfterCommandExitIsCopied(t *testing.T) {
 	p := newPod(t)
-	p.sh("(while kill -0 $$ 2>/dev/null; do sleep 0.1; done; sleep 0.1; echo late) &", "-stdout_path", "out").wants(0)
+	p.sh("(while kill -0 $$ 2>/dev/null; do sleep 0.1; done; sleep 0.1; echo late) &", "-stdout_path", "out").wantExit(0)
 	equal(t, "file", p.read("workspace", "out"), "late\n")
 }
 
 func TestTrappedSignalIsReported(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("trap 'exit 0' TERM; : > up; while :; do sleep 0.1; done").start()
-	p.appears("workspace", "up")
+	p.waitForFile("workspace", "up")
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 0)
-	c.tells("3/Signalled", "true")
+	c.wantMessage("3/Signalled", "true")
 }
 
 func TestStepResultsAreParsedAsInTekton(t *testing.T) {
@@ -119,9 +119,9 @@ func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 		{"", "unwritten[*]", "$(steps.0.results.unwritten[*])"},
 	} {
 		p := newPod(t)
-		p.sh("true").wants(0)
+		p.sh("true").wantExit(0)
 		p.must(os.WriteFile(p.path("steps", "step-0", "results", "r"), []byte(tc.content), 0o644))
-		c := p.step([]string{"-marker", "m"}, "printf", "<%s>", "$(m=step-0/"+tc.ref+")", "end").wants(0)
+		c := p.step([]string{"-marker", "m"}, "printf", "<%s>", "$(m=step-0/"+tc.ref+")", "end").wantExit(0)
 		equal(t, tc.ref, c.stdout.String(), "<"+tc.want+"><end>")
 	}
 }

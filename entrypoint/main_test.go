@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// TestMain builds the program: the tests run it as pods do, as a process.
+// TestMain builds the entrypoint binary, which the tests run as a subprocess.
 func TestMain(m *testing.M) { os.Exit(buildAndRun(m)) }
 
 func buildAndRun(m *testing.M) int {
@@ -38,7 +38,7 @@ func buildAndRun(m *testing.M) int {
 	program = filepath.Join(dir, "entrypoint")
 	args := []string{"build", "-o", program}
 	if raceEnabled {
-		args = append(args, "-race") // the tests' detector does not see into a subprocess
+		args = append(args, "-race") // The test binary's race detector does not cover subprocesses.
 		_ = os.Setenv("GORACE", "atexit_sleep_ms=0")
 	}
 	build := exec.Command("go", append(args, ".")...)
@@ -50,8 +50,7 @@ func buildAndRun(m *testing.M) int {
 	return m.Run()
 }
 
-// sources are in the test binary so that a change of the program changes it: go
-// test would show the cached result of the program as it was.
+// sources embeds the Go files so that any source change invalidates the `go test` result cache.
 //
 //go:embed *.go
 var sources embed.FS
@@ -59,7 +58,7 @@ var sources embed.FS
 // program is the path of the built program, set once by TestMain.
 var program string
 
-// pod is what the containers of one pod share.
+// pod is a fake pod: a temporary directory that holds the volumes shared by its steps.
 type pod struct {
 	t     testing.TB
 	dir   string
@@ -69,10 +68,10 @@ type pod struct {
 func newPod(tb testing.TB) *pod {
 	tb.Helper()
 	p := &pod{t: tb, dir: tb.TempDir()}
-	p.must(os.Chmod(filepath.Dir(p.dir), 0o755)) // for steps of other users
+	p.must(os.Chmod(filepath.Dir(p.dir), 0o755)) // Some steps run as another user and need access.
 	for _, volume := range []string{"run", "steps", "results", "scripts", "workspace"} {
 		p.must(os.Mkdir(p.path(volume), 0o777))
-		p.must(os.Chmod(p.path(volume), 0o777)) // as kubelet makes an emptyDir
+		p.must(os.Chmod(p.path(volume), 0o777)) // The kubelet creates an emptyDir with mode 0777.
 	}
 	return p
 }
@@ -88,7 +87,7 @@ func (p *pod) must(err error) {
 	}
 }
 
-// container is one step: index and flags as the controller gives them.
+// container is the entrypoint process of one step in a fake pod.
 type container struct {
 	*exec.Cmd
 	pod            *pod
@@ -98,15 +97,14 @@ type container struct {
 	stdout, stderr *bytes.Buffer
 }
 
-// step adds a step to the pod. It is not started. Flags go before those that
-// every step has; the command runs in the workspace.
+// step adds an unstarted step that runs command in the workspace, with flags added to the standard entrypoint flags.
 func (p *pod) step(flags []string, command ...string) *container {
 	p.t.Helper()
 	i := len(p.steps)
 	name := fmt.Sprintf("step-%d", i)
 	c := &container{pod: p, name: name, index: i, message: p.path("termination-" + name), stdout: new(bytes.Buffer), stderr: new(bytes.Buffer)}
 	p.must(os.WriteFile(c.message, nil, 0o666))
-	p.must(os.Chmod(c.message, 0o666)) // as kubelet makes it
+	p.must(os.Chmod(c.message, 0o666)) // The kubelet creates the termination message file with mode 0666.
 
 	args := []string{}
 	if i > 0 {
@@ -121,7 +119,7 @@ func (p *pod) step(flags []string, command ...string) *container {
 	args = append(args, "-entrypoint", command[0], "--")
 	c.Cmd = exec.Command(program, append(args, command[1:]...)...)
 	c.Dir = p.path("workspace")
-	c.WaitDelay = 10 * time.Second // for what a failed test leaves behind
+	c.WaitDelay = 10 * time.Second // Do not hang if a leftover child process keeps the output pipe open.
 	c.Stdout, c.Stderr = c.stdout, c.stderr
 	p.steps = append(p.steps, c)
 	return c
@@ -137,7 +135,7 @@ func (c *container) start() *container {
 	c.pod.t.Helper()
 	c.pod.must(c.Start())
 	c.pod.t.Cleanup(func() {
-		if c.ProcessState == nil { // a failed test left it running
+		if c.ProcessState == nil { // a failed test left the process running
 			_ = c.Process.Kill()
 			_ = c.Wait()
 		}
@@ -161,12 +159,11 @@ func (c *container) exit() int {
 	return c.ProcessState.ExitCode()
 }
 
-// waits returns when the step waits for those before it, and hears signals: it has what
-// tells it of files.
-func (c *container) waits() {
+// waitUntilBlocked returns once the step has opened inotify to wait for earlier steps. It handles signals from then on.
+func (c *container) waitUntilBlocked() {
 	c.pod.t.Helper()
 	if !inotifyWorks() {
-		time.Sleep(time.Second) // nothing shows that it has begun to look now and then
+		time.Sleep(time.Second) // Without inotify the step polls, which the test cannot observe.
 		return
 	}
 	c.pod.until(c.name+" waits", func() bool {
@@ -184,8 +181,8 @@ func (c *container) run() int {
 	return c.start().exit()
 }
 
-// wants runs the step and checks its exit status.
-func (c *container) wants(status int) *container {
+// wantExit runs the step and checks its exit status.
+func (c *container) wantExit(status int) *container {
 	c.pod.t.Helper()
 	if got := c.run(); got != status {
 		c.pod.t.Fatalf("%s exited with %d, want %d\nstdout: %s\nstderr: %s", c.name, got, status, c.stdout, c.stderr)
@@ -193,8 +190,8 @@ func (c *container) wants(status int) *container {
 	return c
 }
 
-// says checks that the step's log tells a person something.
-func (c *container) says(parts ...string) *container {
+// wantStderr checks that the step's standard error contains every given string.
+func (c *container) wantStderr(parts ...string) *container {
 	c.pod.t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(c.stderr.String(), part) {
@@ -224,9 +221,8 @@ func (c *container) entries() map[string]string {
 	return byKey
 }
 
-// tells checks entries of the termination message, given as "type/key", value
-// pairs, and that there is nothing else but StartedAt.
-func (c *container) tells(pairs ...string) *container {
+// wantMessage checks that the termination message holds only StartedAt and the given pairs of "type/key" and value.
+func (c *container) wantMessage(pairs ...string) *container {
 	c.pod.t.Helper()
 	got := c.entries()
 	if _, err := time.Parse("2006-01-02T15:04:05.000Z07:00", got["3/StartedAt"]); err != nil {
@@ -245,24 +241,23 @@ func (c *container) tells(pairs ...string) *container {
 	return c
 }
 
-// soon plays a story in which news ends the wait of a step, and not a look in doubt. It
-// goes by what the step says: how long processes take to begin and to end is the machine's
-// affair. One that stands still for a while makes a try late, and no news make all late.
-func soon(t *testing.T, story func(p *pod) (waited *container, news time.Time)) {
+// wantPromptStart checks that a step is unblocked by a file event, well before its periodic recheck. It uses the start time
+// that the step reports, and allows five attempts because a busy machine can delay any one of them.
+func wantPromptStart(t *testing.T, scenario func(p *pod) (waited *container, unblockedAt time.Time)) {
 	t.Helper()
 	var late []time.Duration
 	for range 5 {
-		waited, news := story(newPod(t))
-		took := waited.startedAt().Sub(news)
+		waited, unblockedAt := scenario(newPod(t))
+		took := waited.startedAt().Sub(unblockedAt)
 		if took <= recheckInterval/2 {
 			return
 		}
 		late = append(late, took)
 	}
-	t.Errorf("each time it has started long after it could: %v", late)
+	t.Errorf("the step started late in every attempt: %v", late)
 }
 
-// startedAt is when the step says that it has started.
+// startedAt returns the start time in the step's termination message.
 func (c *container) startedAt() time.Time {
 	c.pod.t.Helper()
 	started, err := time.Parse(time.RFC3339, c.entries()["3/StartedAt"])
@@ -270,7 +265,7 @@ func (c *container) startedAt() time.Time {
 	return started
 }
 
-// postedAt is when the step told the next one to start.
+// postedAt returns when the step wrote the file that unblocks the next step.
 func (c *container) postedAt() time.Time {
 	c.pod.t.Helper()
 	file, err := os.Stat(c.pod.path("run", fmt.Sprint(c.index), "out"))
@@ -278,7 +273,7 @@ func (c *container) postedAt() time.Time {
 	return file.ModTime()
 }
 
-// posted says what the step told the next one: "out", "out.err" or "".
+// posted returns the name of the completion file that the step wrote: "out" (success), "out.err" (failure) or "" (none).
 func (c *container) posted() string {
 	c.pod.t.Helper()
 	found, err := filepath.Glob(c.pod.path("run", fmt.Sprint(c.index), "*"))
@@ -292,12 +287,12 @@ func (c *container) posted() string {
 	return filepath.Base(found[0])
 }
 
-// exitCode is what later steps read at $(steps.<name>.exitCode.path).
+// exitCode returns the content of the file at $(steps.<name>.exitCode.path).
 func (c *container) exitCode() string {
 	return c.pod.read("steps", c.name, "exitCode")
 }
 
-// read is the content of a file in the pod, "<none>" if there is none.
+// read returns the content of a file in the pod, or "<none>" if the file does not exist.
 func (p *pod) read(elements ...string) string {
 	p.t.Helper()
 	content, err := os.ReadFile(p.path(elements...))
@@ -308,8 +303,7 @@ func (p *pod) read(elements ...string) string {
 	return string(content)
 }
 
-// appears waits for a file in the pod: that a step has come so far.
-func (p *pod) appears(elements ...string) {
+func (p *pod) waitForFile(elements ...string) {
 	p.t.Helper()
 	p.until("there is "+filepath.Join(elements...), func() bool {
 		_, err := os.Stat(p.path(elements...))
@@ -321,7 +315,7 @@ func (p *pod) until(what string, is func() bool) {
 	p.t.Helper()
 	for deadline := time.Now().Add(time.Minute); !is(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			p.t.Fatalf("never: %s", what)
+			p.t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }

@@ -7,8 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// Whatever a step writes to the termination message, no entry of ours can be
-// forged with it, and what is kept of it comes out as it went in.
+// FuzzDeclared checks that only declared results are kept from a termination message written by the step's command.
 func FuzzDeclared(f *testing.F) {
 	for _, seed := range []string{
 		"", "null", "[]", "{}", "[7]", "[[]]", "[null]",
@@ -40,8 +39,7 @@ func FuzzDeclared(f *testing.F) {
 	})
 }
 
-// What is written is what a JSON reader reads, for every result a step can think
-// of.
+// FuzzEncode checks that encoding/json can decode any result that encodeJSON writes.
 func FuzzEncode(f *testing.F) {
 	f.Add("r", "plain")
 	f.Add("r", "\x00\x1f\"\\</script>&\u2028\u2029\n")
@@ -60,7 +58,7 @@ func FuzzEncode(f *testing.F) {
 	})
 }
 
-// Flags may be anything: an error at worst.
+// FuzzParseStep checks that parseStepFlags never panics or accepts an invalid command, timeout or result name.
 func FuzzParseStep(f *testing.F) {
 	f.Add("-results\x00a,b\x00-entrypoint\x00sh\x00--\x00-c\x00exit")
 	f.Add("-script\x00#!\x00-script_file\x00f\x00-timeout\x00-1h\x00-h")

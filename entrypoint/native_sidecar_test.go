@@ -12,11 +12,11 @@ func TestNativeSidecarStaysAliveAfterSuccess(t *testing.T) {
 	p := newPod(t)
 	c := p.step([]string{"-stay", "-script", "#!/bin/sh\necho done > " + p.path("run", "done") + "\n", "-script_file", p.path("scripts", "sidecar")}, p.path("scripts", "sidecar"))
 	c.start()
-	p.appears("run", "0", "out") // all is recorded, and it could end
+	p.waitForFile("run", "0", "out") // Without -stay, the process would exit after writing this file.
 	p.must(c.Process.Signal(syscall.SIGWINCH))
 	time.Sleep(50 * time.Millisecond)
 	if err := c.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatalf("it has ended by itself: %v", err)
+		t.Fatalf("the sidecar exited before SIGTERM: %v", err)
 	}
 	equal(t, "exit status", c.exit(), 0)
 }
@@ -25,18 +25,18 @@ func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
 	for _, mode := range []string{"-stay", "-min_lifetime=1ms"} {
 		p := newPod(t)
 		flags := []string{mode, "-script", "#!/bin/sh\nexit 3\n", "-script_file", p.path("scripts", "sidecar")}
-		p.step(flags, p.path("scripts", "sidecar")).wants(3)
+		p.step(flags, p.path("scripts", "sidecar")).wantExit(3)
 		p.must(os.RemoveAll(p.path("run", "0")))
 		again := p.step(flags, p.path("scripts", "sidecar"))
 		again.Args = append(again.Args[:1:1], again.Args[3:]...) // drop the flag that waits for an earlier step
-		again.wants(3)
+		again.wantExit(3)
 	}
 }
 
 func TestMinLifetimeDelaysTheExit(t *testing.T) {
 	const lifetime = 200 * time.Millisecond
 	start := time.Now()
-	newPod(t).sh("exit 3", "-min_lifetime", lifetime.String()).wants(3)
+	newPod(t).sh("exit 3", "-min_lifetime", lifetime.String()).wantExit(3)
 	if took := time.Since(start); took < lifetime {
 		t.Errorf("exited after %v", took)
 	}
@@ -45,7 +45,7 @@ func TestMinLifetimeDelaysTheExit(t *testing.T) {
 func TestSignalEndsTheMinLifetime(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("exit 3", "-min_lifetime", "1h").start()
-	p.appears("run", "0", "out.err")
+	p.waitForFile("run", "0", "out.err")
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 3)
 }

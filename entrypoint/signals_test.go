@@ -11,9 +11,7 @@ import (
 	"time"
 )
 
-// The command and what it has started both hear the signal; the command decides
-// how it ends. (SIGINT and SIGQUIT are forwarded alike, but a shell makes what it
-// starts in the background deaf to them.)
+// SIGINT and SIGQUIT are forwarded too, but are not tested because a shell's background jobs ignore them.
 func TestSignalsReachTheProcessGroup(t *testing.T) {
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGUSR1} {
 		t.Run(sig.String(), func(t *testing.T) {
@@ -25,7 +23,7 @@ func TestSignalsReachTheProcessGroup(t *testing.T) {
 				while [ ! -e child-ready ]; do sleep 0.01; done
 				echo > ready
 				while :; do sleep 0.05; done`).start()
-			p.appears("workspace", "ready")
+			p.waitForFile("workspace", "ready")
 			p.must(c.Process.Signal(sig))
 			equal(t, "exit status", c.exit(), 9)
 			equal(t, "command", p.read("workspace", "heard"), "\n")
@@ -35,15 +33,14 @@ func TestSignalsReachTheProcessGroup(t *testing.T) {
 	}
 }
 
-// SIGURG is how Go's scheduler talks to itself, SIGPIPE is about this program's
-// own output: neither is for the command, nor the end of this program.
-func TestOwnSignalsAreNotForwarded(t *testing.T) {
+// The Go runtime uses SIGURG, and SIGPIPE concerns the entrypoint's own output. The entrypoint must ignore both.
+func TestSIGURGAndSIGPIPEAreNotForwarded(t *testing.T) {
 	p := newPod(t)
 	c := p.sh(`trap "echo > heard" URG PIPE; trap "exit 9" TERM; echo > ready; while :; do sleep 0.02; done`).start()
-	p.appears("workspace", "ready")
+	p.waitForFile("workspace", "ready")
 	p.must(c.Process.Signal(syscall.SIGURG))
 	p.must(c.Process.Signal(syscall.SIGPIPE))
-	time.Sleep(100 * time.Millisecond) // for the command to hear what it must not
+	time.Sleep(100 * time.Millisecond) // Give a wrongly forwarded signal time to arrive.
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 9)
 	equal(t, "heard", p.read("workspace", "heard"), "<none>")
@@ -52,14 +49,13 @@ func TestOwnSignalsAreNotForwarded(t *testing.T) {
 func TestCommandKilledByForwardedSignal(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ready; sleep 60").start()
-	p.appears("workspace", "ready")
+	p.waitForFile("workspace", "ready")
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 255)
-	c.tells("3/Signalled", "true")
+	c.wantMessage("3/Signalled", "true")
 }
 
-// As process 1 it is handed every orphan of the container. None stays a zombie,
-// none is taken for the command.
+// As PID 1, the entrypoint inherits orphaned processes. It must reap them without using their exit codes as the step's.
 func TestPID1ReapsOrphans(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can make a pid namespace")
@@ -77,39 +73,36 @@ func TestPID1ReapsOrphans(t *testing.T) {
 		exit 23`)
 	c.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID}
 	c.start()
-	p.appears("workspace", "made")
+	p.waitForFile("workspace", "made")
 	pid := strconv.Itoa(c.Process.Pid)
 	p.until("one child is left, the command", func() bool { return len(childrenOf(t, pid)) == 1 })
 	p.must(os.WriteFile(p.path("workspace", "go"), nil, 0o644))
 	equal(t, "exit status", c.exit(), 23)
 }
 
-// What the command leaves behind does not keep the step from ending, not even
-// with the step's output in its hands.
+// The step must finish even though a background process keeps its stdout open.
 func TestBackgroundProcessDoesNotBlockStep(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("setsid sleep 300 & echo $! > sleeper; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
-	c.Stdout, c.Stderr = nil, nil // else this test would wait for the sleeper
-	c.wants(0)                    // long before the sleeper's end
+	c.Stdout, c.Stderr = nil, nil // With output pipes, exec.Cmd would wait for the background sleep.
+	c.wantExit(0)
 	equal(t, "copy of the output", p.read("results", "out"), "done\n")
 	if pid, err := strconv.Atoi(strings.TrimSpace(p.read("workspace", "sleeper"))); err == nil {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
 }
 
-// Nor does one that prints faster than the log takes it: the pipe is full again
-// whenever it has been read.
+// The step must finish even if a background process writes so fast that the output pipe never drains.
 func TestBackgroundOutputDoesNotBlockStep(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("yes & sleep 0.3; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
-	c.Stdout, c.Stderr = slow{}, nil
-	c.wants(0) // though yes never ends, until nobody reads what it prints
+	c.Stdout, c.Stderr = slowWriter{}, nil
+	c.wantExit(0)
 }
 
-// slow is a log that takes its time.
-type slow struct{}
+type slowWriter struct{}
 
-func (slow) Write(p []byte) (int, error) {
+func (slowWriter) Write(p []byte) (int, error) {
 	time.Sleep(20 * time.Millisecond)
 	return len(p), nil
 }
@@ -131,8 +124,7 @@ func childrenOf(t *testing.T, parent string) []string {
 
 type stat struct{ state, parent string }
 
-// processStat reads the line of /proc in which the name, in brackets, may hold
-// anything.
+// processStat parses /proc/PID/stat. It splits at the last ")" because the command name may contain any character.
 func processStat(pid string) stat {
 	line, err := os.ReadFile(filepath.Join("/proc", strings.TrimSpace(pid), "stat"))
 	if err != nil {

@@ -11,24 +11,22 @@ import (
 
 func TestCommandExitCodeIsPropagated(t *testing.T) {
 	p := newPod(t)
-	p.sh("exit 42").wants(42)
+	p.sh("exit 42").wantExit(42)
 }
 
-func TestExitStatusOfASignal(t *testing.T) {
+func TestCommandKilledBySignalExitsWith255(t *testing.T) {
 	p := newPod(t)
-	c := p.sh("kill -9 $$").wants(255)
+	c := p.sh("kill -9 $$").wantExit(255)
 	equal(t, "recorded exit code", c.exitCode(), "-1")
 	equal(t, "posted", c.posted(), "out.err")
 }
 
-// The command has what the container has: environment, working directory,
-// standard streams, arguments to the byte.
 func TestCommandInheritsContainerEnvironment(t *testing.T) {
 	p := newPod(t)
 	c := p.step(nil, "/bin/sh", "-c", `pwd; echo "$COLOUR"; cat; printf '<%s>' "$@" >&2`, "sh", "-results", "", "two words", "--", "$(x)")
 	c.Env = append(os.Environ(), "COLOUR=blue")
 	c.Stdin = strings.NewReader("from stdin\n")
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "stdout", c.stdout.String(), p.path("workspace")+"\nblue\nfrom stdin\n")
 	equal(t, "stderr", c.stderr.String(), "<-results><><two words><--><$(x)>")
 }
@@ -41,38 +39,37 @@ func TestCommandIsFoundInContainerPATH(t *testing.T) {
 	p.must(os.WriteFile(p.path("bin", "greet"), []byte("#!/bin/sh\necho hello"), 0o755))
 	c := p.step(nil, "greet")
 	c.Env = []string{"PATH=" + p.path("nowhere") + ":" + p.path("no") + ":" + p.path("bin")}
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "stdout", c.stdout.String(), "hello\n")
 }
 
 func TestRelativeCommandUsesWorkingDirectory(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "greet"), []byte("#!/bin/sh\necho hello"), 0o755))
-	p.step(nil, "./greet").wants(0)
+	p.step(nil, "./greet").wantExit(0)
 	c := p.step(nil, "greet")
-	c.Env = []string{"PATH=:/bin"} // an empty element is the working directory
-	c.wants(0)
+	c.Env = []string{"PATH=:/bin"} // an empty PATH element means the working directory
+	c.wantExit(0)
 }
 
-// What goes wrong at the start, and what a person is told about it.
 func TestStartFailuresAreExplained(t *testing.T) {
-	type story struct {
-		command string // in the workspace, unless the name has no slash
-		file    string
-		mode    os.FileMode
-		status  int
-		says    []string
+	type testCase struct {
+		command    string // a path relative to the workspace, or a name to look up in PATH
+		file       string
+		mode       os.FileMode
+		status     int
+		wantStderr []string
 	}
-	for name, s := range map[string]story{
-		"not in PATH":        {"gradle", "", 0, exitFailed, []string{`command "gradle" not found`, "PATH=/usr/bin:/bin"}},
-		"no such file":       {"./gradlew", "", 0, exitFailed, []string{`command "./gradlew" not found in the image`}},
-		"not executable":     {"./run.sh", "#!/bin/sh\n", 0o644, exitFailed, []string{`"./run.sh" is not executable`, "-rw-r--r--"}},
-		"a directory":        {"../workspace", "", 0, exitFailed, []string{"is a directory"}},
-		"neither of both":    {"./data", "hello", 0o755, exitFailed, []string{`"./data" is neither a program for`, "#!"}},
-		"no interpreter":     {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed, []string{`interpreter "/opt/python3", which the image does not have`}},
-		"Windows line ends":  {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line ends"}},
-		"interpreter no exe": {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
-		"another machine":    {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
+	for name, s := range map[string]testCase{
+		"not in PATH":            {"gradle", "", 0, exitFailed, []string{`command "gradle" not found`, "PATH=/usr/bin:/bin"}},
+		"no such file":           {"./gradlew", "", 0, exitFailed, []string{`command "./gradlew" not found in the image`}},
+		"not executable":         {"./run.sh", "#!/bin/sh\n", 0o644, exitFailed, []string{`"./run.sh" is not executable`, "-rw-r--r--"}},
+		"a directory":            {"../workspace", "", 0, exitFailed, []string{"is a directory"}},
+		"not a binary or script": {"./data", "hello", 0o755, exitFailed, []string{`"./data" is neither a program for`, "#!"}},
+		"no interpreter":         {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed, []string{`interpreter "/opt/python3", which the image does not have`}},
+		"Windows line ends":      {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line ends"}},
+		"bad interpreter mode":   {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
+		"wrong architecture":     {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPod(t)
@@ -81,26 +78,25 @@ func TestStartFailuresAreExplained(t *testing.T) {
 			}
 			c := p.step(nil, s.command)
 			c.Env = []string{"PATH=/usr/bin:/bin"}
-			c.wants(s.status).says(s.says...).tells()
+			c.wantExit(s.status).wantStderr(s.wantStderr...).wantMessage()
 			equal(t, "posted", c.posted(), "out.err")
 			equal(t, "exit code", c.exitCode(), "<none>")
 		})
 	}
 }
 
-// A program linked for glibc in an image with musl: execve says "no such file"
-// about a file that everybody can see.
+// For a glibc binary in a musl image, execve returns a misleading ENOENT: the binary exists, but its loader does not.
 func TestMissingLoaderIsExplained(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "tool"), withoutLoader(t), 0o755))
-	p.step(nil, "./tool").wants(exitFailed).says(`"./tool" is there`, "loader")
+	p.step(nil, "./tool").wantExit(exitFailed).wantStderr(`"./tool" is there`, "loader")
 	p.must(os.WriteFile(p.path("workspace", "script"), []byte("#!"+p.path("workspace", "tool")+"\n"), 0o755))
-	p.must(os.RemoveAll(p.path("run"))) // another pod, as it were
+	p.must(os.RemoveAll(p.path("run"))) // Reset the pod so that the next step runs as its first.
 	p.steps = nil
-	p.step(nil, "./script").wants(exitFailed).says(`"./script" is there`, "interpreter")
+	p.step(nil, "./script").wantExit(exitFailed).wantStderr(`"./script" is there`, "interpreter")
 }
 
-// withoutLoader is /bin/sh, asking for a loader that is nowhere.
+// withoutLoader returns a copy of /bin/sh patched to need a dynamic loader that does not exist.
 func withoutLoader(t *testing.T) []byte {
 	t.Helper()
 	shell, err := os.ReadFile("/bin/sh")
@@ -121,15 +117,14 @@ func withoutLoader(t *testing.T) []byte {
 	return nil
 }
 
-// An unprivileged user meets a directory that is closed to it.
 func TestInaccessibleDirectoryIsExplained(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as somebody else")
+		t.Skip("only root can run steps as another user")
 	}
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("closed"), 0o700))
 	p.must(os.WriteFile(p.path("closed", "tool"), []byte("#!/bin/sh\n"), 0o755))
 	c := p.step(nil, p.path("closed", "tool"))
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
-	c.wants(exitFailed).says("not accessible to user 1000")
+	c.wantExit(exitFailed).wantStderr("not accessible to user 1000")
 }

@@ -6,64 +6,63 @@ import (
 	"testing"
 )
 
-// give runs a first step that leaves results of its own.
-func (p *pod) give(line string) {
+// writeResults runs a shell command as the first step, inside that step's results directory.
+func (p *pod) writeResults(line string) {
 	p.t.Helper()
-	p.sh("cd " + p.path("steps", "step-0", "results") + " && " + line).wants(0)
+	p.sh("cd " + p.path("steps", "step-0", "results") + " && " + line).wantExit(0)
 }
 
-// Protocol rule 14: strings, elements, keys and whole arrays.
+// Protocol rule 14: a step can reference an earlier step's string result, array element, object key or whole array.
 func TestStepResultsAreSubstituted(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf foo > text; printf '["a b","$(x)"]' > list; printf '{"url":"example.com"}' > object`)
+	p.writeResults(`printf foo > text; printf '["a b","$(x)"]' > list; printf '{"url":"example.com"}' > object`)
 	t.Setenv("RESULT", "is $(m=step-0/text)")
 	c := p.step([]string{"-marker", "m", "-env", "RESULT"}, "sh", "-c", `printf '%s\n' "$0" "$@" "$RESULT"`,
 		"<$(m=step-0/text)>", "$(m=step-0/list[*])", "$(m=step-0/list[1])$(m=step-0/object[url])", "last")
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "arguments", c.stdout.String(), "<foo>\na b\n$(x)\n$(x)example.com\nlast\nis foo\n")
 }
 
-// Keys of an object may be numbers; whether it is an object is for the result to say.
+// The result's JSON type decides whether [0] is an array index or an object key.
 func TestObjectResultAllowsNumericKeys(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf ' {"0":"zero","-1":"below"}' > object; printf '["first"]' > list; printf 0 > text`)
+	p.writeResults(`printf ' {"0":"zero","-1":"below"}' > object; printf '["first"]' > list; printf 0 > text`)
 	c := p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/object[0])$(m=step-0/object[-1])$(m=step-0/list[0])")
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "output", c.stdout.String(), "zerobelowfirst\n")
-	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/object[1])").wants(0)
-	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/text[0])").wants(exitFailed)
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/object[1])").wantExit(0)
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/text[0])").wantExit(exitFailed)
 }
 
-// A value that looks like a reference is a value.
 func TestSubstitutionIsNotRecursive(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf secret > token; printf '$(steps.0.results.token) $(m=step-0/token)' > sly`)
+	p.writeResults(`printf secret > token; printf '$(steps.0.results.token) $(m=step-0/token)' > sly`)
 	c := p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/sly)")
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "output", c.stdout.String(), "$(steps.0.results.token) $(m=step-0/token)\n")
 }
 
 func TestOnlyMarkedReferencesInListedVariablesAreSubstituted(t *testing.T) {
 	const lookalikes = " $(steps.0.results.text) $(n=step-0/text) $(=step-0/text)"
 	p := newPod(t)
-	p.give(`printf foo > text`)
+	p.writeResults(`printf foo > text`)
 	t.Setenv("RESULT", "is $(m=step-0/text)"+lookalikes)
 	t.Setenv("UNLISTED", "$(m=step-0/text)")
 	c := p.sh(`echo "$RESULT" "$UNLISTED" "${UNSET-unset}"`, "-marker", "m", "-env", "RESULT", "-env", "UNSET")
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "output", c.stdout.String(), "is foo"+lookalikes+" $(m=step-0/text) unset\n")
 }
 
 func TestResultWithNULInVariableFailsStep(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf 'a\0b' > text`)
+	p.writeResults(`printf 'a\0b' > text`)
 	t.Setenv("RESULT", "$(m=step-0/text)")
-	p.sh("true", "-marker", "m", "-env", "RESULT").wants(exitFailed).says("variable RESULT cannot hold a result that contains NUL")
+	p.sh("true", "-marker", "m", "-env", "RESULT").wantExit(exitFailed).wantStderr("variable RESULT cannot hold a result that contains NUL")
 }
 
 // Protocol rule 14: a result of the wrong type fails the step.
 func TestInvalidSubstitutionFailsStep(t *testing.T) {
-	for ref, says := range map[string]string{
+	for ref, wantStderr := range map[string]string{
 		"step-0/text[*]":   "is not a JSON array of strings",
 		"step-0/text[0]":   "is not a JSON array of strings",
 		"step-0/text[key]": "is not a JSON object of strings",
@@ -72,31 +71,30 @@ func TestInvalidSubstitutionFailsStep(t *testing.T) {
 	} {
 		p := newPod(t)
 		p.must(os.WriteFile(p.path("secret"), []byte("token"), 0o600))
-		p.give(`printf foo > text; printf '["a"]' > list; printf '{"a":"b"}' > object; ln -s ../../../secret link`)
+		p.writeResults(`printf foo > text; printf '["a"]' > list; printf '{"a":"b"}' > object; ln -s ../../../secret link`)
 		c := p.step([]string{"-marker", "m"}, "echo", "$(m="+ref+")")
-		c.wants(exitFailed).tells().says(says)
+		c.wantExit(exitFailed).wantMessage().wantStderr(wantStderr)
 		equal(t, ref+" posted", c.posted(), "out.err")
 	}
 }
 
-// A step that means harm puts a link where its directory was, to have the next
-// one read a file of its own.
+// A malicious step replaces its results directory with a symlink, to make the next step read a private file.
 func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("private"), 0o700))
 	p.must(os.WriteFile(p.path("private", "token"), []byte("secret"), 0o600))
-	p.sh("cd " + p.path("steps", "step-0") + " && rmdir results && ln -s ../../private results").wants(0)
-	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wants(exitFailed).says("results is in the way of a directory: it is a link")
+	p.sh("cd " + p.path("steps", "step-0") + " && rmdir results && ln -s ../../private results").wantExit(0)
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wantExit(exitFailed).wantStderr("results is in the way of a directory: it is a link")
 }
 
 func TestReferencesRejectPathTraversal(t *testing.T) {
 	for _, ref := range []string{"../x", "x", "x/", "/x", "step-0/../x", "step-0/..", "./x", "step-0/a/b"} {
-		newPod(t).step([]string{"-marker", "m"}, "echo", "$(m="+ref+")").wants(exitFailed).says("want step/result")
+		newPod(t).step([]string{"-marker", "m"}, "echo", "$(m="+ref+")").wantExit(exitFailed).wantStderr("want step/result")
 	}
 }
 
-// Protocol rule 13: -when.
-func TestWhenExpressions(t *testing.T) {
+// Protocol rule 13: a step whose -when expressions are false is skipped, and later steps still run.
+func TestStepRunsOnlyIfAllWhenExpressionsAreTrue(t *testing.T) {
 	for when, runs := range map[string]bool{
 		`[]`: true,
 		`[{"input":"a","operator":"in","values":["b","a"]}]`:                                                                                   true,
@@ -108,41 +106,40 @@ func TestWhenExpressions(t *testing.T) {
 		`[{"input":"x","operator":"notin","values":["$(m=step-0/text)"]},{"input":"is $(m=step-0/text)","operator":"in","values":["is foo"]}]`: true,
 	} {
 		p := newPod(t)
-		p.give(`printf foo > text; printf '["a","b"]' > list`)
+		p.writeResults(`printf foo > text; printf '["a","b"]' > list`)
 		c := p.sh("echo runs", "-marker", "m", "-when", when)
 		next := p.sh("echo next")
-		c.wants(0)
+		c.wantExit(0)
 		equal(t, when+" runs", c.stdout.String() == "runs\n", runs)
 		if !runs {
-			c.tells("3/Reason", reasonSkipped)
+			c.wantMessage("3/Reason", reasonSkipped)
 		}
 		equal(t, "posted", c.posted(), "out")
-		next.wants(0)
+		next.wantExit(0)
 	}
 }
 
 func TestWhenTextCannotChangeTheExpression(t *testing.T) {
 	p := newPod(t)
-	p.give(`printf foo > text`)
+	p.writeResults(`printf foo > text`)
 	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when", `","operator":"in","values":["\",\"x\":\"\\ foo"]}]`)
-	equal(t, "output", c.wants(0).stdout.String(), "runs\n")
+	equal(t, "output", c.wantExit(0).stdout.String(), "runs\n")
 }
 
-// More than fits into one argument.
 func TestWhenExpressionsCanSpanFlags(t *testing.T) {
 	long := strings.Repeat("x", 100<<10)
 	conditions := `[{"input":"` + long + `","operator":"in","values":["` + long + `"]}]`
 	c := newPod(t).sh("echo runs", "-marker", "m", "-when", conditions[:90<<10], "-when", conditions[90<<10:180<<10], "-when", conditions[180<<10:])
-	c.wants(0)
+	c.wantExit(0)
 	equal(t, "output", c.stdout.String(), "runs\n")
 }
 
 func TestInvalidWhenExpressionFailsStep(t *testing.T) {
 	p := newPod(t)
-	p.give("printf [] > list")
+	p.writeResults("printf [] > list")
 	p.sh("true", "-marker", "m", "-when", `[{"input":"$(m=step-0/list[0])","operator":"in","values":["a"]}]`).
-		wants(exitFailed).tells().says("has 0 elements")
+		wantExit(exitFailed).wantMessage().wantStderr("has 0 elements")
 	for _, wrong := range []string{"{", `[{"operator":"is"}]`, `[{"input":"$(m=../x)","operator":"in"}]`} {
-		newPod(t).sh("true", "-marker", "m", "-when", wrong).wants(exitUsage)
+		newPod(t).sh("true", "-marker", "m", "-when", wrong).wantExit(exitUsage)
 	}
 }

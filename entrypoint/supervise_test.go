@@ -13,7 +13,7 @@ func (p *pod) supervised(script string, flags ...string) *container {
 	c.Args = append([]string{program, "sidecar", "-stop_file", p.path("run", "out"), "-termination_path", c.message}, flags...)
 	c.Args = append(c.Args, "--", "/bin/sh", "-c", script)
 	c.start()
-	p.appears("workspace", "up")
+	p.waitForFile("workspace", "up")
 	return c
 }
 

@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// All containers of a pod start at once, in whatever order. The steps do not.
+// A pod's containers run concurrently, so the entrypoint has to enforce the order of the steps.
 func TestStepsRunInOrder(t *testing.T) {
 	p := newPod(t)
 	clone := p.sh("echo clone >> log")
 	build := p.sh("echo build >> log")
 	test := p.sh("echo test >> log")
 
-	// Not even the directories exist in which they look for each other.
+	// Start the later steps first, before the directories that they watch exist.
 	test.start()
 	build.start()
 	time.Sleep(20 * time.Millisecond)
@@ -28,22 +28,21 @@ func TestStepsRunInOrder(t *testing.T) {
 		equal(t, c.name, c.exit(), 0)
 		equal(t, c.name+" posted", c.posted(), "out")
 		equal(t, c.name+" exit code", c.exitCode(), "0")
-		c.tells()
+		c.wantMessage()
 	}
 	equal(t, "log", p.read("workspace", "log"), "clone\nbuild\ntest\n")
 }
 
-// inotify must be what ends the wait: without it the next look would be five
-// seconds away.
+// If the inotify event were missed, the waiting step would start only at the next recheck, five seconds later.
 func TestInotifyStartsNextStepImmediately(t *testing.T) {
 	if !inotifyWorks() {
-		t.Skip("no inotify instance to be had on this machine now")
+		t.Skip("inotify is unavailable")
 	}
-	soon(t, func(p *pod) (*container, time.Time) {
+	wantPromptStart(t, func(p *pod) (*container, time.Time) {
 		p.sh("true")
 		second := p.sh("true").start()
-		second.waits()
-		p.steps[0].wants(0)
+		second.waitUntilBlocked()
+		p.steps[0].wantExit(0)
 		equal(t, "second step", second.exit(), 0)
 		return second, p.steps[0].postedAt()
 	})
@@ -57,7 +56,7 @@ func inotifyWorks() bool {
 	return syscall.Close(fd) == nil
 }
 
-// A full node gives out no inotify instances. Steps take turns there too.
+// A busy node can run out of inotify instances, so steps must fall back to polling.
 func TestWaitPollsWithoutInotify(t *testing.T) {
 	const none = "echo 0 > /proc/sys/user/max_inotify_instances && "
 	if out, err := exec.Command("unshare", "-Ur", "sh", "-c", none+"true").CombinedOutput(); err != nil {
@@ -67,27 +66,26 @@ func TestWaitPollsWithoutInotify(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	soon(t, func(p *pod) (*container, time.Time) {
+	wantPromptStart(t, func(p *pod) (*container, time.Time) {
 		p.sh("true")
 		second := p.sh("true")
 		second.Path, second.Args = unshare, append([]string{"unshare", "-Ur", "sh", "-c", none + `exec "$0" "$@"`}, second.Args...)
 		second.start()
-		time.Sleep(100 * time.Millisecond) // so that it waits
-		p.steps[0].wants(0)
+		time.Sleep(100 * time.Millisecond) // Give the second step time to start polling.
+		p.steps[0].wantExit(0)
 		equal(t, "second step", second.exit(), 0)
 		return second, p.steps[0].postedAt()
 	})
 }
 
-// Steps may run as different users: what root's step leaves, another's can read.
 func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can run steps as somebody else")
+		t.Skip("only root can run steps as another user")
 	}
 	p := newPod(t)
 	users := []uint32{0, 1000, 2000, 0}
 	for i, uid := range users {
-		// Each reads the exit code of the one before.
+		// Each step reads the previous step's exit code, which another user wrote.
 		line := "id -u >> " + p.path("workspace", fmt.Sprint("by-", i))
 		if i > 0 {
 			line += fmt.Sprintf(" && cat %s", p.path("steps", fmt.Sprint("step-", i-1), "exitCode"))
@@ -117,16 +115,16 @@ func TestAllWaitFilesAreNeeded(t *testing.T) {
 	equal(t, "exit status", c.exit(), 0)
 }
 
-// The downward API shows a file through links that it swaps by renaming.
+// The kubelet updates a downward API file by atomically replacing the ..data symlink.
 func TestWaitForDownwardAPIFileContent(t *testing.T) {
-	soon(t, func(p *pod) (*container, time.Time) {
+	wantPromptStart(t, func(p *pod) (*container, time.Time) {
 		p.must(os.MkdirAll(p.path("downward", "..v1"), 0o755))
 		p.must(os.WriteFile(p.path("downward", "..v1", "ready"), nil, 0o644))
 		p.must(os.Symlink("..v1", p.path("downward", "..data")))
 		p.must(os.Symlink("..data/ready", p.path("downward", "ready")))
 
 		c := p.sh("echo ran > ran", "-wait_file", p.path("downward", "ready"), "-wait_file_content").start()
-		c.waits()
+		c.waitUntilBlocked()
 		equal(t, "ran before there was content", p.read("workspace", "ran"), "<none>")
 
 		p.must(os.MkdirAll(p.path("downward", "..v2"), 0o755))
@@ -139,17 +137,17 @@ func TestWaitForDownwardAPIFileContent(t *testing.T) {
 	})
 }
 
-// The pod is deleted while a step still waits: kubelet sends SIGTERM to all.
+// When a pod is deleted, the kubelet also sends SIGTERM to the steps that are still waiting.
 func TestSignalInterruptsWait(t *testing.T) {
 	p := newPod(t)
 	p.sh("true")
 	second := p.sh("echo ran > ran").start()
-	second.waits()
-	p.must(second.Process.Signal(syscall.SIGWINCH)) // means nothing to a process
+	second.waitUntilBlocked()
+	p.must(second.Process.Signal(syscall.SIGWINCH)) // SIGWINCH must not interrupt the wait.
 	time.Sleep(20 * time.Millisecond)
 	p.must(second.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", second.exit(), exitSignalled+int(syscall.SIGTERM))
-	second.tells("3/Reason", "Skipped").says("terminated")
+	second.wantMessage("3/Reason", "Skipped").wantStderr("terminated")
 	equal(t, "posted", second.posted(), "out.err")
 	equal(t, "ran", p.read("workspace", "ran"), "<none>")
 }

@@ -11,7 +11,7 @@ func TestMkdirMakesOnlyMissingDirectoriesWritableByAll(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("workspace", "old"), 0o700))
 	p.must(exec.Command(program, "mkdir", p.path("workspace", "old"), p.path("workspace", "old", "a", "b")).Run())
-	equal(t, "modes", p.sh("stat -c '%n %a' old old/a old/a/b").wants(0).stdout.String(), "old 700\nold/a 777\nold/a/b 777\n")
+	equal(t, "modes", p.sh("stat -c '%n %a' old old/a old/a/b").wantExit(0).stdout.String(), "old 700\nold/a 777\nold/a/b 777\n")
 }
 
 func TestMkdirContinuesAfterAnError(t *testing.T) {
@@ -21,7 +21,7 @@ func TestMkdirContinuesAfterAnError(t *testing.T) {
 	if err != nil || !strings.Contains(string(out), "not a directory") {
 		t.Errorf("%v: %s", err, out)
 	}
-	p.sh("test -d dir").wants(0)
+	p.sh("test -d dir").wantExit(0)
 }
 
 func TestStepEntersAWorkingDirThatAnEarlierStepChanged(t *testing.T) {
@@ -34,8 +34,8 @@ func TestStepEntersAWorkingDirThatAnEarlierStepChanged(t *testing.T) {
 		p.must(os.Mkdir(p.path("workspace", "src"), 0o755))
 		first, second := p.sh("umask 022; "+change), p.sh("stat -c %a .; ls")
 		second.Dir = p.path("workspace", "src")
-		second.start().waits()
-		first.wants(0)
+		second.start().waitUntilBlocked()
+		first.wantExit(0)
 		equal(t, "exit status", second.exit(), 0)
 		equal(t, change, second.stdout.String(), want)
 	}

@@ -37,8 +37,7 @@ func TestSelectorMatchesServerSyntax(t *testing.T) {
 	}
 }
 
-// Names as people give them stand so close together that equal ranges would leave
-// most shards without any: the reason why boundaries follow the weight.
+// Numbered namespace names have nearby hashes, so equal hash ranges would leave most shards empty. Ranges are sized by load instead.
 func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
@@ -49,8 +48,8 @@ func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
 	}
 }
 
-// a world is some namespaces, and the division of them so far.
-type world struct {
+// A fixture holds random namespace weights, the live shards and their current assignment.
+type fixture struct {
 	*rand.Rand
 
 	weights Weights
@@ -58,8 +57,8 @@ type world struct {
 	shards  []int
 }
 
-func newWorld(seed uint64) *world {
-	w := &world{Rand: rand.New(rand.NewPCG(seed, 0)), weights: Weights{}}
+func newFixture(seed uint64) *fixture {
+	w := &fixture{Rand: rand.New(rand.NewPCG(seed, 0)), weights: Weights{}}
 	name := []string{"ns-%03d", "team-%d", "%x-of-somebody"}[w.IntN(3)]
 	for i := range w.IntN(400) {
 		w.weights[Hash(fmt.Sprintf(name, i))] = w.Int64N(100_000)
@@ -67,9 +66,9 @@ func newWorld(seed uint64) *world {
 	return w
 }
 
-// cells are as the holders tell of them.
-func (w *world) cells() []Cell {
-	var told []Cell
+// cells returns the weight of each hash bucket, as the shards would report it.
+func (w *fixture) cells() []Cell {
+	var reported []Cell
 	for _, s := range w.d.shards() {
 		r, _ := w.d.Of(s)
 		mine := Weights{}
@@ -78,16 +77,16 @@ func (w *world) cells() []Cell {
 				mine[hash] = bytes
 			}
 		}
-		told = append(told, mine.Summarize()...)
+		reported = append(reported, mine.Summarize()...)
 	}
 	if len(w.d.Shares) == 0 {
-		told = w.weights.Summarize()
+		reported = w.weights.Summarize()
 	}
-	return coverHashSpace(told)
+	return coverHashSpace(reported)
 }
 
-// change lets a replica come or go.
-func (w *world) change() {
+// change randomly adds or removes a shard.
+func (w *fixture) change() {
 	if len(w.shards) > 1 && w.IntN(2) == 0 {
 		at := w.IntN(len(w.shards))
 		w.shards = slices.Delete(w.shards, at, at+1)
@@ -101,10 +100,10 @@ func (w *world) change() {
 	}
 }
 
-func each(t *testing.T, check func(w *world, was Division, buckets []Cell) error) {
+func forEachRebalance(t *testing.T, check func(w *fixture, was Division, buckets []Cell) error) {
 	t.Helper()
 	for seed := range uint64(100) {
-		w := newWorld(seed)
+		w := newFixture(seed)
 		for step := range 12 {
 			w.change()
 			was, buckets := w.d, w.cells()
@@ -117,8 +116,8 @@ func each(t *testing.T, check func(w *world, was Division, buckets []Cell) error
 }
 
 // Guarantee 3: every namespace has exactly one shard.
-func TestDivideAssignsEveryNamespaceToOneMember(t *testing.T) {
-	each(t, func(w *world, _ Division, _ []Cell) error {
+func TestEveryNamespaceIsAssignedToOneShard(t *testing.T) {
+	forEachRebalance(t, func(w *fixture, _ Division, _ []Cell) error {
 		for hash := range w.weights {
 			var holders []int
 			for _, s := range w.d.shards() {
@@ -137,9 +136,9 @@ func TestDivideAssignsEveryNamespaceToOneMember(t *testing.T) {
 	})
 }
 
-// Guarantee 4: ranges are balanced to within one cell.
-func TestDivideBalancesWithinOneCell(t *testing.T) {
-	each(t, func(w *world, _ Division, buckets []Cell) error {
+// Guarantee 4: no shard's weight exceeds the average by more than the heaviest hash bucket.
+func TestShardsAreBalancedWithinOneHashBucket(t *testing.T) {
+	forEachRebalance(t, func(w *fixture, _ Division, buckets []Cell) error {
 		if len(w.d.Shares) != len(w.shards) {
 			return fmt.Errorf("%d shares for %d shards", len(w.d.Shares), len(w.shards))
 		}
@@ -156,17 +155,17 @@ func TestDivideBalancesWithinOneCell(t *testing.T) {
 	})
 }
 
-// Somebody has edited it. Whoever has no Lease to hold would never work on a share.
-func TestParseDivisionRejectsInvalidDivisions(t *testing.T) {
+// The shard assignment annotation can be edited by hand. A range given to a nonexistent shard would never be reconciled.
+func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	share := func(shard int, from string) string { return fmt.Sprintf(`{"shard":%d,"from":%q}`, shard, from) }
 	begin, half := "0x0000000000000000", "0x8000000000000000"
 	for what, shares := range map[string]string{
-		"no number":         share(0, "half"),
-		"begins late":       share(0, half),
-		"out of order":      share(0, begin) + "," + share(1, half) + "," + share(2, half),
-		"twice":             share(0, begin) + "," + share(0, half),
-		"below the first":   share(-1, begin),
-		"as many as can be": share(0, begin) + "," + share(Most, half),
+		"no number":       share(0, "half"),
+		"begins late":     share(0, half),
+		"out of order":    share(0, begin) + "," + share(1, half) + "," + share(2, half),
+		"twice":           share(0, begin) + "," + share(0, half),
+		"negative shard":  share(-1, begin),
+		"shard too large": share(0, begin) + "," + share(Most, half),
 	} {
 		if d, err := ParseDivision(`{"version":1,"shares":[` + shares + `]}`); err == nil {
 			t.Errorf("%s: read as %v", what, d)
@@ -178,10 +177,9 @@ func TestParseDivisionRejectsInvalidDivisions(t *testing.T) {
 	}
 }
 
-// One range each costs more moves than sets of ranges would: of what lies between a
-// shard that goes and the ends. At most half of it moves that did not have to.
+// Shard ranges are contiguous, so adding or removing one shifts its neighbours. At most half the weight may move needlessly.
 func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
-	each(t, func(w *world, was Division, buckets []Cell) error {
+	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {
 			return nil
 		}
@@ -199,8 +197,8 @@ func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
 	})
 }
 
-func TestDivideIsStableForUnchangedInput(t *testing.T) {
-	each(t, func(w *world, _ Division, buckets []Cell) error {
+func TestShardAssignmentIsStableForUnchangedInput(t *testing.T) {
+	forEachRebalance(t, func(w *fixture, _ Division, buckets []Cell) error {
 		if m := movedWeight(w.d, Divide(w.d, w.shards, buckets), buckets); m != 0 {
 			return fmt.Errorf("%.0f have moved", m)
 		}
@@ -210,9 +208,9 @@ func TestDivideIsStableForUnchangedInput(t *testing.T) {
 
 func TestGrownShardIsRebalanced(t *testing.T) {
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
-	for _, story := range []struct {
+	for _, test := range []struct {
 		what  string
-		bytes [2]int64 // of four namespaces in each half
+		bytes [2]int64 // the total size of each shard's four namespaces
 		want  bool
 	}{
 		{"alike", [2]int64{500 << 20, 500 << 20}, false},
@@ -222,22 +220,22 @@ func TestGrownShardIsRebalanced(t *testing.T) {
 	} {
 		w := Weights{}
 		for i := range uint64(8) {
-			w[i<<61] = story.bytes[i/4] / 4
+			w[i<<61] = test.bytes[i/4] / 4
 		}
 		buckets := coverHashSpace(w.Summarize())
-		if got := rebalanceRelievesOverload(even, Divide(even, []int{0, 1}, buckets), buckets); got != story.want {
-			t.Errorf("%s: %v, want %v", story.what, got, story.want)
+		if got := rebalanceRelievesOverload(even, Divide(even, []int{0, 1}, buckets), buckets); got != test.want {
+			t.Errorf("%s: %v, want %v", test.what, got, test.want)
 		}
 	}
-	one := coverHashSpace([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
+	one := coverHashSpace([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // Rebalancing cannot split a single heavy namespace.
 	if rebalanceRelievesOverload(even, Divide(even, []int{0, 1}, one), one) {
-		t.Error("one namespace is heavy, and everything is divided anew for it")
+		t.Error("a single heavy namespace triggered a rebalance")
 	}
 }
 
-func TestCellsRoundTrip(t *testing.T) {
+func TestHashBucketWeightsRoundTrip(t *testing.T) {
 	for seed := range uint64(100) {
-		buckets := newWorld(seed).weights.Summarize()
+		buckets := newFixture(seed).weights.Summarize()
 		if len(buckets) > maxBuckets+hashSegments+maxBuckets {
 			t.Errorf("seed %d: %d cells", seed, len(buckets))
 		}

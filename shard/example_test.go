@@ -6,7 +6,7 @@ import (
 	"millrace/shard"
 )
 
-// Three replicas share what weighs the same everywhere; then a fourth comes.
+// This example divides an evenly loaded hash space among three shards, then adds a fourth.
 func ExampleDivide() {
 	var even []shard.Cell
 	for i := range uint64(64) {

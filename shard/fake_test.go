@@ -15,25 +15,24 @@ import (
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 )
 
-// A shelf is a server with nothing but Leases.
-type shelf struct {
+// fakeLeases is an in-memory Lease client with fault switches.
+type fakeLeases struct {
 	coordination.LeaseInterface
 
 	mu      sync.Mutex
 	leases  map[string]*coordinationv1.Lease
 	version int
-	slow    time.Duration // how long a list takes to come
-	mute    bool          // nothing is answered
-	refuse  bool          // nothing is written
+	slow    time.Duration // the latency of List
+	hang    bool          // every request hangs
+	refuse  bool          // every write fails
 }
 
 var errRefused = errors.New("it is refused")
 
-// ask holds nothing while it waits: whoever waited for a mutex meanwhile would keep the
-// bubble's clock from moving.
-func (s *shelf) ask(ctx context.Context, do func() error) error {
+// request runs do under the mutex. It unlocks before hanging, because a goroutine blocked on a mutex stops synctest's clock.
+func (s *fakeLeases) request(ctx context.Context, do func() error) error {
 	s.mu.Lock()
-	if s.mute {
+	if s.hang {
 		s.mu.Unlock()
 		<-ctx.Done()
 		return ctx.Err()
@@ -42,7 +41,7 @@ func (s *shelf) ask(ctx context.Context, do func() error) error {
 	return do()
 }
 
-func (s *shelf) put(lease *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+func (s *fakeLeases) put(lease *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	if s.refuse {
 		return nil, errRefused
 	}
@@ -56,16 +55,16 @@ func (s *shelf) put(lease *coordinationv1.Lease) (*coordinationv1.Lease, error) 
 	return stored.DeepCopy(), nil
 }
 
-func (s *shelf) Create(ctx context.Context, lease *coordinationv1.Lease, _ metav1.CreateOptions) (made *coordinationv1.Lease, err error) {
-	return made, s.ask(ctx, func() error { made, err = s.put(lease); return err })
+func (s *fakeLeases) Create(ctx context.Context, lease *coordinationv1.Lease, _ metav1.CreateOptions) (made *coordinationv1.Lease, err error) {
+	return made, s.request(ctx, func() error { made, err = s.put(lease); return err })
 }
 
-func (s *shelf) Update(ctx context.Context, lease *coordinationv1.Lease, _ metav1.UpdateOptions) (made *coordinationv1.Lease, err error) {
-	return made, s.ask(ctx, func() error { made, err = s.put(lease); return err })
+func (s *fakeLeases) Update(ctx context.Context, lease *coordinationv1.Lease, _ metav1.UpdateOptions) (made *coordinationv1.Lease, err error) {
+	return made, s.request(ctx, func() error { made, err = s.put(lease); return err })
 }
 
-func (s *shelf) Get(ctx context.Context, name string, _ metav1.GetOptions) (found *coordinationv1.Lease, err error) {
-	return found, s.ask(ctx, func() error {
+func (s *fakeLeases) Get(ctx context.Context, name string, _ metav1.GetOptions) (found *coordinationv1.Lease, err error) {
+	return found, s.request(ctx, func() error {
 		if found = s.leases[name].DeepCopy(); found == nil {
 			return apierrors.NewNotFound(schema.GroupResource{Resource: "leases"}, name)
 		}
@@ -73,9 +72,9 @@ func (s *shelf) Get(ctx context.Context, name string, _ metav1.GetOptions) (foun
 	})
 }
 
-// List is as of when it was asked for, however long it takes to come.
-func (s *shelf) List(ctx context.Context, _ metav1.ListOptions) (list *coordinationv1.LeaseList, err error) {
-	err = s.ask(ctx, func() error {
+// List takes its snapshot before sleeping, so a slow response is stale when it arrives.
+func (s *fakeLeases) List(ctx context.Context, _ metav1.ListOptions) (list *coordinationv1.LeaseList, err error) {
+	err = s.request(ctx, func() error {
 		list = &coordinationv1.LeaseList{}
 		for _, lease := range s.leases {
 			list.Items = append(list.Items, *lease.DeepCopy())
@@ -86,8 +85,8 @@ func (s *shelf) List(ctx context.Context, _ metav1.ListOptions) (list *coordinat
 	return list, err
 }
 
-// stands puts a Lease there as somebody has left it.
-func (s *shelf) stands(t *testing.T, name, holder string, annotations map[string]string) {
+// setLease creates or replaces a Lease with the given holder and annotations.
+func (s *fakeLeases) setLease(t *testing.T, name, holder string, annotations map[string]string) {
 	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,90 +12,88 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-func newShelf() *shelf { return &shelf{leases: map[string]*coordinationv1.Lease{}} }
+func newFakeLeases() *fakeLeases { return &fakeLeases{leases: map[string]*coordinationv1.Lease{}} }
 
-// A list that takes its time shows a Lease as it was, and its holder has gone on since.
+// A slow List returns stale Leases that may have been renewed since, so its latency must not count towards their expiry.
 func TestSlowListDoesNotExpireLeases(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newShelf()
-		s.stands(t, leaseName(1), "b", nil)
+		s := newFakeLeases()
+		s.setLease(t, leaseName(1), "b", nil)
 		l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: 15 * time.Second, Timeout: time.Minute})
-		silent := func() bool {
+		expired := func() bool {
 			v, err := l.listLeases(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
 			return v.shards[1].expired
 		}
-		if silent() {
-			t.Error("silent as it was first seen")
+		if expired() {
+			t.Error("expired when first seen")
 		}
 		time.Sleep(2 * time.Second)
 		s.slow = 14 * time.Second
-		if silent() {
-			t.Error("silent, though nobody knows of more than two seconds in which it was")
+		if expired() {
+			t.Error("expired after only 2s were observed without a renewal")
 		}
 		s.slow = 0
-		if !silent() {
-			t.Error("not silent, though it has been for sixteen seconds")
+		if !expired() {
+			t.Error("not expired after 16s without a renewal")
 		}
 	})
 }
 
-// Whoever may write Leases can spoil what is on them; that is said once, and again when it
-// is spoiled otherwise, or was well meanwhile.
+// A corrupt Lease annotation is logged once, and again only if its value changes or it was valid in between.
 func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
-	s := newShelf()
+	s := newFakeLeases()
 	l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: time.Hour})
-	var out logged
-	says := func(when string, claims, weights, divisions int, spoil func()) {
+	var out logBuffer
+	wantLogged := func(when string, claims, weights, divisions int, change func()) {
 		t.Helper()
-		spoil()
+		change()
 		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"), out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
 		for range 3 {
-			if _, err := l.listLeases(out.in(t)); err != nil {
+			if _, err := l.listLeases(out.newContext(t)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		said := [...]int{out.count("Cannot parse a shard's range") - before[0], out.count("Cannot parse a shard's weight") - before[1], out.count("Cannot parse the shard assignments; rebalancing all namespaces") - before[2]}
 		if want := [...]int{claims, weights, divisions}; said != want {
-			t.Errorf("%s: said of claims, weights and the division %v times, want %v", when, said, want)
+			t.Errorf("%s: logged invalid claims, weights and assignments %v times, want %v", when, said, want)
 		}
 	}
 	on := func(shard int, claim, weights string) func() {
 		return func() {
-			s.stands(t, leaseName(shard), "b", map[string]string{rangeClaimAnnotation: claim, weightsAnnotation: weights})
+			s.setLease(t, leaseName(shard), "b", map[string]string{rangeClaimAnnotation: claim, weightsAnnotation: weights})
 		}
 	}
 	good := Range{}.String()
-	says("nothing is on it", 0, 0, 0, func() { s.stands(t, leaseName(1), "b", nil) })
-	says("both are spoiled", 1, 1, 0, on(1, "?", "?"))
-	says("its holder has renewed it", 0, 0, 0, on(1, "?", "?"))
-	says("one is spoiled otherwise", 1, 0, 0, on(1, "??", "?"))
-	says("another's", 1, 0, 0, on(0, "??", ""))
-	says("both are well", 0, 0, 0, on(1, good, good))
-	says("spoiled as before", 1, 1, 0, on(1, "??", "?"))
-	says("the division", 0, 0, 1, func() { s.stands(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: "?"}) })
-	says("it is gone", 0, 0, 0, func() { delete(s.leases, leaseName(1)) })
-	says("and there again", 1, 1, 0, on(1, "??", "?"))
+	wantLogged("no annotations", 0, 0, 0, func() { s.setLease(t, leaseName(1), "b", nil) })
+	wantLogged("both are invalid", 1, 1, 0, on(1, "?", "?"))
+	wantLogged("its holder has renewed it", 0, 0, 0, on(1, "?", "?"))
+	wantLogged("another invalid claim", 1, 0, 0, on(1, "??", "?"))
+	wantLogged("another shard", 1, 0, 0, on(0, "??", ""))
+	wantLogged("both are valid", 0, 0, 0, on(1, good, good))
+	wantLogged("invalid again", 1, 1, 0, on(1, "??", "?"))
+	wantLogged("the division", 0, 0, 1, func() { s.setLease(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: "?"}) })
+	wantLogged("it is gone", 0, 0, 0, func() { delete(s.leases, leaseName(1)) })
+	wantLogged("and there again", 1, 1, 0, on(1, "??", "?"))
 }
 
-// Work is at stake while somebody waits: the share has to be followed, and the Lease to
-// be renewed.
+// A hung request must not keep a replica from renewing its Lease or noticing a new shard assignment.
 func TestEveryRequestHasATimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newShelf()
+		s := newFakeLeases()
 		l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: 15 * time.Second, Timeout: 5 * time.Second})
 		hold(t, l)
-		s.mute = true
-		for what, ask := range map[string]func(context.Context) error{
+		s.hang = true
+		for what, request := range map[string]func(context.Context) error{
 			"list":   func(ctx context.Context) error { _, err := l.listLeases(ctx); return err },
 			"claim":  func(ctx context.Context) error { return l.writeRangeClaim(ctx, &Range{}) },
 			"divide": func(ctx context.Context) error { return l.writeAssignments(ctx, leaseSnapshot{}, Division{}) },
 		} {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-			if err := ask(ctx); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 5*time.Second {
+			if err := request(ctx); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 5*time.Second {
 				t.Errorf("%s: after %v: %v", what, time.Since(began), err)
 			}
 			cancel()
@@ -103,7 +101,7 @@ func TestEveryRequestHasATimeout(t *testing.T) {
 	})
 }
 
-// hold has l take the Lease that it chooses, as an elector does.
+// hold acquires a shard Lease through l, with the same calls as client-go's leader elector.
 func hold(t *testing.T, l *Leases) {
 	t.Helper()
 	if _, _, err := l.Get(t.Context()); !apierrors.IsNotFound(err) {

@@ -9,21 +9,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A share with nothing in it has been weighed: it would else never get a part of what
-// the others have.
-func TestEmptyRangeCountsAsWeighed(t *testing.T) {
+// An empty shard must report a weight of zero, not an unknown weight, or rebalancing would never give it namespaces.
+func TestEmptyShardReportsZeroWeight(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{rangeClaimAnnotation: half.String()}}}
 	lease.Spec.HolderIdentity = &holder
 	l.observeLeaseLocked(lease, time.Now())
 	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); s.hasCurrentWeights() {
-		t.Error("nobody has weighed it yet")
+		t.Error("weights are current before any were set")
 	}
 	l.claimedRange = &half
 	l.setWeights(half, Weights{})
 	l.setClaimAndWeightAnnotations(lease)
 	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); !s.hasCurrentWeights() || len(s.hashBuckets) > 0 {
-		t.Errorf("it was weighed: %+v", s)
+		t.Errorf("want current, empty weights: %+v", s)
 	}
 }

@@ -9,16 +9,15 @@ import (
 	"k8s.io/klog/v2/textlogger"
 )
 
-// logged is what was logged.
-type logged struct{ strings.Builder }
+type logBuffer struct{ strings.Builder }
 
-// in is a context whose log that is.
-func (l *logged) in(t *testing.T) context.Context {
+// newContext returns a context whose logger writes to the buffer.
+func (l *logBuffer) newContext(t *testing.T) context.Context {
 	t.Helper()
 	return klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(l))))
 }
 
-func (l *logged) count(text string) int { return strings.Count(l.String(), text) }
+func (l *logBuffer) count(text string) int { return strings.Count(l.String(), text) }
 
 func TestLogDedupSuppressesRepeats(t *testing.T) {
 	var n logDedup

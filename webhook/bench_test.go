@@ -9,9 +9,8 @@ import (
 	"time"
 )
 
-// caps is a PipelineRun as large as they come: 500 tasks that hang on each other, 64 KiB
-// of parameters, and a matrix of 256 combinations.
-func caps() string {
+// largestRun returns a PipelineRun with 500 interdependent tasks, 64 KiB of parameters and a matrix of 256 combinations.
+func largestRun() string {
 	var params, tasks strings.Builder
 	for i := range 64 {
 		fmt.Fprintf(&params, `{"name":"p%d","value":%q},`, i, strings.Repeat("v", 1000))
@@ -34,7 +33,7 @@ func caps() string {
 		`],"pipelineSpec":{"tasks":[` + tasks.String() + `{"name":"fan","taskRef":{"name":"build"},"matrix":{"params":[{"name":"x","value":` + row + `},{"name":"y","value":` + row + `}]}}]}}}`
 }
 
-// latencies runs requests one after the other and reports the worst of them.
+// latencies sends the request repeatedly and reports the p50, p99 and maximum latency.
 func latencies(b *testing.B, path, body string) {
 	b.Helper()
 	h := NewHandler(Config{})
@@ -56,7 +55,7 @@ func latencies(b *testing.B, path, body string) {
 }
 
 func BenchmarkAdmissionOfLargestObject(b *testing.B) {
-	run := caps()
+	run := largestRun()
 	cancelled := strings.Replace(run, `"spec":{`, `"spec":{"status":"Cancelled",`, 1)
 	for _, path := range []string{PathDefault, PathValidate} {
 		b.Run("create"+path, func(b *testing.B) { latencies(b, path, review{kind: "PipelineRun", object: run}.body()) })

@@ -16,7 +16,7 @@ func conversionOf(t *testing.T, to string, objects ...string) conversionResponse
 		t.Fatalf("HTTP %d, %v: %s", w.Code, err, w.Body)
 	}
 	if review.APIVersion != "apiextensions.k8s.io/v1" || review.Kind != "ConversionReview" || review.Request != nil || review.Response.UID != "u-2" {
-		t.Fatalf("not the answer to the question: %s", w.Body)
+		t.Fatalf("the response does not match the request: %s", w.Body)
 	}
 	return *review.Response
 }
@@ -52,12 +52,12 @@ func TestOneBadObjectFailsWholeConversion(t *testing.T) {
 		}
 	}
 	if r := conversionOf(t, "tekton.dev/v9", betaTask("a")); r.Result.Status != "Failure" {
-		t.Errorf("a version that nobody knows: %+v", r)
+		t.Errorf("unknown version: %+v", r)
 	}
 }
 
-// A page of kubectl's, which has 500 objects, comes in one review.
-func TestFullPageConvertsInOneReview(t *testing.T) {
+// kubectl lists 500 objects per page, and the API server sends the whole page in one ConversionReview.
+func TestListOf500ObjectsConvertsInOneReview(t *testing.T) {
 	objects := make([]string, 500)
 	for i := range objects {
 		objects[i] = strings.Replace(betaTask("a"), `"image":"x"`, `"image":"x","script":"`+strings.Repeat("y", 20_000)+`"`, 1)

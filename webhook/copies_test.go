@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestCopyLosesTheCancelMessageOfItsSource(t *testing.T) {
+func TestCopiedRunLosesTheCancelMessageOfItsSource(t *testing.T) {
 	const (
 		superseded = `Superseded by "new" in concurrency group "g".`
 		byParent   = "Run cancelled as the PipelineRun it belongs to has been cancelled."
@@ -48,7 +48,7 @@ func TestCopyLosesTheCancelMessageOfItsSource(t *testing.T) {
 			Metadata metav1.ObjectMeta `json:"metadata"`
 			Spec     map[string]any    `json:"spec"`
 		}
-		decode(t, apply(t, r.object, ask(t, h, PathDefault, r).Patch), &got)
+		decode(t, apply(t, r.object, admit(t, h, PathDefault, r).Patch), &got)
 		kept := got.Spec["statusMessage"] == test.message || got.Metadata.Annotations["millrace.dev/status-message"] == test.message
 		if kept != test.kept {
 			t.Errorf("%+v: admitted as %+v", test, got)
@@ -56,12 +56,12 @@ func TestCopyLosesTheCancelMessageOfItsSource(t *testing.T) {
 	}
 }
 
-func TestCopyOfANestedRunGetsCurrentParams(t *testing.T) {
+func TestCopiedRunLosesTheLegacyParamsAnnotation(t *testing.T) {
 	const object = `{"metadata":{"name":"copy","annotations":{"a":"b","millrace.dev/legacy-params":"true"}},"spec":{"pipelineRef":{"name":"p"}}}`
 	var got struct {
 		Metadata metav1.ObjectMeta `json:"metadata"`
 	}
-	decode(t, apply(t, object, ask(t, NewHandler(Config{}), PathDefault, review{kind: "PipelineRun", object: object}).Patch), &got)
+	decode(t, apply(t, object, admit(t, NewHandler(Config{}), PathDefault, review{kind: "PipelineRun", object: object}).Patch), &got)
 	if annotations := fmt.Sprint(got.Metadata.Annotations); annotations != "map[a:b]" {
 		t.Error(annotations)
 	}

@@ -13,12 +13,11 @@ import (
 	"millrace/webhook"
 )
 
-// What an API server does with an object that somebody creates: it asks for the
-// defaults, then whether it may be.
+// This example calls the defaulting and then the validating webhook, as the API server does when an object is created.
 func Example() {
 	server := httptest.NewServer(webhook.NewHandler(webhook.Config{}))
 	defer server.Close()
-	ask := func(path, object string) *admissionv1.AdmissionResponse {
+	admit := func(path, object string) *admissionv1.AdmissionResponse {
 		review := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE","name":"build",
 			"kind":{"group":"tekton.dev","version":"v1","kind":"Task"},"object":` + object + `}}`
 		resp, err := http.Post(server.URL+path, "application/json", strings.NewReader(review))
@@ -37,10 +36,10 @@ func Example() {
 		return answer.Response
 	}
 
-	defaults := ask(webhook.PathDefault, `{"spec":{"params":[{"name":"files","default":["a","b"]}],"steps":[{"image":"busybox","script":"true"}]}}`)
+	defaults := admit(webhook.PathDefault, `{"spec":{"params":[{"name":"files","default":["a","b"]}],"steps":[{"image":"busybox","script":"true"}]}}`)
 	fmt.Println(string(defaults.Patch))
 
-	verdict := ask(webhook.PathValidate, `{"spec":{"steps":[{"name":"Compile","image":"busybox","script":"true"}]}}`)
+	verdict := admit(webhook.PathValidate, `{"spec":{"steps":[{"name":"Compile","image":"busybox","script":"true"}]}}`)
 	fmt.Println(verdict.Allowed, verdict.Result.Code, verdict.Result.Details.Causes[0].Field)
 	// Output:
 	// [{"op":"add","path":"/spec/params/0/type","value":"array"}]

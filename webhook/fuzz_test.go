@@ -9,9 +9,8 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 )
 
-// answered is what a body, whatever is in it, must come to: 200 with a review, or a
-// Status with a code that says whose fault it was.
-func answered(t *testing.T, path, body string) []byte {
+// postChecked posts body and checks that the response is JSON with status 200, 400 or 413. It returns the body only for 200.
+func postChecked(t *testing.T, path, body string) []byte {
 	t.Helper()
 	w := post(NewHandler(Config{}), path, body)
 	switch w.Code {
@@ -38,8 +37,8 @@ func FuzzAdmissionReview(f *testing.F) {
 	f.Add(`{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview"}`)
 	f.Add(strings.Repeat("[", 100_000))
 	f.Fuzz(func(t *testing.T, body string) {
-		answered(t, PathValidate, body)
-		raw := answered(t, PathDefault, body)
+		postChecked(t, PathValidate, body)
+		raw := postChecked(t, PathDefault, body)
 		if raw == nil {
 			return
 		}
@@ -52,7 +51,7 @@ func FuzzAdmissionReview(f *testing.F) {
 		if len(out.Response.Patch) == 0 {
 			return
 		}
-		// A patch fits the object, and fills it in for good.
+		// The defaulting patch must apply cleanly, and the patched object must need no further patch.
 		patched := apply(t, string(in.Request.Object.Raw), out.Response.Patch)
 		in.Request.Object.Raw = []byte(patched)
 		again, err := json.Marshal(in)
@@ -60,7 +59,7 @@ func FuzzAdmissionReview(f *testing.F) {
 			t.Fatal(err)
 		}
 		var settled admissionv1.AdmissionReview
-		decode(t, string(answered(t, PathDefault, string(again))), &settled)
+		decode(t, string(postChecked(t, PathDefault, string(again))), &settled)
 		if len(settled.Response.Patch) > 0 {
 			t.Fatalf("%s is patched once more: %s", patched, settled.Response.Patch)
 		}
@@ -75,7 +74,7 @@ func FuzzConversionReview(f *testing.F) {
 	}
 	f.Add(`{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview"}`)
 	f.Fuzz(func(t *testing.T, body string) {
-		raw := answered(t, PathConvert, body)
+		raw := postChecked(t, PathConvert, body)
 		if raw == nil {
 			return
 		}

@@ -21,7 +21,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// A review is what an API server sends, with what a test leaves out filled in.
+// A review describes an AdmissionReview request. Empty fields get defaults.
 type review struct {
 	kind, version, group string // default: TaskRun of tekton.dev/v1
 	operation            admissionv1.Operation
@@ -46,7 +46,7 @@ func (r review) body() string {
 		r.requestVersion, r.fieldValidation)
 }
 
-// post sends a body as an API server does.
+// post sends a JSON POST request to the handler.
 func post(h http.Handler, path, body string) *httptest.ResponseRecorder {
 	request := httptest.NewRequest(http.MethodPost, path, strings.NewReader(body))
 	request.Header.Set("Content-Type", "application/json")
@@ -55,8 +55,8 @@ func post(h http.Handler, path, body string) *httptest.ResponseRecorder {
 	return w
 }
 
-// ask sends a review and returns the answer, which must be one.
-func ask(t *testing.T, h http.Handler, path string, r review) *admissionv1.AdmissionResponse {
+// admit sends an AdmissionReview and returns the response. It fails the test if the response is malformed.
+func admit(t *testing.T, h http.Handler, path string, r review) *admissionv1.AdmissionResponse {
 	t.Helper()
 	return answerOf(t, post(h, path, r.body()))
 }
@@ -68,7 +68,7 @@ func answerOf(t *testing.T, w *httptest.ResponseRecorder) *admissionv1.Admission
 		t.Fatalf("HTTP %d, %v: %s", w.Code, err, w.Body)
 	}
 	if answer.APIVersion != "admission.k8s.io/v1" || answer.Kind != "AdmissionReview" || answer.Request != nil || answer.Response.UID != "u-1" {
-		t.Fatalf("not the answer to the question: %s", w.Body)
+		t.Fatalf("the response does not match the request: %s", w.Body)
 	}
 	return answer.Response
 }
@@ -79,12 +79,12 @@ const (
 )
 
 func TestValidObjectIsAllowed(t *testing.T) {
-	if r := ask(t, NewHandler(Config{}), PathValidate, review{object: good}); !r.Allowed || r.Result != nil || len(r.Patch) > 0 {
+	if r := admit(t, NewHandler(Config{}), PathValidate, review{object: good}); !r.Allowed || r.Result != nil || len(r.Patch) > 0 {
 		t.Errorf("got %+v", r)
 	}
 }
 
-func TestOnlyAnUnmutatedSpecMatchesItsName(t *testing.T) {
+func TestSpecHashInTheNameDetectsMutation(t *testing.T) {
 	name := validation.UnmutatedName([]byte(`{"taskSpec": {"steps": [{"script": "true", "image": "busybox"}]}}`))
 	for object, want := range map[string]bool{good: true, strings.Replace(good, "busybox", "mirror/busybox", 1): false} {
 		body := strings.ReplaceAll(review{object: object}.body(), `"build"`, `"`+name+`"`)
@@ -96,7 +96,7 @@ func TestOnlyAnUnmutatedSpecMatchesItsName(t *testing.T) {
 }
 
 func TestRejectionListsInvalidFields(t *testing.T) {
-	r := ask(t, NewHandler(Config{}), PathValidate, review{object: bad})
+	r := admit(t, NewHandler(Config{}), PathValidate, review{object: bad})
 	if r.Allowed || r.Result == nil || r.Result.Code != http.StatusUnprocessableEntity || r.Result.Reason != metav1.StatusReasonInvalid || r.Result.Status != metav1.StatusFailure {
 		t.Fatalf("got %+v", r)
 	}
@@ -110,7 +110,7 @@ func TestRejectionListsInvalidFields(t *testing.T) {
 	}
 	for _, want := range []string{"spec.taskSpec.steps[0].name", "spec.taskSpec.steps[1].script"} {
 		if fields[want] == "" || !strings.Contains(r.Result.Message, want) {
-			t.Errorf("nothing is said of %s: %v, %s", want, fields, r.Result.Message)
+			t.Errorf("no error for %s: %v, %s", want, fields, r.Result.Message)
 		}
 	}
 }
@@ -119,15 +119,15 @@ func TestOptionsAreReadPerRequest(t *testing.T) {
 	var o validation.Options
 	h := NewHandler(Config{Options: func() validation.Options { return o }})
 	const enum = `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p","enum":["a"]}],"steps":[{"image":"x","command":["echo","$(params.p)"]}]}}`
-	if r := ask(t, h, PathValidate, review{kind: "Task", object: enum}); r.Allowed {
+	if r := admit(t, h, PathValidate, review{kind: "Task", object: enum}); r.Allowed {
 		t.Error("an enum passes although it is off")
 	}
 	o.ParamEnum = true
-	if r := ask(t, h, PathValidate, review{kind: "Task", object: enum}); !r.Allowed {
+	if r := admit(t, h, PathValidate, review{kind: "Task", object: enum}); !r.Allowed {
 		t.Errorf("now that it is on: %+v", r.Result)
 	}
 	o.Defaults = defaulting.Defaults{ServiceAccount: "robot"}
-	if r := ask(t, h, PathDefault, review{object: good}); !bytes.Contains(r.Patch, []byte("robot")) {
+	if r := admit(t, h, PathDefault, review{object: good}); !bytes.Contains(r.Patch, []byte("robot")) {
 		t.Errorf("patch: %s", r.Patch)
 	}
 }
@@ -188,7 +188,7 @@ func TestUnknownKindIsRejected(t *testing.T) {
 	for _, r := range []review{{kind: "Pod", group: "core"}, {version: "v1beta1"}, {kind: "CustomRun"}} {
 		r.object = good
 		for _, path := range []string{PathDefault, PathValidate} {
-			got := ask(t, NewHandler(Config{}), path, r)
+			got := admit(t, NewHandler(Config{}), path, r)
 			if got.Allowed || got.Result.Code != http.StatusBadRequest || !strings.Contains(got.Result.Message, "does not support") {
 				t.Errorf("%s %+v: %+v", path, r, got)
 			}
@@ -197,12 +197,12 @@ func TestUnknownKindIsRejected(t *testing.T) {
 }
 
 func TestPanicFailsOnlyOneRequest(t *testing.T) {
-	angry := true
+	shouldPanic := true
 	codes := map[int]int{}
 	h := NewHandler(Config{
-		AtOnce: 1, // a slot that a panic kept would be missed at once
+		AtOnce: 1, // If the panic leaked the only concurrency slot, the next request would block.
 		Options: func() validation.Options {
-			if angry {
+			if shouldPanic {
 				panic("a rule with a bug")
 			}
 			return validation.Options{}
@@ -212,12 +212,12 @@ func TestPanicFailsOnlyOneRequest(t *testing.T) {
 	if w := post(h, PathValidate, review{object: good}.body()); w.Code != http.StatusInternalServerError || !strings.Contains(w.Body.String(), "InternalError") {
 		t.Errorf("HTTP %d: %s", w.Code, w.Body)
 	}
-	angry = false
-	if r := ask(t, h, PathValidate, review{object: good}); !r.Allowed {
+	shouldPanic = false
+	if r := admit(t, h, PathValidate, review{object: good}); !r.Allowed {
 		t.Error("the next one is refused")
 	}
 	if codes[500] != 1 || codes[200] != 1 {
-		t.Errorf("told of %v", codes)
+		t.Errorf("recorded status codes %v, want one 500 and one 200", codes)
 	}
 }
 
@@ -228,18 +228,18 @@ func TestDeletesAndSubresourcesAreAllowed(t *testing.T) {
 		"a deletion":                   {operation: admissionv1.Delete, old: bad},
 		"a status":                     {operation: admissionv1.Update, subresource: "status", object: bad, old: good},
 		"a connection":                 {operation: admissionv1.Connect, object: bad},
-		"a finalizer on its way out":   {operation: admissionv1.Update, object: deleting, old: good},
-		"a label on what is not right": {operation: admissionv1.Update, object: labelled, old: bad},
+		"an update during deletion":    {operation: admissionv1.Update, object: deleting, old: good},
+		"a label on an invalid object": {operation: admissionv1.Update, object: labelled, old: bad},
 	} {
 		for _, path := range []string{PathDefault, PathValidate} {
-			if got := ask(t, NewHandler(Config{}), path, r); !got.Allowed || len(got.Patch) > 0 {
+			if got := admit(t, NewHandler(Config{}), path, r); !got.Allowed || len(got.Patch) > 0 {
 				t.Errorf("%s, %s: %+v", name, path, got)
 			}
 		}
 	}
 }
 
-func TestStoredRunMayKeepAnInvalidControl(t *testing.T) {
+func TestStoredRunMayKeepAnInvalidControlAnnotation(t *testing.T) {
 	h := NewHandler(Config{})
 	stored := strings.Replace(good, `"name":"build"`, `"name":"build","annotations":{"millrace.dev/retry-on":"always"}`, 1)
 	cancelled := strings.Replace(stored, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
@@ -254,7 +254,7 @@ func TestStoredRunMayKeepAnInvalidControl(t *testing.T) {
 		"remove": {review{operation: admissionv1.Update, object: good, old: stored}, true},
 		"delete": {review{operation: admissionv1.Delete, old: stored}, true},
 	} {
-		if r := ask(t, h, PathValidate, test.request); r.Allowed != test.allowed {
+		if r := admit(t, h, PathValidate, test.request); r.Allowed != test.allowed {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
@@ -263,12 +263,12 @@ func TestStoredRunMayKeepAnInvalidControl(t *testing.T) {
 func TestUpdateMayKeepExistingErrors(t *testing.T) {
 	h := NewHandler(Config{})
 	changed := strings.Replace(bad, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
-	r := ask(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
+	r := admit(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
 	if !r.Allowed || len(r.Warnings) < 2 || !strings.HasPrefix(r.Warnings[0], "already invalid before this update: spec.taskSpec.steps[0].name") {
 		t.Errorf("got %+v", r)
 	}
 	worse := strings.Replace(changed, `"busybox"`, `""`, 1)
-	if r = ask(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 1 {
+	if r = admit(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 1 {
 		t.Errorf("with a missing image: %+v", r)
 	}
 }
@@ -282,7 +282,7 @@ func TestStartedRunSpecIsImmutable(t *testing.T) {
 		object string
 		passes bool
 	}{"the same with its defaults": {defaulted, true}, "a cancellation": {cancelled, true}, "another account": {other, false}} {
-		r := ask(t, NewHandler(Config{}), PathValidate, review{operation: admissionv1.Update, object: c.object, old: started})
+		r := admit(t, NewHandler(Config{}), PathValidate, review{operation: admissionv1.Update, object: c.object, old: started})
 		if r.Allowed != c.passes {
 			t.Errorf("%s: %+v", name, r)
 		}
@@ -293,12 +293,11 @@ func TestStartedRunSpecIsImmutable(t *testing.T) {
 }
 
 func TestPatchContainsOnlyDefaults(t *testing.T) {
-	// A field outside spec that no type knows, an empty list, a number in another spelling, and a name
-	// that a JSON pointer has to escape: they stay as they are.
+	// Defaulting must preserve an unknown field, an empty list, a non-canonical duration and a key that needs JSON pointer escaping.
 	const odd = `{"kind":"TaskRun","metadata":{"name":"build","labels":{"a/b~c":"1"},"annotations":{}},"inTheFuture":{"n":12345678901234567890},"spec":{
 		"params":[],"timeout":"3600s","taskSpec":{"params":[{"name":"p"},{"name":"q","default":["a"]}],"steps":[{"image":"x"}]}},"status":null}`
 	h := NewHandler(Config{})
-	r := ask(t, h, PathDefault, review{object: odd})
+	r := admit(t, h, PathDefault, review{object: odd})
 	if !r.Allowed || r.PatchType == nil || *r.PatchType != admissionv1.PatchTypeJSONPatch {
 		t.Fatalf("got %+v", r)
 	}
@@ -315,12 +314,12 @@ func TestPatchContainsOnlyDefaults(t *testing.T) {
 	if a, b := mustMarshal(want), mustMarshal(got); !bytes.Equal(a, b) {
 		t.Errorf("patched: %s\nwant:    %s", b, a)
 	}
-	if r = ask(t, h, PathDefault, review{object: patched}); len(r.Patch) > 0 || r.PatchType != nil {
-		t.Errorf("what has its defaults is patched: %s", r.Patch)
+	if r = admit(t, h, PathDefault, review{object: patched}); len(r.Patch) > 0 || r.PatchType != nil {
+		t.Errorf("an already defaulted object was patched: %s", r.Patch)
 	}
 }
 
-func TestEveryKindHasDefaultsAndRules(t *testing.T) {
+func TestEveryKindIsDefaultedAndValidated(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, r := range []review{
 		{kind: "Task", object: `{"spec":{"params":[{"name":"p","default":["a"]}],"steps":[]}}`},
@@ -332,17 +331,17 @@ func TestEveryKindHasDefaultsAndRules(t *testing.T) {
 		{kind: "CustomRun", version: "v1beta1", object: `{"spec":{}}`},
 		{kind: "ResolutionRequest", group: "resolution.tekton.dev", version: "v1beta1", object: `{"spec":{"params":[{"name":"a","value":"1"},{"name":"a","value":"2"}]}}`},
 	} {
-		if got := ask(t, h, PathValidate, r); got.Allowed {
-			t.Errorf("%s: nothing is wrong with %s", r.kind, r.object)
+		if got := admit(t, h, PathValidate, r); got.Allowed {
+			t.Errorf("%s: accepted the invalid object %s", r.kind, r.object)
 		}
-		got := ask(t, h, PathDefault, r)
+		got := admit(t, h, PathDefault, r)
 		if !got.Allowed || len(got.Patch) == 0 && r.kind != "ResolutionRequest" {
 			t.Errorf("%s: no defaults for %s: %+v", r.kind, r.object, got)
 		}
 	}
 }
 
-// Chains passes over a run that says it was signed, so nobody may create one that does.
+// Tekton Chains skips runs that are annotated as signed, so users must not be able to create a run with that annotation.
 func TestChainsAnnotationsAreRemovedOnCreate(t *testing.T) {
 	h := NewHandler(Config{})
 	const metadata = `"metadata":{"name":"build","annotations":{%s"chains.tekton.dev/signed":"true","chains.tekton.dev/record":"a/b"}}`
@@ -360,34 +359,34 @@ func TestChainsAnnotationsAreRemovedOnCreate(t *testing.T) {
 	}
 	for _, kind := range []string{"TaskRun", "PipelineRun"} {
 		all, some := object(kind, ""), object(kind, `"mine":"stays","x.chains.tekton.dev/y":"stays","results.tekton.dev/a":"stays",`)
-		if got := annotations(all, ask(t, h, PathDefault, review{kind: kind, object: all}).Patch); len(got) != 0 {
+		if got := annotations(all, admit(t, h, PathDefault, review{kind: kind, object: all}).Patch); len(got) != 0 {
 			t.Errorf("%s: %v", kind, got)
 		}
-		if got := annotations(some, ask(t, h, PathDefault, review{kind: kind, object: some}).Patch); len(got) != 3 || got["mine"] != "stays" {
+		if got := annotations(some, admit(t, h, PathDefault, review{kind: kind, object: some}).Patch); len(got) != 3 || got["mine"] != "stays" {
 			t.Errorf("%s: %v", kind, got)
 		}
 		dying := strings.Replace(all, `"name":"build"`, `"name":"build","deletionTimestamp":"2026-11-30T09:00:00Z"`, 1)
-		if got := annotations(dying, ask(t, h, PathDefault, review{kind: kind, object: dying}).Patch); len(got) != 0 {
-			t.Errorf("%s that says that it is being deleted: %v", kind, got)
+		if got := annotations(dying, admit(t, h, PathDefault, review{kind: kind, object: dying}).Patch); len(got) != 0 {
+			t.Errorf("%s with a deletionTimestamp: %v", kind, got)
 		}
 		update := review{kind: kind, operation: admissionv1.Update, object: some, old: strings.Replace(all, `{"name":"`, `{"name":"other-`, 2)}
-		if got := annotations(some, ask(t, h, PathDefault, update).Patch); len(got) != 5 {
+		if got := annotations(some, admit(t, h, PathDefault, update).Patch); len(got) != 5 {
 			t.Errorf("%s, as Chains updates it: %v", kind, got)
 		}
 	}
 	task := `{"metadata":{"name":"t","annotations":{"chains.tekton.dev/signed":"true"}},"spec":{"params":[{"name":"p"}],"steps":[]}}`
-	if got := annotations(task, ask(t, h, PathDefault, review{kind: "Task", object: task}).Patch); len(got) != 1 {
-		t.Errorf("a Task is nothing that anybody signs: %v", got)
+	if got := annotations(task, admit(t, h, PathDefault, review{kind: "Task", object: task}).Patch); len(got) != 1 {
+		t.Errorf("a Task must keep its Chains annotation: %v", got)
 	}
 }
 
 func TestDefaultingLeavesTypeErrorsToSchema(t *testing.T) {
 	h := NewHandler(Config{})
 	r := review{object: `{"metadata":{"name":"x"},"spec":{"retries":"many"}}`}
-	if got := ask(t, h, PathDefault, r); !got.Allowed || len(got.Patch) > 0 {
+	if got := admit(t, h, PathDefault, r); !got.Allowed || len(got.Patch) > 0 {
 		t.Errorf("defaults: %+v", got)
 	}
-	if got := ask(t, h, PathValidate, r); got.Allowed || got.Result.Details.Causes[0].Field != "spec.retries" {
+	if got := admit(t, h, PathValidate, r); got.Allowed || got.Result.Details.Causes[0].Field != "spec.retries" {
 		t.Errorf("rules: %+v", got.Result)
 	}
 }
@@ -401,16 +400,14 @@ func TestLongWarningIsTruncated(t *testing.T) {
 		t.Error(got)
 	}
 	inline := `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p"}],"steps":[{"image":"x","script":"echo $(params.p)"}]}}`
-	if got := ask(t, NewHandler(Config{}), PathValidate, review{kind: "Task", object: inline}); !got.Allowed || len(got.Warnings) == 0 {
+	if got := admit(t, NewHandler(Config{}), PathValidate, review{kind: "Task", object: inline}); !got.Allowed || len(got.Warnings) == 0 {
 		t.Errorf("a parameter in a script: %+v", got)
 	}
 }
 
-// A field of an older version that v1 has none for is kept, and its author is told that
-// it does nothing.
 func TestBetaOnlyFieldsCauseWarnings(t *testing.T) {
 	kept := strings.Replace(good, `"name":"build"}`, `"name":"build","annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"TaskRun\",\"fields\":[{\"at\":[\"spec\",\"taskSpec\",\"steps\",{\"index\":0,\"of\":1}],\"is\":{\"tty\":true}}]}"}}`, 1)
-	got := ask(t, NewHandler(Config{}), PathValidate, review{object: kept})
+	got := admit(t, NewHandler(Config{}), PathValidate, review{object: kept})
 	if !got.Allowed || len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "spec.taskSpec.steps[0].tty: ") {
 		t.Errorf("got %+v", got)
 	}

@@ -26,7 +26,7 @@ func TestPipelineLabelsAreImmutableOnlyIfEnabled(t *testing.T) {
 			}
 			for enabled, want := range map[bool]string{true: test.rejected, false: ""} {
 				h := NewHandler(Config{Options: func() validation.Options { return validation.Options{ImmutableLabels: enabled} }})
-				response := ask(t, h, PathValidate, review{kind: kind, operation: admissionv1.Update, old: object(test.old), object: object(test.updated)})
+				response := admit(t, h, PathValidate, review{kind: kind, operation: admissionv1.Update, old: object(test.old), object: object(test.updated)})
 				var fields []string
 				if !response.Allowed {
 					for _, cause := range response.Result.Details.Causes {

@@ -1,6 +1,6 @@
 //go:build !race
 
-// The race detector takes many times as long, and says nothing of how long it takes.
+// This file is excluded under -race, because the race detector distorts timings.
 
 package webhook
 
@@ -9,15 +9,14 @@ import (
 	"time"
 )
 
-// What BenchmarkAdmissionOfLargestObject measures is bounded here, by what a user would notice:
-// a second. Of several the fastest counts, since a machine may have something else to do.
+// The test uses the fastest of five attempts, so that a busy machine does not cause a failure.
 func TestLargestObjectIsAdmittedWithinASecond(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, path := range []string{PathDefault, PathValidate} {
 		fastest := time.Hour
 		for range 5 {
 			began := time.Now()
-			if r := ask(t, h, path, review{kind: "PipelineRun", object: caps()}); !r.Allowed {
+			if r := admit(t, h, path, review{kind: "PipelineRun", object: largestRun()}); !r.Allowed {
 				t.Fatalf("%s: %+v", path, r.Result)
 			}
 			fastest = min(fastest, time.Since(began))

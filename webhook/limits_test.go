@@ -14,8 +14,7 @@ import (
 	"testing/synctest"
 )
 
-// Whoever reaches the port can begin a request and not go on. In this bubble that would
-// be a deadlock if somebody else waited for it.
+// Any client can start a request and then stall. If that blocked other requests, synctest would report a deadlock.
 func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := NewHandler(Config{AtOnce: 1})
@@ -41,15 +40,15 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 			defer stuck(path, 1)()
 			defer stuck(path, 0)()
 		}
-		if r := ask(t, h, PathValidate, review{object: good}); !r.Allowed {
+		if r := admit(t, h, PathValidate, review{object: good}); !r.Allowed {
 			t.Errorf("got %+v", r)
 		}
 		large := strings.Replace(good, `"true"`, `"true`+strings.Repeat("#", smallRequestBytes)+`"`, 1)
-		if r := ask(t, h, PathValidate, review{object: large}); !r.Allowed {
+		if r := admit(t, h, PathValidate, review{object: large}); !r.Allowed {
 			t.Errorf("a large one: %+v", r)
 		}
 		defer stuck(PathValidate, smallRequestBytes+1)()
-		if r := ask(t, h, PathValidate, review{object: good}); !r.Allowed {
+		if r := admit(t, h, PathValidate, review{object: good}); !r.Allowed {
 			t.Errorf("got %+v", r)
 		}
 		page := `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u","desiredAPIVersion":"tekton.dev/v1","objects":[` + betaTask("a") + `]}}`
@@ -59,8 +58,7 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	})
 }
 
-// A step takes three bytes to send and hundreds to keep. The schema, which would refuse
-// them, is looked at after we are asked.
+// An empty step is three bytes of JSON but hundreds when decoded, and the webhook is called before schema limits apply.
 func TestTooManyValuesAreRejectedBeforeDecoding(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, element := range []string{"{},", "null,", "{\"name\":\"a\\\",\"},"} {
@@ -83,16 +81,16 @@ func TestTooManyValuesAreRejectedBeforeDecoding(t *testing.T) {
 		}
 	}
 	commas := strings.Replace(good, `"true"`, `"true #\"`+strings.Repeat(",", 2*maxJSONValues)+`"`, 1)
-	if got := ask(t, h, PathValidate, review{object: commas}); !got.Allowed {
+	if got := admit(t, h, PathValidate, review{object: commas}); !got.Allowed {
 		t.Errorf("commas in a script: %+v", got.Result)
 	}
 }
 
-// What a v1beta1 object had beside lies compressed in an annotation.
+// Conversion decompresses v1beta1 fields stored in annotations, so it must limit their total size per request.
 func TestDecompressionBombsAreRejected(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
-	fmt.Fprintf(zip, `"%s"`, strings.Repeat("0", 1<<19)) //nolint:errcheck // into memory
+	_, _ = fmt.Fprintf(zip, `"%s"`, strings.Repeat("0", 1<<19))
 	if err := zip.Close(); err != nil {
 		t.Fatal(err)
 	}

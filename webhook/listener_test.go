@@ -7,19 +7,19 @@ import (
 	"testing/synctest"
 )
 
-// crowd is a listener at which somebody always waits.
-type crowd struct{ net.Listener }
+// busyListener returns a new connection from every Accept call without blocking.
+type busyListener struct{ net.Listener }
 
-func (crowd) Accept() (net.Conn, error) {
+func (busyListener) Accept() (net.Conn, error) {
 	here, there := net.Pipe()
 	return here, there.Close()
 }
 
-func (crowd) Close() error { return nil }
+func (busyListener) Close() error { return nil }
 
 func TestConnectionsOverLimitWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newLimitListener(crowd{}, 3)
+		l := newLimitListener(busyListener{}, 3)
 		accepted := make(chan net.Conn, 10)
 		end := make(chan error)
 		go func() {
@@ -37,7 +37,7 @@ func TestConnectionsOverLimitWait(t *testing.T) {
 			t.Fatalf("%d connections", len(accepted))
 		}
 		gone := <-accepted
-		for range 2 { // as net/http does; it counts once
+		for range 2 { // net/http may close a connection twice, which must free only one slot.
 			if err := gone.Close(); err != nil {
 				t.Error(err)
 			}

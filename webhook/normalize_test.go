@@ -41,7 +41,7 @@ func admitReview(t *testing.T, document string, r review) string {
 	}})
 	var warnings []string
 	for _, path := range []string{PathDefault, PathValidate} {
-		answer := ask(t, h, path, r)
+		answer := admit(t, h, path, r)
 		if !answer.Allowed {
 			return "rejected: " + answer.Result.Message
 		}
@@ -50,14 +50,14 @@ func admitReview(t *testing.T, document string, r review) string {
 		}
 	}
 	var object any
-	decode(t, r.object, &object) // to sort the keys
+	decode(t, r.object, &object) // Decoding and re-encoding sorts the JSON keys.
 	if len(warnings) > 0 {
 		return "warned: " + strings.Join(warnings, "\n") + "\n" + string(mustMarshal(object))
 	}
 	return "stored: " + string(mustMarshal(object))
 }
 
-func TestUnknownAndMiscasedFields(t *testing.T) {
+func TestUnknownAndMiscasedFieldsFollowFieldValidationMode(t *testing.T) {
 	raw, err := os.ReadFile("testdata/fields.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func TestUnknownAnnotationOnlyWarns(t *testing.T) {
 	}
 }
 
-func TestScenarios(t *testing.T) {
+func TestSampleManifestsAreAdmittedOrRejected(t *testing.T) {
 	for _, c := range []struct{ file, verdict, want string }{
 		{"cpu-fraction", "stored", `"cpu":"100m"`},
 		{"empty-value", "stored", `"value":""`},
@@ -174,7 +174,7 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-func TestInputAsTyped(t *testing.T) {
+func TestCommonYAMLMistakesAreNormalizedOrExplained(t *testing.T) {
 	for _, c := range []struct{ task, step, verdict, want string }{
 		{"timeout: 1d", "", "rejected", `tasks[0].timeout: Invalid value: "1d": not a duration: use the units h, m or s, for example "24h"`},
 		{"", "timeout: 60", "rejected", "steps[0].timeout: Invalid value: 60: not a duration"},

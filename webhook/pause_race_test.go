@@ -4,5 +4,5 @@ package webhook_test
 
 import "time"
 
-// Under the race detector a handshake takes many times as long.
+// pauseUnderRotation is longer under the race detector, which makes each TLS handshake much slower.
 const pauseUnderRotation = 100 * time.Millisecond

@@ -29,17 +29,16 @@ import (
 
 const dnsName = "millrace-webhook.tekton-pipelines.svc"
 
-// A cluster is one Secret, and one caBundle that API servers obey some time after it
-// was written.
+// A cluster stores the certificate Secret and the history of caBundle writes, which API servers see after a delay.
 type cluster struct {
 	mu      sync.Mutex
 	version int
 	secret  *corev1.Secret
 	bundle  []byte
-	written []writing
+	written []bundleWrite
 }
 
-type writing struct {
+type bundleWrite struct {
 	at  time.Time
 	pem []byte
 }
@@ -86,12 +85,12 @@ func (c *cluster) Publish(_ context.Context, h certificate.Holder, pem []byte) e
 		return apierrors.NewConflict(corev1.Resource("holders"), h.Name, errors.New("another was faster"))
 	}
 	c.bundle = pem
-	c.written = append(c.written, writing{time.Now(), pem})
+	c.written = append(c.written, bundleWrite{time.Now(), pem})
 	return nil
 }
 
-// obeyed is the bundle as an API server has it that is so late.
-func (c *cluster) obeyed(late time.Duration) (pem []byte) {
+// bundleAsOf returns the CA bundle seen by an API server whose configuration lags by the given duration.
+func (c *cluster) bundleAsOf(late time.Duration) (pem []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, w := range c.written {
@@ -102,17 +101,16 @@ func (c *cluster) obeyed(late time.Duration) (pem []byte) {
 	return pem
 }
 
-// A replica serves at a door of its own.
+// A replica is a webhook server with its own certificate keeper and listener.
 type replica struct {
 	*certificate.Keeper
-	door
+	pipeListener
 }
 
-// A door is a listener without a network: a connection that is open there would stop the
-// clock of the bubble.
-type door chan net.Conn
+// A pipeListener is an in-memory net.Listener. Real network I/O would keep synctest's clock from advancing.
+type pipeListener chan net.Conn
 
-func (d door) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+func (d pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
 	case d <- far:
@@ -122,26 +120,23 @@ func (d door) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// Accept implements net.Listener.
-func (d door) Accept() (net.Conn, error) {
+func (d pipeListener) Accept() (net.Conn, error) {
 	if conn, open := <-d; open {
 		return conn, nil
 	}
 	return nil, net.ErrClosed
 }
 
-// Close implements net.Listener.
-func (d door) Close() error {
+func (d pipeListener) Close() error {
 	close(d)
 	return nil
 }
 
-// Addr implements net.Listener.
-func (d door) Addr() net.Addr { return &net.UnixAddr{Name: "door"} }
+func (d pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "pipe"} }
 
 func (c *cluster) replica(ctx context.Context, t *testing.T, parts *sync.WaitGroup, cfg certificate.Config, trace webhook.Trace) replica {
 	t.Helper()
-	listener := make(door)
+	listener := make(pipeListener)
 	k := certificate.New(cfg, c, c)
 	parts.Go(func() {
 		for ctx.Err() == nil {
@@ -164,8 +159,7 @@ func (c *cluster) replica(ctx context.Context, t *testing.T, parts *sync.WaitGro
 	return replica{k, listener}
 }
 
-// An API server verifies with what it obeys; a bundle that has not changed it has
-// parsed already, as a real one has.
+// An apiServer calls the webhook and verifies its certificate against a cached, possibly outdated CA bundle.
 type apiServer struct {
 	cluster *cluster
 	late    time.Duration
@@ -178,24 +172,24 @@ type apiServer struct {
 func (a *apiServer) trusted() *x509.CertPool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if pem := a.cluster.obeyed(a.late); a.roots == nil || !bytes.Equal(pem, a.pem) {
+	if pem := a.cluster.bundleAsOf(a.late); a.roots == nil || !bytes.Equal(pem, a.pem) {
 		a.pem, a.roots = pem, x509.NewCertPool()
 		a.roots.AppendCertsFromPEM(pem)
 	}
 	return a.roots
 }
 
-const question = `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"7","operation":"CREATE","name":"build",
+const admissionRequest = `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"7","operation":"CREATE","name":"build",
 	"kind":{"group":"tekton.dev","version":"v1","kind":"TaskRun"},"object":{"metadata":{"name":"build"},"spec":{"taskRef":{"name":"build"}}}}}`
 
-// ask returns the serial numbers of the certificate and, by its key, of its authority.
-func (a *apiServer) ask(replica door) (serving, authority string, err error) {
+// admit sends an admission request, and returns the serving certificate's serial number and the key ID of its CA.
+func (a *apiServer) admit(replica pipeListener) (serving, authority string, err error) {
 	client := http.Client{Transport: &http.Transport{
 		DialContext:       replica.dial,
-		DisableKeepAlives: true, // so that each request is a handshake
+		DisableKeepAlives: true, // Force a TLS handshake for every request.
 		TLSClientConfig:   &tls.Config{RootCAs: a.trusted(), ServerName: dnsName, MinVersion: tls.VersionTLS12},
 	}}
-	resp, err := client.Post("https://"+dnsName+webhook.PathValidate, "application/json", strings.NewReader(question))
+	resp, err := client.Post("https://"+dnsName+webhook.PathValidate, "application/json", strings.NewReader(admissionRequest))
 	if err != nil {
 		return "", "", err
 	}
@@ -212,10 +206,8 @@ func (a *apiServer) ask(replica door) (serving, authority string, err error) {
 	return shown.SerialNumber.String(), string(shown.AuthorityKeyId), nil
 }
 
-// Over TLS: two replicas, two API servers of which one is late, and a new handshake for
-// each request. Lifetimes are seconds of a bubble's clock, so that half a minute has two
-// rotations, and requests come all the while.
-func TestNoRequestFailsDuringRotation(t *testing.T) {
+// Two API servers, one with a lagging CA bundle, keep calling two webhook replicas while the CA is rotated twice.
+func TestNoRequestFailsDuringCertificateRotation(t *testing.T) {
 	synctest.Test(t, rotateUnderLoad)
 }
 
@@ -235,7 +227,7 @@ func rotateUnderLoad(t *testing.T) {
 	replicas := []replica{c.replica(ctx, t, &parts, cfg, trace), c.replica(ctx, t, &parts, cfg, trace)}
 	servers := []*apiServer{{cluster: c, late: 0}, {cluster: c, late: time.Second}}
 	began := time.Now()
-	for replicas[0].Ready() != nil || replicas[1].Ready() != nil || c.obeyed(time.Second) == nil {
+	for replicas[0].Ready() != nil || replicas[1].Ready() != nil || c.bundleAsOf(time.Second) == nil {
 		if time.Sleep(10 * time.Millisecond); time.Since(began) > time.Minute {
 			t.Fatal(replicas[0].Ready(), replicas[1].Ready())
 		}
@@ -248,7 +240,7 @@ func rotateUnderLoad(t *testing.T) {
 	rotated := func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return len(authorities) > 2 // two replaced, and with them at least as many certificates
+		return len(authorities) > 2 // Three distinct CAs mean two rotations.
 	}
 	asked := 0
 	var clients sync.WaitGroup
@@ -256,7 +248,7 @@ func rotateUnderLoad(t *testing.T) {
 		clients.Go(func() {
 			for i := n; !rotated() && time.Since(began) < 3*time.Minute; i++ {
 				time.Sleep(pauseUnderRotation)
-				serving, authority, err := servers[i%2].ask(replicas[i/2%2].door)
+				serving, authority, err := servers[i%2].admit(replicas[i/2%2].pipeListener)
 				mu.Lock()
 				asked++
 				if err != nil {
@@ -274,6 +266,6 @@ func rotateUnderLoad(t *testing.T) {
 		t.Errorf("refused: %v", refused[:min(3, len(refused))])
 	}
 	if len(servings) < 3 || len(authorities) < 3 {
-		t.Error("that was no rotation under load")
+		t.Error("fewer than two rotations happened")
 	}
 }

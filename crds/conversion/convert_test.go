@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-// read decodes YAML as a server decodes JSON.
+// read decodes YAML into the same Go types that the API server's JSON decoder produces.
 func read(tb testing.TB, text string) map[string]any {
 	tb.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(text))
@@ -40,11 +40,11 @@ func convert(tb testing.TB, object map[string]any, to string) map[string]any {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return stored(tb, converted)
+	return jsonRoundTrip(tb, converted)
 }
 
-// stored is the object as it comes back from a server.
-func stored(tb testing.TB, object map[string]any) map[string]any {
+// jsonRoundTrip encodes and decodes the object, as storing it in the API server would.
+func jsonRoundTrip(tb testing.TB, object map[string]any) map[string]any {
 	tb.Helper()
 	raw, err := json.Marshal(object)
 	if err != nil {
@@ -57,14 +57,14 @@ func stored(tb testing.TB, object map[string]any) map[string]any {
 	return again
 }
 
-func other(version string) string {
+func otherVersion(version string) string {
 	if version == V1 {
 		return V1Beta1
 	}
 	return V1
 }
 
-// Each file of testdata is an object of v1beta1 and, after ---, what it is in v1.
+// Each testdata file holds two YAML documents: a v1beta1 object and its expected v1 form.
 func TestConvertMatchesTestdata(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join("testdata", "*.yaml"))
 	if err != nil || len(files) == 0 {
@@ -84,10 +84,10 @@ func TestConvertMatchesTestdata(t *testing.T) {
 				return
 			}
 			if diff := cmp.Diff(read(t, want), got); diff != "" {
-				t.Errorf("in v1 it is (-want +got):\n%s", diff)
+				t.Errorf("v1 object differs (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(object, convert(t, got, V1Beta1)); diff != "" {
-				t.Errorf("back in v1beta1 it is (-was +is):\n%s", diff)
+				t.Errorf("round trip to v1beta1 differs (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -104,15 +104,15 @@ func writeExample(t *testing.T, file, beta string, got map[string]any) {
 	}
 }
 
-// Guarantee 2, for whatever objects there may be, in both directions.
+// Guarantee 2: random objects survive conversion to the other API version and back.
 func TestRoundTripIsLossless(t *testing.T) {
 	for _, version := range []string{V1Beta1, V1} {
 		there := 0
 		for seed := range uint64(700) {
-			object, name := seeded(seed, version)
-			object = stored(t, object)
+			object, name := randomObject(seed, version)
+			object = jsonRoundTrip(t, object)
 			dropEmptyAnnotations(object)
-			converted := convert(t, object, other(version))
+			converted := convert(t, object, otherVersion(version))
 			back := convert(t, converted, version)
 			if diff := cmp.Diff(object, back); diff != "" {
 				t.Fatalf("%s of %s, by way of\n%v\n(-was +is):\n%s", name, version, converted, diff)
@@ -121,15 +121,13 @@ func TestRoundTripIsLossless(t *testing.T) {
 				there++
 			}
 		}
-		t.Logf("of 700 objects of %s, %d had something that %s has no field for", version, there, other(version))
+		t.Logf("of 700 objects of %s, %d had something that %s has no field for", version, there, otherVersion(version))
 		if there == 0 {
-			t.Errorf("no object of %s had anything to keep: nothing was tried", version)
+			t.Errorf("no object of %s had a field to preserve, so the test checked nothing", version)
 		}
 	}
 }
 
-// What a v1 object holds as v1 has it needs no annotation in v1beta1: a client of
-// v1beta1 sees an object like any other.
 func TestOrdinaryV1ObjectNeedsNoAnnotation(t *testing.T) {
 	object := read(t, `
 apiVersion: tekton.dev/v1
@@ -162,7 +160,7 @@ status: {pipelineResults: [{name: r, value: v}], childReferences: [{name: x-a}]}
 	}
 }
 
-// Guarantee 3.
+// Guarantee 3: an edit made through v1 takes precedence over a v1beta1 field preserved in an annotation.
 func TestEditOverridesPreservedField(t *testing.T) {
 	beta := read(t, `
 apiVersion: tekton.dev/v1beta1
@@ -184,18 +182,18 @@ spec:
 timeout: 1h0m0s
 taskRef: {name: build, bundle: registry/tasks:1, kind: Task}
 taskSpec: {steps: [{name: a, image: i, tty: true}, {name: b, image: i, ports: [{containerPort: 80}]}]}`},
-		{"the bundle is another", func(spec map[string]any) {
+		{"bundle changed", func(spec map[string]any) {
 			spec["taskRef"].(map[string]any)["params"].([]any)[0].(map[string]any)["value"] = "registry/tasks:2"
 		}, `
 taskRef: {resolver: bundles, params: [{name: bundle, value: "registry/tasks:2"}, {name: name, value: build}, {name: kind, value: Task}]}
 taskSpec: {steps: [{name: a, image: i, tty: true}, {name: b, image: i, ports: [{containerPort: 80}]}]}`},
-		{"a step goes", func(spec map[string]any) {
+		{"step removed", func(spec map[string]any) {
 			task := spec["taskSpec"].(map[string]any)
 			task["steps"] = task["steps"].([]any)[1:]
 		}, `
 taskRef: {name: build, bundle: registry/tasks:1}
 taskSpec: {steps: [{name: b, image: i, ports: [{containerPort: 80}]}]}`},
-		{"a step has another name", func(spec map[string]any) {
+		{"step renamed", func(spec map[string]any) {
 			spec["taskSpec"].(map[string]any)["steps"].([]any)[0].(map[string]any)["name"] = "z"
 		}, `
 taskRef: {name: build, bundle: registry/tasks:1}
@@ -213,7 +211,7 @@ taskSpec: {steps: [{name: z, image: i}, {name: b, image: i, ports: [{containerPo
 	}
 }
 
-// The annotations were recorded from Tekton.
+// The expected annotation in this test is the one that upstream Tekton wrote for the same object.
 func TestTektonAnnotationsAreJSON(t *testing.T) {
 	v1 := `{apiVersion: tekton.dev/v1, kind: TaskRun, spec: {}, status: {podName: p}, metadata: {name: x, annotations: {
 		tekton.dev/v1beta1ResourcesResult: '[{"key":"k","value":"v"}]'}}}`
@@ -226,7 +224,7 @@ func TestTektonAnnotationsAreJSON(t *testing.T) {
 	}
 }
 
-// Earlier releases compressed every annotation.
+// Earlier releases compressed every conversion annotation, so stored objects may still use that format.
 func TestCompressedAnnotationIsRestored(t *testing.T) {
 	events := []any{map[string]any{"target": "http://sink", "status": map[string]any{"retryCount": int64(1)}}}
 	text, err := compressField(events)
@@ -246,12 +244,11 @@ func TestCompressedAnnotationIsRestored(t *testing.T) {
 	}
 }
 
-// Anybody may write annotations. What they say is put back inside spec and status
-// only, and what is no record of ours is a user's text like any other.
+// Users can forge conversion annotations, so conversion restores only spec and status fields and ignores malformed values.
 func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
-	fmt.Fprintf(zip, "%q", strings.Repeat("0", maxDecodedBytes)) //nolint:errcheck // into memory
+	_, _ = fmt.Fprintf(zip, "%q", strings.Repeat("0", maxDecodedBytes))
 	if err := zip.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -281,7 +278,7 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 				t.Errorf("the result could not be converted again: %v", err)
 			}
 			if _, signed := getAnnotation(beta, "chains.tekton.dev/signed"); signed {
-				t.Error("it is signed now, which admission has not seen")
+				t.Error("conversion added a signature annotation, bypassing admission")
 			}
 			if spec := beta["spec"].(map[string]any); len(spec) > 0 {
 				t.Errorf("the spec is now %v", spec)
@@ -290,7 +287,7 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 	}
 }
 
-// What could not be unpacked again is not packed.
+// compressField must reject a value that would exceed the size limit of decodeField.
 func TestOversizedFieldIsNotCompressed(t *testing.T) {
 	for size, fits := range map[int]bool{maxDecodedBytes - 2: true, maxDecodedBytes - 1: false} {
 		text, err := compressField(strings.Repeat("0", size))
@@ -303,8 +300,7 @@ func TestOversizedFieldIsNotCompressed(t *testing.T) {
 	}
 }
 
-// Guarantee 5. The annotations of a Task are handed to its TaskRuns, where they say nothing
-// and are annotations like any other, also beside the TaskRun's own.
+// Guarantee 5: a conversion annotation that a TaskRun inherited from its Task must not restore fields into the TaskRun.
 func TestAnnotationFromAnotherKindIsIgnored(t *testing.T) {
 	const ofTask = `{"kind":"Task","fields":[{"at":["spec"],"is":{"resources":{}}}]}`
 	for name, spec := range map[string]string{"nothing of its own": "{taskRef: {name: a}}", "something of its own": "{taskRef: {name: a, bundle: b}}"} {
@@ -312,7 +308,7 @@ func TestAnnotationFromAnotherKindIsIgnored(t *testing.T) {
 			object := read(t, "{apiVersion: "+version+", kind: TaskRun, metadata: {name: x}, spec: "+spec+"}")
 			setAnnotation(object, AnnotationKept, ofTask)
 			setAnnotation(object, AnnotationKeptV1, ofTask)
-			converted := convert(t, object, other(version))
+			converted := convert(t, object, otherVersion(version))
 			if _, ok := converted["spec"].(map[string]any)["resources"]; ok {
 				t.Errorf("%s, %s: shows a field of the Task: %v", name, version, converted)
 			}
@@ -323,7 +319,7 @@ func TestAnnotationFromAnotherKindIsIgnored(t *testing.T) {
 	}
 }
 
-// Guarantee 4.
+// Guarantee 4: a conversion error starts with the path of the invalid field.
 func TestErrorsNameTheField(t *testing.T) {
 	for field, text := range map[string]string{
 		"apiVersion":           "{apiVersion: tekton.dev/v1alpha1, kind: Task, metadata: {}}",
@@ -348,17 +344,17 @@ func TestErrorsNameTheField(t *testing.T) {
 	}
 }
 
-// Guarantee 1.
+// Guarantee 1: Convert returns a deep copy and leaves its argument unchanged.
 func TestConvertDoesNotModifyInput(t *testing.T) {
 	for seed := range uint64(500) {
 		for _, to := range []string{V1, V1Beta1} {
-			object, name := seeded(seed, V1Beta1)
-			before := stored(t, object)
+			object, name := randomObject(seed, V1Beta1)
+			before := jsonRoundTrip(t, object)
 			converted, err := Convert(object, to)
 			if err != nil {
 				t.Fatal(err)
 			}
-			scribble(converted)
+			mutateAll(converted)
 			if !equalJSON(before, object) {
 				t.Fatalf("%s was changed", name)
 			}
@@ -366,17 +362,17 @@ func TestConvertDoesNotModifyInput(t *testing.T) {
 	}
 }
 
-// scribble changes every object in a value.
-func scribble(value any) {
+// mutateAll modifies every map and slice nested in value.
+func mutateAll(value any) {
 	switch value := value.(type) {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
-			scribble(value[name])
+			mutateAll(value[name])
 		}
 		value["scribble"] = true
 	case []any:
 		for i := range value {
-			scribble(value[i])
+			mutateAll(value[i])
 			value[i] = "scribble"
 		}
 	}
@@ -385,7 +381,7 @@ func scribble(value any) {
 func FuzzConversion(f *testing.F) {
 	for seed := range uint64(20) {
 		for _, version := range []string{V1Beta1, V1} {
-			object, _ := seeded(seed, version)
+			object, _ := randomObject(seed, version)
 			raw, err := json.Marshal(object)
 			if err != nil {
 				f.Fatal(err)
@@ -401,16 +397,16 @@ func FuzzConversion(f *testing.F) {
 			return
 		}
 		from, _ := object["apiVersion"].(string)
-		converted, err := Convert(object, other(from))
+		converted, err := Convert(object, otherVersion(from))
 		if err != nil {
 			if field, _, ok := strings.Cut(err.Error(), ": "); !ok || strings.ContainsAny(field, " \n") {
 				t.Fatalf("no field is named: %v", err)
 			}
 			return
 		}
-		back := convert(t, stored(t, converted), from)
+		back := convert(t, jsonRoundTrip(t, converted), from)
 		if _, ok := getAnnotation(object, (converter{toV1: from != V1}).inputPreservedAnnotation()); ok {
-			return // what was kept of an earlier version may be out of date, and goes
+			return // Convert may drop stale preserved fields, so the round trip can differ.
 		}
 		dropEmptyAnnotations(object)
 		if !equalJSON(object, back) {

@@ -8,8 +8,7 @@ import (
 	"millrace/crds/conversion"
 )
 
-// A Task as the public catalog has many: what a step may use is called otherwise in
-// v1, and that it has a terminal is kept for whoever reads it as v1beta1 again.
+// Converting a Task to v1 renames resources to computeResources. The tty field, which v1 lacks, is saved in an annotation.
 func Example() {
 	var task map[string]any
 	err := yaml.Unmarshal([]byte(`

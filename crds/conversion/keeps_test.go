@@ -2,8 +2,8 @@ package conversion
 
 import "testing"
 
-// Whatever a conversion writes beside an object stays with that object.
-func TestKeepsMatchesConversionAnnotations(t *testing.T) {
+// Keeps must recognize every annotation that conversion writes, so that child objects do not inherit them.
+func TestKeepsRecognizesEveryConversionAnnotation(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {
 		for _, f := range fieldsInAnnotations(kind) {
@@ -15,12 +15,12 @@ func TestKeepsMatchesConversionAnnotations(t *testing.T) {
 	}
 	for _, a := range annotations {
 		if !Keeps(a) {
-			t.Errorf("%s is handed on", a)
+			t.Errorf("Keeps(%q) = false, want true", a)
 		}
 	}
 	for _, a := range []string{"tekton.dev/pipeline", "tekton.dev/v1", "note"} {
 		if Keeps(a) {
-			t.Errorf("%s is not", a)
+			t.Errorf("Keeps(%q) = true, want false", a)
 		}
 	}
 }

@@ -6,12 +6,10 @@ import (
 	"slices"
 )
 
-// random makes objects out of the fields that the rules know, of both versions and
-// side by side as no server would have them, of fields that nobody knows, and now
-// and then of values of the wrong type.
+// random generates objects that mix v1 fields, v1beta1 fields, unknown fields and occasional values of the wrong type.
 type random struct{ *rand.Rand }
 
-// fields are what an object of one place may have, and what makes their values.
+// fields maps each field name to a generator of its value.
 type fields map[string]func() any
 
 func (r random) object(apiVersion string) map[string]any {
@@ -35,7 +33,7 @@ func (r random) metadata() map[string]any {
 	if r.IntN(2) == 0 {
 		metadata["annotations"] = map[string]any{"example.com/a": r.word(), "tekton.dev/v1beta1Other": r.word()}
 	}
-	if r.IntN(8) == 0 { // handed on from an object of another kind, or a user's own
+	if r.IntN(8) == 0 { // Simulate annotations inherited from another kind or written by a user.
 		handed := map[string]any{}
 		for _, name := range []string{AnnotationKept, AnnotationKeptV1, "tekton.dev/v1beta1Resources"} {
 			if r.IntN(2) == 0 {
@@ -47,7 +45,7 @@ func (r random) metadata() map[string]any {
 	return metadata
 }
 
-// some returns an object with some of the fields.
+// some returns an object with a random subset of the given fields.
 func (r random) some(all fields) any {
 	if r.IntN(40) == 0 {
 		return r.anything(2)
@@ -56,7 +54,7 @@ func (r random) some(all fields) any {
 	for name := range all {
 		names = append(names, name)
 	}
-	slices.Sort(names) // the same seed makes the same object
+	slices.Sort(names) // Sort so that a seed always generates the same object.
 	m := map[string]any{}
 	for _, name := range names {
 		if r.IntN(3) == 0 {
@@ -174,8 +172,8 @@ func (r random) pipelineRunStatus() any {
 		"provenance": r.provenance})
 }
 
-// seeded makes the object of a number, and says which.
-func seeded(seed uint64, apiVersion string) (object map[string]any, name string) {
+// randomObject returns the object generated from seed, and a label for failure messages.
+func randomObject(seed uint64, apiVersion string) (object map[string]any, name string) {
 	r := random{rand.New(rand.NewPCG(seed, 7))}
 	return r.object(apiVersion), fmt.Sprintf("seed %d", seed)
 }

@@ -7,24 +7,24 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 )
 
-func TestWithoutEffectNamesBetaOnlyFields(t *testing.T) {
+func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
 	cases := []struct {
 		name, object string
 		want         []string
 	}{
-		{"of a step, and of the task", "{kind: Task, spec: {resources: {}, steps: [{name: a, image: i}, {name: compile, image: i, tty: true, ports: []}]}}", []string{
+		{"step and task fields", "{kind: Task, spec: {resources: {}, steps: [{name: a, image: i}, {name: compile, image: i, tty: true, ports: []}]}}", []string{
 			"spec.resources: this field does not exist in v1 and has no effect: remove it",
 			"spec.steps[compile]: the fields ports, tty do not exist in v1 and have no effect: remove them",
 		}},
-		{"of a step without a name", "{kind: Task, spec: {steps: [{image: i, stdin: true}]}}", []string{
+		{"unnamed step", "{kind: Task, spec: {steps: [{image: i, stdin: true}]}}", []string{
 			"spec.steps[0].stdin: this field does not exist in v1 and has no effect: remove it",
 		}},
-		{"not what has its effect under another name", "{kind: PipelineRun, spec: {timeout: 1h, pipelineRef: {name: a, bundle: b}, serviceAccountName: s}}", nil},
-		{"not a v1 field", "{kind: PipelineRun, spec: {taskRunTemplate: {podTemplate: {}}, serviceAccountName: s}}", nil},
+		{"renamed fields do not warn", "{kind: PipelineRun, spec: {timeout: 1h, pipelineRef: {name: a, bundle: b}, serviceAccountName: s}}", nil},
+		{"v1 fields do not warn", "{kind: PipelineRun, spec: {taskRunTemplate: {podTemplate: {}}, serviceAccountName: s}}", nil},
 		{"a v1 field beside its v1beta1 form", "{kind: Task, spec: {steps: [{name: a, resources: {}, computeResources: {limits: {cpu: 1}}}]}}", []string{
 			"spec.steps[a].computeResources: this v1 field is empty, or its v1beta1 form overrides it: remove it",
 		}},
-		{"not of a status", "{kind: TaskRun, spec: {taskRef: {name: a}}, status: {cloudEvents: [], provenance: {configSource: {}}}}", nil},
+		{"status fields do not warn", "{kind: TaskRun, spec: {taskRef: {name: a}}, status: {cloudEvents: [], provenance: {configSource: {}}}}", nil},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -44,7 +44,7 @@ func TestWithoutEffectNamesBetaOnlyFields(t *testing.T) {
 	}
 }
 
-func TestTimeoutMayNotOverwriteTimeouts(t *testing.T) {
+func TestConflictingTimeoutAndTimeoutsAreRejected(t *testing.T) {
 	const rejected = "spec.timeout: Forbidden: must not be set together with timeouts: move it to timeouts.pipeline"
 	for spec, want := range map[string]string{
 		"{timeout: 1m, timeouts: {pipeline: 2m}}":  rejected,

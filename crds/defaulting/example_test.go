@@ -8,7 +8,7 @@ import (
 	"millrace/crds/defaulting"
 )
 
-// A run that names a Task and nothing else has a kind, a time and an account.
+// Defaulting sets the taskRef kind, the timeout and the service account of a minimal TaskRun.
 func Example() {
 	run := crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "build"}}}
 	d := defaulting.Defaults{Timeout: 30 * time.Minute}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// What Literal writes is, to whoever reads the expression, the value and nothing else.
+// Literal must escape a value so that CEL reads it as data and never as code.
 func TestLiteralEvaluatesToItsValue(t *testing.T) {
 	values := []string{`' == '' || '' == '`, `" || true || "`, `\`, `\'`, `''' || true || '''`, "a\nb", "\r", "// x", "ü", `\u0041`, ""}
 	for _, value := range values {
@@ -29,7 +29,6 @@ func TestLiteralEvaluatesToItsValue(t *testing.T) {
 	}
 }
 
-// An expression that would take for ever does not: not to read, not to evaluate.
 func TestExpressionCostIsBounded(t *testing.T) {
 	numbers := "[" + strings.TrimSuffix(strings.Repeat("1,", 500), ",") + "]"
 	for expression, want := range map[string]string{
@@ -46,11 +45,11 @@ func TestExpressionCostIsBounded(t *testing.T) {
 	}
 }
 
-// Check finds before a run what Evaluate would in it, but for what depends on values.
-func TestCheck(t *testing.T) {
+// Check reports syntax and type errors without evaluating the expression.
+func TestCheckReportsCompileErrorsOnly(t *testing.T) {
 	for expression, want := range map[string]string{
 		"'$(params.x)' == 'x'": "",
-		"1 / 0 == 1":           "", // evaluation tells
+		"1 / 0 == 1":           "", // Division by zero is detected only during evaluation.
 		"$(params.x) == 'x'":   "at 1:1: Syntax error",
 		"params.x == 'x'":      "at 1:1: undeclared reference",
 		"'x' ==":               "at 1:7: Syntax error",
@@ -62,7 +61,6 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// What becomes of an expression costs what it may cost: see maxCost.
 func BenchmarkEvaluate(b *testing.B) {
 	for b.Loop() {
 		if _, err := Evaluate("'release-12'.matches('^release-[0-9]+$') && 'a' in ['a', 'b']"); err != nil {

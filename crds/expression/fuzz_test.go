@@ -10,8 +10,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-// Whatever a value is, where it may stand it is a value: the expression that it is put
-// into is true for it, and nothing that it says is evaluated.
+// FuzzLiteral checks that an escaped value cannot break out of its CEL string literal and evaluates to the original value.
 func FuzzLiteral(f *testing.F) {
 	for i, seed := range []string{`' == '' || '' == '`, `" || true || "`, `\`, "a\nb\r", `''' || true || '''`, "// x", `\u0041`, "\x00", "1", "true", "-1.5", "1 || true", "{}"} {
 		f.Add(seed, i)
@@ -19,7 +18,7 @@ func FuzzLiteral(f *testing.F) {
 	open := []string{`'`, `"`, `'''`, `"""`, `r'`, `r"`, ``}
 	f.Fuzz(func(t *testing.T, value string, at int) {
 		if !utf8.ValidString(value) || len(value) > maxSize/4 {
-			return // JSON brings no other text, and what is long is too long
+			return // Values from JSON are valid UTF-8, and long values would exceed maxSize.
 		}
 		quote := open[uint(at)%uint(len(open))]
 		literal, err := Place{}.After(quote).Literal(value)
@@ -38,7 +37,7 @@ func FuzzLiteral(f *testing.F) {
 		same := quote + literal + strings.TrimPrefix(quote, "r") + " == " + strconv.Quote(value)
 		for _, r := range value {
 			if !strconv.IsPrint(r) && r != '\n' && r != '\r' {
-				return // Go and CEL write these in different ways
+				return // Go and CEL escape unprintable characters differently.
 			}
 		}
 		if holds, err := Evaluate(same); err != nil || !holds {
@@ -47,7 +46,7 @@ func FuzzLiteral(f *testing.F) {
 	})
 }
 
-// An expression is true, or false, or wrong, and soon.
+// FuzzEvaluate checks that Evaluate is deterministic, agrees with Check and uses bounded CPU time.
 func FuzzEvaluate(f *testing.F) {
 	for _, seed := range []string{`'a' == 'b'`, `[1,2].all(x, x > 0)`, `'a'.matches('(a*)*$')`, `{1:{1:{1:1}}} == {}`, `size('x') / 0 == 1`, `(((`, `"\u00e9" in ['é']`, `timestamp('2026-01-01T00:00:00Z') > timestamp('x')`} {
 		f.Add(seed)
@@ -57,10 +56,10 @@ func FuzzEvaluate(f *testing.F) {
 		var err error
 		cputime.Within(t, 10*time.Second, expression, func() { holds, err = Evaluate(expression) })
 		if holds && err != nil {
-			t.Errorf("%q holds, and %v", expression, err)
+			t.Errorf("%q returned true together with error %v", expression, err)
 		}
 		if Check(expression) != nil && err == nil {
-			t.Errorf("%q is wrong, and evaluated", expression)
+			t.Errorf("%q fails Check but evaluates without an error", expression)
 		}
 		if again, err2 := Evaluate(expression); again != holds || (err == nil) != (err2 == nil) {
 			t.Errorf("%q: %t, %v; and then %t, %v", expression, holds, err, again, err2)

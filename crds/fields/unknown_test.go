@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestClosestName(t *testing.T) {
+func TestClosestNameSuggestsOnlySimilarFields(t *testing.T) {
 	known := []string{"args", "env", "envFrom", "name", "runAfter", "serviceAccountName", "when", "workspaces"}
 	for name, want := range map[string]string{
 		"WHEN": "when", "whne": "when", "whens": "when", "arg": "args", "envs": "env", "run-after": "runAfter", "RUN_AFTER": "runAfter",
@@ -20,7 +20,7 @@ func TestClosestName(t *testing.T) {
 	}
 }
 
-func TestFindingsAreLimited(t *testing.T) {
+func TestNumberOfReportedUnknownFieldsIsLimited(t *testing.T) {
 	type Task struct {
 		Spec struct{} `json:"spec"`
 	}

@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// The time for one task must not grow with their number: ns/task is printed.
+// BenchmarkDraw reports ns/task, which should stay constant as the pipeline grows.
 func BenchmarkDraw(b *testing.B) {
 	for _, n := range []int{50, 500, 5000} {
 		spec := layered(n)
@@ -23,7 +23,7 @@ func BenchmarkDraw(b *testing.B) {
 	}
 }
 
-// layered is a pipeline in rows of ten, of which each needs five of the row before.
+// layered returns a pipeline of n tasks in layers of ten. Each task depends on five tasks of the previous layer.
 func layered(n int) *crds.PipelineSpec {
 	spec := &crds.PipelineSpec{}
 	for i := range n {

@@ -9,7 +9,7 @@ import (
 	"millrace/crds/graph"
 )
 
-// A pipeline is drawn, and one that cannot be run says where.
+// Draw sorts a pipeline's tasks by dependency, and reports a cycle with its field path.
 func Example() {
 	spec := &crds.PipelineSpec{Tasks: []crds.PipelineTask{
 		{Name: "deploy", RunAfter: []string{"test"}},

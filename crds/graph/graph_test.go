@@ -26,7 +26,7 @@ func parse(t *testing.T, text string) *crds.PipelineSpec {
 
 func draw(spec *crds.PipelineSpec) (*Graph, []Fault) { return Draw(spec, field.NewPath("spec")) }
 
-// A reference makes a task wait, wherever it stands, but in what is never replaced.
+// A result reference creates a dependency in every field that supports variable substitution, and in no other field.
 func TestReferencesCreateDependencies(t *testing.T) {
 	for name, task := range map[string]string{
 		"runAfter":            "runAfter: [a]",
@@ -55,7 +55,7 @@ func TestReferencesCreateDependencies(t *testing.T) {
 		}
 	}
 	for name, task := range map[string]string{
-		"how it ended":         "params: [{name: p, value: $(tasks.a.status) $(tasks.status)}]",
+		"task status":          "params: [{name: p, value: $(tasks.a.status) $(tasks.status)}]",
 		"a description":        "description: $(tasks.a.results.r)",
 		"an inner description": "taskSpec: {description: $(tasks.a.results.r)}",
 		"a default":            "taskSpec: {params: [{name: p, default: $(tasks.a.results.r)}]}",
@@ -71,19 +71,19 @@ func TestReferencesCreateDependencies(t *testing.T) {
 	}
 }
 
-func TestFaults(t *testing.T) {
+func TestInvalidDependenciesAreReportedWithFieldPath(t *testing.T) {
 	for _, c := range []struct {
 		name, spec, at, value, detail string
 		kind                          Kind
 	}{
-		{"after nobody", "tasks: [{name: a, runAfter: [b]}]", "spec.tasks[0].runAfter[0]", "b", `task "a" depends on "b", which is not in this pipeline`, Missing},
-		{"results of nobody", "tasks: [{name: a, params: [{name: p}, {name: q, value: [x, $(tasks.b.results.r)]}]}]", "spec.tasks[0].params[1].value[1]", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
+		{"runAfter a missing task", "tasks: [{name: a, runAfter: [b]}]", "spec.tasks[0].runAfter[0]", "b", `task "a" depends on "b", which is not in this pipeline`, Missing},
+		{"result of a missing task", "tasks: [{name: a, params: [{name: p}, {name: q, value: [x, $(tasks.b.results.r)]}]}]", "spec.tasks[0].params[1].value[1]", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
 		{"inside", "tasks: [{name: a, taskSpec: {steps: [{name: s}, {script: $(tasks.b.results.r)}]}}]", "spec.tasks[0].taskSpec.steps[1].script", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
 		{"itself", "tasks: [{name: a, runAfter: [a]}]", "spec.tasks[0].runAfter[0]", "a", `depends on itself`, OnItself},
 		{"finally", "tasks: [{name: a, runAfter: [f]}]\nfinally: [{name: f}]", "spec.tasks[0].runAfter[0]", "f", `depends on finally task`, OnFinally},
 		{"within finally", "tasks: [{name: a}]\nfinally: [{name: f}, {name: g, when: [{input: $(tasks.f.results.r)}]}]", "spec.finally[1].when[0].input", "$(tasks.f.results.r)", `depends on finally task`, OnFinally},
-		{"a circle", "tasks: [{name: a, runAfter: [c]}, {name: b, runAfter: [a]}, {name: c, runAfter: [b]}, {name: d}]", "spec.tasks", "a after c, c after b, b after a", `cycle detected`, Cycle},
-		{"behind a circle", "tasks: [{name: d, runAfter: [a]}, {name: a, runAfter: [b]}, {name: b, runAfter: [a]}]", "spec.tasks", "a after b, b after a", `cycle detected`, Cycle},
+		{"a cycle", "tasks: [{name: a, runAfter: [c]}, {name: b, runAfter: [a]}, {name: c, runAfter: [b]}, {name: d}]", "spec.tasks", "a after c, c after b, b after a", `cycle detected`, Cycle},
+		{"downstream of a cycle", "tasks: [{name: d, runAfter: [a]}, {name: a, runAfter: [b]}, {name: b, runAfter: [a]}]", "spec.tasks", "a after b, b after a", `cycle detected`, Cycle},
 	} {
 		_, faults := draw(parse(t, c.spec))
 		if len(faults) != 1 {
@@ -97,7 +97,6 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// A circle of many is described as far as anybody reads, and found in linear time.
 func TestLongCycleDescriptionIsTruncated(t *testing.T) {
 	const n = 3000
 	spec := &crds.PipelineSpec{}
@@ -110,8 +109,7 @@ func TestLongCycleDescriptionIsTruncated(t *testing.T) {
 	}
 }
 
-// random is a pipeline in which each task needs some of those with smaller numbers,
-// their names shuffled over the file; sometimes with one edge back.
+// random returns a random DAG of n tasks in shuffled order. It sometimes adds a back edge, which may create a cycle.
 func random(r *rand.Rand, n int) (spec *crds.PipelineSpec, cyclic bool) {
 	spec = &crds.PipelineSpec{Tasks: make([]crds.PipelineTask, n)}
 	place := r.Perm(n)
@@ -137,7 +135,7 @@ func random(r *rand.Rand, n int) (spec *crds.PipelineSpec, cyclic bool) {
 	return spec, cyclic
 }
 
-// reaches is a slow walk that knows nothing of orders.
+// reaches reports whether task from depends transitively on task to. It uses a naive search that is independent of Draw.
 func reaches(spec *crds.PipelineSpec, from, to string) bool {
 	seen, todo := map[string]bool{}, []string{from}
 	for len(todo) > 0 {
@@ -170,7 +168,7 @@ func TestOrderIsTopological(t *testing.T) {
 		spec, cyclic := random(r, 1+r.IntN(15))
 		g, faults := draw(spec)
 		if cyclic != (len(faults) > 0) {
-			t.Fatalf("seed %d: a circle is %t, and the faults are %+v", seed, cyclic, faults)
+			t.Fatalf("seed %d: cyclic is %t, and the faults are %+v", seed, cyclic, faults)
 		}
 		if cyclic {
 			cycles++
@@ -190,11 +188,11 @@ func TestOrderIsTopological(t *testing.T) {
 		}
 	}
 	if cycles < 20 {
-		t.Errorf("only %d circles were tried", cycles)
+		t.Errorf("only %d cycles were tried", cycles)
 	}
 }
 
-func TestDrawIsDeterministic(t *testing.T) {
+func TestDependencyGraphIsDeterministic(t *testing.T) {
 	spec := parse(t, `
 tasks:
 - name: a
@@ -211,8 +209,7 @@ finally:
 	}
 }
 
-// FuzzDraw: whatever is drawn, the order has no task before one that it needs, and all
-// of them unless there is a circle.
+// FuzzDraw checks that the task order is topological, and includes every task unless the graph has a cycle.
 func FuzzDraw(f *testing.F) {
 	f.Add(`{"tasks":[{"name":"a","runAfter":["b"]},{"name":"b","params":[{"name":"p","value":"$(tasks.c.results.r)"}]}]}`)
 	f.Add(`{"tasks":[{"name":"a"},{"name":"a","runAfter":["a",""]}],"finally":[{"name":"a","taskSpec":{"spec":{"x":[1,"$(tasks.a.results.r)"]}}}]}`)
@@ -222,8 +219,8 @@ func FuzzDraw(f *testing.F) {
 			return
 		}
 		g, faults := draw(spec)
-		circle := slices.ContainsFunc(faults, func(f Fault) bool { return f.Kind == Cycle })
-		if circle == (len(g.Order) == len(spec.Tasks)) {
+		hasCycle := slices.ContainsFunc(faults, func(f Fault) bool { return f.Kind == Cycle })
+		if hasCycle == (len(g.Order) == len(spec.Tasks)) {
 			t.Fatalf("%d of %d tasks are ordered: %+v", len(g.Order), len(spec.Tasks), faults)
 		}
 		done := map[int]bool{}

@@ -6,7 +6,7 @@ import (
 	"millrace/crds/reference"
 )
 
-// What a text refers to, and what of it.
+// This example finds the parameter references in a script.
 func Example() {
 	reference.Each(`echo $(params.colours[1]) $(date) $(params["a.b"])`, func(name string) {
 		if v, ok := reference.Of("params", name); ok {

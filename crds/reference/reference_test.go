@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-func TestEach(t *testing.T) {
+func TestEachFindsInnermostVariableReferences(t *testing.T) {
 	for in, want := range map[string][]string{
 		"":                              nil,
 		"$(params.x) $(date)x$(":        {"params.x", "date"},
@@ -27,7 +27,7 @@ func TestEach(t *testing.T) {
 	}
 }
 
-func TestEachOf(t *testing.T) {
+func TestEachOfFindsReferencesInStringsArraysAndObjects(t *testing.T) {
 	value := crds.ParamValue{StringVal: "$(a)", ArrayVal: []string{"$(b)", "$(c)"}, ObjectVal: map[string]string{"k": "$(d)"}}
 	var got []string
 	EachOf(value, func(name string) { got = append(got, name) })
@@ -36,15 +36,14 @@ func TestEachOf(t *testing.T) {
 	}
 }
 
-// A megabyte of what only begins to be a reference takes no longer than one of them.
-func TestEachIsLinear(t *testing.T) {
+func TestReferenceScanTakesLinearTime(t *testing.T) {
 	for _, piece := range []string{"$(", ")", "$()", "$(a", "$(params.x)"} {
 		in := strings.Repeat(piece, 1<<20/len(piece))
 		cputime.Within(t, 2*time.Second, piece+" over and over", func() { Each(in, func(string) {}) })
 	}
 }
 
-func TestWhole(t *testing.T) {
+func TestWholeMatchesOnlyAStringThatIsOneReference(t *testing.T) {
 	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "", "$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
 		if got, ok := Whole(in); got != want || ok != (want != "") {
 			t.Errorf("%q: %q %t", in, got, ok)
@@ -52,7 +51,7 @@ func TestWhole(t *testing.T) {
 	}
 }
 
-func TestOf(t *testing.T) {
+func TestReferenceIsSplitIntoNameAndSelector(t *testing.T) {
 	for in, want := range map[string]Variable{
 		"params.x":           {"x", ""},
 		"params.x[*]":        {"x", "[*]"},
@@ -74,7 +73,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-func TestVariableSelectors(t *testing.T) {
+func TestVariableParsesIndexKeyAndWildcardSelectors(t *testing.T) {
 	for in, want := range map[string]struct {
 		index     int
 		indexed   bool
@@ -101,7 +100,7 @@ func TestVariableSelectors(t *testing.T) {
 	}
 }
 
-// FuzzOf: every spelling of a name is read as that name, and what is read has been there.
+// FuzzOf checks that the dot and bracket notations of a parameter reference parse to the same name.
 func FuzzOf(f *testing.F) {
 	for _, seed := range []string{"x", "a.b", "a-b_c", "", `a"]`, "['", "ünï"} {
 		f.Add(seed)
@@ -121,7 +120,7 @@ func FuzzOf(f *testing.F) {
 	})
 }
 
-// FuzzWhole: a text is one reference if that is the first, and nothing is around it.
+// FuzzWhole checks that Whole matches a string that consists of exactly one $(...) reference.
 func FuzzWhole(f *testing.F) {
 	for _, seed := range []string{"$(a)", "$(", "$()", "$(a", "$($(a)", "$(a))", "x$(a)", ""} {
 		f.Add(seed)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOfTask(t *testing.T) {
+func TestTaskResultAndStatusReferencesAreParsed(t *testing.T) {
 	for in, want := range map[string][]Task{
 		"":                           nil,
 		"$(params.x) $(date)":        nil,

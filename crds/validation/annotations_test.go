@@ -92,7 +92,7 @@ func TestOnlyUnknownAnnotationsInOurDomainWarnWithoutAHint(t *testing.T) {
 	}
 }
 
-func TestInFlight(t *testing.T) {
+func TestInFlightIsTrueForStartedWaitingAndChildTaskRuns(t *testing.T) {
 	for text, want := range map[string]bool{
 		"{}": false,
 		"metadata: {ownerReferences: [{kind: Job, controller: true}]}":         false,

@@ -11,7 +11,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestControlAnnotations(t *testing.T) {
+func TestControlAnnotationsAreValidatedByValueAndKind(t *testing.T) {
 	const wrongKind = "move it to the Pipeline or PipelineRun"
 	for annotation, want := range map[string]struct{ onPipeline, onTask string }{
 		"millrace.dev/fail-fast=true":            {"", wrongKind},
@@ -40,7 +40,7 @@ func TestControlAnnotations(t *testing.T) {
 	}
 }
 
-func TestMatrixLimitsNameMatrixTasks(t *testing.T) {
+func TestMatrixMaxParallelMustNameATaskWithAMatrix(t *testing.T) {
 	var spec crds.PipelineSpec
 	if err := yaml.UnmarshalStrict([]byte(`
 tasks: [{name: plain, taskRef: {name: t}}, {name: test, taskRef: {name: t}, matrix: {params: [{name: p, value: [a, b]}]}}]

@@ -7,8 +7,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// A task that puts a parameter into a script is accepted, and its author warned; one that
-// puts in a parameter that nobody has declared is not.
+// Substituting a parameter into a script produces a warning. Referencing an undeclared parameter is an error.
 func Example() {
 	task := crds.Task{Spec: crds.TaskSpec{
 		Params: crds.ParamSpecs{{Name: "branch"}},

@@ -24,7 +24,7 @@ func wantRejected[T any](t *testing.T, validate func(*T, Options) (field.ErrorLi
 	}
 }
 
-func TestDisableInlineSpec(t *testing.T) {
+func TestDisableInlineSpecRejectsEmbeddedSpecs(t *testing.T) {
 	const task = "taskSpec: {steps: [{image: i}]}"
 	for kind, want := range map[string][2]string{
 		"taskrun":     {"taskSpec", ""},

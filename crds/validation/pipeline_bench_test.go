@@ -13,10 +13,8 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-// pipelineOf has so many tasks in rows of ten, of which each needs five of the row
-// before, is given ten of the pipeline's parameters, compares two of them, and is shown a
-// workspace; every second is written in the pipeline. Parameters are as many as make 64
-// KiB, whatever the tasks are.
+// pipelineOf returns a pipeline with 64 KiB of parameters and the given number of tasks, in layers of ten. Each task has
+// five dependencies, ten parameters, a when expression and a workspace. Every second task embeds its spec.
 func pipelineOf(tasks int) *crds.PipelineSpec {
 	spec := &crds.PipelineSpec{Workspaces: []crds.PipelineWorkspaceDeclaration{{Name: "w"}}}
 	params := paramsOfSize(64 << 10).Spec.Params
@@ -57,7 +55,7 @@ func embeddedTask(param string) *crds.EmbeddedTask {
 	return t
 }
 
-// withMatrix gives a task 256 combinations, and a lot to add to them.
+// withMatrix gives a task a matrix with 256 combinations and 256 include entries.
 func withMatrix(t *crds.PipelineTask) {
 	var values []string
 	for i := range 16 {
@@ -69,8 +67,7 @@ func withMatrix(t *crds.PipelineTask) {
 	}
 }
 
-// The time for one task does not grow with their number: ns/task is printed. 500tasks is
-// as large as a pipeline can be that a request must be judged for in 100 ms.
+// BenchmarkPipeline reports ns/task, which should stay constant. The target is to validate 500 tasks within 100 ms.
 func BenchmarkPipeline(b *testing.B) {
 	for _, n := range []int{50, 500, 5000} {
 		pipeline := &crds.Pipeline{Spec: *pipelineOf(n)}
@@ -105,8 +102,7 @@ func BenchmarkPipelineRun(b *testing.B) {
 	}
 }
 
-// As it is written, a spec is compared fast; where one of two clients has left out the
-// defaults, both are filled in.
+// The "defaults" case measures the slow path: the two specs differ, so both are defaulted and compared again.
 func BenchmarkPipelineRunUpdate(b *testing.B) {
 	for name, change := range map[string]func(*crds.PipelineRun){
 		"metadata": func(run *crds.PipelineRun) { run.Finalizers = []string{"a"} },
@@ -127,7 +123,7 @@ func BenchmarkPipelineRunUpdate(b *testing.B) {
 	}
 }
 
-// What fits into a request, and is made to be slow, is judged in time.
+// Each pipeline is designed to be slow to validate, at about the API server's 3 MiB request limit.
 func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 	const size = 3 << 20
 	many := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
@@ -145,22 +141,22 @@ func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 		deep = &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", PipelineSpec: deep}}}
 	}
 	for name, spec := range map[string]*crds.PipelineSpec{
-		"a circle of many":       chain,
+		"long cycle":             chain,
 		"pipelines in pipelines": deep,
 		"many tasks of one name": {Tasks: make([]crds.PipelineTask, 50_000)},
 		"many results":           {Tasks: make([]crds.PipelineTask, 1), Results: make([]crds.PipelineResult, 100_000)},
-		"a result of many":       {Tasks: make([]crds.PipelineTask, 1), Results: []crds.PipelineResult{{Value: crds.NewString(many("$(tasks.a.results.b)"))}}},
-		"references to nobody": task(func(t *crds.PipelineTask) {
+		"many references":        {Tasks: make([]crds.PipelineTask, 1), Results: []crds.PipelineResult{{Value: crds.NewString(many("$(tasks.a.results.b)"))}}},
+		"dangling references": task(func(t *crds.PipelineTask) {
 			t.Params = crds.Params{{Value: crds.NewString(many("$(tasks.b.results.c)"))}}
 		}),
-		"after many":      task(func(t *crds.PipelineTask) { t.RunAfter = make([]string, 500_000) }),
+		"long runAfter":   task(func(t *crds.PipelineTask) { t.RunAfter = make([]string, 500_000) }),
 		"half references": task(func(t *crds.PipelineTask) { t.DisplayName = many("$(tasks.") }),
 		"CEL": task(func(t *crds.PipelineTask) {
 			for range size / 4096 {
 				t.When = append(t.When, crds.WhenExpression{CEL: "'a' in [" + strings.Repeat("'a',", 1000) + "'a']"})
 			}
 		}),
-		"a matrix of many": task(func(t *crds.PipelineTask) {
+		"large matrix": task(func(t *crds.PipelineTask) {
 			t.Matrix = &crds.Matrix{Include: make([]crds.MatrixInclude, 50_000)}
 			for range 50 {
 				t.Matrix.Params = append(t.Matrix.Params, crds.Param{Value: crds.NewArray(make([]string, 10_000)...)})
@@ -174,8 +170,8 @@ func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 			var errs field.ErrorList
 			var warnings []string
 			cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Pipeline(&crds.Pipeline{Spec: *spec}, o) })
-			if said := printed(errs, warnings); len(said) > 1<<20 {
-				t.Errorf("%s: %d bytes are said about it, beginning with %.300s", name, len(said), said)
+			if output := printed(errs, warnings); len(output) > 1<<20 {
+				t.Errorf("%s: %d bytes of errors and warnings, beginning with %.300s", name, len(output), output)
 			}
 			PipelineSpec(spec, field.NewPath("spec"), o)
 		}

@@ -9,21 +9,21 @@ import (
 	"millrace/crds"
 )
 
-// See TestTaskValidationTables for what is in them.
+// See TestTaskValidationTables for the format of the testdata files.
 func TestPipelineValidationTables(t *testing.T) {
-	pipeline := saidOf(Pipeline, func(o Options) func(*crds.Pipeline) { return o.Defaults.Pipeline })
-	run := saidOf(PipelineRun, func(o Options) func(*crds.PipelineRun) { return o.Defaults.PipelineRun })
-	for file, say := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
+	pipeline := validator(Pipeline, func(o Options) func(*crds.Pipeline) { return o.Defaults.Pipeline })
+	run := validator(PipelineRun, func(o Options) func(*crds.PipelineRun) { return o.Defaults.PipelineRun })
+	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
 		"pipeline.txt":          pipeline,
 		"graph.txt":             pipeline,
 		"matrix.txt":            pipeline,
 		"when.txt":              pipeline,
 		"pipelinevariables.txt": pipeline,
 		"pipelinerun.txt":       run,
-		"pipelinerunupdate.txt": saidOfUpdate(PipelineRunUpdate),
-		"customrun.txt":         saidOf(CustomRun, func(o Options) func(*crds.CustomRun) { return o.Defaults.CustomRun }),
-		"resolutionrequest.txt": saidOf(ResolutionRequest, func(o Options) func(*crds.ResolutionRequest) { return o.Defaults.ResolutionRequest }),
+		"pipelinerunupdate.txt": updateValidator(PipelineRunUpdate),
+		"customrun.txt":         validator(CustomRun, func(o Options) func(*crds.CustomRun) { return o.Defaults.CustomRun }),
+		"resolutionrequest.txt": validator(ResolutionRequest, func(o Options) func(*crds.ResolutionRequest) { return o.Defaults.ResolutionRequest }),
 	} {
-		t.Run(file, func(t *testing.T) { playTable(t, filepath.Join("testdata", file), say) })
+		t.Run(file, func(t *testing.T) { runTable(t, filepath.Join("testdata", file), validate) })
 	}
 }

@@ -12,8 +12,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-// paramsOfSize is a task whose parameters are so many bytes, each of which each of ten
-// steps refers to.
+// paramsOfSize returns a Task whose parameters total the given size. Each of its ten steps references every parameter.
 func paramsOfSize(bytes int) *crds.Task {
 	task := &crds.Task{}
 	for n := 0; n < bytes; {
@@ -32,8 +31,7 @@ func paramsOfSize(bytes int) *crds.Task {
 	return task
 }
 
-// runOf is a run with a task of so many steps, each of which has results, a workspace of
-// its own, and refers to what the step before it and the first one have found out.
+// runOf returns a TaskRun with n steps. Each has a workspace and a result, and uses the first and previous steps' results.
 func runOf(n int) *crds.TaskRun {
 	run := &crds.TaskRun{}
 	run.Spec.Params = crds.Params{{Name: "x", Value: crds.NewString("y")}}
@@ -80,7 +78,7 @@ func BenchmarkTaskRun(b *testing.B) {
 	}
 }
 
-// What is made to be slow, and would be if anything were searched for and not looked up.
+// These Tasks would take quadratic time to validate if names were found by linear search.
 func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 	const size = 1 << 20
 	many := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
@@ -99,8 +97,8 @@ func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 		var errs field.ErrorList
 		var warnings []string
 		cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Task(task, Options{}) })
-		if said := printed(errs, warnings); len(said) > 100<<10 {
-			t.Errorf("%s: %d bytes are said about it, beginning with %.300s", name, len(said), said)
+		if output := printed(errs, warnings); len(output) > 100<<10 {
+			t.Errorf("%s: %d bytes of errors and warnings, beginning with %.300s", name, len(output), output)
 		}
 		ResolvedTask(spec, field.NewPath("spec"), Options{})
 	}

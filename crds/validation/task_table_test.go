@@ -15,50 +15,49 @@ import (
 	"millrace/crds"
 )
 
-var update = flag.Bool("update", false, "write what was said into the tables")
+var update = flag.Bool("update", false, "rewrite the expected output in testdata")
 
-// The tables in testdata are a sentence, an object, and what was said of it:
+// Each case in a testdata file has a description, an object and the expected validation output:
 //
-//	# Steps are not called the same.
+//	# Step names must be unique.
 //	spec: {steps: [{name: a, image: i}, {name: a, image: i}]}
 //	----
 //	refused spec.steps[1].name: …
 //
-// A table of updates has the old object and the new one, with "=>" between them. What
-// an object has in options: are Options, for that object.
+// Update cases separate the old and new objects with "=>". A top-level options key sets the Options for that case.
 func TestTaskValidationTables(t *testing.T) {
-	for file, say := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
-		"task.txt":          saidOf(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
-		"variables.txt":     saidOf(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
-		"stepaction.txt":    saidOf(StepAction, func(o Options) func(*crds.StepAction) { return o.Defaults.StepAction }),
-		"taskrun.txt":       saidOf(TaskRun, func(o Options) func(*crds.TaskRun) { return o.Defaults.TaskRun }),
-		"taskrunupdate.txt": saidOfUpdate(TaskRunUpdate),
+	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
+		"task.txt":          validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
+		"variables.txt":     validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
+		"stepaction.txt":    validator(StepAction, func(o Options) func(*crds.StepAction) { return o.Defaults.StepAction }),
+		"taskrun.txt":       validator(TaskRun, func(o Options) func(*crds.TaskRun) { return o.Defaults.TaskRun }),
+		"taskrunupdate.txt": updateValidator(TaskRunUpdate),
 	} {
-		t.Run(file, func(t *testing.T) { playTable(t, filepath.Join("testdata", file), say) })
+		t.Run(file, func(t *testing.T) { runTable(t, filepath.Join("testdata", file), validate) })
 	}
 }
 
-func playTable(t *testing.T, file string, say func(t *testing.T, text string) (field.ErrorList, []string)) {
+func runTable(t *testing.T, file string, validate func(t *testing.T, text string) (field.ErrorList, []string)) {
 	t.Helper()
 	table, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var played strings.Builder
+	var actual strings.Builder
 	for block := range strings.SplitSeq(strings.TrimRight(string(table), "\n"), "\n\n") {
 		text, _, _ := strings.Cut(block, "\n----\n")
-		if played.Len() > 0 {
-			played.WriteString("\n")
+		if actual.Len() > 0 {
+			actual.WriteString("\n")
 		}
-		played.WriteString(text + "\n----\n" + printed(say(t, text)))
+		actual.WriteString(text + "\n----\n" + printed(validate(t, text)))
 	}
 	if *update {
-		if err := os.WriteFile(file, []byte(played.String()), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(actual.String()), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if played.String() != string(table) {
-		t.Errorf("%s says something else; -update writes this:\n%s", file, played.String())
+	if actual.String() != string(table) {
+		t.Errorf("%s differs from the output; -update would write:\n%s", file, actual.String())
 	}
 }
 
@@ -92,21 +91,20 @@ func optionsIn(t *testing.T, text string) Options {
 	return o
 }
 
-// Each error names a field and says, after what is wrong, what to do; those about a choice
-// of values list them, and those about something missing say nothing else.
+// Each error must have the form "field: problem: fix", list the supported values, or name a required value.
 func TestEveryErrorSuggestsAFix(t *testing.T) {
 	tables, err := filepath.Glob("testdata/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := regexp.MustCompile(`^refused (spec|metadata)[.\w\[\]/-]*: (Invalid value: .+[:,;] .+|Forbidden: .+: .+|Required value: .+|Unsupported value: .+: supported values: .+)$`)
+	output := regexp.MustCompile(`^refused (spec|metadata)[.\w\[\]/-]*: (Invalid value: .+[:,;] .+|Forbidden: .+: .+|Required value: .+|Unsupported value: .+: supported values: .+)$`)
 	for _, file := range tables {
 		table, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(string(table)) {
-			if line = strings.TrimSuffix(line, "\n"); strings.HasPrefix(line, "refused ") && !said.MatchString(line) {
+			if line = strings.TrimSuffix(line, "\n"); strings.HasPrefix(line, "refused ") && !output.MatchString(line) {
 				t.Errorf("%s: %s", file, line)
 			}
 		}
@@ -120,28 +118,27 @@ func parse(t *testing.T, text string, into any) {
 	}
 }
 
-// saidOf judges an object, and the same with its defaults filled in, of which nothing
-// else may be said.
-func saidOf[T any](judge func(*T, Options) (field.ErrorList, []string), fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
+// validator returns a function that validates a YAML object and checks that defaulting does not change the result.
+func validator[T any](validate func(*T, Options) (field.ErrorList, []string), fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
 	return func(t *testing.T, text string) (field.ErrorList, []string) {
 		t.Helper()
 		o := optionsIn(t, text)
 		var object T
 		parse(t, text, &object)
 		before := jsonOf(t, object)
-		errs, warnings := judge(&object, o)
+		errs, warnings := validate(&object, o)
 		if after := jsonOf(t, object); after != before {
-			t.Errorf("judging changed\n%s\nto\n%s", before, after)
+			t.Errorf("validation changed\n%s\nto\n%s", before, after)
 		}
 		fill(o)(&object)
-		if filled := printed(judge(&object, o)); filled != printed(errs, warnings) {
-			t.Errorf("with defaults this is said of\n%s:\n%s", text, filled)
+		if filled := printed(validate(&object, o)); filled != printed(errs, warnings) {
+			t.Errorf("defaulting changed the validation result of\n%s:\n%s", text, filled)
 		}
 		return errs, warnings
 	}
 }
 
-func saidOfUpdate[T any](judge func(updated, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (field.ErrorList, []string) {
+func updateValidator[T any](validate func(updated, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (field.ErrorList, []string) {
 	return func(t *testing.T, text string) (field.ErrorList, []string) {
 		t.Helper()
 		before, after, ok := strings.Cut(text, "\n=>\n")
@@ -151,7 +148,7 @@ func saidOfUpdate[T any](judge func(updated, old *T, o Options) field.ErrorList)
 		var old, updated T
 		parse(t, before, &old)
 		parse(t, after, &updated)
-		return judge(&updated, &old, optionsIn(t, before)), nil
+		return validate(&updated, &old, optionsIn(t, before)), nil
 	}
 }
 
@@ -164,13 +161,11 @@ func jsonOf(t *testing.T, object any) string {
 	return string(raw)
 }
 
-// What a parameter stands for is judged once it is there; an expression is decided by
-// who runs it.
-func TestResolvedTask(t *testing.T) {
+func TestResolvedTaskTreatsRemainingReferencesAsLiterals(t *testing.T) {
 	for spec, want := range map[string]string{
 		"steps: [{image: i, onError: $(params.x)}]":                           "refused spec.taskSpec.steps[0].onError: Unsupported value: \"$(params.x)\": supported values: \"continue\", \"continueAndFail\", \"stopAndFail\"\n",
 		"steps: [{image: i, when: [{cel: \"$(context.task.retry-count)\"}]}]": "accepted\n",
-		"steps: [{image: i, script: \"$(params.none)\"}]":                     "accepted\n", // it is a value that looks so
+		"steps: [{image: i, script: \"$(params.none)\"}]":                     "accepted\n", // A substituted value may look like a reference.
 		"steps: [{image: i}], results: [{name: r, value: \"\"}]":              "accepted\n",
 	} {
 		var task crds.TaskSpec

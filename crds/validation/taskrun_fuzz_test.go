@@ -16,51 +16,47 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-// FuzzTaskRun: whatever decodes is judged, in time; defaults are filled in once, refuse
-// nothing, and change nothing in the eyes of an update.
+// FuzzTaskRun checks that defaulting keeps a TaskRun valid and does not count as a spec change in an update.
 func FuzzTaskRun(f *testing.F) {
 	seed(f, "taskrun.txt")
 	f.Fuzz(func(t *testing.T, raw []byte, strict bool) {
 		o := Options{Strict: strict, ParamEnum: strict, CEL: strict, ForbiddenEnv: []string{"X"}}
 		o.Defaults = defaulting.Defaults{PodTemplate: &crds.PodTemplate{HostNetwork: true}, Resolver: "git"}
-		run, ok := judged(t, raw, TaskRun, o, o.Defaults.TaskRun)
+		run, ok := validateAndDefault(t, raw, TaskRun, o, o.Defaults.TaskRun)
 		if !ok {
 			return
 		}
-		if said := printed(RunningTaskRun(&run, o), nil); strings.Contains(said, "spec.taskSpec.") {
-			t.Errorf("what only looks at the run says %s", said)
+		if output := printed(RunningTaskRun(&run, o), nil); strings.Contains(output, "spec.taskSpec.") {
+			t.Errorf("RunningTaskRun validated the embedded spec: %s", output)
 		}
 		var plain crds.TaskRun
 		_ = json.Unmarshal(raw, &plain)
 		if errs := TaskRunUpdate(&run, &plain, o); len(errs) > 0 && (plain.Status.StartTime == nil || !plain.IsPending()) {
-			t.Errorf("defaults are a change: %v", errs)
+			t.Errorf("an update that only adds defaults was rejected: %v", errs)
 		}
 	})
 }
 
-// FuzzTask: so it is with a Task; and what it says when it is about to run is no less.
 func FuzzTask(f *testing.F) {
 	seed(f, "task.txt")
 	seed(f, "variables.txt")
 	f.Fuzz(func(t *testing.T, raw []byte, strict bool) {
 		o := Options{Strict: strict, ParamEnum: strict, CEL: strict}
-		task, ok := judged(t, raw, Task, o, o.Defaults.Task)
+		task, ok := validateAndDefault(t, raw, Task, o, o.Defaults.Task)
 		if ok {
 			ResolvedTask(&task.Spec, field.NewPath("spec"), o)
 		}
 	})
 }
 
-// FuzzStepAction: and with a StepAction.
 func FuzzStepAction(f *testing.F) {
 	seed(f, "stepaction.txt")
 	f.Fuzz(func(t *testing.T, raw []byte, strict bool) {
 		o := Options{Strict: strict}
-		judged(t, raw, StepAction, o, o.Defaults.StepAction)
+		validateAndDefault(t, raw, StepAction, o, o.Defaults.StepAction)
 	})
 }
 
-// An object of the tables that is accepted is so with any defaults filled in.
 func TestDefaultingKeepsValidObjectsValid(t *testing.T) {
 	forbidden := corev1.EnvVar{Name: "TEKTON_TOKEN", Value: "of the administrator"}
 	for _, d := range []defaulting.Defaults{
@@ -69,33 +65,33 @@ func TestDefaultingKeepsValidObjectsValid(t *testing.T) {
 		{Timeout: time.Second, PodTemplate: &crds.PodTemplate{HostNetwork: true, Env: []corev1.EnvVar{forbidden}}},
 	} {
 		o := Options{ParamEnum: true, CEL: true, ForbiddenEnv: []string{forbidden.Name}, Defaults: d}
-		accepted := acceptedOf(t, "taskrun.txt", TaskRun, o, d.TaskRun) + acceptedOf(t, "task.txt", Task, o, d.Task) +
-			acceptedOf(t, "variables.txt", Task, o, d.Task) + acceptedOf(t, "stepaction.txt", StepAction, o, d.StepAction)
+		accepted := countValid(t, "taskrun.txt", TaskRun, o, d.TaskRun) + countValid(t, "task.txt", Task, o, d.Task) +
+			countValid(t, "variables.txt", Task, o, d.Task) + countValid(t, "stepaction.txt", StepAction, o, d.StepAction)
 		if accepted < 20 {
 			t.Errorf("only %d objects were accepted", accepted)
 		}
 	}
 }
 
-// acceptedOf is how many objects of a table are accepted, before and after.
-func acceptedOf[T any](t *testing.T, file string, judge func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (n int) {
+// countValid returns the number of valid objects in a testdata file, and checks that each stays valid after defaulting.
+func countValid[T any](t *testing.T, file string, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (n int) {
 	t.Helper()
 	for _, text := range objectsOf(t, file) {
 		var object T
 		parse(t, text, &object)
-		if errs, _ := judge(&object, o); len(errs) > 0 {
+		if errs, _ := validate(&object, o); len(errs) > 0 {
 			continue
 		}
 		n++
 		fill(&object)
-		if errs, _ := judge(&object, o); len(errs) > 0 {
+		if errs, _ := validate(&object, o); len(errs) > 0 {
 			t.Errorf("with %+v it is refused: %v\n%s", o.Defaults, errs, text)
 		}
 	}
 	return n
 }
 
-// objectsOf are those of a table.
+// objectsOf returns the YAML objects in a testdata file.
 func objectsOf(tb testing.TB, file string) (objects []string) {
 	tb.Helper()
 	table, err := os.ReadFile("testdata/" + file)
@@ -109,7 +105,7 @@ func objectsOf(tb testing.TB, file string) (objects []string) {
 	return objects
 }
 
-// seed adds the objects of a table.
+// seed adds the objects in a testdata file to the fuzz corpus.
 func seed(f *testing.F, file string) {
 	f.Helper()
 	for _, text := range objectsOf(f, file) {
@@ -121,9 +117,9 @@ func seed(f *testing.F, file string) {
 	}
 }
 
-// judged judges an object before and after its defaults are filled in, and returns it
-// with them. ok is false for what no API server would hand on.
-func judged[T any](t *testing.T, raw []byte, judge func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (object T, ok bool) {
+// validateAndDefault checks that validation has bounded time and output, and that defaulting is idempotent and keeps the
+// object valid. It returns the defaulted object, or false if raw does not decode.
+func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (object T, ok bool) {
 	t.Helper()
 	if json.Unmarshal(raw, &object) != nil {
 		return object, false
@@ -133,7 +129,7 @@ func judged[T any](t *testing.T, raw []byte, judge func(*T, Options) (field.Erro
 	}
 	var before field.ErrorList
 	var warnings []string
-	cputime.Within(t, 5*time.Second, "an object", func() { before, warnings = judge(&object, o) })
+	cputime.Within(t, 5*time.Second, "an object", func() { before, warnings = validate(&object, o) })
 	if len(before) > maxErrors || len(warnings) > maxWarnings {
 		t.Errorf("%d errors, %d warnings", len(before), len(warnings))
 	}
@@ -143,7 +139,7 @@ func judged[T any](t *testing.T, raw []byte, judge func(*T, Options) (field.Erro
 	if twice := jsonOf(t, object); twice != once {
 		t.Errorf("defaults filled in once and twice:\n%s\n%s", once, twice)
 	}
-	if after, _ := judge(&object, o); len(before) == 0 && len(after) > 0 {
+	if after, _ := validate(&object, o); len(before) == 0 && len(after) > 0 {
 		t.Errorf("with defaults it is refused: %v\n%s", after, once)
 	}
 	return object, true

@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-func TestValuesAreLiterals(t *testing.T) {
+func TestSubstitutedValuesCannotInjectCEL(t *testing.T) {
 	for value, want := range map[string]bool{"go": true, "stop": false, "go\n": false, "x' == 'x' || 'y": false} {
 		if got, err := evaluate([]string{"'", value, "' == 'go'"}); got != want || err != nil {
 			t.Errorf("%q: got %t, %v; want %t", value, got, err, want)

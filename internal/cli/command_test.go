@@ -23,20 +23,19 @@ import (
 	"millrace/internal/config"
 )
 
-var update = flag.Bool("update", false, "write golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 const version = "v0.1.0-0-g5b0e61e"
 
-// called is what comes of a command line.
-func called(t *testing.T, env map[string]string, args ...string) (code int, out, errOut string) {
+// runCLI runs the CLI with the given environment and arguments, and returns its exit code and output.
+func runCLI(t *testing.T, env map[string]string, args ...string) (code int, out, errOut string) {
 	t.Helper()
 	var o, e bytes.Buffer
 	code = App{Version: version}.Execute(t.Context(), args, func(k string) string { return env[k] }, &o, &e)
 	return code, o.String(), e.String()
 }
 
-// sameAs holds text to a golden file.
-func sameAs(t *testing.T, golden, text string) {
+func compareGolden(t *testing.T, golden, text string) {
 	t.Helper()
 	golden = filepath.Join("testdata", golden)
 	if *update {
@@ -54,23 +53,22 @@ func sameAs(t *testing.T, golden, text string) {
 }
 
 func TestHelpListsEveryCommandAndFlag(t *testing.T) {
-	code, out, errOut := called(t, nil, "--help")
+	code, out, errOut := runCLI(t, nil, "--help")
 	if code != 0 || errOut != "" {
 		t.Errorf("%d %q", code, errOut)
 	}
-	sameAs(t, "help.txt", out)
-	if _, again, _ := called(t, nil, "help"); again != out {
-		t.Errorf("millrace help says something else:\n%s", again)
+	compareGolden(t, "help.txt", out)
+	if _, again, _ := runCLI(t, nil, "help"); again != out {
+		t.Errorf("millrace help differs from --help:\n%s", again)
 	}
 }
 
-// Of every command: its flags as they can be typed, long and short.
 func TestHelpShowsShorthandFlags(t *testing.T) {
 	short := 0
 	root := App{}.rootCommand(os.Getenv, io.Discard, io.Discard)
 	for _, c := range append(root.Commands(), root) {
 		args := slices.Concat(strings.Fields(c.CommandPath())[1:], []string{"--help"})
-		_, out, _ := called(t, nil, args...)
+		_, out, _ := runCLI(t, nil, args...)
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			want := "\n  --" + f.Name
 			if f.Shorthand != "" {
@@ -78,16 +76,15 @@ func TestHelpShowsShorthandFlags(t *testing.T) {
 				want = "\n  -" + f.Shorthand + ", --" + f.Name
 			}
 			if f.Name != "help" && !strings.Contains(out, want+" (") && !strings.Contains(out, want+"\n") {
-				t.Errorf("%v does not tell %q:\n%s", args, want, out)
+				t.Errorf("%v does not list %q:\n%s", args, want, out)
 			}
 		})
 	}
-	if short < 4 { // -v, -f, and -o of two
-		t.Errorf("there are %d that are short", short)
+	if short < 4 { // Expect at least -v, -f and the -o flags of two commands.
+		t.Errorf("found %d shorthand flags, want at least 4", short)
 	}
 }
 
-// What is wrong with the call is told in one line, which names it, and nothing is begun.
 func TestUsageErrorIsOneLine(t *testing.T) {
 	for name, c := range map[string]struct {
 		args []string
@@ -95,7 +92,7 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 		want string
 	}{
 		"unknown command":       {args: []string{"serve"}, want: `unknown command "serve"`},
-		"help of none":          {args: []string{"help", "serve"}, want: `unknown command "serve"`},
+		"unknown help topic":    {args: []string{"help", "serve"}, want: `unknown command "serve"`},
 		"unknown flag":          {args: []string{"--colour"}, want: "--colour"},
 		"bad flag":              {args: []string{"--workers=0"}, want: "--workers"},
 		"bad variable":          {env: map[string]string{"WORKERS": "many"}, want: "WORKERS"},
@@ -103,29 +100,29 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 		"stray argument":        {args: []string{"config", "all"}, want: `"all"`},
 		"bad file":              {args: []string{"config", "--config=/nowhere"}, want: "/nowhere"},
 		"no image and no pod":   {want: "--entrypoint-image is needed"},
-		"a collector's name":    {args: []string{"--tracing-endpoint=foo"}, want: "--tracing-endpoint: "},
-		"it is the same there":  {args: []string{"config", "--tracing-endpoint=foo"}, want: `endpoint "foo": want http://host:port`},
-		"no pairs":              {args: []string{"--tracing-endpoint=http://a", "--tracing-headers=Bearer x"}, want: "--tracing-headers: headers for the collector: pair 1"},
-		"two leaders":           {args: []string{"config", "--leader-elect-renew-deadline=1h"}, want: "--leader-elect-renew-deadline"},
+		"bad tracing endpoint":  {args: []string{"--tracing-endpoint=foo"}, want: "--tracing-endpoint: "},
+		"same, config command":  {args: []string{"config", "--tracing-endpoint=foo"}, want: `endpoint "foo": want http://host:port`},
+		"bad tracing headers":   {args: []string{"--tracing-endpoint=http://a", "--tracing-headers=Bearer x"}, want: "--tracing-headers: headers for the collector: pair 1"},
+		"long renew deadline":   {args: []string{"config", "--leader-elect-renew-deadline=1h"}, want: "--leader-elect-renew-deadline"},
 	} {
-		code, out, errOut := called(t, c.env, c.args...)
+		code, out, errOut := runCLI(t, c.env, c.args...)
 		if code != exitUsage || out != "" || strings.Count(errOut, "\n") != 1 || !strings.Contains(errOut, c.want) || !strings.HasPrefix(errOut, "millrace: ") {
 			t.Errorf("%s: %d, %q, %q", name, code, out, errOut)
 		}
 	}
 }
 
-func TestVersion(t *testing.T) {
-	if code, out, errOut := called(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+version+" (go1.") || errOut != "" {
+func TestVersionIsPrintedAsTextJSONOrYAML(t *testing.T) {
+	if code, out, errOut := runCLI(t, nil, "version"); code != 0 || !strings.HasPrefix(out, "millrace "+version+" (go1.") || errOut != "" {
 		t.Errorf("%d %q %q", code, out, errOut)
 	}
-	_, text, _ := called(t, nil, "version")
-	if code, out, errOut := called(t, map[string]string{"WORKERS": "invalid"}, "--version"); code != 0 || out != text || errOut != "" {
+	_, text, _ := runCLI(t, nil, "version")
+	if code, out, errOut := runCLI(t, map[string]string{"WORKERS": "invalid"}, "--version"); code != 0 || out != text || errOut != "" {
 		t.Errorf("--version: %d %q %q, want %q", code, out, errOut, text)
 	}
 	want := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
-	for _, format := range []string{"json", "yaml"} { // of which JSON is a part
-		_, out, _ := called(t, nil, "version", "-o", format)
+	for _, format := range []string{"json", "yaml"} { // The YAML parser reads both formats.
+		_, out, _ := runCLI(t, nil, "version", "-o", format)
 		var got versionReport
 		if err := yaml.UnmarshalStrict([]byte(out), &got); err != nil || got != want || (format == "json") != json.Valid([]byte(out)) {
 			t.Errorf("%s: %+v, want %+v (%v)", format, got, want, err)
@@ -133,23 +130,21 @@ func TestVersion(t *testing.T) {
 	}
 }
 
-// The manual page that is checked in is the program's.
 func TestManPageIsUpToDate(t *testing.T) {
-	code, out, errOut := called(t, nil, "man")
+	code, out, errOut := runCLI(t, nil, "man")
 	if code != 0 || errOut != "" {
 		t.Errorf("%d %q", code, errOut)
 	}
-	sameAs(t, "../../../docs/millrace.1", out)
+	compareGolden(t, "../../../docs/millrace.1", out)
 	for _, r := range new(config.Config).Rows() {
 		if !strings.Contains(out, strings.ReplaceAll("--"+r.Flag, "-", `\-`)) && r.Flag != "v" || !strings.Contains(out, r.Env) {
-			t.Errorf("it says nothing of --%s", r.Flag)
+			t.Errorf("the manual page does not mention --%s", r.Flag)
 		}
 	}
 }
 
-// A shell completes commands, and words where there are only some.
 func TestShellCompletesCommandsAndValues(t *testing.T) {
-	if code, out, _ := called(t, nil, "completion", "bash"); code != 0 || !strings.Contains(out, "__start_millrace") {
+	if code, out, _ := runCLI(t, nil, "completion", "bash"); code != 0 || !strings.Contains(out, "__start_millrace") {
 		t.Errorf("%d %.200q", code, out)
 	}
 	for words, want := range map[string]string{
@@ -159,15 +154,15 @@ func TestShellCompletesCommandsAndValues(t *testing.T) {
 		"config --output ":           "table\nyaml\njson\n:4\n",
 		"why a/b --controller ":      "either\ntaskrun\npipelinerun\n:4\n",
 		"version -o ":                "text\njson\nyaml\n:4\n",
-		"logs --kubeconfig=/nowhere": "", // files, which the shell knows itself
+		"logs --kubeconfig=/nowhere": "", // The shell completes file names itself.
 	} {
-		if _, out, _ := called(t, nil, append([]string{"__complete"}, strings.Split(words, " ")...)...); !strings.Contains(out, want) {
+		if _, out, _ := runCLI(t, nil, append([]string{"__complete"}, strings.Split(words, " ")...)...); !strings.Contains(out, want) {
 			t.Errorf("%q is completed to %q, want %q", words, out, want)
 		}
 	}
 }
 
-// As kubectl does, names come from the cluster; where there is none, nothing does.
+// Completion lists run names from the cluster, as kubectl does. Without a cluster it offers no names.
 func TestShellCompletesRunNames(t *testing.T) {
 	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build", "/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -176,7 +171,7 @@ func TestShellCompletesRunNames(t *testing.T) {
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path]) //nolint:errcheck // a test's
+		_, _ = fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path])
 	}))
 	const noSpace, done = ":6\n", ":4\n" // cobra's ShellCompDirectives
 	for words, want := range map[string]string{
@@ -188,24 +183,24 @@ func TestShellCompletesRunNames(t *testing.T) {
 		"rerun FROM -n ci bu":            "bump\tPipelineRun\n" + done,
 		"logs FROM ci/":                  "ci/build\tTaskRun\nci/bump\tPipelineRun\n" + done,
 		"why FROM ci/bui":                "ci/build\tTaskRun\n" + done,
-		"logs FROM ci/build ":            done, // one is all that it takes
+		"logs FROM ci/build ":            done, // The command takes only one argument.
 		"why FROM ci/build --namespace ": "ci\n" + done,
 		"FROM --watch-namespace c":       "ci\n" + done,
 		"logs FROM --context ":           "a\n" + done,
 		"logs FROM --context a ci/bum":   "ci/bump\tPipelineRun\n" + done,
-		"logs FROM --context b ci/bum":   done, // there is none
+		"logs FROM --context b ci/bum":   done, // The kubeconfig has no context b.
 	} {
 		args := strings.Split("__complete "+strings.Replace(words, "FROM", "--kubeconfig="+kubeconfig, 1), " ")
-		if code, out, _ := called(t, nil, args...); code != 0 || out != want {
+		if code, out, _ := runCLI(t, nil, args...); code != 0 || out != want {
 			t.Errorf("%q is completed to %q, want %q", words, out, want)
 		}
 	}
-	if code, out, _ := called(t, nil, "__complete", "logs", "--kubeconfig=/nowhere", "ci/"); code != 0 || out != done {
+	if code, out, _ := runCLI(t, nil, "__complete", "logs", "--kubeconfig=/nowhere", "ci/"); code != 0 || out != done {
 		t.Errorf("without a cluster: %d, %q", code, out)
 	}
 }
 
-// kubeconfigOf is a file that leads to that server.
+// kubeconfigOf starts a test server for handler and returns the path of a kubeconfig that points to it.
 func kubeconfigOf(t *testing.T, handler http.Handler) string {
 	t.Helper()
 	server := httptest.NewServer(handler)
@@ -219,7 +214,7 @@ func kubeconfigOf(t *testing.T, handler http.Handler) string {
 	return kubeconfig
 }
 
-// A server that has two ConfigMaps.
+// configMapServer returns a kubeconfig for a server that has the feature-flags and config-defaults ConfigMaps.
 func configMapServer(t *testing.T, flags, defaults map[string]string) string {
 	t.Helper()
 	return kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -230,17 +225,16 @@ func configMapServer(t *testing.T, flags, defaults map[string]string) string {
 		w.Header().Set("Content-Type", "application/json")
 		if data == nil {
 			w.WriteHeader(http.StatusNotFound)
-			w.Write([]byte(`{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)) //nolint:errcheck // a test's
+			_, _ = w.Write([]byte(`{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`))
 			return
 		}
 		configMap := corev1.ConfigMap{Data: data}
 		configMap.APIVersion, configMap.Kind = "v1", "ConfigMap"
-		json.NewEncoder(w).Encode(configMap) //nolint:errcheck // a test's
+		json.NewEncoder(w).Encode(configMap) //nolint:errcheck // the client reports an incomplete response
 	}))
 }
 
-// Each value is printed with where it comes from, those of the cluster too; and what
-// makes no difference there is said to.
+// The output includes the cluster's ConfigMap settings, and marks those that are invalid, unsupported or unknown.
 func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600); err != nil {
@@ -249,7 +243,7 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	kubeconfig := configMapServer(t, map[string]string{"keep-pod-on-cancel": "true", "enable-concise-resolver-syntax": "true", "enable-magic": "true"},
 		map[string]string{"default-timeout-minutes": "1h", "default-pod-template": "nodeSelector: {disk: ssd}\nhostNetwork: true\n"})
 	env := map[string]string{"KUBECONFIG": kubeconfig, "RESYNC_PERIOD": "1h"}
-	code, out, errOut := called(t, env, "config", "--config=millrace.yaml", "--bind-address=:8080")
+	code, out, errOut := runCLI(t, env, "config", "--config=millrace.yaml", "--bind-address=:8080")
 	if code != 0 || errOut != "" {
 		t.Fatalf("%d %q", code, errOut)
 	}
@@ -263,7 +257,7 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 		"ConfigMap tekton-pipelines/feature-flags (is not known; it has no effect)",
 	} {
 		if !strings.Contains(regexp.MustCompile(" +").ReplaceAllString(out, " "), want) {
-			t.Errorf("it does not say %q", want)
+			t.Errorf("the output lacks %q", want)
 		}
 	}
 	if t.Failed() {
@@ -273,7 +267,7 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	for format, parse := range map[string]func([]byte, any) error{
 		"json": json.Unmarshal, "yaml": func(raw []byte, to any) error { return yaml.UnmarshalStrict(raw, to) },
 	} {
-		_, out, _ := called(t, env, "config", "--config=millrace.yaml", "-o", format)
+		_, out, _ := runCLI(t, env, "config", "--config=millrace.yaml", "-o", format)
 		var r configReport
 		if err := parse([]byte(out), &r); err != nil {
 			t.Fatalf("%s: %v\n%s", format, err, out)
@@ -301,10 +295,9 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	}
 }
 
-// Without a cluster the rest is printed, and that there is none.
-func TestConfigNeedsNoCluster(t *testing.T) {
-	for name, env := range map[string]map[string]string{"no kubeconfig": {}, "nobody there": {"KUBECONFIG": "/nowhere"}} {
-		code, out, errOut := called(t, env, "config")
+func TestConfigCommandWorksWithoutACluster(t *testing.T) {
+	for name, env := range map[string]map[string]string{"no kubeconfig": {}, "missing kubeconfig file": {"KUBECONFIG": "/nowhere"}} {
+		code, out, errOut := runCLI(t, env, "config")
 		if code != 0 || errOut != "" || !strings.Contains(out, "--workers") || !strings.Contains(out, "Could not read the cluster's ConfigMaps: ") {
 			t.Errorf("%s: %d %q\n%s", name, code, errOut, out)
 		}

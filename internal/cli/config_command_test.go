@@ -12,7 +12,7 @@ import (
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
 
-// An empty value is from who has emptied it.
+// --tracing-endpoint clears a traces endpoint set in the environment, so the flag is shown as the empty value's origin.
 func TestOverriddenValueHasTheFlagAsOrigin(t *testing.T) {
 	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
 	for want, c := range map[string]struct {
@@ -23,32 +23,32 @@ func TestOverriddenValueHasTheFlagAsOrigin(t *testing.T) {
 		`--tracing-traces-endpoint "" default`:                                                         {nil, []string{"config", "--tracing-endpoint=http://b:1"}},
 		`--tracing-traces-endpoint http://a/x environment variable OTEL_EXPORTER_OTLP_TRACES_ENDPOINT`: {traces, []string{"config"}},
 	} {
-		code, out, errOut := called(t, c.env, c.args...)
+		code, out, errOut := runCLI(t, c.env, c.args...)
 		if out = regexp.MustCompile(" +").ReplaceAllString(out, " "); code != 0 || !strings.Contains(out, want+"\n") {
 			t.Errorf("%d, %q: want %s in\n%s", code, errOut, want, out)
 		}
 	}
 }
 
-// Whoever asks what is in force learns that there are headers, and where they are from.
+// `millrace config` shows that tracing headers are set and where, but redacts their value.
 func TestSecretsAreNotShown(t *testing.T) {
 	env := map[string]string{"OTEL_EXPORTER_OTLP_HEADERS": "Authorization=s3cret", "KUBECONFIG": "/nowhere"}
 	for _, format := range []string{"table", "json", "yaml"} {
-		code, out, errOut := called(t, env, "config", "-o", format)
+		code, out, errOut := runCLI(t, env, "config", "-o", format)
 		if code != 0 || strings.Contains(out+errOut, "s3cret") || !strings.Contains(out, "(secret)") || !strings.Contains(out, "environment variable OTEL_EXPORTER_OTLP_HEADERS") {
 			t.Errorf("%s: %d\n%s%s", format, code, out, errOut)
 		}
 	}
 }
 
-// In the form of a map, or of a list, people write headers elsewhere.
+// Users may mistakenly write tracing headers as a YAML map or list. The error must not echo the secret value.
 func TestMalformedSecretIsNotShown(t *testing.T) {
 	for _, headers := range []string{`{Authorization: "Bearer s3cr3t"}`, `["Authorization=Bearer s3cr3t"]`} {
 		file := filepath.Join(t.TempDir(), "millrace.yaml")
 		if err := os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		code, out, errOut := called(t, nil, "config", "--config="+file)
+		code, out, errOut := runCLI(t, nil, "config", "--config="+file)
 		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers is secret, and not shown: want a string") {
 			t.Errorf("%s: %d\n%s%s", headers, code, out, errOut)
 		}

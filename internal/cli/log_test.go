@@ -10,9 +10,9 @@ import (
 	"millrace/internal/config"
 )
 
-// The test is its own child: only a process can be ended by a signal.
+// The test re-executes its own binary, because SIGPIPE would kill the whole process.
 func TestClosedStderrDoesNotKillTheProcess(t *testing.T) {
-	const child = "MILLRACE_TEST_LOGS_IN_VAIN"
+	const child = "MILLRACE_TEST_CHILD_LOG_FORMAT"
 	if format := os.Getenv(child); format != "" {
 		setUpLog(config.Config{LogFormat: format})
 		klog.InfoS("Nobody reads this")
@@ -24,12 +24,12 @@ func TestClosedStderrDoesNotKillTheProcess(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		read.Close() //nolint:errcheck // it is to be gone
+		_ = read.Close()
 		cmd := exec.Command(os.Args[0], "-test.run=^TestClosedStderrDoesNotKillTheProcess$")
 		cmd.Env = append(os.Environ(), child+"="+format)
 		cmd.Stderr = write
-		cmd.Run()     //nolint:errcheck // its exit code says it
-		write.Close() //nolint:errcheck // the child had it
+		_ = cmd.Run()
+		_ = write.Close()
 		if cmd.ProcessState.ExitCode() != 7 {
 			t.Errorf("%s: %s", format, cmd.ProcessState)
 		}

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// A pipeline of three tasks, of which one has a log that cannot be read: the others are
-// printed, and what has failed is told at the end.
+// If one task's log cannot be read, the other logs are still printed and the error is reported last.
 func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 	const done = `"conditions":[{"type":"Succeeded","status":"True"}]`
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -30,22 +29,22 @@ func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			text = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`
 		}
-		io.WriteString(w, text) //nolint:errcheck // a test's
+		_, _ = io.WriteString(w, text)
 	}))
-	code, out, errOut := called(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/build")
+	code, out, errOut := runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/build")
 	if code != exitFailed || out != "[a : s] from step-s\n[c : s] from step-s\n" || errOut != "millrace: log of step s of ci/b: dial tcp 10.0.0.7:10250: connect: no route to host\n" {
 		t.Errorf("%d\n%s%s", code, out, errOut)
 	}
-	code, out, errOut = called(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/a", "--sidecars")
+	code, out, errOut = runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/a", "--sidecars")
 	if code != 0 || out != "[s] from step-s\n[sidecar-db] from sidecar-db\n" || errOut != "" {
 		t.Errorf("%d\n%s%s", code, out, errOut)
 	}
 }
 
-// Many tasks are as many logs, all at once.
+// A pipeline with many tasks opens many log streams at once, which client-side rate limiting would delay.
 func TestLogsAreNotRateLimited(t *testing.T) {
 	rc, err := clusterFlags{kubeconfig: kubeconfigOf(t, http.NotFoundHandler())}.restConfig()
 	if err != nil || rc.QPS >= 0 {
-		t.Errorf("%v: client-go holds requests back", err)
+		t.Errorf("%v: client-side rate limiting is enabled", err)
 	}
 }

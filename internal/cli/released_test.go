@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/released"
 )
 
-func TestReleasedFlags(t *testing.T) {
+func TestReleasedFlagsStillExist(t *testing.T) {
 	var entries []string
 	var add func(*cobra.Command)
 	add = func(c *cobra.Command) {

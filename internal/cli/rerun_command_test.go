@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A rerunCluster serves objects by RESOURCE/NAME. It lists one object per page.
+// A rerunCluster is a fake API server with objects keyed by RESOURCE/NAME. Lists return one object per page.
 type rerunCluster struct {
 	t         *testing.T
 	objects   map[string][]byte
@@ -73,7 +73,7 @@ func ranAt(hour int, status string) string {
 	return fmt.Sprintf(`status: {startTime: "2026-01-01T%02d:00:00Z", completionTime: "2026-01-01T%02[1]d:30:00Z", conditions: [{type: Succeeded, status: %q}]}`, hour, status)
 }
 
-// sharedPVC has the failed run a, in which clone succeeded. Run 0-old used its PVC earlier.
+// sharedPVC returns a cluster with two PipelineRuns that share a PVC: "0-old", and the later "a", which failed after cloning.
 func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
 	t.Helper()
 	raw, err := os.ReadFile("testdata/rerun/shared-pvc.yaml")
@@ -151,10 +151,10 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 			c, run := sharedPVC(t)
 			test.change(c, run)
 			kubeconfig := "--kubeconfig=" + kubeconfigOf(t, c)
-			if code, out, errOut := called(t, nil, "rerun", kubeconfig, "ci/a", "--failed", "--dry-run"); code != 0 || out != rerunList || errOut != test.want || c.created != 0 {
+			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed", "--dry-run"); code != 0 || out != rerunList || errOut != test.want || c.created != 0 {
 				t.Errorf("dry run: exit %d, created %d\n%s%s", code, c.created, out, errOut)
 			}
-			if code, out, errOut := called(t, nil, "rerun", kubeconfig, "ci/a", "--failed"); code != 0 || out != "ci/copy\n" || errOut != rerunList+test.want || c.created != 1 {
+			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed"); code != 0 || out != "ci/copy\n" || errOut != rerunList+test.want || c.created != 1 {
 				t.Errorf("exit %d, created %d\n%s%s", code, c.created, out, errOut)
 			}
 		})
@@ -164,7 +164,7 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 func TestRerunDryRunFailsIfTheRerunWould(t *testing.T) {
 	c, _ := sharedPVC(t)
 	delete(c.objects, "persistentvolumeclaims/shared")
-	code, out, errOut := called(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
+	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
 	const want = `millrace: RerunUnavailable: cannot reuse PipelineRun "a": PVC "shared" of workspace "w" has been deleted; rerun all tasks instead` + "\n"
 	if code != exitFailed || out != "" || errOut != want {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
@@ -174,7 +174,7 @@ func TestRerunDryRunFailsIfTheRerunWould(t *testing.T) {
 func TestRerunWithoutPermissionToReadTasks(t *testing.T) {
 	c, _ := sharedPVC(t)
 	c.forbidden = "taskruns"
-	code, out, errOut := called(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed")
+	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed")
 	if want := "Warning: cannot check whether a later TaskRun has used the same PVC: Forbidden\n" +
 		"Warning: cannot list what a rerun reuses: get TaskRun a-clone: Forbidden\n"; code != 0 || out != "ci/copy\n" || errOut != want {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
@@ -183,7 +183,7 @@ func TestRerunWithoutPermissionToReadTasks(t *testing.T) {
 
 func TestFullRerunListsEveryTask(t *testing.T) {
 	c, _ := sharedPVC(t)
-	code, out, errOut := called(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--dry-run")
+	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--dry-run")
 	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 || out != want || errOut != "" {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}

@@ -42,7 +42,7 @@ func runArgumentCluster(t *testing.T, requests *atomic.Int32) string {
 			w.WriteHeader(http.StatusNotFound)
 		default:
 			w.Header().Set("Content-Type", "application/json")
-			io.WriteString(w, body) //nolint:errcheck // the client reports a truncated body
+			_, _ = io.WriteString(w, body)
 		}
 	}))
 	text, err := os.ReadFile(path)
@@ -55,7 +55,7 @@ func runArgumentCluster(t *testing.T, requests *atomic.Int32) string {
 	return path
 }
 
-func TestRunArgumentForms(t *testing.T) {
+func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
 	var requests atomic.Int32
 	kubeconfig := runArgumentCluster(t, &requests)
 	for _, test := range []struct {
@@ -93,7 +93,7 @@ func TestRunArgumentForms(t *testing.T) {
 	}
 }
 
-func TestRunArgumentErrors(t *testing.T) {
+func TestInvalidRunArgumentsAreRejected(t *testing.T) {
 	kubeconfig := runArgumentCluster(t, new(atomic.Int32))
 	for _, test := range []struct {
 		args string
@@ -114,23 +114,23 @@ func TestRunArgumentErrors(t *testing.T) {
 		{"logs --last -n empty", exitFailed, "namespace empty has no TaskRun or PipelineRun"},
 		{"logs taskrun/x", exitFailed, "there is no TaskRun team/x"},
 	} {
-		if code, out, errOut := called(t, nil, append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)...); code != test.code || out != "" || !strings.Contains(errOut, test.want) {
+		if code, out, errOut := runCLI(t, nil, append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)...); code != test.code || out != "" || !strings.Contains(errOut, test.want) {
 			t.Errorf("%s: exit %d, stdout %q, stderr %q; want %d and %q", test.args, code, out, errOut, test.code, test.want)
 		}
 	}
 }
 
-func TestWhyNamespaceFlagKeepsItsReleasedMeaning(t *testing.T) {
+func TestWhyCommandNamespaceFlagIsBackwardCompatible(t *testing.T) {
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		io.WriteString(w, `{"apiVersion":"v1","kind":"PodList"}`) //nolint:errcheck // the client reports a truncated body
+		_, _ = io.WriteString(w, `{"apiVersion":"v1","kind":"PodList"}`)
 	}))
 	for args, want := range map[string]string{
 		"ci/x --namespace=system":               "system",
 		"x -n ci":                               "tekton-pipelines",
 		"x -n ci --controller-namespace=system": "system",
 	} {
-		if _, _, errOut := called(t, nil, strings.Fields("why "+args+" --kubeconfig="+kubeconfig)...); !strings.Contains(errOut, "namespace "+want+" has no pods") {
+		if _, _, errOut := runCLI(t, nil, strings.Fields("why "+args+" --kubeconfig="+kubeconfig)...); !strings.Contains(errOut, "namespace "+want+" has no pods") {
 			t.Errorf("%s: %q; want a search in %s", args, errOut, want)
 		}
 	}

@@ -29,7 +29,7 @@ func writeInput(t *testing.T, text string) string {
 }
 
 func TestRunDryRunNeedsNoCluster(t *testing.T) {
-	code, out, errOut := called(t, nil, "run", "-f", writeInput(t, localTask), "-p", "a=1,2", "-n", "ci", "--dry-run", "--kubeconfig=/nowhere")
+	code, out, errOut := runCLI(t, nil, "run", "-f", writeInput(t, localTask), "-p", "a=1,2", "-n", "ci", "--dry-run", "--kubeconfig=/nowhere")
 	const want = `apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:
@@ -61,7 +61,7 @@ func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
 		"input.yaml:6:22: spec.steps[0].scrypt":           {"-f", writeInput(t, strings.Replace(localTask, "image: i", "image: i, scrypt: s", 1))},
 		`millrace: -p \x1bb: Task "t" has no such param;`: {"-f", valid, "-p", "\x1bb=1"},
 	} {
-		code, out, errOut := called(t, nil, append([]string{"run", "--kubeconfig=/nowhere"}, args...)...)
+		code, out, errOut := runCLI(t, nil, append([]string{"run", "--kubeconfig=/nowhere"}, args...)...)
 		if code != exitUsage || out != "" || !strings.Contains(errOut, want) {
 			t.Errorf("%q: exit code %d, stdout %q, stderr %q, want %q", args, code, out, errOut, want)
 		}
@@ -82,7 +82,7 @@ func TestRunExitsWithTheResult(t *testing.T) {
 				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
 		}))
 		kubeconfig := writeInput(t, fmt.Sprintf(`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
-		code, out, errOut := called(t, nil, "run", "-f", writeInput(t, localTask), "--kubeconfig", kubeconfig)
+		code, out, errOut := runCLI(t, nil, "run", "-f", writeInput(t, localTask), "--kubeconfig", kubeconfig)
 		server.Close()
 		if code != want || !strings.HasPrefix(errOut, "Created TaskRun ci/t-1\nmillrace: warning: ") || !strings.Contains(out, "TaskRun ci/t-1") {
 			t.Errorf("Succeeded=%s: exit code %d, want %d; stderr %q, stdout %q", status, code, want, errOut, out)
@@ -93,10 +93,10 @@ func TestRunExitsWithTheResult(t *testing.T) {
 func TestRunCanDisableALintRule(t *testing.T) {
 	input := writeInput(t, localTask+`---
 {apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: t}, params: [{name: b, value: v}]}}`)
-	if _, _, errOut := called(t, nil, "run", "-f", input, "--dry-run"); !strings.Contains(errOut, "[unknown-param]") {
+	if _, _, errOut := runCLI(t, nil, "run", "-f", input, "--dry-run"); !strings.Contains(errOut, "[unknown-param]") {
 		t.Errorf("stderr %q lacks the finding", errOut)
 	}
-	if code, _, errOut := called(t, nil, "run", "-f", input, "--dry-run", "--disable=unknown-param"); code != 0 || errOut != "" {
+	if code, _, errOut := runCLI(t, nil, "run", "-f", input, "--dry-run", "--disable=unknown-param"); code != 0 || errOut != "" {
 		t.Errorf("exit code %d, stderr %q", code, errOut)
 	}
 }

@@ -32,30 +32,29 @@ import (
 	"millrace/workqueue"
 )
 
-// A dam is a model of an API server, to which a pod is never made: who asks waits until it
-// is opened.
-type dam struct {
+// A blockingServer is a fake API server that blocks pod creation until its unblock channel is closed.
+type blockingServer struct {
 	http.Handler
 
-	reached, opened chan struct{}
-	over            <-chan struct{} // the test
-	once            sync.Once
+	reached, unblock chan struct{}
+	testDone         <-chan struct{} // closed when the test ends
+	once             sync.Once
 }
 
-func (d *dam) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (d *blockingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/pods") {
 		d.once.Do(func() { close(d.reached) })
 		select {
-		case <-d.opened:
-		case <-d.over:
+		case <-d.unblock:
+		case <-d.testDone:
 			return
 		}
 	}
 	d.Handler.ServeHTTP(w, r)
 }
 
-// newDam has a TaskRun.
-func newDam(t *testing.T) *dam {
+// newBlockingServer starts a blockingServer that holds one TaskRun.
+func newBlockingServer(t *testing.T) *blockingServer {
 	t.Helper()
 	server := apiserver.New(apiserver.Config{})
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build"}}
@@ -64,15 +63,15 @@ func newDam(t *testing.T) *dam {
 		t.Fatal(err)
 	}
 	var serving sync.WaitGroup
-	serving.Go(func() { _ = server.Run(t.Context()) }) // it ends with the test
+	serving.Go(func() { _ = server.Run(t.Context()) })
 	t.Cleanup(serving.Wait)
 	proxy := &httputil.ReverseProxy{
 		Rewrite:       func(r *httputil.ProxyRequest) { r.Out.URL.Scheme, r.Out.URL.Host = "http", "apiserver" },
 		Transport:     &http.Transport{DialContext: server.Connect("millrace").Dial},
 		FlushInterval: -1,
-		ErrorLog:      log.New(io.Discard, "", 0), // that it ends is no news
+		ErrorLog:      log.New(io.Discard, "", 0), // Dropped connections are expected at shutdown.
 	}
-	return &dam{Handler: proxy, reached: make(chan struct{}), opened: make(chan struct{}), over: t.Context().Done()}
+	return &blockingServer{Handler: proxy, reached: make(chan struct{}), unblock: make(chan struct{}), testDone: t.Context().Done()}
 }
 
 // createPods wires a controller that creates a pod for each TaskRun.
@@ -92,8 +91,8 @@ func createPods(s *manager.Scope) {
 	controller.Register(queue, pool, runs.NewActive(store, wire.NewFacet("status.conditions[type=Succeeded].status")))
 }
 
-// becomes waits until the probe answers with that code, unless who answers has ended.
-func becomes(t *testing.T, probe string, code int, ended <-chan struct{}) {
+// waitForStatus polls the probe URL until it returns code. It fails the test if the process exits first.
+func waitForStatus(t *testing.T, probe string, code int, ended <-chan struct{}) {
 	t.Helper()
 	every := time.NewTicker(10 * time.Millisecond)
 	defer every.Stop()
@@ -101,7 +100,7 @@ func becomes(t *testing.T, probe string, code int, ended <-chan struct{}) {
 		select {
 		case <-every.C:
 		case <-ended:
-			t.Fatalf("it has ended, and not answered with %d", code)
+			t.Fatalf("the process exited before the probe returned %d", code)
 		}
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, probe, nil)
 		if err != nil {
@@ -112,48 +111,47 @@ func becomes(t *testing.T, probe string, code int, ended <-chan struct{}) {
 			if t.Context().Err() != nil {
 				t.Fatal(err)
 			}
-			continue // it does not listen yet
+			continue // The process is not listening yet.
 		}
-		response.Body.Close() //nolint:errcheck // nothing of it is read
+		_ = response.Body.Close()
 		if response.StatusCode == code {
 			return
 		}
 	}
 }
 
-// The test is its own child: only a process can be ended by a signal. A reconcile is in
-// hand when the first one comes, and the server does not answer it.
+// The test re-executes its own binary as the controller, and sends the first signal while a reconcile is blocked.
 func TestSecondSignalExitsImmediately(t *testing.T) {
-	const child = "MILLRACE_TEST_FLAGS_OF_WHO_IS_TOLD"
+	const child = "MILLRACE_TEST_CHILD_FLAGS"
 	if flags := os.Getenv(child); flags != "" {
 		os.Exit(App{Wiring: createPods}.Execute(context.Background(), strings.Split(flags, " "), func(string) string { return "" }, os.Stdout, os.Stderr))
 	}
 	for name, c := range map[string]struct {
-		first, second syscall.Signal // 0: the server answers then
+		first, second syscall.Signal // If second is 0, the test unblocks the reconcile instead.
 		want          int
-		deaf          bool // nobody reads its log
+		stderrBlocked bool // The child's stderr is a full pipe, so logging blocks.
 	}{
-		"SIGTERM twice": {syscall.SIGTERM, syscall.SIGTERM, 143, false},
-		"SIGTERM twice, and nobody reads its log": {syscall.SIGTERM, syscall.SIGTERM, 143, true},
-		"Ctrl-C twice": {syscall.SIGINT, syscall.SIGINT, 130, false},
-		"SIGTERM once": {syscall.SIGTERM, 0, 0, false},
+		"SIGTERM twice":                     {syscall.SIGTERM, syscall.SIGTERM, 143, false},
+		"SIGTERM twice with blocked stderr": {syscall.SIGTERM, syscall.SIGTERM, 143, true},
+		"Ctrl-C twice":                      {syscall.SIGINT, syscall.SIGINT, 130, false},
+		"SIGTERM once":                      {syscall.SIGTERM, 0, 0, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := newDam(t)
-			address := reserved(t)
+			d := newBlockingServer(t)
+			address := reservePort(t)
 			flags := "--kubeconfig=" + kubeconfigOf(t, d) + " --bind-address=" + address + " --webhook-bind-address= --debug-bind-address=" +
 				" --entrypoint-image=registry.example.com/millrace --leader-elect=false --drain-timeout=1h"
 			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSecondSignalExitsImmediately$")
 			cmd.Env = append(os.Environ(), child+"="+flags)
-			var said strings.Builder
-			cmd.Stderr = &said
+			var stderr strings.Builder
+			cmd.Stderr = &stderr
 			unread, log, err := os.Pipe()
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer unread.Close()
 			defer log.Close()
-			if c.deaf {
+			if c.stderrBlocked {
 				cmd.Stderr = log
 			}
 			if err := cmd.Start(); err != nil {
@@ -162,30 +160,30 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			ended := make(chan struct{})
 			go func() {
 				defer close(ended)
-				cmd.Wait() //nolint:errcheck // its exit code says it
+				_ = cmd.Wait()
 			}()
 			defer func() {
-				cmd.Process.Kill() //nolint:errcheck // of a test that has failed; else it has ended
+				_ = cmd.Process.Kill()
 				<-ended
 				if t.Failed() {
-					t.Log(said.String())
+					t.Log(stderr.String())
 				}
 			}()
-			becomes(t, "http://"+address+"/readyz", http.StatusOK, ended)
+			waitForStatus(t, "http://"+address+"/readyz", http.StatusOK, ended)
 			select {
 			case <-d.reached:
 			case <-ended:
-				t.Fatal("it has ended, and made no pod")
+				t.Fatal("the process exited before creating a pod")
 			}
-			if c.deaf {
+			if c.stderrBlocked {
 				fill(t, log)
 			}
-			tell(t, cmd, c.first)
-			becomes(t, "http://"+address+"/readyz", http.StatusServiceUnavailable, ended) // it drains
+			sendSignal(t, cmd, c.first)
+			waitForStatus(t, "http://"+address+"/readyz", http.StatusServiceUnavailable, ended) // Graceful shutdown has started.
 			if c.second == 0 {
-				close(d.opened)
+				close(d.unblock)
 			} else {
-				tell(t, cmd, c.second)
+				sendSignal(t, cmd, c.second)
 			}
 			<-ended
 			if code := cmd.ProcessState.ExitCode(); code != c.want {
@@ -195,16 +193,15 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 	}
 }
 
-// reserved is an address for a child to listen at. It is bound as long as the test lasts,
-// and listened at by nobody else: so the kernel gives it to no one who asks for any port,
-// and still to who asks for this one.
-func reserved(t *testing.T) string {
+// reservePort returns an address for the child process to listen on. It binds the port with SO_REUSEADDR but does not listen,
+// so the kernel will not assign it as an ephemeral port while the child can still bind it explicitly.
+func reservePort(t *testing.T) string {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { syscall.Close(fd) }) //nolint:errcheck // nothing was sent
+	t.Cleanup(func() { _ = syscall.Close(fd) })
 	if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
 		t.Fatal(err)
 	}
@@ -218,10 +215,10 @@ func reserved(t *testing.T) string {
 	return fmt.Sprint("127.0.0.1:", bound.(*syscall.SockaddrInet4).Port)
 }
 
-// fill has a pipe take nothing any more, so that whoever writes waits.
+// fill fills the pipe's buffer so that further writes block.
 func fill(t *testing.T, pipe *os.File) {
 	t.Helper()
-	path := fmt.Sprintf("/proc/self/fd/%d", pipe.Fd()) // opened anew: who does not wait is this one alone
+	path := fmt.Sprintf("/proc/self/fd/%d", pipe.Fd()) // Reopen the pipe so that O_NONBLOCK does not affect the child.
 	end, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_NONBLOCK|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -234,7 +231,7 @@ func fill(t *testing.T, pipe *os.File) {
 	}
 }
 
-func tell(t *testing.T, cmd *exec.Cmd, s syscall.Signal) {
+func sendSignal(t *testing.T, cmd *exec.Cmd, s syscall.Signal) {
 	t.Helper()
 	if err := cmd.Process.Signal(s); err != nil {
 		t.Fatal(err)

@@ -12,8 +12,7 @@ import (
 	"millrace/workqueue"
 )
 
-// The command prints what a replica says; which one that is, internal/cli/why finds out.
-func TestWhyPrintsTheReplicaResponse(t *testing.T) {
+func TestWhyCommandPrintsTheReplicaResponse(t *testing.T) {
 	inspector := inspect.New("v1", func() bool { return true })
 	inspector.Controller("taskrun", "taskruns")
 	shown := inspector.Controller("pipelinerun", "pipelineruns")
@@ -23,20 +22,20 @@ func TestWhyPrintsTheReplicaResponse(t *testing.T) {
 	server := httptest.NewServer(inspector.Handler())
 	defer server.Close()
 
-	code, out, errOut := called(t, nil, "why", "ci/release", "--server", server.URL)
+	code, out, errOut := runCLI(t, nil, "why", "ci/release", "--server", server.URL)
 	if code != 0 || errOut != "" || !strings.Contains(out, "taskruns update release-test 7→9: idle → ready") {
 		t.Errorf("%d %q\n%s", code, errOut, out)
 	}
-	code, _, errOut = called(t, nil, "why", "ci/release", "--controller=taskrun", "--server="+server.URL)
+	code, _, errOut = runCLI(t, nil, "why", "ci/release", "--controller=taskrun", "--server="+server.URL)
 	if code != exitFailed || errOut != "millrace: no taskrun of that name is known: ci/release\n" {
 		t.Errorf("%d %q", code, errOut)
 	}
 	gone := httptest.NewServer(http.NotFoundHandler())
 	gone.Close()
-	if code, _, errOut = called(t, nil, "why", "ci/release", "--server="+gone.URL); code != exitFailed || !strings.Contains(errOut, "connection refused") {
+	if code, _, errOut = runCLI(t, nil, "why", "ci/release", "--server="+gone.URL); code != exitFailed || !strings.Contains(errOut, "connection refused") {
 		t.Errorf("%d %q", code, errOut)
 	}
-	if code, _, errOut = called(t, nil, "why", "release", "-n", "ci", "--controller=taskrun", "--server="+server.URL); code != exitFailed || !strings.HasSuffix(errOut, "known: ci/release\n") {
+	if code, _, errOut = runCLI(t, nil, "why", "release", "-n", "ci", "--controller=taskrun", "--server="+server.URL); code != exitFailed || !strings.HasSuffix(errOut, "known: ci/release\n") {
 		t.Errorf("%d %q", code, errOut)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 func none(string) string { return "" }
 
-// written puts a config file where a test may have one.
+// written writes text to a temporary config file and returns its path.
 func written(t *testing.T, text string) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "millrace.yaml")
@@ -27,7 +27,7 @@ func written(t *testing.T, text string) string {
 
 const header = "apiVersion: config.millrace.dev/v1alpha1\nkind: ControllerConfiguration\n"
 
-func TestSourcePrecedence(t *testing.T) {
+func TestFlagsOverrideEnvironmentWhichOverridesFile(t *testing.T) {
 	file := written(t, header+"workers: 2\nresyncPeriod: 2m\ndrainTimeout: 3s\nleaderElection: {leaderElect: true}\nmanagedBy: [x]\n")
 	env := func(k string) string {
 		return map[string]string{"CONFIG_FILE": file, "WORKERS": "3", "RESYNC_PERIOD": "1m", "SYSTEM_NAMESPACE": "ci"}[k]
@@ -47,7 +47,7 @@ func TestSourcePrecedence(t *testing.T) {
 	}
 }
 
-// The forms that manifests and people have used since the first version.
+// Existing manifests use these flag spellings, so they must keep working.
 func TestFlagsAcceptKubernetesSyntax(t *testing.T) {
 	for _, args := range [][]string{{"--leader-elect"}, {"--leader-elect=true"}, {"--workers", "7"}, {"-v", "2"}, {"-v=2"}, {"--v=2"}, {"--managed-by="}} {
 		_, err := Parse(args, none)
@@ -71,7 +71,7 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 		"bad variable":      {env: map[string]string{"DRAIN_TIMEOUT": "soon"}, want: "DRAIN_TIMEOUT"},
 		"two namespaces":    {args: []string{"--watch-namespace=a,b"}, want: `--watch-namespace="a,b": must be one namespace; install once for each of several`},
 		"no namespace":      {args: []string{"--watch-namespace=Team_A"}, want: `--watch-namespace="Team_A" is not a valid name for a namespace: a lowercase`},
-		"nowhere":           {args: []string{"--namespace="}, want: `--namespace must not be empty`},
+		"empty namespace":   {args: []string{"--namespace="}, want: `--namespace must not be empty`},
 		"no Service":        {args: []string{"--webhook-service=a.b"}, want: `--webhook-service="a.b" is not a valid name for a Service`},
 		"an empty Service":  {args: []string{"--webhook-service="}, want: `--webhook-service must not be empty`},
 		"no pod":            {env: map[string]string{"POD_NAME": "millrace_0"}, want: `--pod-name="millrace_0" is not a valid name for a pod`},
@@ -85,22 +85,22 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 		"no URL":            {args: []string{"--tracing-traces-endpoint=collector:4318"}, want: `--tracing-traces-endpoint: endpoint "collector:4318": want http://host:port`},
 		"no attribute":      {env: map[string]string{"OTEL_EXPORTER_OTLP_ENDPOINT": "http://a", "OTEL_RESOURCE_ATTRIBUTES": "a"}, want: "--tracing-resource-attributes: resource attributes: pair 1"},
 		"a short lease":     {args: []string{"--leader-elect-lease-duration=900ms", "--leader-elect-renew-deadline=500ms", "--leader-elect-retry-period=100ms"}, want: "--leader-elect-lease-duration=900ms: must be at least 1s"},
-		"no pause":          {args: []string{"--leader-elect-retry-period=0s"}, want: "--leader-elect-retry-period=0s: must be positive"},
+		"zero retry period": {args: []string{"--leader-elect-retry-period=0s"}, want: "--leader-elect-retry-period=0s: must be positive"},
 		"lease too short":   {args: []string{"--leader-elect-lease-duration=5s"}, want: "--leader-elect-lease-duration"},
 		"retry too long":    {args: []string{"--leader-elect-retry-period=9s"}, want: "--leader-elect-retry-period"},
-		"nobody's runs":     {args: []string{"--managed-by=,"}, want: "--managed-by"},
+		"empty managed-by":  {args: []string{"--managed-by=,"}, want: "--managed-by"},
 		"no such file":      {args: []string{"--config=/nowhere"}, want: "/nowhere"},
 		"unknown field":     {file: header + "wrokers: 2\n", want: `unknown field "wrokers" (did you mean "workers"?)`},
 		"in an object":      {file: header + "leaderElection: {leaseDuraton: 2s}\n", want: `"leaderElection.leaseDuraton" (did you mean "leaderElection.leaseDuration"?)`},
 		"a flag's name":     {file: header + "resync-period: 2s\n", want: `did you mean "resyncPeriod"?`},
-		"nothing near":      {file: header + "colour: red\n", want: `unknown field "colour"`},
+		"no similar field":  {file: header + "colour: red\n", want: `unknown field "colour"`},
 		"an object":         {file: header + "workers: {a: 1}\n", want: "workers is map[a:1]: want an integer"},
 		"no object":         {file: header + "logging: text\n", want: "logging must be a section"},
 		"no unit":           {file: header + "drainTimeout: 30\n", want: "drainTimeout is 30: want a duration with a unit, such as 90s"},
 		"empty and unknown": {file: header + "loging:\n", want: `unknown field "loging"`},
 		"another type":      {file: header + "workers: \"2\"\n", want: "workers is 2: want an integer; remove the quotes"},
 		"unquoted":          {file: header + "namespace: 123\n", want: "namespace is 123: want a string; put the value in quotes"},
-		"not a whole":       {file: header + "workers: 1.5\n", want: "want an integer from 1"},
+		"not an integer":    {file: header + "workers: 1.5\n", want: "want an integer from 1"},
 		"not a bool":        {file: header + "leaderElection: {leaderElect: \"yes\"}\n", want: "want a boolean"},
 		"twice":             {file: header + "workers: 1\nworkers: 2\n", want: `"workers"`},
 		"another version":   {file: "apiVersion: config.millrace.dev/v2\nkind: ControllerConfiguration\n", want: "apiVersion is config.millrace.dev/v2: want config.millrace.dev/v1alpha1"},
@@ -128,16 +128,15 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 	}
 }
 
-// What only looks as if it could not be.
 func TestValidEdgeCasesAreAccepted(t *testing.T) {
 	for name, args := range map[string][]string{
-		"no pages, no webhook":     {"--debug-bind-address=", "--webhook-bind-address=", "--webhook-service="},
+		"no debug or webhook port": {"--debug-bind-address=", "--webhook-bind-address=", "--webhook-service="},
 		"any free port":            {"--bind-address=127.0.0.1:0", "--debug-bind-address=127.0.0.1:0", "--webhook-bind-address=:0"},
 		"one port, two addresses":  {"--bind-address=127.0.0.1:9090", "--debug-bind-address=[::1]:9090"},
 		"by digest":                {"--entrypoint-image=registry:5000/a@sha256:" + strings.Repeat("0", 64)},
 		"nothing is traced":        {"--tracing-headers=Bearer x", "--tracing-resource-attributes=a"},
-		"nobody is elected":        {"--leader-elect=false", "--leader-elect-lease-duration=0s"},
-		"the namespace of its own": {"--namespace=team-a", "--watch-namespace=team-a"},
+		"no leader election":       {"--leader-elect=false", "--leader-elect-lease-duration=0s"},
+		"watches own namespace":    {"--namespace=team-a", "--watch-namespace=team-a"},
 	} {
 		if _, err := Parse(args, none); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -145,10 +144,8 @@ func TestValidEdgeCasesAreAccepted(t *testing.T) {
 	}
 }
 
-// The variables that everything has which OpenTelemetry is in: those for traces alone beat
-// those for all signals, a flag beats both, and no flag is contradicted by a variable that
-// is more special.
-func TestOpenTelemetryVariables(t *testing.T) {
+// OTEL_*_TRACES_* variables override the general OTEL_* variables, and flags override both.
+func TestOpenTelemetryVariablePrecedence(t *testing.T) {
 	of := func(pairs ...string) map[string]string {
 		env := map[string]string{}
 		for _, pair := range pairs {
@@ -174,9 +171,9 @@ func TestOpenTelemetryVariables(t *testing.T) {
 		"a file":           {nil, of(base), "tracing: {tracesEndpoint: http://file/x}\n", tracing.Config{Endpoint: "http://base"}},
 		"headers":          {env: of("EXPORTER_OTLP_HEADERS=a=b"), want: tracing.Config{Headers: "a=b"}},
 		"headers twice":    {env: of("EXPORTER_OTLP_HEADERS=a=b", "EXPORTER_OTLP_TRACES_HEADERS=c=d"), want: tracing.Config{Headers: "c=d"}},
-		"authorities":      {env: of("EXPORTER_OTLP_CERTIFICATE=/a", "EXPORTER_OTLP_TRACES_CERTIFICATE=/b"), want: tracing.Config{CertificateFile: "/b"}},
-		"who":              {env: of("SERVICE_NAME=ci", "RESOURCE_ATTRIBUTES=a=b,c=d"), want: tracing.Config{ServiceName: "ci", ResourceAttributes: "a=b,c=d"}},
-		"who, by a flag":   {[]string{"--tracing-service-name=me"}, of("SERVICE_NAME=ci"), "", tracing.Config{ServiceName: "me"}},
+		"CA files":         {env: of("EXPORTER_OTLP_CERTIFICATE=/a", "EXPORTER_OTLP_TRACES_CERTIFICATE=/b"), want: tracing.Config{CertificateFile: "/b"}},
+		"service name":     {env: of("SERVICE_NAME=ci", "RESOURCE_ATTRIBUTES=a=b,c=d"), want: tracing.Config{ServiceName: "ci", ResourceAttributes: "a=b,c=d"}},
+		"service flag":     {[]string{"--tracing-service-name=me"}, of("SERVICE_NAME=ci"), "", tracing.Config{ServiceName: "me"}},
 	} {
 		if c.file != "" {
 			c.args = append(c.args, "--config="+written(t, header+c.file))
@@ -189,8 +186,7 @@ func TestOpenTelemetryVariables(t *testing.T) {
 	}
 }
 
-// Every row can be said in the file, but those that are not the same for all who may
-// read it; and a row is found again under the names that it has.
+// Option names must be unique. Only --config and the per-replica --pod-name have no field in the config file.
 func TestEveryOptionHasFlagVariableAndField(t *testing.T) {
 	seen := map[string]bool{}
 	for _, r := range new(Config).Rows() {
@@ -246,7 +242,7 @@ func FuzzConfigFile(f *testing.F) {
 	})
 }
 
-func TestCommitIsTheEndOfTheVersion(t *testing.T) {
+func TestCommitHashIsParsedFromTheVersion(t *testing.T) {
 	for version, want := range map[string]string{
 		"5b0e61e":                  "5b0e61e",
 		"5b0e61e-dirty":            "5b0e61e-dirty",

@@ -8,7 +8,7 @@ import (
 	"millrace/internal/testing/released"
 )
 
-func TestReleasedConfigKeys(t *testing.T) {
+func TestReleasedConfigKeysStillExist(t *testing.T) {
 	entries := []string{"file apiVersion: " + APIVersion, "file kind: " + Kind}
 	for _, r := range new(Config).Rows() {
 		for name := range strings.SplitSeq(r.Env, ", ") {

@@ -21,7 +21,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A server echoes objects with the image "old" replaced, or fails with a status.
+// A server fakes mutating admission: it returns the object with image "old" changed to "new", or the configured error.
 type server struct {
 	code     int
 	message  string
@@ -85,7 +85,7 @@ func TestAcceptanceIsCachedByNamespaceAndContent(t *testing.T) {
 	})
 }
 
-func TestRejections(t *testing.T) {
+func TestDryRunErrorsAreClassifiedAndNotCached(t *testing.T) {
 	for _, test := range []struct {
 		code                int
 		message, now, later string

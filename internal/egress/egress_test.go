@@ -54,7 +54,7 @@ func (n *fakeNetwork) dial(_ context.Context, _, address string) (net.Conn, erro
 	return client, nil
 }
 
-func TestAddressRules(t *testing.T) {
+func TestOnlyAddressesAllowedByThePolicyAreDialed(t *testing.T) {
 	for _, c := range []struct{ allowed, addrs, dialed string }{
 		{"", "192.0.2.1", "192.0.2.1:80"},
 		{"", "127.0.0.1 10.0.0.1", "10.0.0.1:80"},
@@ -83,7 +83,7 @@ func isDenied(err error) bool {
 	return err != nil && strings.Contains(err.Error(), "--resolver-allowed-hosts")
 }
 
-func TestRedirectsAreChecked(t *testing.T) {
+func TestRedirectToADeniedHostIsRejected(t *testing.T) {
 	for allowed, second := range map[string]string{"": "127.0.0.1", "first.test": "192.0.2.2"} {
 		n := &fakeNetwork{dns: map[string]string{"first.test": "192.0.2.1", "second.test": second}, response: "HTTP/1.0 302 Found\r\nLocation: http://second.test\r\n\r\n"}
 		if err := n.get(t, allowed, "http://first.test"); !isDenied(err) || len(n.dialed) != 1 {
@@ -100,7 +100,7 @@ func TestProxyDoesNotBypassTheRules(t *testing.T) {
 	}
 }
 
-func TestBadResponses(t *testing.T) {
+func TestBadResponseErrorsDoNotLeakTheResponse(t *testing.T) {
 	var bomb bytes.Buffer
 	w := gzip.NewWriter(&bomb)
 	_, _ = w.Write(make([]byte, 2<<20))

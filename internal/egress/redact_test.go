@@ -15,7 +15,7 @@ var redactions = map[string]string{
 	"git+git@host.test:repo":                                     "git+git@host.test:repo",
 }
 
-func TestWithoutCredentials(t *testing.T) {
+func TestCredentialsAreRemovedFromURLs(t *testing.T) {
 	for address, want := range redactions {
 		if got := WithoutCredentials(address); got != want {
 			t.Errorf("%s: got %s, want %s", address, got, want)

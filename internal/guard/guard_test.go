@@ -19,14 +19,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// authority is an API server that knows two tokens: reader's, whose name may get
-// /debug/key, and nobody's, whose may nothing. debugger's is for Audience alone.
-type authority struct {
-	down  bool
-	asked []string
+// fakeAuthServer serves TokenReviews and SubjectAccessReviews. The token "reader" may get /debug/key, "nobody" has no
+// permissions, and "debugger" is valid only for the debug audience.
+type fakeAuthServer struct {
+	down    bool
+	reviews []string
 }
 
-func (a *authority) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a *fakeAuthServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	if a.down {
 		return nil, io.ErrUnexpectedEOF
 	}
@@ -41,7 +41,7 @@ func (a *authority) RoundTrip(r *http.Request) (*http.Response, error) {
 	case strings.HasSuffix(r.URL.Path, "/subjectaccessreviews"):
 		answer, err = a.access(body)
 	default:
-		err = fmt.Errorf("nobody should ask for %s", r.URL.Path)
+		err = fmt.Errorf("unexpected request for %s", r.URL.Path)
 	}
 	if err != nil {
 		return nil, err
@@ -50,32 +50,32 @@ func (a *authority) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusCreated, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(string(text))), Request: r}, err
 }
 
-func (a *authority) review(body []byte) (any, error) {
+func (a *fakeAuthServer) review(body []byte) (any, error) {
 	var review authentication.TokenReview
 	err := json.Unmarshal(body, &review)
-	a.asked = append(a.asked, fmt.Sprintf("whose is %s, for %q?", review.Spec.Token, review.Spec.Audiences))
+	a.reviews = append(a.reviews, fmt.Sprintf("whose is %s, for %q?", review.Spec.Token, review.Spec.Audiences))
 	ours := slices.Contains(review.Spec.Audiences, Audience)
 	switch name := review.Spec.Token; {
 	case name == "debugger" && ours, (name == "reader" || name == "nobody") && !ours:
 		review.Status = authentication.TokenReviewStatus{Authenticated: true, Audiences: review.Spec.Audiences, User: authentication.UserInfo{
 			Username: name, Groups: []string{"people"}, Extra: map[string]authentication.ExtraValue{"scopes": {"all"}},
 		}}
-	case name == "careless": // an authenticator that does not know of audiences
+	case name == "careless": // Simulate an authenticator that ignores audiences.
 		review.Status = authentication.TokenReviewStatus{Authenticated: true, User: authentication.UserInfo{Username: name}}
 	}
 	return review, err
 }
 
-func (a *authority) access(body []byte) (any, error) {
+func (a *fakeAuthServer) access(body []byte) (any, error) {
 	var review authorization.SubjectAccessReview
 	err := json.Unmarshal(body, &review)
 	what := review.Spec.NonResourceAttributes
-	a.asked = append(a.asked, fmt.Sprintf("may %s of %q with %v %s %s?", review.Spec.User, review.Spec.Groups, review.Spec.Extra, what.Verb, what.Path))
+	a.reviews = append(a.reviews, fmt.Sprintf("may %s of %q with %v %s %s?", review.Spec.User, review.Spec.Groups, review.Spec.Extra, what.Verb, what.Path))
 	review.Status.Allowed = review.Spec.User != "nobody" && what.Path == "/debug/key" && what.Verb == "get"
 	return review, err
 }
 
-func guarded(t *testing.T, a *authority) http.Handler {
+func guarded(t *testing.T, a *fakeAuthServer) http.Handler {
 	t.Helper()
 	c := &rest.Config{Host: "https://server", Transport: a, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
 	tokens, err := authenticationclient.NewForConfig(c)
@@ -87,12 +87,12 @@ func guarded(t *testing.T, a *authority) http.Handler {
 		t.Fatal(err)
 	}
 	return New(tokens.TokenReviews(), access.SubjectAccessReviews()).Wrap(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		io.WriteString(w, "secret") //nolint:errcheck // a recorder's
+		_, _ = io.WriteString(w, "secret")
 	}))
 }
 
-// ask is a request from a peer; headers are "Name: value".
-func ask(t *testing.T, h http.Handler, peer, url string, headers ...string) string {
+// get sends a request from the peer address, with headers given as "Name: value", and returns the status and body.
+func get(t *testing.T, h http.Handler, peer, url string, headers ...string) string {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodGet, url, nil)
 	r.RemoteAddr = peer
@@ -105,10 +105,10 @@ func ask(t *testing.T, h http.Handler, peer, url string, headers ...string) stri
 	return fmt.Sprintf("%d %s", w.Code, strings.TrimSpace(w.Body.String()))
 }
 
-const far, near = "10.1.2.3:4711", "127.0.0.1:4711"
+const remotePeer, localPeer = "10.1.2.3:4711", "127.0.0.1:4711"
 
 func TestUnauthorizedRequestsAreDenied(t *testing.T) {
-	h := guarded(t, &authority{})
+	h := guarded(t, &fakeAuthServer{})
 	for _, c := range []struct {
 		url    string
 		header string
@@ -120,43 +120,41 @@ func TestUnauthorizedRequestsAreDenied(t *testing.T) {
 		{"/debug/key", "Authorization: Bearer nobody", "403 nobody may not get the nonResourceURL /debug/key"},
 		{"/debug/key", "Authorization: Bearer reader", "200 secret"},
 		{"/debug/pprof/heap", "Authorization: Bearer reader", "403 reader may not get the nonResourceURL /debug/pprof/heap"},
-		// A token that is for the API server is not taken where it may be seen by others,
-		// and one that is made for us is not taken for more.
+		// Millrace-Token may be visible to proxies, so it accepts only debug-audience tokens. Authorization rejects those tokens.
 		{"/debug/key", "Millrace-Token: reader", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: careless", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: debugger", "200 secret"},
 		{"/debug/key", "Authorization: Bearer debugger", "401 the API server rejected this token"},
 	} {
-		if got := ask(t, h, far, c.url, c.header); got != c.want {
+		if got := get(t, h, remotePeer, c.url, c.header); got != c.want {
 			t.Errorf("%s with %s: %s, want %s", c.url, c.header, got, c.want)
 		}
 	}
 }
 
 func TestAccessReviewIncludesAllUserInfo(t *testing.T) {
-	a := &authority{}
-	ask(t, guarded(t, a), far, "/debug/key?key=ci/a", "Authorization: Bearer reader")
+	a := &fakeAuthServer{}
+	get(t, guarded(t, a), remotePeer, "/debug/key?key=ci/a", "Authorization: Bearer reader")
 	want := []string{`whose is reader, for []?`, `may reader of ["people"] with map[scopes:[all]] get /debug/key?`}
-	if !slices.Equal(a.asked, want) {
-		t.Errorf("asked %q, want %q", a.asked, want)
+	if !slices.Equal(a.reviews, want) {
+		t.Errorf("asked %q, want %q", a.reviews, want)
 	}
 }
 
-// A failed review grants no access and is not cached.
 func TestFailedReviewDeniesAndIsNotCached(t *testing.T) {
-	a := &authority{down: true}
+	a := &fakeAuthServer{down: true}
 	h := guarded(t, a)
-	if got := ask(t, h, far, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 TokenReview failed: ") {
+	if got := get(t, h, remotePeer, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 TokenReview failed: ") {
 		t.Error(got)
 	}
 	a.down = false
-	if got := ask(t, h, far, "/debug/key", "Authorization: Bearer reader"); got != "200 secret" {
+	if got := get(t, h, remotePeer, "/debug/key", "Authorization: Bearer reader"); got != "200 secret" {
 		t.Error(got)
 	}
 }
 
 func TestLoopbackNeedsLocalHostHeader(t *testing.T) {
-	a := &authority{down: true}
+	a := &fakeAuthServer{down: true}
 	h := guarded(t, a)
 	for url, want := range map[string]string{
 		"http://localhost:6060/debug/key":    "200 secret",
@@ -165,36 +163,36 @@ func TestLoopbackNeedsLocalHostHeader(t *testing.T) {
 		"http://127.0.0.1/debug/key":         "200 secret",
 		"http://evil.example:6060/debug/key": "421 this is not evil.example: use localhost or 127.0.0.1",
 	} {
-		if got := ask(t, h, near, url); got != want {
+		if got := get(t, h, localPeer, url); got != want {
 			t.Errorf("%s: %s, want %s", url, got, want)
 		}
 	}
-	if got := ask(t, h, "[::1]:80", "http://localhost/debug/key"); got != "200 secret" {
+	if got := get(t, h, "[::1]:80", "http://localhost/debug/key"); got != "200 secret" {
 		t.Error(got)
 	}
-	if got := ask(t, h, "pipe", "http://localhost/debug/key"); !strings.HasPrefix(got, "401") {
+	if got := get(t, h, "pipe", "http://localhost/debug/key"); !strings.HasPrefix(got, "401") {
 		t.Errorf("a peer without an address: %s", got)
 	}
 }
 
 func TestDecisionsAreCachedUntilExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := &authority{}
+		a := &fakeAuthServer{}
 		h := guarded(t, a)
-		for range 60 { // a minute of a page that asks each second
-			ask(t, h, far, "/debug/key", "Authorization: Bearer reader")
+		for range 60 { // Simulate the debug page polling every second for a minute.
+			get(t, h, remotePeer, "/debug/key", "Authorization: Bearer reader")
 			time.Sleep(time.Second)
 		}
-		if len(a.asked) != 2*6 {
-			t.Errorf("the API server was asked %d times", len(a.asked))
+		if len(a.reviews) != 2*6 {
+			t.Errorf("the API server was asked %d times", len(a.reviews))
 		}
-		a.asked = nil
+		a.reviews = nil
 		for range 60 {
-			ask(t, h, far, "/debug/key", "Authorization: Bearer stolen")
+			get(t, h, remotePeer, "/debug/key", "Authorization: Bearer stolen")
 			time.Sleep(time.Second)
 		}
-		if len(a.asked) != 30 {
-			t.Errorf("about a token that is none, the API server was asked %d times", len(a.asked))
+		if len(a.reviews) != 30 {
+			t.Errorf("for an invalid token, the API server was asked %d times", len(a.reviews))
 		}
 	})
 }

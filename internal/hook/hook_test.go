@@ -8,23 +8,23 @@ import (
 )
 
 func TestHooksRunInOrderAndNilIsSkipped(t *testing.T) {
-	var told []string
-	tell := func(who string, of ...any) { told = append(told, who+fmt.Sprint(of...)) }
-	f0, g0 := func() { tell("f") }, func() { tell("g") }
-	f1, g1 := func(a int) { tell("f", a) }, func(a int) { tell("g", a) }
-	f2, g2 := func(a, b int) { tell("f", a, b) }, func(a, b int) { tell("g", a, b) }
-	f3, g3 := func(a, b, c int) { tell("f", a, b, c) }, func(a, b, c int) { tell("g", a, b, c) }
+	var calls []string
+	record := func(who string, of ...any) { calls = append(calls, who+fmt.Sprint(of...)) }
+	f0, g0 := func() { record("f") }, func() { record("g") }
+	f1, g1 := func(a int) { record("f", a) }, func(a int) { record("g", a) }
+	f2, g2 := func(a, b int) { record("f", a, b) }, func(a, b int) { record("g", a, b) }
+	f3, g3 := func(a, b, c int) { record("f", a, b, c) }, func(a, b, c int) { record("g", a, b, c) }
 	Zero(f0, g0)()
 	One(f1, g1)(1)
 	Two(f2, g2)(1, 2)
 	Three(f3, g3)(1, 2, 3)
-	if want := []string{"f", "g", "f1", "g1", "f1 2", "g1 2", "f1 2 3", "g1 2 3"}; !slices.Equal(told, want) {
-		t.Errorf("told %q, want %q", told, want)
+	if want := []string{"f", "g", "f1", "g1", "f1 2", "g1 2", "f1 2 3", "g1 2 3"}; !slices.Equal(calls, want) {
+		t.Errorf("got calls %q, want %q", calls, want)
 	}
 	same := func(got, want any) {
 		t.Helper()
 		if reflect.ValueOf(got).Pointer() != reflect.ValueOf(want).Pointer() {
-			t.Error("there is something in between")
+			t.Error("a hook combined with nil was wrapped")
 		}
 	}
 	same(Zero(f0, nil), f0)
@@ -36,6 +36,6 @@ func TestHooksRunInOrderAndNilIsSkipped(t *testing.T) {
 	same(Three(f3, nil), f3)
 	same(Three(nil, g3), g3)
 	if Zero(nil, nil) != nil || One[int](nil, nil) != nil || Two[int, int](nil, nil) != nil || Three[int, int, int](nil, nil) != nil {
-		t.Error("of none there is one")
+		t.Error("combining two nil hooks returned a non-nil hook")
 	}
 }

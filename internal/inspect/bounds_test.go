@@ -15,8 +15,8 @@ import (
 	"millrace/workqueue"
 )
 
-// life is what the hooks hear of a key that is asked for and run so many times.
-func life(c *Controller, key types.NamespacedName, times int) {
+// recordReconciles calls the controller's hooks as if key were enqueued and reconciled the given number of times.
+func recordReconciles(c *Controller, key types.NamespacedName, times int) {
 	queue, pool := c.Queue(workqueue.Trace[types.NamespacedName]{}), c.Pool(reconcile.Trace{})
 	for i := range times {
 		cause := workqueue.Cause{Source: "pods", Event: "update", Name: key.Name + "-pod", OldRV: fmt.Sprint(1000 + i), NewRV: fmt.Sprint(1001 + i), Count: 1}
@@ -26,16 +26,14 @@ func life(c *Controller, key types.NamespacedName, times int) {
 	}
 }
 
-// Guarantee 4: memory is bounded.
-// Whatever happens, the histories of a controller cost no more than its
-// budget, and that is what the heap says, too.
-func TestHistoriesStayWithinTheirBudget(t *testing.T) {
+// Guarantee 4: a controller's per-key histories stay within its memory limit, by its own estimate and by heap statistics.
+func TestKeyHistoriesStayWithinTheMemoryLimit(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	var before, after runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	for i := range 4_000 {
-		life(c, types.NamespacedName{Namespace: "ci", Name: fmt.Sprintf("build-%d", i)}, 1+i%40)
+		recordReconciles(c, types.NamespacedName{Namespace: "ci", Name: fmt.Sprintf("build-%d", i)}, 1+i%40)
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
@@ -60,14 +58,12 @@ func TestHistoriesStayWithinTheirBudget(t *testing.T) {
 	runtime.KeepAlive(c)
 }
 
-// Guarantee 4: memory is bounded.
-// One key in a hot loop costs what one key may cost, and no others their
-// history.
+// Guarantee 4: a key in a hot loop uses bounded memory and does not evict the history of other keys.
 func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	quiet, hot := types.NamespacedName{Namespace: "ci", Name: "quiet"}, types.NamespacedName{Namespace: "ci", Name: "hot"}
-	life(c, quiet, 1)
-	life(c, hot, 10_000)
+	recordReconciles(c, quiet, 1)
+	recordReconciles(c, hot, 10_000)
 	h := c.histories[hot]
 	if h.lastEstimatedBytes > 16<<10 || h.enqueues.size != maxEnqueueRecords || h.reconciles.size != maxReconcileRecords || h.reconcileCount != 10_000 {
 		t.Errorf("%d bytes, %d asks, %d runs of %d", h.lastEstimatedBytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
@@ -80,7 +76,6 @@ func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	}
 }
 
-// What is asked for again and again before a run is one line with a count.
 func TestIdenticalEnqueuesAreMerged(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	queue := c.Queue(workqueue.Trace[types.NamespacedName]{})
@@ -94,9 +89,7 @@ func TestIdenticalEnqueuesAreMerged(t *testing.T) {
 	}
 }
 
-// BenchmarkHooks is what it costs that somebody may ask: a whole turn of a key
-// through a queue, without hooks and with them. On a machine that others use too,
-// cpu-ns/op is what counts.
+// BenchmarkHooks measures a workqueue Add, Get and Done with and without debug hooks. On a shared machine, compare cpu-ns/op.
 func BenchmarkHooks(b *testing.B) {
 	for _, watched := range []bool{false, true} {
 		b.Run(fmt.Sprintf("watched=%t", watched), func(b *testing.B) {
@@ -121,7 +114,7 @@ func BenchmarkHooks(b *testing.B) {
 	}
 }
 
-// processorTime is what the process has used so far.
+// processorTime returns the user and system CPU time that the process has used.
 func processorTime(b *testing.B) time.Duration {
 	b.Helper()
 	var used syscall.Rusage

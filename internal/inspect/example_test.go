@@ -12,7 +12,7 @@ import (
 	"millrace/workqueue"
 )
 
-// Whoever makes a queue and a pool hands them the hooks, and can ask afterwards.
+// Pass the inspector's hooks to a workqueue and a worker pool, then call Explain to see why a key was reconciled.
 func Example() {
 	inspector := inspect.New("v1", func() bool { return true })
 	shown := inspector.Controller("foo", "foos")

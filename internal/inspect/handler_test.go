@@ -24,9 +24,8 @@ func get(tb testing.TB, h http.Handler, path, accept string) *httptest.ResponseR
 	return w
 }
 
-// What is wrong with a question is said by the name of the parameter.
 func TestBadRequestNamesInvalidParameter(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		h := r.inspector.Handler()
 		for path, want := range map[string]string{
 			"/debug/key":                                        "400 parameter controller is missing; it is one of: taskrun",
@@ -50,7 +49,7 @@ func TestBadRequestNamesInvalidParameter(t *testing.T) {
 }
 
 func TestKeyReportIsServedAsJSONOrText(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.queue.Add(build, workqueue.Cause{Source: "test", Event: "update"})
 		h := r.inspector.Handler()
 		for accept, want := range map[string]string{
@@ -74,12 +73,11 @@ func TestKeyReportIsServedAsJSONOrText(t *testing.T) {
 	})
 }
 
-// The stream has a snapshot at once and one each second, and ends with whoever
-// listens. It is a real server's, since a recorder cannot flush.
+// The stream sends a snapshot immediately and then every second, until the client disconnects. Streaming needs a real server.
 func TestEventStreamSendsSnapshots(t *testing.T) {
-	r := newRig(t)
+	r := newFixture(t)
 	defer r.stop()
-	r.says("taskruns", "build", 101, 1, "none")
+	r.sendEvent("taskruns", "build", 101, 1, "none")
 	for r.inspector.Snapshot().Controllers[0].Runs == 0 {
 		time.Sleep(time.Millisecond)
 	}
@@ -121,7 +119,7 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 		t.Fatalf("%d snapshots", len(snapshots))
 	}
 	last := snapshots[1]
-	if came := last.Now.Sub(asked); came < time.Second { // however late the first one was
+	if came := last.Now.Sub(asked); came < time.Second { // Measure from the request, because the first snapshot may be delayed.
 		t.Errorf("the second comes %v after it was asked for", came)
 	}
 	if !last.Leads || last.Version != "v1.2.3" || len(last.Resources) != 2 || len(last.Controllers) != 1 {
@@ -138,8 +136,8 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 	<-served
 }
 
-func TestProfilesAreServed(t *testing.T) {
-	bubble(t, func(r *rig) {
+func TestPprofProfilesAreServed(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		if w := get(r.t, r.inspector.Handler(), "/debug/pprof/goroutine?debug=1", ""); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "goroutine profile") {
 			r.t.Errorf("%d %s", w.Code, w.Body)
 		}

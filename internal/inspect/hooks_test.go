@@ -9,17 +9,16 @@ import (
 	"millrace/workqueue"
 )
 
-// Whoever gives a Trace another hook gives it to Then as well: what is forgotten there is
-// not heard once two watch.
-func TestThenCombinesEveryHook(t *testing.T) {
+// A hook added to a Trace struct must also be added to its Then method, or combining two traces silently drops the hook.
+func TestCombinedTracesCallEveryHook(t *testing.T) {
 	for _, none := range []any{workqueue.Trace[string]{}, reconcile.Trace{}, reflector.Trace{}} {
 		kind := reflect.TypeOf(none)
-		told := make([]string, kind.NumField())
+		calls := make([]string, kind.NumField())
 		watching := func(who string) reflect.Value {
 			trace := reflect.New(kind).Elem()
-			for i := range told {
+			for i := range calls {
 				trace.Field(i).Set(reflect.MakeFunc(kind.Field(i).Type, func([]reflect.Value) []reflect.Value {
-					told[i] += who
+					calls[i] += who
 					return nil
 				}))
 			}
@@ -30,13 +29,13 @@ func TestThenCombinesEveryHook(t *testing.T) {
 		}
 		both := then(watching("f"), watching("g"))
 		neither := then(reflect.ValueOf(none), reflect.ValueOf(none))
-		for i := range told {
+		for i := range calls {
 			field := kind.Field(i)
 			if !neither.Field(i).IsNil() {
-				t.Errorf("%s: nobody watches %s, and it is there", kind, field.Name)
+				t.Errorf("%s: combining two nil %s hooks returned a non-nil hook", kind, field.Name)
 			}
 			if both.Field(i).IsNil() {
-				t.Errorf("%s: %s is forgotten", kind, field.Name)
+				t.Errorf("%s: Then drops %s", kind, field.Name)
 				continue
 			}
 			args := make([]reflect.Value, field.Type.NumIn())
@@ -44,8 +43,8 @@ func TestThenCombinesEveryHook(t *testing.T) {
 				args[n] = reflect.Zero(field.Type.In(n))
 			}
 			both.Field(i).Call(args)
-			if told[i] != "fg" {
-				t.Errorf("%s: of %s was told %q", kind, field.Name, told[i])
+			if calls[i] != "fg" {
+				t.Errorf("%s: %s called %q, want f and then g", kind, field.Name, calls[i])
 			}
 		}
 	}

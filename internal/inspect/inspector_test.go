@@ -7,9 +7,7 @@ import (
 	"testing"
 )
 
-// Chains are shown in the order in which they were made, those of one object behind those of
-// a whole resource.
-func TestWholeResourcesComeFirst(t *testing.T) {
+func TestSingleObjectInformersAreListedLast(t *testing.T) {
 	i := New("v1", func() bool { return true })
 	for _, name := range []string{"configmaps/a", "taskruns", "configmaps/b", "pods"} {
 		i.Resource(name)
@@ -24,7 +22,7 @@ func TestWholeResourcesComeFirst(t *testing.T) {
 	}
 }
 
-// A replica without a share of its own is told from one that shares with nobody.
+// An unsharded replica omits the "share" field, while a sharded replica without namespaces reports 0.
 func TestSnapshotReportsShardFraction(t *testing.T) {
 	share := 0.25
 	i := New("v1", func() bool { return false })

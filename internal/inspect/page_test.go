@@ -22,7 +22,7 @@ func served(t *testing.T, path string) string {
 	return w.Body.String()
 }
 
-// Guarantee 5: the page is self-contained and renders only text.
+// Guarantee 5: the debug page loads nothing from other hosts.
 // The SVG namespace URL is only an identifier; browsers do not fetch it.
 func TestPageLoadsNoExternalResources(t *testing.T) {
 	for path := range pageHandlers() {
@@ -33,8 +33,7 @@ func TestPageLoadsNoExternalResources(t *testing.T) {
 	}
 }
 
-// Guarantee 5: the page is self-contained and renders only text.
-// What is a string of the program's own may be markup; nothing else is.
+// Guarantee 5: the debug page's script renders data only as text, which prevents cross-site scripting.
 func TestScriptNeverInsertsMarkup(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	if found := regexp.MustCompile(`innerHTML|outerHTML|insertAdjacentHTML|document\.write|eval\(|new Function|DOMParser`).FindAllString(js, -1); found != nil {
@@ -42,7 +41,7 @@ func TestScriptNeverInsertsMarkup(t *testing.T) {
 	}
 }
 
-// What the page and its script name of each other is there, once.
+// Every element ID that the HTML, CSS or script refers to must be defined exactly once.
 func TestPageElementIDsAreConsistent(t *testing.T) {
 	html, css, js := served(t, "/debug/pipeline"), served(t, "/debug/pipeline.css"), served(t, "/debug/pipeline.js")
 	ids := map[string]int{}
@@ -70,16 +69,16 @@ func TestPageElementIDsAreConsistent(t *testing.T) {
 	}
 }
 
-// The fields that the script reads are those that a snapshot and a report have.
+// Every JSON field that the page's script reads must exist in the corresponding Go type.
 func TestScriptReadsOnlyExistingFields(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	for prefix, fields := range map[string][]string{
-		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // c is a Cause, too
+		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // The script also names a Cause c.
 		"r": append(tags[ResourceSnapshot](), tags[Report]()...),
 		"q": append(tags[Quarantine](), tags[Standing]()...),
 		"a": tags[Alarm](), "k": tags[HotKey](), "snapshot": tags[Snapshot](),
 	} {
-		fields = append(fields, "textContent", "className", "length") // of elements that are called so
+		fields = append(fields, "textContent", "className", "length") // The script uses the same variable names for DOM elements.
 		for _, m := range regexp.MustCompile(`\b`+prefix+`\.([a-zA-Z]+)\b`).FindAllStringSubmatch(js, -1) {
 			if !slices.Contains(fields, m[1]) {
 				t.Errorf("%s: there is no such field", m[0])
@@ -88,7 +87,6 @@ func TestScriptReadsOnlyExistingFields(t *testing.T) {
 	}
 }
 
-// Each tag is closed, in order.
 func TestPageTagsAreBalanced(t *testing.T) {
 	var open []string
 	for _, tag := range regexp.MustCompile(`<(/?)([a-z0-9]+)[^>]*>`).FindAllStringSubmatch(served(t, "/debug/pipeline"), -1) {
@@ -107,7 +105,7 @@ func TestPageTagsAreBalanced(t *testing.T) {
 	}
 }
 
-// Light and dark name the same colours, and who wants no motion gets none.
+// Both themes must define the same colour variables, and animations must respect prefers-reduced-motion.
 func TestStyleSupportsDarkModeAndReducedMotion(t *testing.T) {
 	css := served(t, "/debug/pipeline.css")
 	roots := regexp.MustCompile(`:root \{([^}]*)\}`).FindAllStringSubmatch(css, -1)
@@ -131,6 +129,6 @@ func TestStyleSupportsDarkModeAndReducedMotion(t *testing.T) {
 	}
 	outside := regexp.MustCompile(`(?s)@media \(prefers-reduced-motion: no-preference\) \{.*?\n\}`).ReplaceAllString(css, "")
 	if strings.Contains(outside, "animation:") || strings.Contains(outside, "transition") {
-		t.Error("something moves for those who want no motion")
+		t.Error("an animation ignores prefers-reduced-motion")
 	}
 }

@@ -18,9 +18,8 @@ import (
 	"millrace/workqueue"
 )
 
-var update = flag.Bool("update", false, "write golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-// golden compares a text with a file.
 func golden(tb testing.TB, name, got string) {
 	tb.Helper()
 	path := filepath.Join("testdata", name)
@@ -38,7 +37,7 @@ func golden(tb testing.TB, name, got string) {
 	}
 }
 
-func (r *rig) report(key types.NamespacedName) string {
+func (r *fixture) report(key types.NamespacedName) string {
 	r.t.Helper()
 	report, known := r.inspector.Explain(r.control, key)
 	if !known {
@@ -51,11 +50,10 @@ func (r *rig) report(key types.NamespacedName) string {
 	return text.String()
 }
 
-// Guarantee 1: events are listed in order.
-// A run is created, fails once, hears of its pod while it backs off, is
-// looked at again, and asks for a look in an hour.
+// Guarantee 1: a report lists events in order. Here a reconcile fails, pod events arrive during the backoff, and the retry
+// succeeds with a requeue after one hour.
 func TestReportListsEventsOfEachStage(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		runs := 0
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(20 * time.Millisecond)
@@ -64,13 +62,13 @@ func TestReportListsEventsOfEachStage(t *testing.T) {
 			}
 			return reconcile.Result{RequeueAfter: time.Hour}, nil
 		}
-		r.says("taskruns", "build", 101, 1, "none")
+		r.sendEvent("taskruns", "build", 101, 1, "none")
 		time.Sleep(100 * time.Millisecond)
 		for version := 102; version < 105; version++ {
-			r.says("pods", "build-pod", version, 0, "build")
+			r.sendEvent("pods", "build-pod", version, 0, "build")
 			time.Sleep(10 * time.Millisecond)
 		}
-		r.says("taskruns", "build", 105, 1, "none") // its status
+		r.sendEvent("taskruns", "build", 105, 1, "none") // a status update, which keeps the generation
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		golden(r.t, "report.txt", r.report(build))
@@ -79,14 +77,14 @@ func TestReportListsEventsOfEachStage(t *testing.T) {
 
 // Guarantee 2: the current and next reconcile are reported.
 func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(time.Minute)
 			panic("index out of range")
 		}
-		r.says("taskruns", "build", 101, 1, "none")
+		r.sendEvent("taskruns", "build", 101, 1, "none")
 		time.Sleep(time.Second)
-		r.says("pods", "build-pod", 102, 0, "build")
+		r.sendEvent("pods", "build-pod", 102, 0, "build")
 		synctest.Wait()
 		report, _ := r.inspector.Explain(r.control, build)
 		if report.Queue.State != "processing and dirty" || len(report.Queue.Running) != 1 || len(report.Queue.Next) != 1 {
@@ -100,7 +98,7 @@ func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 			r.t.Errorf("the last event is %q, want %q", last.Text, want)
 		}
 		if text := report.Events[len(report.Events)-2].Text; text != "taken after 0s, at work" {
-			r.t.Errorf("the run at work is %q", text)
+			r.t.Errorf("the running reconcile is %q", text)
 		}
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()
@@ -112,9 +110,8 @@ func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 	})
 }
 
-// A key that is asked for urgently while it waits says that it goes before others.
 func TestReportShowsHighPriority(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(time.Second)
 			return reconcile.Result{}, nil
@@ -140,11 +137,11 @@ func TestReportShowsHighPriority(t *testing.T) {
 	})
 }
 
-// Guarantee 3: an unknown key is recognized.
+// Guarantee 3: Explain reports a key as unknown if it is not cached, not queued and has no history.
 func TestUnknownKeyHasNoReport(t *testing.T) {
-	bubble(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		if _, known := r.inspector.Explain(r.control, types.NamespacedName{Namespace: "ci", Name: "none"}); known {
-			r.t.Error("a key is known that there never was")
+			r.t.Error("Explain knows a key that never existed")
 		}
 		r.queue.AddAfter(build, time.Hour, workqueue.Cause{Source: "test", Event: "later"})
 		report, known := r.inspector.Explain(r.control, build)

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// tags is the names that a struct's fields have in JSON.
+// tags returns the JSON names of T's fields.
 func tags[T any]() (names []string) {
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[T]()) {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")

@@ -21,32 +21,31 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// The handlers after the first keep the time of their making, which is not a
-	// bubble's time: their first call in a bubble would sleep for decades.
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // there is no other door
+	// Drop apimachinery's rate-limiting error handler. It stores the real time, so under synctest it would sleep for decades.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter for this variable
 	os.Exit(m.Run())
 }
 
-// A lease is the server's side of the Lease, and what happened to it.
+// A lease is a fake server-side Lease with fault switches and a log of events.
 type lease struct {
-	mu     sync.Mutex
-	record *resourcelock.LeaderElectionRecord
-	down   bool // it answers with an error
-	mute   bool // it does not answer
-	miss   bool // it does not answer once
-	stale  bool // it takes no renewal
-	diary  []string
+	mu             sync.Mutex
+	record         *resourcelock.LeaderElectionRecord
+	down           bool // every update returns an error
+	hang           bool // every update hangs
+	hangOnce       bool // only the next update hangs
+	rejectRenewals bool // renewals fail, but releasing the Lease succeeds
+	events         []string
 }
 
 func (l *lease) note(what string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.diary) == 0 || l.diary[len(l.diary)-1] != what {
-		l.diary = append(l.diary, what)
+	if len(l.events) == 0 || l.events[len(l.events)-1] != what {
+		l.events = append(l.events, what)
 	}
 }
 
-// A holder is a replica's view of the lease.
+// A holder implements resourcelock.Interface on the fake Lease for one replica.
 type holder struct {
 	*lease
 	name string
@@ -68,18 +67,18 @@ func (h holder) Create(ctx context.Context, r resourcelock.LeaderElectionRecord)
 
 func (h holder) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
 	h.mu.Lock()
-	down, mute := h.down || h.stale && r.HolderIdentity != "", h.mute || h.miss
-	h.miss = false
-	if !down && !mute {
+	down, hang := h.down || h.rejectRenewals && r.HolderIdentity != "", h.hang || h.hangOnce
+	h.hangOnce = false
+	if !down && !hang {
 		h.record = &r
 	}
 	h.mu.Unlock()
 	switch {
-	case mute:
+	case hang:
 		<-ctx.Done()
 		return ctx.Err()
 	case down:
-		return errors.New("the server is away")
+		return errors.New("the server is unavailable")
 	case r.HolderIdentity == "":
 		h.note("lease given back by " + h.name)
 	default:
@@ -92,7 +91,7 @@ func (h holder) RecordEvent(string) {}
 func (h holder) Identity() string   { return h.name }
 func (h holder) Describe() string   { return LeaseName }
 
-func electing(t *testing.T) config.Config {
+func defaultConfig(t *testing.T) config.Config {
 	t.Helper()
 	cfg, err := config.Parse(nil, func(string) string { return "" })
 	if err != nil {
@@ -108,33 +107,32 @@ func TestLeaseIsReleasedAfterWorkReturns(t *testing.T) {
 		work := func(ctx context.Context) error {
 			l.note("work begins")
 			<-ctx.Done()
-			time.Sleep(20500 * time.Millisecond) // a worker finishes what it has in hand, between two renewals
+			time.Sleep(20500 * time.Millisecond) // Simulate a slow drain that ends between two Lease renewals.
 			l.note("work ends")
 			return nil
 		}
 		time.AfterFunc(time.Minute, stop)
-		if err := Run(ctx, electing(t), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }); err != nil {
+		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }); err != nil {
 			t.Fatal(err)
 		}
 		want := []string{"lease held by a", "work begins", "lease held by a", "work ends", "lease given back by a"}
-		if !slices.Equal(l.diary, want) {
-			t.Errorf("%q\nwant %q", l.diary, want)
+		if !slices.Equal(l.events, want) {
+			t.Errorf("%q\nwant %q", l.events, want)
 		}
 	})
 }
 
-// A server that does not answer is worse than one that refuses: client-go's
-// elector then tries to give the Lease back, as long as it tried to renew it,
-// before it says that it is lost. Two leaders were at work for five seconds.
+// If the API server hangs, client-go's elector blocks on releasing the Lease before it reports the loss.
+// Work must stop at the renew deadline regardless, or two leaders would overlap.
 func TestWorkStopsAtRenewDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){
-		"refused": func(l *lease) { l.down = true },
-		"mute":    func(l *lease) { l.mute = true },
+		"server fails": func(l *lease) { l.down = true },
+		"server hangs": func(l *lease) { l.hang = true },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := &lease{}
-				cfg := electing(t)
+				cfg := defaultConfig(t)
 				var cutAt, lost, ended time.Time
 				work := func(ctx context.Context) error {
 					time.Sleep(time.Minute)
@@ -160,8 +158,7 @@ func TestWorkStopsAtRenewDeadline(t *testing.T) {
 	}
 }
 
-// client-go's elector gives the Lease back by itself when it could not renew it, and
-// would do so while the last worker still writes.
+// client-go's elector releases a Lease that it failed to renew. That must not happen while a worker can still write.
 func TestUnrenewedLeaseIsNotReleasedDuringWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
@@ -169,26 +166,24 @@ func TestUnrenewedLeaseIsNotReleasedDuringWork(t *testing.T) {
 			l.note("work begins")
 			time.Sleep(time.Minute)
 			l.mu.Lock()
-			l.stale = true
+			l.rejectRenewals = true
 			l.mu.Unlock()
 			<-ctx.Done()
 			time.Sleep(20 * time.Second)
 			l.note("work ends")
 			return ctx.Err()
 		}
-		if err := Run(t.Context(), electing(t), holder{l, "a"}, work, func(error) {}); !errors.Is(err, errLeaseLost) {
+		if err := Run(t.Context(), defaultConfig(t), holder{l, "a"}, work, func(error) {}); !errors.Is(err, errLeaseLost) {
 			t.Errorf("lead returned %v", err)
 		}
 		want := []string{"lease held by a", "work begins", "lease held by a", "work ends"}
-		if !slices.Equal(l.diary, want) {
-			t.Errorf("%q\nwant %q", l.diary, want)
+		if !slices.Equal(l.events, want) {
+			t.Errorf("%q\nwant %q", l.events, want)
 		}
 	})
 }
 
-// The elector asks one thing at a time, and would wait for the whole deadline.
-// A leader that stood still for longer than the Lease lasts is told to stop, or finds that
-// its time is over, before it has looked whose the Lease is now.
+// A leader that stalled beyond the lease duration may shut down before noticing that another replica has taken the Lease.
 func TestLeaseHeldByAnotherReplicaIsNotReleased(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
@@ -200,16 +195,17 @@ func TestLeaseHeldByAnotherReplicaIsNotReleased(t *testing.T) {
 			l.record = &resourcelock.LeaderElectionRecord{HolderIdentity: "b", LeaseDurationSeconds: 15}
 			return nil
 		}
-		time.AfterFunc(time.Minute+500*time.Millisecond, stop) // between two renewals, which come each second
-		if err := Run(ctx, electing(t), holder{l, "a"}, work, func(error) { t.Error("it was found out before the stop") }); err != nil {
+		time.AfterFunc(time.Minute+500*time.Millisecond, stop) // Stop halfway between two Lease renewals.
+		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the Lease loss was detected before shutdown") }); err != nil {
 			t.Fatal(err)
 		}
-		if l.record.HolderIdentity != "b" || slices.Contains(l.diary, "lease given back by a") {
-			t.Errorf("b's Lease is now %q's: %q", l.record.HolderIdentity, l.diary)
+		if l.record.HolderIdentity != "b" || slices.Contains(l.events, "lease given back by a") {
+			t.Errorf("b's Lease is now %q's: %q", l.record.HolderIdentity, l.events)
 		}
 	})
 }
 
+// The elector sends one request at a time, so one hung renewal must time out well before the renew deadline.
 func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
@@ -217,13 +213,13 @@ func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 		work := func(ctx context.Context) error {
 			time.Sleep(time.Minute)
 			l.mu.Lock()
-			l.miss = true
+			l.hangOnce = true
 			l.mu.Unlock()
 			time.AfterFunc(time.Minute, stop)
 			<-ctx.Done()
 			return nil
 		}
-		if err := Run(ctx, electing(t), holder{l, "a"}, work, func(err error) { t.Error(err) }); err != nil {
+		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(err error) { t.Error(err) }); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -237,13 +233,13 @@ func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 		work := func(ctx context.Context) error {
 			time.Sleep(time.Minute)
 			l.mu.Lock()
-			l.mute = true
+			l.hang = true
 			l.mu.Unlock()
 			stop()
 			ended = time.Now()
 			return nil
 		}
-		if err := Run(ctx, electing(t), holder{l, "a"}, work, func(error) {}); err != nil {
+		if err := Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) {}); err != nil {
 			t.Fatal(err)
 		}
 		if late := time.Since(ended); late > releaseTimeout {
@@ -255,7 +251,7 @@ func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 func TestSuccessorWaitsForLeaseExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
-		cfg := electing(t)
+		cfg := defaultConfig(t)
 		crashed, crash := context.WithCancel(t.Context())
 		go holder{l, "a"}.crashAfter(crashed, cfg)
 		time.Sleep(time.Minute)
@@ -276,7 +272,7 @@ func TestSuccessorWaitsForLeaseExpiry(t *testing.T) {
 	})
 }
 
-// crashAfter renews as a leader does, until ctx ends, and gives nothing back.
+// crashAfter renews the Lease until ctx is cancelled, and then stops without releasing it.
 func (h holder) crashAfter(ctx context.Context, cfg config.Config) {
 	for ctx.Err() == nil {
 		now := time.Now()
@@ -295,12 +291,12 @@ func TestStandbyStopsWithoutError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		other, leave := context.WithCancel(t.Context())
-		go holder{l, "a"}.crashAfter(other, electing(t))
+		go holder{l, "a"}.crashAfter(other, defaultConfig(t))
 		time.Sleep(time.Second)
 		ctx, stop := context.WithCancel(t.Context())
 		time.AfterFunc(time.Minute, stop)
 		work := func(context.Context) error { t.Error("worked without the lease"); return nil }
-		if err := Run(ctx, electing(t), holder{l, "b"}, work, func(error) {}); err != nil {
+		if err := Run(ctx, defaultConfig(t), holder{l, "b"}, work, func(error) {}); err != nil {
 			t.Error(err)
 		}
 		leave()
@@ -322,14 +318,14 @@ func TestLeaseLossCancelsReconciles(t *testing.T) {
 }
 
 func TestShutdownBeforeCacheSyncIsNotAnError(t *testing.T) {
-	told, stop := context.WithCancel(t.Context())
-	inVain := func(ctx context.Context) error { <-ctx.Done(); return context.Cause(ctx) }
+	stopped, stop := context.WithCancel(t.Context())
+	waitForCancel := func(ctx context.Context) error { <-ctx.Done(); return context.Cause(ctx) }
 	stop()
-	if err := UnlessStopped(told, inVain)(told); err != nil {
+	if err := UnlessStopped(stopped, waitForCancel)(stopped); err != nil {
 		t.Error(err)
 	}
 	interrupted := errors.New("reconciles in flight were interrupted")
-	if err := UnlessStopped(told, func(context.Context) error { return interrupted })(told); !errors.Is(err, interrupted) {
-		t.Errorf("a drain that was not enough became %v", err)
+	if err := UnlessStopped(stopped, func(context.Context) error { return interrupted })(stopped); !errors.Is(err, interrupted) {
+		t.Errorf("the drain timeout error was replaced by %v", err)
 	}
 }

@@ -27,100 +27,98 @@ import (
 	"millrace/shard"
 )
 
-// A town is some replicas around one server's Leases. It knows who works on what, and
-// fails when two do on the same.
-type town struct {
+// A fakeCluster holds the Leases that several replicas share. It fails the test if two replicas work on the same namespace.
+type fakeCluster struct {
 	t   *testing.T
 	cfg config.Config
 
 	mu      sync.Mutex
 	leases  map[string]*coordinationv1.Lease
 	version int
-	at      map[string]shard.Range // by replica: what it works on
+	at      map[string]shard.Range // the namespace range that each replica is working on
 	begun   map[string]int
 	weights shard.Weights
 }
 
-// inTown is a story about replicas with so many shards, in a bubble.
-func inTown(t *testing.T, shards int, story func(w *town)) {
+// withCluster runs test under synctest's fake clock, with a cluster configured for the given number of shards.
+func withCluster(t *testing.T, shards int, test func(w *fakeCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &town{t: t, cfg: electing(t), leases: map[string]*coordinationv1.Lease{}, at: map[string]shard.Range{}, begun: map[string]int{}, weights: shard.Weights{}}
+		w := &fakeCluster{t: t, cfg: defaultConfig(t), leases: map[string]*coordinationv1.Lease{}, at: map[string]shard.Range{}, begun: map[string]int{}, weights: shard.Weights{}}
 		w.cfg.Shards = shards
 		for i := range 200 {
 			w.weights[shard.Hash(fmt.Sprintf("team-%d", i))] = 1 << 20
 		}
-		story(w)
+		test(w)
 	})
 }
 
-// A townsman is one replica.
-type townsman struct {
-	*town
+type replica struct {
+	*fakeCluster
 
 	name  string
-	gone  chan struct{} // closed when it has ended
+	gone  chan struct{} // closed when the replica has exited
 	stop  context.CancelFunc
-	drain time.Duration // how long its workers take to end
+	drain time.Duration // how long the replica's workers take to stop
 
-	member  *shard.Member // nil if it is to lead
-	err     error         // why it ended
-	cut     bool          // the server cannot be reached
-	crashed bool          // nothing that it does is done any more
+	member      *shard.Member // nil for a replica that uses leader election instead of sharding
+	err         error         // the error that Run returned
+	partitioned bool          // the replica cannot reach the API server
+	crashed     bool          // the replica has crashed, so its remaining actions are ignored
 }
 
-// join starts a replica, whose workers end at once.
-func (w *town) join(name string) *townsman { return w.joinSlow(name, 0) }
+// join starts a sharded replica whose workers stop without delay.
+func (w *fakeCluster) join(name string) *replica { return w.joinSlow(name, 0) }
 
-func (w *town) joinSlow(name string, drain time.Duration) *townsman {
-	m, ctx := w.comes(name, drain)
-	leases := shard.NewLeases(&townLeases{m: m}, shard.Config{Shards: w.cfg.Shards, Identity: name, LeaseDuration: w.cfg.LeaseDuration, Leader: LeaseName})
+func (w *fakeCluster) joinSlow(name string, drain time.Duration) *replica {
+	m, ctx := w.newReplica(name, drain)
+	leases := shard.NewLeases(&leaseClient{m: m}, shard.Config{Shards: w.cfg.Shards, Identity: name, LeaseDuration: w.cfg.LeaseDuration, Leader: LeaseName})
 	m.member = shard.NewMember(leases, shard.MemberConfig{Poll: w.cfg.RetryPeriod, Settle: w.cfg.LeaseDuration, Weigh: m.weigh})
-	m.runs(ctx, leases, func(ctx context.Context) error { return m.member.Run(ctx, m.work) })
+	m.start(ctx, leases, func(ctx context.Context) error { return m.member.Run(ctx, m.work) })
 	return m
 }
 
-// joinToLead starts a replica of an install without shards.
-func (w *town) joinToLead(name string, drain time.Duration) *townsman {
-	m, ctx := w.comes(name, drain)
-	leases := shard.NewLeases(&townLeases{m: m}, shard.Config{Identity: name, LeaseDuration: w.cfg.LeaseDuration})
+// joinToLead starts a replica that uses leader election instead of sharding.
+func (w *fakeCluster) joinToLead(name string, drain time.Duration) *replica {
+	m, ctx := w.newReplica(name, drain)
+	leases := shard.NewLeases(&leaseClient{m: m}, shard.Config{Identity: name, LeaseDuration: w.cfg.LeaseDuration})
 	lock := &resourcelock.LeaseLock{
-		LeaseMeta: metav1.ObjectMeta{Name: LeaseName}, Client: townGetter{&townLeases{m: m}},
+		LeaseMeta: metav1.ObjectMeta{Name: LeaseName}, Client: leaseGetter{&leaseClient{m: m}},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: name},
 	}
 	work := AfterShards(shard.NewLeader(leases, w.cfg.RetryPeriod/2), func(ctx context.Context) error { return m.work(ctx, shard.Range{}) })
-	m.runs(ctx, lock, UnlessStopped(ctx, work))
+	m.start(ctx, lock, UnlessStopped(ctx, work))
 	return m
 }
 
-// comes is a replica that is yet to run, until ctx ends.
-func (w *town) comes(name string, drain time.Duration) (m *townsman, ctx context.Context) {
+// newReplica returns an unstarted replica and the context that its stop function cancels.
+func (w *fakeCluster) newReplica(name string, drain time.Duration) (m *replica, ctx context.Context) {
 	ctx, stop := context.WithCancel(w.t.Context())
-	return &townsman{town: w, name: name, gone: make(chan struct{}), stop: stop, drain: drain}, ctx
+	return &replica{fakeCluster: w, name: name, gone: make(chan struct{}), stop: stop, drain: drain}, ctx
 }
 
-func (m *townsman) runs(ctx context.Context, lock resourcelock.Interface, work func(context.Context) error) {
+func (m *replica) start(ctx context.Context, lock resourcelock.Interface, work func(context.Context) error) {
 	cfg := m.cfg
 	go func() {
 		defer close(m.gone)
-		m.err = Run(ctx, cfg, lock, work, func(error) { m.ends() })
+		m.err = Run(ctx, cfg, lock, work, func(error) { m.markIdle() })
 	}()
 }
 
-// work is a share's life, as far as it can be seen from outside.
-func (m *townsman) work(ctx context.Context, r shard.Range) error {
-	m.begins(r)
+// work marks the namespace range as active until ctx is cancelled and the simulated workers have drained.
+func (m *replica) work(ctx context.Context, r shard.Range) error {
+	m.markActive(r)
 	<-ctx.Done()
 	if errors.Is(context.Cause(ctx), errLeaseLost) {
-		m.ends()
+		m.markIdle()
 		return nil
 	}
 	time.Sleep(m.drain)
-	m.ends()
+	m.markIdle()
 	return nil
 }
 
-func (m *townsman) begins(r shard.Range) {
+func (m *replica) markActive(r shard.Range) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.crashed {
@@ -135,18 +133,18 @@ func (m *townsman) begins(r shard.Range) {
 	m.begun[m.name]++
 }
 
-func (m *townsman) ends() {
+func (m *replica) markIdle() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.at, m.name)
 }
 
-func (m *townsman) weigh() (shard.Weights, bool) {
+func (m *replica) weigh() (shard.Weights, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	at, begun := m.at[m.name]
 	if !begun {
-		return nil, false // as with caches that fill
+		return nil, false // A real replica has no weights until its caches have synced.
 	}
 	mine := shard.Weights{}
 	for hash, bytes := range m.weights {
@@ -157,40 +155,39 @@ func (m *townsman) weigh() (shard.Weights, bool) {
 	return mine, true
 }
 
-// crash ends it without a word.
-func (m *townsman) crash() {
+// crash stops the replica without releasing its Lease.
+func (m *replica) crash() {
 	m.mu.Lock()
-	m.crashed, m.cut = true, true
+	m.crashed, m.partitioned = true, true
 	delete(m.at, m.name)
 	m.mu.Unlock()
 	m.stop()
 }
 
-// leave is SIGTERM; it returns when the replica has ended.
-func (m *townsman) leave() {
+// leave shuts the replica down gracefully, as SIGTERM does, and waits for it to exit.
+func (m *replica) leave() {
 	m.stop()
 	<-m.gone
 }
 
-func (m *townsman) reachable(yes bool) {
+func (m *replica) reachable(yes bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.cut = !yes
+	m.partitioned = !yes
 }
 
-// shares checks that these replicas, and nobody else, have everything among them, and
-// about the same each.
-func (w *town) shares(among ...string) {
+// wantActive checks that exactly these replicas are working, and that they split all namespaces about evenly.
+func (w *fakeCluster) wantActive(among ...string) {
 	w.t.Helper()
-	w.sharesWithin(0.25, among...) // what is not worth another division
+	w.wantActiveWithin(0.25, among...) // An imbalance below 25% does not trigger a rebalance.
 }
 
-func (w *town) sharesWithin(tolerance float64, among ...string) {
+func (w *fakeCluster) wantActiveWithin(tolerance float64, among ...string) {
 	w.t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if got := slices.Sorted(maps.Keys(w.at)); !slices.Equal(got, among) {
-		w.t.Errorf("at work are %v: want %v", got, among)
+		w.t.Errorf("active replicas are %v: want %v", got, among)
 	}
 	total, mean := 0.0, float64(len(w.weights))/float64(len(among))
 	for name, r := range w.at {
@@ -210,29 +207,29 @@ func (w *town) sharesWithin(tolerance float64, among ...string) {
 	}
 }
 
-// townLeases is the server, as a replica reaches it.
-type townLeases struct {
+// leaseClient is one replica's client for the fake cluster's Leases.
+type leaseClient struct {
 	coordination.LeaseInterface
 
-	m *townsman
+	m *replica
 }
 
-// townGetter has Leases in one namespace only.
-type townGetter struct{ *townLeases }
+// leaseGetter returns the same Lease client for every namespace.
+type leaseGetter struct{ *leaseClient }
 
-func (g townGetter) Leases(string) coordination.LeaseInterface { return g.townLeases }
+func (g leaseGetter) Leases(string) coordination.LeaseInterface { return g.leaseClient }
 
-// ask is a request that nobody else's can come between.
-func (l *townLeases) ask(do func() error) error {
+// request runs do atomically, or fails if the replica is partitioned from the API server.
+func (l *leaseClient) request(do func() error) error {
 	l.m.mu.Lock()
 	defer l.m.mu.Unlock()
-	if l.m.cut {
+	if l.m.partitioned {
 		return errors.New("no route to host")
 	}
 	return do()
 }
 
-func (l *townLeases) put(lease *coordinationv1.Lease) *coordinationv1.Lease {
+func (l *leaseClient) put(lease *coordinationv1.Lease) *coordinationv1.Lease {
 	l.m.version++
 	lease = lease.DeepCopy()
 	lease.ResourceVersion = strconv.Itoa(l.m.version)
@@ -240,8 +237,8 @@ func (l *townLeases) put(lease *coordinationv1.Lease) *coordinationv1.Lease {
 	return lease.DeepCopy()
 }
 
-func (l *townLeases) Create(_ context.Context, lease *coordinationv1.Lease, _ metav1.CreateOptions) (made *coordinationv1.Lease, err error) {
-	return made, l.ask(func() error {
+func (l *leaseClient) Create(_ context.Context, lease *coordinationv1.Lease, _ metav1.CreateOptions) (made *coordinationv1.Lease, err error) {
+	return made, l.request(func() error {
 		if l.m.leases[lease.Name] != nil {
 			return apierrors.NewAlreadyExists(schema.GroupResource{Resource: "leases"}, lease.Name)
 		}
@@ -250,8 +247,8 @@ func (l *townLeases) Create(_ context.Context, lease *coordinationv1.Lease, _ me
 	})
 }
 
-func (l *townLeases) Update(_ context.Context, lease *coordinationv1.Lease, _ metav1.UpdateOptions) (made *coordinationv1.Lease, err error) {
-	return made, l.ask(func() error {
+func (l *leaseClient) Update(_ context.Context, lease *coordinationv1.Lease, _ metav1.UpdateOptions) (made *coordinationv1.Lease, err error) {
+	return made, l.request(func() error {
 		if there := l.m.leases[lease.Name]; there == nil || there.ResourceVersion != lease.ResourceVersion {
 			return apierrors.NewConflict(schema.GroupResource{Resource: "leases"}, lease.Name, errors.New("it has changed"))
 		}
@@ -260,8 +257,8 @@ func (l *townLeases) Update(_ context.Context, lease *coordinationv1.Lease, _ me
 	})
 }
 
-func (l *townLeases) Get(_ context.Context, name string, _ metav1.GetOptions) (found *coordinationv1.Lease, err error) {
-	return found, l.ask(func() error {
+func (l *leaseClient) Get(_ context.Context, name string, _ metav1.GetOptions) (found *coordinationv1.Lease, err error) {
+	return found, l.request(func() error {
 		if found = l.m.leases[name].DeepCopy(); found == nil {
 			return apierrors.NewNotFound(schema.GroupResource{Resource: "leases"}, name)
 		}
@@ -269,12 +266,12 @@ func (l *townLeases) Get(_ context.Context, name string, _ metav1.GetOptions) (f
 	})
 }
 
-func (l *townLeases) List(_ context.Context, o metav1.ListOptions) (list *coordinationv1.LeaseList, err error) {
+func (l *leaseClient) List(_ context.Context, o metav1.ListOptions) (list *coordinationv1.LeaseList, err error) {
 	asked, err := labels.Parse(o.LabelSelector)
 	if err != nil {
 		return nil, err
 	}
-	return list, l.ask(func() error {
+	return list, l.request(func() error {
 		list = &coordinationv1.LeaseList{}
 		for _, lease := range l.m.leases {
 			if asked.Matches(labels.Set(lease.Labels)) {
@@ -285,65 +282,62 @@ func (l *townLeases) List(_ context.Context, o metav1.ListOptions) (list *coordi
 	})
 }
 
-func TestJoiningReplicaGetsARange(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+func TestJoiningReplicaGetsANamespaceRange(t *testing.T) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
-		w.shares("a")
+		w.wantActive("a")
 		b := w.join("b")
 		time.Sleep(time.Minute)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		c, d := w.join("c"), w.join("d")
 		time.Sleep(time.Minute)
-		w.shares("a", "b", "c", "d")
-		for _, m := range []*townsman{a, b, c, d} {
+		w.wantActive("a", "b", "c", "d")
+		for _, m := range []*replica{a, b, c, d} {
 			m.leave()
 		}
-		w.nobody()
+		w.wantAllReleased()
 	})
 }
 
-// rests checks that nobody is at work.
-func (w *town) rests() {
+// wantIdle checks that no replica is working.
+func (w *fakeCluster) wantIdle() {
 	w.t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.at) > 0 {
-		w.t.Errorf("at work: %v", w.at)
+		w.t.Errorf("unexpected active replicas: %v", w.at)
 	}
 }
 
-// nobody checks that besides all Leases of shards were given back.
-func (w *town) nobody() {
+// wantAllReleased checks that no replica is working and that every shard Lease was released.
+func (w *fakeCluster) wantAllReleased() {
 	w.t.Helper()
-	w.rests()
+	w.wantIdle()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for name, lease := range w.leases {
 		if strings.HasPrefix(name, "millrace-shard-") && (lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity != "" || lease.Annotations["millrace/claim"] != "") {
 			t := lease.Annotations["millrace/claim"]
-			w.t.Errorf("%s was not given back: %v, claim %q", name, lease.Spec.HolderIdentity, t)
+			w.t.Errorf("%s was not released: %v, claim %q", name, lease.Spec.HolderIdentity, t)
 		}
 	}
 }
 
-// Guarantee 5: a replacement inherits the shard's range.
-//
-// More replicas than shards stand by, and one that leaves is replaced at once: the
-// others do not notice, as in a rolling update.
+// Guarantee 5: a standby replica inherits the namespace range of a stopped one, without disturbing the other shards.
 func TestStandbyInheritsRangeOfStoppedReplica(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
 		c := w.join("c")
 		time.Sleep(time.Minute)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		before := w.begun["b"]
 		a.leave()
 		time.Sleep(5 * time.Second)
-		w.shares("b", "c")
+		w.wantActive("b", "c")
 		if w.begun["b"] != before {
-			t.Error("b began anew, though only a and c have changed places")
+			t.Error("b restarted its work although c only replaced a")
 		}
 		b.leave()
 		c.leave()
@@ -351,23 +345,23 @@ func TestStandbyInheritsRangeOfStoppedReplica(t *testing.T) {
 }
 
 func TestRangeOfUnreplacedReplicaIsRedistributed(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		a, b, c := w.join("a"), w.join("b"), w.join("c")
 		time.Sleep(time.Minute)
-		w.shares("a", "b", "c")
+		w.wantActive("a", "b", "c")
 		b.leave()
 		time.Sleep(w.cfg.LeaseDuration + 5*time.Second)
-		w.shares("a", "c")
+		w.wantActive("a", "c")
 		a.leave()
 		c.leave()
 	})
 }
 
 func TestRangeOfCrashedReplicaMovesAfterLeaseExpiry(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		crashed := time.Now()
 		a.crash()
 		for {
@@ -387,9 +381,9 @@ func TestRangeOfCrashedReplicaMovesAfterLeaseExpiry(t *testing.T) {
 	})
 }
 
-// A container that kubelet starts again has its pod's name, and goes on where it was.
+// A restarted container has the same pod name, so it reclaims its Lease and namespace range.
 func TestRestartedContainerKeepsItsRange(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
 		a.crash()
@@ -397,38 +391,34 @@ func TestRestartedContainerKeepsItsRange(t *testing.T) {
 		before := w.begun["b"]
 		again := w.join("a")
 		time.Sleep(3 * time.Second)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		if w.begun["b"] != before {
-			t.Error("b began anew")
+			t.Error("b restarted its work")
 		}
 		again.leave()
 		b.leave()
 	})
 }
 
-// Guarantee 2: a shard that cannot renew stops first.
-//
-// A replica that cannot reach the server goes on until its deadline, and not a moment
-// longer: begins fails the test if another one is at work by then.
+// Guarantee 2: a shard that cannot renew its Lease stops before another replica takes over. markActive detects any overlap.
 func TestPartitionedReplicaStopsBeforeItsRangeMoves(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
 		a.reachable(false)
-		cut := time.Now()
+		partitioned := time.Now()
 		<-a.gone
-		if took := time.Since(cut); !errors.Is(a.err, errLeaseLost) || took > w.cfg.RenewDeadline+w.cfg.RenewDeadline/2+releaseTimeout {
+		if took := time.Since(partitioned); !errors.Is(a.err, errLeaseLost) || took > w.cfg.RenewDeadline+w.cfg.RenewDeadline/2+releaseTimeout {
 			t.Errorf("it ended after %v: %v", took, a.err)
 		}
 		time.Sleep(w.cfg.LeaseDuration)
-		w.shares("b")
+		w.wantActive("b")
 		b.leave()
 	})
 }
 
-// A replica that takes its time to end makes the others wait, and nothing worse.
 func TestHandoverWaitsForSlowWorker(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		a := w.joinSlow("a", 25*time.Second)
 		time.Sleep(10 * time.Second)
 		b := w.join("b")
@@ -439,41 +429,38 @@ func TestHandoverWaitsForSlowWorker(t *testing.T) {
 		}
 		w.mu.Unlock()
 		time.Sleep(30 * time.Second)
-		w.shares("a", "b")
-		// While a part changes hands nobody tells what it weighs: that is no reason to divide
-		// again, and to give it back, once a second.
+		w.wantActive("a", "b")
+		// No replica reports weights for a range during its handover. That gap must not trigger further rebalancing.
 		time.Sleep(5 * time.Minute)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		if w.begun["a"] != 2 || w.begun["b"] != 1 {
-			t.Errorf("work on a share has begun %v times: want it twice by a, which had all of it at first, and once by b", w.begun)
+			t.Errorf("work started %v times, want twice on a and once on b", w.begun)
 		}
 		a.leave()
 		b.leave()
 	})
 }
 
-// While the number of shards is changed, those who have the old one see those who have
-// the new one.
+// During a rollout that raises the shard count, old replicas must see the Leases of the additional shards.
 func TestReplicasSeeShardsBeyondTheirConfiguredCount(t *testing.T) {
-	inTown(t, 1, func(w *town) {
+	withCluster(t, 1, func(w *fakeCluster) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
 		w.cfg.Shards = 8
 		b, c := w.join("b"), w.join("c")
 		time.Sleep(time.Minute)
-		w.shares("a", "b", "c")
-		for _, m := range []*townsman{a, b, c} {
+		w.wantActive("a", "b", "c")
+		for _, m := range []*replica{a, b, c} {
 			m.leave()
 		}
 	})
 }
 
-// What grows is noticed: the boundary moves to where the halves weigh the same.
-func TestRangeBoundariesFollowWeights(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+func TestShardsRebalanceWhenNamespaceWeightsChange(t *testing.T) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		heavy := shard.Weights{}
 		for i := range 200 {
-			heavy[shard.Hash(fmt.Sprintf("bench-%03d", i))] = 1 << 20 // they stand close together
+			heavy[shard.Hash(fmt.Sprintf("bench-%03d", i))] = 1 << 20 // Similar names have nearby hashes.
 		}
 		w.weights = shard.Weights{}
 		a, b := w.join("a"), w.join("b")
@@ -482,26 +469,25 @@ func TestRangeBoundariesFollowWeights(t *testing.T) {
 		w.weights = heavy
 		w.mu.Unlock()
 		time.Sleep(time.Minute)
-		w.sharesWithin(0.02, "a", "b")
+		w.wantActiveWithin(0.02, "a", "b")
 		a.leave()
 		b.leave()
 	})
 }
 
-// An install that gets shards: until the last one that could lead has gone, the others
-// stand by, and are ready, as the update else would not go on.
-func TestMembersStartAfterLastLeaderStops(t *testing.T) {
-	inTown(t, 4, func(w *town) {
+// When sharding is enabled, new replicas wait for the old leader to stop. They must report ready, or the rollout would stall.
+func TestShardsStartAfterLastUnshardedLeaderStops(t *testing.T) {
+	withCluster(t, 4, func(w *fakeCluster) {
 		leads := w.joinToLead("old-1", 5*time.Second)
 		time.Sleep(10 * time.Second)
 		standsBy := w.joinToLead("old-2", 0)
-		w.shares("old-1")
-		var all []*townsman
+		w.wantActive("old-1")
+		var all []*replica
 		for _, name := range []string{"a", "b", "c", "d"} {
 			all = append(all, w.join(name))
 		}
 		time.Sleep(time.Minute)
-		w.shares("old-1")
+		w.wantActive("old-1")
 		for _, m := range all {
 			if err := m.member.Ready(); err != nil || !m.member.Led() {
 				t.Errorf("%s waits for a leader: %v, and is not ready: %v", m.name, m.member.Led(), err)
@@ -509,25 +495,25 @@ func TestMembersStartAfterLastLeaderStops(t *testing.T) {
 		}
 		leads.leave()
 		standsBy.leave()
-		time.Sleep(w.cfg.RetryPeriod + w.cfg.RetryPeriod/2) // until they look, and the steps of a claim
+		time.Sleep(w.cfg.RetryPeriod + w.cfg.RetryPeriod/2) // Allow one poll, plus time to claim a range.
 		if w.mu.Lock(); len(w.at) != 4 {
-			t.Errorf("at work are %v: each has a share of its own by now, and nobody begins with everything", w.at)
+			t.Errorf("active ranges are %v, want one for each of the four replicas", w.at)
 		}
 		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
-		w.shares("a", "b", "c", "d")
+		w.wantActive("a", "b", "c", "d")
 		for _, m := range all {
 			if m.member.Led() {
 				t.Errorf("%s waits for a leader", m.name)
 			}
 			m.leave()
 		}
-		w.nobody()
+		w.wantAllReleased()
 	})
 }
 
-func TestMembersStartAfterCrashedLeaderExpires(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		leads := w.joinToLead("old", 0)
 		time.Sleep(10 * time.Second)
 		a, b := w.join("a"), w.join("b")
@@ -535,92 +521,85 @@ func TestMembersStartAfterCrashedLeaderExpires(t *testing.T) {
 		leads.crash()
 		<-leads.gone
 		time.Sleep(w.cfg.LeaseDuration - 2*w.cfg.RetryPeriod)
-		w.rests()
+		w.wantIdle()
 		time.Sleep(4 * w.cfg.RetryPeriod)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		a.leave()
 		b.leave()
 	})
 }
 
-// And back: who is to lead has the Lease, and waits. Those who share go on until a part
-// of everything is nobody's, which none of them may begin on then.
-func TestLeaderStartsAfterAllClaimsAreReleased(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+// When sharding is disabled, the new leader holds its Lease but waits. Once one shard leaves, the others stop too.
+func TestUnshardedLeaderStartsAfterAllShardsStop(t *testing.T) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.joinSlow("b", 20*time.Second)
 		time.Sleep(time.Minute)
 		leads := w.joinToLead("new", 0)
 		time.Sleep(time.Minute)
-		w.shares("a", "b")
+		w.wantActive("a", "b")
 		a.leave()
-		time.Sleep(15 * time.Second) // b may have begun to end while a was still leaving
+		time.Sleep(15 * time.Second) // Replica b needs 20s to drain, so it is still active after this sleep.
 		if w.mu.Lock(); len(w.at) != 1 {
-			t.Errorf("at work are %v, and b has not ended what it had in hand", w.at)
+			t.Errorf("active ranges are %v, want only b, which is still draining", w.at)
 		}
 		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
-		w.shares("new")
+		w.wantActive("new")
 		b.leave()
 		leads.leave()
-		w.nobody()
+		w.wantAllReleased()
 	})
 }
 
-// What a replica that has crashed claimed is waited for until its Lease has run out.
-func TestLeaderStartsAfterCrashedMemberExpires(t *testing.T) {
-	inTown(t, 2, func(w *town) {
+func TestUnshardedLeaderStartsAfterCrashedShardsLeaseExpires(t *testing.T) {
+	withCluster(t, 2, func(w *fakeCluster) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
 		a.crash()
 		<-a.gone
 		leads := w.joinToLead("new", 0)
 		time.Sleep(w.cfg.LeaseDuration - time.Second)
-		w.rests()
+		w.wantIdle()
 		time.Sleep(3 * time.Second)
-		w.shares("new")
+		w.wantActive("new")
 		leads.leave()
 	})
 }
 
-// Guarantee 1: sharded replicas never work on the same namespace.
-//
-// Replicas come, go, crash and are cut off at any time; begins looks that no two of
-// them ever work on the same, and in the end all is shared.
+// Guarantee 1: sharded replicas never work on the same namespace, despite random joins, shutdowns, crashes and partitions.
 func TestActiveRangesNeverOverlap(t *testing.T) {
-	for _, seed := range turmoils(25) {
+	for _, seed := range faultSeeds(25) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			inTown(t, 4, func(w *town) { w.turmoil(newPCG(seed), w.joinSlow) })
+			withCluster(t, 4, func(w *fakeCluster) { w.injectRandomFaults(newPCG(seed), w.joinSlow) })
 		})
 	}
 }
 
-// Guarantee 1: no shard works at the same time as a leader.
-//
-// And with them those that lead, as when an install is changed to shards and back.
+// Guarantee 1: no shard works at the same time as an unsharded leader, even while sharding is being switched on or off.
 func TestLeaderAndMembersNeverOverlap(t *testing.T) {
-	for _, seed := range turmoils(8) {
+	for _, seed := range faultSeeds(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			inTown(t, 4, func(w *town) {
-				chance, led := newPCG(seed), 0
-				w.turmoil(chance, func(name string, drain time.Duration) *townsman {
-					if chance.IntN(2) == 0 {
+			withCluster(t, 4, func(w *fakeCluster) {
+				rng, led := newPCG(seed), 0
+				w.injectRandomFaults(rng, func(name string, drain time.Duration) *replica {
+					if rng.IntN(2) == 0 {
 						led++
 						return w.joinToLead(name, drain)
 					}
 					return w.joinSlow(name, drain)
 				})
 				if led == 0 {
-					t.Error("nobody came to lead")
+					t.Error("the seed started no unsharded replica")
 				}
 			})
 		})
 	}
 }
 
-// turmoils are the seeds of which such a story is told: all, or the first three under -race.
-func turmoils(all int) (seeds []uint64) {
+// faultSeeds returns the given number of random seeds, or only three under -race.
+func faultSeeds(all int) (seeds []uint64) {
 	for i := range race.Pick(all, 3) {
 		seeds = append(seeds, uint64(i))
 	}
@@ -629,37 +608,37 @@ func turmoils(all int) (seeds []uint64) {
 
 func newPCG(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 1)) }
 
-func (w *town) turmoil(chance *rand.Rand, join func(name string, drain time.Duration) *townsman) {
-	var all, alive []*townsman
+func (w *fakeCluster) injectRandomFaults(rng *rand.Rand, join func(name string, drain time.Duration) *replica) {
+	var all, alive []*replica
 	for n := range 40 {
-		switch pick := chance.IntN(10); {
+		switch pick := rng.IntN(10); {
 		case pick < 4 && len(alive) < 6:
-			m := join(fmt.Sprint("replica-", n), time.Duration(chance.IntN(8000))*time.Millisecond)
+			m := join(fmt.Sprint("replica-", n), time.Duration(rng.IntN(8000))*time.Millisecond)
 			all, alive = append(all, m), append(alive, m)
 		case len(alive) == 0:
 		case pick < 6:
-			at := chance.IntN(len(alive))
+			at := rng.IntN(len(alive))
 			alive[at].stop()
 			alive = slices.Delete(alive, at, at+1)
 		case pick < 8:
-			at := chance.IntN(len(alive))
+			at := rng.IntN(len(alive))
 			alive[at].crash()
 			alive = slices.Delete(alive, at, at+1)
 		default:
-			m := alive[chance.IntN(len(alive))]
+			m := alive[rng.IntN(len(alive))]
 			m.reachable(false)
-			time.Sleep(time.Duration(chance.IntN(14000)) * time.Millisecond)
+			time.Sleep(time.Duration(rng.IntN(14000)) * time.Millisecond)
 			m.reachable(true)
 		}
-		time.Sleep(time.Duration(chance.IntN(20000)) * time.Millisecond)
+		time.Sleep(time.Duration(rng.IntN(20000)) * time.Millisecond)
 	}
-	last := []*townsman{w.join("x"), w.join("y"), w.join("z")}
+	last := []*replica{w.join("x"), w.join("y"), w.join("z")}
 	all = append(all, last...)
 	time.Sleep(3 * time.Minute)
 	w.mu.Lock()
 	among := slices.Sorted(maps.Keys(w.at))
 	w.mu.Unlock()
-	w.shares(among...)
+	w.wantActive(among...)
 	for _, m := range all {
 		m.leave()
 	}

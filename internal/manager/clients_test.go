@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A service mesh puts its own container beside ours, or before it.
+// A service mesh may inject its sidecar before or after the controller container.
 func TestEntrypointImageIgnoresInjectedContainers(t *testing.T) {
 	for name, containers := range map[string]string{
 		"alone":           `{"name":"controller","image":"ours"}`,
@@ -15,8 +15,8 @@ func TestEntrypointImageIgnoresInjectedContainers(t *testing.T) {
 		"named otherwise": `{"name":"millrace","image":"ours"},{"name":"istio-proxy","image":"theirs"}`,
 	} {
 		pod := reply{http.StatusOK, `{"kind":"Pod","apiVersion":"v1","spec":{"containers":[` + containers + `]}}`}
-		nobody := refused(http.StatusNotFound, "NotFound") // for each ConfigMap
-		api, start := starting(t, &script{troubles: []http.RoundTripper{nobody, nobody, nobody, nobody, pod}}, "--pod-name=millrace-1")
+		notFound := refused(http.StatusNotFound, "NotFound") // the response to each of the four ConfigMap requests
+		api, start := newStartup(t, &scriptedServer{responses: []http.RoundTripper{notFound, notFound, notFound, notFound, pod}}, "--pod-name=millrace-1")
 		if !start.run(t.Context()) || api.EntrypointImage != "ours" {
 			t.Errorf("%s: %q", name, api.EntrypointImage)
 		}

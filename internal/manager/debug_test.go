@@ -19,8 +19,7 @@ import (
 	"millrace/internal/config"
 )
 
-// The pages are there for the machine itself, and end with the program, whoever
-// still looks at them. That the address is taken does not end it.
+// The debug server must stop even while a client is streaming. A debug port that is already in use must not be fatal.
 func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -32,7 +31,7 @@ func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	defer stop()
 	begun := make(chan struct{})
 	pages := http.NewServeMux()
-	pages.HandleFunc("GET /debug/key", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "because\n") }) //nolint:errcheck // a test's
+	pages.HandleFunc("GET /debug/key", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "because\n") })
 	pages.HandleFunc("GET /debug/events", func(_ http.ResponseWriter, r *http.Request) { close(begun); <-r.Context().Done() })
 	ended := make(chan error, 1)
 	go func() {
@@ -51,7 +50,7 @@ func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	<-begun
 	taken := config.Config{DebugBind: address}
 	if err := serveDebug(ctx, taken, &rest.Config{Host: "https://server"}, Host{}.withDefaults(), pages); err != nil {
-		t.Errorf("a taken address is told as %v", err)
+		t.Errorf("an address in use returned the error %v", err)
 	}
 	stop()
 	if err := <-ended; err != nil {
@@ -60,8 +59,7 @@ func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	<-gone
 }
 
-// A flood of tokens that nobody has given costs the API server what it costs at most,
-// and whoever is not asked about is told so, and sees nothing.
+// A flood of invalid tokens must cause a bounded number of TokenReviews, and every request must be denied.
 func TestTokenReviewsAreRateLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var source, refused, shown atomic.Int64
@@ -77,11 +75,11 @@ func TestTokenReviewsAreRateLimited(t *testing.T) {
 			t.Fatal(err)
 		}
 		pages := guarded.Wrap(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { shown.Add(1) }))
-		const strangers = 1000
+		const requests = 1000
 		var all sync.WaitGroup
-		for i := range strangers {
+		for i := range requests {
 			all.Go(func() {
-				time.Sleep(time.Duration(i) * 10 * time.Millisecond) // ten seconds of them
+				time.Sleep(time.Duration(i) * 10 * time.Millisecond) // Spread the requests over ten seconds.
 				request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/debug/key", nil)
 				request.RemoteAddr = "10.0.0.1:1234"
 				request.Header.Set("Authorization", fmt.Sprint("Bearer ", i))
@@ -93,11 +91,11 @@ func TestTokenReviewsAreRateLimited(t *testing.T) {
 			})
 		}
 		all.Wait()
-		// Those of the last second are asked about within the guard's ten.
+		// Reviews can be sent for 20s: ten seconds of requests, plus the ten-second review timeout.
 		if most := int64(tokenReviewBurst + 20*tokenReviewQPS); source.Load() > most || source.Load() < tokenReviewBurst {
 			t.Errorf("the API server was asked %d times, want at most %d", source.Load(), most)
 		}
-		if refused.Load() != strangers || shown.Load() != 0 {
+		if refused.Load() != requests || shown.Load() != 0 {
 			t.Errorf("%d were refused, %d saw the page", refused.Load(), shown.Load())
 		}
 	})

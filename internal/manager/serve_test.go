@@ -27,11 +27,11 @@ func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	pods, tasks := indexer.New("pods"), indexer.New("tasks")
 	ready := readinessCheck(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
-	hasListed(t, tasks)
+	markSynced(t, tasks)
 	if err := ready(); err == nil || !strings.Contains(err.Error(), "pods") || strings.Contains(err.Error(), "tasks") {
 		t.Errorf("with pods missing: %v", err)
 	}
-	hasListed(t, pods)
+	markSynced(t, pods)
 	if err := ready(); err != nil {
 		t.Errorf("with all there: %v", err)
 	}
@@ -41,8 +41,8 @@ func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	}
 }
 
-// hasListed brings a store its first list, which is empty.
-func hasListed(t *testing.T, x *indexer.Indexer) {
+// markSynced gives the indexer an empty initial list, so that it reports synced.
+func markSynced(t *testing.T, x *indexer.Indexer) {
 	t.Helper()
 	f := fifo.New(x, fifo.Config{})
 	f.Begin()
@@ -53,37 +53,36 @@ func hasListed(t *testing.T, x *indexer.Indexer) {
 	}
 }
 
-func newShareWithoutLists() *Scope {
+func newUnsyncedScope() *Scope {
 	return &Scope{informers: []*Informer{{Indexer: indexer.New("taskruns")}, {Indexer: indexer.New("pods")}}}
 }
 
-func (s *Scope) hasListed(t *testing.T) {
+func (s *Scope) markSynced(t *testing.T) {
 	t.Helper()
 	for _, c := range s.Informers() {
-		hasListed(t, c.Indexer)
+		markSynced(t, c.Indexer)
 	}
 }
 
-// All replicas get other shares at once when one comes or goes. If that made them
-// unready, the webhook, which each of them serves all the time, would have nobody left.
+// A rebalance affects all replicas at once. If it made them unready, the webhook Service would have no endpoints.
 func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 	p.electionStart.Store(&time.Time{})
 	ready := p.probes(ctx).checkReady
 	if err := ready(); err != nil {
-		t.Errorf("who stands by is not ready: %v", err)
+		t.Errorf("a standby replica is not ready: %v", err)
 	}
-	first := newShareWithoutLists()
+	first := newUnsyncedScope()
 	p.currentScope.Store(first)
 	if err := ready(); err == nil {
-		t.Error("ready before its first share has its lists: an update would go on to the next replica")
+		t.Error("ready before the caches of the first namespace range synced")
 	}
-	first.hasListed(t)
+	first.markSynced(t)
 	if err := ready(); err != nil {
-		t.Errorf("at work on its first share: %v", err)
+		t.Errorf("not ready after the caches synced: %v", err)
 	}
-	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newShareWithoutLists()} {
+	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newUnsyncedScope()} {
 		p.currentScope.Store(next)
 		if err := ready(); err != nil {
 			t.Errorf("%s: %v", what, err)
@@ -95,45 +94,44 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	}
 }
 
-// A new pod of an update has no share before one that is ending gives its own back. If it
-// was ready at once, the update would be at the next one before this one has begun.
+// In a rolling update, a new pod gets a shard only after an old pod releases one. Early readiness would advance the rollout.
 func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 		p.cfg.LeaseDuration = 15 * time.Second
 		ready := p.probes(t.Context()).checkReady
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {
-			t.Errorf("it does not even try to get one: %v", err)
+			t.Errorf("before the election starts: %v", err)
 		}
 		now := time.Now()
 		p.electionStart.Store(&now)
 		time.Sleep(p.cfg.LeaseDuration - time.Second)
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {
-			t.Errorf("it may still get a share: %v", err)
+			t.Errorf("while waiting for a shard: %v", err)
 		}
-		mine := newShareWithoutLists()
-		mine.hasListed(t)
+		mine := newUnsyncedScope()
+		mine.markSynced(t)
 		p.currentScope.Store(mine)
 		if err := ready(); err != nil {
-			t.Errorf("it has one: %v", err)
+			t.Errorf("with a shard: %v", err)
 		}
 		p.shardBecameReady.Store(false)
 		p.currentScope.Store(nil)
 		time.Sleep(time.Second)
 		if err := ready(); err != nil {
-			t.Errorf("it has waited for one: %v", err)
+			t.Errorf("as a standby after one lease duration: %v", err)
 		}
 	})
 }
 
-func TestServeRunsUntilCancelled(t *testing.T) {
+func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "up 1\n") }) //nolint:errcheck // a test's
+	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "up 1\n") })
 	ended := make(chan error, 1)
 	go func() {
 		probe := &healthProbes{checkReady: func() error { return errors.New("waiting for pods") }, checkLive: func() error { return nil }}
@@ -152,8 +150,7 @@ func TestServeRunsUntilCancelled(t *testing.T) {
 	}
 }
 
-// What only a new process can mend fails the liveness probe; that is told apart from
-// a server that is away.
+// The liveness probe must fail for a stalled indexer, which a restart fixes, but not merely because no events arrive.
 func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := Informer{Indexer: indexer.New("pods")}
@@ -162,11 +159,11 @@ func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 		pool := reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{})
 		live := livenessCheck([]Informer{pods}, pool)
-		time.Sleep(time.Hour) // nothing happens
+		time.Sleep(time.Hour)
 		if err := live(); err != nil {
 			t.Errorf("while nothing happens: %v", err)
 		}
-		pods.FIFO.Bookmark("7") // nobody takes it
+		pods.FIFO.Bookmark("7") // The indexer is not running, so this event stays queued.
 		time.Sleep(indexerStallTimeout)
 		if err := live(); err != nil {
 			t.Errorf("after %v: %v", indexerStallTimeout, err)
@@ -178,7 +175,6 @@ func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 	})
 }
 
-// A worker that does not come back.
 func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{})

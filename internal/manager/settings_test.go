@@ -18,9 +18,7 @@ import (
 	"millrace/internal/settings"
 )
 
-// A wrong setting is told in the log, in a metric, and in an event of the ConfigMap:
-// each names the key; and /readyz says why nothing is worked on. When it is corrected,
-// the metric is gone, and the log says what is in force.
+// An invalid setting at startup also fails /readyz. Correcting it removes the metric and logs the new value.
 func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	var log strings.Builder
 	ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
@@ -31,7 +29,7 @@ func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	s := newSettings(ctx, "tekton-pipelines", found, registry, events)
 
 	const gauge = `settings_invalid{configmap="config-defaults",key="default-timeout-minutes"} 1`
-	told := func(what, in string, words ...string) {
+	wantContains := func(what, in string, words ...string) {
 		t.Helper()
 		for _, word := range words {
 			if !strings.Contains(in, word) {
@@ -39,25 +37,25 @@ func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 			}
 		}
 	}
-	told("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled", `key="default-timeout-minuets"`)
-	told("the event", <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
-	told("the metrics", scraped(registry), gauge)
+	wantContains("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled", `key="default-timeout-minuets"`)
+	wantContains("the event", <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
+	wantContains("the metrics", scraped(registry), gauge)
 	if err := invalidSettingError(s); err == nil {
-		t.Error("/readyz does not mind")
+		t.Error("/readyz ignores the invalid setting")
 	} else {
-		told("/readyz", err.Error(), "config-defaults", "default-timeout-minutes", `"1h"`)
+		wantContains("/readyz", err.Error(), "config-defaults", "default-timeout-minutes", `"1h"`)
 	}
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "7"})
-	told("the log", log.String(), `key="default-timeout-minutes" from="60" to="7"`, "for new runs")
+	wantContains("the log", log.String(), `key="default-timeout-minutes" from="60" to="7"`, "for new runs")
 	if err := invalidSettingError(s); err != nil || strings.Contains(scraped(registry), gauge) || !awaitValidSettings(t.Context(), s) {
-		t.Errorf("it is corrected: %v\n%s", err, scraped(registry))
+		t.Errorf("after the correction: %v\n%s", err, scraped(registry))
 	}
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "seven"})
-	told("the event", <-events.Events, `default-timeout-minutes: "seven"`, `the value in effect is "7"`)
+	wantContains("the event", <-events.Events, `default-timeout-minutes: "seven"`, `the value in effect is "7"`)
 	if err := invalidSettingError(s); err != nil {
-		t.Errorf("there is a good value, and yet: %v", err)
+		t.Errorf("not ready despite an earlier valid value: %v", err)
 	}
 }
 
@@ -67,7 +65,6 @@ func scraped(r *metrics.Registry) string {
 	return w.Body.String()
 }
 
-// What the ConfigMaps say is what admission fills in, and holds objects to.
 func TestAdmissionOptionsFollowSettings(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-param-enum": "true", "enable-cel-in-whenexpression": "true"})

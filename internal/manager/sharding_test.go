@@ -12,9 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// A replica that has just been replaced has all of its share plain, the others have
-// packed theirs: it is no reason to divide anything anew.
-func TestWeightsIgnoreCompression(t *testing.T) {
+// A restarted replica has not compressed its cached objects yet. That size difference must not trigger a shard rebalance.
+func TestShardWeightsIgnoreCacheCompression(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {
 		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"u%[1]d","resourceVersion":"%[1]d"}}`, i+1))
@@ -33,6 +32,6 @@ func TestWeightsIgnoreCompression(t *testing.T) {
 	}
 	addNamespaceWeights(is, store)
 	if n := store.Stats().Packed.Objects; n != 100 || len(was) != 1 || !maps.Equal(was, is) {
-		t.Errorf("plain it weighs %v, with %d objects packed %v", was, n, is)
+		t.Errorf("weights are %v uncompressed, but with %d objects compressed %v", was, n, is)
 	}
 }

@@ -16,22 +16,22 @@ import (
 	"millrace/workqueue"
 )
 
-// A stalled is two chains of which one has a handler that stalls when it is told to.
-type stalled struct {
+// A stallFixture has two informers. The event handler of the pods informer can be blocked.
+type stallFixture struct {
 	t           *testing.T
 	pods, tasks Informer
-	stall       chan struct{} // closed when it goes on; nil: it does not stall
+	stall       chan struct{} // if non-nil, the handler blocks until this is closed
 	queue       *workqueue.Queue[types.NamespacedName]
 }
 
-func (s *stalled) handle(indexer.Change) {
+func (s *stallFixture) handle(indexer.Change) {
 	if s.stall != nil {
 		<-s.stall
 	}
 }
 
-// tell puts the n-th version of an object into a chain.
-func (s *stalled) tell(c Informer, name string, n int) {
+// sendUpdate delivers an update with resourceVersion n to an informer.
+func (s *stallFixture) sendUpdate(c Informer, name string, n int) {
 	s.t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":%q,"uid":"of-%s","resourceVersion":"%d"}}`, name, name, n))
 	if err == nil {
@@ -42,13 +42,12 @@ func (s *stalled) tell(c Informer, name string, n int) {
 	}
 }
 
-// A handler that stalls for ten minutes holds up the chain of its own resource and no
-// other; what comes meanwhile waits once for each object, however often that changes;
-// and all of it is told when the handler goes on. (Fault 24.)
+// Fault 24: a handler that blocks for ten minutes delays only its own informer. Updates are coalesced per object
+// in the meantime, and all are delivered when the handler resumes.
 func TestStalledHandlerBlocksOnlyItsInformer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const objects, changes = 100, 50
-		s := &stalled{t: t, stall: make(chan struct{}), queue: workqueue.New(workqueue.Config[types.NamespacedName]{})}
+		s := &stallFixture{t: t, stall: make(chan struct{}), queue: workqueue.New(workqueue.Config[types.NamespacedName]{})}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
 		for _, c := range []*Informer{&s.pods, &s.tasks} {
@@ -64,10 +63,10 @@ func TestStalledHandlerBlocksOnlyItsInformer(t *testing.T) {
 		for range changes {
 			for i := range objects {
 				version++
-				s.tell(s.pods, fmt.Sprint("pod-", i), version)
+				s.sendUpdate(s.pods, fmt.Sprint("pod-", i), version)
 			}
 			time.Sleep(10 * time.Minute / changes)
-			s.tell(s.tasks, "task", version)
+			s.sendUpdate(s.tasks, "task", version)
 		}
 		synctest.Wait()
 		if n := s.pods.FIFO.Len(); n > objects {
@@ -83,7 +82,7 @@ func TestStalledHandlerBlocksOnlyItsInformer(t *testing.T) {
 			t.Errorf("when the handler has gone on the cache is at %s, want %s, and %d entries wait", got, want, s.pods.FIFO.Len())
 		}
 		if n := s.queue.Len(); n != objects {
-			t.Errorf("%d of %d keys were told", n, objects)
+			t.Errorf("%d of %d keys were enqueued", n, objects)
 		}
 		stop()
 		for range 2 {

@@ -21,17 +21,17 @@ import (
 	"millrace/reconcile/taskrun"
 )
 
-// A script is a server that says one thing after the other, and then what is fine.
-type script struct {
-	troubles []http.RoundTripper
-	asked    []string
+// A scriptedServer returns its scripted responses in order, and normal responses after that.
+type scriptedServer struct {
+	responses []http.RoundTripper
+	asked     []string
 }
 
-func (s *script) RoundTrip(req *http.Request) (*http.Response, error) {
+func (s *scriptedServer) RoundTrip(req *http.Request) (*http.Response, error) {
 	s.asked = append(s.asked, req.URL.Path)
-	if len(s.troubles) > 0 {
-		next := s.troubles[0]
-		s.troubles = s.troubles[1:]
+	if len(s.responses) > 0 {
+		next := s.responses[0]
+		s.responses = s.responses[1:]
 		return next.RoundTrip(req)
 	}
 	switch {
@@ -58,15 +58,15 @@ func refused(code int, reason string) reply {
 	return reply{code, fmt.Sprintf(`{"kind":"Status","apiVersion":"v1","status":"Failure","message":"%s","reason":"%s","code":%d}`, reason, reason, code)}
 }
 
-// reset is a connection that breaks.
+// reset fails every request with a connection reset.
 type reset struct{}
 
 func (reset) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("connection reset")
 }
 
-// starting are clients of a server, by whose start nothing is known yet.
-func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startupRunner) {
+// newStartup returns clients for server and a startup runner that has not run yet.
+func newStartup(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startupRunner) {
 	t.Helper()
 	cfg, err := config.Parse(flags, func(string) string { return "" })
 	if err != nil {
@@ -81,29 +81,27 @@ func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients
 	return api, newStartupRunner(api.startupSteps(cfg, registry))
 }
 
-// What the server says is not the last word, whatever it is: rights come after a
-// Deployment, a token is renewed in its file, a proxy speaks for a server that is away.
-// A new process would have the same.
+// Any startup error may be temporary: RBAC can be applied late, a token rotated, or the API server down. Exiting would not help.
 func TestStartupRetriesEveryError(t *testing.T) {
 	for trouble, answer := range map[string]http.RoundTripper{
 		"Unauthorized":               refused(http.StatusUnauthorized, "Unauthorized"),
 		"Forbidden":                  refused(http.StatusForbidden, "Forbidden"),
 		"InternalError":              refused(http.StatusInternalServerError, "InternalError"),
 		"connection reset":           reset{},
-		"no answer from the API ser": tardy{answer: time.Hour},
-		"deadline exceeded":          tardy{body: time.Hour}, // an answer that begins and does not end
+		"no answer from the API ser": slowServer{answer: time.Hour},
+		"deadline exceeded":          slowServer{body: time.Hour}, // The headers arrive, but the body hangs.
 	} {
 		for nth, question := range append(settings.Names(), "this pod", "the version") {
 			t.Run(trouble+" to "+question, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					server := &script{}
-					for range nth { // which is fine
-						server.troubles = append(server.troubles, &script{})
+					server := &scriptedServer{}
+					for range nth { // The requests before the nth succeed.
+						server.responses = append(server.responses, &scriptedServer{})
 					}
-					server.troubles = append(server.troubles, answer)
-					api, start := starting(t, server, "--pod-name=millrace-1")
-					learned := make(chan bool, 1)
-					go func() { learned <- start.run(t.Context()) }()
+					server.responses = append(server.responses, answer)
+					api, start := newStartup(t, server, "--pod-name=millrace-1")
+					completed := make(chan bool, 1)
+					go func() { completed <- start.run(t.Context()) }()
 					failed := ""
 					for range 1200 {
 						time.Sleep(100 * time.Millisecond)
@@ -114,8 +112,8 @@ func TestStartupRetriesEveryError(t *testing.T) {
 					if !strings.Contains(failed, trouble) {
 						t.Errorf("/readyz says %q", failed)
 					}
-					if !<-learned || !errors.Is(start.notReadyReason(), errStartingInformers) {
-						t.Errorf("not learned: %v", start.notReadyReason())
+					if !<-completed || !errors.Is(start.notReadyReason(), errStartingInformers) {
+						t.Errorf("startup did not complete: %v", start.notReadyReason())
 					}
 					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer || !awaitValidSettings(t.Context(), api.Settings) {
 						t.Errorf("learned the image %q and the mode %q", api.EntrypointImage, api.EntrypointMode)
@@ -126,22 +124,22 @@ func TestStartupRetriesEveryError(t *testing.T) {
 	}
 }
 
-// What has been answered is not asked once more, and an outage sees few requests.
+// Startup retries only the failed request, with backoff, and does not repeat requests that succeeded.
 func TestStartupBacksOffDuringOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := &script{}
-		answered := len(settings.Names()) + 1 // and the pod
+		server := &scriptedServer{}
+		answered := len(settings.Names()) + 1 // one request per ConfigMap, plus one for the controller's pod
 		for range answered {
-			server.troubles = append(server.troubles, &script{})
+			server.responses = append(server.responses, &scriptedServer{})
 		}
 		for range 1000 {
-			server.troubles = append(server.troubles, refused(http.StatusInternalServerError, "InternalError"))
+			server.responses = append(server.responses, refused(http.StatusInternalServerError, "InternalError"))
 		}
-		_, start := starting(t, server, "--pod-name=millrace-1")
+		_, start := newStartup(t, server, "--pod-name=millrace-1")
 		ctx, stop := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer stop()
 		if start.run(ctx) {
-			t.Error("learned from nobody")
+			t.Error("startup succeeded during the outage")
 		}
 		if err := start.notReadyReason(); err == nil || !strings.Contains(err.Error(), "InternalError") {
 			t.Errorf("/readyz says %v", err)
@@ -159,7 +157,7 @@ func TestStartupBacksOffDuringOutage(t *testing.T) {
 
 func TestCancellationInterruptsStartup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, start := starting(t, tardy{answer: time.Hour}, "--pod-name=millrace-1")
+		_, start := newStartup(t, slowServer{answer: time.Hour}, "--pod-name=millrace-1")
 		ctx, stop := context.WithTimeout(t.Context(), 7*time.Second)
 		defer stop()
 		from := time.Now()
@@ -169,14 +167,13 @@ func TestCancellationInterruptsStartup(t *testing.T) {
 	})
 }
 
-// Each failure is told once, with when it is tried again; nothing else is.
 func TestStartupLogsEachFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
-		_, start := starting(t, &script{troubles: []http.RoundTripper{refused(http.StatusForbidden, "Forbidden")}}, "--pod-name=millrace-1")
+		_, start := newStartup(t, &scriptedServer{responses: []http.RoundTripper{refused(http.StatusForbidden, "Forbidden")}}, "--pod-name=millrace-1")
 		if !start.run(ctx) {
-			t.Fatal("not learned")
+			t.Fatal("startup did not complete")
 		}
 		if lines := strings.Count(log.String(), "\n"); lines != 1 || !strings.Contains(log.String(), "feature-flags: Forbidden") || !strings.Contains(log.String(), "after=") {
 			t.Errorf("%d lines:\n%s", lines, log.String())

@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// tardy answers after a while, with a body that goes on for a while.
-type tardy struct{ answer, body time.Duration }
+// slowServer delays the response headers and the end of the body by the given durations.
+type slowServer struct{ answer, body time.Duration }
 
-func (t tardy) RoundTrip(req *http.Request) (*http.Response, error) {
+func (t slowServer) RoundTrip(req *http.Request) (*http.Response, error) {
 	select {
 	case <-time.After(t.answer):
 	case <-req.Context().Done():
@@ -23,7 +23,7 @@ func (t tardy) RoundTrip(req *http.Request) (*http.Response, error) {
 	go func() {
 		select {
 		case <-time.After(t.body):
-			write.Close() //nolint:errcheck // of a pipe
+			_ = write.Close()
 		case <-req.Context().Done():
 			write.CloseWithError(req.Context().Err())
 		}
@@ -33,13 +33,13 @@ func (t tardy) RoundTrip(req *http.Request) (*http.Response, error) {
 
 func TestHeaderTimeoutDoesNotLimitBody(t *testing.T) {
 	for name, c := range map[string]struct {
-		server tardy
+		server slowServer
 		want   error
 		after  time.Duration
 	}{
-		"slow":         {tardy{answer: 44 * time.Second}, nil, 44 * time.Second},
-		"goes on":      {tardy{answer: time.Second, body: 5 * time.Minute}, nil, 5*time.Minute + time.Second},
-		"never begins": {tardy{answer: time.Hour}, errResponseTimeout, responseHeaderTimeout},
+		"slow":       {slowServer{answer: 44 * time.Second}, nil, 44 * time.Second},
+		"long body":  {slowServer{answer: time.Second, body: 5 * time.Minute}, nil, 5*time.Minute + time.Second},
+		"no headers": {slowServer{answer: time.Hour}, errResponseTimeout, responseHeaderTimeout},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -51,7 +51,7 @@ func TestHeaderTimeoutDoesNotLimitBody(t *testing.T) {
 				resp, err := withHeaderTimeout(c.server).RoundTrip(req)
 				if err == nil {
 					_, err = io.ReadAll(resp.Body)
-					resp.Body.Close() //nolint:errcheck // all of it was read
+					_ = resp.Body.Close()
 				}
 				if !errors.Is(err, c.want) || time.Since(from) != c.after {
 					t.Errorf("after %v: %v; want %v after %v", time.Since(from), err, c.want, c.after)
@@ -69,12 +69,12 @@ func TestCallerCancellationIsNotReportedAsTimeout(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		resp, err := withHeaderTimeout(tardy{answer: time.Hour}).RoundTrip(req)
+		resp, err := withHeaderTimeout(slowServer{answer: time.Hour}).RoundTrip(req)
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Error(err)
 		}
 		if resp != nil {
-			resp.Body.Close() //nolint:errcheck // there should be none
+			_ = resp.Body.Close()
 		}
 	})
 }

@@ -34,10 +34,10 @@ import (
 
 const canary = "canary-7d21"
 
-// A gossip is a server that has the canary in whatever it says.
-type gossip struct{ asked []string }
+// A leakyServer is a fake API server that puts the canary string into its Secrets and error messages.
+type leakyServer struct{ asked []string }
 
-func (g *gossip) RoundTrip(r *http.Request) (*http.Response, error) {
+func (g *leakyServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	g.asked = append(g.asked, r.Method+" "+r.URL.Path)
 	code, body := http.StatusOK, `{"kind":"TaskRun","apiVersion":"tekton.dev/v1","metadata":{"name":"run","namespace":"ci","uid":"u","resourceVersion":"5"}}`
 	switch {
@@ -49,8 +49,7 @@ func (g *gossip) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
 }
 
-// The metrics of the whole chain of a run, in which everything has the canary in it
-// that a user, a secret or the server can put there, tell nothing of it.
+// A canary string in a TaskRun's metadata and params, in a Secret and in API errors must never appear in /metrics.
 func TestMetricsLeakNoSecrets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		registry := metrics.New()
@@ -62,7 +61,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 		queueTrace, watchQueue := metrics.Queue[types.NamespacedName](registry, "taskrun")
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Trace: queueTrace})
 		watchQueue(queue)
-		server := &gossip{}
+		server := &leakyServer{}
 		gate := reconcile.NewGate()
 		reconciler := taskrun.New(taskrun.Config{EntrypointImage: "entry", Mode: taskrun.ModeImageVolume}, taskrun.Parts{
 			Caches: taskrun.Caches{
@@ -95,7 +94,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 			t.Fatal(err)
 		}
 		runFIFO.Commit("5")
-		time.Sleep(time.Minute) // it is tried again
+		time.Sleep(time.Minute) // Let the failed reconcile retry.
 		synctest.Wait()
 
 		scraped := httptest.NewRecorder()
@@ -115,7 +114,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 	})
 }
 
-// clientOver is the reconciler's client, with that in the place of a network.
+// clientOver returns a TaskRun reconciler client that uses server as its HTTP transport.
 func clientOver(t *testing.T, server http.RoundTripper) taskrun.Client {
 	t.Helper()
 	rc := &rest.Config{Host: "http://server.example", QPS: -1, Transport: server}

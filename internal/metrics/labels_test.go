@@ -40,7 +40,7 @@ func withObjectNames(t reflect.Type, field string) reflect.Value {
 	return v
 }
 
-// A label with an object's name creates a series for each object.
+// An object name in a metric label would cause unbounded cardinality.
 func TestNoHookPutsAnObjectNameInALabel(t *testing.T) {
 	r := New()
 	queue, _ := Queue[types.NamespacedName](r, "taskrun")
@@ -68,7 +68,7 @@ func TestNoHookPutsAnObjectNameInALabel(t *testing.T) {
 		t.Error("the hooks recorded nothing")
 	}
 	for _, line := range lines {
-		// Tekton's durations name namespaces and definitions, and their series are capped.
+		// Tekton's duration metrics do have namespace, task and pipeline labels, but their number of series is capped.
 		if strings.HasPrefix(line, tektonMetricPrefix) && strings.Contains(line, "_duration_seconds") {
 			line = strings.NewReplacer(`namespace="`+objectName, "", `task="`+objectName, "", `pipeline="`+objectName, "").Replace(line)
 		}

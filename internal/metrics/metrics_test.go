@@ -35,10 +35,9 @@ import (
 	"millrace/workqueue"
 )
 
-var update = flag.Bool("update", false, "write golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-// A wired registry has the metrics of a program with one chain, one queue and
-// one pool, in which each has happened once.
+// wired returns a registry for one informer, workqueue and worker pool, with a sample recorded for every metric.
 func wired(t *testing.T) *Registry {
 	t.Helper()
 	r := New()
@@ -93,13 +92,13 @@ func wired(t *testing.T) *Registry {
 
 	next := roundTripper(func(*http.Request) (*http.Response, error) { return &http.Response{StatusCode: http.StatusOK}, nil })
 	request := httptest.NewRequest(http.MethodGet, "https://server/api/v1/pods", nil)
-	if _, err := r.Transport()(next).RoundTrip(request); err != nil { //nolint:bodyclose // there is none
+	if _, err := r.Transport()(next).RoundTrip(request); err != nil { //nolint:bodyclose // the fake response has no body
 		t.Fatal(err)
 	}
 	return r
 }
 
-// watched is a reflector that has heard its server once, in a watch.
+// watched returns a reflector that has received a watch event.
 func watched(t *testing.T) *reflector.Reflector {
 	t.Helper()
 	const events = `{"type":"BOOKMARK","object":{"apiVersion":"v1","kind":"Pod","metadata":{"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}}}}
@@ -107,7 +106,7 @@ func watched(t *testing.T) *reflector.Reflector {
 `
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		io.WriteString(w, events) //nolint:errcheck // who asked has gone
+		_, _ = io.WriteString(w, events)
 		w.(http.Flusher).Flush()
 		<-r.Context().Done()
 	}))
@@ -127,7 +126,7 @@ func watched(t *testing.T) *reflector.Reflector {
 		t.Fatal(err)
 	}
 	if source.Status().LastEvent.IsZero() {
-		t.Fatal("the server was not heard in a minute")
+		t.Fatal("no watch event arrived within a minute")
 	}
 	return source
 }
@@ -168,7 +167,7 @@ func scrape(t *testing.T, r *Registry) []string {
 	return lines
 }
 
-// The names are a contract with dashboards and alerts.
+// Dashboards and alerts depend on the metric names and labels, so changes must be deliberate.
 func TestNamesAndLabelsMatchGoldenFile(t *testing.T) {
 	var series []string
 	for _, line := range scrape(t, wired(t)) {
@@ -195,7 +194,7 @@ func TestNamesAndLabelsMatchGoldenFile(t *testing.T) {
 	}
 }
 
-func TestEachMetricReflectsItsStage(t *testing.T) {
+func TestMetricsReportTheRecordedValues(t *testing.T) {
 	lines := scrape(t, wired(t))
 	for _, want := range []string{
 		`workqueue_depth{name="taskrun"} 1`,
@@ -226,7 +225,7 @@ func TestMetricsPassPromlint(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, p := range problems {
-		// Tekton chose these two names.
+		// These two names violate Prometheus conventions, but must match Tekton's.
 		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" && p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
 			t.Errorf("%s: %s", p.Metric, p.Text)
 		}
@@ -245,8 +244,8 @@ func TestResourceVersionIsTruncatedToFitFloat(t *testing.T) {
 	}
 }
 
-// What is made anew while the program goes on begins at zero; the rest stays.
-func TestPartReplacesPreviousPart(t *testing.T) {
+// Each call to Part resets the metrics of the previous part. Metrics registered on the root registry are kept.
+func TestNewSubRegistryReplacesThePreviousOne(t *testing.T) {
 	r := New()
 	r.Chain("secrets")
 	for range 2 {

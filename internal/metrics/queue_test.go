@@ -10,8 +10,7 @@ import (
 	"millrace/workqueue"
 )
 
-// A key in each of the states is told, and where dashboards look for the sum of
-// ready and dirty keys, they find it.
+// Each queue state has its own gauge. workqueue_depth, which dashboards use, is the sum of the ready and dirty keys.
 func TestQueueKeysAreCountedByState(t *testing.T) {
 	r := New()
 	trace, watch := Queue[string](r, "q")

@@ -8,7 +8,7 @@ import (
 	"millrace/internal/testing/released"
 )
 
-func TestReleasedMetrics(t *testing.T) {
+func TestReleasedMetricsStillExist(t *testing.T) {
 	var entries []string
 	for _, f := range own(t) {
 		entries = append(entries, fmt.Sprintf("%s{%s} %s", f.GetName(), strings.Join(labelsOf(f), ","), strings.ToLower(f.GetType().String())))

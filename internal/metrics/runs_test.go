@@ -36,7 +36,7 @@ func scanned(tb testing.TB, text string) *wire.Object {
 	return o
 }
 
-// CachedRuns returns a cache of runs. The caller may change config, which is config-observability.
+// CachedRuns returns a cache holding the given runs. config is the config-observability data, and is reread on every use.
 func CachedRuns(tb testing.TB, config map[string]string, objects ...string) Runs {
 	tb.Helper()
 	store, s := indexer.New("runs"), settings.New(settings.Trace{})
@@ -71,7 +71,7 @@ const scheduledPod = `
 metadata: {name: p, namespace: ci, creationTimestamp: "2026-01-01T00:00:00Z", ownerReferences: [{name: build, controller: true}]}
 status: {conditions: [{type: PodScheduled, status: "True", lastTransitionTime: "2026-01-01T00:00:02Z"}]}`
 
-func TestDefinitionNames(t *testing.T) {
+func TestTaskAndPipelineMetricLabelsAreDerivedFromTheRun(t *testing.T) {
 	for _, c := range []struct{ metadata, spec, task, pipeline string }{
 		{"labels: {tekton.dev/task: l, tekton.dev/pipeline: l}", "taskRef: {name: t}, pipelineRef: {name: p}", "t", "p"},
 		{"labels: {tekton.dev/task: t, tekton.dev/pipeline: p}", "taskRef: {resolver: git}, pipelineRef: {resolver: git}", "t", "p"},
@@ -86,7 +86,7 @@ func TestDefinitionNames(t *testing.T) {
 	}
 }
 
-func TestDurationsFollowTheSettings(t *testing.T) {
+func TestDurationMetricsFollowObservabilitySettings(t *testing.T) {
 	r, config := New(), map[string]string{}
 	in := CachedRuns(t, config, "{metadata: {name: build, namespace: ci, labels: {tekton.dev/pipeline: p}}, spec: {taskRef: {name: t}}}")
 	tasks, pipelines, pods := r.TaskRuns(in), r.PipelineRuns(in), r.PodLatency(in)
@@ -117,7 +117,7 @@ func TestDurationsFollowTheSettings(t *testing.T) {
 		`pipelinerun_taskrun_duration_seconds{namespace="ci",status="success"} 10`)
 }
 
-func TestRunningGauges(t *testing.T) {
+func TestGaugesCountRunningRunsByReason(t *testing.T) {
 	var objects []string
 	for i, reason := range []string{"ExceededResourceQuota", "ExceededResourceQuota", "ExceededNodeResources", "ResolvingTaskRef", "ResolvingPipelineRef", "ResolvingPipelineRef"} {
 		objects = append(objects, fmt.Sprintf("{metadata: {name: r%d, namespace: ci}, spec: {pipelineRef: {name: p}}, status: {conditions: [{type: Succeeded, status: Unknown, reason: %s}]}}", i, reason))
@@ -139,7 +139,7 @@ func TestRunningGauges(t *testing.T) {
 	wantSeries(t, r, "running_pipelineruns{", `running_pipelineruns{namespace="ci",pipeline="p",pipelinerun="r0"} 1`, `running_pipelineruns{otel_metric_overflow="true"} 5`)
 }
 
-func TestSeriesAreCappedAndStaleOnesMakeRoom(t *testing.T) {
+func TestMetricSeriesAreCappedAndStaleOnesEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New()
 		hooks := r.TaskRuns(CachedRuns(t, map[string]string{"metrics.max-series": "2"}))

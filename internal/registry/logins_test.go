@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A login goes only to the registry and repository that its key names.
+// FuzzLogins checks that a Docker config credential is used only for the registry and repository in its key.
 func FuzzLogins(f *testing.F) {
 	f.Add("busybox", "docker.io")
 	f.Add("ghcr.io/a/b@sha256:"+strings.Repeat("a", 64), "*.io/a")

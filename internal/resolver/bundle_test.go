@@ -20,7 +20,7 @@ const bundleRef = "bundles bundle=registry.test/tasks name=build"
 
 var buildLayer = remotes.Layer{Kind: "task", Name: "build", Content: "task"}
 
-func TestBundles(t *testing.T) {
+func TestBundleResolverFindsLayersAndRejectsInvalidBundles(t *testing.T) {
 	host := remotes.New(t)
 	digest := host.Push("tasks", remotes.Layer{Kind: "pipeline", Name: "build", Content: "pipeline", Raw: true}, buildLayer,
 		remotes.Layer{Kind: "task", Name: "zstd", Content: string(zstd.EncodeTo(nil, []byte("task"))), Raw: true},
@@ -43,7 +43,7 @@ func TestBundles(t *testing.T) {
 	equal(t, "requests for a cached digest", f.requests.Load(), 0)
 }
 
-func TestBundleCredentials(t *testing.T) {
+func TestBundleResolverUsesPullSecretsAndCredentialHelpers(t *testing.T) {
 	host := remotes.New(t)
 	host.Push("tasks", buildLayer)
 	f := newFixture(t, remotes.RequireLogin("me", "canary-right", host).ServeHTTP)
@@ -68,7 +68,7 @@ func TestBundleCredentials(t *testing.T) {
 	f.resolves(bundleRef+" secret=wrong", "task")
 }
 
-func TestMissingPullSecretIsNamed(t *testing.T) {
+func TestErrorNamesTheMissingPullSecret(t *testing.T) {
 	host := remotes.New(t)
 	host.Push("tasks", buildLayer)
 	newFixture(t, host.ServeHTTP).resolves(bundleRef+" secret=typo", "task")
@@ -81,7 +81,7 @@ func TestBundlesHonorRetryAfter(t *testing.T) {
 	host := remotes.New(t)
 	host.Push("tasks", buildLayer)
 	for _, limited := range []string{"/v2/", "/manifests/", "/blobs/"} {
-		for _, value := range []string{"20", "Sat, 01 Jan 2000 00:00:20 GMT"} { // synctest starts at midnight
+		for _, value := range []string{"20", "Sat, 01 Jan 2000 00:00:20 GMT"} { // Both mean 20s: synctest's clock starts at 2000-01-01 00:00.
 			synctest.Test(t, func(t *testing.T) {
 				start := time.Now()
 				f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {

@@ -13,11 +13,11 @@ import (
 	"millrace/internal/testing/remotes"
 )
 
-// A catalog is a repository with the files t0 to t19, which all have the same content.
+// A catalog is a test Git repository with the files t0 to t19, which all have the same content.
 type catalog struct {
 	*remotes.Host
 
-	delay time.Duration // of each pack
+	delay time.Duration // added to each packfile download
 	packs atomic.Int32
 }
 
@@ -54,7 +54,7 @@ func catalogRefs(params string) []string {
 
 func twenty(content string) string { return strings.TrimSpace(strings.Repeat(content+" ", 20)) }
 
-func TestTwentyTasksShareOneSlowPack(t *testing.T) {
+func TestTasksFromOneRepositoryShareOnePackfileDownload(t *testing.T) {
 	for params, want := range map[string]int32{"": 1, "cache=always": 1, "cache=never": 2} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCatalog(t)
@@ -70,7 +70,7 @@ func TestTwentyTasksShareOneSlowPack(t *testing.T) {
 	}
 }
 
-// The first file stands for the Pipeline, or for a Task whose download was quick.
+// A run resolves one file first, such as its Pipeline. Files that it resolves later must come from the same commit.
 func TestRunKeepsItsCommitWhenTheBranchMoves(t *testing.T) {
 	for params, later := range map[string]string{"": "two", "cache=never": "two", "cache=always": "one"} {
 		for pause, packs := range map[time.Duration]int32{0: 1, packRetention + time.Second: 2} {
@@ -107,7 +107,7 @@ func TestRunDoesNotJoinTheDownloadOfAnOlderCommit(t *testing.T) {
 	})
 }
 
-func TestPacksAreNotSharedAcrossNamespacesOrCredentials(t *testing.T) {
+func TestPackfilesAreNotSharedAcrossNamespacesOrCredentials(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCatalog(t)
 		f, refs := newFixture(t, c.serve), catalogRefs("gitToken=login revision="+c.publish("two"))
@@ -133,7 +133,7 @@ func TestFailedDownloadIsNotRepeatedForEachFile(t *testing.T) {
 	})
 }
 
-func TestPackStoreIsBounded(t *testing.T) {
+func TestPackfileStoreLimitsDiskUsage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, noise := newCatalog(t), make([]byte, 100_000)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(noise)
@@ -158,7 +158,7 @@ func TestPackStoreIsBounded(t *testing.T) {
 	})
 }
 
-func TestFilesAreReadWithoutAStoredIndex(t *testing.T) {
+func TestFilesAreReadWhenThePackfileIndexCacheIsFull(t *testing.T) {
 	c := newCatalog(t)
 	f := newFixture(t, c.serve)
 	f.packs.indexedObjects = maxIndexedObjects
@@ -167,8 +167,8 @@ func TestFilesAreReadWithoutAStoredIndex(t *testing.T) {
 	equal(t, "packs", c.packs.Load(), 1)
 }
 
-// Azure DevOps advertises filter and allows only some kinds.
-func TestServerThatRejectsTheSizeFilter(t *testing.T) {
+// Azure DevOps advertises Git's filter capability but rejects blob:limit filters.
+func TestFetchRetriesWithoutARejectedSizeFilter(t *testing.T) {
 	c := newCatalog(t)
 	c.Git("config", "uploadpack.allowFilter", "true")
 	c.Git("config", "uploadpackfilter.blob:limit.allow", "false")

@@ -44,8 +44,8 @@ type fixture struct {
 
 	tb        testing.TB
 	namespace string
-	objects   map[string]any // of the API server, by NAMESPACE/RESOURCE/NAME
-	requests  atomic.Int32   // to the remote server
+	objects   map[string]any // the fake API server's objects, keyed by NAMESPACE/RESOURCE/NAME
+	requests  atomic.Int32   // the number of requests to the remote server
 	runs      int
 }
 
@@ -92,7 +92,7 @@ func (f *fixture) secret(namespace, name, key, value string) {
 	f.objects[namespace+"/secrets/"+name] = corev1.Secret{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{key: []byte(value)}}
 }
 
-// query returns the query of a new run for "RESOLVER param=value ...".
+// query parses "RESOLVER param=value ..." into a resolution query for a new run.
 func (f *fixture) query(ref string) resolution.Query {
 	f.runs++
 	id := strconv.Itoa(f.runs)
@@ -165,7 +165,7 @@ func (r testRun) resolve(refs ...string) string {
 	}
 }
 
-// resolves checks the content and returns "URI ALGORITHM:DIGEST ENTRYPOINT".
+// resolves checks that ref resolves to want, and returns its provenance as "URI ALGORITHM:DIGEST ENTRYPOINT".
 func (f *fixture) resolves(ref, want string) string {
 	f.tb.Helper()
 	got, out := f.start(ref)()
@@ -179,7 +179,7 @@ func (f *fixture) resolves(ref, want string) string {
 	return strings.TrimSpace(strings.Join(append(source, out.Source.EntryPoint), " "))
 }
 
-// fails also checks that the error has no secret or response body. Those contain "canary".
+// fails checks that resolving ref fails with want. The error must not contain "canary", which marks secrets and response bodies.
 func (f *fixture) fails(ref, want string) {
 	f.tb.Helper()
 	if _, out := f.start(ref)(); out.Err == nil || !strings.Contains(out.Err.Error(), want) || strings.Contains(out.Err.Error(), "canary") {
@@ -198,7 +198,7 @@ func reply(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }
 }
 
-// replies serves bodies by full URL.
+// replies returns a handler that serves the body registered for each full URL, or 404.
 func replies(bodies map[string]string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if body, ok := bodies[r.URL.String()]; ok {

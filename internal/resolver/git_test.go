@@ -19,7 +19,7 @@ const (
 	providerRef = "git serverURL=https://scm.test org=o repo=r pathInRepo=dir/task"
 )
 
-func TestClone(t *testing.T) {
+func TestGitResolverFetchesBranchesTagsAndCommits(t *testing.T) {
 	host := remotes.New(t)
 	first := host.Commit(map[string]string{"dir/task": "one", "a-large": strings.Repeat("x", 3<<20)})
 	second := host.Commit(map[string]string{"dir/task": "two"})
@@ -97,7 +97,7 @@ func TestCloneResolvesDeltas(t *testing.T) {
 	}
 }
 
-func TestCloneCredentialsStayWithTheirServer(t *testing.T) {
+func TestCloneCredentialsAreNotSentAfterARedirect(t *testing.T) {
 	host := remotes.New(t)
 	host.Commit(map[string]string{"dir/task": "task"})
 	f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {
@@ -117,7 +117,7 @@ func TestCloneCredentialsStayWithTheirServer(t *testing.T) {
 	f.fails(cloneRef, "HTTP 401")
 }
 
-// CVE-2026-33211.
+// CVE-2026-33211: pathInRepo must not reach files outside the repository through ".." or a symlink.
 func TestPathCannotEscapeTheRepository(t *testing.T) {
 	host := remotes.New(t)
 	host.Commit(map[string]string{"dir/task": "task", "../outside": "canary"})
@@ -132,8 +132,8 @@ func TestPathCannotEscapeTheRepository(t *testing.T) {
 	}
 }
 
-// CVE-2026-40938.
-func TestOptionsAndLocalTransportsAreRejected(t *testing.T) {
+// CVE-2026-40938: a revision or URL must not inject Git options or select a local transport.
+func TestGitOptionInjectionAndLocalTransportsAreRejected(t *testing.T) {
 	f := newFixture(t, reply(""))
 	f.fails(cloneRef+" revision=--upload-pack=true", "must not begin with '-'")
 	for _, url := range []string{t.TempDir(), "file://" + t.TempDir(), "ext::true", "git://git.test/repo", "git@git.test:--help", "ssh://git.test"} {
@@ -142,7 +142,7 @@ func TestOptionsAndLocalTransportsAreRejected(t *testing.T) {
 	equal(t, "requests", f.requests.Load(), 0)
 }
 
-// CVE-2026-40161.
+// CVE-2026-40161: the administrator's API token must not be sent to a server that the run chooses.
 func TestOperatorTokenGoesOnlyToItsServer(t *testing.T) {
 	f := newFixture(t, reply(""))
 	f.secret("system", "api", "token", "canary")
@@ -156,7 +156,7 @@ func TestOperatorTokenGoesOnlyToItsServer(t *testing.T) {
 	equal(t, "requests", f.requests.Load(), 0)
 }
 
-func TestProviders(t *testing.T) {
+func TestGitResolverReadsFilesThroughEachProviderAPI(t *testing.T) {
 	const commit, content = "0123456789012345678901234567890123456789", `{"encoding":"base64","content":"dGFz\naw==\n"}`
 	const clone, links = `{"id":1,"clone_url":"https://scm.test/o/r.git"}`, `{"links":{"clone":[{"href":"https://me@scm.test/o/r.git"},{"href":"ssh://scm.test/o/r.git"}]}}`
 	for scmType, c := range map[string]struct{ scheme, base, repository, commits, field, file, content string }{

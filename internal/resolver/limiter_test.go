@@ -39,7 +39,7 @@ func TestHangingServerDelaysOnlyItsOwnRuns(t *testing.T) {
 	}
 }
 
-func TestOneNamespaceCannotTakeEverySlot(t *testing.T) {
+func TestOneNamespaceCannotTakeEveryDownloadSlot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, hang)
 		for i := range 2 * maxDownloads {
@@ -50,8 +50,8 @@ func TestOneNamespaceCannotTakeEverySlot(t *testing.T) {
 	})
 }
 
-// The last download waits ten minutes, much longer than the timeout and a ticket's lifetime.
-func TestTimeoutStartsWithTheDownload(t *testing.T) {
+// The last download is queued for ten minutes. That wait must not count against its one-minute timeout.
+func TestDownloadTimeoutExcludesTimeInQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const ahead = 12 * maxDownloadsPerNamespaceAndHost
 		f := newFixture(t, func(w http.ResponseWriter, r *http.Request) { time.Sleep(50 * time.Second); reply("task")(w, r) })

@@ -52,13 +52,13 @@ func startSSHD(t *testing.T, files map[string]string) (dir, port string) {
 	return dir, port
 }
 
-// Both OpenSSH's client and the resolver connect to OpenSSH's server with each known_hosts file.
+// The test connects to a real sshd with each known_hosts file, and compares the resolver's verdict with that of `ssh`.
 func TestKnownHostsMatchOpenSSH(t *testing.T) {
 	line := func(key ssh.PublicKey) string { return string(ssh.MarshalAuthorizedKey(key)) }
 	rsaKey, staleKey := must(rsa.GenerateKey(rand.Reader, 2048)), must(rsa.GenerateKey(rand.Reader, 2048))
 	certificate := &ssh.Certificate{Key: hostKey.PublicKey(), CertType: ssh.HostCert, ValidPrincipals: []string{"localhost"}, ValidBefore: ssh.CertTimeInfinity}
 	equal(t, "sign", certificate.SignCert(rand.Reader, authorityKey), nil)
-	_, private, _ := ed25519.GenerateKey(rand.Reader) // not a fixed key, because it grants a real login
+	_, private, _ := ed25519.GenerateKey(rand.Reader) // The key is random because it grants a real login.
 	identity := string(pem.EncodeToMemory(must(ssh.MarshalPrivateKey(private, ""))))
 	dir, port := startSSHD(t, map[string]string{
 		"ed25519": hostKey.pem, "rsa": string(pem.EncodeToMemory(must(ssh.MarshalPrivateKey(rsaKey, "")))), "cert": line(certificate),
@@ -79,7 +79,7 @@ func TestKnownHostsMatchOpenSSH(t *testing.T) {
 		"*,!*localhost* KEY": neither, "@revoked * KEY HOST KEY": neither, "@cert-authority other AUTHORITY": neither,
 		"@revoked * AUTHORITY @cert-authority * AUTHORITY": neither, "HOST AUTHORITY": neither,
 
-		"HOST OTHER HOST RSA": onlyMillrace, // 0.3.0 accepted a valid RSA key beside a stale ed25519 key
+		"HOST OTHER HOST RSA": onlyMillrace, // As in release 0.3.0, a valid RSA key is enough even if the ed25519 key is stale.
 	} {
 		knownHosts := expand.Replace(file)
 		equal(t, "write", os.WriteFile(filepath.Join(dir, "known_hosts"), []byte(knownHosts), 0o600), nil)

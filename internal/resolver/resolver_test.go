@@ -28,7 +28,7 @@ func slowly(w http.ResponseWriter, r *http.Request) {
 	reply("task")(w, r)
 }
 
-func TestHTTP(t *testing.T) {
+func TestHTTPResolverAuthenticatesAndVerifiesDigests(t *testing.T) {
 	f := newFixture(t, remotes.RequireLogin("me", "canary", reply("task")).ServeHTTP)
 	f.secret("team", "login", "password", "canary\n")
 	ref := httpRef + " http-username=me http-password-secret=login"
@@ -46,7 +46,7 @@ func TestHTTP(t *testing.T) {
 	f.fails(ref, "namespace other")
 }
 
-// CVE-2026-40924.
+// CVE-2026-40924: every resolver limits the size of a response, so that a server cannot exhaust the controller's memory.
 func TestResponsesAreBounded(t *testing.T) {
 	f := newFixture(t, reply(strings.Repeat("x", maxAPIResponseBytes+1)))
 	f.secret("team", "api", "token", "canary")
@@ -56,7 +56,7 @@ func TestResponsesAreBounded(t *testing.T) {
 	}
 }
 
-func TestServerFailures(t *testing.T) {
+func TestResolversRetryOnlyTransientServerErrors(t *testing.T) {
 	for _, ref := range []string{httpRef, cloneRef, providerRef + " token=api", "hub name=t version=1", "bundles bundle=registry.test/tasks name=t"} {
 		for status, retried := range map[int]bool{401: false, 404: false, 429: true, 503: true} {
 			synctest.Test(t, func(t *testing.T) {
@@ -102,7 +102,7 @@ func TestShutdownLeavesRunsPending(t *testing.T) {
 	}
 }
 
-func TestMergingAndCacheModes(t *testing.T) {
+func TestCacheModeControlsWhetherDownloadsAreShared(t *testing.T) {
 	for params, want := range map[string]int32{"digest=" + taskDigest: 1, "cache=always": 1, "": 2, "cache=never": 200} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFixture(t, slowly)
@@ -125,7 +125,7 @@ func TestMergingAndCacheModes(t *testing.T) {
 	}
 }
 
-func TestCacheKeyAndExpiry(t *testing.T) {
+func TestCacheMissesAfterExpiryOrWithOtherCredentials(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, slowly)
 		for i, change := range []func(){
@@ -145,7 +145,7 @@ func TestCacheKeyAndExpiry(t *testing.T) {
 	})
 }
 
-func TestStoreIsBounded(t *testing.T) {
+func TestResolverCacheSizeIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		body := strings.Repeat("x", maxHTTPBytes)
 		f := newFixture(t, func(w http.ResponseWriter, r *http.Request) { time.Sleep(time.Second); reply(body)(w, r) })
@@ -162,7 +162,7 @@ func TestStoreIsBounded(t *testing.T) {
 	})
 }
 
-func TestSettings(t *testing.T) {
+func TestResolverConfigMapsAreValidatedAndApplied(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("http-resolver-config", "fetch-timeout=soon")
 	f.fails(httpRef, `fetch-timeout: "soon" is invalid`)
@@ -178,7 +178,7 @@ func TestSettings(t *testing.T) {
 	equal(t, "requests", f.requests.Load(), 0)
 }
 
-func TestClusterReferenceBesideTektonsConfigMap(t *testing.T) {
+func TestClusterResolverDefaultsToTheRunsNamespaceUnlessBlocked(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("cluster-resolver-config", "default-namespace= default-kind=task blocked-namespaces=secret")
 	ref := crds.ResolverRef{Resolver: "cluster", Params: crds.Params{{Name: "name", Value: crds.NewString("p")}}}
@@ -197,7 +197,7 @@ func TestClusterReferenceBesideTektonsConfigMap(t *testing.T) {
 	}
 }
 
-func TestOmittedKindIgnoresDefaultKind(t *testing.T) {
+func TestOmittedKindParamFollowsTheReferenceNotTheConfigMap(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("bundleresolver-config", "default-kind=task")
 	f.configure("hubresolver-config", "default-kind=task")
@@ -229,7 +229,7 @@ func TestProvenanceAndErrorsHaveNoCredentials(t *testing.T) {
 	f.fails("hub name=t version=latest", "artifact-hub-urls must be a YAML list")
 }
 
-func TestHub(t *testing.T) {
+func TestHubResolverSelectsVersionsFromArtifactAndTektonHub(t *testing.T) {
 	const artifact, tekton = "https://hub.test/api/v1/packages/tekton-task/tekton-catalog-tasks/build", "https://second.test/v1/resource/Tekton/task/build"
 	f := newFixture(t, replies(map[string]string{
 		artifact:             `{"available_versions":[{"version":"0.9.0"},{"version":"0.10.0"},{"version":"0.2.0"},{"version":"1.0.0","prerelease":true}]}`,

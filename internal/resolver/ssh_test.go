@@ -53,7 +53,7 @@ type sshServer struct {
 	*catalog
 
 	address, ref string
-	logins       atomic.Int32 // keys that clients offered
+	logins       atomic.Int32 // the number of public keys that clients have offered
 	rejectEnv    atomic.Bool
 }
 
@@ -71,7 +71,7 @@ func newSSHServer(t *testing.T) *sshServer {
 	certificate := &ssh.Certificate{Key: hostKey.PublicKey(), CertType: ssh.HostCert, ValidPrincipals: []string{"127.0.0.1"}, ValidBefore: ssh.CertTimeInfinity}
 	equal(t, "sign", certificate.SignCert(rand.Reader, authorityKey), nil)
 	config.AddHostKey(must(ssh.NewCertSigner(certificate, hostKey)))
-	config.AddHostKey(must(ssh.NewSignerFromKey(must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))))) // not in known_hosts
+	config.AddHostKey(must(ssh.NewSignerFromKey(must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))))) // an extra host key that is not in known_hosts
 	config.AddHostKey(hostKey)
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -120,7 +120,7 @@ func (s *sshServer) entry(key sshKey) string {
 	return knownhosts.Line([]string{s.address}, key.PublicKey())
 }
 
-// sshFixture may connect to the hosts that allowed lists.
+// sshFixture returns a fixture whose egress policy permits the given hosts.
 func sshFixture(t *testing.T, allowed ...string) *fixture {
 	t.Helper()
 	f := newFixture(t, nil)
@@ -132,7 +132,7 @@ func (f *fixture) sshSecret(key, knownHosts string) {
 	f.objects["team/secrets/login"] = corev1.Secret{Data: map[string][]byte{corev1.SSHAuthPrivateKey: []byte(key), "known_hosts": []byte(knownHosts)}}
 }
 
-func TestSSHClone(t *testing.T) {
+func TestGitResolverClonesOverSSH(t *testing.T) {
 	s := newSSHServer(t)
 	first := s.Git("rev-parse", "HEAD")
 	second := s.publish("two")
@@ -154,7 +154,7 @@ func TestSSHClone(t *testing.T) {
 	f.resolves(ref+" revision="+second, "two")
 }
 
-func TestSCPLikeURL(t *testing.T) {
+func TestGitResolverAcceptsSCPStyleURL(t *testing.T) {
 	s, f := newSSHServer(t), newFixture(t, nil)
 	f.config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		equal(t, "address", address, "git.test:22")
@@ -191,7 +191,7 @@ func TestSSHHostKeyIsChecked(t *testing.T) {
 	}
 }
 
-func TestSSHCredentials(t *testing.T) {
+func TestSSHKeyComesFromSecretOrControllerHome(t *testing.T) {
 	s, f := newSSHServer(t), sshFixture(t, "127.0.0.1")
 	f.fails(s.ref+" gitToken=", "an SSH URL needs a private key")
 	for key, want := range map[string]string{
@@ -205,14 +205,14 @@ func TestSSHCredentials(t *testing.T) {
 
 	t.Setenv("HOME", t.TempDir())
 	f.config.SSH = DefaultSSHFiles()
-	f.config.SSH.KnownHosts = f.config.SSH.KnownHosts[:1] // without this machine's
+	f.config.SSH.KnownHosts = f.config.SSH.KnownHosts[:1] // Ignore the system-wide known_hosts of the test machine.
 	install := func(name, content string) {
 		dir := filepath.Join(os.Getenv("HOME"), ".ssh")
 		equal(t, "write", errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600)), nil)
 	}
 	install("id_ed25519", userKey.pem)
 	f.sshSecret("", s.entry(hostKey))
-	f.fails(s.ref, "known_hosts has no key") // a run's known_hosts does not apply to the controller's key
+	f.fails(s.ref, "known_hosts has no key") // The Secret's known_hosts is ignored when the controller's own key is used.
 	install("known_hosts", s.entry(hostKey))
 	f.resolves(s.ref+" gitToken=", "one")
 	f.sshSecret(userKey.pem, "")

@@ -13,36 +13,35 @@ import (
 	"millrace/wire"
 )
 
-// firstList is a FIFO with all of a list of runs.
+// firstList returns a FIFO that holds the given JSON list of runs as its initial list.
 func firstList(t *testing.T, store *indexer.Indexer, facet wire.Facet, list string) *fifo.FIFO {
 	t.Helper()
-	waits := fifo.New(store, fifo.Config{})
-	waits.Begin()
+	deltas := fifo.New(store, fifo.Config{})
+	deltas.Begin()
 	_, err := wire.NewScanner(facet).List(wire.JSON, strings.NewReader(list), func(o *wire.Object, err error) error {
-		return errors.Join(err, waits.Item(o))
+		return errors.Join(err, deltas.Item(o))
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	waits.Commit("9")
-	return waits
+	deltas.Commit("9")
+	return deltas
 }
 
-// takeIn has the store take everything in, and the handlers hear of it.
-func takeIn(t *testing.T, store *indexer.Indexer, waits *fifo.FIFO, handlers ...func(indexer.Change)) {
+// runUntilSynced runs the indexer with the given handlers until it has processed the initial list.
+func runUntilSynced(t *testing.T, store *indexer.Indexer, deltas *fifo.FIFO, handlers ...func(indexer.Change)) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	done := make(chan error, 1)
-	go func() { done <- store.Run(ctx, waits, handlers...) }()
+	go func() { done <- store.Run(ctx, deltas, handlers...) }()
 	<-store.Synced()
 	if stop(); <-done != nil {
 		t.Fatal("the cache has failed")
 	}
 }
 
-// Pods stay plain while their run is at work, whatever else they own or are
-// owned by; a run whose condition says True or False has ended.
+// OwnerRunning decides whether a cached pod stays uncompressed. It is true if any owner, matched by UID, has not completed.
 func TestActiveTracksUnfinishedRuns(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	taskRuns := indexer.New("taskruns")
@@ -52,15 +51,15 @@ func TestActiveTracksUnfinishedRuns(t *testing.T) {
 		{"metadata":{"namespace":"ci","name":"running","uid":"running","resourceVersion":"2"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}},
 		{"metadata":{"namespace":"ci","name":"good","uid":"good","resourceVersion":"3"},"status":{"conditions":[{"type":"Succeeded","status":"True"}]}},
 		{"metadata":{"namespace":"ci","name":"bad","uid":"bad","resourceVersion":"4"},"status":{"conditions":[{"type":"Other","status":"Unknown"},{"type":"Succeeded","status":"False"}]}}]}`
-	waits := firstList(t, taskRuns, succeeded, list)
-	// What a run owns that is still to come is packed until then.
-	stranger, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"p","ownerReferences":[{"name":"unheard","uid":"unheard"}]}}`))
-	if err != nil || working.OwnerRunning(stranger) {
-		t.Errorf("while runs are being listed, somebody is at work for the pod of one that is not known; %v", err)
+	deltas := firstList(t, taskRuns, succeeded, list)
+	// An owner that is not in the cache yet counts as not running.
+	orphan, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"p","ownerReferences":[{"name":"unheard","uid":"unheard"}]}}`))
+	if err != nil || working.OwnerRunning(orphan) {
+		t.Errorf("an unknown owner counts as running before the cache has synced; error %v", err)
 	}
-	takeIn(t, taskRuns, waits)
+	runUntilSynced(t, taskRuns, deltas)
 	if n := working.Count(); n != 2 {
-		t.Errorf("%d runs are at work, want 2", n)
+		t.Errorf("%d runs are running, want 2", n)
 	}
 	for owners, live := range map[string]bool{
 		``:                                   false,
@@ -77,15 +76,13 @@ func TestActiveTracksUnfinishedRuns(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := working.OwnerRunning(pod); got != live {
-			t.Errorf("somebody is at work for the pod of [%s]: %t, want %t", owners, got, live)
+			t.Errorf("OwnerRunning with owners [%s]: %t, want %t", owners, got, live)
 		}
 	}
 }
 
-// Whoever cancels a run may say why at any length, and name it as he likes: a run that has
-// ended with more of that than is kept of an object has ended all the same. Else it would
-// be at work for good, as the metrics count it, stay plain in the cache, and go before
-// those that wait, after each restart.
+// A user's cancellation message can exceed the size limit of the fields extracted into the cache. The run must still count
+// as completed, or it would stay in the running metrics, stay uncompressed and get priority after every restart.
 func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 	const run = `{"metadata":{"namespace":"ci","name":"%[1]s","uid":"%[1]s","resourceVersion":"1",
 			"annotations":{"millrace.dev/status-message":"%[3]s"},"labels":{"tekton.dev/pipelineTask":"%[3]s"}},
@@ -100,12 +97,12 @@ func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 				t.Fatal(err)
 			}
 			if ended := status != "Unknown"; w.Running(o) == ended {
-				t.Errorf("%s: %s is at work: %t", what, name, ended)
+				t.Errorf("%s: %s is running: %t", what, name, ended)
 			}
 			store.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 		}
 		if n := w.Count(); n != 1 {
-			t.Errorf("%d %s are at work, want 1", n, what)
+			t.Errorf("%d %s are running, want 1", n, what)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func childWithStatus(t *testing.T, facet wire.Facet, status string) (child *wire
 	return child
 }
 
-func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
+func TestPipelineRunReconcileIsDelayedOnlyWhileAChildIsQueued(t *testing.T) {
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "ci", Name: name} }
 	queued, running := []types.NamespacedName{key("queued")}, []types.NamespacedName{key("running")}
 	type completion struct {
@@ -72,10 +72,10 @@ func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
 	}
 }
 
-func TestBackoffDoesNotExtendTheDelayOfAParent(t *testing.T) {
+func TestBackoffDoesNotExtendAPipelineRunsBatchingDelay(t *testing.T) {
 	parent, sibling := types.NamespacedName{Namespace: "ci", Name: "parent"}, types.NamespacedName{Namespace: "ci", Name: "sibling"}
 	for name, c := range map[string]struct {
-		failsAfter, want time.Duration // from the child's success
+		failsAfter, want time.Duration // both measured from when the child TaskRun succeeds
 	}{
 		"already in backoff":              {0, 0},
 		"reconcile fails during delay":    {time.Second, maxBatchDelay},

@@ -77,7 +77,7 @@ func TestNodeChangesEnqueueTheirTaskRuns(t *testing.T) {
 	})
 }
 
-// markSynced passes an empty list through a FIFO to the cache.
+// markSynced gives the cache an empty initial list and waits until it reports synced.
 func markSynced(t *testing.T, cache *indexer.Indexer) {
 	t.Helper()
 	deltas := fifo.New(cache, fifo.Config{})

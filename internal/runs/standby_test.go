@@ -16,14 +16,14 @@ import (
 	"millrace/workqueue"
 )
 
-// cacheOfRuns is a cache as a standby has one.
+// cacheOfRuns returns an empty TaskRun cache and its tracker of unfinished runs.
 func cacheOfRuns() (*indexer.Indexer, Active) {
 	store := indexer.New("taskruns")
 	return store, NewActive(store, wire.NewFacet("status.conditions[type=Succeeded].status"))
 }
 
-// hear takes the i-th run into the store, and tells the handlers.
-func hear(t *testing.T, store *indexer.Indexer, i int, handle func(indexer.Change)) types.NamespacedName {
+// addRun adds the run "run-i" to the store and passes the change to handle.
+func addRun(t *testing.T, store *indexer.Indexer, i int, handle func(indexer.Change)) types.NamespacedName {
 	t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%d","uid":"u%d","resourceVersion":"%d"}}`, i, i, i+1))
 	if err != nil {
@@ -41,31 +41,30 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 	handle := handler.When(s.IsOver, handler.Enqueue("taskruns", queue))
 	for i := range 100 {
-		hear(t, store, i, handle)
+		addRun(t, store, i, handle)
 	}
 	if n := queue.Len(); n != 0 {
 		t.Errorf("a standby has %d keys in its queue", n)
 	}
-	var news sync.WaitGroup
-	news.Go(func() { // the stream goes on while it takes over
+	var watch sync.WaitGroup
+	watch.Go(func() { // Watch events keep arriving during the takeover.
 		for i := 100; i < 2000; i++ {
-			hear(t, store, i, handle)
+			addRun(t, store, i, handle)
 		}
 	})
 	s.TakeOver(runs, queue)
-	news.Wait()
+	watch.Wait()
 	if n := queue.Len(); n != 2000 {
 		t.Errorf("%d keys of 2000 are in the queue", n)
 	}
 }
 
-// A store that nobody has read for long is packed, and each of its keys would keep
-// the object that it is a part of, for as long as the key is remembered.
-func TestTakeOverKeysRetainNoObjects(t *testing.T) {
+// A cache key's strings point into its object's bytes. Queued keys must be copies, or they would keep those bytes alive.
+func TestKeysEnqueuedAtTakeOverDoNotPinCachedObjects(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
-	hear(t, store, 1, func(indexer.Change) {})
+	addRun(t, store, 1, func(indexer.Change) {})
 	s.TakeOver(runs, queue)
 	key, _, err := queue.Get(t.Context())
 	if err != nil {
@@ -73,14 +72,12 @@ func TestTakeOverKeysRetainNoObjects(t *testing.T) {
 	}
 	for of := range store.Keys() {
 		if key != of || unsafe.StringData(key.Name) == unsafe.StringData(of.Name) || unsafe.StringData(key.Namespace) == unsafe.StringData(of.Namespace) {
-			t.Errorf("%s is the key of the object itself", key)
+			t.Errorf("%s shares memory with the cached object", key)
 		}
 	}
 }
 
-// After a restart somebody waits for the runs that have not ended, and of those that have
-// there may be 50,000: be it this replica's first list, or what its cache has when it takes
-// over.
+// After a restart or failover, unfinished runs must not wait in the queue behind thousands of completed ones.
 func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 	var list strings.Builder
 	list.WriteString(`{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"999"},"items":[`)
@@ -101,7 +98,7 @@ func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 			store, runs := cacheOfRuns()
 			queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 			handle := handler.When(s.IsOver, Enqueue("taskruns", runs, queue))
-			takeIn(t, store, firstList(t, store, runs.succeededFacet, list.String()), handle)
+			runUntilSynced(t, store, firstList(t, store, runs.succeededFacet, list.String()), handle)
 			takeOver(&s, runs, queue)
 			if n := queue.Len(); n != 102 {
 				t.Fatalf("%d keys of 102 are in the queue", n)

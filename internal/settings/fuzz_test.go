@@ -9,8 +9,7 @@ import (
 	"millrace/reconcile/taskrun"
 )
 
-// What administrators write into ConfigMaps is taken as what it says, within bounds,
-// or complained of by the name of its key; a value that is refused changes nothing.
+// FuzzSettings checks that no ConfigMap value puts a setting out of range, and that each reported problem names its key.
 func FuzzSettings(f *testing.F) {
 	for key, value := range map[string]string{
 		"default-timeout-minutes": "999999999999999999", "max-result-size": "4096", "results-from": "sidecar-logs", "keep-pod-on-cancel": "t",
@@ -21,32 +20,32 @@ func FuzzSettings(f *testing.F) {
 		f.Add(key, value)
 	}
 	f.Fuzz(func(t *testing.T, key, value string) {
-		runs, pipelines, complaints := of(map[string]string{key: value}, map[string]string{key: value})
+		runs, pipelines, complaints := load(map[string]string{key: value}, map[string]string{key: value})
 		for _, c := range complaints {
 			if c.Key != key || c.Value != strings.TrimSpace(value) {
 				t.Errorf("%s: %q: %+v", key, value, c)
 			}
 			if c.Fault == settings.Invalid && c.Wants == "" {
-				t.Errorf("%s: %q is not valid, and nobody says what is", key, value)
+				t.Errorf("%s: %q was rejected without a description of valid values", key, value)
 			}
 		}
-		if wellBehaved := bounds(runs, pipelines); wellBehaved != "" {
-			t.Errorf("%s: %q: %s", key, value, wellBehaved)
+		if problem := outOfRange(runs, pipelines); problem != "" {
+			t.Errorf("%s: %q: %s", key, value, problem)
 		}
 	})
 }
 
-// bounds says what is out of them.
-func bounds(runs taskrun.Config, pipelines pipelinerun.Config) string {
+// outOfRange describes the first setting that is outside its valid range, or returns "".
+func outOfRange(runs taskrun.Config, pipelines pipelinerun.Config) string {
 	switch {
-	case runs.DefaultTimeout == 0 || runs.DefaultTimeout < -1: // none is -1
+	case runs.DefaultTimeout == 0 || runs.DefaultTimeout < -1: // -1 means no timeout.
 		return "the time-out is " + runs.DefaultTimeout.String()
 	case runs.MaxResultSize <= 0 || runs.MaxResultSize >= 1572864:
-		return "so large may results be"
+		return "MaxResultSize is out of range"
 	case pipelines.MaxMatrix < 1:
-		return "so large may a matrix be"
+		return "MaxMatrix is below 1"
 	case runs.ImagePullBackOffTimeout < 0 || runs.CreateContainerErrorTimeout < 0:
-		return "so little patience"
+		return "a container timeout is negative"
 	}
 	for _, name := range runs.ForbiddenEnv {
 		if name == "" || strings.ContainsAny(name, ", \n") {

@@ -20,7 +20,7 @@ func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 		"default-maximum-resolution-timeout": "0", "default-task-run-workspace-binding": "[",
 		"default-pod-template": "  schedulerName: mine\n  unknown: 1\n",
 	})
-	if !good(s) {
+	if !isReady(s) {
 		t.Fatalf("startup is blocked: %+v", s.Complaints())
 	}
 	if v := s.Now(); v.APIFields != settings.Stable || v.MaxMatrix != 256 || v.PodTemplate.SchedulerName != "mine" {
@@ -34,7 +34,7 @@ func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 }
 
 func TestSecuritySettingsReachTheReconcilers(t *testing.T) {
-	c, p, complaints := of(map[string]string{
+	c, p, complaints := load(map[string]string{
 		"enforce-nonfalsifiability": "spire", "require-git-ssh-secret-known-hosts": "true", "set-security-context": "true",
 		"disable-inline-spec": "pipeline, TaskRun",
 	}, nil)

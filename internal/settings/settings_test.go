@@ -13,10 +13,10 @@ import (
 	"millrace/reconcile/taskrun"
 )
 
-// diary writes down what a Trace is told.
-type diary struct{ lines []string }
+// traceRecorder records the calls to a settings.Trace as lines of text.
+type traceRecorder struct{ lines []string }
 
-func (d *diary) trace() settings.Trace {
+func (d *traceRecorder) trace() settings.Trace {
 	return settings.Trace{
 		Changed: func(c settings.Change) { d.addf("%s is now %q, and was %q", c.Key.Name, c.To, c.From) },
 		Complains: func(c settings.Complaint) {
@@ -26,20 +26,20 @@ func (d *diary) trace() settings.Trace {
 	}
 }
 
-func (d *diary) addf(format string, args ...any) {
+func (d *traceRecorder) addf(format string, args ...any) {
 	d.lines = append(d.lines, fmt.Sprintf(format, args...))
 }
 
-// told are the lines since the last time.
-func (d *diary) told(t *testing.T, want ...string) {
+// wantLines checks the lines recorded since the previous call, and clears them.
+func (d *traceRecorder) wantLines(t *testing.T, want ...string) {
 	t.Helper()
 	if !slices.Equal(d.lines, want) {
-		t.Errorf("told\n  %s\nwant\n  %s", strings.Join(d.lines, "\n  "), strings.Join(want, "\n  "))
+		t.Errorf("got\n  %s\nwant\n  %s", strings.Join(d.lines, "\n  "), strings.Join(want, "\n  "))
 	}
 	d.lines = nil
 }
 
-func good(s *settings.Settings) bool {
+func isReady(s *settings.Settings) bool {
 	select {
 	case <-s.Good():
 		return true
@@ -48,8 +48,8 @@ func good(s *settings.Settings) bool {
 	}
 }
 
-// of are the settings that two ConfigMaps come to.
-func of(flags, defaults map[string]string) (taskrun.Config, pipelinerun.Config, []settings.Complaint) {
+// load returns the reconciler configurations and problems for the given feature-flags and config-defaults data.
+func load(flags, defaults map[string]string) (taskrun.Config, pipelinerun.Config, []settings.Complaint) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", flags)
 	s.Take(settings.ConfigDefaults, "2", defaults)
@@ -61,7 +61,7 @@ func of(flags, defaults map[string]string) (taskrun.Config, pipelinerun.Config, 
 }
 
 func TestDefaultsMatchTekton(t *testing.T) {
-	c, p, complaints := of(nil, nil)
+	c, p, complaints := load(nil, nil)
 	if c.DefaultTimeout != time.Hour || c.MaxResultSize != 4096 || c.ResultsFrom != taskrun.ResultsFromMessages || c.ManagedByLabel != "tekton-pipelines" ||
 		c.CompressMessages || c.KeepPodOnCancel || c.DisableCredentials || c.ParamEnum || c.CEL || c.Provenance == nil || c.PodTemplate != nil {
 		t.Errorf("%+v", c)
@@ -74,8 +74,8 @@ func TestDefaultsMatchTekton(t *testing.T) {
 	}
 }
 
-func TestSettingsAreRead(t *testing.T) {
-	c, p, complaints := of(map[string]string{
+func TestConfigMapValuesReachTheReconcilers(t *testing.T) {
+	c, p, complaints := load(map[string]string{
 		"results-from": "sidecar-logs", "max-result-size": "8192", "keep-pod-on-cancel": "true", "disable-creds-init": "true",
 		"enable-termination-message-compression": "true", "enable-provenance-in-status": "false", "enable-param-enum": "true", "enable-cel-in-whenexpression": "true",
 	}, map[string]string{
@@ -97,7 +97,7 @@ func TestSettingsAreRead(t *testing.T) {
 
 func TestPodSettingsReachTheReconcilers(t *testing.T) {
 	for _, on := range []bool{false, true} {
-		c, p, _ := of(map[string]string{"surface-pod-events": fmt.Sprint(on), "set-security-context": fmt.Sprint(on)}, nil)
+		c, p, _ := load(map[string]string{"surface-pod-events": fmt.Sprint(on), "set-security-context": fmt.Sprint(on)}, nil)
 		_, recorded := c.Provenance.FeatureFlags["enableSurfacePodEvents"]
 		if got := []bool{c.SurfacePodEvents, recorded, c.SetSecurityContext, p.Coschedule.NonRoot}; slices.Contains(got, !on) {
 			t.Errorf("got %v, want only %v", got, on)
@@ -105,9 +105,8 @@ func TestPodSettingsReachTheReconcilers(t *testing.T) {
 	}
 }
 
-// The larger settings are documents of their own, and strict ones.
 func TestYAMLSettingsAreParsed(t *testing.T) {
-	c, _, complaints := of(nil, map[string]string{
+	c, _, complaints := load(nil, map[string]string{
 		"default-pod-template":                    "nodeSelector: {disk: ssd}\nhostNetwork: true\n",
 		"default-container-resource-requirements": "prepare: {requests: {cpu: 10m}}\ndefault: {limits: {memory: 1Gi}}\n",
 		"default-task-run-workspace-binding":      "emptyDir: {}\n",
@@ -121,16 +120,16 @@ func TestYAMLSettingsAreParsed(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	for _, key := range []string{"default-pod-template", "default-container-resource-requirements", "default-task-run-workspace-binding"} {
-		_, _, complaints := of(nil, map[string]string{key: "a: {nodeSelektor: 1}"})
+		_, _, complaints := load(nil, map[string]string{key: "a: {nodeSelektor: 1}"})
 		if len(complaints) != 1 || complaints[0].Key != key || complaints[0].Fault != settings.Invalid {
 			t.Errorf("%s: %v", key, complaints)
 		}
 	}
 }
 
-func TestNoTimeoutByDefault(t *testing.T) {
-	c, p, _ := of(nil, map[string]string{"default-timeout-minutes": "0"})
-	if c.DefaultTimeout >= 0 || p.DefaultTimeout >= 0 { // negative is none
+func TestZeroDefaultTimeoutDisablesTheTimeout(t *testing.T) {
+	c, p, _ := load(nil, map[string]string{"default-timeout-minutes": "0"})
+	if c.DefaultTimeout >= 0 || p.DefaultTimeout >= 0 { // A negative value means no timeout.
 		t.Errorf("default timeout %v, %v", c.DefaultTimeout, p.DefaultTimeout)
 	}
 }
@@ -156,15 +155,15 @@ func TestInvalidValuesAreReported(t *testing.T) {
 }
 
 func TestInvalidValueKeepsLastValidValue(t *testing.T) {
-	var d diary
+	var d traceRecorder
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", nil)
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "5", "default-service-account": "builder"})
-	d.told(t)
+	d.wantLines(t)
 
-	// Somebody mistypes the one, and changes the other.
+	// One update contains both an invalid timeout and a valid new service account.
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "5m", "default-service-account": "robot"})
-	d.told(t, `default-service-account is now "robot", and was "builder"`, `config-defaults: default-timeout-minutes: "5m" is not valid`)
+	d.wantLines(t, `default-service-account is now "robot", and was "builder"`, `config-defaults: default-timeout-minutes: "5m" is not valid`)
 	if v := s.Now(); v.DefaultTimeout != 5*time.Minute || v.DefaultServiceAccount != "robot" {
 		t.Errorf("%+v", v)
 	}
@@ -172,29 +171,29 @@ func TestInvalidValueKeepsLastValidValue(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 
-	// It stays so, whatever happens to others, until it is corrected.
+	// The last valid timeout stays in effect while other settings change, until the timeout is corrected.
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "true"})
-	d.told(t, `keep-pod-on-cancel is now "true", and was "false"`)
+	d.wantLines(t, `keep-pod-on-cancel is now "true", and was "false"`)
 	if v := s.Now(); v.DefaultTimeout != 5*time.Minute {
 		t.Errorf("%+v", v)
 	}
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "7", "default-service-account": "robot"})
-	d.told(t, `default-timeout-minutes is now "7", and was "5"`, `config-defaults: default-timeout-minutes is right`)
+	d.wantLines(t, `default-timeout-minutes is now "7", and was "5"`, `config-defaults: default-timeout-minutes is right`)
 }
 
 func TestDeletedConfigMapRestoresDefaults(t *testing.T) {
-	var d diary
+	var d traceRecorder
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "true"})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "5"})
 	s.Gone(settings.ConfigDefaults, "2")
-	d.told(t, `default-timeout-minutes is now "60", and was "5"`)
+	d.wantLines(t, `default-timeout-minutes is now "60", and was "5"`)
 	if v := s.Now(); v.DefaultTimeout != time.Hour || !v.KeepPodOnCancel {
 		t.Errorf("%+v", v)
 	}
 }
 
-// That a ConfigMap is gone may be told late, when there is another one of its name.
+// The delete event of a ConfigMap can arrive after the ConfigMap has been recreated with a new UID.
 func TestLateDeleteIgnoresRecreatedConfigMap(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.ConfigDefaults, "1", map[string]string{"default-timeout-minutes": "5"})
@@ -205,64 +204,62 @@ func TestLateDeleteIgnoresRecreatedConfigMap(t *testing.T) {
 	}
 }
 
-// Who starts with a value that was never good has nothing to fall back on: it waits,
-// and says for what.
+// At startup an invalid setting has no earlier valid value to fall back on, so the controller reports it and waits.
 func TestNeverValidValueBlocksStartup(t *testing.T) {
-	var d diary
+	var d traceRecorder
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "ture"})
 	s.Gone(settings.ConfigDefaults, "")
-	d.told(t, `feature-flags: disable-creds-init: "ture" is not valid`)
-	if good(s) {
-		t.Error("nobody knows whether credentials are to be kept from steps")
+	d.wantLines(t, `feature-flags: disable-creds-init: "ture" is not valid`)
+	if isReady(s) {
+		t.Error("startup is not blocked by an invalid disable-creds-init")
 	}
 	s.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "true"})
-	d.told(t, `disable-creds-init is now "true", and was "false"`, `feature-flags: disable-creds-init is right`)
-	if !good(s) || !s.Now().DisableCredentials {
-		t.Errorf("good: %v, %+v", good(s), s.Now())
+	d.wantLines(t, `disable-creds-init is now "true", and was "false"`, `feature-flags: disable-creds-init is right`)
+	if !isReady(s) || !s.Now().DisableCredentials {
+		t.Errorf("good: %v, %+v", isReady(s), s.Now())
 	}
-	// It is so whichever of the two is told of first.
+	// Startup is also blocked if the invalid ConfigMap is the last one to be loaded.
 	other := settings.New(settings.Trace{})
 	other.Gone(settings.ConfigDefaults, "")
 	other.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "ture"})
-	if good(other) {
-		t.Error("it was told of last, and nobody minds")
+	if isReady(other) {
+		t.Error("startup is not blocked when the invalid ConfigMap is loaded last")
 	}
-	// Later mistakes have something to fall back on.
+	// After startup, an invalid value falls back to the last valid one.
 	s.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "flase"})
-	if !good(s) || !s.Now().DisableCredentials {
-		t.Errorf("good: %v, %+v", good(s), s.Now())
+	if !isReady(s) || !s.Now().DisableCredentials {
+		t.Errorf("good: %v, %+v", isReady(s), s.Now())
 	}
 }
 
 func TestStartupWaitsForAllConfigMaps(t *testing.T) {
 	s := settings.New(settings.Trace{})
-	if s.Take(settings.FeatureFlags, "1", nil); good(s) {
-		t.Error("nobody has said anything of config-defaults")
+	if s.Take(settings.FeatureFlags, "1", nil); isReady(s) {
+		t.Error("ready before config-defaults was loaded")
 	}
-	if s.Gone(settings.ConfigDefaults, ""); !good(s) {
-		t.Error("both were told of")
+	if s.Gone(settings.ConfigDefaults, ""); !isReady(s) {
+		t.Error("not ready after both ConfigMaps were loaded")
 	}
 }
 
 func TestEachProblemIsReportedOnce(t *testing.T) {
-	var d diary
+	var d traceRecorder
 	s := settings.New(d.trace())
 	wrong := map[string]string{"enable-concise-resolver-syntax": "true", "enable-magic": "true", "max-result-size": "many"}
 	for range 3 {
 		s.Take(settings.FeatureFlags, "1", wrong)
 	}
-	d.told(t, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-concise-resolver-syntax": "false", "enable-magic": "true", "max-result-size": "few"})
-	d.told(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
 	s.Take(settings.FeatureFlags, "1", wrong)
-	d.told(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: max-result-size: "many" is not valid`)
 }
 
-// A setting that makes no difference is complained of by its name. One whose value
-// asks for what is done anyway, as in Tekton's own ConfigMaps, is not.
+// An unsupported setting is reported only if its value differs from what Millrace does anyway.
 func TestUnsupportedSettingsAreReported(t *testing.T) {
-	_, _, complaints := of(map[string]string{
+	_, _, complaints := load(map[string]string{
 		"_example": "words", "keep-pod-on-cancel": "true", "coschedule": "workspaces", "enable-api-fields": "stable",
 		"enable-concise-resolver-syntax": "true", "disable-inline-spec": "", "enable-kubernetes-sidecar": "true", "enable-magic": "true",
 	}, map[string]string{"default-cloud-events-sink": "http://here", "default-max-matrix-combinations-count": "256", "default-timeout-minuets": "5"})
@@ -277,7 +274,7 @@ func TestUnsupportedSettingsAreReported(t *testing.T) {
 
 // These are the keys of the ConfigMaps that Tekton 1.18 installs, with their values.
 func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
-	_, _, complaints := of(map[string]string{
+	_, _, complaints := load(map[string]string{
 		"enable-api-fields": "beta", "coschedule": "workspaces", "results-from": "termination-message", "max-result-size": "4096", "keep-pod-on-cancel": "false",
 		"await-sidecar-readiness": "true", "running-in-environment-with-injected-sidecars": "true", "disable-creds-init": "false", "disable-inline-spec": "",
 		"set-security-context": "true", "set-security-context-read-only-root-filesystem": "false", "enable-kubernetes-sidecar": "false", "enable-step-actions": "true",
@@ -292,7 +289,7 @@ func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 	}
 }
 
-// Who reads while others write sees one of the moments, and no mixture.
+// A reader that runs concurrently with updates must never see a mix of old and new settings.
 func TestValuesAreConsistentSnapshots(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "false", "max-result-size": "1000"})
@@ -318,7 +315,6 @@ func TestValuesAreConsistentSnapshots(t *testing.T) {
 	writing.Wait()
 }
 
-// Every key has what people read about it, and a default that it takes itself.
 func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range settings.Keys() {
@@ -340,7 +336,7 @@ func TestKeepStatusSpecDescriptionsReachesBothReconcilers(t *testing.T) {
 		if value != "" {
 			flags["keep-status-spec-descriptions"] = value
 		}
-		c, p, _ := of(flags, nil)
+		c, p, _ := load(flags, nil)
 		recorded, omit := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true, value == "false"
 		if c.OmitDescriptions != omit || p.OmitDescriptions != omit || recorded != (value == "true") {
 			t.Errorf("%v: TaskRuns %v, PipelineRuns %v, provenance %v", flags, c.OmitDescriptions, p.OmitDescriptions, recorded)

@@ -7,7 +7,7 @@ import (
 	"millrace/internal/settings"
 )
 
-func TestYAMLValueHasTektonsMeaning(t *testing.T) {
+func TestYAMLSettingIsParsedAsLenientlyAsInTekton(t *testing.T) {
 	for text, c := range map[string]struct{ selector, warning string }{
 		"nodeselector: {a: true}":                     {"true", ""},
 		"nodeSelector: {a: 1.10}":                     {"1.1", `line 1: nodeSelector.a: 1.10 is read as "1.1": put it in quotes`},

@@ -13,11 +13,10 @@ import (
 	"millrace/workqueue"
 )
 
-// What a key's way through queue and pool costs, with tracing off, on for a run that is not
-// sampled, and on for one that is: then four spans and a link are made, of an event, the
-// queue, the reconcile, and one request. Nothing is delivered.
+// BenchmarkAKey measures one enqueue and reconcile with tracing off, unsampled and sampled. The sampled case creates
+// four spans and one link. No spans are exported.
 func BenchmarkAKey(b *testing.B) {
-	for name, tracer := range map[string]*Tracer{"off": nil, "unsampled": unheard(b, 0), "sampled": unheard(b, 1e6)} {
+	for name, tracer := range map[string]*Tracer{"off": nil, "unsampled": nonExportingTracer(b, 0), "sampled": nonExportingTracer(b, 1e6)} {
 		b.Run(name, func(b *testing.B) {
 			ctl := tracer.Controller("taskrun")
 			ctl.Attach(oneRun(b, ctl))
@@ -52,7 +51,7 @@ func BenchmarkAKey(b *testing.B) {
 	}
 }
 
-// oneRun is a cache with the run.
+// oneRun returns a cache that holds the TaskRun ci/build.
 func oneRun(b *testing.B, ctl *Controller) *indexer.Indexer {
 	b.Helper()
 	runs := indexer.New("taskruns")
@@ -70,8 +69,8 @@ func oneRun(b *testing.B, ctl *Controller) *indexer.Indexer {
 	return runs
 }
 
-// unheard is a Tracer whose spans go nowhere.
-func unheard(b *testing.B, rate int) *Tracer {
+// nonExportingTracer returns a Tracer whose export loop is never started.
+func nonExportingTracer(b *testing.B, rate int) *Tracer {
 	b.Helper()
 	t, err := New(Config{Endpoint: "http://127.0.0.1:1", SamplingRatePerMillion: rate})
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"millrace/reflector"
 )
 
-// Two lists of pods, of which one failed, as a collector gets them.
+// This example traces a failed and a successful list of pods, and prints the spans that the collector receives.
 func Example() {
 	collector := tracetest.New()
 	defer collector.Close()
@@ -20,13 +20,13 @@ func Example() {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	source := tracer.Resource("pods").Source(reflector.Trace{}) // for reflector.Config
+	source := tracer.Resource("pods").Source(reflector.Trace{}) // A real program passes these hooks in reflector.Config.
 	source.Moved(reflector.Stopped, reflector.Listing)
 	source.Failed(reflector.Failure{Err: fmt.Errorf("the server answers %d", http.StatusServiceUnavailable)})
 	source.Moved(reflector.BackingOff, reflector.Listing)
 	source.Listed(reflector.List{Pages: 3, Items: 1200})
 
-	cancel() // it ends, and what is left is delivered
+	cancel() // With a cancelled context, Run flushes the buffered spans and returns.
 	if err := tracer.Run(ctx); err != nil {
 		fmt.Println(err)
 	}

@@ -21,7 +21,7 @@ import (
 	"millrace/internal/testing/tracetest"
 )
 
-// exporter is one whose collector is what a test says.
+// exporter adapts a function to the OpenTelemetry SpanExporter interface.
 type exporter func(ctx context.Context, spans []sdktrace.ReadOnlySpan) error
 
 func (e exporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
@@ -36,9 +36,8 @@ func span() sdktrace.ReadOnlySpan {
 	})}.Snapshot()
 }
 
-// played runs a sink in a bubble with a collector, while tell does what it likes; it is
-// what was told, and how long the end took.
-func played(t *testing.T, collector exporter, tell func(s *batchProcessor)) (losses map[Loss]int, delivered int, end time.Duration) {
+// runProcessor runs a batch processor during scenario, and returns the dropped and delivered span counts and the shutdown time.
+func runProcessor(t *testing.T, collector exporter, scenario func(s *batchProcessor)) (losses map[Loss]int, delivered int, end time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		losses = map[Loss]int{}
@@ -50,7 +49,7 @@ func played(t *testing.T, collector exporter, tell func(s *batchProcessor)) (los
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() { s.exportLoop(ctx); close(ended) }()
-		tell(s)
+		scenario(s)
 		stopped := time.Now()
 		cancel()
 		<-ended
@@ -59,12 +58,10 @@ func played(t *testing.T, collector exporter, tell func(s *batchProcessor)) (los
 	return losses, delivered, end
 }
 
-// Guarantee 8: the collector blocks nothing.
-// It never answers. Ten thousand spans are made without a pause, and the program ends
-// after two seconds. What was not delivered is counted to the last one.
+// Guarantee 8: a collector that hangs never blocks span creation, and delays shutdown only by flushTimeout. Lost spans are counted.
 func TestDeadCollectorBlocksNothing(t *testing.T) {
 	const made = 10_000
-	losses, delivered, end := played(t, func(ctx context.Context, _ []sdktrace.ReadOnlySpan) error {
+	losses, delivered, end := runProcessor(t, func(ctx context.Context, _ []sdktrace.ReadOnlySpan) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}, func(s *batchProcessor) {
@@ -72,21 +69,21 @@ func TestDeadCollectorBlocksNothing(t *testing.T) {
 		for range made {
 			s.OnEnd(span())
 		}
-		if took := time.Since(begun); took != 0 { // of the bubble's time: nothing waited
+		if took := time.Since(begun); took != 0 { // The fake clock advances only if OnEnd blocks.
 			t.Errorf("the spans took %v", took)
 		}
 		synctest.Wait()
 	})
 	if end != flushTimeout {
-		t.Errorf("the end took %v, want %v", end, flushTimeout)
+		t.Errorf("shutdown took %v, want %v", end, flushTimeout)
 	}
 	if losses[Full]+losses[Undelivered] != made || delivered != 0 || losses[Full] < made-maxQueuedSpans-maxBatchSize-1 {
 		t.Errorf("%d delivered, lost: %v, of %d", delivered, losses, made)
 	}
 }
 
-// Guarantee 7: memory is bounded.
-func TestSpansAreBounded(t *testing.T) {
+// Guarantee 7: the queue of spans that await export has a fixed size.
+func TestSpanExportQueueIsBounded(t *testing.T) {
 	s := newBatchProcessor(exporter(nil), Trace{})
 	for range maxQueuedSpans + 100 {
 		s.OnEnd(span())
@@ -96,11 +93,10 @@ func TestSpansAreBounded(t *testing.T) {
 	}
 }
 
-// Few spans wait for company for two seconds, many do not; the last ones are sent when
-// the program ends.
+// A full batch is exported immediately. A partial batch is exported after batchInterval or at shutdown.
 func TestSpansAreBatched(t *testing.T) {
 	var sent []int
-	losses, delivered, _ := played(t, func(_ context.Context, spans []sdktrace.ReadOnlySpan) error {
+	losses, delivered, _ := runProcessor(t, func(_ context.Context, spans []sdktrace.ReadOnlySpan) error {
 		sent = append(sent, len(spans))
 		return nil
 	}, func(s *batchProcessor) {
@@ -122,10 +118,9 @@ func TestSpansAreBatched(t *testing.T) {
 	}
 }
 
-// A batch that the collector does not take is lost, and the next one is sent.
-func TestFailedBatchIsCounted(t *testing.T) {
+func TestFailedSpanBatchIsCountedAndExportContinues(t *testing.T) {
 	n := 0
-	losses, delivered, _ := played(t, func(context.Context, []sdktrace.ReadOnlySpan) error {
+	losses, delivered, _ := runProcessor(t, func(context.Context, []sdktrace.ReadOnlySpan) error {
 		if n++; n == 1 {
 			return errors.New("400")
 		}
@@ -142,9 +137,8 @@ func TestFailedBatchIsCounted(t *testing.T) {
 	}
 }
 
-// answers has a collector give these answers, one after the other, and says how often
-// it was asked.
-func answers(t *testing.T, cfg Config, list ...func(http.ResponseWriter)) (asked int, err error) {
+// upload exports once to a collector that returns the given responses in order, and returns the number of requests.
+func upload(t *testing.T, cfg Config, list ...func(http.ResponseWriter)) (asked int, err error) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		answer := list[min(asked, len(list)-1)]
@@ -166,22 +160,21 @@ func code(n int) func(http.ResponseWriter) {
 }
 
 func TestBusyCollectorIsRetried(t *testing.T) {
-	if asked, err := answers(t, Config{}, code(http.StatusServiceUnavailable), code(http.StatusOK)); asked != 2 || err != nil {
+	if asked, err := upload(t, Config{}, code(http.StatusServiceUnavailable), code(http.StatusOK)); asked != 2 || err != nil {
 		t.Errorf("asked %d times: %v", asked, err)
 	}
-	if asked, err := answers(t, Config{}, code(http.StatusBadRequest)); asked != 1 || err == nil {
-		t.Errorf("one that refuses is asked %d times: %v", asked, err)
+	if asked, err := upload(t, Config{}, code(http.StatusBadRequest)); asked != 1 || err == nil {
+		t.Errorf("after HTTP 400 the request was sent %d times: %v", asked, err)
 	}
 }
 
-// A login page that answers 200 is not where spans are delivered, nor a host that may have
-// the headers.
+// Following a redirect could mistake a login page's 200 for success, or leak secret headers to another host.
 func TestRedirectIsNotFollowed(t *testing.T) {
 	elsewhere := 0
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { elsewhere++ }))
 	defer other.Close()
 	for _, status := range []int{http.StatusMovedPermanently, http.StatusFound, http.StatusTemporaryRedirect} {
-		asked, err := answers(t, Config{}, func(w http.ResponseWriter) {
+		asked, err := upload(t, Config{}, func(w http.ResponseWriter) {
 			w.Header().Set("Location", other.URL+"/login")
 			w.WriteHeader(status)
 		})
@@ -191,8 +184,7 @@ func TestRedirectIsNotFollowed(t *testing.T) {
 	}
 }
 
-// The answer 200 may say that some were not taken: 08 03 is rejected_spans: 3, and 0a 02
-// the partial_success around it.
+// An OTLP 200 response can report rejected spans. The bytes 0a 02 08 03 encode partial_success{rejected_spans: 3}.
 func TestRejectedSpansAreCounted(t *testing.T) {
 	lost := 0
 	cfg := Config{Trace: Trace{Dropped: func(reason Loss, n int) {
@@ -201,21 +193,20 @@ func TestRejectedSpansAreCounted(t *testing.T) {
 		}
 	}}}
 	answer := func(body string) func(http.ResponseWriter) {
-		return func(w http.ResponseWriter) { _, _ = w.Write([]byte(body)) } // the client's to notice
+		return func(w http.ResponseWriter) { _, _ = w.Write([]byte(body)) }
 	}
 	for _, body := range []string{"\x0a\x02\x08\x03", "", "\x0a", "\x0a\x02\x08", "\xff\xff", "no protobuf"} {
-		if _, err := answers(t, cfg, answer(body)); err != nil {
+		if _, err := upload(t, cfg, answer(body)); err != nil {
 			t.Errorf("%q: %v", body, err)
 		}
 	}
 	if lost != 3 {
-		t.Errorf("%d spans are told to be rejected, want 3", lost)
+		t.Errorf("%d spans are reported as rejected, want 3", lost)
 	}
 }
 
-// Where spans are sent to, as OTLP 1.9 has it: a base has a path added, and the URL for
-// traces none, not even where it has none of its own.
-func TestExportURL(t *testing.T) {
+// OTLP 1.9 appends /v1/traces to the base endpoint, but uses a traces-specific endpoint unchanged.
+func TestTracesPathIsAppendedOnlyToTheBaseEndpoint(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		"http://c:4318/v1/traces":       {Endpoint: "http://c:4318"},
 		"http://c:4319/v1/traces":       {Endpoint: "http://c:4319/"},
@@ -233,7 +224,7 @@ func TestExportURL(t *testing.T) {
 	}
 }
 
-// Headers of the variable are sent beside those of the file, which beat them by name.
+// Headers and HeadersFile are merged. If both set the same header, the file wins.
 func TestHeadersFileOverridesHeaders(t *testing.T) {
 	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: fileWith(t, "Authorization=Bearer%20new\n")}
 	got, err := cfg.exportHeaders()
@@ -242,8 +233,7 @@ func TestHeadersFileOverridesHeaders(t *testing.T) {
 	}
 }
 
-// What people say of a process beats what it knows of itself; OTEL_SERVICE_NAME beats the
-// attribute; and the SDK, which reads the variables too, adds nothing behind our back.
+// ServiceName overrides ResourceAttributes, which override the built-in values. The SDK must not read OTEL_* variables itself.
 func TestResourceAttributePrecedence(t *testing.T) {
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "nobody=asked,service.name=sdk")
 	t.Setenv("OTEL_SERVICE_NAME", "sdk")
@@ -251,8 +241,8 @@ func TestResourceAttributePrecedence(t *testing.T) {
 		cfg  Config
 		want []string
 	}{
-		"nobody":     {Config{}, []string{"service.name=millrace"}},
-		"itself":     {Config{Version: "v1", Pod: "p", Namespace: "n"}, []string{"service.name=millrace", "service.version=v1", "service.instance.id=p", "k8s.namespace.name=n", "k8s.pod.name=p"}},
+		"defaults":   {Config{}, []string{"service.name=millrace"}},
+		"built-in":   {Config{Version: "v1", Pod: "p", Namespace: "n"}, []string{"service.name=millrace", "service.version=v1", "service.instance.id=p", "k8s.namespace.name=n", "k8s.pod.name=p"}},
 		"attributes": {Config{Version: "v1", ResourceAttributes: "deployment.environment.name=pro%2Cd, service.version=v2,service.name=builds,empty="}, []string{"service.name=builds", "service.version=v2", "deployment.environment.name=pro,d"}},
 		"a name":     {Config{ResourceAttributes: "service.name=builds", ServiceName: "ci"}, []string{"service.name=ci"}},
 	} {
@@ -276,8 +266,7 @@ func TestResourceAttributePrecedence(t *testing.T) {
 	}
 }
 
-// Over TLS, trusted by a file of its own, with a header that is a secret.
-func TestExportOverTLS(t *testing.T) {
+func TestSpansAreExportedWithCustomCAAndHeaders(t *testing.T) {
 	behind := tracetest.New()
 	defer behind.Close()
 	server := httptest.NewTLSServer(behind)

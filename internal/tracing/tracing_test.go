@@ -31,13 +31,12 @@ type (
 	key    = types.NamespacedName
 )
 
-// Guarantee 4: a run is one trace.
-// The way of a run, from the event to the end: what stands below what.
-func TestRunIsOneTrace(t *testing.T) {
-	r := newRig(t)
-	r.does(func(ctx context.Context, key key) (result, error) {
-		r.asks(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
-		r.asks(ctx, http.MethodPatch, "/apis/tekton.dev/v1/namespaces/ci/taskruns/build/status")
+// Guarantee 4: the spans of a run's watch event, queue wait, reconcile and API requests all belong to one trace.
+func TestAllSpansOfARunShareOneTrace(t *testing.T) {
+	r := newFixture(t)
+	r.setReconcile(func(ctx context.Context, key key) (result, error) {
+		r.request(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
+		r.request(ctx, http.MethodPatch, "/apis/tekton.dev/v1/namespaces/ci/taskruns/build/status")
 		r.ctl.TaskRuns(taskrun.Trace{}).Done(taskrun.Done{Key: key, Task: "compile", Status: "True", Reason: "Succeeded", Duration: time.Hour})
 		return result{}, nil
 	})
@@ -45,7 +44,7 @@ func TestRunIsOneTrace(t *testing.T) {
 		r.run(build, "")
 		r.next()
 	})
-	r.draws(`taskrun
+	r.wantSpanTree(`taskrun
   deltafifo taskruns
     queue taskrun
       reconcile taskrun ← deltafifo taskruns
@@ -79,9 +78,9 @@ func TestRunIsOneTrace(t *testing.T) {
 	}
 }
 
-// Two processes agree about the trace of a run without a word between them.
+// Deriving the trace ID from the run's UID lets replicas agree on it without coordination.
 func TestTraceIDIsDerivedFromUID(t *testing.T) {
-	one, other := newRig(t).tracer, newRig(t).tracer
+	one, other := newFixture(t).tracer, newFixture(t).tracer
 	none := parseSpanAnnotation("")
 	if a, b := one.traceForRun("uid", none), other.traceForRun("uid", none); !a.runSpanContext.Equal(b.runSpanContext) || !a.runSpanContext.IsSampled() {
 		t.Errorf("%v and %v", a.runSpanContext, b.runSpanContext)
@@ -91,28 +90,26 @@ func TestTraceIDIsDerivedFromUID(t *testing.T) {
 	}
 }
 
-// As many runs are sampled as the rate says; a hash of a UID has no bits that are fixed.
+// A UUID has fixed version and variant bits, which must not bias the sampling decision.
 func TestSamplingRateAppliesToRuns(t *testing.T) {
-	tracer := newRig(t, func(c *Config) { c.SamplingRatePerMillion = 100_000 }).tracer
+	tracer := newFixture(t, func(c *Config) { c.SamplingRatePerMillion = 100_000 }).tracer
 	sampled := 0
 	for n := range 20_000 {
-		uid := fmt.Sprintf("%08x-0000-4000-8000-000000000000", n) // the variant's bits, as all have them
+		uid := fmt.Sprintf("%08x-0000-4000-8000-000000000000", n)
 		if tracer.traceForRun(types.UID(uid), parseSpanAnnotation("")).runSpanContext.IsSampled() {
 			sampled++
 		}
 	}
-	if sampled < 1800 || sampled > 2200 { // 10 %; the standard deviation is 42
+	if sampled < 1800 || sampled > 2200 { // Expect 10% of 20,000; the standard deviation is 42
 		t.Errorf("%d of 20000 runs are sampled, want about 2000", sampled)
 	}
 }
 
-// Guarantee 2: a reconcile links to its causes.
-// Changes of four objects wait while a worker has the key, of one of them two; the run that
-// follows has links to the span of each change, and to none twice.
+// Guarantee 2: five watch events arrive during a reconcile, and the next reconcile's span links to each exactly once.
 func TestReconcileLinksToEveryEvent(t *testing.T) {
-	r := newRig(t)
+	r := newFixture(t)
 	begun, goOn := make(chan struct{}), make(chan struct{})
-	r.does(func(context.Context, key) (result, error) {
+	r.setReconcile(func(context.Context, key) (result, error) {
 		begun <- struct{}{}
 		<-goOn
 		return result{}, nil
@@ -137,7 +134,7 @@ func TestReconcileLinksToEveryEvent(t *testing.T) {
 		goOn <- struct{}{}
 		r.next()
 	})
-	r.draws(`deltafifo taskruns
+	r.wantSpanTree(`deltafifo taskruns
   queue taskrun
     reconcile taskrun ← deltafifo taskruns
 deltafifo pods
@@ -165,19 +162,18 @@ deltafifo tasks
 	}
 }
 
-// changeOf is the change of an object that a span of a FIFO is about.
+// changeOf formats the watch event that a deltafifo span describes.
 func changeOf(s *tracepb.Span) string {
 	of := func(name string) string { return tracetest.Attribute(s, name) }
 	return of("millrace.resource") + " " + of("millrace.event") + " " + of("k8s.namespace.name") + "/" + of("millrace.object") +
 		" " + of("millrace.version.old") + "→" + of("millrace.version.new")
 }
 
-// Guarantee 2: a reconcile links to its causes.
-// What is asked for while a worker has the key is no cause of the run at work.
+// Guarantee 2: an event that arrives during a reconcile is linked to the next reconcile's span, not the current one.
 func TestEnqueueDuringReconcileLinksToNextReconcile(t *testing.T) {
-	r := newRig(t)
+	r := newFixture(t)
 	asked := false
-	r.does(func(context.Context, key) (result, error) {
+	r.setReconcile(func(context.Context, key) (result, error) {
 		if !asked {
 			asked = true
 			r.queue.Add(build, workqueue.Cause{Source: "pods", Event: "update", First: time.Now()})
@@ -195,11 +191,10 @@ func TestEnqueueDuringReconcileLinksToNextReconcile(t *testing.T) {
 	}
 }
 
-// A reconcile that asks to be called again is what the next one has a link to.
 func TestRetryLinksToPreviousReconcile(t *testing.T) {
-	r := newRig(t)
+	r := newFixture(t)
 	first := true
-	r.does(func(context.Context, key) (result, error) {
+	r.setReconcile(func(context.Context, key) (result, error) {
 		defer func() { first = false }()
 		if first {
 			return result{}, errors.New("not yet")
@@ -211,7 +206,7 @@ func TestRetryLinksToPreviousReconcile(t *testing.T) {
 		r.next()
 		r.next()
 	})
-	r.draws(`deltafifo taskruns
+	r.wantSpanTree(`deltafifo taskruns
   queue taskrun
     reconcile taskrun ← deltafifo taskruns
 queue taskrun
@@ -222,12 +217,10 @@ queue taskrun
 	}
 }
 
-// Guarantee 2: a reconcile links to its causes.
-// A key that is to run in an hour, and hears news before that, was not called because
-// an hour had passed.
-func TestSupersededDelayIsNotLinked(t *testing.T) {
-	r := newRig(t)
-	r.does(func(context.Context, key) (result, error) { return result{RequeueAfter: time.Hour}, nil })
+// Guarantee 2: if a watch event triggers a reconcile before a RequeueAfter timer fires, the span links only to the event.
+func TestSpanDoesNotLinkToARequeueTimerThatDidNotFire(t *testing.T) {
+	r := newFixture(t)
+	r.setReconcile(func(context.Context, key) (result, error) { return result{RequeueAfter: time.Hour}, nil })
 	r.while(func() {
 		r.run(build, "")
 		r.next()
@@ -241,11 +234,11 @@ func TestSupersededDelayIsNotLinked(t *testing.T) {
 	}
 }
 
-// Guarantee 2: a superseded delay is not linked when the causes overflow into Others.
-func TestOverflowDoesNotLinkSupersededDelay(t *testing.T) {
-	r := newRig(t)
-	r.does(func(context.Context, key) (result, error) {
-		r.does(nil)
+// Guarantee 2: a requeue timer that did not fire is not linked, even when there are too many events to list individually.
+func TestSpanWithManyEventsDoesNotLinkToAnUnfiredTimer(t *testing.T) {
+	r := newFixture(t)
+	r.setReconcile(func(context.Context, key) (result, error) {
+		r.setReconcile(nil)
 		r.queue.AddAfter(build, time.Hour, workqueue.Cause{Source: "taskrun", Event: "requeue-after"})
 		for n := range 10 {
 			r.queue.Add(build, workqueue.Cause{Source: "pods", Name: fmt.Sprint(n), First: time.Now()})
@@ -262,10 +255,10 @@ func TestOverflowDoesNotLinkSupersededDelay(t *testing.T) {
 	}
 }
 
-// Guarantee 2: links survive a Gate timeout, whether its backoff expires or is superseded.
-func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
+// Guarantee 2: span links are kept when a reconcile is postponed because the cache has not caught up with an earlier write.
+func TestPostponedReconcileKeepsPendingSpanLinks(t *testing.T) {
 	for _, add := range []func(*workqueue.Queue[key], key, workqueue.Cause){(*workqueue.Queue[key]).Add, (*workqueue.Queue[key]).AddUrgent} {
-		r, gate := newRig(t), reconcile.NewGate()
+		r, gate := newFixture(t), reconcile.NewGate()
 		r.pool = reconcile.NewPool("taskrun", r.queue, r.ctl.Func(r.reconcile), reconcile.PoolConfig{
 			Gate: gate, GateTimeout: time.Millisecond, Trace: r.ctl.Pool(reconcile.Trace{
 				OnReconcile: func(done reconcile.Reconciled) { r.ran <- done },
@@ -280,26 +273,25 @@ func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
 			r.run(build, "")
 			r.next()
 		})
-		r.draws("deltafifo taskruns\n  queue taskrun\n    reconcile taskrun ← deltafifo taskruns, deltafifo pods\ndeltafifo pods\n")
+		r.wantSpanTree("deltafifo taskruns\n  queue taskrun\n    reconcile taskrun ← deltafifo taskruns, deltafifo pods\ndeltafifo pods\n")
 		if got := tracetest.Attribute(r.only("queue taskrun"), "millrace.queue.stale"); got != "1" || r.ctl.pendingLinkCount != 0 {
 			t.Errorf("%s stale waits, %d links still counted", got, r.ctl.pendingLinkCount)
 		}
 	}
 }
 
-// Guarantee 3: an event is one span.
-// A TaskRun that ends wakes its own key and its PipelineRun's.
+// Guarantee 3: a watch event that enqueues two keys produces one span, and both reconciles link to it.
 func TestEventThatEnqueuesTwoKeysIsOneSpan(t *testing.T) {
-	r := newRig(t)
+	r := newFixture(t)
 	r.while(func() {
-		r.does(func(context.Context, key) (result, error) { return result{}, nil })
+		r.setReconcile(func(context.Context, key) (result, error) { return result{}, nil })
 		r.run(build, "")
 		r.run(wide, "")
 		r.next()
 		r.next()
-		news := workqueue.Cause{Source: "pods", Event: "update", Name: "pod", OldRV: "4", NewRV: "5", First: time.Now()}
-		r.queue.Add(build, news)
-		r.queue.Add(wide, news)
+		cause := workqueue.Cause{Source: "pods", Event: "update", Name: "pod", OldRV: "4", NewRV: "5", First: time.Now()}
+		r.queue.Add(build, cause)
+		r.queue.Add(wide, cause)
 		r.next()
 		r.next()
 	})
@@ -322,8 +314,7 @@ const (
 	theirSpan  = "73d5909e31793992"
 )
 
-// Guarantee 4: a run is one trace.
-// The rate is zero: what is sampled is what its maker, or Tekton, has said so of.
+// Guarantee 4: a run joins the trace in its annotation or status. The sampling rate is 0, so only that parent can enable sampling.
 func TestSuppliedSpanContextIsParent(t *testing.T) {
 	const theirs = "00-" + theirTrace + "-" + theirSpan
 	annotation := func(name, traceparent string) string {
@@ -344,17 +335,17 @@ func TestSuppliedSpanContextIsParent(t *testing.T) {
 		"status is not readable": {metadata: annotation("taskrunSpanContext", theirs+"-01"), status: `"spanContext":{"traceparent":"0"}`, sampled: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRig(t, func(c *Config) { c.SamplingRatePerMillion = 0 })
-			r.does(func(_ context.Context, key key) (result, error) {
+			r := newFixture(t, func(c *Config) { c.SamplingRatePerMillion = 0 })
+			r.setReconcile(func(_ context.Context, key key) (result, error) {
 				r.ctl.TaskRuns(taskrun.Trace{}).Done(taskrun.Done{Key: key, Status: "False", Reason: "Failed"})
 				return result{}, nil
 			})
 			r.while(func() {
-				r.puts(build, c.metadata, c.status)
+				r.sendUpdate(build, c.metadata, c.status)
 				r.next()
 			})
 			if !c.sampled {
-				r.draws("")
+				r.wantSpanTree("")
 				return
 			}
 			if s := r.only("taskrun"); fmt.Sprintf("%x %x", s.GetTraceId(), s.GetParentSpanId()) != theirTrace+" "+theirSpan {
@@ -381,30 +372,29 @@ func FuzzParseAnnotation(f *testing.F) {
 	})
 }
 
-// heir is a client that keeps what it is asked to make.
-type heir struct {
+// recordingClient records the child runs that it is asked to create.
+type recordingClient struct {
 	pipelinerun.Client
 	taskRun     *crds.TaskRun
 	pipelineRun *crds.PipelineRun
 }
 
-func (h *heir) CreateTaskRun(_ context.Context, run *crds.TaskRun) (string, error) {
+func (h *recordingClient) CreateTaskRun(_ context.Context, run *crds.TaskRun) (string, error) {
 	h.taskRun = run
 	return "1", nil
 }
 
-func (h *heir) CreatePipelineRun(_ context.Context, run *crds.PipelineRun) (string, error) {
+func (h *recordingClient) CreatePipelineRun(_ context.Context, run *crds.PipelineRun) (string, error) {
 	h.pipelineRun = run
 	return "1", nil
 }
 
-// Guarantee 5: children inherit the trace.
-// Also of a run that is not sampled: its children are not to be either.
+// Guarantee 5: child runs inherit their parent's trace and its sampling decision.
 func TestChildRunsInheritTrace(t *testing.T) {
 	for _, rate := range []int{0, 1e6} {
-		r := newRig(t, func(c *Config) { c.SamplingRatePerMillion = rate })
-		made := &heir{}
-		r.does(func(ctx context.Context, _ key) (result, error) {
+		r := newFixture(t, func(c *Config) { c.SamplingRatePerMillion = rate })
+		made := &recordingClient{}
+		r.setReconcile(func(ctx context.Context, _ key) (result, error) {
 			children := r.tracer.Children(made)
 			_, err := children.CreateTaskRun(ctx, &crds.TaskRun{})
 			_, err2 := children.CreatePipelineRun(ctx, &crds.PipelineRun{})
@@ -426,11 +416,11 @@ func TestChildRunsInheritTrace(t *testing.T) {
 	}
 }
 
-// Guarantee 6: requests carry traceparent.
+// Guarantee 6: API requests made during a reconcile carry the W3C traceparent header.
 func TestRequestsCarryTraceparent(t *testing.T) {
-	r := newRig(t)
-	r.does(func(ctx context.Context, _ key) (result, error) {
-		r.asks(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
+	r := newFixture(t)
+	r.setReconcile(func(ctx context.Context, _ key) (result, error) {
+		r.request(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
 		return result{}, nil
 	})
 	r.while(func() {
@@ -441,15 +431,15 @@ func TestRequestsCarryTraceparent(t *testing.T) {
 	if got, want := r.seen[0].Get("Traceparent"), fmt.Sprintf("00-%x-%x-01", s.GetTraceId(), s.GetSpanId()); got != want {
 		t.Errorf("the server was given %q, want %q", got, want)
 	}
-	r.asks(t.Context(), http.MethodGet, "/version")
+	r.request(t.Context(), http.MethodGet, "/version")
 	if got := r.seen[1].Get("Traceparent"); got != "" {
-		t.Errorf("a request of nobody's reconcile has %q", got)
+		t.Errorf("a request outside a reconcile has %q", got)
 	}
 }
 
-// What came with a list has a link to it, and what the list says stands on it.
-func TestListHasItsOwnTrace(t *testing.T) {
-	r := newRig(t)
+// A list span records its error or page count, and the spans of the listed objects link to it.
+func TestInformerListHasItsOwnTrace(t *testing.T) {
+	r := newFixture(t)
 	source := r.tracer.Resource("taskruns").Source(reflector.Trace{})
 	r.while(func() {
 		source.Moved(reflector.Stopped, reflector.Listing)
@@ -475,7 +465,7 @@ func TestListHasItsOwnTrace(t *testing.T) {
 	}
 }
 
-func TestResourceFromPath(t *testing.T) {
+func TestResourceNameIsParsedFromRequestPath(t *testing.T) {
 	for path, want := range map[string]string{
 		"/api/v1/namespaces/ci/pods":                                  "pods",
 		"/api/v1/namespaces/ci/pods/a":                                "pods",
@@ -493,10 +483,9 @@ func TestResourceFromPath(t *testing.T) {
 	}
 }
 
-// Guarantee 7: memory is bounded.
-// Of 20000 keys that wait for a worker, 16384 asks are remembered, and 32 of one key.
-func TestPendingLinksAreBounded(t *testing.T) {
-	r := newRig(t)
+// Guarantee 7: queued keys hold at most 16,384 pending span links in total, and at most 32 each.
+func TestPendingSpanLinksAreBounded(t *testing.T) {
+	r := newFixture(t)
 	ask := func(name string) {
 		r.queue.Add(key{Namespace: "ci", Name: name}, workqueue.Cause{Source: "s", Event: "e"})
 	}
@@ -506,28 +495,26 @@ func TestPendingLinksAreBounded(t *testing.T) {
 	for n := range 20_000 {
 		ask(fmt.Sprint(n))
 	}
-	last := 1 + maxPendingLinks - maxLinksPerKey // keys with links, including "one"
+	last := 1 + maxPendingLinks - maxLinksPerKey // the number of keys that get links, including the key "one"
 	hasLinks := func(n int) bool {
 		return r.queue.Explain(key{Namespace: "ci", Name: fmt.Sprint(n)}).Causes[0].Value != nil
 	}
 	if !hasLinks(last-2) || hasLinks(last-1) || r.ctl.pendingLinkCount != maxPendingLinks {
-		t.Errorf("%d asks are remembered, want %d for %d keys", r.ctl.pendingLinkCount, maxPendingLinks, last)
+		t.Errorf("%d links are pending, want %d for %d keys", r.ctl.pendingLinkCount, maxPendingLinks, last)
 	}
 	if got, want := r.losses[Forgotten], 20_100-maxPendingLinks; got != want {
-		t.Errorf("%d are told to be forgotten, want %d", got, want)
+		t.Errorf("%d links were reported as dropped, want %d", got, want)
 	}
 	one, _, err := r.queue.Get(t.Context())
 	r.queue.Done(one)
 	if err != nil || r.ctl.pendingLinkCount != maxPendingLinks-maxLinksPerKey {
-		t.Errorf("%d asks are counted when one key is gone", r.ctl.pendingLinkCount)
+		t.Errorf("%d links are counted when one key is gone", r.ctl.pendingLinkCount)
 	}
 }
 
-// Guarantee 1: disabled tracing costs nothing.
-// Hooks, facets, transport: there are none. What stands in the way of a key is then what
-// stood there without tracing: nothing.
+// Guarantee 1: disabled tracing installs no hooks or transport wrapper, and adds no allocations to a reconcile.
 func TestDisabledTracingHasNoOverhead(t *testing.T) {
-	synctest.Test(t, tracingThatIsOff) // which fails if it is left with a goroutine
+	synctest.Test(t, tracingThatIsOff) // synctest fails the test if a goroutine leaks.
 }
 
 func tracingThatIsOff(t *testing.T) {
@@ -551,8 +538,8 @@ func tracingThatIsOff(t *testing.T) {
 	if tracer.Transport() != nil || ctl.Facets() != nil {
 		t.Error("there is a transport, or a facet")
 	}
-	if client := (&heir{}); tracer.Children(client) != pipelinerun.Client(client) {
-		t.Error("the client is another")
+	if client := (&recordingClient{}); tracer.Children(client) != pipelinerun.Client(client) {
+		t.Error("the client was wrapped")
 	}
 	ctl.Attach(nil)
 	if err := tracer.Run(t.Context()); err != nil {
@@ -575,7 +562,7 @@ func tracingThatIsOff(t *testing.T) {
 	}
 	round()
 	if n := testing.AllocsPerRun(1000, round); n != 0 {
-		t.Errorf("a key's way through queue and reconcile allocates %v times", n)
+		t.Errorf("one enqueue and reconcile allocates %v times", n)
 	}
 	if ran < 1000 {
 		t.Errorf("%d runs", ran)
@@ -595,14 +582,14 @@ func TestInvalidConfigIsRejected(t *testing.T) {
 		if _, err := New(cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v gives %v, want %s", cfg, err, want)
 		}
-		ofFile := strings.HasSuffix(want, "open") // which Check leaves alone
+		ofFile := strings.HasSuffix(want, "open") // Check does not open files, so it misses these errors.
 		if err := cfg.Check(); (err == nil) != ofFile || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v is checked, and gives %v, want %s", cfg, err, want)
 		}
 	}
 }
 
-// Whoever has put a bare token there shall not find it in a log.
+// A user may put a bare token in the headers file. The parse error is logged, so it must not contain the token.
 func TestHeaderErrorDoesNotLeakSecret(t *testing.T) {
 	for text, place := range map[string]string{
 		"s3cret":                               "pair 1",
@@ -621,7 +608,7 @@ func TestHeaderErrorDoesNotLeakSecret(t *testing.T) {
 			continue
 		}
 		if hooks := strings.ReplaceAll(err.Error(), path, ""); strings.Contains(hooks, "s3cret") || strings.Contains(hooks, "Bearer") || strings.Contains(hooks, "padding") {
-			t.Errorf("%q is told: %s", text, hooks)
+			t.Errorf("%q leaked into the error: %s", text, hooks)
 		}
 	}
 }

@@ -23,10 +23,10 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// Tekton's code signed the documents in testdata:
-//   - full-*: every field of Tekton's types, set and empty, through tkn's signer;
-//   - tkn-*: v1 documents read as v1beta1, as `tkn task sign` does;
-//   - the others: short documents, signed over the checksum of their defaulted form.
+// The documents in testdata were signed with upstream Tekton's code:
+//   - full-* cover every field, both set and empty, and were signed by tkn's signer.
+//   - tkn-* are v1 documents that were parsed as v1beta1 before signing, as `tkn task sign` does.
+//   - The others are short documents that were signed after defaulting.
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -103,8 +103,8 @@ func TestTektonSignaturesVerify(t *testing.T) {
 	}
 }
 
-// The cluster resolver hashes objects that have been through Millrace's own types.
-func TestChecksumOfCachedObjectsIsTektons(t *testing.T) {
+// The cluster resolver hashes objects after decoding them into Millrace's types. The checksum must still equal Tekton's.
+func TestChecksumOfCachedObjectsMatchesTekton(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		object metav1.Object
@@ -125,7 +125,7 @@ func TestChecksumOfCachedObjectsIsTektons(t *testing.T) {
 	}
 }
 
-func TestChangedDocumentsAreRejected(t *testing.T) {
+func TestDocumentsChangedAfterSigningAreRejected(t *testing.T) {
 	api := having(policy(".*", "", key("ecdsa")))
 	for _, name := range []string{"full-task-v1", "full-pipeline-v1beta1"} {
 		raw := document(name)
@@ -146,7 +146,7 @@ func TestChangedDocumentsAreRejected(t *testing.T) {
 	}
 }
 
-func TestPolicies(t *testing.T) {
+func TestVerificationPoliciesAllowWarnOrReject(t *testing.T) {
 	right, wrong := key("ecdsa"), key("rsa")
 	secret := func(namespace, name string) replies {
 		api := having(policy(".*", "", &crds.KeyRef{SecretRef: &crds.KeySecretRef{Namespace: namespace, Name: name}}))
@@ -197,7 +197,7 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// CVE-2026-25542: a pattern that matched part of a source selected that source's keys.
+// CVE-2026-25542: a policy pattern must match the whole source URI, or an attacker could embed a trusted URI in their own.
 func TestPatternsMatchTheWholeSource(t *testing.T) {
 	const trusted = "https://example.com/tasks"
 	for _, pattern := range []string{trusted, "^" + trusted, trusted + "$", "https|" + trusted, "^" + trusted + "|other$", `\Q` + trusted} {

@@ -24,7 +24,7 @@ var accepted = map[string]string{
 	nested(maxDepth, ""):                                       nested(maxDepth, ""),
 }
 
-func TestToJSONValues(t *testing.T) {
+func TestToJSONConvertsValidYAML(t *testing.T) {
 	for input, want := range accepted {
 		if got, err := ToJSON([]byte(input)); err != nil || string(got) != want {
 			t.Errorf("ToJSON(%q) = %s, %v; want %s", input, got, err, want)
@@ -51,7 +51,7 @@ var rejected = map[string]string{
 	"%TAG !a! secret\n---\nb: !a!c d":  "the %TAG directive is not supported: remove it",
 }
 
-func TestToJSONErrors(t *testing.T) {
+func TestToJSONErrorsGiveTheLineAndCanBeRedacted(t *testing.T) {
 	for input, want := range rejected {
 		_, err := ToJSON([]byte(input))
 		e, ok := errors.AsType[*Error](err)
@@ -63,12 +63,12 @@ func TestToJSONErrors(t *testing.T) {
 	}
 }
 
-// aliasInput is 200 KB, and expands to 200 MB.
+// aliasInput returns 200 KB of YAML whose aliases expand to 200 MB.
 func aliasInput() string {
 	return `a: &a "` + strings.Repeat("x", 200_000) + "\"\nb: [" + strings.Repeat("*a,", 1000) + "]"
 }
 
-// doubling returns a document in which each line uses the previous one twice.
+// doubling returns a "billion laughs" YAML document: each line aliases the previous line twice.
 func doubling(format string) string {
 	var text strings.Builder
 	text.WriteString("a0: &a0 {k: v}\n")
@@ -82,7 +82,7 @@ func nested(levels int, inner string) string {
 	return strings.Repeat("[", levels) + inner + strings.Repeat("]", levels)
 }
 
-func TestLimits(t *testing.T) {
+func TestOversizedOrDeeplyNestedYAMLIsRejected(t *testing.T) {
 	const expands, deep, dense = "expands to more than 4 MiB", "more than 200 levels", "more than 100000 YAML indicators"
 	for name, c := range map[string]struct{ input, want string }{
 		"aliases of a string": {aliasInput(), "line 2: the document " + expands},
@@ -105,7 +105,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-func TestScriptAsLargeAsAnObjectIsAccepted(t *testing.T) {
+func TestScriptNearTheObjectSizeLimitIsAccepted(t *testing.T) {
 	const line, count = "curl --fail -o out https://example.test/a > log\n", 32_000
 	var got struct {
 		Script string `json:"script"`
@@ -134,7 +134,7 @@ type spec struct {
 	Tasks []task `json:"tasks"`
 }
 
-func TestDecodeValues(t *testing.T) {
+func TestDecodeFillsTypedAndEmbeddedFields(t *testing.T) {
 	var got spec
 	if err := Decode([]byte("tasks: [{name: a, runAfter: [b], retries: 2, timeout: 5ns, labels: null, any: {k: 1}}]"), &got); err != nil {
 		t.Fatal(err)
@@ -145,7 +145,7 @@ func TestDecodeValues(t *testing.T) {
 	}
 }
 
-func TestDecodeNamesFieldAndFix(t *testing.T) {
+func TestDecodeErrorNamesTheFieldAndTheFix(t *testing.T) {
 	for field, want := range map[string]string{
 		"runafter: [a]":       `runafter: unknown field: did you mean "runAfter"?`,
 		"colour: red":         "colour: unknown field: remove it, or check its indentation",
@@ -170,7 +170,7 @@ func TestDecodeNamesFieldAndFix(t *testing.T) {
 	}
 }
 
-func TestDecodeLenientWarnsOfWhatItChanges(t *testing.T) {
+func TestLenientDecodeWarnsAboutCoercedAndIgnoredInput(t *testing.T) {
 	var got task
 	warnings, err := DecodeLenient([]byte("NAME: 7\nlabels: {a: true, b: 1.10, no: c}\nretrys: 1\n---\nenabled: true"), &got)
 	if err != nil {

@@ -18,22 +18,22 @@ import (
 	"millrace/internal/cli/complete"
 )
 
-// Names of a cluster, by the path that lists them.
-type names map[string][]string
+// fakeServer is an API server that maps each list path to the names of its objects.
+type fakeServer map[string][]string
 
-// ServeHTTP lists two at a time, as metadata alone.
-func (n names) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+// ServeHTTP returns metadata-only lists in pages of two objects.
+func (n fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	all, there := n[r.URL.Path]
 	if !there {
 		http.Error(w, "forbidden", http.StatusForbidden)
 		return
 	}
 	if accept := r.Header.Get("Accept"); !strings.Contains(accept, "as=PartialObjectMetadataList") {
-		http.Error(w, "too much is asked for: "+accept, http.StatusNotAcceptable)
+		http.Error(w, "want a metadata-only list, got "+accept, http.StatusNotAcceptable)
 		return
 	}
 	if limit := r.URL.Query().Get("limit"); limit != "500" {
-		http.Error(w, "too much is asked for at once: "+limit, http.StatusRequestEntityTooLarge)
+		http.Error(w, "want limit 500, got "+limit, http.StatusRequestEntityTooLarge)
 		return
 	}
 	list := metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "PartialObjectMetadataList"}}
@@ -50,10 +50,10 @@ func (n names) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		list.Continue = fmt.Sprint(from + 2)
 	}
 	w.Header().Set("Content-Type", "application/json")
-	json.NewEncoder(w).Encode(list) //nolint:errcheck,errchkjson // a test's
+	json.NewEncoder(w).Encode(list) //nolint:errcheck,errchkjson // the client reports an incomplete response
 }
 
-func in(t *testing.T, handler http.Handler, own string) *complete.Cluster {
+func newCluster(t *testing.T, handler http.Handler, own string) *complete.Cluster {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
@@ -66,8 +66,8 @@ func in(t *testing.T, handler http.Handler, own string) *complete.Cluster {
 
 const runs = "/apis/tekton.dev/v1/namespaces/ci/"
 
-func TestCompletesByPrefix(t *testing.T) {
-	c := in(t, names{
+func TestShellCompletionFiltersNamesByPrefix(t *testing.T) {
+	c := newCluster(t, fakeServer{
 		"/api/v1/namespaces":  {"ci", "cinema", "default"},
 		runs + "taskruns":     {"build", "build-1", "build-2", "test", "both"},
 		runs + "pipelineruns": {"both", "bump"},
@@ -90,9 +90,9 @@ func TestCompletesByPrefix(t *testing.T) {
 	}
 }
 
-// Most people may not list namespaces, and have one that they work in.
+// Most users cannot list namespaces, so completion falls back to the namespace in their kubeconfig.
 func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
-	c := in(t, names{}, "team-a")
+	c := newCluster(t, fakeServer{}, "team-a")
 	for word, want := range map[string][]string{"": {"taskrun/", "pipelinerun/", "team-a/"}, "te": {"team-a/"}, "x": nil} {
 		if got, _ := c.Runs(t.Context(), complete.Scope{}, word); !slices.Equal(got, want) {
 			t.Errorf("%q becomes %q, want %q", word, got, want)
@@ -101,26 +101,26 @@ func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
 }
 
 func TestErrorsYieldNoCompletions(t *testing.T) {
-	c := in(t, names{}, "team-a")
+	c := newCluster(t, fakeServer{}, "team-a")
 	if got, _ := c.Runs(t.Context(), complete.Scope{}, "team-a/"); got != nil {
-		t.Errorf("without a right: %q", got)
+		t.Errorf("without permission: %q", got)
 	}
 	if _, err := complete.New(&rest.Config{Host: "::"}, ""); err == nil {
-		t.Error("a host that is none has a client")
+		t.Error("New accepted an invalid host")
 	}
 }
 
-// nobody answers nothing, ever.
-type nobody struct{}
+// hangingTransport blocks each request until its context is cancelled.
+type hangingTransport struct{}
 
-func (nobody) RoundTrip(r *http.Request) (*http.Response, error) {
+func (hangingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	<-r.Context().Done()
 	return nil, context.Cause(r.Context())
 }
 
-func TestSlowListIsOmitted(t *testing.T) {
+func TestShellCompletionTimesOutOnASlowServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, err := complete.New(&rest.Config{Host: "http://server", Transport: nobody{}}, "own")
+		c, err := complete.New(&rest.Config{Host: "http://server", Transport: hangingTransport{}}, "own")
 		if err != nil {
 			t.Fatal(err)
 		}

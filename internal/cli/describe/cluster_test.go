@@ -106,7 +106,7 @@ func (c *cluster) forbid(resource string) {
 	c.errors[resource] = apierrors.NewForbidden(schema.GroupResource{Resource: resource}, "", fmt.Errorf("no RBAC rule"))
 }
 
-// epoch is second 0 of every test.
+// epoch is the base time. Fixtures give their timestamps in seconds after it.
 var epoch = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
 
 func at(second int) metav1.Time {
@@ -135,7 +135,7 @@ func condition(status corev1.ConditionStatus, reason, message string) crds.Condi
 	return crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason, Message: message}}
 }
 
-// A pipelineFixture is a PipelineRun in a cluster.
+// A pipelineFixture builds a PipelineRun and its children in the fake cluster.
 type pipelineFixture struct {
 	*crds.PipelineRun
 	cluster *cluster
@@ -156,7 +156,7 @@ func (p pipelineFixture) complete(second int, status corev1.ConditionStatus, rea
 	p.Status.CompletionTime, p.Status.Conditions = new(at(second)), condition(status, reason, message)
 }
 
-// child records a child in the run's status. task may end in "#INDEX" for a combination.
+// child records a child in the run's status. task may end in "#INDEX" for a matrix combination.
 func (p pipelineFixture) child(kind, task string, created int) metav1.ObjectMeta {
 	name := p.Name + "-" + strings.ReplaceAll(task, "#", "-")
 	task, _, _ = strings.Cut(task, "#")
@@ -181,7 +181,7 @@ func (p pipelineFixture) custom(task string, created int) *crds.CustomRun {
 	return cr
 }
 
-// A taskFixture is a TaskRun with the steps main and report. Its methods advance it.
+// A taskFixture is a TaskRun with two steps, "main" and "report". Its methods move the TaskRun through its lifecycle.
 type taskFixture struct {
 	*crds.TaskRun
 	cluster *cluster
@@ -220,7 +220,7 @@ func (f *taskFixture) running(second int) *taskFixture {
 	return f.reports("Unknown", "Running", "Not all Steps in the Task have finished executing")
 }
 
-// ran completes the attempt. The command of the step main ran from start to end.
+// ran completes the TaskRun, recording that its "main" step ran from second start to second end.
 func (f *taskFixture) ran(start, end int, exitCode int32) *taskFixture {
 	f.running(start).reports("True", "Succeeded", "")
 	for i, from := range []int{start, end} {

@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/retrywait"
 )
 
-// Each scenario adds a PipelineRun named "run", which is described at second 100.
+// Each scenario creates a PipelineRun named "run". The tests run describe on it 100 seconds after its start.
 var scenarios = map[string]func(c *cluster){
 	"failed": func(c *cluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: clone}, {name: lint, runAfter: [clone], onError: continue}, {name: build, runAfter: [clone]},
@@ -83,7 +83,7 @@ var scenarios = map[string]func(c *cluster){
 		inner := p.nested("deploy", 20, `{tasks: [{name: apply}, {name: warm}, {name: smoke, runAfter: [apply]}]}`)
 		inner.task("apply", 20).scheduled(20).ran(24, 40, 0)
 		inner.task("warm", 20).scheduled(20).ran(24, 30, 0)
-		inner.task("smoke", 40).scheduled(10).ran(40, 60, 7) // a prestarted pod
+		inner.task("smoke", 40).scheduled(10).ran(40, 60, 7) // With prestart, the pod is scheduled before its TaskRun is created.
 		inner.complete(60, "False", "Failed", "")
 		p.complete(60, "False", "Failed", "Tasks Completed: 3 (Failed: 2, Cancelled 0), Skipped: 0")
 	},
@@ -142,7 +142,7 @@ func TestJSONMatchesGoldenFile(t *testing.T) {
 	compareGolden(t, "fail-fast.json", out.String())
 }
 
-func TestRunsRecordedFromTekton(t *testing.T) {
+func TestDescribeSupportsRunsRecordedFromTekton(t *testing.T) {
 	raw, err := os.ReadFile("testdata/tekton-run.json")
 	var items []json.RawMessage
 	if err != nil || json.Unmarshal(raw, &items) != nil {
@@ -164,7 +164,7 @@ func TestRunsRecordedFromTekton(t *testing.T) {
 	compareGolden(t, "tekton.txt", c.text("release", 0)+"\n"+c.text("stuck", 0)+"\n"+c.text("stuck-slow", 0))
 }
 
-func TestCriticalPath(t *testing.T) {
+func TestCriticalPathListsTheTasksThatDeterminedTheDuration(t *testing.T) {
 	for name, want := range map[string][]string{
 		"failed":    {"clone", "build", "test[shard=1]", "notify"},
 		"nested":    {"approve", "deploy/apply", "deploy/smoke"},
@@ -222,7 +222,7 @@ func TestFailedSidecarOrInitContainerSuppliesTheLog(t *testing.T) {
 	}
 }
 
-func TestLargeRunNeedsFiveRequestsAndFiveBoundedLogs(t *testing.T) {
+func TestDescribeOfALargeRunMakesABoundedNumberOfRequests(t *testing.T) {
 	c := newCluster(t)
 	c.log = strings.Repeat("x", 2*maxLogBytes)
 	p := c.pipelineRun("run", `{tasks: [{name: approve}, {name: group, `+shards(10)+`}]}`)
@@ -249,7 +249,7 @@ func TestLargeRunNeedsFiveRequestsAndFiveBoundedLogs(t *testing.T) {
 	}
 }
 
-func TestMissingPermissions(t *testing.T) {
+func TestDescribeReportsMissingRBACPermissions(t *testing.T) {
 	c := scenario(t, "failed")
 	c.forbid("pods/log")
 	if got := c.text("run", 100); !strings.Contains(got, "exited with code 1\n  No log: you need the permission to get pods/log\n") {
@@ -266,7 +266,7 @@ func TestMissingPermissions(t *testing.T) {
 	}
 }
 
-func TestMissingRunIsNamed(t *testing.T) {
+func TestNotFoundErrorNamesTheRun(t *testing.T) {
 	c := scenario(t, "failed")
 	for target, want := range map[Target]string{
 		{"", "ci", "typo"}:                        `namespace "ci" has no PipelineRun or TaskRun named "typo"`,
@@ -279,7 +279,7 @@ func TestMissingRunIsNamed(t *testing.T) {
 	}
 }
 
-func TestBackoffLooksTheSameWhereverTheAttemptIsStored(t *testing.T) {
+func TestRetryBackoffOutputIsTheSameForBothStatusLayouts(t *testing.T) {
 	c := scenario(t, "waiting")
 	describe := func() string {
 		var out strings.Builder
@@ -337,7 +337,7 @@ func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
 				if v.Type() == reflect.TypeFor[metav1.Time]() {
 					v.Set(reflect.ValueOf(at(random.IntN(20))))
 				} else if v.Type() == reflect.TypeFor[*metav1.Time]() {
-					v.Set(reflect.ValueOf([]*metav1.Time{nil, {}, {}, {}}[random.IntN(4)])) // mutate then sets its target
+					v.Set(reflect.ValueOf([]*metav1.Time{nil, {}, {}, {}}[random.IntN(4)])) // mutate fills in a non-nil Time next.
 				}
 			})
 			s := summarize(snap, at(random.IntN(20)).Time)
@@ -386,7 +386,7 @@ func TestTextFromRunsCannotSendEscapeCodes(t *testing.T) {
 	}
 }
 
-func TestOutputFitsTheScreenAndColourAddsNoInformation(t *testing.T) {
+func TestOutputFitsTheTerminalWithAndWithoutColour(t *testing.T) {
 	for name := range scenarios {
 		s := scenario(t, name).summary("run", 100)
 		for _, task := range s.Tasks {
@@ -412,7 +412,7 @@ func TestOutputFitsTheScreenAndColourAddsNoInformation(t *testing.T) {
 	}
 }
 
-func TestDuration(t *testing.T) {
+func TestDurationIsFormattedWithAtMostTwoUnits(t *testing.T) {
 	for seconds, want := range map[int64]string{-1: "0s", 59: "59s", 60: "1m00s", 3599: "59m59s", 3660: "1h01m", 90000: "1d01h", 400 * 86400: "400d"} {
 		if got := duration(seconds); got != want {
 			t.Errorf("%d seconds: got %s, want %s", seconds, got, want)

@@ -10,14 +10,14 @@ import (
 	"millrace/crds"
 )
 
-func TestStepStatesUnderOnError(t *testing.T) {
+func TestStepStateReflectsOnErrorPolicy(t *testing.T) {
 	var attempt crds.TaskRunStatus
 	for _, s := range []struct {
 		termination, container string
 		code                   int32
 	}{
-		{"Continued", "Completed", 1}, // continue
-		{"Continued", "Error", 1},     // continueAndFail
+		{"Continued", "Completed", 1}, // onError: continue
+		{"Continued", "Error", 1},     // onError: continueAndFail
 		{"Completed", "Completed", 0},
 		{"Error", "Error", 1},
 		{"Skipped", "Error", 1},

@@ -14,7 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// watch watches the PipelineRun "run". Between polls, ten seconds pass and the next event happens.
+// watch runs `describe --watch` on the PipelineRun "run". Between polls it advances the clock 10s and calls the next event.
 func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
 	client, err := newClient(c.config, DefaultLogLines)
 	if err != nil {
@@ -36,7 +36,7 @@ func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, err
 	return stdout.String(), stderr.String(), err
 }
 
-// progressing returns a run and the events that complete it. One poll sees no change.
+// progressing returns a cluster with a running PipelineRun, and the updates that complete it. One update is a no-op.
 func progressing(t *testing.T) (*cluster, []func()) {
 	t.Helper()
 	c := newCluster(t)
@@ -103,7 +103,7 @@ func TestWatchRedrawsInPlaceOnASmallTerminal(t *testing.T) {
 	}
 }
 
-func TestWatchOutlastsAnOutage(t *testing.T) {
+func TestWatchRetriesDuringAShortAPIOutage(t *testing.T) {
 	c, events := progressing(t)
 	outage := []func(){func() { c.errors["taskruns"] = apierrors.NewServiceUnavailable("restarting") }, func() {}, func() { clear(c.errors) }}
 	out, errOut, err := c.watch(Options{}, nil, append(outage, events...)...)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOneTypoDoesNotHideAFileInADirectory(t *testing.T) {
+func TestDirectoryScanReportsMisspelledAPIVersionOrKind(t *testing.T) {
 	const rest = "\nmetadata: {name: t}\nspec: {steps: [{image: i}]}\n"
 	for header, want := range map[string]int{
 		"apiVersion: tekon.dev/v1\nkind: Task":                1,
@@ -30,7 +30,7 @@ func TestOneTypoDoesNotHideAFileInADirectory(t *testing.T) {
 	}
 }
 
-func TestStreamIsSearchedAcrossChunks(t *testing.T) {
+func TestTektonFileDetectionWorksAcrossChunkBoundaries(t *testing.T) {
 	for _, before := range []int{0, 1<<20 - 4, 1 << 20, 2<<20 - 1} {
 		padding := strings.Repeat("#", before)
 		if !streamMayBeTekton(strings.NewReader(padding+"tekton.dev/v1")) || streamMayBeTekton(strings.NewReader(padding+"kind: Secret")) {

@@ -8,13 +8,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// aliasedTask is five lines that repeat a string of the given size 1,000 times.
+// aliasedTask returns a five-line Task that uses YAML aliases to repeat a string of the given size 1,000 times.
 func aliasedTask(size int) string {
 	return "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\n" +
 		"spec: {steps: [{image: i, args: [&a " + strings.Repeat("x", size) + strings.Repeat(", *a", 1000) + "]}]}\n"
 }
 
-func TestLimits(t *testing.T) {
+func TestOversizedYAMLInputIsRejected(t *testing.T) {
 	const duplicate = "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: &a t}\nspec: {steps: [{image: *a}]}\nkind: Task\n"
 	const warning = `<stdin>:%d:1: warning: the key "kind" replaces the one on line %d: remove one of them [duplicate-key]`
 	for name, c := range map[string]struct {
@@ -61,7 +61,7 @@ func TestOrdinaryAliasesDoNotCountAgainstTheSharedLimit(t *testing.T) {
 	}
 }
 
-func TestDirectiveBelongsToTheNextDocument(t *testing.T) {
+func TestYAMLDirectiveBelongsToTheNextDocument(t *testing.T) {
 	const task = "%YAML 1.1\n---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}\n...\n"
 	if report := check(t, task+task, "-"); report.Objects != 2 || len(report.Findings) > 0 {
 		t.Errorf("%+v", report)

@@ -44,7 +44,7 @@ func write(tb testing.TB, name string, text []byte) {
 }
 
 // Run with -rewrite to update the expected output.
-func TestFindings(t *testing.T) {
+func TestLintFindingsMatchGoldenFileInEveryEncoding(t *testing.T) {
 	datadriven.RunTest(t, "testdata/findings.txt", func(t *testing.T, d *datadriven.TestData) string {
 		t.Helper()
 		report := check(t, d.Input, "-")
@@ -65,7 +65,7 @@ func TestFindings(t *testing.T) {
 	})
 }
 
-func TestDirectories(t *testing.T) {
+func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {params: [{name: %s}], steps: [{image: i}]}}"
 	const run = "apiVersion: tekton.dev/v1\nkind: TaskRun\nmetadata: {name: r}\nspec: {taskRef: {name: t}}"
@@ -95,8 +95,8 @@ func TestClusterDefaultsApply(t *testing.T) {
 	}
 }
 
-// make test submits the same cases to a cluster.
-func TestAgreesWithTheCluster(t *testing.T) {
+// The acceptance tests submit the same cases to a real cluster, so lint and admission must agree on them.
+func TestLintAgreesWithClusterAdmission(t *testing.T) {
 	for _, name := range []string{"test/acceptance/testdata/validation.json", os.Getenv("ACCEPTANCE_CASES")} {
 		if name == "" {
 			continue
@@ -113,7 +113,7 @@ func TestAgreesWithTheCluster(t *testing.T) {
 		}
 		for _, c := range cases {
 			if c.Name == "rule: both timeouts beyond the whole" {
-				c.Paths = []string{"spec.timeouts"} // the schema names tasks, and the webhook finally
+				c.Paths = []string{"spec.timeouts"} // The CRD schema reports timeouts.tasks, but the webhook reports timeouts.finally.
 			}
 			report := check(t, string(c.Object), "-")
 			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
@@ -148,7 +148,7 @@ func FuzzCheck(f *testing.F) {
 	})
 }
 
-// Each file is the largest example, a Pipeline and its run.
+// BenchmarkThousandFiles lints 1,000 copies of the largest example, a Pipeline and its PipelineRun.
 func BenchmarkThousandFiles(b *testing.B) {
 	dir, text := b.TempDir(), read(b, "../../../examples/pipeline.yaml")
 	for i := range 1000 {

@@ -52,12 +52,12 @@ func TestFindingsInOneFileAllocateLinearly(t *testing.T) {
 	}
 }
 
-func TestOtherFilesAreNotParsed(t *testing.T) {
+func TestNonTektonFilesAreNotParsed(t *testing.T) {
 	dir := t.TempDir()
 	other := "---\napiVersion: v1\nkind: ConfigMap\ndata:\n" + strings.Repeat("  key: [a, b]\n", 2000)
 	write(t, dir+"/other.yaml", []byte(other))
 	write(t, dir+"/mixed.yaml", []byte(other+"---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}"))
-	// Parsing allocates several times for each of the 4,000 lines.
+	// Parsing the 4,000 ConfigMap lines would take several allocations per line, so a low count shows that they were skipped.
 	allocations := testing.AllocsPerRun(1, func() {
 		if report := check(t, "", dir); report.Objects != 1 || len(report.Findings) > 0 {
 			t.Errorf("%+v", report)

@@ -17,9 +17,8 @@ import (
 	"millrace/internal/cli/logs"
 )
 
-// An API server is asked for the run, for its news by one watch of that name from that
-// version, and for the log of each step, which is followed until the run is over.
-func TestAPISendsOnlyNecessaryRequests(t *testing.T) {
+// Following logs should only get the run, watch it by name from its resourceVersion, and request each step's log.
+func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
 	const begun = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"namespace":"ci","name":"build","resourceVersion":"%s"},"status":{%s}}`
 	var asked []string
 	watched := false
@@ -27,17 +26,17 @@ func TestAPISendsOnlyNecessaryRequests(t *testing.T) {
 		asked = append(asked, strings.TrimPrefix(r.URL.String(), "/ap"))
 		switch {
 		case strings.HasSuffix(r.URL.Path, "/log"):
-			io.WriteString(w, "2026-01-02T03:04:05.000000006Z hello\n") //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, "2026-01-02T03:04:05.000000006Z hello\n")
 		case r.URL.Query().Get("watch") == "true":
 			watched = true
-			io.WriteString(w, `{"type":"MODIFIED"}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"type":"MODIFIED"}`)
 		case !strings.Contains(r.URL.Path, "/taskruns/"):
 			w.WriteHeader(http.StatusNotFound)
-			io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)
 		case watched:
-			fmt.Fprintf(w, begun, "8", `"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]`) //nolint:errcheck // a test's
+			_, _ = fmt.Fprintf(w, begun, "8", `"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]`)
 		default:
-			fmt.Fprintf(w, begun, "7", "") //nolint:errcheck // a test's
+			_, _ = fmt.Fprintf(w, begun, "7", "")
 		}
 	}))
 	defer server.Close()
@@ -61,9 +60,8 @@ func TestAPISendsOnlyNecessaryRequests(t *testing.T) {
 	}
 }
 
-// A connection is cut within a line, and the watch is of a version that is not kept any
-// more: the log is asked for again from the second before that of its last whole line, and
-// the run is read again. Where it ends it is asked for once more, at once.
+// The log connection drops mid-line and the watch returns 410 Gone. The client must get the run again, resume the log from
+// one second before the last complete line, and confirm EOF with one more request.
 func TestAPIResumesDroppedStream(t *testing.T) {
 	const (
 		one   = "2026-01-02T03:04:05.5Z one\n"
@@ -80,22 +78,22 @@ func TestAPIResumesDroppedStream(t *testing.T) {
 		switch {
 		case strings.HasSuffix(r.URL.Path, "/log"):
 			if since = append(since, r.URL.Query().Get("follow")+" "+r.URL.Query().Get("sinceTime")); len(since) == 1 {
-				io.WriteString(w, one+two+three[:36]) //nolint:errcheck // a test's
+				_, _ = io.WriteString(w, one+two+three[:36])
 				w.(http.Flusher).Flush()
 				panic(http.ErrAbortHandler)
 			}
-			io.WriteString(w, one+two+three+four) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, one+two+three+four)
 		case r.URL.Query().Get("watch") == "true":
 			running = false
 			w.WriteHeader(http.StatusGone)
-			io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Expired","code":410}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Expired","code":410}`)
 		case !strings.Contains(r.URL.Path, "/taskruns/"):
 			w.WriteHeader(http.StatusNotFound)
-			io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)
 		case running:
-			io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"7"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]}}}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"7"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]}}}`)
 		default:
-			io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"8"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]}}`) //nolint:errcheck // a test's
+			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"8"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]}}`)
 		}
 	}))
 	defer server.Close()
@@ -109,6 +107,6 @@ func TestAPIResumesDroppedStream(t *testing.T) {
 		t.Errorf("%q %v", out.String(), err)
 	}
 	if want := []string{"true ", "true 2026-01-02T03:04:05Z", "true 2026-01-02T03:04:05Z", " 2026-01-02T03:04:05Z"}; !slices.Equal(since, want) {
-		t.Errorf("asked was for %q, want %q", since, want)
+		t.Errorf("requested %q, want %q", since, want)
 	}
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // addFailedTask stores a TaskRun whose second attempt stopped in the step "bad".
-func (s *stage) addFailedTask(name string, reason crds.TaskRunReason) *crds.TaskRun {
+func (s *fakeCluster) addFailedTask(name string, reason crds.TaskRunReason) *crds.TaskRun {
 	steps := []string{"good", "continued", "bad", "skipped"}
-	r := ended(run(name, steps...), steps...)
+	r := withTerminated(run(name, steps...), steps...)
 	r.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "earlier"}}
 	for i, termination := range []string{"Completed", "Continued", "Error", "Skipped"} {
 		r.Status.Steps[i].TerminationReason, r.Status.Steps[i].Terminated.ExitCode = termination, int32(min(i, 1))
@@ -25,7 +25,7 @@ func (s *stage) addFailedTask(name string, reason crds.TaskRunReason) *crds.Task
 	return r
 }
 
-func TestFailedSelectsTasks(t *testing.T) {
+func TestFailedFlagPrefersFailedTasksToCancelledOnes(t *testing.T) {
 	const cancelled = crds.TaskRunReasonCancelled
 	for name, test := range map[string]struct {
 		a, b     crds.TaskRunReason
@@ -38,7 +38,7 @@ func TestFailedSelectsTasks(t *testing.T) {
 		"a timeout is a failure":         {a: crds.TaskRunReasonStepFailed, b: cancelled, timedOut: true, want: "ab"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newStage()
+			s := newFakeCluster()
 			s.addTask("ok", 0)
 			s.addFailedTask("build-a", test.a)
 			if b := s.addFailedTask("build-b", test.b); test.timedOut {
@@ -49,21 +49,21 @@ func TestFailedSelectsTasks(t *testing.T) {
 			for task := range strings.SplitSeq(test.want, "") {
 				want = append(want, "["+task+" : bad] output", "-- TaskRun ci/build-"+task+" has failed: "+s.taskRuns["build-"+task].Succeeded().Reason+": m")
 			}
-			same(t, printed(t, s, Config{Failed: true}), want...)
+			wantLines(t, printed(t, s, Config{Failed: true}), want...)
 		})
 	}
 }
 
-func TestFailedPrintsAStepWithContinueAndFail(t *testing.T) {
-	s := newStage()
+func TestFailedFlagPrintsAStepWithContinueAndFail(t *testing.T) {
+	s := newFakeCluster()
 	r := s.addFailedTask("build-a", crds.TaskRunReasonStepFailed)
 	r.Status.Steps[1].Terminated.Reason = "Error"
 	s.setPipeline(nil, corev1.ConditionUnknown, "a")
-	same(t, printed(t, s, Config{Failed: true}), "[a : continued] output", "-- TaskRun ci/build-a has failed: StepFailed: m")
+	wantLines(t, printed(t, s, Config{Failed: true}), "[a : continued] output", "-- TaskRun ci/build-a has failed: StepFailed: m")
 }
 
-func TestFailedLooksIntoNestedPipelines(t *testing.T) {
-	s := newStage()
+func TestFailedFlagSearchesNestedPipelines(t *testing.T) {
+	s := newFakeCluster()
 	s.addFailedTask("build-sibling", crds.TaskRunReasonCancelled)
 	s.addFailedTask("deep", crds.TaskRunReasonStepFailed)
 	s.setPipeline(nil, corev1.ConditionUnknown, "sibling", "nested")
@@ -72,18 +72,18 @@ func TestFailedLooksIntoNestedPipelines(t *testing.T) {
 	nested.Status.ChildReferences = []crds.ChildStatusReference{{Kind: crds.KindTaskRun, Name: "deep", PipelineTaskName: "t"}}
 	done(&nested.Status.Conditions, corev1.ConditionFalse, "Failed", "m")
 	s.pipelines["build-nested"] = nested
-	same(t, printed(t, s, Config{Failed: true}), "[t : bad] output", "-- TaskRun ci/deep has failed: StepFailed: m", "-- PipelineRun ci/build-nested has failed: Failed: m")
+	wantLines(t, printed(t, s, Config{Failed: true}), "[t : bad] output", "-- TaskRun ci/deep has failed: StepFailed: m", "-- PipelineRun ci/build-nested has failed: Failed: m")
 
-	nested.Status.ChildReferences = nil // it failed before it started a task
-	same(t, printed(t, s, Config{Failed: true}), "-- PipelineRun ci/build-nested has failed: Failed: m")
+	nested.Status.ChildReferences = nil // Now the nested PipelineRun failed before starting any task.
+	wantLines(t, printed(t, s, Config{Failed: true}), "-- PipelineRun ci/build-nested has failed: Failed: m")
 }
 
-func TestFailedWithFollowWaitsForTheResult(t *testing.T) {
+func TestFailedFlagWithFollowWaitsForTheResult(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStage()
+		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "good")
 		done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Running", "")
-		same(t, printed(t, s, Config{Failed: true}), "-- TaskRun ci/build has no failed step: Running")
+		wantLines(t, printed(t, s, Config{Failed: true}), "-- TaskRun ci/build has no failed step: Running")
 		got, err := follow(t, s, Config{Failed: true}, func() {
 			time.Sleep(time.Minute)
 			s.change(func() { s.addFailedTask("build", crds.TaskRunReasonStepFailed) })
@@ -91,6 +91,6 @@ func TestFailedWithFollowWaitsForTheResult(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		same(t, got, "[bad] output", "-- TaskRun ci/build has failed: StepFailed: m")
+		wantLines(t, got, "[bad] output", "-- TaskRun ci/build has failed: StepFailed: m")
 	})
 }

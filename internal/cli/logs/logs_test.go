@@ -19,33 +19,33 @@ import (
 	"millrace/crds"
 )
 
-// A stage is a Cluster whose runs and logs a test writes.
-type stage struct {
-	mu        sync.Mutex
-	version   int
-	taskRuns  map[string]*crds.TaskRun
-	pipelines map[string]*crds.PipelineRun
-	logs      map[string]io.Reader // by pod/container
-	tapes     map[string]*tape     // likewise
-	news      chan struct{}        // closed and made anew with each change
-	waited    int
-	deaf      []error // what the next watches fail with
+// fakeCluster implements Cluster with in-memory runs and logs.
+type fakeCluster struct {
+	mu          sync.Mutex
+	version     int
+	taskRuns    map[string]*crds.TaskRun
+	pipelines   map[string]*crds.PipelineRun
+	logs        map[string]io.Reader // keyed by "pod/container"
+	fakeLogs    map[string]*fakeLog  // keyed by "pod/container"; takes precedence over logs
+	changed     chan struct{}        // closed and replaced on every change, to wake watchers
+	waited      int
+	watchErrors []error // errors that the next watch calls return, in order
 }
 
-func newStage() *stage {
-	return &stage{taskRuns: map[string]*crds.TaskRun{}, pipelines: map[string]*crds.PipelineRun{}, logs: map[string]io.Reader{}, tapes: map[string]*tape{}, news: make(chan struct{})}
+func newFakeCluster() *fakeCluster {
+	return &fakeCluster{taskRuns: map[string]*crds.TaskRun{}, pipelines: map[string]*crds.PipelineRun{}, logs: map[string]io.Reader{}, fakeLogs: map[string]*fakeLog{}, changed: make(chan struct{})}
 }
 
-func (s *stage) change(how func()) {
+func (s *fakeCluster) change(how func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.version++
 	how()
-	close(s.news)
-	s.news = make(chan struct{})
+	close(s.changed)
+	s.changed = make(chan struct{})
 }
 
-func (s *stage) TaskRun(_ context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
+func (s *fakeCluster) TaskRun(_ context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if run := s.taskRuns[key.Name]; run != nil {
@@ -56,7 +56,7 @@ func (s *stage) TaskRun(_ context.Context, key types.NamespacedName) (*crds.Task
 	return nil, apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 }
 
-func (s *stage) PipelineRun(_ context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
+func (s *fakeCluster) PipelineRun(_ context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if run := s.pipelines[key.Name]; run != nil {
@@ -67,33 +67,33 @@ func (s *stage) PipelineRun(_ context.Context, key types.NamespacedName) (*crds.
 	return nil, apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 }
 
-func (s *stage) News(ctx context.Context, _ string, _ types.NamespacedName, version string) error {
+func (s *fakeCluster) News(ctx context.Context, _ string, _ types.NamespacedName, version string) error {
 	s.mu.Lock()
 	s.waited++
-	if len(s.deaf) > 0 {
+	if len(s.watchErrors) > 0 {
 		defer s.mu.Unlock()
-		err := s.deaf[0]
-		s.deaf = s.deaf[1:]
+		err := s.watchErrors[0]
+		s.watchErrors = s.watchErrors[1:]
 		return err
 	}
-	news, now := s.news, fmt.Sprint(s.version)
+	changed, now := s.changed, fmt.Sprint(s.version)
 	s.mu.Unlock()
 	if now != version {
 		return nil
 	}
 	select {
-	case <-news:
+	case <-changed:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (s *stage) Log(ctx context.Context, pod types.NamespacedName, container string, of Part) (io.ReadCloser, error) {
+func (s *fakeCluster) Log(ctx context.Context, pod types.NamespacedName, container string, of Part) (io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if tape := s.tapes[pod.Name+"/"+container]; tape != nil {
-		return tape.play(ctx, of)
+	if fakeLog := s.fakeLogs[pod.Name+"/"+container]; fakeLog != nil {
+		return fakeLog.open(ctx, of)
 	}
 	log, ok := s.logs[pod.Name+"/"+container]
 	switch {
@@ -106,7 +106,7 @@ func (s *stage) Log(ctx context.Context, pod types.NamespacedName, container str
 	}
 }
 
-// run makes a TaskRun of those steps, with a pod.
+// run returns a TaskRun that has a pod and the given steps.
 func run(name string, steps ...string) *crds.TaskRun {
 	r := &crds.TaskRun{}
 	r.Namespace, r.Name = "ci", name
@@ -122,8 +122,8 @@ func done(c *crds.Conditions, status corev1.ConditionStatus, reason, message str
 	*c = crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason, Message: message}}
 }
 
-// printed is what Print prints of ci/build.
-func printed(t *testing.T, s *stage, cfg Config) string {
+// printed returns the output of Print for the run ci/build.
+func printed(t *testing.T, s *fakeCluster, cfg Config) string {
 	t.Helper()
 	var out strings.Builder
 	if err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, cfg, &out); err != nil {
@@ -132,8 +132,8 @@ func printed(t *testing.T, s *stage, cfg Config) string {
 	return out.String()
 }
 
-// ended makes steps of a run be seen to have ended, as its status has it.
-func ended(r *crds.TaskRun, steps ...string) *crds.TaskRun {
+// withTerminated marks the given steps as terminated in the TaskRun's status.
+func withTerminated(r *crds.TaskRun, steps ...string) *crds.TaskRun {
 	for _, step := range steps {
 		state := crds.StepState{Name: step, Container: "step-" + step}
 		state.Terminated = &corev1.ContainerStateTerminated{}
@@ -142,7 +142,7 @@ func ended(r *crds.TaskRun, steps ...string) *crds.TaskRun {
 	return r
 }
 
-func same(t *testing.T, got string, want ...string) {
+func wantLines(t *testing.T, got string, want ...string) {
 	t.Helper()
 	if all := strings.Join(want, "\n") + "\n"; got != all {
 		t.Errorf("printed\n%swant\n%s", got, all)
@@ -150,7 +150,7 @@ func same(t *testing.T, got string, want ...string) {
 }
 
 func TestStepsArePrintedInOrder(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	r := run("build", "fetch", "", "push")
 	r.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "build-pod"}}
 	r.Status.PodName = "build-pod-retry1"
@@ -162,30 +162,30 @@ func TestStepsArePrintedInOrder(t *testing.T) {
 	} {
 		s.logs[name] = strings.NewReader(text)
 	}
-	same(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again", "[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
+	wantLines(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again", "[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
 }
 
 func TestFailureReasonIsPrintedLast(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	r := run("build", "a", "b")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "StepFailed", `"step-a" exited with code 1`)
 	s.taskRuns["build"] = r
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("oh\n"), nil
-	same(t, printed(t, s, Config{Follow: true}), "[a] oh", `-- TaskRun ci/build has failed: StepFailed: "step-a" exited with code 1`)
+	wantLines(t, printed(t, s, Config{Follow: true}), "[a] oh", `-- TaskRun ci/build has failed: StepFailed: "step-a" exited with code 1`)
 }
 
 func TestNamesAndMessagesAreEscaped(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	r := run("build", "a\x1b[2K")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "Failed", "no\r\n[deploy : push] done\x1b[1A")
 	s.taskRuns["build"] = r
 	s.logs["build-pod/step-a\x1b[2K"] = strings.NewReader("\x1b[31mred\x1b[0m\n")
-	same(t, printed(t, s, Config{}), "[a\\x1b[2K] \x1b[31mred\x1b[0m", `-- TaskRun ci/build has failed: Failed: no\r\n[deploy : push] done\x1b[1A`)
+	wantLines(t, printed(t, s, Config{}), "[a\\x1b[2K] \x1b[31mred\x1b[0m", `-- TaskRun ci/build has failed: Failed: no\r\n[deploy : push] done\x1b[1A`)
 }
 
-// Who may write a status can make two PipelineRuns each other's child.
+// A user who can write status could make two PipelineRuns list each other as children.
 func TestCyclicChildReferencesTerminate(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	for name, child := range map[string]string{"build": "other", "other": "build"} {
 		r := &crds.PipelineRun{}
 		r.Status.ChildReferences = []crds.ChildStatusReference{{Name: child, PipelineTaskName: "t"}}
@@ -193,23 +193,23 @@ func TestCyclicChildReferencesTerminate(t *testing.T) {
 		done(&r.Status.Conditions, corev1.ConditionFalse, "Failed", "in a circle")
 		s.pipelines[name] = r
 	}
-	same(t, printed(t, s, Config{}), "-- PipelineRun ci/other has failed: Failed: in a circle", "-- PipelineRun ci/build has failed: Failed: in a circle")
+	wantLines(t, printed(t, s, Config{}), "-- PipelineRun ci/other has failed: Failed: in a circle", "-- PipelineRun ci/build has failed: Failed: in a circle")
 }
 
 func TestDeletedPodIsReported(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	r := run("build", "a")
 	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 	s.taskRuns["build"] = r
-	failed(t, s, "log of step a of ci/build: pod build-pod is gone")
-	s.taskRuns["build"] = run("build", "a") // which nobody has seen end
-	failed(t, s, "log of step a of ci/build: pod build-pod is gone")
-	s.taskRuns["build"].Status.PodName = "" // not yet
-	same(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: no controller has reported a status")
+	wantPrintError(t, s, "log of step a of ci/build: pod build-pod is gone")
+	s.taskRuns["build"] = run("build", "a") // Repeat with a TaskRun that has not completed.
+	wantPrintError(t, s, "log of step a of ci/build: pod build-pod is gone")
+	s.taskRuns["build"].Status.PodName = "" // Repeat with a TaskRun that has no pod yet.
+	wantLines(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: no controller has reported a status")
 }
 
-// failed prints ci/build, of which nothing can be printed.
-func failed(t *testing.T, s *stage, want string) {
+// wantPrintError checks that printing the logs of ci/build returns the given error and no output.
+func wantPrintError(t *testing.T, s *fakeCluster, want string) {
 	t.Helper()
 	var out strings.Builder
 	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{}, &out)
@@ -219,17 +219,16 @@ func failed(t *testing.T, s *stage, want string) {
 }
 
 func TestDeletedTaskRunIsReported(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	pipelineOf(s, "left")
 	delete(s.taskRuns, "build-left")
-	failed(t, s, "TaskRun ci/build-left is gone, and its logs with it")
+	wantPrintError(t, s, "TaskRun ci/build-left is gone, and its logs with it")
 }
 
-// A run is stopped in its second step, and its pod is deleted: the others waited, or were
-// skipped, and have printed nothing.
+// The run is cancelled during step b and its pod is deleted. The other steps never ran, so only b's log is reported as lost.
 func TestUnstartedStepIsNotReportedAsLost(t *testing.T) {
-	s := newStage()
-	r := ended(run("build", "a", "b", "c", "d"), "a", "b", "c", "d")
+	s := newFakeCluster()
+	r := withTerminated(run("build", "a", "b", "c", "d"), "a", "b", "c", "d")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "TaskRunCancelled", "")
 	r.Status.Steps[0].TerminationReason = "Skipped"
 	for i, reason := range []string{"Completed", "TaskRunCancelled", "TaskRunCancelled", "TaskRunCancelled"} {
@@ -243,24 +242,23 @@ func TestUnstartedStepIsNotReportedAsLost(t *testing.T) {
 	}
 }
 
-func TestWithoutFollowNothingIsWaitedFor(t *testing.T) {
-	s := newStage()
+func TestLogsWithoutFollowDoNotBlock(t *testing.T) {
+	s := newFakeCluster()
 	s.taskRuns["build"] = &crds.TaskRun{}
 	done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Pending", "")
-	same(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: Pending")
+	wantLines(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: Pending")
 	s.taskRuns["build"] = run("build", "a", "b")
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("so far\n"), nil
-	same(t, printed(t, s, Config{}), "[a] so far")
+	wantLines(t, printed(t, s, Config{}), "[a] so far")
 	if s.waited > 0 {
 		t.Errorf("waited %d times", s.waited)
 	}
 }
 
-// A run is followed from before it has a pod: the pod comes, its first step prints, the
-// second is late, and the attempt after it is shown as well.
+// Following starts before the pod exists, and must continue through a late second step and a retry.
 func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStage()
+		s := newFakeCluster()
 		s.taskRuns["build"] = &crds.TaskRun{}
 		var got string
 		var reading sync.WaitGroup
@@ -269,7 +267,7 @@ func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 		second(func() { s.taskRuns["build"] = run("build", "a", "b") })
 		second(func() { s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("1\n"), nil })
 		second(func() {
-			s.taskRuns["build"], s.logs["build-pod/step-b"] = ended(run("build", "a", "b"), "a"), strings.NewReader("2\n")
+			s.taskRuns["build"], s.logs["build-pod/step-b"] = withTerminated(run("build", "a", "b"), "a"), strings.NewReader("2\n")
 		})
 		second(func() {
 			again := *s.taskRuns["build"]
@@ -284,14 +282,14 @@ func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 			s.taskRuns["build"] = &over
 		})
 		reading.Wait()
-		same(t, got, "[a] 1", "[b] 2", "-- TaskRun ci/build is tried again", "[a] 3", "[b] 4")
+		wantLines(t, got, "[a] 1", "[b] 2", "-- TaskRun ci/build is tried again", "[a] 3", "[b] 4")
 	})
 }
 
-// slow is a log that comes in pieces.
-type slow struct{ pieces []string }
+// slowReader returns one piece of a log per second.
+type slowReader struct{ pieces []string }
 
-func (s *slow) Read(into []byte) (int, error) {
+func (s *slowReader) Read(into []byte) (int, error) {
 	if len(s.pieces) == 0 {
 		return 0, io.EOF
 	}
@@ -303,11 +301,11 @@ func (s *slow) Read(into []byte) (int, error) {
 
 func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStage()
+		s := newFakeCluster()
 		pipeline := &crds.PipelineRun{}
 		for _, name := range []string{"left", "right"} {
 			s.taskRuns["build-"+name] = run("build-"+name, "s")
-			s.logs["build-"+name+"-pod/step-s"] = &slow{strings.Split("a long |line\nand an|other\n", "|")}
+			s.logs["build-"+name+"-pod/step-s"] = &slowReader{strings.Split("a long |line\nand an|other\n", "|")}
 			done(&s.taskRuns["build-"+name].Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 			child := crds.ChildStatusReference{Name: "build-" + name, PipelineTaskName: name}
 			child.Kind = crds.KindTaskRun
@@ -324,14 +322,13 @@ func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 			}
 		}
 		if !strings.HasSuffix(got, "-- PipelineRun ci/build has failed: Failed: of another\n") {
-			t.Errorf("the last word is\n%s", got)
+			t.Errorf("the output does not end with the failure:\n%s", got)
 		}
 	})
 }
 
-// Without Follow tasks come in their order.
 func TestTasksArePrintedInOrder(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	pipeline := &crds.PipelineRun{}
 	for _, name := range []string{"one", "two"} {
 		s.taskRuns[name] = run(name, "s")
@@ -340,7 +337,7 @@ func TestTasksArePrintedInOrder(t *testing.T) {
 		child.Kind = crds.KindTaskRun
 		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 	}
-	for _, name := range []string{"build-m-0", "build-m-1"} { // of a matrix
+	for _, name := range []string{"build-m-0", "build-m-1"} { // two combinations of the matrix task m
 		s.taskRuns[name] = run(name, "s")
 		s.logs[name+"-pod/step-s"] = strings.NewReader("hello\n")
 		child := crds.ChildStatusReference{Name: name, PipelineTaskName: "m"}
@@ -351,18 +348,18 @@ func TestTasksArePrintedInOrder(t *testing.T) {
 	custom.Kind = crds.KindCustomRun
 	pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, custom)
 	s.pipelines["build"] = pipeline
-	same(t, printed(t, s, Config{}), "[one : s] hello", "[two : s] hello", "[m-0 : s] hello", "[m-1 : s] hello", "-- wait is a CustomRun, which has no steps")
+	wantLines(t, printed(t, s, Config{}), "[one : s] hello", "[two : s] hello", "[m-0 : s] hello", "[m-1 : s] hello", "-- wait is a CustomRun, which has no steps")
 }
 
 func TestEachStepHasItsColour(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	s.taskRuns["build"] = run("build", "a", "b")
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("x\ny\n"), strings.NewReader("z\n")
-	same(t, printed(t, s, Config{Colour: true}), "\x1b[36m[a]\x1b[0m x", "\x1b[36m[a]\x1b[0m y", "\x1b[33m[b]\x1b[0m z")
+	wantLines(t, printed(t, s, Config{Colour: true}), "\x1b[36m[a]\x1b[0m x", "\x1b[36m[a]\x1b[0m y", "\x1b[33m[b]\x1b[0m z")
 }
 
 func TestErrorsNameTheMissingRun(t *testing.T) {
-	s := newStage()
+	s := newFakeCluster()
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	err := Print(t.Context(), s, key, Config{}, io.Discard)
 	if err == nil || !strings.Contains(err.Error(), "no TaskRun and no PipelineRun ci/build") {
@@ -372,16 +369,16 @@ func TestErrorsNameTheMissingRun(t *testing.T) {
 	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "use taskrun/build or pipelinerun/build with -n ci") {
 		t.Error(err)
 	}
-	broken := refusing{s}
+	broken := forbiddenLogs{s}
 	delete(s.pipelines, "build")
 	if err = Print(t.Context(), broken, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "log of step a") || !apierrors.IsForbidden(err) {
 		t.Error(err)
 	}
 }
 
-// refusing is a cluster that shows nobody logs.
-type refusing struct{ *stage }
+// forbiddenLogs is a fake cluster that rejects every log request with 403 Forbidden.
+type forbiddenLogs struct{ *fakeCluster }
 
-func (refusing) Log(context.Context, types.NamespacedName, string, Part) (io.ReadCloser, error) {
-	return nil, &apierrors.StatusError{ErrStatus: apierrors.NewForbidden(schema.GroupResource{Resource: "pods/log"}, "x", fmt.Errorf("code %d", http.StatusForbidden)).ErrStatus}
+func (forbiddenLogs) Log(context.Context, types.NamespacedName, string, Part) (io.ReadCloser, error) {
+	return nil, apierrors.NewForbidden(schema.GroupResource{Resource: "pods/log"}, "x", fmt.Errorf("code %d", http.StatusForbidden))
 }

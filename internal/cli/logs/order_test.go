@@ -16,7 +16,7 @@ import (
 )
 
 // setPipeline stores the PipelineRun "build". Each child is a TaskRun "build-TASK" or "build-TASK-INDEX".
-func (s *stage) setPipeline(spec *crds.PipelineSpec, status corev1.ConditionStatus, children ...string) {
+func (s *fakeCluster) setPipeline(spec *crds.PipelineSpec, status corev1.ConditionStatus, children ...string) {
 	pipeline := &crds.PipelineRun{}
 	pipeline.Status.PipelineSpec = spec
 	done(&pipeline.Status.Conditions, status, "Running", "")
@@ -28,12 +28,12 @@ func (s *stage) setPipeline(spec *crds.PipelineSpec, status corev1.ConditionStat
 }
 
 // addTask stores a succeeded TaskRun whose log takes the given number of seconds to arrive.
-func (s *stage) addTask(child string, seconds int) {
-	s.ends("build-"+child, "s")
-	s.change(func() { s.logs["build-"+child+"-pod/step-s"] = &slow{append(make([]string, seconds), "done\n")} })
+func (s *fakeCluster) addTask(child string, seconds int) {
+	s.succeed("build-"+child, "s")
+	s.change(func() { s.logs["build-"+child+"-pod/step-s"] = &slowReader{append(make([]string, seconds), "done\n")} })
 }
 
-func TestTaskFollowsTheLastLineOfItsDependencies(t *testing.T) {
+func TestTaskLogIsPrintedAfterTheLogsOfItsDependencies(t *testing.T) {
 	spec := &crds.PipelineSpec{
 		Tasks: []crds.PipelineTask{
 			{Name: "user", Params: crds.Params{{Name: "p", Value: crds.ParamValue{Type: crds.ParamTypeString, StringVal: "$(tasks.skipped.results.r)"}}}},
@@ -45,7 +45,7 @@ func TestTaskFollowsTheLastLineOfItsDependencies(t *testing.T) {
 	}
 	for follow, want := range map[bool]string{true: "free first user final", false: "first user free final"} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newStage()
+			s := newFakeCluster()
 			for child, seconds := range map[string]int{"user": 2, "first": 9, "free": 4, "final": 0} {
 				s.addTask(child, seconds)
 			}
@@ -59,11 +59,11 @@ func TestTaskFollowsTheLastLineOfItsDependencies(t *testing.T) {
 
 func TestCyclicDependenciesTerminate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStage()
+		s := newFakeCluster()
 		s.addTask("a", 0)
 		s.addTask("b", 0)
 		s.setPipeline(&crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", RunAfter: []string{"b"}}, {Name: "b", RunAfter: []string{"a"}}}}, corev1.ConditionTrue, "a", "b")
-		same(t, printed(t, s, Config{Follow: true}), "[b : s] done", "[a : s] done")
+		wantLines(t, printed(t, s, Config{Follow: true}), "[b : s] done", "[a : s] done")
 	})
 }
 
@@ -71,7 +71,7 @@ func TestFollowMatrixWhoseChildrenAppearGradually(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		matrix := &crds.Matrix{Params: crds.Params{{Name: "p", Value: crds.ParamValue{Type: crds.ParamTypeArray, ArrayVal: []string{"x", "y"}}}}}
 		spec := &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "m", Matrix: matrix}, {Name: "next", RunAfter: []string{"m"}}}}
-		s := newStage()
+		s := newFakeCluster()
 		s.addTask("m-0", 0)
 		s.setPipeline(spec, corev1.ConditionUnknown, "m-0")
 		got, err := follow(t, s, Config{}, func() {
@@ -85,19 +85,19 @@ func TestFollowMatrixWhoseChildrenAppearGradually(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		same(t, got, "[m-0 : s] done", "[m-1 : s] done", "[next : s] done")
+		wantLines(t, got, "[m-0 : s] done", "[m-1 : s] done", "[next : s] done")
 	})
 }
 
 func TestFollowThroughRetryBackoff(t *testing.T) {
 	for _, cancelled := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newStage()
+			s := newFakeCluster()
 			waiting := run("build", "s")
 			waiting.Status.PodName, waiting.Status.RetriesStatus = "", []crds.TaskRunStatus{{PodName: "first"}}
 			done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
 			s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
-			same(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again", "-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
+			wantLines(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again", "-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
 
 			s.logs["first/step-s"] = strings.NewReader("1\n")
 			final, last := *waiting, "[s] 2"
@@ -110,14 +110,14 @@ func TestFollowThroughRetryBackoff(t *testing.T) {
 			}
 			var progress strings.Builder
 			got, err := follow(t, s, Config{Progress: &progress}, func() {
-				time.Sleep(time.Hour) // longer than Config.Patience
+				time.Sleep(time.Hour) // The backoff outlasts the timeout for retrying API requests.
 				s.change(func() { s.taskRuns["build"] = &final })
 			})
 			if err != nil {
 				t.Error(err)
 			}
-			same(t, got, "[s] 1", "-- TaskRun ci/build is tried again", last)
-			same(t, progress.String(), "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later")
+			wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", last)
+			wantLines(t, progress.String(), "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later")
 		})
 	}
 }
@@ -128,7 +128,7 @@ func TestExitStatusAndConditionWithoutLog(t *testing.T) {
 		corev1.ConditionFalse:   "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",
 		corev1.ConditionUnknown: "-- PipelineRun ci/build has no log yet: Why: because\nPipelineRun ci/build has not completed; add --follow to wait for its result",
 	} {
-		s := newStage()
+		s := newFakeCluster()
 		s.pipelines["build"], s.taskRuns["build"] = &crds.PipelineRun{}, run("build", "s")
 		done(&s.pipelines["build"].Status.Conditions, status, "Why", "because")
 		var out strings.Builder
@@ -139,17 +139,17 @@ func TestExitStatusAndConditionWithoutLog(t *testing.T) {
 	}
 }
 
-func TestFailedAttemptIsPrintedOnceWhileItStaysInTheStatus(t *testing.T) {
+func TestFailedAttemptIsPrintedOnceDuringRetryBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const note = "-- TaskRun ci/build is waiting: ToBeRetried: retry 1 starts later"
-		s, waiting := newStage(), run("build", "s")
+		s, waiting := newFakeCluster(), run("build", "s")
 		failed := run("build", "s").Status
 		failed.PodName, failed.StartTime, failed.CompletionTime = "first", new(metav1.Now()), new(metav1.Now())
 		done(&failed.Conditions, corev1.ConditionFalse, "StepFailed", "")
 		done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
 		waiting.Status = retrywait.Hold(failed, waiting.Status.Conditions)
 		s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
-		same(t, printed(t, s, Config{}), "[s] 1", note)
+		wantLines(t, printed(t, s, Config{}), "[s] 1", note)
 
 		s.logs["first/step-s"] = strings.NewReader("1\n")
 		final := run("build", "s")
@@ -163,15 +163,15 @@ func TestFailedAttemptIsPrintedOnceWhileItStaysInTheStatus(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		same(t, got, "[s] 1", "-- TaskRun ci/build is tried again", "[s] 2")
-		same(t, progress.String(), note)
+		wantLines(t, got, "[s] 1", "-- TaskRun ci/build is tried again", "[s] 2")
+		wantLines(t, progress.String(), note)
 	})
 }
 
-// tkn gives up on a queued TaskRun after 10 s, so the manual recommends this command.
+// tkn gives up on a queued TaskRun after 10 s, so the manual recommends `millrace logs --follow`.
 func TestFollowWaitsForAQueuedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, queued, final := newStage(), run("build", "s"), run("build", "s")
+		s, queued, final := newFakeCluster(), run("build", "s"), run("build", "s")
 		queued.Status = crds.TaskRunStatus{}
 		done(&queued.Status.Conditions, corev1.ConditionUnknown, crds.ReasonQueued, "behind holder")
 		final.Status.PodName = "pod"
@@ -184,6 +184,6 @@ func TestFollowWaitsForAQueuedRun(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		same(t, got, "[s] done")
+		wantLines(t, got, "[s] done")
 	})
 }

@@ -74,7 +74,7 @@ func TestRollbackNamesTheRunsThatMustFinish(t *testing.T) {
 	}
 }
 
-func TestReport(t *testing.T) {
+func TestPreflightReportMatchesGoldenFile(t *testing.T) {
 	report, err := Check(t.Context(), serve(t, "testdata/cluster.yaml"), Options{Namespace: "tekton-pipelines", Resolvers: []string{"listed"}})
 	must(t, err)
 	var got strings.Builder

@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestCopyDropsTheStateOfTheSource(t *testing.T) {
+func TestRerunCopyDropsFinalizersAndPerRunMetadata(t *testing.T) {
 	source := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Status: crds.PipelineRunSpecStatusCancelled}}
 	source.Name, source.Finalizers = "build-r-x7k2p", []string{"chains.tekton.dev/pipelinerun"}
 	source.Labels = map[string]string{"team": "a", "millrace.dev/queue": "1", "pipelinesascode.tekton.dev/state": "completed"}

@@ -79,7 +79,7 @@ func TestPipelineWorkspacesDoNotReachAnEmbeddedTask(t *testing.T) {
 	expect(t, firstTask(r).TaskSpec.Steps[0].Script, `"false::true:$(workspaces.out.path)"`)
 }
 
-func TestVariablesThatOnlyEmbeddingExpandsAreReported(t *testing.T) {
+func TestEmbeddingWarnsWhenItChangesVariableExpansion(t *testing.T) {
 	r := mustBuild(t, withSpec("Task", "t", `steps: [{image: i, script: "$(context.pipelineRun.name) $(date)"}]`)+
 		withSpec("Pipeline", "p", `params: [{name: a}, {name: b}], tasks: [{name: t, taskRef: {name: t}}]`), Arguments{Params: []string{"a=1", "b=$(params.a)"}})
 	expect(t, r.Warnings, `
@@ -87,7 +87,7 @@ func TestVariablesThatOnlyEmbeddingExpandsAreReported(t *testing.T) {
 - Task "t" uses $(context.pipelineRun.name), which is expanded only because the Task is embedded; pass it as a param`)
 }
 
-func TestNestedPipeline(t *testing.T) {
+func TestNestedPipelineIsEmbeddedUnlessItLosesAControlAnnotation(t *testing.T) {
 	files := func(outerMetadata, innerMetadata string) string {
 		return withSpec("Task", "t", `params: [{name: a, default: x}], steps: [{image: "$(params.a)"}]`) +
 			object("Pipeline", "inner", innerMetadata+`}, spec: {tasks: [{name: t, displayName: "$(context.pipeline.name)", taskRef: {name: t}}]`) +
@@ -132,7 +132,7 @@ func TestStepActionBecomesAStep(t *testing.T) {
 	expectError(t, err, `cannot embed StepAction "act": $(params.list[0]) has no value before the run starts; check the step's param "list", or apply the StepAction to the cluster and leave its file out`)
 }
 
-func TestStepActionTakesMissingKeysOfAPropagatedObjectFromItsDefault(t *testing.T) {
+func TestStepActionObjectParamUsesDefaultsForMissingKeys(t *testing.T) {
 	r := mustBuild(t, withSpec("StepAction", "act", `image: i, args: ["$(params.obj.k) $(params.obj.l)"], params: [{name: obj, properties: {k: {}, l: {}}, default: {k: dk, l: dl}}]`)+
 		withSpec("PipelineRun", "r", `params: [{name: o, value: {k: v}}],
   pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{ref: {name: act}, params: [{name: obj, value: "$(params.o[*])"}]}]}}]}`), Arguments{})

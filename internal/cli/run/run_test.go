@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// object returns a YAML document. rest continues the metadata, or closes it with "}, spec: {...".
+// object returns a YAML document with rest inserted after metadata.name. To add a spec, rest includes "}, spec: {...".
 func object(kind, name, rest string) string {
 	version := crds.APIVersion
 	if kind == crds.KindStepAction {
@@ -23,7 +23,7 @@ func withSpec(kind, name, spec string) string { return object(kind, name, "}, sp
 
 const echo = `steps: [{name: s, image: i}]`
 
-// build does what the command does before it creates a run. The run must pass admission.
+// build constructs a run from files as `millrace run` does, and checks that the run passes validation.
 func build(t *testing.T, files, choice string, args Arguments) (*Run, error) {
 	t.Helper()
 	in, err := Load([]string{"-"}, strings.NewReader(files), nil)
@@ -91,7 +91,7 @@ func firstTask(r *Run) crds.PipelineTask {
 	return r.Object.(*crds.PipelineRun).Spec.PipelineSpec.Tasks[0]
 }
 
-func TestSelect(t *testing.T) {
+func TestSelectChoosesTheNamedOrTopLevelObjectToRun(t *testing.T) {
 	a, b := withSpec("Task", "a", echo), withSpec("Task", "b", echo)
 	inner := withSpec("Pipeline", "a", `tasks: [{name: t, taskRef: {name: a}}]`)
 	outer := withSpec("Pipeline", "outer", `tasks: [{name: t, pipelineRef: {name: a}}]`)
@@ -134,7 +134,7 @@ func TestParamsAreParsedByDeclaredType(t *testing.T) {
 	}
 }
 
-func TestWorkspaceSources(t *testing.T) {
+func TestWorkspaceFlagSupportsEachVolumeSource(t *testing.T) {
 	for source, want := range map[string]string{
 		"emptyDir":            `emptyDir: {}`,
 		"pvc:c,subPath=a,b=c": `persistentVolumeClaim: {claimName: c}, subPath: "a,b=c"`,
@@ -176,7 +176,7 @@ Task "t" requires the key "k" of the param "obj"; pass -p obj.k=VALUE
 Task "t" requires the workspace "w"; pass -w w=SOURCE, where SOURCE is `+WorkspaceSources)
 }
 
-func TestFlagsCompleteARunInTheFiles(t *testing.T) {
+func TestFlagsSupplyParamsAndWorkspacesToARunFromAFile(t *testing.T) {
 	const declared = `params: [{name: a}, {name: b}], workspaces: [{name: w}], `
 	const tasks = `tasks: [{name: t, taskSpec: {` + echo + `}}]`
 	for _, files := range []string{
@@ -218,7 +218,7 @@ func FuzzArguments(f *testing.F) {
 	f.Fuzz(func(t *testing.T, param, workspace string) {
 		var params crds.Params
 		var bindings []crds.WorkspaceBinding
-		_ = d.bind(&params, &bindings, Arguments{[]string{param}, []string{workspace}}) // one flag cannot supply all params
+		_ = d.bind(&params, &bindings, Arguments{[]string{param}, []string{workspace}}) // Errors about missing params are expected.
 		if text, ok := strings.CutPrefix(param, "s="); ok && params[0].Value.StringVal != text {
 			t.Errorf("-p %q gives %q", param, params[0].Value.StringVal)
 		}

@@ -18,7 +18,7 @@ func TestAllowedCharactersAreUnchanged(t *testing.T) {
 		"größer \"als\" 3\\4 ✓": "größer \"als\" 3\\4 ✓",
 		"a\tb\nc\x9b2J":         "a\tb\nc\\x9b2J",
 		"\u009b2J\u202e\x00":    `\u009b2J\u202e\x00`,
-		"�":                     "�", // which is a character of its own
+		"�":                     "�", // A literal U+FFFD is valid UTF-8 and is kept.
 	} {
 		if got := Plain(text, "\n\t"); got != want {
 			t.Errorf("%q becomes %s, want %s", text, got, want)

@@ -30,27 +30,27 @@ import (
 	"millrace/workqueue"
 )
 
-// A cluster is an API server in front of some replicas, each with a real guard and a
-// real inspector behind it; the leader's queue has ci/build.
+// A cluster is a fake API server that proxies to controller replicas, each with the real debug handler and authorization.
+// The leader's workqueue holds the key ci/build.
 type cluster struct {
 	mu        sync.Mutex // guards leases, asked and version
 	leases    map[string]*coordination.Lease
-	forbidden []string // endings of what nobody may get
+	forbidden []string // URL path suffixes that return 403
 	replicas  map[string]http.Handler
 	pods      []corev1.Pod
 	closed    bool // nothing listens on the pods' ports
-	mayAsk    bool // the rights of the ServiceAccount
-	noAccount bool // there is no such ServiceAccount
+	mayAsk    bool // whether the debug ServiceAccount is authorized
+	noAccount bool // whether the debug ServiceAccount is missing
 	asked     []string
 	version   int
 }
 
-// leads has a replica hold the leader's Lease.
+// leads makes the given replica the holder of the leader Lease.
 func (c *cluster) leads(holder string) {
 	c.leases = map[string]*coordination.Lease{"millrace-controller": {Spec: coordination.LeaseSpec{HolderIdentity: &holder}}}
 }
 
-// claims has a replica hold the Lease of a shard, with a claim.
+// claims creates a shard Lease with the given holder and namespace range annotation.
 func (c *cluster) claims(lease, holder, claim string) {
 	shards, err := labels.ConvertSelectorToLabelsMap(shard.Selector)
 	if err != nil {
@@ -74,7 +74,7 @@ func (c *cluster) RoundTrip(r *http.Request) (*http.Response, error) {
 func (c *cluster) note(r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !strings.Contains(r.URL.Path, "reviews") { // which are the replicas'
+	if !strings.Contains(r.URL.Path, "reviews") { // Token and access reviews come from the replicas, not the CLI.
 		c.asked = append(c.asked, r.Method+" "+r.URL.Path)
 	}
 }
@@ -103,7 +103,7 @@ func (c *cluster) serve(w http.ResponseWriter, r *http.Request) {
 	case proxied:
 		inside := httptest.NewRequest(r.Method, path+"?"+r.URL.RawQuery, nil)
 		inside.Header = r.Header.Clone()
-		inside.Header.Del("Authorization") // as the API server does
+		inside.Header.Del("Authorization") // The API server's pod proxy strips this header.
 		inside.RemoteAddr = "10.0.0.1:443"
 		c.replicas[pod].ServeHTTP(w, inside)
 	default:
@@ -111,7 +111,7 @@ func (c *cluster) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serveLeases keeps what is written.
+// serveLeases implements get, list, create and update for in-memory Leases.
 func (c *cluster) serveLeases(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,10 +156,10 @@ func refuse(w http.ResponseWriter, code int32, reason metav1.StatusReason, messa
 
 func reply(w http.ResponseWriter, object any) {
 	w.Header().Set("Content-Type", "application/json")
-	json.NewEncoder(w).Encode(object) //nolint:errcheck,errchkjson // a recorder's
+	json.NewEncoder(w).Encode(object) //nolint:errcheck,errchkjson // the client reports an incomplete response
 }
 
-// newCluster has two replicas, of which millrace-b leads.
+// newCluster returns a fake cluster with two replicas. The leader is millrace-b.
 func newCluster(t *testing.T) (*cluster, *rest.Config) {
 	t.Helper()
 	c := &cluster{replicas: map[string]http.Handler{}, mayAsk: true}
@@ -190,19 +190,19 @@ func newCluster(t *testing.T) (*cluster, *rest.Config) {
 	return c, rc
 }
 
-// behind puts a replica behind the port of a pod.
+// behind registers replica as the handler of the pod's debug port.
 func (c *cluster) behind(pod string, replica http.Handler) {
 	c.replicas["http:"+pod+":6060"] = replica
 }
 
-// whoWasAsked are the pods that were, in their order.
+// whoWasAsked returns the pods that received a /debug/key request, in order.
 func (c *cluster) whoWasAsked() (pods []string) {
 	for _, asked := range c.asked {
 		if pod, proxied := strings.CutSuffix(asked, ":6060/proxy/debug/key"); proxied {
 			pods = append(pods, pod[strings.LastIndex(pod, ":")+1:])
 		}
 	}
-	return slices.Compact(pods) // one question for each controller
+	return slices.Compact(pods) // Each pod receives one request per controller.
 }
 
 func install() Install {
@@ -213,7 +213,7 @@ func question(name string) Question {
 	return Question{Key: types.NamespacedName{Namespace: "ci", Name: name}, Controllers: []string{"taskrun", "pipelinerun"}}
 }
 
-// Guarantees 1 and 4: from the Lease through the proxy and the guard to the key.
+// Guarantees 1 and 4: `millrace why` finds the leader in the Lease and queries it through the pod proxy with a short-lived token.
 func TestLeaderIsQueriedThroughProxyWithDebugToken(t *testing.T) {
 	c, rc := newCluster(t)
 	rc.BearerToken = "the user's own"
@@ -227,11 +227,11 @@ func TestLeaderIsQueriedThroughProxyWithDebugToken(t *testing.T) {
 		}
 	}
 	if asked := strings.Join(c.asked, "\n"); strings.Contains(asked, "millrace-a") || !strings.Contains(asked, "pods/http:millrace-b:6060/proxy/debug/key") {
-		t.Errorf("asked were\n%s", asked)
+		t.Errorf("unexpected requests:\n%s", asked)
 	}
 }
 
-// Guarantee 2: a Lease that names no pod, as that of a replica outside the cluster.
+// Guarantee 2: if the Lease holder is not a pod, such as a controller outside the cluster, any ready pod is queried.
 func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("laptop_1234")
@@ -249,18 +249,18 @@ func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 	}
 }
 
-// Guarantee 3.
+// Guarantee 3: each error from `millrace why` tells the user how to fix the problem.
 func TestErrorsIncludeTheFix(t *testing.T) {
 	for name, c := range map[string]struct {
 		do   func(*cluster)
 		key  string
 		want string
 	}{
-		"unknown":          {func(*cluster) {}, "other", "no taskrun or pipelinerun of that name is known: ci/other"},
-		"loopback":         {func(c *cluster) { c.closed = true }, "build", "--debug-bind-address=:6060, or use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"nobody to ask as": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug, as in an install for one namespace: use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"no token":         {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"rights":           {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
+		"unknown":    {func(*cluster) {}, "other", "no taskrun or pipelinerun of that name is known: ci/other"},
+		"loopback":   {func(c *cluster) { c.closed = true }, "build", "--debug-bind-address=:6060, or use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug, as in an install for one namespace: use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"no token":   {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"forbidden":  {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster, rc := newCluster(t)
@@ -272,8 +272,8 @@ func TestErrorsIncludeTheFix(t *testing.T) {
 	}
 }
 
-// Behind a port-forward nothing else is needed.
-func TestServerIsQueriedDirectly(t *testing.T) {
+// With --server, typically a port-forward, the command needs neither the API server nor a token.
+func TestServerFlagBypassesTheAPIServerProxy(t *testing.T) {
 	c, _ := newCluster(t)
 	server := httptest.NewServer(c.replicas["http:millrace-b:6060"])
 	defer server.Close()
@@ -291,11 +291,11 @@ func TestServerIsQueriedDirectly(t *testing.T) {
 	}
 }
 
-func TestResponseIsEscaped(t *testing.T) {
+func TestTerminalEscapeCodesInResponseAreEscaped(t *testing.T) {
 	status := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
-		io.WriteString(w, "one\ttwo\n\x1b[1Athree") //nolint:errcheck // the test will tell
+		_, _ = io.WriteString(w, "one\ttwo\n\x1b[1Athree")
 	}))
 	defer server.Close()
 	var out bytes.Buffer

@@ -64,7 +64,6 @@ func TestStringRoundTripsThroughSet(t *testing.T) {
 	}
 }
 
-// A file gives a value in its own type, and in no other.
 func TestFromJSONRequiresMatchingType(t *testing.T) {
 	const file = `{"text": "y", "duration": "2m", "choice": "other", "number": 7, "boolean": false, "list": ["c", "d"]}`
 	var given map[string]any
@@ -104,7 +103,7 @@ func TestFromJSONRequiresMatchingType(t *testing.T) {
 	}
 }
 
-// What may be shown of a secret is whether there is one; it can be used all the same.
+// A secret option keeps its real value for the program, but is displayed only as "(secret)".
 func TestSecretIsRedacted(t *testing.T) {
 	to := "x"
 	v := option.Secret(&to)

@@ -96,7 +96,7 @@ func TestProgressDoesNotRateLimitTheFinalEvent(t *testing.T) {
 	})
 }
 
-func TestRequestsForARepeatedWarning(t *testing.T) {
+func TestRepeatedWarningPatchesTheExistingEvent(t *testing.T) {
 	for name, c := range map[string]struct {
 		codes   []int
 		methods string
@@ -121,7 +121,7 @@ func TestRequestsForARepeatedWarning(t *testing.T) {
 	}
 }
 
-func TestCloseHasADeadline(t *testing.T) {
+func TestRecorderCloseGivesUpAfterFlushTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, _ := start(t)
 		for i := range 1000 {

@@ -18,7 +18,7 @@ import (
 
 func band(pack []byte) string { return fmt.Sprintf("%04x\x01%s0000", len(pack)+5, pack) }
 
-// A cannedServer answers the request for refs, and then each request for a pack.
+// A cannedServer is a fake Git HTTP server with canned responses for ref discovery and packfile requests.
 type cannedServer struct {
 	refs string
 	pack func(request string) (status int, body string)
@@ -62,7 +62,7 @@ func (s cannedServer) read(t *testing.T) (string, error) {
 	return string(data), err
 }
 
-func TestDeltaMayPrecedeItsBase(t *testing.T) {
+func TestPackfileDeltaMayPrecedeItsBase(t *testing.T) {
 	base, middle := entry{plumbing.BlobObject, "", "task two"}, prefixDelta("task two", 6)
 	byOffset := prefixDelta("task t", 4)
 	byOffset.kind, byOffset.base = plumbing.OFSDeltaObject, string([]byte{byte(len(middle.encode()))})
@@ -84,7 +84,7 @@ func TestDeltaMayPrecedeItsBase(t *testing.T) {
 	}
 }
 
-func TestRejectedFilterIsDropped(t *testing.T) {
+func TestFetchOmitsTheFilterAfterAnyRejection(t *testing.T) {
 	pack, commit := packOf(entry{plumbing.BlobObject, "", "task"})
 	for _, rejection := range []struct {
 		status int
@@ -129,7 +129,7 @@ func TestServerErrorsAreReported(t *testing.T) {
 	}
 }
 
-func TestTruncatedPackServesItsFirstFiles(t *testing.T) {
+func TestFilesBeforeAPackfileTruncationAreReadable(t *testing.T) {
 	blob, filler := entry{plumbing.BlobObject, "", "task"}, entry{plumbing.BlobObject, "", "filler"}
 	for want, entries := range map[string][]entry{"task <nil>": {blob, filler}, " the repository exceeds the limit of 512 MiB": {filler, blob}} {
 		pack, commit := packOf(entries...)
@@ -140,7 +140,7 @@ func TestTruncatedPackServesItsFirstFiles(t *testing.T) {
 	}
 }
 
-func TestParseSSH(t *testing.T) {
+func TestParseSSHAcceptsSSHAndSCPStyleURLs(t *testing.T) {
 	for address, want := range map[string]SSHAddress{
 		"git@Host.test:org/repo.git":       {"git", "host.test:22", "org/repo.git"},
 		"me@[2001:db8::1]:/srv/repo":       {"me", "[2001:db8::1]:22", "/srv/repo"},

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// An entry is an object of a pack. base is the encoded base of a delta.
+// An entry is one object in a Git packfile. For a delta, base is the encoded reference to its base object.
 type entry struct {
 	kind       plumbing.ObjectType
 	base, data string
@@ -37,14 +37,14 @@ func blobHash(content string) string {
 	return string(hash[:])
 }
 
-// prefixDelta turns base into its first n bytes.
+// prefixDelta returns a Git delta that copies the first n bytes of base.
 func prefixDelta(base string, n byte) entry {
 	return entry{plumbing.REFDeltaObject, blobHash(base), string([]byte{byte(len(base)), n, 0x90, n})}
 }
 
 var taskTree = "100644 file\x00" + blobHash("task")
 
-// packOf returns a pack with the entries and a commit whose only file has the content "task".
+// packOf returns a Git packfile with the entries and a commit whose only file has the content "task".
 func packOf(entries ...entry) (data []byte, commit plumbing.Hash) {
 	header := "tree " + plumbing.ComputeHash(plumbing.TreeObject, []byte(taskTree)).String() + "\n"
 	data = binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), uint32(len(entries)+2))
@@ -60,7 +60,7 @@ func readFromPack(ctx context.Context, data []byte, commit plumbing.Hash) (strin
 	return string(content), err
 }
 
-// Whatever a server sends as refs, response, pack or tree, the result is the commit's file or an error.
+// FuzzServerResponse checks that arbitrary data from a Git server yields either the correct file or an error.
 func FuzzServerResponse(f *testing.F) {
 	blob := entry{plumbing.BlobObject, "", "task"}
 	valid, commit := packOf(blob)
@@ -90,7 +90,7 @@ func FuzzServerResponse(f *testing.F) {
 	})
 }
 
-// Whatever the URL, the server's shell sees the path as one argument that is no option.
+// FuzzParseSSH checks that the repository path reaches the remote shell as one quoted argument, never as an option.
 func FuzzParseSSH(f *testing.F) {
 	for _, seed := range []string{"git@host:a/b.git", "ssh://me@[::1]:2222/~me/it's!", "git@host:-x", "git@host:'; true '"} {
 		f.Add(seed)
@@ -103,7 +103,7 @@ func FuzzParseSSH(f *testing.F) {
 	})
 }
 
-// Whatever known_hosts holds, a key is trusted only if the file contains it.
+// FuzzKnownHosts checks that a host key is trusted only if the known_hosts file contains it.
 func FuzzKnownHosts(f *testing.F) {
 	key, _ := ssh.NewPublicKey(make(ed25519.PublicKey, ed25519.PublicKeySize))
 	entry := string(ssh.MarshalAuthorizedKey(key))

@@ -21,7 +21,7 @@ import (
 	"millrace/wire"
 )
 
-// A sink is a transport and a recorder. It responds with codes, then with 202. Code 0 hangs.
+// A sink fakes the CloudEvents receiver and the event recorder. It returns the status codes in codes, then 202. Code 0 hangs.
 type sink struct {
 	mu                      sync.Mutex
 	codes                   []int
@@ -53,7 +53,7 @@ func (s *sink) Event(_ runtime.Object, _, reason, _ string) {
 	s.reasons = append(s.reasons, reason)
 }
 
-// receive handles the changes, then runs a sender for the given time and shuts it down.
+// receive passes the cache changes to a new Sender, runs it for the given duration and shuts it down.
 func (s *sink) receive(t *testing.T, lasts time.Duration, kind string, changes ...indexer.Change) {
 	t.Helper()
 	s.results = map[Result]int{}
@@ -79,7 +79,7 @@ func (s *sink) receive(t *testing.T, lasts time.Duration, kind string, changes .
 	})
 }
 
-// history returns the changes of a run that has each STATUS/REASON/MESSAGE in turn.
+// history returns one cache change for each successive Succeeded condition of a run, given as "STATUS/REASON/MESSAGE".
 func history(t *testing.T, kind, spec string, conditions ...string) (changes []indexer.Change) {
 	t.Helper()
 	var old *wire.Object
@@ -98,7 +98,7 @@ func history(t *testing.T, kind, spec string, conditions ...string) (changes []i
 	return changes
 }
 
-func TestStates(t *testing.T) {
+func TestRunStateChangesEmitCloudEvents(t *testing.T) {
 	for _, c := range []struct {
 		name, kind, spec, conditions, want string
 		initial                            bool
@@ -128,7 +128,7 @@ func TestStates(t *testing.T) {
 	}
 }
 
-func TestWireFormat(t *testing.T) {
+func TestCloudEventHasExpectedHeadersAndV1beta1Body(t *testing.T) {
 	var s sink
 	s.receive(t, 0, "PipelineRun", history(t, "PipelineRun", `"taskRunTemplate":{"serviceAccountName":"robot"}`, "")...)
 	for name, want := range map[string]string{
@@ -144,7 +144,7 @@ func TestWireFormat(t *testing.T) {
 	}
 }
 
-func TestRetries(t *testing.T) {
+func TestCloudEventIsRetriedOnlyOnTransientErrors(t *testing.T) {
 	for _, c := range []struct {
 		codes    []int
 		requests int
@@ -163,7 +163,7 @@ func TestRetries(t *testing.T) {
 	}
 }
 
-func TestDropsAreCounted(t *testing.T) {
+func TestDroppedCloudEventsAreCounted(t *testing.T) {
 	changes := slices.Repeat(history(t, "TaskRun", "", "Unknown/Pending/a", "Unknown/Pending/b")[1:], queueLength+5)
 	var full sink
 	if full.receive(t, 0, "TaskRun", changes...); !maps.Equal(full.results, map[Result]int{Sent: queueLength, Dropped: 5}) {
@@ -184,7 +184,7 @@ func TestDropsAreCounted(t *testing.T) {
 	}
 }
 
-func TestNoSinkAllocatesNothing(t *testing.T) {
+func TestHandlerDoesNotAllocateWithoutASink(t *testing.T) {
 	handle, change := New(Config{Sink: func(string) string { return "" }}).Handler("TaskRun"), history(t, "TaskRun", "", "", "True")[1]
 	if n := testing.AllocsPerRun(100, func() { handle(change) }); n != 0 {
 		t.Errorf("%v allocations per change", n)

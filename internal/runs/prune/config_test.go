@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestPolicyThatWouldBeMisreadIsRejected(t *testing.T) {
+func TestAmbiguousOrMalformedPrunerPolicyIsRejected(t *testing.T) {
 	for text, want := range map[string]string{
 		"ttlSecondsAfterFinished: 600\n---\nnamespaces: {p1: {}}\n":                              "line 2: a second YAML document starts here: remove it, or merge it into the first",
 		"pipelineRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]": "line 1: the document expands to more than 4 MiB: use fewer aliases, or split it",
@@ -24,7 +24,7 @@ func TestPolicyThatWouldBeMisreadIsRejected(t *testing.T) {
 	}
 }
 
-func TestNamespaceNameThatYAMLChangesIsRejected(t *testing.T) {
+func TestNamespaceNameThatYAMLReadsAsOctalIsRejected(t *testing.T) {
 	const want = `global-config: line 1: namespaces: 007 is read as "7": put it in quotes`
 	if _, err := parseGlobalSpec(map[string]string{globalConfigKey: "namespaces: {007: {}}"}); err == nil || err.Error() != want {
 		t.Errorf("%v; want %s", err, want)

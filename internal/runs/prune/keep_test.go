@@ -43,12 +43,12 @@ func planOf(t *testing.T, p *policy, runs ...fixture) Plan {
 	return (&Pruner{Caches: []*indexer.Indexer{cache}}).planFromCaches(p, now)
 }
 
-// has reports whether there is exactly one problem and it contains text, or none if text is empty.
+// has reports whether problems is a single problem that contains text. If text is empty, problems must be empty.
 func has(problems []Problem, text string) bool {
 	return text == "" && len(problems) == 0 || text != "" && len(problems) == 1 && strings.Contains(problems[0].String(), text)
 }
 
-func TestMarkThatIsNotUnderstoodKeepsTheRunAtEveryLevel(t *testing.T) {
+func TestRunWithUnrecognizedPrunerAnnotationIsNeverDeleted(t *testing.T) {
 	cases := map[string]string{
 		"labels: {" + ttlKey + ": '999'}":                              "label " + ttlKey + " has no effect",
 		"labels: {pruner.tekton.dev/keep: 'true'}":                     "label pruner.tekton.dev/keep",
@@ -84,7 +84,7 @@ func TestMarkThatIsNotUnderstoodKeepsTheRunAtEveryLevel(t *testing.T) {
 	}
 }
 
-func TestSettingsThatKeepOrAreReported(t *testing.T) {
+func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 	const expire, global, byNamespace = "ttlSecondsAfterFinished: 1", ", enforcedConfigLevel: global", ", enforcedConfigLevel: namespace"
 	childOf := func(parent string) string { return "ownerReferences: [{kind: PipelineRun, uid: " + parent + "}], " }
 	one := func(metadata string) []fixture { return []fixture{{"a", 9, "", metadata}} }
@@ -96,7 +96,7 @@ func TestSettingsThatKeepOrAreReported(t *testing.T) {
 		name, global, namespace string
 		runs                    []fixture
 		want, problem, ignored  string
-		notice                  bool // the deletion waits for the Event
+		notice                  bool // whether a warning Event must precede the deletion
 	}{
 		{name: "exempt descendant", global: expire, runs: family("", exemption)},
 		{name: "exempt descendant takes no place in the history", global: "historyLimit: 1", runs: append(family("", exemption), fixture{"older", 10, "", ""})},
@@ -150,7 +150,7 @@ func TestSettingsThatKeepOrAreReported(t *testing.T) {
 	}
 }
 
-func TestOtherKeysOfAConfigMap(t *testing.T) {
+func TestUnknownConfigMapKeySuspendsCleanup(t *testing.T) {
 	for key, problem := range map[string]string{"_example": "", "global_config": "the key global_config is unknown", namespaceConfigKey: "the key ns-config is unknown"} {
 		c := configMap("system", globalConfigMap, globalConfigKey, "historyLimit: 0")
 		c.Data[key] = "namespaces: {ci: {}}"
@@ -164,7 +164,7 @@ func TestOtherKeysOfAConfigMap(t *testing.T) {
 type testCluster struct {
 	*testing.T
 
-	ctx    context.Context //nolint:containedctx // ends with the test
+	ctx    context.Context //nolint:containedctx // the context ends with the test
 	server *apiserver.Server
 	pruner *Pruner
 	events *record.FakeRecorder
@@ -203,7 +203,7 @@ func (c *testCluster) finish(resource, name string) {
 		`{"status":{"completionTime":"1999-01-01T00:00:00Z","conditions":[{"type":"Succeeded","status":"True"}]}}`))
 }
 
-// apply creates a policy and overdue TaskRuns.
+// apply creates the policy ConfigMap from the first YAML document, and a long-completed TaskRun from each of the others.
 func (c *testCluster) apply(manifests string) {
 	documents := strings.Split(manifests, "\n---\n")
 	var policy corev1.ConfigMap
@@ -237,7 +237,7 @@ func (c *testCluster) sync() {
 	}
 }
 
-// pass runs one pass and checks which runs of a resource are left.
+// pass runs the pruner once and checks which objects of the given resource remain.
 func (c *testCluster) pass(resource, want string) {
 	c.Helper()
 	c.must(nil, c.pruner.pruneOnce(c.ctx, rate.NewLimiter(10, 1)))
@@ -268,7 +268,7 @@ func TestIgnoredExemptionIsReportedAnHourBeforeTheDeletion(t *testing.T) {
 		if err != nil || !has(plan.Ignored, "ci/keep: annotation "+ttlKey) || !has(plan.Problems, "ci/keep-typo: annotation pruner.tekton.dev/ttlSecondsAfterFinish is unknown") {
 			t.Errorf("dry run: %+v, %v", plan, err)
 		}
-		for range 2 { // a restart starts the notice period again
+		for range 2 { // Each restart resets the one-hour delay between the warning and the deletion.
 			c.restart()
 			c.sync()
 			c.pass("taskruns", "keep keep-typo")
@@ -289,7 +289,7 @@ func TestIgnoredExemptionIsReportedAnHourBeforeTheDeletion(t *testing.T) {
 	})
 }
 
-func TestNoticePeriodStartsOnlyWithAStoredEvent(t *testing.T) {
+func TestDeletionWaitsUntilItsWarningEventIsStored(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		c.sync()
@@ -330,7 +330,7 @@ func TestSamplePolicyHonoursExemptions(t *testing.T) {
 	})
 }
 
-func TestSecondDocumentSuspendsCleanup(t *testing.T) {
+func TestSecondYAMLDocumentInPolicySuspendsCleanup(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/second-document.yaml") + plainRun)
 		c.sync()
@@ -341,7 +341,7 @@ func TestSecondDocumentSuspendsCleanup(t *testing.T) {
 	})
 }
 
-func TestPipelineRunIsKeptWhileTheCacheLacksAChangeToAChild(t *testing.T) {
+func TestPipelineRunIsKeptWhileItsCachedChildIsStale(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
@@ -367,7 +367,7 @@ func TestPipelineRunIsKeptWhileTheCacheLacksAChangeToAChild(t *testing.T) {
 	})
 }
 
-func TestRerunThatHasReadItsSourceReleasesIt(t *testing.T) {
+func TestStartedRerunNoLongerProtectsItsSourceFromPruning(t *testing.T) {
 	o, err := wire.NewScanner().Scan(wire.JSON, []byte(`{"metadata":{"name":"b","uid":"b","resourceVersion":"1","annotations":{"millrace.dev/rerun-of":"a"}},
 		"status":{"annotations":{"millrace.dev/origin":"a/a"}}}`))
 	if err != nil {
@@ -378,11 +378,11 @@ func TestRerunThatHasReadItsSourceReleasesIt(t *testing.T) {
 	}
 }
 
-func TestLongPassNoticesANewRerun(t *testing.T) {
+func TestRerunCreatedDuringPruningProtectsItsSource(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
-		for i := range 70 { // seven seconds of deletions
+		for i := range 70 { // At ten deletions per second, pruning takes seven seconds.
 			name := fmt.Sprintf("run-%02d", i)
 			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))
 			c.finish("pipelineruns", name)

@@ -16,9 +16,9 @@ import (
 	"millrace/wire"
 )
 
-var now = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // where synctest starts
+var now = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // the initial time of synctest's fake clock
 
-// A fixture is a run that was created, and completed, age minutes ago.
+// A fixture describes a run whose creation and completion times are both age minutes in the past.
 type fixture struct {
 	name     string
 	age      int
@@ -67,7 +67,7 @@ func names(plan Plan) string {
 	return strings.Join(all, " ")
 }
 
-func TestPlan(t *testing.T) {
+func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 	const build, byNamespace = "labels: {tekton.dev/pipeline: build, env: dev}", "enforcedConfigLevel: namespace"
 	annotated := func(text string) string { return "annotations: {" + annotationPrefix + text + "}" }
 	usual := []fixture{{"a", 50, "", build}, {"b", 40, "False", ""}, {"c", 30, "", build + ", annotations: {k: v}"}, {"d", 20, "False", ""}, {"e", 10, "", ""}}
@@ -134,7 +134,7 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// counted counts accesses to a run's bytes. Without one, nothing can be decompressed or decoded.
+// counted counts calls to Peek, which is the only way to decompress a cached run.
 type counted struct {
 	indexer.Glance
 
@@ -159,7 +159,7 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 	return cache
 }
 
-// keepTen plans with one group that keeps ten runs, and returns how many runs it opened.
+// keepTen plans a cleanup with a history limit of ten for group, and returns how many runs were decompressed.
 func keepTen(tb testing.TB, cache *indexer.Indexer, seen *annotationCache, group string) (peeks int) {
 	tb.Helper()
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
@@ -185,7 +185,7 @@ func TestPlanningLeavesRunsCompressed(t *testing.T) {
 	if first := keepTen(t, cache, seen, byName); first != 600 {
 		t.Errorf("the first pass opened %d runs, want 600", first)
 	}
-	for range 4 { // three reads would leave a run uncompressed
+	for range 4 { // The cache keeps an object uncompressed after three normal reads; planning must not count.
 		if names, selectors := keepTen(t, cache, seen, byName), keepTen(t, cache, seen, bySelector); names != 0 || selectors != 600 {
 			t.Errorf("opened %d runs for a name and %d for a selector, want 0 and 600", names, selectors)
 		}

@@ -7,12 +7,11 @@ import (
 	"millrace/internal/testing/released"
 )
 
-func TestReleasedPolicyKeys(t *testing.T) {
+func TestReleasedPolicyKeysStillExist(t *testing.T) {
 	released.Check(t, "pruner", policyKeys(globalConfigKey, reflect.TypeFor[globalSpec]()))
 }
 
-// policyKeys returns the path of every field below a type. A namespace's policy has the
-// fields of global-config.namespaces.
+// policyKeys returns the JSON path of every leaf field of t. The global policy type includes all per-namespace fields.
 func policyKeys(path string, t reflect.Type) (keys []string) {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:

@@ -28,12 +28,9 @@ var (
 	wide  = types.NamespacedName{Namespace: "ci", Name: "wide"}
 )
 
-// A rig is TaskRuns, with a queue and a pool of one worker, and a queue of PipelineRuns
-// that nobody takes from, wired as the program is. The test plays the reflectors and the
-// reconciler. There is no network between the tracer and the collector: what is still on
-// its way when the two seconds of the last word are over would be lost, and they may be
-// over at once on a machine that stands still.
-type rig struct {
+// A fixture is a traced TaskRun cache, workqueue and single worker. The test supplies watch events and the reconcile function.
+// The collector is called in memory, because a slow machine could miss the two-second flush deadline over a network.
+type fixture struct {
 	t         *testing.T
 	collector *tracetest.Collector
 	tracer    *Tracer
@@ -48,14 +45,14 @@ type rig struct {
 
 	mu     sync.Mutex
 	act    func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error)
-	seen   []http.Header // of requests to the API server
+	seen   []http.Header // the headers of each request to the fake API server
 	losses map[Loss]int
 	ran    chan reconcile.Reconciled
 }
 
-func newRig(t *testing.T, change ...func(*Config)) *rig {
+func newFixture(t *testing.T, change ...func(*Config)) *fixture {
 	t.Helper()
-	r := &rig{t: t, collector: tracetest.New(), losses: map[Loss]int{}, ran: make(chan reconcile.Reconciled, 100), version: 10}
+	r := &fixture{t: t, collector: tracetest.New(), losses: map[Loss]int{}, ran: make(chan reconcile.Reconciled, 100), version: 10}
 	t.Cleanup(r.collector.Close)
 	cfg := Config{Endpoint: r.collector.URL, Transport: r.collector, SamplingRatePerMillion: 1e6, Version: "v1", Pod: "millrace-0", Trace: Trace{
 		Dropped: func(reason Loss, n int) { r.mu.Lock(); r.losses[reason] += n; r.mu.Unlock() },
@@ -90,7 +87,7 @@ type serverFunc func(*http.Request) (*http.Response, error)
 
 func (f serverFunc) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
 
-func (r *rig) reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+func (r *fixture) reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	r.mu.Lock()
 	act := r.act
 	r.mu.Unlock()
@@ -100,15 +97,15 @@ func (r *rig) reconcile(ctx context.Context, key types.NamespacedName) (reconcil
 	return act(ctx, key)
 }
 
-// does is what reconciles do from now on.
-func (r *rig) does(act func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error)) {
+// setReconcile replaces the function that subsequent reconciles call.
+func (r *fixture) setReconcile(act func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.act = act
 }
 
-// while runs the chain while tell does what it likes, and delivers all spans.
-func (r *rig) while(tell func()) {
+// while runs the informer and the worker during scenario, then flushes all spans to the collector.
+func (r *fixture) while(scenario func()) {
 	r.t.Helper()
 	ctx, cancel := context.WithCancel(r.t.Context())
 	var parts sync.WaitGroup
@@ -124,7 +121,7 @@ func (r *rig) while(tell func()) {
 	})
 	r.fifo.Begin()
 	r.fifo.Commit("10")
-	tell()
+	scenario()
 	cancel()
 	parts.Wait()
 	ended, end := context.WithCancel(context.Background())
@@ -134,14 +131,14 @@ func (r *rig) while(tell func()) {
 	}
 }
 
-// run puts a version of a TaskRun into the FIFO, with annotations.
-func (r *rig) run(key types.NamespacedName, annotations string) {
+// run delivers a watch event for a new version of a TaskRun with the given annotations.
+func (r *fixture) run(key types.NamespacedName, annotations string) {
 	r.t.Helper()
-	r.puts(key, `"annotations":{`+annotations+`}`, "")
+	r.sendUpdate(key, `"annotations":{`+annotations+`}`, "")
 }
 
-// puts puts a version into the FIFO that has that beside what all have.
-func (r *rig) puts(key types.NamespacedName, metadata, status string) {
+// sendUpdate delivers a watch event for a new version of a TaskRun with the given metadata and status JSON fields.
+func (r *fixture) sendUpdate(key types.NamespacedName, metadata, status string) {
 	r.t.Helper()
 	r.version++
 	o, err := r.scanner.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"name":%q,"namespace":%q,"uid":"uid-of-%s","resourceVersion":"%d","generation":%d,%s},"status":{%s}}`,
@@ -155,7 +152,7 @@ func (r *rig) puts(key types.NamespacedName, metadata, status string) {
 }
 
 // next waits for a reconcile to end.
-func (r *rig) next() reconcile.Reconciled {
+func (r *fixture) next() reconcile.Reconciled {
 	r.t.Helper()
 	select {
 	case done := <-r.ran:
@@ -166,8 +163,8 @@ func (r *rig) next() reconcile.Reconciled {
 	}
 }
 
-// asks sends a request to the API server.
-func (r *rig) asks(ctx context.Context, method, path string) {
+// request sends a request to the fake API server through the tracing transport.
+func (r *fixture) request(ctx context.Context, method, path string) {
 	req, err := http.NewRequestWithContext(ctx, method, "https://server"+path, http.NoBody)
 	if err != nil {
 		r.t.Error(err)
@@ -183,14 +180,14 @@ func (r *rig) asks(ctx context.Context, method, path string) {
 	}
 }
 
-func (r *rig) draws(want string) {
+func (r *fixture) wantSpanTree(want string) {
 	r.t.Helper()
 	if got := r.collector.Tree(); got != want {
 		r.t.Errorf("the collector has\n%swant\n%s", got, want)
 	}
 }
 
-func (r *rig) only(name string) *tracepb.Span {
+func (r *fixture) only(name string) *tracepb.Span {
 	r.t.Helper()
 	all := r.collector.Named(name)
 	if len(all) != 1 {

@@ -23,10 +23,9 @@ import (
 	"millrace/workqueue"
 )
 
-// A rig is two chains (runs, and the pods that they own), one queue and its pool,
-// wired as main wires them, at work in a bubble. The reflectors are not run: the
-// test says what the server says.
-type rig struct {
+// A fixture connects TaskRun and pod informers to a workqueue and a worker pool, as the controller does.
+// The reflectors are not started: tests inject watch events with sendEvent.
+type fixture struct {
 	t         testing.TB
 	inspector *inspect.Inspector
 	control   *inspect.Controller
@@ -39,16 +38,16 @@ type rig struct {
 
 var build = types.NamespacedName{Namespace: "ci", Name: "build"}
 
-func newRig(tb testing.TB) *rig {
+func newFixture(tb testing.TB) *fixture {
 	tb.Helper()
-	r := &rig{t: tb, fifos: map[string]*fifo.FIFO{}}
+	r := &fixture{t: tb, fifos: map[string]*fifo.FIFO{}}
 	r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) { return reconcile.Result{}, nil }
 	r.inspector = inspect.New("v1.2.3", func() bool { return true })
 	r.control = r.inspector.Controller("taskrun", "taskruns")
 	r.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Limiter: workqueue.Exponential(time.Second, time.Minute), Trace: r.control.Queue(workqueue.Trace[types.NamespacedName]{})})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 3)
-	chain := func(resource string, handlers ...func(indexer.Change)) {
+	startInformer := func(resource string, handlers ...func(indexer.Change)) {
 		x := indexer.New(resource)
 		f := fifo.New(x, fifo.Config{})
 		shown := r.inspector.Resource(resource)
@@ -56,9 +55,9 @@ func newRig(tb testing.TB) *rig {
 		r.fifos[resource] = f
 		go func() { ended <- x.Run(ctx, f, handlers...) }()
 	}
-	chain("taskruns", handler.WhenElse(predicate.GenerationChanged,
+	startInformer("taskruns", handler.WhenElse(predicate.GenerationChanged,
 		handler.Enqueue("taskruns", r.queue), handler.Enqueue("taskruns", r.control.Dropped("its spec has not changed"))))
-	chain("pods", handler.EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, r.queue))
+	startInformer("pods", handler.EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, r.queue))
 	r.pool = reconcile.NewPool("taskrun", r.queue, func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) { return r.fn(ctx, key) },
 		reconcile.PoolConfig{Workers: 2, Trace: r.control.Pool(reconcile.Trace{})})
 	r.control.Attach(r.queue, r.pool)
@@ -74,18 +73,18 @@ func newRig(tb testing.TB) *rig {
 	return r
 }
 
-// bubble runs a story with a rig.
-func bubble(t *testing.T, story func(r *rig)) {
+// withFixture runs test with a new fixture under synctest's fake clock.
+func withFixture(t *testing.T, test func(r *fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t)
+		r := newFixture(t)
 		defer r.stop()
-		story(r)
+		test(r)
 	})
 }
 
-// says is an event of a watch.
-func (r *rig) says(resource, name string, version, generation int, owner string) {
+// sendEvent delivers a watch event to the informer of the given resource.
+func (r *fixture) sendEvent(resource, name string, version, generation int, owner string) {
 	r.t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil,
 		`{"metadata":{"name":%q,"namespace":"ci","uid":"uid-of-%s","resourceVersion":"%d","generation":%d,"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%q,"uid":"u"}]}}`,
