@@ -48,11 +48,11 @@ func awaitLateValues(file, step string, predicted []string, signals <-chan os.Si
 	}
 	args, env, err := parseLateValues(raw, step, predicted)
 	if err != nil {
-		return nil, fmt.Errorf("late values in %s: %w", file, err)
+		return nil, fmt.Errorf("read prestart values from %s: %w", file, err)
 	}
 	for name, value := range env {
 		if err := os.Setenv(name, value); err != nil {
-			return nil, fmt.Errorf("late value of variable %q: %w", name, err)
+			return nil, fmt.Errorf("set prestart environment variable %q: %w", name, err)
 		}
 	}
 	return args, nil
@@ -65,7 +65,7 @@ func parseLateValues(raw []byte, step string, predicted []string) (args []string
 	}
 	i, err := strconv.Atoi(step)
 	if err != nil || i < 0 || i >= len(steps) {
-		return nil, nil, errors.New("there are none for step " + step)
+		return nil, nil, errors.New("no entry for step " + step)
 	}
 	if steps[i].Args == nil {
 		return predicted, steps[i].Env, nil

@@ -81,11 +81,11 @@ func TestAwaitStillWaitsForTheReadyAnnotation(t *testing.T) {
 func TestAwaitFailsTheStepOnInvalidLateValues(t *testing.T) {
 	for values, message := range map[string]string{
 		`[{`:                         "unexpected end of JSON input",
-		`[]`:                         "there are none for step 0",
+		`[]`:                         "no entry for step 0",
 		`[{"args":[99]}]`:            "args[0] must be a string or an index below",
 		`[{"args":[0,-1]}]`:          "args[1] must be a string or an index below",
 		`[{"args":[null]}]`:          "args[0] must be a string or an index below",
-		`[{"env":{"A":"a\u0000b"}}]`: `late value of variable "A"`,
+		`[{"env":{"A":"a\u0000b"}}]`: `set prestart environment variable "A"`,
 	} {
 		p := newPod(t)
 		c := p.sh("echo > ran").prestarted()

@@ -45,16 +45,16 @@ func parseCollectorFlags(args []string) (resultCollector, error) {
 	f.SetOutput(io.Discard)
 	c.addFlags(f)
 	f.BoolVar(&c.artifactsEnabled, "artifacts", false, "also print artifacts")
-	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", commaListFlag(&c.waitFiles))
+	f.Func("wait_file", "comma-separated `files` to wait for; FILE.err also ends the wait", commaListFlag(&c.waitFiles))
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
-	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` of the steps")
+	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` that holds each step's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
-	f.Func("step_result", "the result of a step: `step/result`; may be repeated", func(ref string) error {
+	f.Func("step_result", "a step result to print, as `step/result`; may be repeated", func(ref string) error {
 		container, name, _ := strings.Cut(ref, "/")
 		c.stepResults = append(c.stepResults, stepResultRef{container, name})
 		return validateResultRef(ref)
 	})
-	f.Int64Var(&c.maxResultBytes, "max_size", maxMessageBytes, "how many `bytes` one result may have")
+	f.Int64Var(&c.maxResultBytes, "max_size", maxMessageBytes, "maximum size of one result, in `bytes`")
 	if err := f.Parse(args); err != nil {
 		return c, err
 	}

@@ -147,7 +147,7 @@ func TestUnwritablePostFileIsReported(t *testing.T) {
 	elsewhere := p.path("elsewhere")
 	p.must(os.Mkdir(elsewhere, 0o777))
 	p.must(os.Symlink(elsewhere, p.path("run", "0")))
-	p.sh("true").wantExit(exitFailed).wantStderr("telling the next step", "link").wantMessage("3/Reason", reasonPostFileFailed)
+	p.sh("true").wantExit(exitFailed).wantStderr("starts the next step", "link").wantMessage("3/Reason", reasonPostFileFailed)
 	left, err := os.ReadDir(elsewhere)
 	p.must(err)
 	equal(t, "files written through the link", len(left), 0)
@@ -158,7 +158,7 @@ func TestBlockedPostFileFallsBackToErrFile(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("run", "0"), 0o777))
 	p.must(os.Symlink("elsewhere", p.path("run", "0", "out")))
-	p.sh("true").wantExit(exitFailed).wantStderr("telling the next step", "link").wantMessage()
+	p.sh("true").wantExit(exitFailed).wantStderr("starts the next step", "link").wantMessage()
 	p.sh("true").wantExit(exitFailed).wantMessage("3/Reason", reasonSkipped)
 }
 

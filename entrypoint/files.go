@@ -63,14 +63,14 @@ func openSubdir(parent *os.Root, name string, create bool) (*os.Root, error) {
 	case err != nil:
 		return nil, err
 	case !checked.IsDir():
-		return nil, fmt.Errorf("%s is in the way of a directory: it is a %s", path, fileTypeName(checked))
+		return nil, fmt.Errorf("%s must be a directory, but it is a %s", path, fileTypeName(checked))
 	}
 	root, err := parent.OpenRoot(name)
 	if err != nil {
 		return nil, err
 	}
 	if opened, err := root.Stat("."); err != nil || !os.SameFile(checked, opened) {
-		return nil, errors.Join(err, root.Close(), fmt.Errorf("%s was replaced while it was opened", filepath.Join(parent.Name(), name)))
+		return nil, errors.Join(err, root.Close(), fmt.Errorf("%s was replaced while it was being opened", filepath.Join(parent.Name(), name)))
 	}
 	return root, nil
 }
@@ -123,7 +123,7 @@ func openRegularFile(dir *os.Root, name string, flags int, mode os.FileMode) (*o
 		return nil, err
 	}
 	if opened, err := f.Stat(); err != nil || !os.SameFile(checked, opened) {
-		return nil, errors.Join(err, f.Close(), errors.New("it was replaced while it was opened"))
+		return nil, errors.Join(err, f.Close(), errors.New("the file was replaced while it was being opened"))
 	}
 	return f, nil
 }

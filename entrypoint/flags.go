@@ -74,19 +74,19 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
 	f.BoolVar(&s.replaceProcess, "exec", false, "replace this process with the command")
 	f.Func("wait_file", "comma-separated `files` to wait for", commaListFlag(&s.waitFiles))
-	f.BoolVar(&s.waitForContent, "wait_file_content", false, "wait until they have content")
+	f.BoolVar(&s.waitForContent, "wait_file_content", false, "also wait until each -wait_file is non-empty")
 	f.StringVar(&s.postFile, "post_file", "", "`file` to write at the end, with .err added when the step failed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
 	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
 	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
-	f.StringVar(&onError, "on_error", "stopAndFail", "continue, continueAndFail or stopAndFail")
+	f.StringVar(&onError, "on_error", "stopAndFail", "what to do if the command fails: continue, continueAndFail or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
-	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "how many `bytes` of termination message kubelet keeps")
-	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message where it would be too large")
+	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "the kubelet's size limit for the termination message, in `bytes`")
+	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message if it exceeds -max_message")
 	f.IntVar(&s.maxOverflowBytes, "overflow_up_to", 0, "compress a message of at most this many `bytes`, and log it if it still exceeds -max_message")
-	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
+	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message; the results sidecar logs them")
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")
 	// The flag is repeatable, because a script may exceed the 128 KiB limit of one argument.
@@ -95,7 +95,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 		return nil
 	})
 	f.Func("script_gzip", "like -script, for a `piece` in gzip and base64", s.appendCompressedScript)
-	f.Func("script_artifact", "an artifact `reference` that continues the script", func(ref string) error {
+	f.Func("script_artifact", "append the value of this artifact `reference` to the script", func(ref string) error {
 		s.script = append(s.script, templateSegment{Artifact: ref})
 		return nil
 	})
@@ -103,20 +103,20 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.BoolVar(&s.hermetic, "hermetic", false, "run the command without a network")
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
-	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
+	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
 	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "how long to keep running if the command exits earlier")
 	c := &s.credentials
-	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
-	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")
-	f.Func("basic-git", "`secret=url` of a name and password for git", secretURLFlag(&c.basicGitSecrets))
-	f.Func("ssh-git", "`secret=host` of a key for git", secretURLFlag(&c.sshGitSecrets))
-	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDockerSecrets))
-	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfigSecrets))
-	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.legacyDockerCfgSecrets))
+	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to write credential files to, in addition to HOME")
+	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the credential Secrets are mounted")
+	f.Func("basic-git", "basic-auth Secret for a Git server, as `secret=url`", secretURLFlag(&c.basicGitSecrets))
+	f.Func("ssh-git", "SSH key Secret for a Git server, as `secret=host`", secretURLFlag(&c.sshGitSecrets))
+	f.Func("basic-docker", "basic-auth Secret for an image registry, as `secret=url`", secretURLFlag(&c.basicDockerSecrets))
+	f.Func("docker-config", "name of a `secret` of type kubernetes.io/dockerconfigjson", secretNameFlag(&c.dockerConfigSecrets))
+	f.Func("docker-cfg", "name of a `secret` of type kubernetes.io/dockercfg", secretNameFlag(&c.legacyDockerCfgSecrets))
 	f.StringVar(&s.marker, "marker", "", "replace $(`MARKER`=step/result) in the command, its arguments, -when and each -env; add [*], [0] or [key] for a part of the result")
-	f.Func("env", "the `name` of a variable that may contain -marker; may be repeated", repeatedFlag(&s.markedEnv))
+	f.Func("env", "`name` of an environment variable in which to substitute step results; may be repeated", repeatedFlag(&s.markedEnv))
 	var when string
-	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
+	f.Func("when", "a `piece` of the step's when expressions, in JSON; may be repeated", func(piece string) error {
 		when += piece
 		return nil
 	})
@@ -128,7 +128,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.scriptFile, "script_file", "", "`file` to write the script to")
 	f.StringVar(&entrypoint, "entrypoint", "", "the `command` to run; its arguments follow --")
 	var archWords []string
-	f.Func("arch_word", "`GOARCH=word` of the image's command on that architecture; may be repeated", repeatedFlag(&archWords))
+	f.Func("arch_word", "one word of the image's command for an architecture, as `GOARCH=word`; may be repeated", repeatedFlag(&archWords))
 	defaultWords := f.Uint("default_words", 0, "how many leading `words` of the command -arch_word replaces")
 
 	err := f.Parse(args)

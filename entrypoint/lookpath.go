@@ -38,7 +38,7 @@ func lookPath(name, path string) (string, error) {
 	if firstErr != nil {
 		return "", firstErr
 	}
-	return "", fmt.Errorf("command %q not found: the image has it in no directory of PATH=%s", name, path)
+	return "", fmt.Errorf("command %q not found in the image's PATH=%s", name, path)
 }
 
 func checkExecutable(file string) error {
@@ -66,7 +66,7 @@ func explainExecError(file string, err error) error {
 	case errors.Is(err, syscall.ENOENT) && isScript && checkExecutable(interpreter) != nil:
 		return fmt.Errorf("the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturnHint(interpreter))
 	case errors.Is(err, syscall.ENOENT):
-		return fmt.Errorf("command %q is there, but the image does not have the loader that it, or its interpreter, was linked for (a glibc program in a musl image?)", file)
+		return fmt.Errorf("command %q exists, but the image lacks the dynamic loader for it or its interpreter (a glibc binary in a musl image?)", file)
 	case errors.Is(err, syscall.ENOEXEC):
 		return fmt.Errorf("command %q is neither a program for %s nor a script with a #! line", file, runtime.GOARCH)
 	case errors.Is(err, syscall.EACCES) && isScript:
@@ -92,7 +92,7 @@ func readShebang(file string) (string, bool) {
 
 func carriageReturnHint(interpreter string) string {
 	if strings.HasSuffix(interpreter, "\r") {
-		return `: the script has Windows line ends, the \r is taken for a part of the name`
+		return `: the script has Windows line endings; convert them from CRLF to LF`
 	}
 	return ""
 }

@@ -67,7 +67,7 @@ func TestStartFailuresAreExplained(t *testing.T) {
 		"a directory":            {"../workspace", "", 0, exitFailed, []string{"is a directory"}},
 		"not a binary or script": {"./data", "hello", 0o755, exitFailed, []string{`"./data" is neither a program for`, "#!"}},
 		"no interpreter":         {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed, []string{`interpreter "/opt/python3", which the image does not have`}},
-		"Windows line ends":      {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line ends"}},
+		"Windows line ends":      {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line endings"}},
 		"bad interpreter mode":   {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
 		"wrong architecture":     {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
 	} {
@@ -89,11 +89,11 @@ func TestStartFailuresAreExplained(t *testing.T) {
 func TestMissingLoaderIsExplained(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "tool"), withoutLoader(t), 0o755))
-	p.step(nil, "./tool").wantExit(exitFailed).wantStderr(`"./tool" is there`, "loader")
+	p.step(nil, "./tool").wantExit(exitFailed).wantStderr(`"./tool" exists`, "loader")
 	p.must(os.WriteFile(p.path("workspace", "script"), []byte("#!"+p.path("workspace", "tool")+"\n"), 0o755))
 	p.must(os.RemoveAll(p.path("run"))) // Reset the pod so that the next step runs as its first.
 	p.steps = nil
-	p.step(nil, "./script").wantExit(exitFailed).wantStderr(`"./script" is there`, "interpreter")
+	p.step(nil, "./script").wantExit(exitFailed).wantStderr(`"./script" exists`, "interpreter")
 }
 
 // withoutLoader returns a copy of /bin/sh patched to need a dynamic loader that does not exist.

@@ -121,7 +121,7 @@ func (s stepRunner) recordExit(exit stepExit) int {
 		err = overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
 	}
 	if postErr := s.writePostFile(runNext && err == nil || s.continuesAfterFailureInDebug(exit)); postErr != nil {
-		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
+		err = errors.Join(err, fmt.Errorf("writing the file that starts the next step: %w", postErr))
 		// Try to write the post file with the ".err" suffix. If that fails too, the next step would
 		// wait forever, so report a reason that makes the controller stop the pod.
 		if s.writePostFile(false) != nil {

@@ -17,12 +17,12 @@ type outputStreams struct {
 func (s stepRunner) openStreams() (out outputStreams, err error) {
 	if s.stdoutPath != "" {
 		if out.stdout, err = s.openTee(os.Stdout, s.stdoutPath); err != nil {
-			return out, fmt.Errorf("standard output to %s: %w", s.stdoutPath, err)
+			return out, fmt.Errorf("copying standard output to %s: %w", s.stdoutPath, err)
 		}
 	}
 	if s.stderrPath != "" {
 		if out.stderr, err = s.openTee(os.Stderr, s.stderrPath); err != nil {
-			return out, fmt.Errorf("standard error to %s: %w", s.stderrPath, err)
+			return out, fmt.Errorf("copying standard error to %s: %w", s.stderrPath, err)
 		}
 	}
 	return out, nil

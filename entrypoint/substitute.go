@@ -187,7 +187,7 @@ func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
 			return "", err
 		}
 		if i < 0 || i >= len(array) {
-			return "", fmt.Errorf("result %s: the array has %d elements", ref, len(array))
+			return "", fmt.Errorf("result %s: index out of range: the array has %d elements", ref, len(array))
 		}
 		return array[i], nil
 	}

@@ -84,7 +84,7 @@ func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 	p.must(os.Mkdir(p.path("private"), 0o700))
 	p.must(os.WriteFile(p.path("private", "token"), []byte("secret"), 0o600))
 	p.sh("cd " + p.path("steps", "step-0") + " && rmdir results && ln -s ../../private results").wantExit(0)
-	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wantExit(exitFailed).wantStderr("results is in the way of a directory: it is a link")
+	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wantExit(exitFailed).wantStderr("results must be a directory, but it is a link")
 }
 
 func TestReferencesRejectPathTraversal(t *testing.T) {

@@ -73,7 +73,7 @@ func (s stepRunner) waitFileReady(file string) (bool, error) {
 	case err == nil && (!s.waitForContent || info.Size() > 0):
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return false, fmt.Errorf("waiting for the step before: %w", err) // fail now, because this error would repeat forever
+		return false, fmt.Errorf("waiting for the previous step: %w", err) // fail now, because this error would repeat forever
 	}
 	if _, err := os.Stat(file + ".err"); err == nil {
 		return false, errEarlierStepFailed

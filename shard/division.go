@@ -73,19 +73,19 @@ func ParseDivision(text string) (d Division, err error) {
 		return Division{}, nil
 	}
 	if err := json.Unmarshal([]byte(text), &d); err != nil {
-		return Division{}, fmt.Errorf("read the division: %w", err)
+		return Division{}, fmt.Errorf("parse shard assignments: %w", err)
 	}
 	seen := map[int]bool{}
 	for i := range d.Shares {
 		s := &d.Shares[i]
 		if s.From, err = parseHash(s.Begin); err != nil {
-			return Division{}, fmt.Errorf("read the division: %w", err)
+			return Division{}, fmt.Errorf("parse shard assignments: %w", err)
 		}
 		if s.Shard < 0 || s.Shard >= Most {
-			return Division{}, fmt.Errorf("read the division: share %d of %s is of a shard that cannot be", i, text)
+			return Division{}, fmt.Errorf("parse shard assignments: entry %d of %s has an invalid shard number", i, text)
 		}
 		if seen[s.Shard] || (i == 0) != (s.From == 0) || i > 0 && s.From <= d.Shares[i-1].From {
-			return Division{}, fmt.Errorf("read the division: share %d of %s is out of order, or twice there", i, text)
+			return Division{}, fmt.Errorf("parse shard assignments: entry %d of %s is out of order or a duplicate", i, text)
 		}
 		seen[s.Shard] = true
 	}

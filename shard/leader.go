@@ -28,7 +28,7 @@ func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error
 		return "", nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("read the Lease of a leader: %w", err)
+		return "", fmt.Errorf("get the leader Lease: %w", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -37,7 +37,7 @@ func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error
 	if holder == "" || holder == l.cfg.Identity || l.expiredLocked(lease, requestedAt) {
 		return "", nil
 	}
-	return fmt.Sprintf("%s, which %s holds, is for everything", lease.Name, holder), nil
+	return fmt.Sprintf("leader Lease %s, which %s holds, covers all namespaces", lease.Name, holder), nil
 }
 
 // A Leader waits for sharded replicas to stop before an unsharded replica starts work. It is safe

@@ -83,7 +83,7 @@ func (l *Leases) listLeases(ctx context.Context) (leaseSnapshot, error) {
 	requestedAt := time.Now()
 	list, err := l.client.List(ctx, metav1.ListOptions{LabelSelector: Selector})
 	if err != nil {
-		return leaseSnapshot{}, fmt.Errorf("list the Leases of shards: %w", err)
+		return leaseSnapshot{}, fmt.Errorf("list shard Leases: %w", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -184,7 +184,7 @@ func (l *Leases) writeRangeClaim(ctx context.Context, claim *Range) error {
 	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease, held := l.cachedLease()
 		if !held {
-			return nil, errors.New("claim a range: no Lease is held")
+			return nil, errors.New("cannot claim a namespace range: this replica holds no shard Lease")
 		}
 		l.setClaimedRange(claim)
 		l.setClaimAndWeightAnnotations(lease)
@@ -257,7 +257,7 @@ func (l *Leases) writeAssignments(ctx context.Context, v leaseSnapshot, next Div
 		_, err = l.client.Update(ctx, lease, metav1.UpdateOptions{})
 	}
 	if err != nil {
-		return fmt.Errorf("write the division: %w", err)
+		return fmt.Errorf("write shard assignments: %w", err)
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func (l *Leases) Create(ctx context.Context, record resourcelock.LeaderElectionR
 	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease := &coordinationv1.Lease{Spec: resourcelock.LeaderElectionRecordToLeaseSpec(&record)}
 		if lease.Name = l.setClaimAndWeightAnnotations(lease); lease.Name == "" {
-			return nil, errors.New("create a Lease: no shard is free")
+			return nil, errors.New("cannot create a shard Lease: other replicas hold every shard")
 		}
 		lease.Labels = leaseLabels()
 		return l.client.Create(ctx, lease, metav1.CreateOptions{})
@@ -94,11 +94,11 @@ func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionR
 	return l.writeOwnLeaseSerially(ctx, func() (*coordinationv1.Lease, error) {
 		lease, held := l.cachedLease()
 		if lease == nil {
-			return nil, errors.New("update a Lease: none was read")
+			return nil, errors.New("cannot update the shard Lease before getting or creating it")
 		}
 		if record.HolderIdentity == "" { // the Lease is being released, so all work has stopped
 			if !held {
-				return nil, errors.New("release a Lease: another replica holds it")
+				return nil, errors.New("cannot release the shard Lease: another replica holds it")
 			}
 			l.setClaimedRange(nil)
 		}

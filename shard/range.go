@@ -83,7 +83,7 @@ func ParseRange(text string) (r Range, err error) {
 		return Range{}, err
 	}
 	if r.To <= r.From {
-		return Range{}, fmt.Errorf("range %q: nothing is in it", text)
+		return Range{}, fmt.Errorf("hash range %q is empty", text)
 	}
 	return r, nil
 }
@@ -91,7 +91,7 @@ func ParseRange(text string) (r Range, err error) {
 func parseHash(text string) (hash uint64, err error) {
 	digits, prefixed := strings.CutPrefix(text, "0x")
 	if hash, err = strconv.ParseUint(digits, 16, 64); err != nil || !prefixed || len(digits) != 16 || strings.ToLower(digits) != digits {
-		return 0, fmt.Errorf("hash %q: want 0x and sixteen digits", text)
+		return 0, fmt.Errorf("hash %q: want 0x followed by 16 hex digits", text)
 	}
 	return hash, nil
 }

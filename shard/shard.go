@@ -106,7 +106,7 @@ func (m *Member) tryClaimRange(ctx context.Context) (r Range, ok, retryNow bool,
 	}
 	shard, own := m.leases.ownShardState(v)
 	if own == nil {
-		m.setWaiting(ctx, waitReason{message: "it does not hold its Lease"}, true)
+		m.setWaiting(ctx, waitReason{message: "this replica does not hold its shard Lease"}, true)
 		return Range{}, false, false, nil
 	}
 	leader, err := m.leases.leaderConflict(ctx)
@@ -130,7 +130,7 @@ func (m *Member) tryClaimAssignedRange(ctx context.Context, v leaseSnapshot, sha
 	conflict := v.conflictingClaim(shard, assigned)
 	reason := conflict
 	if reason == "" {
-		reason = "the range is being acquired"
+		reason = "acquiring the namespace range"
 	}
 	m.setWaiting(ctx, waitReason{message: reason}, conflict != "")
 	switch {

@@ -66,7 +66,7 @@ func (v leaseSnapshot) heldShards() (all []int) {
 func (v leaseSnapshot) conflictingClaim(ownShard int, r Range) string {
 	for i, s := range v.shards {
 		if i != ownShard && s.claimedRange != nil && s.claimedRange.Overlaps(r) {
-			return fmt.Sprintf("%s, which %s holds, claims %v", leaseName(i), s.holder, *s.claimedRange)
+			return fmt.Sprintf("shard Lease %s, which %s holds, claims the hash range %v", leaseName(i), s.holder, *s.claimedRange)
 		}
 	}
 	return ""

@@ -43,7 +43,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult)
 	}
 	request := review.Request
 	if request == nil {
-		return nil, badRequest("the review has no request")
+		return nil, badRequest("the AdmissionReview has no request")
 	}
 	var d admissionResult
 	if req, needsDecision := parseRequest(request); needsDecision {

@@ -45,7 +45,7 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 	}
 	request := review.Request
 	if request == nil {
-		return nil, badRequest("the review has no request")
+		return nil, badRequest("the ConversionReview has no request")
 	}
 	resp := &conversionResponse{UID: request.UID, ConvertedObjects: []json.RawMessage{}, Result: metav1.Status{Status: metav1.StatusSuccess}}
 	review.Request, review.Response = nil, resp

@@ -148,7 +148,7 @@ func (e *reviewHandler) respond(w http.ResponseWriter, r *http.Request) (code in
 		slots = e.largeRequestSlots
 	}
 	if acquireSlot(r.Context(), slots) != nil {
-		return statusResponse(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "too many requests at once")
+		return statusResponse(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "too many concurrent webhook requests; retry later")
 	}
 	defer func() { <-slots }()
 	if err := readBody(&review, raw); err != nil {

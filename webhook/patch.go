@@ -30,7 +30,7 @@ func createPatch(original, before, after []byte) ([]patchOperation, error) {
 		decoder := json.NewDecoder(bytes.NewReader(raw))
 		decoder.UseNumber() // preserves large numbers
 		if err := decoder.Decode(&trees[i]); err != nil {
-			return nil, fmt.Errorf("read an object: %w", err)
+			return nil, fmt.Errorf("decode the object to patch: %w", err)
 		}
 	}
 	var p patchBuilder

@@ -37,7 +37,7 @@ func asHTTPError(err error) *httpError {
 // requestBody returns the size-limited body of a request, which must be a POST of JSON.
 func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader, error) {
 	if r.Method != http.MethodPost {
-		return nil, &httpError{http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "reviews are POSTed"}
+		return nil, &httpError{http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "method not allowed: use POST"}
 	}
 	if media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || media != "application/json" {
 		return nil, &httpError{http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, fmt.Sprintf("Content-Type %q: want application/json", r.Header.Get("Content-Type"))}
@@ -48,10 +48,10 @@ func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader
 func readBody(into *bytes.Buffer, from io.Reader) error {
 	_, err := into.ReadFrom(from)
 	if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {
-		return &httpError{http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge, fmt.Sprintf("the review has more than %d bytes", tooLarge.Limit)}
+		return &httpError{http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge, fmt.Sprintf("the request body exceeds %d bytes", tooLarge.Limit)}
 	}
 	if err != nil {
-		return badRequest("read the review: %v", err)
+		return badRequest("read the request body: %v", err)
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func decodeReview(body []byte, apiVersion, kind string, into any, typeMeta *meta
 		return badRequest("invalid review JSON: %v", err)
 	}
 	if typeMeta.APIVersion != apiVersion || typeMeta.Kind != kind {
-		return badRequest("got %q of %q: want %s of %s", typeMeta.Kind, typeMeta.APIVersion, kind, apiVersion)
+		return badRequest("got kind %q in apiVersion %q: want %s in %s", typeMeta.Kind, typeMeta.APIVersion, kind, apiVersion)
 	}
 	return nil
 }

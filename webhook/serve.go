@@ -74,6 +74,6 @@ func (l *errorLog) Write(line []byte) (int, error) {
 	if strings.Contains(string(line), "TLS handshake error") && l.trace.HandshakeFailed != nil {
 		l.trace.HandshakeFailed()
 	}
-	l.logger.V(2).Info("the webhook's server", "says", strings.TrimSpace(string(line)))
+	l.logger.V(2).Info("Webhook HTTP server error", "says", strings.TrimSpace(string(line)))
 	return len(line), nil
 }

@@ -46,7 +46,7 @@ func configCommand(getenv func(string) string) *cobra.Command {
 			return report.print(c.OutOrStdout(), format)
 		},
 	}
-	c.Flags().VarP(option.Choice(&format, "table", "yaml", "json"), "output", "o", "table, yaml or json")
+	c.Flags().VarP(option.Choice(&format, "table", "yaml", "json"), "output", "o", "output format: table, yaml or json")
 	config.AddFlags(c.Flags())
 	return c
 }
@@ -94,7 +94,7 @@ func readConfigMaps(ctx context.Context, cfg config.Config) (map[string]*corev1.
 	rc.Timeout = 10 * time.Second
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
-		return nil, fmt.Errorf("client of v1: %w", err)
+		return nil, fmt.Errorf("create a client for core/v1: %w", err)
 	}
 	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
 }

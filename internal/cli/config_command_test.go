@@ -49,7 +49,7 @@ func TestMalformedSecretIsNotShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		code, out, errOut := runCLI(t, nil, "config", "--config="+file)
-		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers is secret, and not shown: want a string") {
+		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers has the wrong type (value redacted): want a string") {
 			t.Errorf("%s: %d\n%s%s", headers, code, out, errOut)
 		}
 	}

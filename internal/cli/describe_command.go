@@ -50,7 +50,7 @@ func describeCommand(getenv func(string) string) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&watch, "watch", "w", false, "update the output until the run completes")
-	c.Flags().VarP(option.Choice(&output, "text", "json"), "output", "o", "text or json")
+	c.Flags().VarP(option.Choice(&output, "text", "json"), "output", "o", "output format: text or json")
 	c.Flags().IntVar(&tail, "tail", describe.DefaultLogLines, "log lines to show for each failed step")
 	target.addFlags(c.Flags())
 	return c

@@ -59,7 +59,7 @@ func lintCommand() *cobra.Command {
 			return errAlreadyReported
 		},
 	}
-	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "text or json")
+	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "output format: text or json")
 	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors, as kubectl does")
 	c.Flags().StringArrayVar(&assignments, "set", nil, "KEY=VALUE from feature-flags or config-defaults to assume; repeatable (default: Tekton's defaults)")
 	c.Flags().StringSliceVar(&disabled, "disable", nil, "rules to switch off, separated by commas; each finding ends with its rule's name")

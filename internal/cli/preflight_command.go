@@ -46,7 +46,7 @@ func preflightCommand() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "text, json or yaml")
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	c.Flags().Var(option.Text(&options.Namespace, "tekton-pipelines"), "namespace", "namespace where Millrace will be installed")
 	c.Flags().StringSliceVar(&options.Resolvers, "resolvers", nil, "external resolvers that the controller's --resolvers will list (default: none)")
 	c.Flags().StringVar(&options.RollbackTo, "rollback-to", "", "check a rollback to this release: "+strings.Join(preflight.RollbackReleases(), ", "))

@@ -55,9 +55,9 @@ func pruneCommand() *cobra.Command {
 			return errAlreadyReported
 		},
 	}
-	c.Flags().BoolVar(&dryRun, "dry-run", false, "required; this command deletes nothing")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the runs without deleting them (required)")
 	c.Flags().Var(option.Text(&cluster.SystemNamespace, "tekton-pipelines"), "namespace", "namespace where Millrace is installed")
-	c.Flags().VarP(option.Choice(&format, "table", "json"), "output", "o", "table or json")
+	c.Flags().VarP(option.Choice(&format, "table", "json"), "output", "o", "output format: table or json")
 	access.addFlags(c.Flags())
 	return c
 }

@@ -68,7 +68,7 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			return rerun.Check(c.Context(), core.RESTClient(), key)
 		},
 	}
-	c.Flags().BoolVar(&failed, "failed", false, "reuse succeeded tasks; run only the others and finally")
+	c.Flags().BoolVar(&failed, "failed", false, "reuse succeeded tasks; run only the remaining tasks and the finally tasks")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list what would be reused and what would run, and create nothing")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow the logs until the new run completes")
 	target.addFlags(c.Flags())

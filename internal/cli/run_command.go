@@ -56,9 +56,9 @@ func runCommand(getenv func(string) string) *cobra.Command {
 			return o.start(c, r)
 		},
 	}
-	c.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "file, directory, or - for stdin; repeatable")
-	c.Flags().StringArrayVarP(&o.args.Params, "param", "p", nil, "NAME=VALUE; an array is a,b or JSON, and an object is NAME.KEY=VALUE or JSON; repeatable")
-	c.Flags().StringArrayVarP(&o.args.Workspaces, "workspace", "w", nil, "NAME=SOURCE[,subPath=DIR], where SOURCE is "+run.WorkspaceSources+"; repeatable")
+	c.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "YAML file or directory to read, or - for stdin; repeatable")
+	c.Flags().StringArrayVarP(&o.args.Params, "param", "p", nil, "set a param as NAME=VALUE; an array is a,b or JSON, and an object is NAME.KEY=VALUE or JSON; repeatable")
+	c.Flags().StringArrayVarP(&o.args.Workspaces, "workspace", "w", nil, "bind a workspace as NAME=SOURCE[,subPath=DIR], where SOURCE is "+run.WorkspaceSources+"; repeatable")
 	c.Flags().StringSliceVar(&o.disabledRules, "disable", nil, "lint rules to switch off, separated by commas")
 	for _, name := range []string{"filename", "param", "workspace", "disable"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help

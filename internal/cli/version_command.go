@@ -29,7 +29,7 @@ func versionCommand(version string) *cobra.Command {
 			return printVersion(c.OutOrStdout(), format, version)
 		},
 	}
-	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "text, json or yaml")
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	return c
 }
 

@@ -49,12 +49,12 @@ func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]str
 	decoder := json.NewDecoder(bytes.NewReader(asJSON))
 	decoder.UseNumber()
 	if decoder.Decode(&object) != nil {
-		return nil, errors.New(`want fields: write one "key: value" on each line, starting with apiVersion`)
+		return nil, errors.New(`the file is not a YAML mapping: write one "key: value" on each line, starting with apiVersion`)
 	}
 	for _, required := range [...]struct{ field, want string }{{"apiVersion", APIVersion}, {"kind", Kind}} {
 		switch actual, values := object[required.field]; {
 		case !values:
-			return nil, fmt.Errorf("there is no %s: want %s", required.field, required.want)
+			return nil, fmt.Errorf("missing field %s: want %s", required.field, required.want)
 		case actual != required.want:
 			return nil, fmt.Errorf("%s is %v: want %s", required.field, actual, required.want)
 		}

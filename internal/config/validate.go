@@ -30,10 +30,10 @@ func (c *Config) validate() error {
 // silently return nothing.
 func (c *Config) validateNames() error {
 	if strings.Contains(c.WatchNamespace, ",") {
-		return fmt.Errorf("--watch-namespace=%q: must be one namespace; install once for each of several", c.WatchNamespace)
+		return fmt.Errorf("--watch-namespace=%q: must be one namespace; install Millrace once per namespace to watch several", c.WatchNamespace)
 	}
 	if c.Namespace == "" {
-		return errors.New("--namespace must not be empty: it is where the Lease and the ConfigMaps are")
+		return errors.New("--namespace must not be empty: set it to the namespace of Millrace's Lease and ConfigMaps")
 	}
 	for _, field := range []struct {
 		flag, name, kind string
@@ -58,7 +58,7 @@ type listenAddress struct{ flagName, hostPort, host, port string }
 
 func (c *Config) validateAddresses() error {
 	if c.Bind == "" {
-		return errors.New("--bind-address must not be empty: kubelet's probes go there")
+		return errors.New("--bind-address must not be empty: it serves the liveness and readiness probes")
 	}
 	var taken []listenAddress
 	for _, addr := range []listenAddress{{flagName: "bind-address", hostPort: c.Bind}, {flagName: "debug-bind-address", hostPort: c.DebugBind}, {flagName: "webhook-bind-address", hostPort: c.WebhookBind}} {
@@ -110,17 +110,17 @@ func (c *Config) validateImages() error {
 func (c *Config) validateWorkers() error {
 	switch {
 	case c.Resync < 0:
-		return fmt.Errorf("--resync-period=%s: must not be negative; 0 for never", c.Resync)
+		return fmt.Errorf("--resync-period=%s: must not be negative; use 0 to disable it", c.Resync)
 	case c.Drain <= 0:
 		return fmt.Errorf("--drain-timeout=%s: must be positive", c.Drain)
 	case c.PackAfter < 0:
-		return fmt.Errorf("--pack-after=%s: must not be negative; 0 for never", c.PackAfter)
+		return fmt.Errorf("--pack-after=%s: must not be negative; use 0 to disable it", c.PackAfter)
 	case c.PruneInterval != 0 && c.PruneInterval < time.Second:
 		return fmt.Errorf("--prune-interval=%s: must be at least 1s, or 0 to disable cleanup", c.PruneInterval)
 	case len(c.ManagedBy) == 0:
 		return errors.New("--managed-by must name at least one value")
 	case c.Shards > 0 && !c.LeaderElect:
-		return fmt.Errorf("--shards=%d needs --leader-elect=true: Leases keep the replicas apart", c.Shards)
+		return fmt.Errorf("--shards=%d needs --leader-elect=true, because shards coordinate through Leases", c.Shards)
 	case c.Shards > 0 && c.WatchNamespace != "":
 		return fmt.Errorf("--shards=%d: cannot shard a single namespace; remove it or --watch-namespace=%s", c.Shards, c.WatchNamespace)
 	}
@@ -138,7 +138,7 @@ func (c *Config) validateLease() error {
 	case c.RetryPeriod <= 0:
 		return fmt.Errorf("--leader-elect-retry-period=%s: must be positive", c.RetryPeriod)
 	case float64(c.RetryPeriod)*1.2 >= float64(c.RenewDeadline):
-		return fmt.Errorf("--leader-elect-retry-period=%s must be well below --leader-elect-renew-deadline=%s (by a fifth at least)", c.RetryPeriod, c.RenewDeadline)
+		return fmt.Errorf("--leader-elect-retry-period=%s times 1.2 must be less than --leader-elect-renew-deadline=%s", c.RetryPeriod, c.RenewDeadline)
 	}
 	return nil
 }

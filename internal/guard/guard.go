@@ -128,7 +128,7 @@ func checkLocalHost(host string) error {
 	if name == "localhost" || net.ParseIP(strings.Trim(name, "[]")) != nil {
 		return nil
 	}
-	return &deniedError{http.StatusMisdirectedRequest, fmt.Sprintf("this is not %s: use localhost or 127.0.0.1", name)}
+	return &deniedError{http.StatusMisdirectedRequest, fmt.Sprintf("unexpected Host header %s: use localhost or 127.0.0.1", name)}
 }
 
 func parseRequest(r *http.Request) (cacheKey, string, error) {
@@ -169,7 +169,7 @@ func (g *Guard) reviewTokenAndAccess(ctx context.Context, key cacheKey, token st
 		NonResourceAttributes: &authorization.NonResourceAttributes{Path: key.path, Verb: "get"},
 	}}, metav1.CreateOptions{})
 	if err != nil {
-		return fmt.Errorf("ask the API server whether %s may get %s: %w", user.Username, key.path, err)
+		return fmt.Errorf("check whether %s may get %s: %w", user.Username, key.path, err)
 	}
 	if !access.Status.Allowed {
 		return &deniedError{http.StatusForbidden, fmt.Sprintf("%s may not get the nonResourceURL %s", user.Username, key.path)}

@@ -161,7 +161,7 @@ func TestLoopbackNeedsLocalHostHeader(t *testing.T) {
 		"http://127.0.0.1:6060/debug/key":    "200 secret",
 		"http://[::1]:6060/debug/key":        "200 secret",
 		"http://127.0.0.1/debug/key":         "200 secret",
-		"http://evil.example:6060/debug/key": "421 this is not evil.example: use localhost or 127.0.0.1",
+		"http://evil.example:6060/debug/key": "421 unexpected Host header evil.example: use localhost or 127.0.0.1",
 	} {
 		if got := get(t, h, localPeer, url); got != want {
 			t.Errorf("%s: %s, want %s", url, got, want)

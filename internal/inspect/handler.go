@@ -61,17 +61,17 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 func (i *Inspector) parseKeyQuery(r *http.Request) (c *Controller, key types.NamespacedName, code int, err error) {
 	name := r.URL.Query().Get("controller")
 	if name == "" {
-		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter controller is missing; it is one of: %s", strings.Join(i.controllerNames(), ", "))
+		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter controller is missing; use one of: %s", strings.Join(i.controllerNames(), ", "))
 	}
 	c, ok := i.findController(name)
 	if !ok {
-		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; there are: %s", name, strings.Join(i.controllerNames(), ", "))
+		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; use one of: %s", name, strings.Join(i.controllerNames(), ", "))
 	}
 	keyParam := r.URL.Query().Get("key")
 	namespace, name, ok := strings.Cut(keyParam, "/")
 	switch {
 	case keyParam == "":
-		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key is missing; it is namespace/name")
+		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key is missing; use namespace/name")
 	case !ok || namespace == "" || name == "" || strings.Contains(name, "/"):
 		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key=%s: it must be namespace/name", keyParam)
 	}

@@ -131,7 +131,7 @@ func holderIdentity(podName string) (string, error) {
 	}
 	host, err := os.Hostname()
 	if err != nil {
-		return "", fmt.Errorf("naming this replica: %w", err)
+		return "", fmt.Errorf("get the hostname for leader election: %w", err)
 	}
 	return host + "_" + string(uuid.NewUUID()), nil
 }

@@ -77,7 +77,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	restConfig.Wrap(tracer.Transport())
 	httpClient, err := rest.HTTPClientFor(restConfig)
 	if err != nil {
-		return nil, fmt.Errorf("client of the API server: %w", err)
+		return nil, fmt.Errorf("create a client for the API server: %w", err)
 	}
 	c := &Clients{apiSuccessSignal: pulse}
 	if c.Tekton, err = newRESTClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
@@ -98,12 +98,12 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	protobufConfig.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
 	core, err := typedcorev1.NewForConfigAndClient(protobufConfig, httpClient)
 	if err != nil {
-		return nil, fmt.Errorf("client of v1: %w", err)
+		return nil, fmt.Errorf("create a client for core/v1: %w", err)
 	}
 	c.CoreV1, c.Core = core, core.RESTClient()
 	leases, err := coordination.NewForConfigAndClient(protobufConfig, httpClient)
 	if err != nil {
-		return nil, fmt.Errorf("client of coordination.k8s.io/v1: %w", err)
+		return nil, fmt.Errorf("create a client for coordination.k8s.io/v1: %w", err)
 	}
 	c.leases = leases
 	if c.leaderLock, err = leader.NewLock(cfg, leases); err != nil {
@@ -175,7 +175,7 @@ func newRESTClient(restConfig *rest.Config, httpClient *http.Client, gv schema.G
 	raw.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	c, err := rest.RESTClientForConfigAndClient(raw, httpClient)
 	if err != nil {
-		return nil, fmt.Errorf("client of %s: %w", gv, err)
+		return nil, fmt.Errorf("create a client for %s: %w", gv, err)
 	}
 	return c, nil
 }
@@ -206,19 +206,19 @@ func entrypointMode(ctx context.Context, cfg config.Config, core rest.Interface)
 	}
 	result := core.Get().AbsPath("/version").Do(ctx)
 	if err := result.Error(); err != nil { // unlike Raw, Error includes the server's message
-		return "", fmt.Errorf("the API server's version: %w", err)
+		return "", fmt.Errorf("get the API server's version: %w", err)
 	}
 	raw, err := result.Raw()
 	if err != nil {
-		return "", fmt.Errorf("the API server's version: %w", err)
+		return "", fmt.Errorf("get the API server's version: %w", err)
 	}
 	var server apiversion.Info
 	if err := json.Unmarshal(raw, &server); err != nil {
-		return "", fmt.Errorf("the API server's version: %w", err)
+		return "", fmt.Errorf("get the API server's version: %w", err)
 	}
 	minor, err := strconv.Atoi(strings.TrimRight(server.Minor, "+"))
 	if err != nil {
-		return "", fmt.Errorf("the API server's version %q: %w", server.GitVersion, err)
+		return "", fmt.Errorf("parse the API server's version %q: %w", server.GitVersion, err)
 	}
 	if server.Major == "1" && minor < imageVolumesMinorVersion {
 		return taskrun.ModeInitContainer, nil

@@ -62,11 +62,11 @@ func newDebugGuard(restConfig *rest.Config, version string) (*guard.Guard, error
 	restConfig.UserAgent, restConfig.QPS, restConfig.Burst, restConfig.RateLimiter = "millrace/"+version, tokenReviewQPS, tokenReviewBurst, nil
 	tokens, err := authentication.NewForConfig(restConfig)
 	if err != nil {
-		return nil, fmt.Errorf("client of authentication.k8s.io/v1: %w", err)
+		return nil, fmt.Errorf("create a client for authentication.k8s.io/v1: %w", err)
 	}
 	access, err := authorization.NewForConfig(restConfig)
 	if err != nil {
-		return nil, fmt.Errorf("client of authorization.k8s.io/v1: %w", err)
+		return nil, fmt.Errorf("create a client for authorization.k8s.io/v1: %w", err)
 	}
 	return guard.New(tokens.TokenReviews(), access.SubjectAccessReviews()), nil
 }

@@ -209,7 +209,7 @@ func (p *process) startTraceExport(ctx context.Context) (stop func()) {
 	return func() {
 		cancel()
 		if err := exporter.Wait(); err != nil {
-			klog.FromContext(ctx).Error(err, "Spans are lost")
+			klog.FromContext(ctx).Error(err, "Cannot flush trace spans at shutdown")
 		}
 	}
 }

@@ -185,7 +185,7 @@ func (h webhookServer) checkReady() error {
 	}
 	for _, c := range h.informers {
 		if !hasSynced(c) {
-			return fmt.Errorf("the webhook waits for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
+			return fmt.Errorf("the webhook is waiting for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
 		}
 	}
 	return h.certificateKeeper.Ready()

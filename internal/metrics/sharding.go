@@ -11,7 +11,7 @@ func (r *Registry) Sharding() shard.Trace {
 	gauge := func(name, help string) prometheus.Gauge {
 		return r.factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
-	members := gauge("sharding_members", "Replicas that hold the Lease of a shard, as this one sees them.")
+	members := gauge("sharding_members", "Replicas that hold a shard Lease, as observed by this replica.")
 	version := gauge("sharding_division_version", "Times the namespaces were rebalanced between shards.")
 	ratio := gauge("sharding_share_ratio", "Fraction of the namespace hash space that this replica owns. The sum is 1 except during rebalancing.")
 	assignments := r.factory.NewCounter(prometheus.CounterOpts{

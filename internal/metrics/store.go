@@ -30,13 +30,13 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 		return tiered("informer_store_objects", "Objects in the cache, by tier.", tier)
 	}
 	size := func(tier string) *prometheus.Desc {
-		return tiered("informer_store_bytes", "Bytes that the objects in the cache take, by tier; the tables around them are not counted.", tier)
+		return tiered("informer_store_bytes", "Size of the cached objects in bytes, by tier, excluding map and index overhead.", tier)
 	}
 	uncompressedObjects, compressedObjects, uncompressedSize, compressedSize := objects(tierUncompressed), objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
 	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
 	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
-	failures := desc("informer_index_failures_total", "Objects that an index function has panicked over.")
+	failures := desc("informer_index_failures_total", "Objects that caused an index function to panic.")
 	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
 	decodes := desc("informer_decode_total", "Objects that were decoded for a reader.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")

@@ -132,7 +132,7 @@ func nonNegativeDuration(field *time.Duration, format func(time.Duration) string
 	return option.Of(field, 0, "duration", func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
-			return 0, errors.New("want a duration of 0 or more, as 90s or 1h30m")
+			return 0, errors.New("want a duration of 0 or more, such as 90s or 1h30m")
 		}
 		return d, nil
 	}, format)

@@ -40,19 +40,19 @@ func (v *Values) observabilityKeys() []Key {
 	m, e := &v.Metrics, &v.Events
 	return []Key{
 		{FeatureFlags, "send-cloudevents-for-runs", AtOnce, "send CloudEvents for CustomRuns", option.Boolean(&e.CustomRuns, true)},
-		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sinkURLOption(&e.defaultSink)},
+		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "CloudEvents URL if config-events has no sink", sinkURLOption(&e.defaultSink)},
 
 		{ConfigObservability, "metrics.taskrun.level", AtOnce, "most specific label: namespace, task or taskrun", caseInsensitiveChoice(&m.TaskRunLevel, "task", "taskrun", "namespace")},
 		{ConfigObservability, "metrics.pipelinerun.level", AtOnce, "most specific label: namespace, pipeline or pipelinerun", caseInsensitiveChoice(&m.PipelineRunLevel, "pipeline", "pipelinerun", "namespace")},
-		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "the same for running PipelineRuns, or cluster", caseInsensitiveChoice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
-		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.TaskRunDuration, "histogram", "lastvalue")},
-		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "histogram or lastvalue", caseInsensitiveChoice(&m.PipelineRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "most specific label of running PipelineRuns: cluster, namespace, pipeline or pipelinerun", caseInsensitiveChoice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
+		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "metric type: histogram or lastvalue", caseInsensitiveChoice(&m.TaskRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "metric type: histogram or lastvalue", caseInsensitiveChoice(&m.PipelineRunDuration, "histogram", "lastvalue")},
 		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", lenientBoolOption(&m.Reason)},
 		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", lenientBoolOption(&m.ThrottleNamespace)},
-		{ConfigObservability, "metrics.max-series", AtOnce, "label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
+		{ConfigObservability, "metrics.max-series", AtOnce, "maximum label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
 
 		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sinkURLOption(&e.sink)},
-		{ConfigEvents, "formats", AtOnce, "must be tektonv1", caseInsensitiveChoice(&e.format, "tektonv1")},
+		{ConfigEvents, "formats", AtOnce, "CloudEvents format; must be tektonv1", caseInsensitiveChoice(&e.format, "tektonv1")},
 	}
 }
 

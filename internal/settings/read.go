@@ -15,7 +15,7 @@ type Fault string
 // Values of Fault.
 const (
 	Invalid   Fault = "is not valid"
-	NotServed Fault = "is not served"
+	NotServed Fault = "is not supported"
 	Unknown   Fault = "is not known"
 )
 

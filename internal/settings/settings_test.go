@@ -250,11 +250,11 @@ func TestEachProblemIsReportedOnce(t *testing.T) {
 	for range 3 {
 		s.Take(settings.FeatureFlags, "1", wrong)
 	}
-	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-concise-resolver-syntax": "false", "enable-magic": "true", "max-result-size": "few"})
 	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
 	s.Take(settings.FeatureFlags, "1", wrong)
-	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`, `feature-flags: max-result-size: "many" is not valid`)
 }
 
 // An unsupported setting is reported only if its value differs from what Millrace does anyway.

@@ -228,9 +228,9 @@ func (c *collectorClient) postSpans(ctx context.Context, body []byte) (wait time
 	case code == http.StatusTooManyRequests, code == http.StatusBadGateway,
 		code == http.StatusServiceUnavailable, code == http.StatusGatewayTimeout:
 		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
-		return time.Duration(max(seconds, 0)) * time.Second, fmt.Errorf("%s answers %s", req.URL.Redacted(), resp.Status)
+		return time.Duration(max(seconds, 0)) * time.Second, fmt.Errorf("collector %s returned %s", req.URL.Redacted(), resp.Status)
 	default:
-		return -1, fmt.Errorf("%s answers %s", req.URL.Redacted(), resp.Status)
+		return -1, fmt.Errorf("collector %s returned %s", req.URL.Redacted(), resp.Status)
 	}
 }
 

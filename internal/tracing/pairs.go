@@ -17,7 +17,7 @@ func parseNameValuePairs(text string, isValid func(nameValuePair) bool) (pairs [
 		value, err := url.PathUnescape(strings.TrimSpace(value))
 		p := nameValuePair{strings.TrimSpace(name), value}
 		if !found || p.name == "" || err != nil || !isValid(p) {
-			return nil, fmt.Errorf("pair %d: want name=value, the value URL-encoded", len(pairs)+1)
+			return nil, fmt.Errorf("pair %d: want name=value, with a URL-encoded value", len(pairs)+1)
 		}
 		pairs = append(pairs, p)
 	}

@@ -59,7 +59,7 @@ func (c *converter) asString(n *yaml.Node, value any) string {
 		text = fmt.Sprint(value)
 	}
 	if c.lenient && text != n.Value {
-		c.addWarning(n, "a value is not read as written: put it in quotes", func() string {
+		c.addWarning(n, "YAML converts an unquoted value to another type: put it in quotes", func() string {
 			return fmt.Sprintf("%.63s is read as %q: put it in quotes", n.Value, text)
 		})
 	}

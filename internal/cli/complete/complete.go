@@ -38,7 +38,7 @@ func New(rc *rest.Config, defaultNamespace string) (*Cluster, error) {
 	rc.WarningHandlerWithContext = rest.NoWarnings{} // a printed API warning would corrupt the user's command line
 	client, err := metadata.NewForConfig(rc)
 	if err != nil {
-		return nil, fmt.Errorf("client for metadata: %w", err)
+		return nil, fmt.Errorf("create the metadata client: %w", err)
 	}
 	return &Cluster{client, defaultNamespace}, nil
 }

@@ -28,14 +28,14 @@ type API struct {
 func NewAPI(rc *rest.Config) (*API, error) {
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
-		return nil, fmt.Errorf("client of v1: %w", err)
+		return nil, fmt.Errorf("create a client for core/v1: %w", err)
 	}
 	raw := rest.CopyConfig(rc)
 	raw.GroupVersion, raw.APIPath = &schema.GroupVersion{Group: crds.Group, Version: crds.Version}, "/apis"
 	raw.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	tekton, err := rest.RESTClientFor(raw)
 	if err != nil {
-		return nil, fmt.Errorf("client of %s: %w", crds.APIVersion, err)
+		return nil, fmt.Errorf("create a client for %s: %w", crds.APIVersion, err)
 	}
 	return &API{tekton, core}, nil
 }

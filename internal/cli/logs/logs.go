@@ -261,7 +261,7 @@ func (p *logPrinter) printChild(ctx context.Context, namespace string, child chi
 func (p *logPrinter) getChildTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	run, err := getWithRetry(ctx, p, key, p.TaskRun)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("TaskRun %s is gone, and its logs with it", key)
+		return nil, fmt.Errorf("TaskRun %s was deleted, so its logs are unavailable", key)
 	}
 	return run, err
 }

@@ -222,7 +222,7 @@ func TestDeletedTaskRunIsReported(t *testing.T) {
 	s := newFakeCluster()
 	pipelineOf(s, "left")
 	delete(s.taskRuns, "build-left")
-	wantPrintError(t, s, "TaskRun ci/build-left is gone, and its logs with it")
+	wantPrintError(t, s, "TaskRun ci/build-left was deleted, so its logs are unavailable")
 }
 
 // The run is cancelled during step b and its pod is deleted. The other steps never ran, so only b's log is reported as lost.

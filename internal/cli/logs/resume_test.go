@@ -225,7 +225,7 @@ func TestEOFFromLostKubeletIsReported(t *testing.T) {
 			})
 		})
 		wantNumberedLines(t, printed, "s", 7)
-		const want = "log of step s of ci/build: there may have been more: pod build-pod is gone\n" +
+		const want = "log of step s of ci/build: output may be incomplete: pod build-pod is gone\n" +
 			"log of step after of ci/build: pod build-pod is gone"
 		if err == nil || err.Error() != want {
 			t.Errorf("%v\nwant\n%s", err, want)
@@ -309,7 +309,7 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 						time.Sleep(time.Minute)
 						s.succeed("build", "s")
 					})
-					if (err != nil) != c.more || c.more && err.Error() != "log of step s of ci/build: there may have been more: pod build-pod is gone" {
+					if (err != nil) != c.more || c.more && err.Error() != "log of step s of ci/build: output may be incomplete: pod build-pod is gone" {
 						t.Error(err)
 					}
 					wantLines(t, got+"--\n", append(c.want, "--")...)
@@ -362,7 +362,7 @@ func TestFailedLogDoesNotStopOthers(t *testing.T) {
 			})
 		})
 		wantNumberedLines(t, printed, "right : s", 600)
-		if err == nil || err.Error() != "log of step s of ci/build-left: given up after 5m0s: connection reset by peer" {
+		if err == nil || err.Error() != "log of step s of ci/build-left: gave up after 5m0s: connection reset by peer" {
 			t.Error(err)
 		}
 		if took := time.Since(begun); took > 12*time.Minute {

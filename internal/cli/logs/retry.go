@@ -53,7 +53,7 @@ func (t *retrier) waitToRetry(ctx context.Context, err error) error {
 	case t.firstFailure.IsZero():
 		t.firstFailure = time.Now()
 	case time.Since(t.firstFailure) >= t.Patience:
-		return fmt.Errorf("given up after %s: %w", t.Patience, err)
+		return fmt.Errorf("gave up after %s: %w", t.Patience, err)
 	case !t.warned: // warn from the second failure; one dropped connection is normal
 		t.warned = true
 		t.writer.notef("no response from the API server; retrying (%v)", err)

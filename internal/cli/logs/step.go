@@ -122,7 +122,7 @@ func (p *logPrinter) flushPartialLine(label string, position *logPosition) {
 // lostLogError returns the error for a log that is no longer available.
 func (c container) lostLogError(key types.NamespacedName, position *logPosition, cause error) error {
 	if position.hasOutput() {
-		return fmt.Errorf("log of %s of %s: there may have been more: %w", c, key, cause)
+		return fmt.Errorf("log of %s of %s: output may be incomplete: %w", c, key, cause)
 	}
 	return fmt.Errorf("log of %s of %s: %w", c, key, cause)
 }

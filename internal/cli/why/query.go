@@ -17,7 +17,7 @@ import (
 // A replicaGetter sends a GET request to one replica. It may return errUnknownKey.
 type replicaGetter func(ctx context.Context, path string, query url.Values) ([]byte, error)
 
-var errUnknownKey = errors.New("not known")
+var errUnknownKey = errors.New("unknown run")
 
 // isUnknownKey reports whether an error response means that the replica does not know the key. That
 // includes "no such controller", because a replica without a shard runs no controllers.

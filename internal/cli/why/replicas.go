@@ -25,7 +25,7 @@ const shardRangeAnnotation = "millrace/claim"
 func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter, leases coordination.LeasesGetter, namespace string) (names []string, err error) {
 	pods, err := core.Pods(install.Namespace).List(ctx, metav1.ListOptions{LabelSelector: install.Labels})
 	if err != nil {
-		return nil, fmt.Errorf("look for the controller's pods: %w", err)
+		return nil, fmt.Errorf("list the controller's pods: %w", err)
 	}
 	if len(pods.Items) == 0 {
 		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--controller-namespace)", install.Namespace, install.Labels)

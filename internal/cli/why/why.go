@@ -56,11 +56,11 @@ type Install struct {
 func In(ctx context.Context, rc *rest.Config, install Install, q Question, out io.Writer) error {
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
-		return fmt.Errorf("client of v1: %w", err)
+		return fmt.Errorf("create a client for core/v1: %w", err)
 	}
 	leases, err := coordination.NewForConfig(rc)
 	if err != nil {
-		return fmt.Errorf("client of coordination.k8s.io/v1: %w", err)
+		return fmt.Errorf("create a client for coordination.k8s.io/v1: %w", err)
 	}
 	pods, err := install.candidatePods(ctx, core, leases, q.Key.Namespace)
 	if err != nil {
@@ -111,7 +111,7 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 		case response.StatusCode == http.StatusNotFound && isUnknownKey(body):
 			return nil, errUnknownKey
 		case response.StatusCode != http.StatusOK:
-			return nil, fmt.Errorf("--server=%s answers %s: %s", server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(body)), "\n\t"))
+			return nil, fmt.Errorf("--server=%s returned %s: %s", server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(body)), "\n\t"))
 		}
 		return body, nil
 	}
@@ -127,7 +127,7 @@ func requestDebugToken(ctx context.Context, core typedcorev1.ServiceAccountsGett
 	request := &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{Audiences: []string{guard.Audience}, ExpirationSeconds: &seconds}}
 	issued, err := core.ServiceAccounts(install.Namespace).CreateToken(ctx, install.ServiceAccount, request, metav1.CreateOptions{})
 	if apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("there is no ServiceAccount %s/%s, as in an install for one namespace: use port forwarding: %s", install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
+		return "", fmt.Errorf("there is no ServiceAccount %s/%s (single-namespace installs omit it); use port forwarding: %s", install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
 	}
 	if err != nil {
 		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s", install.Namespace, install.ServiceAccount, err, install.portForwardHint(pod))

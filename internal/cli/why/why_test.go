@@ -258,7 +258,7 @@ func TestErrorsIncludeTheFix(t *testing.T) {
 	}{
 		"unknown":    {func(*cluster) {}, "other", "no taskrun or pipelinerun of that name is known: ci/other"},
 		"loopback":   {func(c *cluster) { c.closed = true }, "build", "--debug-bind-address=:6060, or use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug, as in an install for one namespace: use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug (single-namespace installs omit it); use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
 		"no token":   {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
 		"forbidden":  {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
 	} {
@@ -286,7 +286,7 @@ func TestServerFlagBypassesTheAPIServerProxy(t *testing.T) {
 	}
 	other := httptest.NewServer(http.NotFoundHandler())
 	defer other.Close()
-	if err := At(t.Context(), other.URL, question("build"), io.Discard); err == nil || err.Error() != fmt.Sprintf("--server=%s answers 404 Not Found: 404 page not found", other.URL) {
+	if err := At(t.Context(), other.URL, question("build"), io.Discard); err == nil || err.Error() != fmt.Sprintf("--server=%s returned 404 Not Found: 404 page not found", other.URL) {
 		t.Error(err)
 	}
 }

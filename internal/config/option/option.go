@@ -122,7 +122,7 @@ func (s secretValue) JSON() any { return s.Shown() }
 func (s secretValue) FromJSON(decoded any) (string, error) {
 	text, err := s.Value.FromJSON(decoded)
 	if err != nil {
-		err = errors.New("is secret, and not shown: want " + withIndefiniteArticle(s.Type()))
+		err = errors.New("has the wrong type (value redacted): want " + withIndefiniteArticle(s.Type()))
 	}
 	return text, err
 }
@@ -138,7 +138,7 @@ func Duration(field *time.Duration, defaultValue time.Duration) Value {
 	parse := func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil {
-			return 0, errors.New("want a duration, as 90s or 1h30m")
+			return 0, errors.New("want a duration, such as 90s or 1h30m")
 		}
 		return d, nil
 	}
