@@ -49,13 +49,9 @@ func TestConditionIsUnchangedAfterRoundTrip(t *testing.T) {
 	set(t, &conditions, unknown("Running", ""), odd, true)
 
 	raw, err := json.Marshal(conditions)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var back Conditions
-	if err := json.Unmarshal(raw, &back); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal(raw, &back))
 	if !back[0].LastTransitionTime.Equal(&conditions[0].LastTransitionTime) {
 		t.Errorf("set at %v, read back as %v", conditions[0].LastTransitionTime, back[0].LastTransitionTime)
 	}
@@ -75,9 +71,7 @@ func TestSetKeepsOtherConditionTypes(t *testing.T) {
 
 func TestConditionOmitsZeroTime(t *testing.T) {
 	raw, err := json.Marshal(Condition{Type: "Ready", Status: corev1.ConditionTrue})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if want := `{"type":"Ready","status":"True"}`; string(raw) != want {
 		t.Errorf("wrote %s, want %s", raw, want)
 	}

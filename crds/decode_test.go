@@ -37,9 +37,7 @@ func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
 		{new(TaskRun), `spec: {hue: 1, taskSpec: {steps: [{workspaces: [{name: w, mountpath: /w, readOnly: true}]}]}}`, `[{"name":"w","mountPath":"/w"}]`},
 	} {
 		raw, err := yaml.YAMLToJSON([]byte(c.object))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		var got string
 		if err := c.into.DecodeJSON(raw); err != nil {
 			got = err.Error()
@@ -71,9 +69,7 @@ func BenchmarkDecodeJSON(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for raw := []byte(object); b.Loop(); {
-				if err := decode(raw); err != nil {
-					b.Fatal(err)
-				}
+				must(b, decode(raw))
 			}
 		})
 	}

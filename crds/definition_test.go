@@ -57,9 +57,7 @@ func TestCRDsStayUnderSizeLimit(t *testing.T) {
 	const most = 240_000
 	for file := range kinds {
 		raw, err := yaml.YAMLToJSON(read(t, file))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		t.Logf("%s: %d bytes of JSON", file, len(raw))
 		if len(raw) >= most {
 			t.Errorf("%s has %d bytes of JSON, %d at most", file, len(raw), most)
@@ -139,17 +137,20 @@ func schemaOf(t *testing.T, file string) schema {
 func decodeDefinition(t *testing.T, file string) definition {
 	t.Helper()
 	var d definition
-	if err := yaml.Unmarshal(read(t, file), &d); err != nil {
-		t.Fatal(err)
-	}
+	must(t, yaml.Unmarshal(read(t, file), &d))
 	return d
 }
 
 func read(t *testing.T, file string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return bytes.TrimSpace(text)
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
 }

@@ -33,16 +33,12 @@ func TestParamValueKeepsItsType(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			var param Param
-			if err := json.Unmarshal([]byte(`{"name":"p","value":`+c.json+`}`), &param); err != nil {
-				t.Fatal(err)
-			}
+			must(t, json.Unmarshal([]byte(`{"name":"p","value":`+c.json+`}`), &param))
 			if !param.Value.Equal(c.want) {
 				t.Errorf("read %s as %+v, want %+v", c.json, param.Value, c.want)
 			}
 			written, err := json.Marshal(param.Value)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if c.written == "" {
 				c.written = c.json
 			}
@@ -56,15 +52,11 @@ func TestParamValueKeepsItsType(t *testing.T) {
 // Decoders reuse slice elements, so UnmarshalJSON must clear the previous value.
 func TestParamValueUnmarshalReplacesPreviousValue(t *testing.T) {
 	value := NewObject(map[string]string{"old": "x"})
-	if err := json.Unmarshal([]byte(`{"new":"y"}`), &value); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(`{"new":"y"}`), &value))
 	if !value.Equal(NewObject(map[string]string{"new": "y"})) {
 		t.Errorf("%+v", value)
 	}
-	if err := json.Unmarshal([]byte(`"s"`), &value); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(`"s"`), &value))
 	if value.Type != ParamTypeString || value.ObjectVal != nil {
 		t.Errorf("the string still holds an object: %+v", value)
 	}
@@ -72,9 +64,7 @@ func TestParamValueUnmarshalReplacesPreviousValue(t *testing.T) {
 
 func TestParamValueZeroIsTheEmptyString(t *testing.T) {
 	written, err := json.Marshal(Param{Name: "p"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if want := `{"name":"p","value":""}`; string(written) != want {
 		t.Errorf("wrote %s, want %s", written, want)
 	}

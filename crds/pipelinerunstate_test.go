@@ -43,13 +43,9 @@ func TestPipelineRunSpecStatusPredicates(t *testing.T) {
 func TestEmbeddedCustomTaskKeepsItsSpec(t *testing.T) {
 	const text = `{"apiVersion":"example.com/v1","kind":"Wait","spec":{"b":[1,{"deep":null}],"a":"x"}}`
 	var task EmbeddedTask
-	if err := json.Unmarshal([]byte(text), &task); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(text), &task))
 	written, err := json.Marshal(task)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if !task.IsCustom() || string(written) != text {
 		t.Errorf("custom %t, written %s", task.IsCustom(), written)
 	}

@@ -25,9 +25,7 @@ func TestEveryFieldRoundTrips(t *testing.T) {
 			t.Fatalf("%s: %v", file, err)
 		}
 		written, err := json.Marshal(into)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		if diff := cmp.Diff(generic(t, text), generic(t, written)); diff != "" {
 			t.Errorf("%s came back changed (-in +out):\n%s", file, diff)
 		}
@@ -87,8 +85,6 @@ func recordStructFields(v reflect.Value, seen map[reflect.Type]map[string]bool) 
 func generic(t *testing.T, text []byte) any {
 	t.Helper()
 	var value any
-	if err := yaml.Unmarshal(text, &value); err != nil {
-		t.Fatal(err)
-	}
+	must(t, yaml.Unmarshal(text, &value))
 	return value
 }

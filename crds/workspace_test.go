@@ -8,9 +8,7 @@ import (
 
 func TestWorkspaceUsageAcceptsLowercaseMountPath(t *testing.T) {
 	var task Task
-	if err := json.Unmarshal([]byte(`{"spec":{"steps":[{"workspaces":[{"name":"w","mountpath":"/w"}]}]}}`), &task); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(`{"spec":{"steps":[{"workspaces":[{"name":"w","mountpath":"/w"}]}]}}`), &task))
 	if got := task.Spec.Steps[0].Workspaces[0]; got != (WorkspaceUsage{Name: "w", MountPath: "/w"}) {
 		t.Errorf("%+v", got)
 	}

@@ -14,9 +14,7 @@ func BenchmarkStartUp(b *testing.B) {
 	post := filepath.Join(b.TempDir(), "out")
 	run := func(name string, args ...string) time.Duration {
 		start := time.Now()
-		if err := exec.Command(name, args...).Run(); err != nil {
-			b.Fatal(err)
-		}
+		must(b, exec.Command(name, args...).Run())
 		return time.Since(start)
 	}
 	var direct, through []time.Duration
@@ -54,8 +52,6 @@ func BenchmarkStepTransition(b *testing.B) {
 func nanoseconds(b *testing.B, text string) time.Duration {
 	b.Helper()
 	d, err := time.ParseDuration(text[:len(text)-1] + "ns")
-	if err != nil {
-		b.Fatal(err)
-	}
+	must(b, err)
 	return d
 }

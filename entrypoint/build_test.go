@@ -20,16 +20,12 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 				t.Fatalf("%v: %s", err, out)
 			}
 			info, err := os.Stat(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if info.Size() > 3_000_000 {
 				t.Errorf("%d bytes", info.Size())
 			}
 			f, err := elf.Open(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer f.Close()
 			for _, segment := range f.Progs {
 				if segment.Type == elf.PT_INTERP || segment.Type == elf.PT_DYNAMIC {
@@ -43,9 +39,7 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 func TestImportsOnlyStandardLibraryWithoutNet(t *testing.T) {
 	list := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}foreign {{end}}{{.ImportPath}}", ".")
 	out, err := list.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		switch {

@@ -17,7 +17,7 @@ func hideScriptFromCmdline() []string {
 	for i := 1; i+1 < len(args) && args[i] != "-entrypoint"; i++ {
 		if args[i] == "-script" || args[i] == "-script_gzip" {
 			// On Linux, os.Args points into the memory that /proc/PID/cmdline shows.
-			clear(unsafe.Slice(unsafe.StringData(os.Args[i+1]), len(os.Args[i+1]))) //nolint:gosec // the memory is writable, and later code reads only the copied arguments
+			clear(unsafe.Slice(unsafe.StringData(os.Args[i+1]), len(os.Args[i+1]))) //nolint:gosec // the memory is writable, and later code reads only copies
 		}
 	}
 	return args[1:]

@@ -10,10 +10,7 @@ import (
 // secret writes the files of a mounted Secret into the fake pod.
 func (p *pod) secret(name string, keys map[string]string) {
 	p.t.Helper()
-	for key, value := range keys {
-		p.must(os.MkdirAll(p.path("secrets", name), 0o755))
-		p.must(os.WriteFile(p.path("secrets", name, key), []byte(value), 0o644))
-	}
+	writeSecret(p.t, p.path("secrets"), name, keys)
 }
 
 // withCredentials adds a step that has the credential flags and a HOME directory inside the fake pod.

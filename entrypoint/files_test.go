@@ -12,18 +12,12 @@ import (
 func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	dir := t.TempDir()
 	steps, private := filepath.Join(dir, "steps"), filepath.Join(dir, "private")
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	for _, each := range []string{filepath.Join(steps, "step-a", "results"), filepath.Join(private, "results")} {
-		must(os.MkdirAll(each, 0o755))
+		must(t, os.MkdirAll(each, 0o755))
 	}
-	must(os.WriteFile(filepath.Join(steps, "step-a", "results", "r"), []byte("public"), 0o644))
-	must(os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
-	must(os.Symlink(private, filepath.Join(steps, "link")))
+	must(t, os.WriteFile(filepath.Join(steps, "step-a", "results", "r"), []byte("public"), 0o644))
+	must(t, os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
+	must(t, os.Symlink(private, filepath.Join(steps, "link")))
 
 	// Every second swap pauses for one full read. Otherwise the goroutines could run in lockstep and no read would succeed.
 	var stop atomic.Bool

@@ -81,17 +81,13 @@ func FuzzPart(f *testing.F) {
 		f.Add(" "+raw, key)
 	}
 	dir := f.TempDir()
-	if err := os.MkdirAll(filepath.Join(dir, "step-a", "results"), 0o755); err != nil {
-		f.Fatal(err)
-	}
+	must(f, os.MkdirAll(filepath.Join(dir, "step-a", "results"), 0o755))
 	s := stepRunner{metadataDir: filepath.Join(dir, "step-b")}
 	f.Fuzz(func(t *testing.T, raw, key string) {
 		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessageBytes {
 			return
 		}
-		if err := os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644))
 		got, err := (&resultSubstituter{step: &s}).resolveRef("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string
@@ -191,12 +187,8 @@ func FuzzSSHConfig(f *testing.F) {
 
 func writeSecret(tb testing.TB, dir, secret string, keys map[string]string) {
 	tb.Helper()
-	if err := os.MkdirAll(filepath.Join(dir, secret), 0o755); err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, os.MkdirAll(filepath.Join(dir, secret), 0o755))
 	for key, value := range keys {
-		if err := os.WriteFile(filepath.Join(dir, secret, key), []byte(value), 0o600); err != nil {
-			tb.Fatal(err)
-		}
+		must(tb, os.WriteFile(filepath.Join(dir, secret, key), []byte(value), 0o644))
 	}
 }

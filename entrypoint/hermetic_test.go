@@ -9,9 +9,7 @@ import (
 // Where user namespaces are unavailable, the command must not run at all.
 func TestHermeticCommandNeverSharesTheNetwork(t *testing.T) {
 	own, err := os.Readlink("/proc/self/ns/net")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	const line = "readlink /proc/self/ns/net"
 	byFlag, byEnv := newPod(t).sh(line, "-hermetic"), newPod(t).sh(line)
 	byEnv.Env = append(os.Environ(), "TEKTON_HERMETIC=1")

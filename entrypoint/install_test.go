@@ -12,23 +12,17 @@ func TestInitCopiesTheProgram(t *testing.T) {
 	dir := t.TempDir()
 	to := filepath.Join(dir, "entrypoint")
 	// Simulate a partial file left by an init container that was killed.
-	if err := os.WriteFile(to+".part", []byte("half"), 0o444); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(to+".part", []byte("half"), 0o444))
 	for range 2 { // Init containers can restart, so the copy must be idempotent.
 		if out, err := exec.Command(program, "init", program, to).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
 	info, err := os.Stat(to)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	equal(t, "mode", info.Mode(), os.FileMode(0o555))
 	entries, err := os.ReadDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	equal(t, "files in the directory", len(entries), 1)
 	if out, err := exec.Command(to, "-entrypoint", "/bin/sh", "-termination_path", filepath.Join(dir, "message"), "--", "-c", "exit 6").CombinedOutput(); err == nil || err.Error() != "exit status 6" {
 		t.Errorf("the copy: %v: %s", err, out)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -28,13 +29,8 @@ func FuzzDeclared(f *testing.F) {
 			}
 		}
 		again, all := s.filterDeclaredResults(encodeJSON(kept))
-		if len(again) != len(kept) || !all {
+		if !slices.Equal(again, kept) || !all {
 			t.Fatalf("kept %+v, then %+v", kept, again)
-		}
-		for i := range kept {
-			if again[i] != kept[i] {
-				t.Fatalf("kept %+v, then %+v", kept[i], again[i])
-			}
 		}
 	})
 }
@@ -46,9 +42,7 @@ func FuzzEncode(f *testing.F) {
 	f.Add("r", "\xff\xfe\xed\xa0\x80")
 	f.Fuzz(func(t *testing.T, key, value string) {
 		var got []messageEntry
-		if err := json.Unmarshal(encodeJSON([]messageEntry{{key, value, taskResultEntry}}), &got); err != nil {
-			t.Fatal(err)
-		}
+		must(t, json.Unmarshal(encodeJSON([]messageEntry{{key, value, taskResultEntry}}), &got))
 		if utf8.ValidString(value) && got[0].Value != value {
 			t.Fatalf("wrote %q, read %q", value, got[0].Value)
 		}
@@ -82,10 +76,7 @@ func FuzzParseStep(f *testing.F) {
 func TestDedupEntriesKeepsLastValue(t *testing.T) {
 	got := dedupEntries([]messageEntry{{"a", "1", taskResultEntry}, {"b", "2", taskResultEntry}, {"a", "3", stepResultEntry}, {"a", "4", taskResultEntry}})
 	want := []messageEntry{{"b", "2", taskResultEntry}, {"a", "3", stepResultEntry}, {"a", "4", taskResultEntry}}
-	if len(got) != len(want) {
-		t.Fatalf("got %v", got)
-	}
-	for i := range want {
-		equal(t, "entry", got[i], want[i])
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -110,9 +110,7 @@ func (slowWriter) Write(p []byte) (int, error) {
 func childrenOf(t *testing.T, parent string) []string {
 	t.Helper()
 	all, err := filepath.Glob("/proc/[0-9]*")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var children []string
 	for _, process := range all {
 		if pid := filepath.Base(process); processStat(pid).parent == parent {

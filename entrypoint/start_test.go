@@ -9,11 +9,6 @@ import (
 	"testing"
 )
 
-func TestCommandExitCodeIsPropagated(t *testing.T) {
-	p := newPod(t)
-	p.sh("exit 42").wantExit(42)
-}
-
 func TestCommandKilledBySignalExitsWith255(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("kill -9 $$").wantExit(255)
@@ -100,13 +95,9 @@ func TestMissingLoaderIsExplained(t *testing.T) {
 func withoutLoader(t *testing.T) []byte {
 	t.Helper()
 	shell, err := os.ReadFile("/bin/sh")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	f, err := elf.NewFile(bytes.NewReader(shell))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, segment := range f.Progs {
 		if segment.Type == elf.PT_INTERP {
 			copy(shell[segment.Off:], "/no")

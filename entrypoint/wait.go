@@ -10,7 +10,7 @@ import (
 )
 
 // errEarlierStepFailed means that an earlier step failed or was skipped.
-var errEarlierStepFailed = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // The text must equal Tekton's, because Pipelines-as-Code matches it.
+var errEarlierStepFailed = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // Pipelines-as-Code matches this Tekton message.
 
 // waitInterruptedError means that a terminating signal arrived while the step was waiting.
 type waitInterruptedError struct{ signal syscall.Signal }

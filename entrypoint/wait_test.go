@@ -63,9 +63,7 @@ func TestWaitPollsWithoutInotify(t *testing.T) {
 		t.Skipf("no user namespaces here: %s", out)
 	}
 	unshare, err := exec.LookPath("unshare")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	wantPromptStart(t, func(p *pod) (*container, time.Time) {
 		p.sh("true")
 		second := p.sh("true")

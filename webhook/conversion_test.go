@@ -3,6 +3,7 @@ package webhook
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -58,10 +59,7 @@ func TestOneBadObjectFailsWholeConversion(t *testing.T) {
 
 // kubectl lists 500 objects per page, and the API server sends the whole page in one ConversionReview.
 func TestListOf500ObjectsConvertsInOneReview(t *testing.T) {
-	objects := make([]string, 500)
-	for i := range objects {
-		objects[i] = strings.Replace(betaTask("a"), `"image":"x"`, `"image":"x","script":"`+strings.Repeat("y", 20_000)+`"`, 1)
-	}
+	objects := slices.Repeat([]string{strings.Replace(betaTask("a"), `"image":"x"`, `"image":"x","script":"`+strings.Repeat("y", 20_000)+`"`, 1)}, 500)
 	if r := conversionOf(t, "tekton.dev/v1", objects...); len(r.ConvertedObjects) != 500 {
 		t.Errorf("%+v", r.Result)
 	}

@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -32,17 +33,11 @@ type review struct {
 }
 
 func (r review) body() string {
-	or := func(s, otherwise string) string {
-		if s == "" {
-			return otherwise
-		}
-		return s
-	}
-	raw := func(s string) string { return or(s, "null") }
+	raw := func(s string) string { return cmp.Or(s, "null") }
 	return fmt.Sprintf(`{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u-1","name":"build","namespace":"ci",
 		"kind":{"group":%q,"version":%q,"kind":%q},"resource":{"group":"g","version":"v","resource":"r"},"subResource":%q,
 		"operation":%q,"userInfo":{},"dryRun":true,"object":%s,"oldObject":%s,"requestKind":{"version":%q},"options":{"fieldValidation":%q}}}`,
-		or(r.group, "tekton.dev"), or(r.version, "v1"), or(r.kind, "TaskRun"), r.subresource, or(string(r.operation), "CREATE"), raw(r.object), raw(r.old),
+		cmp.Or(r.group, "tekton.dev"), cmp.Or(r.version, "v1"), cmp.Or(r.kind, "TaskRun"), r.subresource, cmp.Or(string(r.operation), "CREATE"), raw(r.object), raw(r.old),
 		r.requestVersion, r.fieldValidation)
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -96,10 +97,7 @@ func TestDecompressionBombsAreRejected(t *testing.T) {
 	}
 	bomb := fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"x","annotations":{"tekton.dev/v1beta1Resources":%q}},"spec":{}}`,
 		base64.StdEncoding.EncodeToString(packed.Bytes()))
-	objects := make([]string, 500)
-	for i := range objects {
-		objects[i] = bomb
-	}
+	objects := slices.Repeat([]string{bomb}, 500)
 	if got := conversionOf(t, "tekton.dev/v1beta1", objects[:8]...); len(got.ConvertedObjects) != 8 || len(got.ConvertedObjects[0]) < 1<<19 {
 		t.Fatalf("a few of them: %d objects, %+v", len(got.ConvertedObjects), got.Result)
 	}

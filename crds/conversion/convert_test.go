@@ -24,22 +24,16 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func read(tb testing.TB, text string) map[string]any {
 	tb.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(text))
-	if err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, err)
 	var object map[string]any
-	if err := json.Unmarshal(raw, &object); err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, json.Unmarshal(raw, &object))
 	return object
 }
 
 func convert(tb testing.TB, object map[string]any, to string) map[string]any {
 	tb.Helper()
 	converted, err := Convert(object, to)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, err)
 	return jsonRoundTrip(tb, converted)
 }
 
@@ -47,13 +41,9 @@ func convert(tb testing.TB, object map[string]any, to string) map[string]any {
 func jsonRoundTrip(tb testing.TB, object map[string]any) map[string]any {
 	tb.Helper()
 	raw, err := json.Marshal(object)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, err)
 	var again map[string]any
-	if err := json.Unmarshal(raw, &again); err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, json.Unmarshal(raw, &again))
 	return again
 }
 
@@ -73,9 +63,7 @@ func TestConvertMatchesTestdata(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			beta, want, _ := strings.Cut(string(text), "\n---\n")
 			object := read(t, beta)
 			got := convert(t, object, V1)
@@ -96,12 +84,8 @@ func TestConvertMatchesTestdata(t *testing.T) {
 func writeExample(t *testing.T, file, beta string, got map[string]any) {
 	t.Helper()
 	text, err := yaml.Marshal(got)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(beta+"\n---\n"+string(text)), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	must(t, os.WriteFile(file, []byte(beta+"\n---\n"+string(text)), 0o644))
 }
 
 // Guarantee 2: random objects survive conversion to the other API version and back.
@@ -228,9 +212,7 @@ func TestTektonAnnotationsAreJSON(t *testing.T) {
 func TestCompressedAnnotationIsRestored(t *testing.T) {
 	events := []any{map[string]any{"target": "http://sink", "status": map[string]any{"retryCount": int64(1)}}}
 	text, err := compressField(events)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	object := read(t, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: x}, spec: {}, status: {podName: p}}")
 	setAnnotation(object, "tekton.dev/v1beta1CloudEvents", text)
 	back := convert(t, object, V1Beta1)
@@ -249,9 +231,7 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
 	_, _ = fmt.Fprintf(zip, "%q", strings.Repeat("0", maxDecodedBytes))
-	if err := zip.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, zip.Close())
 	bomb := base64.StdEncoding.EncodeToString(packed.Bytes())
 	for name, annotations := range map[string]map[string]string{
 		"no record":               {AnnotationKept: "x", "tekton.dev/v1beta1Resources": "x"},
@@ -351,9 +331,7 @@ func TestConvertDoesNotModifyInput(t *testing.T) {
 			object, name := randomObject(seed, V1Beta1)
 			before := jsonRoundTrip(t, object)
 			converted, err := Convert(object, to)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			mutateAll(converted)
 			if !equalJSON(before, object) {
 				t.Fatalf("%s was changed", name)
@@ -383,9 +361,7 @@ func FuzzConversion(f *testing.F) {
 		for _, version := range []string{V1Beta1, V1} {
 			object, _ := randomObject(seed, version)
 			raw, err := json.Marshal(object)
-			if err != nil {
-				f.Fatal(err)
-			}
+			must(f, err)
 			f.Add(raw)
 		}
 	}
@@ -413,4 +389,11 @@ func FuzzConversion(f *testing.F) {
 			t.Fatalf("came back as\n%v\nwas\n%v", back, object)
 		}
 	})
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
 }

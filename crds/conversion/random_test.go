@@ -2,6 +2,7 @@ package conversion
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 )
@@ -50,11 +51,7 @@ func (r random) some(all fields) any {
 	if r.IntN(40) == 0 {
 		return r.anything(2)
 	}
-	names := make([]string, 0, len(all))
-	for name := range all {
-		names = append(names, name)
-	}
-	slices.Sort(names) // Sort so that a seed always generates the same object.
+	names := slices.Sorted(maps.Keys(all)) // Sort so that a seed always generates the same object.
 	m := map[string]any{}
 	for _, name := range names {
 		if r.IntN(3) == 0 {

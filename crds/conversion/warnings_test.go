@@ -31,9 +31,7 @@ func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
 			object := read(t, c.object)
 			object["apiVersion"], object["metadata"] = V1Beta1, map[string]any{"name": "x"}
 			raw, err := json.Marshal(convert(t, object, V1))
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			if got := WithoutEffect(raw); !slices.Equal(got, c.want) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
@@ -60,9 +58,7 @@ func TestConflictingTimeoutAndTimeoutsAreRejected(t *testing.T) {
 		object := read(t, "{kind: PipelineRun, metadata: {name: x}, spec: "+spec+"}")
 		object["apiVersion"] = V1Beta1
 		raw, err := json.Marshal(convert(t, object, V1))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		var got string
 		if err := Removed(raw).ToAggregate(); err != nil {
 			got = err.Error()

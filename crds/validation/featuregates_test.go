@@ -11,9 +11,7 @@ import (
 func wantRejected[T any](t *testing.T, validate func(*T, Options) (field.ErrorList, []string), o Options, spec, fields string) {
 	t.Helper()
 	object := new(T)
-	if err := yaml.UnmarshalStrict([]byte("metadata: {name: x}\nspec: {"+spec+"}"), object); err != nil {
-		t.Fatal(err)
-	}
+	must(t, yaml.UnmarshalStrict([]byte("metadata: {name: x}\nspec: {"+spec+"}"), object))
 	errs, _ := validate(object, o)
 	var got []string
 	for _, err := range errs {

@@ -21,16 +21,12 @@ func TestGraphValidationIsLinear(t *testing.T) {
 	dir, replace := t.TempDir(), map[string]string{}
 	write := func(name, content string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(path, []byte(content), 0o600))
 		return path
 	}
 	for _, pattern := range []string{"*.go", "../graph/*.go"} {
 		files, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for _, file := range files {
 			replace[file] = write(fmt.Sprint(len(replace), ".go"), instrument(t, file))
 		}
@@ -59,13 +55,9 @@ func TestGraphValidationIsLinear(t *testing.T) {
 func instrument(t *testing.T, name string) string {
 	t.Helper()
 	source, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	file, err := parser.ParseFile(token.NewFileSet(), name, source, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	const step = "counter.Steps++;"
 	inserts := map[token.Pos]string{file.Name.End(): `; import "millrace/crds/validation/testdata/linear/counter"`}
 	for node := range ast.Preorder(file) {

@@ -40,9 +40,7 @@ func TestTaskValidationTables(t *testing.T) {
 func runTable(t *testing.T, file string, validate func(t *testing.T, text string) (field.ErrorList, []string)) {
 	t.Helper()
 	table, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var actual strings.Builder
 	for block := range strings.SplitSeq(strings.TrimRight(string(table), "\n"), "\n\n") {
 		text, _, _ := strings.Cut(block, "\n----\n")
@@ -52,9 +50,7 @@ func runTable(t *testing.T, file string, validate func(t *testing.T, text string
 		actual.WriteString(text + "\n----\n" + printed(validate(t, text)))
 	}
 	if *update {
-		if err := os.WriteFile(file, []byte(actual.String()), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(file, []byte(actual.String()), 0o600))
 	}
 	if actual.String() != string(table) {
 		t.Errorf("%s differs from the output; -update would write:\n%s", file, actual.String())
@@ -94,15 +90,11 @@ func optionsIn(t *testing.T, text string) Options {
 // Each error must have the form "field: problem: fix", list the supported values, or name a required value.
 func TestEveryErrorSuggestsAFix(t *testing.T) {
 	tables, err := filepath.Glob("testdata/*.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	output := regexp.MustCompile(`^refused (spec|metadata)[.\w\[\]/-]*: (Invalid value: .+[:,;] .+|Forbidden: .+: .+|Required value: .+|Unsupported value: .+: supported values: .+)$`)
 	for _, file := range tables {
 		table, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for line := range strings.Lines(string(table)) {
 			if line = strings.TrimSuffix(line, "\n"); strings.HasPrefix(line, "refused ") && !output.MatchString(line) {
 				t.Errorf("%s: %s", file, line)
@@ -155,9 +147,7 @@ func updateValidator[T any](validate func(updated, old *T, o Options) field.Erro
 func jsonOf(t *testing.T, object any) string {
 	t.Helper()
 	raw, err := json.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(raw)
 }
 
@@ -173,5 +163,12 @@ func TestResolvedTaskTreatsRemainingReferencesAsLiterals(t *testing.T) {
 		if got := printed(ResolvedTask(&task, field.NewPath("spec", "taskSpec"), Options{CEL: true}), nil); got != want {
 			t.Errorf("%s:\n got %swant %s", spec, got, want)
 		}
+	}
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
 	}
 }

@@ -95,9 +95,7 @@ func countValid[T any](t *testing.T, file string, validate func(*T, Options) (fi
 func objectsOf(tb testing.TB, file string) (objects []string) {
 	tb.Helper()
 	table, err := os.ReadFile("testdata/" + file)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	must(tb, err)
 	for block := range strings.SplitSeq(string(table), "\n\n") {
 		text, _, _ := strings.Cut(block, "\n----\n")
 		objects = append(objects, text)
@@ -110,9 +108,7 @@ func seed(f *testing.F, file string) {
 	f.Helper()
 	for _, text := range objectsOf(f, file) {
 		raw, err := yaml.YAMLToJSON([]byte(text))
-		if err != nil {
-			f.Fatal(err)
-		}
+		must(f, err)
 		f.Add(raw, len(raw)%2 == 0)
 	}
 }

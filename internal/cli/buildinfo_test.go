@@ -35,9 +35,7 @@ func TestChangelogStartsWithThisVersion(t *testing.T) {
 		t.Fatalf("VERSION contains %q, want a line such as 1.2.3 or 1.2.3-dev", versionFile)
 	}
 	changelog, err := os.ReadFile("../../CHANGELOG.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	want := "## " + strings.Replace(strings.TrimSpace(versionFile), "-dev", " (unreleased)", 1)
 	if got := regexp.MustCompile(`(?m)^## .*`).Find(changelog); string(got) != want {
 		t.Errorf("CHANGELOG.md starts with %q, but internal/cli/VERSION requires %q", got, want)
@@ -46,9 +44,7 @@ func TestChangelogStartsWithThisVersion(t *testing.T) {
 
 func TestOnlyTheReleaseCommitHasAReleaseVersion(t *testing.T) {
 	script, err := os.ReadFile("../../hack/version.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	dir := t.TempDir()
 	run := func(line string) string {
 		t.Helper()

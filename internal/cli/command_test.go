@@ -39,14 +39,10 @@ func compareGolden(t *testing.T, golden, text string) {
 	t.Helper()
 	golden = filepath.Join("testdata", golden)
 	if *update {
-		if err := os.WriteFile(golden, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(golden, []byte(text), 0o644))
 	}
 	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if text != string(want) {
 		t.Errorf("it differs from %s (go test -update writes it):\n%s", golden, text)
 	}
@@ -208,9 +204,7 @@ func kubeconfigOf(t *testing.T, handler http.Handler) string {
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	text := "apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: " + server.URL + "}}]\n" +
 		"contexts: [{name: a, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {}}]\ncurrent-context: a\n"
-	if err := os.WriteFile(kubeconfig, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(kubeconfig, []byte(text), 0o600))
 	return kubeconfig
 }
 
@@ -237,9 +231,7 @@ func configMapServer(t *testing.T, flags, defaults map[string]string) string {
 // The output includes the cluster's ConfigMap settings, and marks those that are invalid, unsupported or unknown.
 func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600))
 	kubeconfig := configMapServer(t, map[string]string{"keep-pod-on-cancel": "true", "enable-concise-resolver-syntax": "true", "enable-magic": "true"},
 		map[string]string{"default-timeout-minutes": "1h", "default-pod-template": "nodeSelector: {disk: ssd}\nhostNetwork: true\n"})
 	env := map[string]string{"KUBECONFIG": kubeconfig, "RESYNC_PERIOD": "1h"}
@@ -275,9 +267,7 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 		values := map[string]string{}
 		for _, o := range r.Options {
 			text, err := json.Marshal(o.Value)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			values[o.Flag] = string(text) + " " + o.From
 		}
 		for _, s := range r.Settings {
@@ -301,5 +291,12 @@ func TestConfigCommandWorksWithoutACluster(t *testing.T) {
 		if code != 0 || errOut != "" || !strings.Contains(out, "--workers") || !strings.Contains(out, "Could not read the cluster's ConfigMaps: ") {
 			t.Errorf("%s: %d %q\n%s", name, code, errOut, out)
 		}
+	}
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
 	}
 }

@@ -45,9 +45,7 @@ func TestSecretsAreNotShown(t *testing.T) {
 func TestMalformedSecretIsNotShown(t *testing.T) {
 	for _, headers := range []string{`{Authorization: "Bearer s3cr3t"}`, `["Authorization=Bearer s3cr3t"]`} {
 		file := filepath.Join(t.TempDir(), "millrace.yaml")
-		if err := os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600))
 		code, out, errOut := runCLI(t, nil, "config", "--config="+file)
 		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers has the wrong type (value redacted): want a string") {
 			t.Errorf("%s: %d\n%s%s", headers, code, out, errOut)

@@ -21,9 +21,7 @@ func TestClosedStderrDoesNotKillTheProcess(t *testing.T) {
 	}
 	for _, format := range []string{"text", "json"} {
 		read, write, err := os.Pipe()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		_ = read.Close()
 		cmd := exec.Command(os.Args[0], "-test.run=^TestClosedStderrDoesNotKillTheProcess$")
 		cmd.Env = append(os.Environ(), child+"="+format)

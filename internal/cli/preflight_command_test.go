@@ -14,19 +14,19 @@ func TestPreflightExitsWithOneOnABlocker(t *testing.T) {
 	for version, want := range map[string]int{"v1.33.0-gke.1": 0, "v1.32.0": 1} {
 		mux := http.NewServeMux()
 		mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintf(w, `{"gitVersion":%q}`, version) })
-		var out strings.Builder
-		code := App{}.Execute(t.Context(), []string{"preflight", "--kubeconfig", kubeconfigOf(t, mux), "-o", "json"}, func(string) string { return "" }, &out, &out)
+		code, stdout, stderr := runCLI(t, nil, "preflight", "--kubeconfig", kubeconfigOf(t, mux), "-o", "json")
+		out := stdout + stderr
 		var report preflight.Report
-		if err := json.Unmarshal([]byte(out.String()), &report); err != nil || code != want || report.Blockers != want || report.Kubernetes != version {
-			t.Errorf("%s: exit code %d, want %d; error %v:\n%s", version, code, want, err, &out)
+		if err := json.Unmarshal([]byte(out), &report); err != nil || code != want || report.Blockers != want || report.Kubernetes != version {
+			t.Errorf("%s: exit code %d, want %d; error %v:\n%s", version, code, want, err, out)
 		}
 	}
 }
 
 func TestPreflightRejectsAnUnknownRollbackRelease(t *testing.T) {
-	var out strings.Builder
-	code := App{}.Execute(t.Context(), []string{"preflight", "--rollback-to", "0.2"}, func(string) string { return "" }, &out, &out)
-	if want := `--rollback-to: "0.2" is not an older release; use one of 0.1.0, 0.2.0, 0.3.0`; code == 0 || !strings.Contains(out.String(), want) {
-		t.Errorf("exit code %d, output %q, want an error with %q", code, out.String(), want)
+	code, stdout, stderr := runCLI(t, nil, "preflight", "--rollback-to", "0.2")
+	out := stdout + stderr
+	if want := `--rollback-to: "0.2" is not an older release; use one of 0.1.0, 0.2.0, 0.3.0`; code == 0 || !strings.Contains(out, want) {
+		t.Errorf("exit code %d, output %q, want an error with %q", code, out, want)
 	}
 }

@@ -77,9 +77,7 @@ func ranAt(hour int, status string) string {
 func sharedPVC(t *testing.T) (c *rerunCluster, run string) {
 	t.Helper()
 	raw, err := os.ReadFile("testdata/rerun/shared-pvc.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	claim, run, _ := strings.Cut(string(raw), "---\n")
 	run += `status:
   pipelineSpec: {tasks: [{name: clone}, {name: deploy, runAfter: [clone]}]}

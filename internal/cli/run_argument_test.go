@@ -49,9 +49,7 @@ func runArgumentCluster(t *testing.T, requests *atomic.Int32) string {
 	if err == nil {
 		err = os.WriteFile(path, []byte(strings.Replace(string(text), "user: a}", "user: a, namespace: team}", 1)), 0o600)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return path
 }
 
@@ -83,9 +81,7 @@ func TestRunArgumentAcceptsKindAndNamespacePrefixes(t *testing.T) {
 		c.SetErr(&got)
 		c.SetContext(t.Context())
 		target.addFlags(c.Flags())
-		if err := c.ParseFlags(append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, c.ParseFlags(append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)))
 		ref, err := target.resolve(c, c.Flags().Args())
 		if fmt.Fprint(&got, ref); err != nil || got.String() != test.want || requests.Load() != test.requests {
 			t.Errorf("%s: got %q, %v after %d requests; want %q after %d", test.args, got.String(), err, requests.Load(), test.want, test.requests)

@@ -22,9 +22,7 @@ spec:
 func writeInput(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "input.yaml")
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(path, []byte(text), 0o644))
 	return path
 }
 

@@ -103,9 +103,7 @@ func waitForStatus(t *testing.T, probe string, code int, ended <-chan struct{}) 
 			t.Fatalf("the process exited before the probe returned %d", code)
 		}
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, probe, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {
 			if t.Context().Err() != nil {
@@ -146,17 +144,13 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			var stderr strings.Builder
 			cmd.Stderr = &stderr
 			unread, log, err := os.Pipe()
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer unread.Close()
 			defer log.Close()
 			if c.stderrBlocked {
 				cmd.Stderr = log
 			}
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
+			must(t, cmd.Start())
 			ended := make(chan struct{})
 			go func() {
 				defer close(ended)
@@ -198,20 +192,12 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 func reservePort(t *testing.T) string {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { _ = syscall.Close(fd) })
-	if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
-		t.Fatal(err)
-	}
-	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
-		t.Fatal(err)
-	}
+	must(t, syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1))
+	must(t, syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
 	bound, err := syscall.Getsockname(fd)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return fmt.Sprint("127.0.0.1:", bound.(*syscall.SockaddrInet4).Port)
 }
 
@@ -220,9 +206,7 @@ func fill(t *testing.T, pipe *os.File) {
 	t.Helper()
 	path := fmt.Sprintf("/proc/self/fd/%d", pipe.Fd()) // Reopen the pipe so that O_NONBLOCK does not affect the child.
 	end, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_NONBLOCK|syscall.O_CLOEXEC, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for err == nil {
 		_, err = syscall.Write(end, []byte{0})
 	}
@@ -233,7 +217,5 @@ func fill(t *testing.T, pipe *os.File) {
 
 func sendSignal(t *testing.T, cmd *exec.Cmd, s syscall.Signal) {
 	t.Helper()
-	if err := cmd.Process.Signal(s); err != nil {
-		t.Fatal(err)
-	}
+	must(t, cmd.Process.Signal(s))
 }

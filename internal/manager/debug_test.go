@@ -22,9 +22,7 @@ import (
 // The debug server must stop even while a client is streaming. A debug port that is already in use must not be fatal.
 func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	address := listener.Addr().String()
 	host := Host{Listen: func(context.Context, string, string) (net.Listener, error) { return listener, nil }}
 	ctx, stop := context.WithCancel(t.Context())
@@ -71,9 +69,7 @@ func TestTokenReviewsAreRateLimited(t *testing.T) {
 			}, nil
 		})
 		guarded, err := newDebugGuard(&rest.Config{Host: "https://server", Transport: server, QPS: -1}, "test")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		pages := guarded.Wrap(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { shown.Add(1) }))
 		const requests = 1000
 		var all sync.WaitGroup

@@ -48,9 +48,7 @@ func markSynced(t *testing.T, x *indexer.Indexer) {
 	f.Begin()
 	f.Commit("1")
 	f.Close()
-	if err := x.Run(t.Context(), f); err != nil {
-		t.Fatal(err)
-	}
+	must(t, x.Run(t.Context(), f))
 }
 
 func newUnsyncedScope() *Scope {
@@ -126,9 +124,7 @@ func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 
 func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "up 1\n") })
@@ -202,18 +198,19 @@ func TestHealthzFailsWhenAWorkerIsStuck(t *testing.T) {
 func get(t *testing.T, url string) string {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	client := &http.Client{Timeout: time.Minute}
 	response, err := client.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return response.Status[:4] + string(body)
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
 }

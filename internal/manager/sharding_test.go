@@ -17,18 +17,14 @@ func TestShardWeightsIgnoreCacheCompression(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {
 		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"u%[1]d","resourceVersion":"%[1]d"}}`, i+1))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		store.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 	}
 	was, is := shard.Weights{}, shard.Weights{}
 	addNamespaceWeights(was, store)
 	packer := indexer.NewPacker(store, indexer.PackConfig{After: time.Minute})
 	for range 3 {
-		if err := packer.Sweep(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		must(t, packer.Sweep(t.Context()))
 	}
 	addNamespaceWeights(is, store)
 	if n := store.Stats().Packed.Objects; n != 100 || len(was) != 1 || !maps.Equal(was, is) {

@@ -69,14 +69,10 @@ func (reset) RoundTrip(*http.Request) (*http.Response, error) {
 func newStartup(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startupRunner) {
 	t.Helper()
 	cfg, err := config.Parse(flags, func(string) string { return "" })
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	registry := metrics.New()
 	api, err := newClients(cfg, &rest.Config{Host: "http://apiserver", Transport: server}, registry, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(api.close)
 	return api, newStartupRunner(api.startupSteps(cfg, registry))
 }

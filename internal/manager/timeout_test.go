@@ -44,9 +44,7 @@ func TestHeaderTimeoutDoesNotLimitBody(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://server/", nil)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				from := time.Now()
 				resp, err := withHeaderTimeout(c.server).RoundTrip(req)
 				if err == nil {
@@ -66,9 +64,7 @@ func TestCallerCancellationIsNotReportedAsTimeout(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://server/", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		resp, err := withHeaderTimeout(slowServer{answer: time.Hour}).RoundTrip(req)
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Error(err)

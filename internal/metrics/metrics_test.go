@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"flag"
@@ -155,16 +154,7 @@ func fill(t *testing.T, f *fifo.FIFO, x *indexer.Indexer) {
 
 func scrape(t *testing.T, r *Registry) []string {
 	t.Helper()
-	w := httptest.NewRecorder()
-	r.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
-	if w.Code != http.StatusOK {
-		t.Fatalf("scrape: %d %s", w.Code, w.Body)
-	}
-	var lines []string
-	for s := bufio.NewScanner(w.Body); s.Scan(); {
-		lines = append(lines, s.Text())
-	}
-	return lines
+	return strings.Split(strings.TrimSuffix(served(t, r), "\n"), "\n")
 }
 
 // Dashboards and alerts depend on the metric names and labels, so changes must be deliberate.

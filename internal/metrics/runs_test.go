@@ -105,7 +105,8 @@ func TestDurationMetricsFollowObservabilitySettings(t *testing.T) {
 	record()
 	wantSeries(t, r, "_sum",
 		`pipelinerun_duration_seconds_sum{namespace="ci",pipeline="p",pipelinerun="pr",reason="Cancelled",status="cancelled"} 60`,
-		`pipelinerun_taskrun_duration_seconds_sum{namespace="ci",pipeline="p",pipelinerun="pr",reason="Succeeded",status="success",task="t",taskrun="build"} 10`,
+		`pipelinerun_taskrun_duration_seconds_sum{namespace="ci",pipeline="p",pipelinerun="pr",`+
+			`reason="Succeeded",status="success",task="t",taskrun="build"} 10`,
 		`taskruns_pod_latency_milliseconds_sum{namespace="ci",task="t",taskrun="build"} 2000`)
 
 	config["metrics.taskrun.level"], config["metrics.pipelinerun.level"], config["metrics.count.enable-reason"] = "namespace", "namespace", "false"

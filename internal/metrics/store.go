@@ -32,7 +32,7 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	size := func(tier string) *prometheus.Desc {
 		return tiered("informer_store_bytes", "Size of the cached objects in bytes, by tier, excluding map and index overhead.", tier)
 	}
-	uncompressedObjects, compressedObjects, uncompressedSize, compressedSize := objects(tierUncompressed), objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
+	plainObjects, compressedObjects, plainSize, compressedSize := objects(tierUncompressed), objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
 	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
 	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
@@ -45,9 +45,9 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := x.Stats()
 			send(queued, prometheus.GaugeValue, float64(f.Len()))
-			send(uncompressedObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
+			send(plainObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
 			send(compressedObjects, prometheus.GaugeValue, float64(s.Packed.Objects))
-			send(uncompressedSize, prometheus.GaugeValue, float64(s.Plain.Bytes))
+			send(plainSize, prometheus.GaugeValue, float64(s.Plain.Bytes))
 			send(compressedSize, prometheus.GaugeValue, float64(s.Packed.Bytes))
 			send(dictionaries, prometheus.GaugeValue, float64(s.DictionaryBytes))
 			send(packs, prometheus.CounterValue, float64(s.Packs))
@@ -58,7 +58,7 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 			if v, ok := versionAsFloat(x.ResourceVersion()); ok {
 				send(version, prometheus.GaugeValue, v)
 			}
-		}, queued, uncompressedObjects, compressedObjects, uncompressedSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, version)
+		}, queued, plainObjects, compressedObjects, plainSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, version)
 	}
 }
 

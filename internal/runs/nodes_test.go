@@ -1,7 +1,6 @@
 package runs
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -53,7 +52,7 @@ func TestNodeChangesEnqueueTheirTaskRuns(t *testing.T) {
 		if state := nodes.State("n"); state != "" {
 			t.Errorf("before the cache has synced, the node %s", state)
 		}
-		markSynced(t, nodeCache)
+		runUntilSynced(t, nodeCache, firstList(t, nodeCache, facets.NodeReady, `{"metadata":{},"items":[]}`))
 		for _, step := range []struct {
 			event    fifo.DeltaType
 			ready    corev1.ConditionStatus
@@ -75,16 +74,4 @@ func TestNodeChangesEnqueueTheirTaskRuns(t *testing.T) {
 			}
 		}
 	})
-}
-
-// markSynced gives the cache an empty initial list and waits until it reports synced.
-func markSynced(t *testing.T, cache *indexer.Indexer) {
-	t.Helper()
-	deltas := fifo.New(cache, fifo.Config{})
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	go func() { _ = cache.Run(ctx, deltas) }()
-	deltas.Begin()
-	deltas.Commit("1")
-	<-cache.Synced()
 }

@@ -213,7 +213,8 @@ func TestFailedSidecarOrInitContainerSuppliesTheLog(t *testing.T) {
 	c := newCluster(t)
 	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}]}`)
 	exit := &corev1.ContainerStateTerminated{ExitCode: 1}
-	p.task("a", 0).scheduled(0).ran(1, 2, 1).reports("False", "SidecarFailed", "").Status.Sidecars = []crds.SidecarState{{Container: "sidecar-db", ContainerState: crds.ContainerState{Terminated: exit}}}
+	a := p.task("a", 0).scheduled(0).ran(1, 2, 1).reports("False", "SidecarFailed", "")
+	a.Status.Sidecars = []crds.SidecarState{{Container: "sidecar-db", ContainerState: crds.ContainerState{Terminated: exit}}}
 	b := p.task("b", 5).scheduled(5).reports("False", "InitContainerFailed", "")
 	b.Status.CompletionTime = new(at(6))
 	b.pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "ok"}, {Name: "prepare", State: corev1.ContainerState{Terminated: exit}}}

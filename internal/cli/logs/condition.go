@@ -33,7 +33,7 @@ func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, ke
 			return changed, err
 		}
 		p.mu.Lock()
-		fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, conditionText(c)), "")) //nolint:errcheck // the logs matter more than this message
+		fmt.Fprintln(p.Progress, terminal.Plain(fmt.Sprintf("-- %s %s is waiting: %s", kind, key, conditionText(c)), "")) //nolint:errcheck // best effort
 		p.mu.Unlock()
 	}
 	return waitForChange(ctx, p, resource, key, run, read)

@@ -307,8 +307,7 @@ func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 			s.taskRuns["build-"+name] = run("build-"+name, "s")
 			s.logs["build-"+name+"-pod/step-s"] = &slowReader{strings.Split("a long |line\nand an|other\n", "|")}
 			done(&s.taskRuns["build-"+name].Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
-			child := crds.ChildStatusReference{Name: "build-" + name, PipelineTaskName: name}
-			child.Kind = crds.KindTaskRun
+			child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + name, PipelineTaskName: name}
 			pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 		}
 		done(&pipeline.Status.Conditions, corev1.ConditionFalse, "Failed", "of another")
@@ -333,19 +332,16 @@ func TestTasksArePrintedInOrder(t *testing.T) {
 	for _, name := range []string{"one", "two"} {
 		s.taskRuns[name] = run(name, "s")
 		s.logs[name+"-pod/step-s"] = strings.NewReader("hello\n")
-		child := crds.ChildStatusReference{Name: name, PipelineTaskName: name}
-		child.Kind = crds.KindTaskRun
+		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: name, PipelineTaskName: name}
 		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 	}
 	for _, name := range []string{"build-m-0", "build-m-1"} { // two combinations of the matrix task m
 		s.taskRuns[name] = run(name, "s")
 		s.logs[name+"-pod/step-s"] = strings.NewReader("hello\n")
-		child := crds.ChildStatusReference{Name: name, PipelineTaskName: "m"}
-		child.Kind = crds.KindTaskRun
+		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: name, PipelineTaskName: "m"}
 		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, child)
 	}
-	custom := crds.ChildStatusReference{Name: "w", PipelineTaskName: "wait"}
-	custom.Kind = crds.KindCustomRun
+	custom := crds.ChildStatusReference{Kind: crds.KindCustomRun, Name: "w", PipelineTaskName: "wait"}
 	pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, custom)
 	s.pipelines["build"] = pipeline
 	wantLines(t, printed(t, s, Config{}), "[one : s] hello", "[two : s] hello", "[m-0 : s] hello", "[m-1 : s] hello", "-- wait is a CustomRun, which has no steps")

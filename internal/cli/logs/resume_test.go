@@ -337,8 +337,7 @@ func pipelineOf(s *fakeCluster, tasks ...string) {
 	r := &crds.PipelineRun{}
 	for _, name := range tasks {
 		s.taskRuns["build-"+name] = run("build-"+name, "s")
-		child := crds.ChildStatusReference{Name: "build-" + name, PipelineTaskName: name}
-		child.Kind = crds.KindTaskRun
+		child := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + name, PipelineTaskName: name}
 		r.Status.ChildReferences = append(r.Status.ChildReferences, child)
 	}
 	s.pipelines["build"] = r
