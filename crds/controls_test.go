@@ -26,7 +26,8 @@ func TestControlAnnotationParsersAcceptOnlyValidValues(t *testing.T) {
 		got, err := crds.ParseFailFast(value)
 		check(value, want, got, err)
 	}
-	for value, want := range map[string]string{"1": "1", "2147483647": "2147483647", "2147483648": invalid, "0": invalid, "-1": invalid, "1.5": invalid, "": invalid} {
+	for value, want := range map[string]string{"1": "1", "2147483647": "2147483647", "2147483648": invalid,
+		"0": invalid, "-1": invalid, "1.5": invalid, "": invalid} {
 		got, err := crds.ParseMaxParallel(value)
 		check(value, want, got, err)
 	}
@@ -44,7 +45,8 @@ func TestControlAnnotationParsersAcceptOnlyValidValues(t *testing.T) {
 		got, err := crds.ParseRetryOn(value)
 		check(value, want, got, err)
 	}
-	for value, want := range map[string]string{"0s": "0s", "90s": "1m30s", "1h": "1h0m0s", "61m": invalid, "-1s": invalid, "500ms": invalid, "10": invalid, "": invalid} {
+	for value, want := range map[string]string{"0s": "0s", "90s": "1m30s", "1h": "1h0m0s", "61m": invalid,
+		"-1s": invalid, "500ms": invalid, "10": invalid, "": invalid} {
 		got, err := crds.ParseRetryBackoff(value)
 		check(value, want, got, err)
 	}
@@ -81,13 +83,15 @@ func FuzzControlParsers(f *testing.F) {
 			if n := limits.For("not a task"); n != 0 {
 				items = append(items, strconv.Itoa(n))
 			}
-			if again, err := crds.ParseMatrixMaxParallel(strings.Join(items, ",")); err != nil || !reflect.DeepEqual(again, limits) || len(items) != strings.Count(value, ",")+1 {
+			if again, err := crds.ParseMatrixMaxParallel(strings.Join(items, ",")); err != nil ||
+				!reflect.DeepEqual(again, limits) || len(items) != strings.Count(value, ",")+1 {
 				t.Errorf("matrix-max-parallel: %v, then %v, %v", limits, again, err)
 			}
 		}
 		if on, err := crds.ParseRetryOn(value); err == nil {
 			items := strings.Fields(strings.NewReplacer("[", " ", "]", " ").Replace(fmt.Sprint(on.Reasons, on.ExitCodes)))
-			if again, err := crds.ParseRetryOn(strings.Join(items, ",")); err != nil || !reflect.DeepEqual(again, on) || len(items) != strings.Count(value, ",")+1 {
+			if again, err := crds.ParseRetryOn(strings.Join(items, ",")); err != nil || !reflect.DeepEqual(again, on) ||
+				len(items) != strings.Count(value, ",")+1 {
 				t.Errorf("retry-on: %v, then %v, %v", on, again, err)
 			}
 		}

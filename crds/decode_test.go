@@ -63,7 +63,8 @@ func TestDecodeJSONFindsATypoAfterManyUnknownFields(t *testing.T) {
 
 // BenchmarkDecodeJSON compares DecodeJSON with plain decoding, for a run of 20 tasks.
 func BenchmarkDecodeJSON(b *testing.B) {
-	task := `{"name":"a","runAfter":["b"],"params":[{"name":"p","value":"v"}],"taskSpec":{"steps":[{"name":"s","image":"i","script":"true","env":[{"name":"A","value":"b"}]}]}}`
+	task := `{"name":"a","runAfter":["b"],"params":[{"name":"p","value":"v"}],` +
+		`"taskSpec":{"steps":[{"name":"s","image":"i","script":"true","env":[{"name":"A","value":"b"}]}]}}`
 	run := `{"metadata":{"name":"r"},"spec":{"pipelineSpec":{"tasks":[` + strings.Repeat(task+",", 19) + task + `]}}}`
 	measure := func(name, object string, decode func([]byte) error) {
 		b.Run(name, func(b *testing.B) {

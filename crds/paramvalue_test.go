@@ -103,7 +103,8 @@ func TestParamValueEqualComparesTypeAndContent(t *testing.T) {
 
 // FuzzParamValue checks that any valid JSON decodes, and that the decoded value survives a round trip.
 func FuzzParamValue(f *testing.F) {
-	for _, seed := range []string{`"a"`, `["a"]`, `{"a":"b"}`, `5`, `[1]`, `null`, `[null]`, `{"a":null}`, `{"a":1,"a":"b"}`, "\"\u2028<&>\"", `"\ud800"`, "{\"\xd5\":0}"} {
+	for _, seed := range []string{`"a"`, `["a"]`, `{"a":"b"}`, `5`, `[1]`, `null`, `[null]`, `{"a":null}`,
+		`{"a":1,"a":"b"}`, "\"\u2028<&>\"", `"\ud800"`, "{\"\xd5\":0}"} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {

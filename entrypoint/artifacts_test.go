@@ -24,7 +24,8 @@ func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 
 	collector := p.collector("-artifacts", "-steps", "step-0,step-1", "-run_dir", p.path("run"))
 	p.must(collector.Run())
-	equal(t, "log", fmt.Sprint(collector.Stdout), fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
+	equal(t, "log", fmt.Sprint(collector.Stdout),
+		fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
 }
 
 func TestStepHasArtifactsDirectoryWithoutTheFlag(t *testing.T) {

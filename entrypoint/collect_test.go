@@ -33,7 +33,8 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 
 	p.sh("printf small > "+p.path("results", "r"), "-results", "r", "-compress").wantExit(0).wantMessage("1/r", "small")
 	p.sh("head -c 8000 /dev/urandom | base64 -w0 > "+p.path("results", "r"), "-results", "r", "-compress").
-		wantExit(exitFailed).wantMessage("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).wantStderr("Termination message is above max allowed size 4096, caused by large task result.")
+		wantExit(exitFailed).wantMessage("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).
+		wantStderr("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
 func TestOverflowingMessageIsCompressedOrLogged(t *testing.T) {
@@ -91,7 +92,8 @@ func TestResultsAreCollected(t *testing.T) {
 		}
 		got = append(got, line)
 	}
-	want := []resultLine{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "link", Error: "it is a link, not a regular file"}, {Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
+	want := []resultLine{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "link", Error: "it is a link, not a regular file"},
+		{Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %.200v, want %.200v", got, want)
 	}

@@ -41,8 +41,9 @@ func TestCredentialFilesMatchTekton(t *testing.T) {
 			".ssh/id_key":      "PRIVATE\n",
 			".ssh/config": "Host github.com\n    HostName github.com\n    Port 22\n    IdentityFile " + p.path("creds", ".ssh", "id_key") + "\n" +
 				"Host git.example\n    HostName git.example\n    Port 2222\n    IdentityFile " + p.path("creds", ".ssh", "id_other-key") + "\n",
-			".ssh/known_hosts":    "github.com ssh-rsa AAAA",
-			".docker/config.json": `{"auths":{"a.example":{"auth":"QQ=="},"b.example":{"username":"me","password":"p@ss/word","auth":"bWU6cEBzcy93b3Jk","email":"not@val.id"},"c.example":{"auth":"Qw=="}}}`,
+			".ssh/known_hosts": "github.com ssh-rsa AAAA",
+			".docker/config.json": `{"auths":{"a.example":{"auth":"QQ=="},"b.example":{"username":"me","password":"p@ss/word",` +
+				`"auth":"bWU6cEBzcy93b3Jk","email":"not@val.id"},"c.example":{"auth":"Qw=="}}}`,
 		} {
 			equal(t, home+"/"+file, p.read(home, file), want)
 		}

@@ -68,7 +68,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	s.addFlags(f)
-	index := f.Int("step", -1, "the step's `index`, which sets the defaults of -wait_file, -post_file, -step_metadata_dir, -links_dir and -script_file, and adds -workspace "+workspaceDir)
+	index := f.Int("step", -1, "the step's `index`, which sets the defaults of -wait_file, -post_file, "+
+		"-step_metadata_dir, -links_dir and -script_file, and adds -workspace "+workspaceDir)
 	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
 	f.Func("workspace", "`directory` that a result may link into; may be repeated", repeatedFlag(&s.workspaceDirs))
 	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
@@ -113,7 +114,8 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.Func("basic-docker", "basic-auth Secret for an image registry, as `secret=url`", secretURLFlag(&c.basicDockerSecrets))
 	f.Func("docker-config", "name of a `secret` of type kubernetes.io/dockerconfigjson", secretNameFlag(&c.dockerConfigSecrets))
 	f.Func("docker-cfg", "name of a `secret` of type kubernetes.io/dockercfg", secretNameFlag(&c.legacyDockerCfgSecrets))
-	f.StringVar(&s.marker, "marker", "", "replace $(`MARKER`=step/result) in the command, its arguments, -when and each -env; add [*], [0] or [key] for a part of the result")
+	f.StringVar(&s.marker, "marker", "",
+		"replace $(`MARKER`=step/result) in the command, its arguments, -when and each -env; add [*], [0] or [key] for a part of the result")
 	f.Func("env", "`name` of an environment variable in which to substitute step results; may be repeated", repeatedFlag(&s.markedEnv))
 	var when string
 	f.Func("when", "a `piece` of the step's when expressions, in JSON; may be repeated", func(piece string) error {
@@ -214,7 +216,8 @@ func repeatedFlag(list *[]string) func(string) error {
 
 func usage(f *flag.FlagSet) string {
 	var b strings.Builder
-	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n       entrypoint mkdir DIRECTORY...\n       entrypoint results [flags]\n       entrypoint sidecar [flags] -- COMMAND [arguments]\n")
+	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n" +
+		"       entrypoint mkdir DIRECTORY...\n       entrypoint results [flags]\n       entrypoint sidecar [flags] -- COMMAND [arguments]\n")
 	f.SetOutput(&b)
 	f.PrintDefaults()
 	return strings.TrimSuffix(b.String(), "\n")

@@ -151,7 +151,8 @@ func FuzzGitCredentials(f *testing.F) {
 
 // FuzzSSHConfig checks that the host in a Secret's annotation cannot inject directives into the SSH configuration.
 func FuzzSSHConfig(f *testing.F) {
-	for _, seed := range []string{"github.com", "host:2222", "host/org/repo", "host/a\nb c", "a\n    ProxyCommand evil", "a b", "*", "host\tProxyCommand", "[::1]:22", ":", "!x", "h#x", "\"x\""} {
+	for _, seed := range []string{"github.com", "host:2222", "host/org/repo", "host/a\nb c", "a\n    ProxyCommand evil",
+		"a b", "*", "host\tProxyCommand", "[::1]:22", ":", "!x", "h#x", "\"x\""} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, host string) {

@@ -24,7 +24,8 @@ func TestInitCopiesTheProgram(t *testing.T) {
 	entries, err := os.ReadDir(dir)
 	must(t, err)
 	equal(t, "files in the directory", len(entries), 1)
-	if out, err := exec.Command(to, "-entrypoint", "/bin/sh", "-termination_path", filepath.Join(dir, "message"), "--", "-c", "exit 6").CombinedOutput(); err == nil || err.Error() != "exit status 6" {
+	if out, err := exec.Command(to, "-entrypoint", "/bin/sh", "-termination_path", filepath.Join(dir, "message"), "--", "-c", "exit 6").
+		CombinedOutput(); err == nil || err.Error() != "exit status 6" {
 		t.Errorf("the copy: %v: %s", err, out)
 	}
 }

@@ -128,11 +128,12 @@ func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 
 func TestStepIndexSetsDefaultPaths(t *testing.T) {
 	for flags, want := range map[string]string{
-		"-step 0":                         "|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",
-		"-step 0 -wait_file /ready":       "/ready|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",
-		"-step 2 -script x -workspace /w": "/tekton/run/1/out|/tekton/run/2/out|/tekton/run/2/status|/tekton/links|/workspace,/w|/tekton/script-source/script-2",
-		"-step 1 -no_such_flag":           "/tekton/run/0/out|/tekton/run/1/out|/tekton/run/1/status|/tekton/links|/workspace|",
-		"-post_file /p":                   "|/p||||",
+		"-step 0":                   "|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",
+		"-step 0 -wait_file /ready": "/ready|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",
+		"-step 2 -script x " +
+			"-workspace /w": "/tekton/run/1/out|/tekton/run/2/out|/tekton/run/2/status|/tekton/links|/workspace,/w|/tekton/script-source/script-2",
+		"-step 1 -no_such_flag": "/tekton/run/0/out|/tekton/run/1/out|/tekton/run/1/status|/tekton/links|/workspace|",
+		"-post_file /p":         "|/p||||",
 	} {
 		s, err := parseStepFlags(strings.Fields(flags + " -entrypoint x"))
 		equal(t, flags+": rejected", err != nil, strings.Contains(flags, "no_such"))

@@ -10,7 +10,8 @@ import (
 // Protocol rule 15: -stay keeps the container alive.
 func TestNativeSidecarStaysAliveAfterSuccess(t *testing.T) {
 	p := newPod(t)
-	c := p.step([]string{"-stay", "-script", "#!/bin/sh\necho done > " + p.path("run", "done") + "\n", "-script_file", p.path("scripts", "sidecar")}, p.path("scripts", "sidecar"))
+	c := p.step([]string{"-stay", "-script", "#!/bin/sh\necho done > " + p.path("run", "done") + "\n", "-script_file", p.path("scripts", "sidecar")},
+		p.path("scripts", "sidecar"))
 	c.start()
 	p.waitForFile("run", "0", "out") // Without -stay, the process would exit after writing this file.
 	p.must(c.Process.Signal(syscall.SIGWINCH))

@@ -24,7 +24,8 @@ func TestResultsOverMaxMessageFailStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}
 	p.sh("printf %900s > "+p.path("results", "r"), flags...).wantExit(0)
-	c := p.sh("printf %1000s > "+p.path("results", "r"), flags...).wantExit(exitFailed).wantMessage("3/TooLarge", `"r" has 1000 bytes (a step can report 1024 bytes, JSON included)`)
+	c := p.sh("printf %1000s > "+p.path("results", "r"), flags...).wantExit(exitFailed).
+		wantMessage("3/TooLarge", `"r" has 1000 bytes (a step can report 1024 bytes, JSON included)`)
 	c.wantStderr("Termination message is above max allowed size 1024, caused by large task result.").wantStderr(`"r" has 1000 bytes`)
 }
 
@@ -102,7 +103,8 @@ func TestCombinedResultsOverLimitFailStep(t *testing.T) {
 		return "head -c " + n + " /dev/zero | tr '\\0' x > " + p.path("results", name) + ";"
 	}
 	c := p.sh(fill("a", "3000")+fill("b", "2000"), "-results", "a,b", "-on_error", "continue")
-	c.wantExit(exitFailed).wantStderr(tooLargeMessage).wantMessage("3/TooLarge", `"a" has 3000 bytes, "b" has 2000 bytes (a step can report 4096 bytes, JSON included)`)
+	c.wantExit(exitFailed).wantStderr(tooLargeMessage).wantMessage("3/TooLarge",
+		`"a" has 3000 bytes, "b" has 2000 bytes (a step can report 4096 bytes, JSON included)`)
 	equal(t, "posted", c.posted(), "out.err")
 }
 
@@ -137,8 +139,10 @@ func TestResultsAreNotHTMLEscaped(t *testing.T) {
 func TestCommandMayWriteResultsToTerminationMessage(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("", "-results", "digest,other")
-	forged := `[{"key":"digest","value":"sha256:1","type":1},{"key":"digest","value":"sha256:2","type":1},{"key":"other","value":"from the message","type":1},` +
-		`{"key":"undeclared","value":"x","type":1},{"key":"StartedAt","value":"1970-01-01T00:00:00.000Z","type":3},{"key":"ExitCode","value":"0","type":3},{"key":"Reason","value":"Skipped","type":3},7]`
+	forged := `[{"key":"digest","value":"sha256:1","type":1},{"key":"digest","value":"sha256:2","type":1},` +
+		`{"key":"other","value":"from the message","type":1},` +
+		`{"key":"undeclared","value":"x","type":1},{"key":"StartedAt","value":"1970-01-01T00:00:00.000Z","type":3},` +
+		`{"key":"ExitCode","value":"0","type":3},{"key":"Reason","value":"Skipped","type":3},7]`
 	c.Args[len(c.Args)-1] = "printf '%s' '" + forged + "' > " + c.message + "; printf 'from the file' > " + p.path("results", "other")
 	c.wantExit(0).wantMessage("1/digest", "sha256:2", "1/other", "from the file").wantStderr("only declared results")
 	if strings.HasPrefix(c.entries()["3/StartedAt"], "1970") {

@@ -90,7 +90,8 @@ func gzipBase64(text string) string {
 func TestCompressedAndPlainScriptPiecesAreJoinedInOrder(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
-	c := p.step([]string{"-script_file", file, "-script_gzip", gzipBase64("#!/bin/sh\necho '$$ $(HOME)"), "-script", " ü ", "-script_gzip", gzipBase64("end'")}, file).wantExit(0)
+	c := p.step([]string{"-script_file", file, "-script_gzip", gzipBase64("#!/bin/sh\necho '$$ $(HOME)"), "-script", " ü ", "-script_gzip", gzipBase64("end'")},
+		file).wantExit(0)
 	equal(t, "output", c.stdout.String(), "$$ $(HOME) ü end\n")
 }
 

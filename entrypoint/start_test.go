@@ -61,10 +61,11 @@ func TestStartFailuresAreExplained(t *testing.T) {
 		"not executable":         {"./run.sh", "#!/bin/sh\n", 0o644, exitFailed, []string{`"./run.sh" is not executable`, "-rw-r--r--"}},
 		"a directory":            {"../workspace", "", 0, exitFailed, []string{"is a directory"}},
 		"not a binary or script": {"./data", "hello", 0o755, exitFailed, []string{`"./data" is neither a program for`, "#!"}},
-		"no interpreter":         {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed, []string{`interpreter "/opt/python3", which the image does not have`}},
-		"Windows line ends":      {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line endings"}},
-		"bad interpreter mode":   {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
-		"wrong architecture":     {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
+		"no interpreter": {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed,
+			[]string{`interpreter "/opt/python3", which the image does not have`}},
+		"Windows line ends":    {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line endings"}},
+		"bad interpreter mode": {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
+		"wrong architecture":   {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPod(t)

@@ -42,7 +42,8 @@ func (s outputStreams) awaitClosed(grace time.Duration, signals <-chan os.Signal
 		case <-signals:
 			return true
 		case <-deadline:
-			logf("a background process still holds the output open after %v, so %s may be incomplete; wait for the process or redirect its output", grace, t.path)
+			logf("a background process still holds the output open after %v, so %s may be incomplete; wait for the process or redirect its output",
+				grace, t.path)
 			return false
 		}
 	}

@@ -122,7 +122,8 @@ func TestStepRunsOnlyIfAllWhenExpressionsAreTrue(t *testing.T) {
 func TestWhenTextCannotChangeTheExpression(t *testing.T) {
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)
-	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when", `","operator":"in","values":["\",\"x\":\"\\ foo"]}]`)
+	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when",
+		`","operator":"in","values":["\",\"x\":\"\\ foo"]}]`)
 	equal(t, "output", c.wantExit(0).stdout.String(), "runs\n")
 }
 

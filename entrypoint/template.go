@@ -26,7 +26,8 @@ type whenExpression struct {
 func validateResultRef(ref string) error {
 	container, rest, ok := strings.Cut(ref, "/")
 	result, _, _ := strings.Cut(rest, "[")
-	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." || result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
+	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." ||
+		result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
 		return fmt.Errorf("%q: want step/result", ref)
 	}
 	return nil

@@ -35,7 +35,8 @@ func (h *recordingSink) Bookmark(version string)     { h.events = append(h.event
 
 func pod(t *testing.T, namespace, version string) *wire.Object {
 	t.Helper()
-	o, err := wire.NewScanner().Scan(wire.JSON, fmt.Appendf(nil, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":%q,"name":"p","uid":"u","resourceVersion":%q}}`, namespace, version))
+	o, err := wire.NewScanner().Scan(wire.JSON,
+		fmt.Appendf(nil, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":%q,"name":"p","uid":"u","resourceVersion":%q}}`, namespace, version))
 	if err != nil {
 		t.Fatal(err)
 	}

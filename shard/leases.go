@@ -70,7 +70,8 @@ func NewLeases(client coordination.LeaseInterface, cfg Config) *Leases {
 	if cfg.Timeout <= 0 {
 		cfg.Timeout = cfg.LeaseDuration / 3
 	}
-	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), leaseObservations: map[string]leaseObservation{}, heldOrFreeByShard: map[int]heldOrFreeState{}, ownShard: -1}
+	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), leaseObservations: map[string]leaseObservation{},
+		heldOrFreeByShard: map[int]heldOrFreeState{}, ownShard: -1}
 }
 
 var _ resourcelock.Interface = (*Leases)(nil)
@@ -156,7 +157,8 @@ func (l *Leases) parseShardLeaseLocked(ctx context.Context, lease *coordinationv
 	}
 	if text := lease.Annotations[rangeClaimAnnotation]; text != "" && s.holder != "" {
 		claim, err := ParseRange(text) // on error, claim covers all hashes, so no other shard can start work
-		l.logParseErrorLocked(ctx, lease, rangeClaimAnnotation, err, "Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
+		l.logParseErrorLocked(ctx, lease, rangeClaimAnnotation, err,
+			"Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
 		s.claimedRange = &claim
 	}
 	return s

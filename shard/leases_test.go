@@ -50,13 +50,15 @@ func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
 	wantLogged := func(when string, claims, weights, divisions int, change func()) {
 		t.Helper()
 		change()
-		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"), out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
+		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"),
+			out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
 		for range 3 {
 			if _, err := l.listLeases(out.newContext(t)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		said := [...]int{out.count("Cannot parse a shard's range") - before[0], out.count("Cannot parse a shard's weight") - before[1], out.count("Cannot parse the shard assignments; rebalancing all namespaces") - before[2]}
+		said := [...]int{out.count("Cannot parse a shard's range") - before[0], out.count("Cannot parse a shard's weight") - before[1],
+			out.count("Cannot parse the shard assignments; rebalancing all namespaces") - before[2]}
 		if want := [...]int{claims, weights, divisions}; said != want {
 			t.Errorf("%s: logged invalid claims, weights and assignments %v times, want %v", when, said, want)
 		}

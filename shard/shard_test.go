@@ -127,7 +127,8 @@ func TestMemberPollsSlowlyAfterErrorOrWhileLeaderIsActive(t *testing.T) {
 			t.Errorf("%d lists in ten seconds beside a leader: want one a second; the log:\n%s", n, log)
 		}
 		server.failing.Store(true)
-		if n := server.listsDuring(10 * time.Second); n != 10 || log.count(errRefused.Error()) != 1 || !strings.Contains(m.Ready().Error(), errRefused.Error()) {
+		if n := server.listsDuring(10 * time.Second); n != 10 || log.count(errRefused.Error()) != 1 ||
+			!strings.Contains(m.Ready().Error(), errRefused.Error()) {
 			t.Errorf("%d lists in ten seconds at a server that refuses, ready: %v; the log:\n%s", n, m.Ready(), log)
 		}
 		server.failing.Store(false)

@@ -93,7 +93,8 @@ func truncateWarning(warning string) string {
 }
 
 func rejectBadRequest(message string) admissionResult {
-	return admissionResult{failureStatus: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
+	return admissionResult{failureStatus: &metav1.Status{Status: metav1.StatusFailure,
+		Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
 }
 
 // partialObject holds the fields that are read before an object is fully decoded.
@@ -124,7 +125,8 @@ func (req admissionRequest) canSkipChecks() bool {
 // isNamedAfterSpec reports whether the object has the name that validation.UnmutatedName gives its spec.
 func (req admissionRequest) isNamedAfterSpec() bool {
 	var object partialObject
-	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil && req.name == validation.UnmutatedName(object.Spec)
+	return strings.HasPrefix(req.name, validation.UnmutatedPrefix) && json.Unmarshal(req.object, &object) == nil &&
+		req.name == validation.UnmutatedName(object.Spec)
 }
 
 // changesCheckedMetadata reports whether an update changes a label or annotation that validation may

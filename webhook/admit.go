@@ -13,7 +13,8 @@ import (
 func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (errs field.ErrorList, warnings []string) {
 	k, err := newKindTable().find(kind)
 	if err != nil {
-		return field.ErrorList{field.Invalid(field.NewPath("kind"), kind.Kind, "no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")}, nil
+		return field.ErrorList{field.Invalid(field.NewPath("kind"), kind.Kind,
+			"no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")}, nil
 	}
 	// Validate first, and skip the slow defaulting if that passes. Defaults never invalidate an
 	// object.

@@ -29,8 +29,10 @@ func largestRun() string {
 		numbers[i] = fmt.Sprintf(`"%d"`, i)
 	}
 	row := "[" + strings.Join(numbers[:], ",") + "]"
-	return `{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","metadata":{"name":"caps","namespace":"ci"},"spec":{"params":[` + strings.TrimSuffix(params.String(), ",") +
-		`],"pipelineSpec":{"tasks":[` + tasks.String() + `{"name":"fan","taskRef":{"name":"build"},"matrix":{"params":[{"name":"x","value":` + row + `},{"name":"y","value":` + row + `}]}}]}}}`
+	return `{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","metadata":{"name":"caps","namespace":"ci"},"spec":{"params":[` +
+		strings.TrimSuffix(params.String(), ",") +
+		`],"pipelineSpec":{"tasks":[` + tasks.String() + `{"name":"fan","taskRef":{"name":"build"},"matrix":{"params":[{"name":"x","value":` + row +
+		`},{"name":"y","value":` + row + `}]}}]}}}`
 }
 
 // latencies sends the request repeatedly and reports the p50, p99 and maximum latency.

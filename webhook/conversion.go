@@ -57,7 +57,8 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 		}
 		if err != nil {
 			resp.ConvertedObjects = []json.RawMessage{}
-			resp.Result = metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid, Code: http.StatusUnprocessableEntity, Message: fmt.Sprintf("object %d: %v", i, err)}
+			resp.Result = metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid,
+				Code: http.StatusUnprocessableEntity, Message: fmt.Sprintf("object %d: %v", i, err)}
 			break
 		}
 		resp.ConvertedObjects = append(resp.ConvertedObjects, converted)

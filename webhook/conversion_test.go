@@ -10,7 +10,8 @@ import (
 
 func conversionOf(t *testing.T, to string, objects ...string) conversionResponse {
 	t.Helper()
-	body := `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u-2","desiredAPIVersion":"` + to + `","objects":[` + strings.Join(objects, ",") + `]}}`
+	body := `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u-2","desiredAPIVersion":"` + to +
+		`","objects":[` + strings.Join(objects, ",") + `]}}`
 	w := post(NewHandler(Config{}), PathConvert, body)
 	var review conversionReview
 	if err := json.Unmarshal(w.Body.Bytes(), &review); err != nil || w.Code != http.StatusOK {
@@ -23,7 +24,8 @@ func conversionOf(t *testing.T, to string, objects ...string) conversionResponse
 }
 
 func betaTask(name string) string {
-	return `{"apiVersion":"tekton.dev/v1beta1","kind":"Task","metadata":{"name":"` + name + `","uid":"1"},"spec":{"steps":[{"image":"x","resources":{"limits":{"cpu":"1"}}}]}}`
+	return `{"apiVersion":"tekton.dev/v1beta1","kind":"Task","metadata":{"name":"` + name +
+		`","uid":"1"},"spec":{"steps":[{"image":"x","resources":{"limits":{"cpu":"1"}}}]}}`
 }
 
 func TestConversionKeepsObjectOrder(t *testing.T) {
@@ -33,7 +35,8 @@ func TestConversionKeepsObjectOrder(t *testing.T) {
 	}
 	for i, name := range []string{"a", "b"} {
 		got := string(r.ConvertedObjects[i])
-		if !strings.Contains(got, `"apiVersion":"tekton.dev/v1"`) || !strings.Contains(got, `"name":"`+name+`"`) || !strings.Contains(got, `"computeResources":{"limits":{"cpu":"1"}}`) {
+		if !strings.Contains(got, `"apiVersion":"tekton.dev/v1"`) || !strings.Contains(got, `"name":"`+name+`"`) ||
+			!strings.Contains(got, `"computeResources":{"limits":{"cpu":"1"}}`) {
 			t.Errorf("object %d: %s", i, got)
 		}
 	}

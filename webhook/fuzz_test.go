@@ -67,9 +67,11 @@ func FuzzAdmissionReview(f *testing.F) {
 }
 
 func FuzzConversionReview(f *testing.F) {
-	for _, object := range []string{betaTask("a"), good, `{}`, `null`, `{"apiVersion":"tekton.dev/v1beta1","kind":"PipelineRun","metadata":{"annotations":7},"spec":[]}`} {
+	for _, object := range []string{betaTask("a"), good, `{}`, `null`,
+		`{"apiVersion":"tekton.dev/v1beta1","kind":"PipelineRun","metadata":{"annotations":7},"spec":[]}`} {
 		for _, to := range []string{"tekton.dev/v1", "tekton.dev/v1beta1", ""} {
-			f.Add(`{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u","desiredAPIVersion":"` + to + `","objects":[` + object + `]}}`)
+			f.Add(`{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u","desiredAPIVersion":"` + to +
+				`","objects":[` + object + `]}}`)
 		}
 	}
 	f.Add(`{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview"}`)

@@ -37,7 +37,8 @@ func (r review) body() string {
 	return fmt.Sprintf(`{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u-1","name":"build","namespace":"ci",
 		"kind":{"group":%q,"version":%q,"kind":%q},"resource":{"group":"g","version":"v","resource":"r"},"subResource":%q,
 		"operation":%q,"userInfo":{},"dryRun":true,"object":%s,"oldObject":%s,"requestKind":{"version":%q},"options":{"fieldValidation":%q}}}`,
-		cmp.Or(r.group, "tekton.dev"), cmp.Or(r.version, "v1"), cmp.Or(r.kind, "TaskRun"), r.subresource, cmp.Or(string(r.operation), "CREATE"), raw(r.object), raw(r.old),
+		cmp.Or(r.group, "tekton.dev"), cmp.Or(r.version, "v1"), cmp.Or(r.kind, "TaskRun"), r.subresource,
+		cmp.Or(string(r.operation), "CREATE"), raw(r.object), raw(r.old),
 		r.requestVersion, r.fieldValidation)
 }
 
@@ -70,7 +71,8 @@ func answerOf(t *testing.T, w *httptest.ResponseRecorder) *admissionv1.Admission
 
 const (
 	good = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"build"},"spec":{"taskSpec":{"steps":[{"image":"busybox","script":"true"}]}}}`
-	bad  = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"build"},"spec":{"taskSpec":{"steps":[{"name":"UPPER","image":"busybox"},{"image":"busybox","command":["a"],"script":"b"}]}}}`
+	bad  = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"build"},` +
+		`"spec":{"taskSpec":{"steps":[{"name":"UPPER","image":"busybox"},{"image":"busybox","command":["a"],"script":"b"}]}}}`
 )
 
 func TestValidObjectIsAllowed(t *testing.T) {
@@ -92,7 +94,8 @@ func TestSpecHashInTheNameDetectsMutation(t *testing.T) {
 
 func TestRejectionListsInvalidFields(t *testing.T) {
 	r := admit(t, NewHandler(Config{}), PathValidate, review{object: bad})
-	if r.Allowed || r.Result == nil || r.Result.Code != http.StatusUnprocessableEntity || r.Result.Reason != metav1.StatusReasonInvalid || r.Result.Status != metav1.StatusFailure {
+	if r.Allowed || r.Result == nil || r.Result.Code != http.StatusUnprocessableEntity ||
+		r.Result.Reason != metav1.StatusReasonInvalid || r.Result.Status != metav1.StatusFailure {
 		t.Fatalf("got %+v", r)
 	}
 	d := r.Result.Details
@@ -141,13 +144,14 @@ func TestMalformedRequestGetsStatusResponse(t *testing.T) {
 		code int
 		says string
 	}{
-		"a GET":             {request(http.MethodGet, json1, ""), 405, "POST"},
-		"no type":           {request(http.MethodPost, "", "{}"), 415, "application/json"},
-		"another type":      {request(http.MethodPost, "application/yaml", "{}"), 415, "yaml"},
-		"nothing":           {request(http.MethodPost, json1, ""), 400, "JSON"},
-		"no JSON":           {request(http.MethodPost, json1, "{"), 400, "JSON"},
-		"another document":  {request(http.MethodPost, json1, `{"apiVersion":"v1","kind":"Pod"}`), 400, "AdmissionReview"},
-		"an older version":  {request(http.MethodPost, json1, `{"apiVersion":"admission.k8s.io/v1beta1","kind":"AdmissionReview","request":{}}`), 400, "admission.k8s.io/v1"},
+		"a GET":            {request(http.MethodGet, json1, ""), 405, "POST"},
+		"no type":          {request(http.MethodPost, "", "{}"), 415, "application/json"},
+		"another type":     {request(http.MethodPost, "application/yaml", "{}"), 415, "yaml"},
+		"nothing":          {request(http.MethodPost, json1, ""), 400, "JSON"},
+		"no JSON":          {request(http.MethodPost, json1, "{"), 400, "JSON"},
+		"another document": {request(http.MethodPost, json1, `{"apiVersion":"v1","kind":"Pod"}`), 400, "AdmissionReview"},
+		"an older version": {request(http.MethodPost, json1, `{"apiVersion":"admission.k8s.io/v1beta1","kind":"AdmissionReview","request":{}}`),
+			400, "admission.k8s.io/v1"},
 		"no request":        {request(http.MethodPost, json1, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview"}`), 400, "no request"},
 		"a request of text": {request(http.MethodPost, json1, `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":"x"}`), 400, "JSON"},
 		"too much":          {request(http.MethodPost, json1, strings.Repeat(" ", 4097)), 413, "4096"},
@@ -204,7 +208,8 @@ func TestPanicFailsOnlyOneRequest(t *testing.T) {
 		},
 		Trace: Trace{Answered: func(_ string, code int, _ time.Duration) { codes[code]++ }},
 	})
-	if w := post(h, PathValidate, review{object: good}.body()); w.Code != http.StatusInternalServerError || !strings.Contains(w.Body.String(), "InternalError") {
+	if w := post(h, PathValidate, review{object: good}.body()); w.Code != http.StatusInternalServerError ||
+		!strings.Contains(w.Body.String(), "InternalError") {
 		t.Errorf("HTTP %d: %s", w.Code, w.Body)
 	}
 	shouldPanic = false
@@ -245,7 +250,8 @@ func TestStoredRunMayKeepAnInvalidControlAnnotation(t *testing.T) {
 		"create": {review{operation: admissionv1.Create, object: stored}, false},
 		"add":    {review{operation: admissionv1.Update, object: stored, old: good}, false},
 		"cancel": {review{operation: admissionv1.Update, object: cancelled, old: stored}, true},
-		"label":  {review{operation: admissionv1.Update, object: strings.Replace(stored, `"annotations"`, `"labels":{"a":"b"},"annotations"`, 1), old: stored}, true},
+		"label": {review{operation: admissionv1.Update, object: strings.Replace(stored, `"annotations"`, `"labels":{"a":"b"},"annotations"`, 1), old: stored},
+			true},
 		"remove": {review{operation: admissionv1.Update, object: good, old: stored}, true},
 		"delete": {review{operation: admissionv1.Delete, old: stored}, true},
 	} {
@@ -324,7 +330,8 @@ func TestEveryKindIsDefaultedAndValidated(t *testing.T) {
 		{kind: "StepAction", version: "v1beta1", object: `{"spec":{"params":[{"name":"p","default":["a"]}]}}`},
 		{kind: "StepAction", version: "v1alpha1", object: `{"spec":{"params":[{"name":"p","default":["a"]}]}}`},
 		{kind: "CustomRun", version: "v1beta1", object: `{"spec":{}}`},
-		{kind: "ResolutionRequest", group: "resolution.tekton.dev", version: "v1beta1", object: `{"spec":{"params":[{"name":"a","value":"1"},{"name":"a","value":"2"}]}}`},
+		{kind: "ResolutionRequest", group: "resolution.tekton.dev", version: "v1beta1",
+			object: `{"spec":{"params":[{"name":"a","value":"1"},{"name":"a","value":"2"}]}}`},
 	} {
 		if got := admit(t, h, PathValidate, r); got.Allowed {
 			t.Errorf("%s: accepted the invalid object %s", r.kind, r.object)
@@ -401,7 +408,8 @@ func TestLongWarningIsTruncated(t *testing.T) {
 }
 
 func TestBetaOnlyFieldsCauseWarnings(t *testing.T) {
-	kept := strings.Replace(good, `"name":"build"}`, `"name":"build","annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"TaskRun\",\"fields\":[{\"at\":[\"spec\",\"taskSpec\",\"steps\",{\"index\":0,\"of\":1}],\"is\":{\"tty\":true}}]}"}}`, 1)
+	kept := strings.Replace(good, `"name":"build"}`, `"name":"build","annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"TaskRun\",`+
+		`\"fields\":[{\"at\":[\"spec\",\"taskSpec\",\"steps\",{\"index\":0,\"of\":1}],\"is\":{\"tty\":true}}]}"}}`, 1)
 	got := admit(t, NewHandler(Config{}), PathValidate, review{object: kept})
 	if !got.Allowed || len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "spec.taskSpec.steps[0].tty: ") {
 		t.Errorf("got %+v", got)

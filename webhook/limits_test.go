@@ -52,7 +52,8 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 		if r := admit(t, h, PathValidate, review{object: good}); !r.Allowed {
 			t.Errorf("got %+v", r)
 		}
-		page := `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u","desiredAPIVersion":"tekton.dev/v1","objects":[` + betaTask("a") + `]}}`
+		page := `{"apiVersion":"apiextensions.k8s.io/v1","kind":"ConversionReview","request":{"uid":"u","desiredAPIVersion":"tekton.dev/v1","objects":[` +
+			betaTask("a") + `]}}`
 		if w := post(h, PathConvert, page); w.Code != http.StatusOK {
 			t.Errorf("a conversion: HTTP %d", w.Code)
 		}
@@ -101,7 +102,8 @@ func TestDecompressionBombsAreRejected(t *testing.T) {
 	if got := conversionOf(t, "tekton.dev/v1beta1", objects[:8]...); len(got.ConvertedObjects) != 8 || len(got.ConvertedObjects[0]) < 1<<19 {
 		t.Fatalf("a few of them: %d objects, %+v", len(got.ConvertedObjects), got.Result)
 	}
-	if got := conversionOf(t, "tekton.dev/v1beta1", objects...); got.Result.Status != "Failure" || !strings.Contains(got.Result.Message, "fewer") || len(got.ConvertedObjects) > 0 {
+	if got := conversionOf(t, "tekton.dev/v1beta1", objects...); got.Result.Status != "Failure" ||
+		!strings.Contains(got.Result.Message, "fewer") || len(got.ConvertedObjects) > 0 {
 		t.Errorf("%d objects, %+v", len(got.ConvertedObjects), got.Result)
 	}
 }

@@ -9,7 +9,8 @@ import (
 func TestManagedFieldsAreKept(t *testing.T) {
 	const run = `{"metadata":{"name":"a","managedFields":[{"manager":"kubectl","operation":"Update"}]},"spec":{"taskRef":{"name":"t"}}}`
 	h := NewHandler(Config{})
-	if response := admit(t, h, PathDefault, review{kind: "TaskRun", object: run}); !response.Allowed || strings.Contains(string(response.Patch), "managedFields") {
+	if response := admit(t, h, PathDefault, review{kind: "TaskRun", object: run}); !response.Allowed ||
+		strings.Contains(string(response.Patch), "managedFields") {
 		t.Errorf("defaulting: allowed %t, patch %s", response.Allowed, response.Patch)
 	}
 	if response := admit(t, h, PathManagedFields, review{kind: "Pod", object: run}); !response.Allowed || response.Patch != nil {

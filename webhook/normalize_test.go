@@ -90,7 +90,8 @@ func TestUnknownAndMiscasedFieldsFollowFieldValidationMode(t *testing.T) {
 
 // completedRun returns a completed PipelineRun with the given version, metadata and taskSpec.
 func completedRun(version, metadata, taskSpec string) string {
-	return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":"PipelineRun","metadata":{"name":"r"%s},"spec":{"pipelineSpec":{"tasks":[{"name":"a","taskSpec":%s}]},"timeouts":{"pipeline":"1h0m0s"}},`+
+	return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":"PipelineRun","metadata":{"name":"r"%s},`+
+		`"spec":{"pipelineSpec":{"tasks":[{"name":"a","taskSpec":%s}]},"timeouts":{"pipeline":"1h0m0s"}},`+
 		`"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`, version, metadata, taskSpec)
 }
 
@@ -99,8 +100,10 @@ func TestGoClientCanLabelACompletedRun(t *testing.T) {
 	for version, resources := range map[string]string{"v1": "computeResources", "v1beta1": "resources"} {
 		sent := completedRun(version, `,"labels":{"a":"b"}`, `{"metadata":{},"spec":null,"steps":[{"image":"i","name":"","`+resources+`":{}}]}`)
 		update := review{operation: "UPDATE", old: strings.TrimPrefix(admitYAML(t, completedRun("v1", "", stored)), "stored: ")}
-		sent = strings.Replace(sent, `"timeouts"`, map[string]string{"v1": `"taskRunTemplate":{"serviceAccountName":"default"}`, "v1beta1": `"serviceAccountName":"default"`}[version]+`,"timeouts"`, 1)
-		if got := admitReview(t, sent, update); !strings.HasPrefix(got, "stored") || !strings.Contains(got, `"taskSpec":`+stored) || !strings.Contains(got, `"a":"b"`) {
+		sent = strings.Replace(sent, `"timeouts"`, map[string]string{"v1": `"taskRunTemplate":{"serviceAccountName":"default"}`,
+			"v1beta1": `"serviceAccountName":"default"`}[version]+`,"timeouts"`, 1)
+		if got := admitReview(t, sent, update); !strings.HasPrefix(got, "stored") ||
+			!strings.Contains(got, `"taskSpec":`+stored) || !strings.Contains(got, `"a":"b"`) {
 			t.Errorf("%s: got %s, want the label and an unchanged spec", version, got)
 		}
 		if got := admitReview(t, strings.Replace(sent, `"i"`, `"other"`, 1), update); !strings.Contains(got, "the run has completed") {
@@ -110,13 +113,15 @@ func TestGoClientCanLabelACompletedRun(t *testing.T) {
 }
 
 func TestUpdateKeepsUnknownFieldsThatPredateIt(t *testing.T) {
-	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r"},"spec":{%s"taskSpec":{"steps":[{"image":"i","hue":1,"workingdir":"/w"}]}},"status":{"startTime":"2026-01-01T00:00:00Z"}}`
+	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r"},` +
+		`"spec":{%s"taskSpec":{"steps":[{"image":"i","hue":1,"workingdir":"/w"}]}},"status":{"startTime":"2026-01-01T00:00:00Z"}}`
 	update := review{operation: "UPDATE", old: fmt.Sprintf(run, ""), fieldValidation: metav1.FieldValidationStrict}
 	got := admitReview(t, fmt.Sprintf(run, `"status":"TaskRunCancelled",`), update)
 	if !strings.HasPrefix(got, "warned: spec.taskSpec.steps[0].hue: already present") || !strings.Contains(got, `{"hue":1,"image":"i","workingDir":"/w"}`) {
 		t.Errorf("cancel: got %s", got)
 	}
-	if got := admitReview(t, fmt.Sprintf(run, `"Status":"TaskRunCancelled",`), update); !strings.Contains(got, `spec.Status: Forbidden: unknown field "Status": did you mean "status"?`) {
+	if got := admitReview(t, fmt.Sprintf(run, `"Status":"TaskRunCancelled",`), update); !strings.Contains(got,
+		`spec.Status: Forbidden: unknown field "Status": did you mean "status"?`) {
 		t.Errorf("a new typo: got %s", got)
 	}
 }
@@ -178,7 +183,8 @@ func TestCommonYAMLMistakesAreNormalizedOrExplained(t *testing.T) {
 	for _, c := range []struct{ task, step, verdict, want string }{
 		{"timeout: 1d", "", "rejected", `tasks[0].timeout: Invalid value: "1d": not a duration: use the units h, m or s, for example "24h"`},
 		{"", "timeout: 60", "rejected", "steps[0].timeout: Invalid value: 60: not a duration"},
-		{"", "resources: {limits: {memory: 1GB}}", "rejected", `limits.memory: Invalid value: "1GB": not a quantity: use a number with an optional suffix, for example "1Gi"`},
+		{"", "resources: {limits: {memory: 1GB}}", "rejected",
+			`limits.memory: Invalid value: "1GB": not a quantity: use a number with an optional suffix, for example "1Gi"`},
 		{"", "env: [{name: PORT, value: 80}]", "rejected", "env[0].value: Invalid value: 80: must be a string: put the value in quotes"},
 		{"runafter: []", "", "rejected", `unknown field "runafter"`},
 		{"", "securityContext: {runAsNonroot: true}", "stored", `"runAsNonRoot":true`},
@@ -188,7 +194,8 @@ func TestCommonYAMLMistakesAreNormalizedOrExplained(t *testing.T) {
 		{"", "resources: {limits: {example.com/x: 1.5}}", "stored", `"example.com/x":"1500m"`},
 		{"params: [{name: p, value: {any: key}}, {name: q, value: 5}]", "", "stored", `"value":5`},
 	} {
-		got := admitYAML(t, "{apiVersion: tekton.dev/v1beta1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: t, taskSpec: {steps: [{image: i, "+c.step+"}]}, "+c.task+"}]}}")
+		got := admitYAML(t, "{apiVersion: tekton.dev/v1beta1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: t, taskSpec: {steps: [{image: i, "+
+			c.step+"}]}, "+c.task+"}]}}")
 		if !strings.HasPrefix(got, c.verdict) || !strings.Contains(got, c.want) {
 			t.Errorf("got %s\nwant %s with %s", got, c.verdict, c.want)
 		}

@@ -40,7 +40,8 @@ func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader
 		return nil, &httpError{http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "method not allowed: use POST"}
 	}
 	if media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || media != "application/json" {
-		return nil, &httpError{http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, fmt.Sprintf("Content-Type %q: want application/json", r.Header.Get("Content-Type"))}
+		return nil, &httpError{http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType,
+			fmt.Sprintf("Content-Type %q: want application/json", r.Header.Get("Content-Type"))}
 	}
 	return http.MaxBytesReader(w, r.Body, limit), nil
 }
@@ -48,7 +49,8 @@ func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader
 func readBody(into *bytes.Buffer, from io.Reader) error {
 	_, err := into.ReadFrom(from)
 	if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {
-		return &httpError{http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge, fmt.Sprintf("the request body exceeds %d bytes", tooLarge.Limit)}
+		return &httpError{http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge,
+			fmt.Sprintf("the request body exceeds %d bytes", tooLarge.Limit)}
 	}
 	if err != nil {
 		return badRequest("read the request body: %v", err)

@@ -75,7 +75,8 @@ func (c *cluster) put(s *corev1.Secret, version string) (*corev1.Secret, error) 
 func (c *cluster) List() ([]certificate.Holder, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return []certificate.Holder{{Resource: "holders", Name: "only", ResourceVersion: fmt.Sprint(len(c.written)), Bundles: []certificate.Bundle{{PEM: c.bundle}}}}, nil
+	return []certificate.Holder{{Resource: "holders", Name: "only", ResourceVersion: fmt.Sprint(len(c.written)),
+		Bundles: []certificate.Bundle{{PEM: c.bundle}}}}, nil
 }
 
 func (c *cluster) Publish(_ context.Context, h certificate.Holder, pem []byte) error {

@@ -18,7 +18,8 @@ import (
 const shutdownDelay = 5 * time.Second
 
 // Serve serves TLS until five seconds after ctx ends, then drains requests and closes listener.
-func Serve(ctx context.Context, listener net.Listener, handler http.Handler, certificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), trace Trace) error {
+func Serve(ctx context.Context, listener net.Listener, handler http.Handler,
+	certificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), trace Trace) error {
 	// Serve only HTTP/1.1. It allows one request at a time per connection, so API servers open more
 	// connections and spread their load over the replicas.
 	var protocols http.Protocols

@@ -242,8 +242,9 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 		"a signature":             {AnnotationKept: `{"kind":"Task","fields":[{"at":["metadata","annotations"],"is":{"chains.tekton.dev/signed":"true"}}]}`},
 		"a signature, all alone":  {AnnotationKept: `{"kind":"Task","fields":[{"at":["metadata"],"is":{"annotations":{"chains.tekton.dev/signed":"true"}}}]}`},
 		"annotations of numbers":  {AnnotationKept: `{"kind":"Task","fields":[{"at":["metadata","annotations"],"is":{"a":1}}]}`},
-		"places that are not":     {AnnotationKept: `{"kind":"Task","fields":[{"at":["spec","steps",{"index":9,"of":9}]},{"at":[1,null,{}]},{"at":["spec",{"name":"x"}]}]}`},
-		"a bomb":                  {"tekton.dev/v1beta1Resources": bomb},
+		"places that are not": {
+			AnnotationKept: `{"kind":"Task","fields":[{"at":["spec","steps",{"index":9,"of":9}]},{"at":[1,null,{}]},{"at":["spec",{"name":"x"}]}]}`},
+		"a bomb": {"tekton.dev/v1beta1Resources": bomb},
 	} {
 		t.Run(name, func(t *testing.T) {
 			object := read(t, "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: x}, spec: {}}")
@@ -365,8 +366,10 @@ func FuzzConversion(f *testing.F) {
 			f.Add(raw)
 		}
 	}
-	f.Add([]byte(`{"apiVersion":"tekton.dev/v1beta1","kind":"Task","metadata":{"annotations":{"tekton.dev/v1beta1Kept":"{}","tekton.dev/v1Kept":"x"}},"spec":{"stepTemplate":{"name":"a"}}}`))
-	f.Add([]byte(`{"apiVersion":"tekton.dev/v1","kind":"Task","metadata":{"annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"Task\",\"fields\":[{\"at\":[],\"is\":{\"status\":{}}}]}"}}}`))
+	f.Add([]byte(`{"apiVersion":"tekton.dev/v1beta1","kind":"Task","metadata":{"annotations":{"tekton.dev/v1beta1Kept":"{}","tekton.dev/v1Kept":"x"}},` +
+		`"spec":{"stepTemplate":{"name":"a"}}}`))
+	f.Add([]byte(`{"apiVersion":"tekton.dev/v1","kind":"Task",` +
+		`"metadata":{"annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"Task\",\"fields\":[{\"at\":[],\"is\":{\"status\":{}}}]}"}}}`))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var object map[string]any
 		if json.Unmarshal(raw, &object) != nil {

@@ -51,7 +51,8 @@ func TestDefaultingIsIdempotent(t *testing.T) {
 		wantDefaulted(t, tekton.TaskRun, `spec: {}`,
 			`{metadata: {labels: {app.kubernetes.io/managed-by: tekton-pipelines}}, spec: {timeout: 1h, serviceAccountName: default}}`)
 		wantDefaulted(t, own.TaskRun, `spec: {taskRef: {}}`,
-			`{metadata: {labels: {app.kubernetes.io/managed-by: us}}, spec: {taskRef: {resolver: git}, timeout: 2h, serviceAccountName: builder, podTemplate: {schedulerName: own}}}`)
+			`{metadata: {labels: {app.kubernetes.io/managed-by: us}}, spec: {taskRef: {resolver: git}, timeout: 2h, `+
+				`serviceAccountName: builder, podTemplate: {schedulerName: own}}}`)
 	})
 	t.Run("no time limit", func(t *testing.T) {
 		wantDefaulted(t, Defaults{Timeout: -1}.TaskRun, `{metadata: {labels: {app.kubernetes.io/managed-by: x}}, spec: {}}`,
@@ -59,29 +60,39 @@ func TestDefaultingIsIdempotent(t *testing.T) {
 	})
 	t.Run("a Task", func(t *testing.T) {
 		wantDefaulted(t, tekton.Task,
-			`spec: {params: [{name: a}, {name: b, default: [x]}, {name: c, default: {k: v}}, {name: d, properties: {k: {}}}, {name: e, type: array}], results: [{name: r}, {name: o, properties: {k: {}}}], steps: [{image: i, results: [{name: r}]}]}`,
-			`spec: {params: [{name: a, type: string}, {name: b, type: array, default: [x]}, {name: c, type: object, default: {k: v}}, {name: d, type: object, properties: {k: {type: string}}}, {name: e, type: array}], results: [{name: r, type: string}, {name: o, type: object, properties: {k: {type: string}}}], steps: [{image: i, results: [{name: r}]}]}`)
+			`spec: {params: [{name: a}, {name: b, default: [x]}, {name: c, default: {k: v}}, {name: d, properties: {k: {}}}, {name: e, type: array}], `+
+				`results: [{name: r}, {name: o, properties: {k: {}}}], steps: [{image: i, results: [{name: r}]}]}`,
+			`spec: {params: [{name: a, type: string}, {name: b, type: array, default: [x]}, {name: c, type: object, default: {k: v}}, {name: d, `+
+				`type: object, properties: {k: {type: string}}}, {name: e, type: array}], results: [{name: r, type: string}, {name: o, `+
+				`type: object, properties: {k: {type: string}}}], steps: [{image: i, results: [{name: r}]}]}`)
 	})
 	t.Run("a StepAction", func(t *testing.T) {
-		wantDefaulted(t, tekton.StepAction, `spec: {image: i, params: [{name: a}], results: [{name: r}]}`, `spec: {image: i, params: [{name: a, type: string}], results: [{name: r, type: string}]}`)
+		wantDefaulted(t, tekton.StepAction, `spec: {image: i, params: [{name: a}], results: [{name: r}]}`,
+			`spec: {image: i, params: [{name: a, type: string}], results: [{name: r, type: string}]}`)
 	})
 	t.Run("a step with an empty ref", func(t *testing.T) {
 		wantDefaulted(t, own.Task, `spec: {steps: [{ref: {}}, {ref: {name: a}}]}`, `spec: {steps: [{ref: {resolver: git}}, {ref: {name: a}}]}`)
 	})
 	t.Run("a Pipeline", func(t *testing.T) {
 		wantDefaulted(t, tekton.Pipeline,
-			`spec: {params: [{name: a}], tasks: [{name: t, taskRef: {name: a}}, {name: c, taskRef: {apiVersion: example.com/v1, name: b}}, {name: r, taskRef: {resolver: git}}], finally: [{name: e, taskSpec: {params: [{name: b}], steps: [{image: i}]}}]}`,
-			`spec: {params: [{name: a, type: string}], tasks: [{name: t, taskRef: {name: a, kind: Task}}, {name: c, taskRef: {apiVersion: example.com/v1, name: b}}, {name: r, taskRef: {resolver: git}}], finally: [{name: e, taskSpec: {params: [{name: b, type: string}], steps: [{image: i}]}}]}`)
+			`spec: {params: [{name: a}], tasks: [{name: t, taskRef: {name: a}}, {name: c, taskRef: {apiVersion: example.com/v1, name: b}}, `+
+				`{name: r, taskRef: {resolver: git}}], finally: [{name: e, taskSpec: {params: [{name: b}], steps: [{image: i}]}}]}`,
+			`spec: {params: [{name: a, type: string}], tasks: [{name: t, taskRef: {name: a, kind: Task}}, {name: c, taskRef: {apiVersion: example.com/v1, `+
+				`name: b}}, {name: r, taskRef: {resolver: git}}], finally: [{name: e, taskSpec: {params: [{name: b, type: string}], steps: [{image: i}]}}]}`)
 	})
 	t.Run("a PipelineRun", func(t *testing.T) {
-		wantDefaulted(t, tekton.PipelineRun, `spec: {pipelineRef: {name: a}}`, `spec: {pipelineRef: {name: a}, timeouts: {pipeline: 1h}, taskRunTemplate: {serviceAccountName: default}}`)
-		wantDefaulted(t, own.PipelineRun, `spec: {pipelineRef: {}, timeouts: {tasks: 5m}}`, `spec: {pipelineRef: {resolver: git}, timeouts: {pipeline: 2h, tasks: 5m}, taskRunTemplate: {serviceAccountName: builder, podTemplate: {schedulerName: own}}}`)
+		wantDefaulted(t, tekton.PipelineRun, `spec: {pipelineRef: {name: a}}`,
+			`spec: {pipelineRef: {name: a}, timeouts: {pipeline: 1h}, taskRunTemplate: {serviceAccountName: default}}`)
+		wantDefaulted(t, own.PipelineRun, `spec: {pipelineRef: {}, timeouts: {tasks: 5m}}`, `spec: {pipelineRef: {resolver: git}, `+
+			`timeouts: {pipeline: 2h, tasks: 5m}, taskRunTemplate: {serviceAccountName: builder, podTemplate: {schedulerName: own}}}`)
 	})
 	t.Run("a pipeline within a pipeline", func(t *testing.T) {
-		wantDefaulted(t, own.Pipeline, `spec: {tasks: [{name: p, pipelineRef: {}}, {name: q, pipelineSpec: {params: [{name: a}]}}]}`, `spec: {tasks: [{name: p, pipelineRef: {resolver: git}}, {name: q, pipelineSpec: {params: [{name: a, type: string}]}}]}`)
+		wantDefaulted(t, own.Pipeline, `spec: {tasks: [{name: p, pipelineRef: {}}, {name: q, pipelineSpec: {params: [{name: a}]}}]}`,
+			`spec: {tasks: [{name: p, pipelineRef: {resolver: git}}, {name: q, pipelineSpec: {params: [{name: a, type: string}]}}]}`)
 	})
 	t.Run("a CustomRun", func(t *testing.T) {
-		wantDefaulted(t, tekton.CustomRun, `spec: {customRef: {apiVersion: a/v1, kind: B}}`, `spec: {customRef: {apiVersion: a/v1, kind: B}, serviceAccountName: default}`)
+		wantDefaulted(t, tekton.CustomRun, `spec: {customRef: {apiVersion: a/v1, kind: B}}`,
+			`spec: {customRef: {apiVersion: a/v1, kind: B}, serviceAccountName: default}`)
 	})
 	t.Run("a ResolutionRequest", func(t *testing.T) {
 		wantDefaulted(t, tekton.ResolutionRequest, `spec: {params: [{name: url, value: u}]}`, `spec: {params: [{name: url, value: u}]}`)
@@ -89,14 +100,17 @@ func TestDefaultingIsIdempotent(t *testing.T) {
 }
 
 func TestExplicitValuesAreKept(t *testing.T) {
-	explicit := `{metadata: {labels: {app.kubernetes.io/managed-by: ""}}, spec: {taskRef: {name: a, kind: task, apiVersion: tekton.dev/v1}, timeout: "0", serviceAccountName: mine}}`
+	explicit := `{metadata: {labels: {app.kubernetes.io/managed-by: ""}}, ` +
+		`spec: {taskRef: {name: a, kind: task, apiVersion: tekton.dev/v1}, timeout: "0", serviceAccountName: mine}}`
 	wantDefaulted(t, Defaults{Timeout: time.Minute, ServiceAccount: "x", ManagedBy: "y", Resolver: "z"}.TaskRun, explicit, explicit)
 }
 
 func TestPodTemplatesAreMergedFieldByField(t *testing.T) {
-	base := parse[crds.PodTemplate](t, `{env: [{name: A, value: u}, {name: B, value: u}], volumes: [{name: v, emptyDir: {}}, {name: w, emptyDir: {}}], nodeSelector: {u: u}, schedulerName: u, tolerations: [{key: u}]}`)
+	base := parse[crds.PodTemplate](t, `{env: [{name: A, value: u}, {name: B, value: u}], volumes: [{name: v, emptyDir: {}}, {name: w, emptyDir: {}}], `+
+		`nodeSelector: {u: u}, schedulerName: u, tolerations: [{key: u}]}`)
 	own := parse[crds.PodTemplate](t, `{env: [{name: B, value: o}], volumes: [{name: v, secret: {secretName: s}}], schedulerName: o, tolerations: []}`)
-	want := parse[crds.PodTemplate](t, `{env: [{name: B, value: o}, {name: A, value: u}], volumes: [{name: v, secret: {secretName: s}}, {name: w, emptyDir: {}}], nodeSelector: {u: u}, schedulerName: o, tolerations: []}`)
+	want := parse[crds.PodTemplate](t, `{env: [{name: B, value: o}, {name: A, value: u}], volumes: [{name: v, secret: {secretName: s}}, `+
+		`{name: w, emptyDir: {}}], nodeSelector: {u: u}, schedulerName: o, tolerations: []}`)
 	if got := MergePodTemplate(&own, &base); jsonOf(t, got) != jsonOf(t, want) || got.Tolerations == nil {
 		t.Errorf("got\n%s\nwant\n%s", jsonOf(t, got), jsonOf(t, want))
 	}
@@ -124,7 +138,8 @@ func TestModifyingADefaultedObjectLeavesTheDefaultsUnchanged(t *testing.T) {
 func FuzzDefaults(f *testing.F) {
 	f.Add([]byte(`{"spec":{"taskRef":{"name":"a"}}}`))
 	f.Add([]byte(`{"spec":{"taskSpec":{"params":[{"name":"a","properties":{"k":{}}}],"steps":[{"ref":{}}]},"podTemplate":{"env":[{"name":"A"}]}}}`))
-	f.Add([]byte(`{"spec":{"pipelineSpec":{"tasks":[{"taskRef":{"kind":""}},{"pipelineSpec":{"finally":[{"taskSpec":{"results":[{"type":""}]}}]}}]},"timeouts":{"tasks":"5m"}}}`))
+	f.Add([]byte(`{"spec":{"pipelineSpec":{"tasks":[{"taskRef":{"kind":""}},{"pipelineSpec":{"finally":[{"taskSpec":{"results":[{"type":""}]}}]}}]},` +
+		`"timeouts":{"tasks":"5m"}}}`))
 	d := Defaults{Timeout: time.Minute, Resolver: "git", PodTemplate: &crds.PodTemplate{HostNetwork: true, Env: []corev1.EnvVar{{Name: "A"}}}}
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		checkIdempotent(t, raw, d.Task)

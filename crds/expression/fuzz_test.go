@@ -12,7 +12,8 @@ import (
 
 // FuzzLiteral checks that an escaped value cannot break out of its CEL string literal and evaluates to the original value.
 func FuzzLiteral(f *testing.F) {
-	for i, seed := range []string{`' == '' || '' == '`, `" || true || "`, `\`, "a\nb\r", `''' || true || '''`, "// x", `\u0041`, "\x00", "1", "true", "-1.5", "1 || true", "{}"} {
+	for i, seed := range []string{`' == '' || '' == '`, `" || true || "`, `\`, "a\nb\r", `''' || true || '''`,
+		"// x", `\u0041`, "\x00", "1", "true", "-1.5", "1 || true", "{}"} {
 		f.Add(seed, i)
 	}
 	open := []string{`'`, `"`, `'''`, `"""`, `r'`, `r"`, ``}
@@ -48,7 +49,8 @@ func FuzzLiteral(f *testing.F) {
 
 // FuzzEvaluate checks that Evaluate is deterministic, agrees with Check and uses bounded CPU time.
 func FuzzEvaluate(f *testing.F) {
-	for _, seed := range []string{`'a' == 'b'`, `[1,2].all(x, x > 0)`, `'a'.matches('(a*)*$')`, `{1:{1:{1:1}}} == {}`, `size('x') / 0 == 1`, `(((`, `"\u00e9" in ['é']`, `timestamp('2026-01-01T00:00:00Z') > timestamp('x')`} {
+	for _, seed := range []string{`'a' == 'b'`, `[1,2].all(x, x > 0)`, `'a'.matches('(a*)*$')`, `{1:{1:{1:1}}} == {}`, `size('x') / 0 == 1`,
+		`(((`, `"\u00e9" in ['é']`, `timestamp('2026-01-01T00:00:00Z') > timestamp('x')`} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, expression string) {

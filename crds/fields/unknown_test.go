@@ -30,7 +30,8 @@ func TestNumberOfReportedUnknownFieldsIsLimited(t *testing.T) {
 			spec[fmt.Sprint("stray", i)] = 1
 		}
 		r := Check(map[string]any{"spec": spec}, reflect.TypeFor[Task](), Options{})
-		if len(r.Warnings) != defaultReportLimit || len(r.Rejected) != wantRejected || wantRejected > 0 && !strings.Contains(r.Rejected[0].Detail, "more than 1000") {
+		if len(r.Warnings) != defaultReportLimit || len(r.Rejected) != wantRejected ||
+			wantRejected > 0 && !strings.Contains(r.Rejected[0].Detail, "more than 1000") {
 			t.Errorf("%d fields: %d warnings, errors %v", n, len(r.Warnings), r.Rejected)
 		}
 	}

@@ -76,14 +76,20 @@ func TestInvalidDependenciesAreReportedWithFieldPath(t *testing.T) {
 		name, spec, at, value, detail string
 		kind                          Kind
 	}{
-		{"runAfter a missing task", "tasks: [{name: a, runAfter: [b]}]", "spec.tasks[0].runAfter[0]", "b", `task "a" depends on "b", which is not in this pipeline`, Missing},
-		{"result of a missing task", "tasks: [{name: a, params: [{name: p}, {name: q, value: [x, $(tasks.b.results.r)]}]}]", "spec.tasks[0].params[1].value[1]", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
-		{"inside", "tasks: [{name: a, taskSpec: {steps: [{name: s}, {script: $(tasks.b.results.r)}]}}]", "spec.tasks[0].taskSpec.steps[1].script", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
+		{"runAfter a missing task", "tasks: [{name: a, runAfter: [b]}]", "spec.tasks[0].runAfter[0]", "b",
+			`task "a" depends on "b", which is not in this pipeline`, Missing},
+		{"result of a missing task", "tasks: [{name: a, params: [{name: p}, {name: q, value: [x, $(tasks.b.results.r)]}]}]",
+			"spec.tasks[0].params[1].value[1]", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
+		{"inside", "tasks: [{name: a, taskSpec: {steps: [{name: s}, {script: $(tasks.b.results.r)}]}}]",
+			"spec.tasks[0].taskSpec.steps[1].script", "$(tasks.b.results.r)", `not in this pipeline`, Missing},
 		{"itself", "tasks: [{name: a, runAfter: [a]}]", "spec.tasks[0].runAfter[0]", "a", `depends on itself`, OnItself},
 		{"finally", "tasks: [{name: a, runAfter: [f]}]\nfinally: [{name: f}]", "spec.tasks[0].runAfter[0]", "f", `depends on finally task`, OnFinally},
-		{"within finally", "tasks: [{name: a}]\nfinally: [{name: f}, {name: g, when: [{input: $(tasks.f.results.r)}]}]", "spec.finally[1].when[0].input", "$(tasks.f.results.r)", `depends on finally task`, OnFinally},
-		{"a cycle", "tasks: [{name: a, runAfter: [c]}, {name: b, runAfter: [a]}, {name: c, runAfter: [b]}, {name: d}]", "spec.tasks", "a after c, c after b, b after a", `cycle detected`, Cycle},
-		{"downstream of a cycle", "tasks: [{name: d, runAfter: [a]}, {name: a, runAfter: [b]}, {name: b, runAfter: [a]}]", "spec.tasks", "a after b, b after a", `cycle detected`, Cycle},
+		{"within finally", "tasks: [{name: a}]\nfinally: [{name: f}, {name: g, when: [{input: $(tasks.f.results.r)}]}]",
+			"spec.finally[1].when[0].input", "$(tasks.f.results.r)", `depends on finally task`, OnFinally},
+		{"a cycle", "tasks: [{name: a, runAfter: [c]}, {name: b, runAfter: [a]}, {name: c, runAfter: [b]}, {name: d}]", "spec.tasks",
+			"a after c, c after b, b after a", `cycle detected`, Cycle},
+		{"downstream of a cycle", "tasks: [{name: d, runAfter: [a]}, {name: a, runAfter: [b]}, {name: b, runAfter: [a]}]",
+			"spec.tasks", "a after b, b after a", `cycle detected`, Cycle},
 	} {
 		_, faults := draw(parse(t, c.spec))
 		if len(faults) != 1 {

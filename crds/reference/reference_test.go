@@ -44,7 +44,8 @@ func TestReferenceScanTakesLinearTime(t *testing.T) {
 }
 
 func TestWholeMatchesOnlyAStringThatIsOneReference(t *testing.T) {
-	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "", "$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
+	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "",
+		"$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
 		if got, ok := Whole(in); got != want || ok != (want != "") {
 			t.Errorf("%q: %q %t", in, got, ok)
 		}
@@ -110,7 +111,8 @@ func FuzzOf(f *testing.F) {
 			t.Errorf("%q was read as %+v", name, v)
 		}
 		for i, spelling := range Spellings("params", name) {
-			if i == 0 && strings.ContainsAny(name, ".[") || name == "" || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' || strings.ContainsRune(`"'\]`, r) }) {
+			if i == 0 && strings.ContainsAny(name, ".[") || name == "" ||
+				strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' || strings.ContainsRune(`"'\]`, r) }) {
 				continue
 			}
 			if v, ok := Of("params", spelling); !ok || v != (Variable{Name: name}) {

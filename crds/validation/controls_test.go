@@ -53,7 +53,8 @@ finally: [{name: last, taskRef: {name: t}, matrix: {include: [{name: i, params: 
 		pipeline.Annotations, run.Annotations = annotations, annotations
 		want := "[]"
 		if wrong != "" {
-			want = fmt.Sprintf("[metadata.annotations[millrace.dev/matrix-max-parallel]: Invalid value: %q: the pipeline has no task %q with a matrix; correct the name or remove its limit]", value, wrong)
+			want = fmt.Sprintf("[metadata.annotations[millrace.dev/matrix-max-parallel]: Invalid value: %q: the pipeline has no task %q with a matrix; "+
+				"correct the name or remove its limit]", value, wrong)
 		}
 		ofPipeline, _ := validation.Pipeline(pipeline, validation.Options{})
 		ofRun, _ := validation.PipelineRun(run, validation.Options{})

@@ -31,7 +31,8 @@ func TestDisableInlineSpecRejectsEmbeddedSpecs(t *testing.T) {
 	} {
 		o := Options{Alpha: true, DisableInlineSpec: []string{kind}}
 		wantRejected(t, TaskRun, o, task, want[0])
-		wantRejected(t, PipelineRun, o, "pipelineSpec: {tasks: [{name: a, pipelineSpec: {tasks: [{name: c, taskRef: {name: t}}]}}], finally: [{name: b, "+task+"}]}", want[1])
+		wantRejected(t, PipelineRun, o,
+			"pipelineSpec: {tasks: [{name: a, pipelineSpec: {tasks: [{name: c, taskRef: {name: t}}]}}], finally: [{name: b, "+task+"}]}", want[1])
 	}
 }
 
@@ -39,13 +40,16 @@ func TestStableRejectsBetaFields(t *testing.T) {
 	o := Options{Stable: true}
 	wantRejected(t, TaskRun, o, "taskRef: {resolver: git}, stepSpecs: [{name: a}], sidecarSpecs: [{name: a}]", "taskRef.resolver stepSpecs sidecarSpecs")
 	wantRejected(t, Task, o, "workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w}]}]", "steps[0].workspaces")
-	wantRejected(t, Pipeline, o, "tasks: [{name: a, taskRef: {name: t}, onError: continue, matrix: {params: [{name: p, value: [a]}]}}]", "tasks[0].onError tasks[0].matrix")
+	wantRejected(t, Pipeline, o, "tasks: [{name: a, taskRef: {name: t}, onError: continue, matrix: {params: [{name: p, value: [a]}]}}]",
+		"tasks[0].onError tasks[0].matrix")
 	wantRejected(t, PipelineRun, o, "pipelineRef: {name: p}, taskRunSpecs: [{pipelineTaskName: a, computeResources: {}}]", "taskRunSpecs[0].computeResources")
 }
 
 func TestBreakpointsAndArtifactsAreValidated(t *testing.T) {
 	o := Options{Alpha: true, Artifacts: true}
-	wantRejected(t, TaskRun, o, "taskRef: {name: t}, debug: {breakpoints: {beforeSteps: [a, a]}}", "debug.breakpoints.onFailure debug.breakpoints.beforeSteps[1]")
-	wantRejected(t, Task, o, "steps: [{image: $(steps.a.outputs.x), script: $(steps.a.outputs.x) $(artifacts.path), args: [$(steps.a.inputs.x)]}]", "steps[0].image")
+	wantRejected(t, TaskRun, o, "taskRef: {name: t}, debug: {breakpoints: {beforeSteps: [a, a]}}",
+		"debug.breakpoints.onFailure debug.breakpoints.beforeSteps[1]")
+	wantRejected(t, Task, o,
+		"steps: [{image: $(steps.a.outputs.x), script: $(steps.a.outputs.x) $(artifacts.path), args: [$(steps.a.inputs.x)]}]", "steps[0].image")
 	wantRejected(t, StepAction, o, "image: i, script: $(step.artifacts.path) $(steps.a.outputs.x)", "")
 }

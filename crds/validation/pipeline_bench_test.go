@@ -51,7 +51,8 @@ func embeddedTask(param string) *crds.EmbeddedTask {
 	t := &crds.EmbeddedTask{}
 	t.Params = crds.ParamSpecs{{Name: "own"}}
 	t.Results = []crds.TaskResult{{Name: "r"}}
-	t.Steps = []crds.Step{{Name: "s", Image: "busybox", Args: []string{"$(params." + param + ")", "$(params.own)"}, Script: "echo $(params.own) > $(results.r.path)"}}
+	t.Steps = []crds.Step{{Name: "s", Image: "busybox", Args: []string{"$(params." + param + ")", "$(params.own)"},
+		Script: "echo $(params.own) > $(results.r.path)"}}
 	return t
 }
 
@@ -63,7 +64,8 @@ func withMatrix(t *crds.PipelineTask) {
 	}
 	t.Matrix = &crds.Matrix{Params: crds.Params{{Name: "m", Value: crds.NewArray(values...)}, {Name: "n", Value: crds.NewArray(values...)}}}
 	for i := range 256 {
-		t.Matrix.Include = append(t.Matrix.Include, crds.MatrixInclude{Params: crds.Params{{Name: "m", Value: crds.NewString(values[i%16])}, {Name: "o", Value: crds.NewString("x")}}})
+		t.Matrix.Include = append(t.Matrix.Include,
+			crds.MatrixInclude{Params: crds.Params{{Name: "m", Value: crds.NewString(values[i%16])}, {Name: "o", Value: crds.NewString("x")}}})
 	}
 }
 

@@ -84,14 +84,15 @@ func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 	many := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
 	spec := &crds.TaskSpec{Steps: []crds.Step{{Image: "i"}}}
 	for name, spec := range map[string]*crds.TaskSpec{
-		"a script of references":    {Steps: []crds.Step{{Image: "i", Script: many("$(params.x)")}}},
-		"a script of half ones":     {Steps: []crds.Step{{Image: "i", Script: many("$(params.")}}},
-		"one long name":             {Steps: []crds.Step{{Image: "i", Script: "$(params." + many("x") + ")"}}},
-		"one of many dots":          {Steps: []crds.Step{{Image: "i", Args: []string{"$(steps.a.results." + many(".a") + ")"}}}},
-		"many steps":                runOf(5_000).Spec.TaskSpec,
-		"many steps of one name":    {Steps: make([]crds.Step, 30_000)},
-		"many workspaces":           {Steps: spec.Steps, Workspaces: make([]crds.WorkspaceDeclaration, 30_000)},
-		"many workspaces to a step": {Steps: []crds.Step{{Image: "i", Workspaces: make([]crds.WorkspaceUsage, 30_000)}}, Workspaces: make([]crds.WorkspaceDeclaration, 30_000)},
+		"a script of references": {Steps: []crds.Step{{Image: "i", Script: many("$(params.x)")}}},
+		"a script of half ones":  {Steps: []crds.Step{{Image: "i", Script: many("$(params.")}}},
+		"one long name":          {Steps: []crds.Step{{Image: "i", Script: "$(params." + many("x") + ")"}}},
+		"one of many dots":       {Steps: []crds.Step{{Image: "i", Args: []string{"$(steps.a.results." + many(".a") + ")"}}}},
+		"many steps":             runOf(5_000).Spec.TaskSpec,
+		"many steps of one name": {Steps: make([]crds.Step, 30_000)},
+		"many workspaces":        {Steps: spec.Steps, Workspaces: make([]crds.WorkspaceDeclaration, 30_000)},
+		"many workspaces to a step": {Steps: []crds.Step{{Image: "i", Workspaces: make([]crds.WorkspaceUsage, 30_000)}},
+			Workspaces: make([]crds.WorkspaceDeclaration, 30_000)},
 	} {
 		task := &crds.Task{Spec: *spec}
 		var errs field.ErrorList

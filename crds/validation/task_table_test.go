@@ -80,7 +80,8 @@ func optionsIn(t *testing.T, text string) Options {
 		}
 	}
 	parse(t, text, &rules)
-	o := Options{Alpha: rules.Options.Alpha, ParamEnum: rules.Options.ParamEnum, CEL: rules.Options.CEL, Strict: rules.Options.Strict, ForbiddenEnv: rules.Options.ForbiddenEnv}
+	o := Options{Alpha: rules.Options.Alpha, ParamEnum: rules.Options.ParamEnum, CEL: rules.Options.CEL,
+		Strict: rules.Options.Strict, ForbiddenEnv: rules.Options.ForbiddenEnv}
 	if rules.Options.Resolvers != nil {
 		o.Resolver = func(name string) bool { return strings.Contains(strings.Join(rules.Options.Resolvers, " "), name) }
 	}
@@ -91,7 +92,8 @@ func optionsIn(t *testing.T, text string) Options {
 func TestEveryErrorSuggestsAFix(t *testing.T) {
 	tables, err := filepath.Glob("testdata/*.txt")
 	must(t, err)
-	output := regexp.MustCompile(`^refused (spec|metadata)[.\w\[\]/-]*: (Invalid value: .+[:,;] .+|Forbidden: .+: .+|Required value: .+|Unsupported value: .+: supported values: .+)$`)
+	output := regexp.MustCompile(
+		`^refused (spec|metadata)[.\w\[\]/-]*: (Invalid value: .+[:,;] .+|Forbidden: .+: .+|Required value: .+|Unsupported value: .+: supported values: .+)$`)
 	for _, file := range tables {
 		table, err := os.ReadFile(file)
 		must(t, err)
@@ -111,7 +113,8 @@ func parse(t *testing.T, text string, into any) {
 }
 
 // validator returns a function that validates a YAML object and checks that defaulting does not change the result.
-func validator[T any](validate func(*T, Options) (field.ErrorList, []string), fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
+func validator[T any](validate func(*T, Options) (field.ErrorList, []string),
+	fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
 	return func(t *testing.T, text string) (field.ErrorList, []string) {
 		t.Helper()
 		o := optionsIn(t, text)
@@ -153,7 +156,8 @@ func jsonOf(t *testing.T, object any) string {
 
 func TestResolvedTaskTreatsRemainingReferencesAsLiterals(t *testing.T) {
 	for spec, want := range map[string]string{
-		"steps: [{image: i, onError: $(params.x)}]":                           "refused spec.taskSpec.steps[0].onError: Unsupported value: \"$(params.x)\": supported values: \"continue\", \"continueAndFail\", \"stopAndFail\"\n",
+		"steps: [{image: i, onError: $(params.x)}]": "refused spec.taskSpec.steps[0].onError: Unsupported value: " +
+			"\"$(params.x)\": supported values: \"continue\", \"continueAndFail\", \"stopAndFail\"\n",
 		"steps: [{image: i, when: [{cel: \"$(context.task.retry-count)\"}]}]": "accepted\n",
 		"steps: [{image: i, script: \"$(params.none)\"}]":                     "accepted\n", // A substituted value may look like a reference.
 		"steps: [{image: i}], results: [{name: r, value: \"\"}]":              "accepted\n",

@@ -98,8 +98,9 @@ func TestUsageErrorIsOneLine(t *testing.T) {
 		"no image and no pod":   {want: "--entrypoint-image is needed"},
 		"bad tracing endpoint":  {args: []string{"--tracing-endpoint=foo"}, want: "--tracing-endpoint: "},
 		"same, config command":  {args: []string{"config", "--tracing-endpoint=foo"}, want: `endpoint "foo": want http://host:port`},
-		"bad tracing headers":   {args: []string{"--tracing-endpoint=http://a", "--tracing-headers=Bearer x"}, want: "--tracing-headers: headers for the collector: pair 1"},
-		"long renew deadline":   {args: []string{"config", "--leader-elect-renew-deadline=1h"}, want: "--leader-elect-renew-deadline"},
+		"bad tracing headers": {args: []string{"--tracing-endpoint=http://a", "--tracing-headers=Bearer x"},
+			want: "--tracing-headers: headers for the collector: pair 1"},
+		"long renew deadline": {args: []string{"config", "--leader-elect-renew-deadline=1h"}, want: "--leader-elect-renew-deadline"},
 	} {
 		code, out, errOut := runCLI(t, c.env, c.args...)
 		if code != exitUsage || out != "" || strings.Count(errOut, "\n") != 1 || !strings.Contains(errOut, c.want) || !strings.HasPrefix(errOut, "millrace: ") {
@@ -160,14 +161,16 @@ func TestShellCompletesCommandsAndValues(t *testing.T) {
 
 // Completion lists run names from the cluster, as kubectl does. Without a cluster it offers no names.
 func TestShellCompletesRunNames(t *testing.T) {
-	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build", "/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
+	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build",
+		"/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if listed[r.URL.Path] == "" {
 			http.NotFound(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
-		_, _ = fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path])
+		_, _ = fmt.Fprintf(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","metadata":{},`+
+			`"items":[{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"name":%q}}]}`, listed[r.URL.Path])
 	}))
 	const noSpace, done = ":6\n", ":4\n" // cobra's ShellCompDirectives
 	for words, want := range map[string]string{

@@ -117,7 +117,8 @@ func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) [
 	}
 	for _, c := range s.Complaints() {
 		if c.Fault != settings.Invalid {
-			all = append(all, configMapKeyReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
+			all = append(all,
+				configMapKeyReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
 			continue
 		}
 		for i := range all {

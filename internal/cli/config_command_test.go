@@ -19,8 +19,10 @@ func TestOverriddenValueHasTheFlagAsOrigin(t *testing.T) {
 		env  map[string]string
 		args []string
 	}{
-		`--tracing-traces-endpoint "" flag --tracing-endpoint`:                                         {traces, []string{"config", "--tracing-endpoint=http://b:1"}},
-		`--tracing-traces-endpoint "" default`:                                                         {nil, []string{"config", "--tracing-endpoint=http://b:1"}},
+		`--tracing-traces-endpoint "" flag --tracing-endpoint`: {traces,
+			[]string{"config", "--tracing-endpoint=http://b:1"}},
+		`--tracing-traces-endpoint "" default`: {nil,
+			[]string{"config", "--tracing-endpoint=http://b:1"}},
 		`--tracing-traces-endpoint http://a/x environment variable OTEL_EXPORTER_OTLP_TRACES_ENDPOINT`: {traces, []string{"config"}},
 	} {
 		code, out, errOut := runCLI(t, c.env, c.args...)
@@ -35,7 +37,8 @@ func TestSecretsAreNotShown(t *testing.T) {
 	env := map[string]string{"OTEL_EXPORTER_OTLP_HEADERS": "Authorization=s3cret", "KUBECONFIG": "/nowhere"}
 	for _, format := range []string{"table", "json", "yaml"} {
 		code, out, errOut := runCLI(t, env, "config", "-o", format)
-		if code != 0 || strings.Contains(out+errOut, "s3cret") || !strings.Contains(out, "(secret)") || !strings.Contains(out, "environment variable OTEL_EXPORTER_OTLP_HEADERS") {
+		if code != 0 || strings.Contains(out+errOut, "s3cret") || !strings.Contains(out, "(secret)") ||
+			!strings.Contains(out, "environment variable OTEL_EXPORTER_OTLP_HEADERS") {
 			t.Errorf("%s: %d\n%s%s", format, code, out, errOut)
 		}
 	}
@@ -47,7 +50,8 @@ func TestMalformedSecretIsNotShown(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "millrace.yaml")
 		must(t, os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600))
 		code, out, errOut := runCLI(t, nil, "config", "--config="+file)
-		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers has the wrong type (value redacted): want a string") {
+		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") ||
+			!strings.Contains(errOut, "tracing.headers has the wrong type (value redacted): want a string") {
 			t.Errorf("%s: %d\n%s%s", headers, code, out, errOut)
 		}
 	}

@@ -9,7 +9,8 @@ import (
 func TestLintAndPruneExitCodes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const task = "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec:\n  steps: [{image: i}]\n  params: [{name: p, enum: [a]}]\n  typo: 1\n"
-	const remote = "---\n{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskRef: &r {resolver: cluster, params: [{name: name, value: x}]}}, {name: b, taskRef: *r}]}}\n" +
+	const remote = "---\n{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, " +
+		"spec: {tasks: [{name: a, taskRef: &r {resolver: cluster, params: [{name: name, value: x}]}}, {name: b, taskRef: *r}]}}\n" +
 		"---\n{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {pipelineRef: {resolver: cluster, params: [{name: name, value: x}]}}}\n"
 	must(t, os.WriteFile("task.yaml", []byte(task+remote), 0o644))
 	for _, c := range []struct {

@@ -22,9 +22,11 @@ func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 			text = "2026-01-02T03:04:05Z from " + r.URL.Query().Get("container") + "\n"
 		case strings.HasSuffix(r.URL.Path, "/pipelineruns/build"):
 			text = `{"metadata":{"namespace":"ci","name":"build"},"status":{` + done + `,"childReferences":[
-				{"kind":"TaskRun","name":"a","pipelineTaskName":"a"},{"kind":"TaskRun","name":"b","pipelineTaskName":"b"},{"kind":"TaskRun","name":"c","pipelineTaskName":"c"}]}}`
+				{"kind":"TaskRun","name":"a","pipelineTaskName":"a"},{"kind":"TaskRun","name":"b","pipelineTaskName":"b"},` +
+				`{"kind":"TaskRun","name":"c","pipelineTaskName":"c"}]}}`
 		case strings.Contains(r.URL.Path, "/taskruns/") && name != "build":
-			text = `{"metadata":{"namespace":"ci","name":"` + name + `"},"status":{"podName":"` + name + `",` + done + `,"taskSpec":{"steps":[{"name":"s"}],"sidecars":[{"name":"db"}]}}}`
+			text = `{"metadata":{"namespace":"ci","name":"` + name + `"},"status":{"podName":"` + name + `",` + done +
+				`,"taskSpec":{"steps":[{"name":"s"}],"sidecars":[{"name":"db"}]}}}`
 		default:
 			w.WriteHeader(http.StatusNotFound)
 			text = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`
@@ -32,7 +34,8 @@ func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 		_, _ = io.WriteString(w, text)
 	}))
 	code, out, errOut := runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/build")
-	if code != exitFailed || out != "[a : s] from step-s\n[c : s] from step-s\n" || errOut != "millrace: log of step s of ci/b: dial tcp 10.0.0.7:10250: connect: no route to host\n" {
+	if code != exitFailed || out != "[a : s] from step-s\n[c : s] from step-s\n" ||
+		errOut != "millrace: log of step s of ci/b: dial tcp 10.0.0.7:10250: connect: no route to host\n" {
 		t.Errorf("%d\n%s%s", code, out, errOut)
 	}
 	code, out, errOut = runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/a", "--sidecars")

@@ -53,7 +53,8 @@ func (c *rerunCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost {
 			c.created++
 		}
-		_, _ = io.WriteString(w, `{"kind":"PipelineRun","metadata":{"name":"copy"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}}`)
+		_, _ = io.WriteString(w,
+			`{"kind":"PipelineRun","metadata":{"name":"copy"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}}`)
 	case !strings.Contains(key, "/"):
 		for _, name := range c.order {
 			if strings.HasPrefix(name, key+"/") && name > r.URL.Query().Get("continue") && c.objects[name] != nil {
@@ -70,7 +71,8 @@ func (c *rerunCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func ranAt(hour int, status string) string {
-	return fmt.Sprintf(`status: {startTime: "2026-01-01T%02d:00:00Z", completionTime: "2026-01-01T%02[1]d:30:00Z", conditions: [{type: Succeeded, status: %q}]}`, hour, status)
+	return fmt.Sprintf(
+		`status: {startTime: "2026-01-01T%02d:00:00Z", completionTime: "2026-01-01T%02[1]d:30:00Z", conditions: [{type: Succeeded, status: %q}]}`, hour, status)
 }
 
 // sharedPVC returns a cluster with two PipelineRuns that share a PVC: "0-old", and the later "a", which failed after cloning.
@@ -99,7 +101,8 @@ const (
 
 func TestRerunListsItsPlanAndWarns(t *testing.T) {
 	later := func(runs string) string {
-		return `Warning: PVC "shared" has been used by a later run (` + runs + ") and may no longer hold what the reused tasks wrote; omit --failed to run all tasks\n"
+		return `Warning: PVC "shared" has been used by a later run (` + runs +
+			") and may no longer hold what the reused tasks wrote; omit --failed to run all tasks\n"
 	}
 	refers := func(c *rerunCluster, ref, tasks string) {
 		c.put("pipelineruns/a", "spec: {pipelineSpec: null, pipelineRef: "+ref+"}")
@@ -122,7 +125,8 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 			c.put("pipelineruns/b", run, ranAt(3, "True"))
 		}, later("PipelineRun b")},
 		"earlier rerun": {func(c *rerunCluster, run string) {
-			c.put("pipelineruns/b", run, ranAt(3, "True"), "{metadata: {annotations: {millrace.dev/rerun-of: a}}, status: {annotations: {millrace.dev/origin: a/a}}}")
+			c.put("pipelineruns/b", run, ranAt(3, "True"),
+				"{metadata: {annotations: {millrace.dev/rerun-of: a}}, status: {annotations: {millrace.dev/origin: a/a}}}")
 		}, "Warning: b is already a rerun of a, and its work is not reused; rerun b to reuse it\n"},
 		"same Pipeline": {func(c *rerunCluster, _ string) {
 			refers(c, "{name: p}", "[{name: clone}, {name: deploy, runAfter: [clone]}]")
@@ -141,18 +145,22 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 		}, changed},
 		"remote Pipeline": {
 			func(c *rerunCluster, _ string) { refers(c, "{resolver: git}", "[]") },
-			`Warning: cannot check whether the Pipeline from resolver "git" has changed; the rerun uses the version that a ran. Omit --failed to run the current version` + "\n",
+			`Warning: cannot check whether the Pipeline from resolver "git" has changed; ` +
+				`the rerun uses the version that a ran. Omit --failed to run the current version` + "\n",
 		},
-		"no permission": {func(c *rerunCluster, _ string) { c.forbidden = "persistentvolumeclaims" }, `Warning: cannot check whether PVC "shared" exists: Forbidden` + "\n"},
+		"no permission": {func(c *rerunCluster, _ string) { c.forbidden = "persistentvolumeclaims" },
+			`Warning: cannot check whether PVC "shared" exists: Forbidden` + "\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, run := sharedPVC(t)
 			test.change(c, run)
 			kubeconfig := "--kubeconfig=" + kubeconfigOf(t, c)
-			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed", "--dry-run"); code != 0 || out != rerunList || errOut != test.want || c.created != 0 {
+			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed", "--dry-run"); code != 0 ||
+				out != rerunList || errOut != test.want || c.created != 0 {
 				t.Errorf("dry run: exit %d, created %d\n%s%s", code, c.created, out, errOut)
 			}
-			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed"); code != 0 || out != "ci/copy\n" || errOut != rerunList+test.want || c.created != 1 {
+			if code, out, errOut := runCLI(t, nil, "rerun", kubeconfig, "ci/a", "--failed"); code != 0 ||
+				out != "ci/copy\n" || errOut != rerunList+test.want || c.created != 1 {
 				t.Errorf("exit %d, created %d\n%s%s", code, c.created, out, errOut)
 			}
 		})
@@ -182,7 +190,8 @@ func TestRerunWithoutPermissionToReadTasks(t *testing.T) {
 func TestFullRerunListsEveryTask(t *testing.T) {
 	c, _ := sharedPVC(t)
 	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--dry-run")
-	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 || out != want || errOut != "" {
+	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 ||
+		out != want || errOut != "" {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
 }

@@ -110,7 +110,8 @@ func TestInvalidRunArgumentsAreRejected(t *testing.T) {
 		{"logs --last -n empty", exitFailed, "namespace empty has no TaskRun or PipelineRun"},
 		{"logs taskrun/x", exitFailed, "there is no TaskRun team/x"},
 	} {
-		if code, out, errOut := runCLI(t, nil, append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)...); code != test.code || out != "" || !strings.Contains(errOut, test.want) {
+		if code, out, errOut := runCLI(t, nil, append(strings.Fields(test.args), "--kubeconfig="+kubeconfig)...); code != test.code ||
+			out != "" || !strings.Contains(errOut, test.want) {
 			t.Errorf("%s: exit %d, stdout %q, stderr %q; want %d and %q", test.args, code, out, errOut, test.code, test.want)
 		}
 	}
@@ -126,7 +127,8 @@ func TestWhyCommandNamespaceFlagIsBackwardCompatible(t *testing.T) {
 		"x -n ci":                               "tekton-pipelines",
 		"x -n ci --controller-namespace=system": "system",
 	} {
-		if _, _, errOut := runCLI(t, nil, strings.Fields("why "+args+" --kubeconfig="+kubeconfig)...); !strings.Contains(errOut, "namespace "+want+" has no pods") {
+		if _, _, errOut := runCLI(t, nil, strings.Fields("why "+args+" --kubeconfig="+kubeconfig)...); !strings.Contains(errOut,
+			"namespace "+want+" has no pods") {
 			t.Errorf("%s: %q; want a search in %s", args, errOut, want)
 		}
 	}

@@ -57,8 +57,10 @@ func runCommand(getenv func(string) string) *cobra.Command {
 		},
 	}
 	c.Flags().StringArrayVarP(&o.files, "filename", "f", nil, "YAML file or directory to read, or - for stdin; repeatable")
-	c.Flags().StringArrayVarP(&o.args.Params, "param", "p", nil, "set a param as NAME=VALUE; an array is a,b or JSON, and an object is NAME.KEY=VALUE or JSON; repeatable")
-	c.Flags().StringArrayVarP(&o.args.Workspaces, "workspace", "w", nil, "bind a workspace as NAME=SOURCE[,subPath=DIR], where SOURCE is "+run.WorkspaceSources+"; repeatable")
+	c.Flags().StringArrayVarP(&o.args.Params, "param", "p", nil,
+		"set a param as NAME=VALUE; an array is a,b or JSON, and an object is NAME.KEY=VALUE or JSON; repeatable")
+	c.Flags().StringArrayVarP(&o.args.Workspaces, "workspace", "w", nil,
+		"bind a workspace as NAME=SOURCE[,subPath=DIR], where SOURCE is "+run.WorkspaceSources+"; repeatable")
 	c.Flags().StringSliceVar(&o.disabledRules, "disable", nil, "lint rules to switch off, separated by commas")
 	for _, name := range []string{"filename", "param", "workspace", "disable"} {
 		c.Flags().Lookup(name).DefValue = "" // keep "(default [])" out of the help
@@ -147,7 +149,8 @@ func (o *runOptions) start(c *cobra.Command, r *run.Run) error {
 
 // follow prints the run's logs and summary, and returns its final condition. Failing to print either
 // is only a warning, so that the exit code is still the run's result.
-func (o *runOptions) follow(ctx context.Context, c *cobra.Command, rc *rest.Config, client rest.Interface, r *run.Run, key types.NamespacedName) (crds.Condition, error) {
+func (o *runOptions) follow(ctx context.Context, c *cobra.Command, rc *rest.Config, client rest.Interface,
+	r *run.Run, key types.NamespacedName) (crds.Condition, error) {
 	out := c.OutOrStdout()
 	warn := func(err error) {
 		if err != nil && ctx.Err() == nil {
@@ -193,7 +196,8 @@ func (o *runOptions) detachHelp(kind string, key types.NamespacedName) string {
 	if kind == crds.KindTaskRun {
 		status = string(crds.TaskRunSpecStatusCancelled)
 	}
-	return fmt.Sprintf("To reattach:\n  millrace logs %s -f\nTo cancel:\n  kubectl patch %s --type=merge -p '{\"spec\":{\"status\":%q}}'\n", target, target, status)
+	return fmt.Sprintf("To reattach:\n  millrace logs %s -f\nTo cancel:\n  kubectl patch %s --type=merge -p '{\"spec\":{\"status\":%q}}'\n",
+		target, target, status)
 }
 
 var shellSafe = regexp.MustCompile(`^[\w@%+=:,./-]+$`)

@@ -76,10 +76,13 @@ func TestRunExitsWithTheResult(t *testing.T) {
 				_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"denied"}`)
 				return
 			}
-			_, _ = fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
-				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
+			_, _ = fmt.Fprintf(w, `{"kind":"TaskRun","metadata":{"name":"t-1","namespace":"ci"},`+
+				`"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":%q}],
+				"steps":[{"name":"s","container":"step-s","terminated":{"exitCode":0,"reason":"Completed",`+
+				`"startedAt":"2026-01-01T00:00:00Z","containerID":"c"}}]}}`, status)
 		}))
-		kubeconfig := writeInput(t, fmt.Sprintf(`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
+		kubeconfig := writeInput(t, fmt.Sprintf(
+			`{clusters: [{name: c, cluster: {server: %q}}], contexts: [{name: c, context: {cluster: c, namespace: ci}}], current-context: c}`, server.URL))
 		code, out, errOut := runCLI(t, nil, "run", "-f", writeInput(t, localTask), "--kubeconfig", kubeconfig)
 		server.Close()
 		if code != want || !strings.HasPrefix(errOut, "Created TaskRun ci/t-1\nmillrace: warning: ") || !strings.Contains(out, "TaskRun ci/t-1") {

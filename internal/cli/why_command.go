@@ -52,11 +52,14 @@ func whyCommand() *cobra.Command {
 		value option.Value
 		help  string
 	}{
-		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"), "taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
-		{"controller-namespace", option.Text(&install.Namespace, "tekton-pipelines"), "namespace where Millrace is installed; if RUN is NAMESPACE/NAME, --namespace also sets it"},
+		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"),
+			"taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
+		{"controller-namespace", option.Text(&install.Namespace, "tekton-pipelines"),
+			"namespace where Millrace is installed; if RUN is NAMESPACE/NAME, --namespace also sets it"},
 		{"selector", option.Text(&install.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "labels of the controller's pods"},
 		{"port", option.Text(&install.Port, "6060"), "port of the controller's --debug-bind-address"},
-		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"), "ServiceAccount with permission to get /debug/*; the command requests a token for it"},
+		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"),
+			"ServiceAccount with permission to get /debug/*; the command requests a token for it"},
 		{"server", option.Text(&server, ""), "URL to query directly, for example through kubectl port-forward: http://127.0.0.1:6060"},
 	} {
 		c.Flags().Var(row.value, row.flag, row.help)

@@ -18,7 +18,8 @@ func TestWhyCommandPrintsTheReplicaResponse(t *testing.T) {
 	shown := inspector.Controller("pipelinerun", "pipelineruns")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: shown.Queue(workqueue.Trace[types.NamespacedName]{})})
 	shown.Attach(queue, nil)
-	queue.Add(types.NamespacedName{Namespace: "ci", Name: "release"}, workqueue.Cause{Source: "taskruns", Event: "update", Name: "release-test", OldRV: "7", NewRV: "9"})
+	queue.Add(types.NamespacedName{Namespace: "ci", Name: "release"},
+		workqueue.Cause{Source: "taskruns", Event: "update", Name: "release-test", OldRV: "7", NewRV: "9"})
 	server := httptest.NewServer(inspector.Handler())
 	defer server.Close()
 
@@ -35,7 +36,8 @@ func TestWhyCommandPrintsTheReplicaResponse(t *testing.T) {
 	if code, _, errOut = runCLI(t, nil, "why", "ci/release", "--server="+gone.URL); code != exitFailed || !strings.Contains(errOut, "connection refused") {
 		t.Errorf("%d %q", code, errOut)
 	}
-	if code, _, errOut = runCLI(t, nil, "why", "release", "-n", "ci", "--controller=taskrun", "--server="+server.URL); code != exitFailed || !strings.HasSuffix(errOut, "known: ci/release\n") {
+	if code, _, errOut = runCLI(t, nil, "why", "release", "-n", "ci", "--controller=taskrun", "--server="+server.URL); code != exitFailed ||
+		!strings.HasSuffix(errOut, "known: ci/release\n") {
 		t.Errorf("%d %q", code, errOut)
 	}
 }

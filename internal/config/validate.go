@@ -61,7 +61,8 @@ func (c *Config) validateAddresses() error {
 		return errors.New("--bind-address must not be empty: it serves the liveness and readiness probes")
 	}
 	var taken []listenAddress
-	for _, addr := range []listenAddress{{flagName: "bind-address", hostPort: c.Bind}, {flagName: "debug-bind-address", hostPort: c.DebugBind}, {flagName: "webhook-bind-address", hostPort: c.WebhookBind}} {
+	for _, addr := range []listenAddress{{flagName: "bind-address", hostPort: c.Bind}, {flagName: "debug-bind-address", hostPort: c.DebugBind},
+		{flagName: "webhook-bind-address", hostPort: c.WebhookBind}} {
 		if addr.hostPort == "" {
 			continue
 		}
@@ -134,7 +135,8 @@ func (c *Config) validateLease() error {
 	case c.LeaseDuration < time.Second:
 		return fmt.Errorf("--leader-elect-lease-duration=%s: must be at least 1s, because a Lease stores whole seconds", c.LeaseDuration)
 	case c.RenewDeadline >= c.LeaseDuration:
-		return fmt.Errorf("--leader-elect-renew-deadline=%s must be less than --leader-elect-lease-duration=%s, or two leaders could overlap", c.RenewDeadline, c.LeaseDuration)
+		return fmt.Errorf("--leader-elect-renew-deadline=%s must be less than --leader-elect-lease-duration=%s, or two leaders could overlap",
+			c.RenewDeadline, c.LeaseDuration)
 	case c.RetryPeriod <= 0:
 		return fmt.Errorf("--leader-elect-retry-period=%s: must be positive", c.RetryPeriod)
 	case float64(c.RetryPeriod)*1.2 >= float64(c.RenewDeadline):

@@ -30,17 +30,19 @@ type server struct {
 }
 
 func (s *server) admitter() *Admitter {
-	return New(&fake.RESTClient{NegotiatedSerializer: scheme.Codecs.WithoutConversion(), Client: fake.CreateHTTPClient(func(r *http.Request) (*http.Response, error) {
-		s.requests = append(s.requests, r.Method+" "+r.URL.RequestURI())
-		body, err := io.ReadAll(r.Body)
-		code := http.StatusCreated
-		if code, body = max(code, s.code), bytes.ReplaceAll(body, []byte(`"old"`), []byte(`"new"`)); s.code != 0 {
-			reason := map[int]metav1.StatusReason{500: metav1.StatusReasonInternalError}[code]
-			body, err = json.Marshal(metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: "Failure", Code: int32(code), Reason: reason, Message: s.message})
-		}
-		header := http.Header{"Content-Type": {"application/json"}, "Warning": {fmt.Sprintf("299 - %q", s.warning)}}
-		return &http.Response{StatusCode: code, Header: header, Body: io.NopCloser(bytes.NewReader(body))}, err
-	})})
+	return New(&fake.RESTClient{NegotiatedSerializer: scheme.Codecs.WithoutConversion(),
+		Client: fake.CreateHTTPClient(func(r *http.Request) (*http.Response, error) {
+			s.requests = append(s.requests, r.Method+" "+r.URL.RequestURI())
+			body, err := io.ReadAll(r.Body)
+			code := http.StatusCreated
+			if code, body = max(code, s.code), bytes.ReplaceAll(body, []byte(`"old"`), []byte(`"new"`)); s.code != 0 {
+				reason := map[int]metav1.StatusReason{500: metav1.StatusReasonInternalError}[code]
+				body, err = json.Marshal(metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
+					Status: "Failure", Code: int32(code), Reason: reason, Message: s.message})
+			}
+			header := http.Header{"Content-Type": {"application/json"}, "Warning": {fmt.Sprintf("299 - %q", s.warning)}}
+			return &http.Response{StatusCode: code, Header: header, Body: io.NopCloser(bytes.NewReader(body))}, err
+		})})
 }
 
 func admit(t *testing.T, a *Admitter, namespace, kind, image string) string {

@@ -85,7 +85,8 @@ func isDenied(err error) bool {
 
 func TestRedirectToADeniedHostIsRejected(t *testing.T) {
 	for allowed, second := range map[string]string{"": "127.0.0.1", "first.test": "192.0.2.2"} {
-		n := &fakeNetwork{dns: map[string]string{"first.test": "192.0.2.1", "second.test": second}, response: "HTTP/1.0 302 Found\r\nLocation: http://second.test\r\n\r\n"}
+		n := &fakeNetwork{dns: map[string]string{"first.test": "192.0.2.1", "second.test": second},
+			response: "HTTP/1.0 302 Found\r\nLocation: http://second.test\r\n\r\n"}
 		if err := n.get(t, allowed, "http://first.test"); !isDenied(err) || len(n.dialed) != 1 {
 			t.Errorf("allowed %q: dialed %v, error %v", allowed, n.dialed, err)
 		}

@@ -8,7 +8,8 @@ import (
 )
 
 // credentialParam matches the names of query parameters that carry tokens or URL signatures.
-var credentialParam = regexp.MustCompile(`(?i)token|secret|passw|credential|signature|authorization|(api|access|private)[-_]?key|^(sig|key|auth|jwt|code|pwd|pass)$`)
+var credentialParam = regexp.MustCompile(
+	`(?i)token|secret|passw|credential|signature|authorization|(api|access|private)[-_]?key|^(sig|key|auth|jwt|code|pwd|pass)$`)
 
 // WithoutCredentials removes the user info and the credentials in the query from a URL.
 // It keeps the user name of an SSH URL, which is no secret, and changes nothing else.

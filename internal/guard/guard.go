@@ -138,7 +138,8 @@ func parseRequest(r *http.Request) (cacheKey, string, error) {
 		token = bearerToken(r.Header.Get(header))
 	}
 	if token == "" {
-		return cacheKey{}, "", &deniedError{http.StatusUnauthorized, "a bearer token is needed, in the header Authorization, or in " + TokenHeader + " when using the API server proxy"}
+		return cacheKey{}, "", &deniedError{http.StatusUnauthorized,
+			"a bearer token is needed, in the header Authorization, or in " + TokenHeader + " when using the API server proxy"}
 	}
 	return cacheKey{sha256.Sum256([]byte(token)), header, r.URL.Path}, token, nil
 }

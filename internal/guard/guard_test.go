@@ -47,7 +47,8 @@ func (a *fakeAuthServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	text, err := json.Marshal(answer)
-	return &http.Response{StatusCode: http.StatusCreated, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(string(text))), Request: r}, err
+	return &http.Response{StatusCode: http.StatusCreated, Header: http.Header{"Content-Type": {"application/json"}},
+		Body: io.NopCloser(strings.NewReader(string(text))), Request: r}, err
 }
 
 func (a *fakeAuthServer) review(body []byte) (any, error) {
@@ -115,7 +116,8 @@ func TestUnauthorizedRequestsAreDenied(t *testing.T) {
 		want   string
 	}{
 		{"/debug/key", "X: y", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token when using the API server proxy"},
-		{"/debug/key", "Authorization: Basic cmVhZGVyOng=", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token when using the API server proxy"},
+		{"/debug/key", "Authorization: Basic cmVhZGVyOng=",
+			"401 a bearer token is needed, in the header Authorization, or in Millrace-Token when using the API server proxy"},
 		{"/debug/key", "Authorization: Bearer stolen", "401 the API server rejected this token"},
 		{"/debug/key", "Authorization: Bearer nobody", "403 nobody may not get the nonResourceURL /debug/key"},
 		{"/debug/key", "Authorization: Bearer reader", "200 secret"},
@@ -200,7 +202,8 @@ func TestDecisionsAreCachedUntilExpiry(t *testing.T) {
 func TestCacheIsBoundedAndHoldsNoTokens(t *testing.T) {
 	g := New(nil, nil)
 	for i := range 5000 {
-		q, _, err := parseRequest(&http.Request{Header: http.Header{"Authorization": {fmt.Sprintf("Bearer token-%d", i)}}, URL: httptest.NewRequest(http.MethodGet, "/debug/key", nil).URL})
+		q, _, err := parseRequest(&http.Request{Header: http.Header{"Authorization": {fmt.Sprintf("Bearer token-%d", i)}},
+			URL: httptest.NewRequest(http.MethodGet, "/debug/key", nil).URL})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,8 @@ func recordReconciles(c *Controller, key types.NamespacedName, times int) {
 		cause := workqueue.Cause{Source: "pods", Event: "update", Name: key.Name + "-pod", OldRV: fmt.Sprint(1000 + i), NewRV: fmt.Sprint(1001 + i), Count: 1}
 		queue.OnAsk(key, workqueue.Asked{Cause: cause, From: workqueue.Idle, To: workqueue.Ready})
 		queue.OnGet(key, time.Millisecond)
-		pool.OnReconcile(reconcile.Reconciled{Key: key, Outcome: reconcile.Failed, Err: errors.New(strings.Repeat("no ", 1000)), Causes: []workqueue.Cause{cause}})
+		pool.OnReconcile(reconcile.Reconciled{Key: key, Outcome: reconcile.Failed,
+			Err: errors.New(strings.Repeat("no ", 1000)), Causes: []workqueue.Cause{cause}})
 	}
 }
 
@@ -81,7 +82,8 @@ func TestIdenticalEnqueuesAreMerged(t *testing.T) {
 	queue := c.Queue(workqueue.Trace[types.NamespacedName]{})
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	for i := range 1000 {
-		queue.OnAsk(key, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", Name: "p", NewRV: fmt.Sprint(i), Count: 2}, From: workqueue.Ready, To: workqueue.Ready})
+		queue.OnAsk(key, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", Name: "p", NewRV: fmt.Sprint(i), Count: 2},
+			From: workqueue.Ready, To: workqueue.Ready})
 	}
 	h := c.histories[key]
 	if h.enqueues.size != 1 || h.enqueues.last().Cause.Count != 2000 || h.enqueues.last().Cause.NewRV != "999" {

@@ -44,7 +44,8 @@ func newFixture(tb testing.TB) *fixture {
 	r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) { return reconcile.Result{}, nil }
 	r.inspector = inspect.New("v1.2.3", func() bool { return true })
 	r.control = r.inspector.Controller("taskrun", "taskruns")
-	r.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Limiter: workqueue.Exponential(time.Second, time.Minute), Trace: r.control.Queue(workqueue.Trace[types.NamespacedName]{})})
+	r.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Limiter: workqueue.Exponential(time.Second, time.Minute),
+		Trace: r.control.Queue(workqueue.Trace[types.NamespacedName]{})})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 3)
 	startInformer := func(resource string, handlers ...func(indexer.Change)) {
@@ -87,7 +88,8 @@ func withFixture(t *testing.T, test func(r *fixture)) {
 func (r *fixture) sendEvent(resource, name string, version, generation int, owner string) {
 	r.t.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil,
-		`{"metadata":{"name":%q,"namespace":"ci","uid":"uid-of-%s","resourceVersion":"%d","generation":%d,"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%q,"uid":"u"}]}}`,
+		`{"metadata":{"name":%q,"namespace":"ci","uid":"uid-of-%s","resourceVersion":"%d","generation":%d,`+
+			`"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%q,"uid":"u"}]}}`,
 		name, name, version, generation, owner))
 	if err != nil {
 		r.t.Fatal(err)

@@ -38,7 +38,8 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 	}
 	report, known := i.Explain(c, key)
 	if !known {
-		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s knows no such key: it is neither in the cache of %s nor in the queue, and it has no history", key, c.name, c.resource), http.StatusNotFound)
+		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s knows no such key: it is neither in the cache of %s nor in the queue, and it has no history",
+			key, c.name, c.resource), http.StatusNotFound)
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")
@@ -65,7 +66,8 @@ func (i *Inspector) parseKeyQuery(r *http.Request) (c *Controller, key types.Nam
 	}
 	c, ok := i.findController(name)
 	if !ok {
-		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; use one of: %s", name, strings.Join(i.controllerNames(), ", "))
+		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; use one of: %s",
+			name, strings.Join(i.controllerNames(), ", "))
 	}
 	keyParam := r.URL.Query().Get("key")
 	namespace, name, ok := strings.Cut(keyParam, "/")

@@ -28,14 +28,16 @@ func TestBadRequestNamesInvalidParameter(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		h := r.inspector.Handler()
 		for path, want := range map[string]string{
-			"/debug/key":                                        "400 parameter controller is missing; use one of: taskrun",
-			"/debug/key?controller=taskrun":                     "400 parameter key is missing; use namespace/name",
-			"/debug/key?controller=taskrun&key=build":           "400 parameter key=build: it must be namespace/name",
-			"/debug/key?controller=taskrun&key=a/b/c":           "400 parameter key=a/b/c: it must be namespace/name",
-			"/debug/key?controller=taskrun&key=ci/":             "400 parameter key=ci/: it must be namespace/name",
-			"/debug/key?controller=pods&key=ci/build":           "404 parameter controller=pods: there is none of that name; use one of: taskrun",
-			"/debug/key?controller=taskrun&key=ci/other":        "404 parameter key=ci/other: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and it has no history",
-			"/debug/key?controller=taskrun&key=ci/%3Cscript%3E": "404 parameter key=ci/<script>: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and it has no history",
+			"/debug/key":                              "400 parameter controller is missing; use one of: taskrun",
+			"/debug/key?controller=taskrun":           "400 parameter key is missing; use namespace/name",
+			"/debug/key?controller=taskrun&key=build": "400 parameter key=build: it must be namespace/name",
+			"/debug/key?controller=taskrun&key=a/b/c": "400 parameter key=a/b/c: it must be namespace/name",
+			"/debug/key?controller=taskrun&key=ci/":   "400 parameter key=ci/: it must be namespace/name",
+			"/debug/key?controller=pods&key=ci/build": "404 parameter controller=pods: there is none of that name; use one of: taskrun",
+			"/debug/key?controller=taskrun&key=ci/other": "404 parameter key=ci/other: controller taskrun knows no such key: " +
+				"it is neither in the cache of taskruns nor in the queue, and it has no history",
+			"/debug/key?controller=taskrun&key=ci/%3Cscript%3E": "404 parameter key=ci/<script>: controller taskrun knows no such key: " +
+				"it is neither in the cache of taskruns nor in the queue, and it has no history",
 		} {
 			w := get(r.t, h, path, "")
 			if got := fmt.Sprintf("%d %s", w.Code, strings.TrimSpace(w.Body.String())); got != want {
@@ -138,7 +140,8 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 
 func TestPprofProfilesAreServed(t *testing.T) {
 	withFixture(t, func(r *fixture) {
-		if w := get(r.t, r.inspector.Handler(), "/debug/pprof/goroutine?debug=1", ""); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "goroutine profile") {
+		if w := get(r.t, r.inspector.Handler(), "/debug/pprof/goroutine?debug=1", ""); w.Code != http.StatusOK ||
+			!strings.Contains(w.Body.String(), "goroutine profile") {
 			r.t.Errorf("%d %s", w.Code, w.Body)
 		}
 	})

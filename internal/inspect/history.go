@@ -122,7 +122,8 @@ func (h *keyHistory) completeReconcile(now int64) *reconcileRecord {
 // which are constants.
 func (h *keyHistory) estimateBytes() int {
 	n := int(unsafe.Sizeof(*h)) + mapEntryBytes + len(h.key.Namespace) + len(h.key.Name)
-	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastReconcileCauses)*int(unsafe.Sizeof(workqueue.Cause{}))
+	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) +
+		cap(h.lastReconcileCauses)*int(unsafe.Sizeof(workqueue.Cause{}))
 	previousName := ""
 	for i := range h.enqueues.items {
 		c := &h.enqueues.items[i].Cause

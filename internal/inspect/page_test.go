@@ -27,7 +27,8 @@ func served(t *testing.T, path string) string {
 func TestPageLoadsNoExternalResources(t *testing.T) {
 	for path := range pageHandlers() {
 		text := strings.ReplaceAll(served(t, path), `"http://www.w3.org/2000/svg"`, "")
-		if found := regexp.MustCompile(`(?i)(?:https?:|wss?:)?//[a-z0-9]|@import|url\(|<script>|<style|\son[a-z]+=|javascript:`).FindAllString(text, -1); found != nil {
+		if found := regexp.MustCompile(`(?i)(?:https?:|wss?:)?//[a-z0-9]|@import|url\(|<script>|<style|\son[a-z]+=|javascript:`).
+			FindAllString(text, -1); found != nil {
 			t.Errorf("%s has %q", path, found)
 		}
 	}

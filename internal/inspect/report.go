@@ -156,7 +156,8 @@ func (a *enqueueRecord) toEvent() Event {
 }
 
 func (r *reconcileRecord) toEvent() Event {
-	e := Event{Time: fromUnixNano(r.startedAt), Stage: stageWorker, Waited: r.queueLatency, Took: r.duration, Ended: fromUnixNano(r.completedAt), RequeueAfter: r.requeueAfter, Error: r.err}
+	e := Event{Time: fromUnixNano(r.startedAt), Stage: stageWorker, Waited: r.queueLatency, Took: r.duration,
+		Ended: fromUnixNano(r.completedAt), RequeueAfter: r.requeueAfter, Error: r.err}
 	switch {
 	case r.completedAt == 0:
 		e.Outcome = outcomeInFlight

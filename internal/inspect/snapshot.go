@@ -158,7 +158,8 @@ func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnaps
 	status, store := stages.reflector.Status(), stages.store.Stats()
 	s := ResourceSnapshot{
 		Name: r.name, State: status.State.String(), InState: ageSeconds(status.Since, now), LastEvent: -1, Sharded: status.Sharded,
-		Added: r.addedEvents.Load(), Modified: r.modifiedEvents.Load(), Deleted: r.deletedEvents.Load(), Bookmarks: r.bookmarkEvents.Load(), Lists: r.listCount.Load(),
+		Added: r.addedEvents.Load(), Modified: r.modifiedEvents.Load(), Deleted: r.deletedEvents.Load(),
+		Bookmarks: r.bookmarkEvents.Load(), Lists: r.listCount.Load(),
 		Refused: status.Refused, Quarantined: status.Quarantined, ResourceVersion: stages.store.ResourceVersion(),
 		Backlog:      stages.fifo.Len(),
 		PlainObjects: store.Plain.Objects, PlainBytes: store.Plain.Bytes, PackedObjects: store.Packed.Objects, PackedBytes: store.Packed.Bytes,
@@ -192,7 +193,8 @@ func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnaps
 }
 
 func newQuarantine(resource string, q reflector.Quarantined) *Quarantine {
-	return &Quarantine{Resource: resource, Key: q.Key.String(), ResourceVersion: q.ResourceVersion, Since: q.Since.UTC(), Next: q.Next.UTC(), Attempts: q.Attempts, Error: truncateError(q.Err.Error())}
+	return &Quarantine{Resource: resource, Key: q.Key.String(), ResourceVersion: q.ResourceVersion, Since: q.Since.UTC(),
+		Next: q.Next.UTC(), Attempts: q.Attempts, Error: truncateError(q.Err.Error())}
 }
 
 func ageSeconds(since, now time.Time) float64 {

@@ -50,7 +50,8 @@ func (r Report) summaryTable() string {
 	writeCauseRows(row, "running for", r.Queue.Running)
 	writeCauseRows(row, "next run for", r.Queue.Next)
 	if a := r.Alarm; a != nil {
-		row("ALARM", "%s: %d consecutive reconciles since %s; delayed for %s, until %s %s", a.Kind, a.Runs, a.Since.Format(timeLayout), formatDuration(time.Duration(a.Delay*float64(time.Second))), a.Until.Format(timeLayout), a.Error)
+		row("ALARM", "%s: %d consecutive reconciles since %s; delayed for %s, until %s %s",
+			a.Kind, a.Runs, a.Since.Format(timeLayout), formatDuration(time.Duration(a.Delay*float64(time.Second))), a.Until.Format(timeLayout), a.Error)
 	}
 	row("runs", "%d recorded, recently about %.1f per minute", r.Runs, r.PerMinute)
 	writeCauseRows(row, "last run for", r.Because)

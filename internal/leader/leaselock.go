@@ -94,7 +94,8 @@ func (l *guardedLock) Update(ctx context.Context, record resourcelock.LeaderElec
 	return l.writeLease(ctx, record, l.Interface.Update)
 }
 
-func (l *guardedLock) writeLease(ctx context.Context, record resourcelock.LeaderElectionRecord, write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
+func (l *guardedLock) writeLease(ctx context.Context, record resourcelock.LeaderElectionRecord,
+	write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
 	if record.HolderIdentity != l.Identity() {
 		if err := l.checkReleaseAllowed(); err != nil {
 			return err

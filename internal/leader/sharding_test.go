@@ -44,7 +44,8 @@ type fakeCluster struct {
 func withCluster(t *testing.T, shards int, test func(w *fakeCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &fakeCluster{t: t, cfg: defaultConfig(t), leases: map[string]*coordinationv1.Lease{}, at: map[string]shard.Range{}, begun: map[string]int{}, weights: shard.Weights{}}
+		w := &fakeCluster{t: t, cfg: defaultConfig(t), leases: map[string]*coordinationv1.Lease{},
+			at: map[string]shard.Range{}, begun: map[string]int{}, weights: shard.Weights{}}
 		w.cfg.Shards = shards
 		for i := range 200 {
 			w.weights[shard.Hash(fmt.Sprintf("team-%d", i))] = 1 << 20
@@ -317,7 +318,8 @@ func (w *fakeCluster) wantAllReleased() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for name, lease := range w.leases {
-		if strings.HasPrefix(name, "millrace-shard-") && (lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity != "" || lease.Annotations["millrace/claim"] != "") {
+		if strings.HasPrefix(name, "millrace-shard-") &&
+			(lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity != "" || lease.Annotations["millrace/claim"] != "") {
 			t := lease.Annotations["millrace/claim"]
 			w.t.Errorf("%s was not released: %v, claim %q", name, lease.Spec.HolderIdentity, t)
 		}

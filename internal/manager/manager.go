@@ -246,7 +246,8 @@ func (p *process) reflectorConfig(resource, kind string, format wire.Format) ref
 func (p *process) watchConfigMap(name string) settingsInformer {
 	source := p.reflectorConfig("configmaps", "ConfigMap", wire.Protobuf)
 	source.Namespace, source.FieldSelector = p.cfg.Namespace, "metadata.name="+name
-	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(), newInformerHooks(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
+	c := newInformer(p.clients.Core, "configmaps", p.clients.Settings.Now().Transform(),
+		newInformerHooks(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
 	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.clients.initialConfigMaps[name])
 }
 

@@ -36,7 +36,8 @@ func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV
 }
 
 // newSettings loads the initial settings, with hooks that report to logs, metrics and Events.
-func newSettings(ctx context.Context, namespace string, found map[string]*corev1.ConfigMap, registry *metrics.Registry, recorder call.Recorder) *settings.Settings {
+func newSettings(ctx context.Context, namespace string, found map[string]*corev1.ConfigMap,
+	registry *metrics.Registry, recorder call.Recorder) *settings.Settings {
 	s := settings.New(settingsTrace(klog.FromContext(ctx), namespace, registry.Settings(), recorder))
 	for _, name := range settings.Names() {
 		if configMap := found[name]; configMap != nil {
@@ -63,7 +64,8 @@ func settingsTrace(log klog.Logger, namespace string, gauge func(configMap, key 
 				log.Info("Warning: a setting is not valid; "+describeFallback(c), "configMap", c.ConfigMap, "key", c.Key, "value", c.Value, "wants", c.Wants)
 				gauge(c.ConfigMap, c.Key, true)
 				configMapRef := &corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: namespace, Name: c.ConfigMap, UID: c.UID}
-				recorder.Event(configMapRef, corev1.EventTypeWarning, "InvalidSetting", fmt.Sprintf("%s: %.200q: %.200s; %s", c.Key, c.Value, c.Wants, describeFallback(c)))
+				recorder.Event(configMapRef, corev1.EventTypeWarning, "InvalidSetting",
+					fmt.Sprintf("%s: %.200q: %.200s; %s", c.Key, c.Value, c.Wants, describeFallback(c)))
 			}
 		},
 		Righted: func(c settings.Complaint) {

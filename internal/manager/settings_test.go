@@ -37,7 +37,8 @@ func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 			}
 		}
 	}
-	wantContains("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled", `key="default-timeout-minuets"`)
+	wantContains("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled",
+		`key="default-timeout-minuets"`)
 	wantContains("the event", <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
 	wantContains("the metrics", scraped(registry), gauge)
 	if err := invalidSettingError(s); err == nil {
@@ -75,7 +76,8 @@ func TestAdmissionOptionsFollowSettings(t *testing.T) {
 	o := AdmissionOptions(config.Config{Resolvers: []string{"custom"}}, s.Now())
 	d := o.Defaults
 	if !o.ParamEnum || !o.CEL || o.MaxMatrix != 12 || len(o.ForbiddenEnv) != 2 || !o.Resolver("git") || !o.Resolver("custom") || o.Resolver("unknown") ||
-		d.RunTimeout() != 7*time.Minute || d.ServiceAccount != "builder" || d.Manager() != "us" || d.Resolver != "git" || d.PodTemplate.NodeSelector["disk"] != "ssd" {
+		d.RunTimeout() != 7*time.Minute || d.ServiceAccount != "builder" || d.Manager() != "us" ||
+		d.Resolver != "git" || d.PodTemplate.NodeSelector["disk"] != "ssd" {
 		t.Errorf("%+v", o)
 	}
 }

@@ -34,7 +34,8 @@ func (p *process) shardedMode(leaseCtx context.Context, onLeaseLost context.Canc
 
 func (p *process) shardLeases() *shard.Leases {
 	return shard.NewLeases(p.clients.leases.Leases(p.cfg.Namespace), shard.Config{
-		Shards: p.cfg.Shards, Identity: p.clients.leaderLock.Identity(), LeaseDuration: p.cfg.LeaseDuration, Timeout: p.cfg.RenewDeadline / 2, Leader: leader.LeaseName,
+		Shards: p.cfg.Shards, Identity: p.clients.leaderLock.Identity(), LeaseDuration: p.cfg.LeaseDuration,
+		Timeout: p.cfg.RenewDeadline / 2, Leader: leader.LeaseName,
 	})
 }
 

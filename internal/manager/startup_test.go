@@ -111,7 +111,8 @@ func TestStartupRetriesEveryError(t *testing.T) {
 					if !<-completed || !errors.Is(start.notReadyReason(), errStartingInformers) {
 						t.Errorf("startup did not complete: %v", start.notReadyReason())
 					}
-					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer || !awaitValidSettings(t.Context(), api.Settings) {
+					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer ||
+						!awaitValidSettings(t.Context(), api.Settings) {
 						t.Errorf("learned the image %q and the mode %q", api.EntrypointImage, api.EntrypointMode)
 					}
 				})
@@ -171,7 +172,8 @@ func TestStartupLogsEachFailure(t *testing.T) {
 		if !start.run(ctx) {
 			t.Fatal("startup did not complete")
 		}
-		if lines := strings.Count(log.String(), "\n"); lines != 1 || !strings.Contains(log.String(), "feature-flags: Forbidden") || !strings.Contains(log.String(), "after=") {
+		if lines := strings.Count(log.String(), "\n"); lines != 1 || !strings.Contains(log.String(), "feature-flags: Forbidden") ||
+			!strings.Contains(log.String(), "after=") {
 			t.Errorf("%d lines:\n%s", lines, log.String())
 		}
 	})

@@ -62,7 +62,8 @@ type webhookServer struct {
 }
 
 // newWebhookServer wires the certificate controller and opens the webhook's port.
-func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, registry *metrics.Registry, host Host, reflectorConfig func(resource, kind string, format wire.Format) reflector.Config) (h webhookServer, err error) {
+func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, registry *metrics.Registry, host Host,
+	reflectorConfig func(resource, kind string, format wire.Format) reflector.Config) (h webhookServer, err error) {
 	if cfg.WebhookBind == "" {
 		return webhookServer{}, nil
 	}

@@ -42,11 +42,14 @@ func (g *leakyServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	code, body := http.StatusOK, `{"kind":"TaskRun","apiVersion":"tekton.dev/v1","metadata":{"name":"run","namespace":"ci","uid":"u","resourceVersion":"5"}}`
 	switch {
 	case strings.Contains(r.URL.Path, "/secrets/"):
-		body = `{"kind":"Secret","apiVersion":"v1","metadata":{"name":"git","annotations":{"tekton.dev/git-0":"https://` + canary + `.example"}},"type":"kubernetes.io/basic-auth","data":{"password":"` + base64.StdEncoding.EncodeToString([]byte(canary)) + `"}}`
+		body = `{"kind":"Secret","apiVersion":"v1","metadata":{"name":"git","annotations":{"tekton.dev/git-0":"https://` + canary +
+			`.example"}},"type":"kubernetes.io/basic-auth","data":{"password":"` + base64.StdEncoding.EncodeToString([]byte(canary)) + `"}}`
 	case r.Method == http.MethodPost:
-		code, body = http.StatusForbidden, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","message":"admission webhook \"`+canary+`\" denied the request: `+canary+`","code":403}`
+		code, body = http.StatusForbidden, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","message":"admission webhook \"`+canary+
+			`\" denied the request: `+canary+`","code":403}`
 	}
-	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
+	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {"application/json"}},
+		Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
 }
 
 // A canary string in a TaskRun's metadata and params, in a Secret and in API errors must never appear in /metrics.
@@ -84,7 +87,8 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 		ended := make(chan error, 2)
 		go func() { ended <- runs.Run(ctx, runFIFO, handler.Enqueue(crds.ResourceTaskRuns, queue)) }()
 		go func() { ended <- pool.Run(ctx) }()
-		o, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"run","uid":"u","resourceVersion":"5","labels":{"l":"`+canary+`"},"annotations":{"a":"`+canary+`"}},
+		o, err := wire.Scan(wire.JSON,
+			[]byte(`{"metadata":{"namespace":"ci","name":"run","uid":"u","resourceVersion":"5","labels":{"l":"`+canary+`"},"annotations":{"a":"`+canary+`"}},
 			"spec":{"params":[{"name":"p","value":"`+canary+`"}],"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"echo $(params.p)"}]}}}`))
 		if err != nil {
 			t.Fatal(err)

@@ -45,7 +45,8 @@ func TestNoHookPutsAnObjectNameInALabel(t *testing.T) {
 	r := New()
 	queue, _ := Queue[types.NamespacedName](r, "taskrun")
 	informer := r.Chain("pods")
-	for _, hooks := range []any{queue, informer.Source, informer.FIFO, r.Pool("taskrun", 1), r.TaskRuns(CachedRuns(t, nil)), r.PipelineRuns(CachedRuns(t, nil))} {
+	for _, hooks := range []any{queue, informer.Source, informer.FIFO, r.Pool("taskrun", 1),
+		r.TaskRuns(CachedRuns(t, nil)), r.PipelineRuns(CachedRuns(t, nil))} {
 		for _, hook := range reflect.ValueOf(hooks).Fields() {
 			if hook.Kind() != reflect.Func || hook.IsNil() {
 				continue

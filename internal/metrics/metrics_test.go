@@ -100,7 +100,8 @@ func wired(t *testing.T) *Registry {
 // watched returns a reflector that has received a watch event.
 func watched(t *testing.T) *reflector.Reflector {
 	t.Helper()
-	const events = `{"type":"BOOKMARK","object":{"apiVersion":"v1","kind":"Pod","metadata":{"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}}}}
+	const events = `{"type":"BOOKMARK","object":{"apiVersion":"v1","kind":"Pod",` +
+		`"metadata":{"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}}}}
 {"type":"ADDED","object":{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"ci","uid":"u","resourceVersion":"8"}}}
 `
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -216,7 +217,8 @@ func TestMetricsPassPromlint(t *testing.T) {
 	}
 	for _, p := range problems {
 		// These two names violate Prometheus conventions, but must match Tekton's.
-		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" && p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
+		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" &&
+			p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
 			t.Errorf("%s: %s", p.Metric, p.Text)
 		}
 	}

@@ -55,6 +55,8 @@ func (in Runs) collectRunningPipelineRuns(ch chan<- prometheus.Metric) {
 	running.send(ch, "running_pipelineruns", "PipelineRuns that have not completed.")
 
 	keys := in.unfinishedByReason()
-	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
-	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
+	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).
+		send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
+	unlabelledGauge(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).
+		send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
 }

@@ -26,13 +26,15 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	depth := desc("workqueue_depth", "Current depth of workqueue: keys that could run now.")
 	adds := desc("workqueue_adds_total", "Total number of adds handled by workqueue.")
 	retries := desc("workqueue_retries_total", "Total number of retries handled by workqueue.")
-	unfinished := desc("workqueue_unfinished_work_seconds", "How many seconds of work has been done that is in progress and hasn't been observed by work_duration.")
+	unfinished := desc("workqueue_unfinished_work_seconds",
+		"How many seconds of work has been done that is in progress and hasn't been observed by work_duration.")
 	longest := desc("workqueue_longest_running_processor_seconds", "How many seconds has the longest running processor for workqueue been running.")
 	stateDesc := func(state string) *prometheus.Desc {
 		return prometheus.NewDesc("workqueue_keys", "Keys in the workqueue by state, including delayed keys, which workqueue_depth omits.",
 			nil, prometheus.Labels{"name": name, "state": state})
 	}
-	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"), stateDesc("ready"), stateDesc("processing"), stateDesc("dirty")
+	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"),
+		stateDesc("ready"), stateDesc("processing"), stateDesc("dirty")
 	return trace, func(q *workqueue.Queue[K]) {
 		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := q.Stats()

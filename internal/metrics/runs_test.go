@@ -120,10 +120,13 @@ func TestDurationMetricsFollowObservabilitySettings(t *testing.T) {
 
 func TestGaugesCountRunningRunsByReason(t *testing.T) {
 	var objects []string
-	for i, reason := range []string{"ExceededResourceQuota", "ExceededResourceQuota", "ExceededNodeResources", "ResolvingTaskRef", "ResolvingPipelineRef", "ResolvingPipelineRef"} {
-		objects = append(objects, fmt.Sprintf("{metadata: {name: r%d, namespace: ci}, spec: {pipelineRef: {name: p}}, status: {conditions: [{type: Succeeded, status: Unknown, reason: %s}]}}", i, reason))
+	for i, reason := range []string{"ExceededResourceQuota", "ExceededResourceQuota", "ExceededNodeResources",
+		"ResolvingTaskRef", "ResolvingPipelineRef", "ResolvingPipelineRef"} {
+		objects = append(objects, fmt.Sprintf("{metadata: {name: r%d, namespace: ci}, spec: {pipelineRef: {name: p}}, "+
+			"status: {conditions: [{type: Succeeded, status: Unknown, reason: %s}]}}", i, reason))
 	}
-	objects = append(objects, "{metadata: {name: done, namespace: ci}, status: {conditions: [{type: Succeeded, status: 'False', reason: ExceededResourceQuota}]}}")
+	objects = append(objects,
+		"{metadata: {name: done, namespace: ci}, status: {conditions: [{type: Succeeded, status: 'False', reason: ExceededResourceQuota}]}}")
 	r, config := New(), map[string]string{}
 	in := CachedRuns(t, config, objects...)
 	r.TaskRuns(in)
@@ -137,7 +140,8 @@ func TestGaugesCountRunningRunsByReason(t *testing.T) {
 		`running_taskruns_throttled_by_node{namespace="ci"} 1`, `running_taskruns_throttled_by_quota{namespace="ci"} 2`)
 
 	config["metrics.running-pipelinerun.level"], config["metrics.max-series"] = "pipelinerun", "1"
-	wantSeries(t, r, "running_pipelineruns{", `running_pipelineruns{namespace="ci",pipeline="p",pipelinerun="r0"} 1`, `running_pipelineruns{otel_metric_overflow="true"} 5`)
+	wantSeries(t, r, "running_pipelineruns{", `running_pipelineruns{namespace="ci",pipeline="p",pipelinerun="r0"} 1`,
+		`running_pipelineruns{otel_metric_overflow="true"} 5`)
 }
 
 func TestMetricSeriesAreCappedAndStaleOnesEvicted(t *testing.T) {

@@ -32,7 +32,8 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	size := func(tier string) *prometheus.Desc {
 		return tiered("informer_store_bytes", "Size of the cached objects in bytes, by tier, excluding map and index overhead.", tier)
 	}
-	plainObjects, compressedObjects, plainSize, compressedSize := objects(tierUncompressed), objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
+	plainObjects, compressedObjects, plainSize, compressedSize := objects(tierUncompressed),
+		objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
 	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
 	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")

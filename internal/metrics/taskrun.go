@@ -64,7 +64,8 @@ func (in Runs) collectRunningTaskRuns(ch chan<- prometheus.Metric) {
 		return c
 	}
 	unlabelledGauge(in.Active.Count()).send(ch, "running_taskruns", "TaskRuns that have not completed.")
-	unlabelledGauge(len(keys[string(crds.TaskRunReasonResolvingTaskRef)])).send(ch, "running_taskruns_waiting_on_task_resolution_count", "TaskRuns waiting for a resolver.")
+	unlabelledGauge(len(keys[string(crds.TaskRunReasonResolvingTaskRef)])).
+		send(ch, "running_taskruns_waiting_on_task_resolution_count", "TaskRuns waiting for a resolver.")
 	throttled(crds.TaskRunReasonExceededResourceQuota).send(ch, "running_taskruns_throttled_by_quota", "TaskRuns whose pod exceeds a ResourceQuota.")
 	throttled(crds.TaskRunReasonExceededNodeResources).send(ch, "running_taskruns_throttled_by_node", "TaskRuns whose pod fits on no node.")
 }

@@ -12,7 +12,8 @@ import (
 
 // BenchmarkCachedResolution measures what a cache hit adds to a reconcile, for a 10 kB Task.
 func BenchmarkCachedResolution(b *testing.B) {
-	task := "apiVersion: tekton.dev/v1\nkind: Task\nspec:\n  steps:\n" + strings.Repeat("  - image: busybox\n    script: |\n"+strings.Repeat("      echo building the project\n", 15), 20)
+	task := "apiVersion: tekton.dev/v1\nkind: Task\nspec:\n  steps:\n" +
+		strings.Repeat("  - image: busybox\n    script: |\n"+strings.Repeat("      echo building the project\n", 15), 20)
 	f := newFixture(b, reply(task))
 	f.resolves(httpRef+" cache=always", task)
 	hooks := f.Hooks(func(types.NamespacedName) {})

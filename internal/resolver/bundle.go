@@ -42,17 +42,18 @@ func (r *request) bundleDownloadSpec(ctx context.Context) (downloadSpec, error) 
 	secrets, missing, err := r.pullSecrets(ctx)
 	logins := registry.Logins(secrets, ref.Context())
 	_, immutable := ref.(name.Digest)
-	return downloadSpec{immutable: immutable, credentials: hashOf(logins, missing), host: ref.Context().RegistryStr(), download: func(ctx context.Context) (fetchedDocument, error) {
-		transport := &retryAfterRecorder{next: r.config.Transport}
-		doc, err := r.readBundle(ctx, transport, ref, logins)
-		if status := registry.Status(err); status != 0 {
-			err = egress.StatusError(status, transport.header())
-		}
-		if err != nil {
-			return doc, registry.NameMissing(fmt.Errorf("bundle %s: %w", ref, egress.Sanitize(err, "bundle")), missing)
-		}
-		return doc, nil
-	}}, err
+	return downloadSpec{immutable: immutable, credentials: hashOf(logins, missing), host: ref.Context().RegistryStr(),
+		download: func(ctx context.Context) (fetchedDocument, error) {
+			transport := &retryAfterRecorder{next: r.config.Transport}
+			doc, err := r.readBundle(ctx, transport, ref, logins)
+			if status := registry.Status(err); status != 0 {
+				err = egress.StatusError(status, transport.header())
+			}
+			if err != nil {
+				return doc, registry.NameMissing(fmt.Errorf("bundle %s: %w", ref, egress.Sanitize(err, "bundle")), missing)
+			}
+			return doc, nil
+		}}, err
 }
 
 // retryAfterRecorder is a RoundTripper that saves the last Retry-After header, because the registry
@@ -79,7 +80,8 @@ func (t *retryAfterRecorder) header() http.Header {
 // secrets. Like the kubelet, it skips missing Secrets, but it returns their names.
 func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missing []string, err error) {
 	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
-	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.paramOrSetting("serviceAccount", "default-service-account", "default"))
+	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount",
+		r.paramOrSetting("serviceAccount", "default-service-account", "default"))
 	if err == nil {
 		refs = append(refs, account.ImagePullSecrets...)
 	} else if !apierrors.IsNotFound(err) {
@@ -116,7 +118,8 @@ func (r *request) readBundle(ctx context.Context, transport http.RoundTripper, r
 		return fetchedDocument{}, err
 	}
 	data, err := readLayer(layer)
-	return fetchedDocument{data, &crds.RefSource{URI: ref.Context().Name(), Digest: map[string]string{digest.Algorithm: digest.Hex}, EntryPoint: r.params["name"]}}, err
+	return fetchedDocument{data,
+		&crds.RefSource{URI: ref.Context().Name(), Digest: map[string]string{digest.Algorithm: digest.Hex}, EntryPoint: r.params["name"]}}, err
 }
 
 func findLayer(image v1.Image, kind, object string) (v1.Layer, error) {

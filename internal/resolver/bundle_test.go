@@ -50,7 +50,8 @@ func TestBundleResolverUsesPullSecretsAndCredentialHelpers(t *testing.T) {
 	for _, name := range []string{"wrong", "right"} {
 		f.secret("team", name, corev1.DockerConfigJsonKey, `{"auths":{"registry.test":{"username":"me","password":"canary-`+name+`"}}}`)
 	}
-	f.objects["team/serviceaccounts/puller"] = corev1.ServiceAccount{ImagePullSecrets: []corev1.LocalObjectReference{{Name: "absent"}, {Name: "wrong"}, {Name: "right"}}}
+	f.objects["team/serviceaccounts/puller"] = corev1.ServiceAccount{ImagePullSecrets: []corev1.LocalObjectReference{{Name: "absent"},
+		{Name: "wrong"}, {Name: "right"}}}
 	t.Setenv("DOCKER_CONFIG", "")
 	f.resolves(bundleRef+" secret=right", "task")
 	f.resolves(bundleRef+" serviceAccount=puller", "task")

@@ -45,7 +45,8 @@ func (r *request) gitCloneSpec(ctx context.Context, revision, path string) (down
 	}
 	repository, err := egress.ParseURL(address)
 	if err != nil {
-		return downloadSpec{}, fmt.Errorf("param url %w, ssh://host/path or user@host:path; other transports need an external git resolver (--resolvers=git)", err)
+		return downloadSpec{}, fmt.Errorf("param url %w, ssh://host/path or user@host:path; other transports need an external git resolver (--resolvers=git)",
+			err)
 	}
 	var token string
 	if secret := r.params["gitToken"]; secret != "" {

@@ -127,7 +127,8 @@ func TestPathCannotEscapeTheRepository(t *testing.T) {
 	host.Commit(nil)
 	f := newFixture(t, host.ServeHTTP)
 	f.resolves(cloneRef+" pathInRepo=dir/inside/task", "task")
-	for path, want := range map[string]string{"../outside": "'..'", "up": "outside the repository", "absolute": "outside the repository", "loop": "too many levels"} {
+	for path, want := range map[string]string{"../outside": "'..'", "up": "outside the repository",
+		"absolute": "outside the repository", "loop": "too many levels"} {
 		f.fails(cloneRef+" pathInRepo="+path, want)
 	}
 }
@@ -158,11 +159,13 @@ func TestOperatorTokenGoesOnlyToItsServer(t *testing.T) {
 
 func TestGitResolverReadsFilesThroughEachProviderAPI(t *testing.T) {
 	const commit, content = "0123456789012345678901234567890123456789", `{"encoding":"base64","content":"dGFz\naw==\n"}`
-	const clone, links = `{"id":1,"clone_url":"https://scm.test/o/r.git"}`, `{"links":{"clone":[{"href":"https://me@scm.test/o/r.git"},{"href":"ssh://scm.test/o/r.git"}]}}`
+	const clone, links = `{"id":1,"clone_url":"https://scm.test/o/r.git"}`,
+		`{"links":{"clone":[{"href":"https://me@scm.test/o/r.git"},{"href":"ssh://scm.test/o/r.git"}]}}`
 	for scmType, c := range map[string]struct{ scheme, base, repository, commits, field, file, content string }{
-		"github":          {"Bearer", "/api/v3/repos/o/r", clone, "/commits/", "sha", "/contents/dir/task?ref=" + commit, content},
-		"gitea":           {"token", "/api/v1/repos/o/r", clone, "/git/commits/", "sha", "/contents/dir/task?ref=" + commit, content},
-		"gitlab":          {"Bearer", "/api/v4/projects/o%2Fr", `{"http_url_to_repo":"https://scm.test/o/r.git"}`, "/repository/commits/", "id", "/repository/files/dir%2Ftask?ref=" + commit, content},
+		"github": {"Bearer", "/api/v3/repos/o/r", clone, "/commits/", "sha", "/contents/dir/task?ref=" + commit, content},
+		"gitea":  {"token", "/api/v1/repos/o/r", clone, "/git/commits/", "sha", "/contents/dir/task?ref=" + commit, content},
+		"gitlab": {"Bearer", "/api/v4/projects/o%2Fr",
+			`{"http_url_to_repo":"https://scm.test/o/r.git"}`, "/repository/commits/", "id", "/repository/files/dir%2Ftask?ref=" + commit, content},
 		"bitbucketserver": {"Bearer", "/rest/api/1.0/projects/o/repos/r", links, "/commits/", "id", "/raw/dir/task?at=" + commit, "task"},
 		"bitbucketcloud":  {"Bearer", "/2.0/repositories/o/r", links, "/commit/", "hash", "/src/" + commit + "/dir/task", "task"},
 	} {
@@ -170,10 +173,12 @@ func TestGitResolverReadsFilesThroughEachProviderAPI(t *testing.T) {
 			base := "https://scm.test" + c.base
 			f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {
 				equal(t, "authorization", r.Header.Get("Authorization"), c.scheme+" canary")
-				replies(map[string]string{base: c.repository, base + c.commits + "main": fmt.Sprintf(`{%q:%q}`, c.field, commit), base + c.file: c.content})(w, r)
+				replies(map[string]string{base: c.repository, base + c.commits + "main": fmt.Sprintf(`{%q:%q}`, c.field, commit),
+					base + c.file: c.content})(w, r)
 			})
 			f.secret("vault", "api", "key", "canary")
-			f.configure("git-resolver-config", "server-url=https://scm.test api-token-secret-namespace=vault api-token-secret-name=api api-token-secret-key=key scm-type="+scmType)
+			f.configure("git-resolver-config",
+				"server-url=https://scm.test api-token-secret-namespace=vault api-token-secret-name=api api-token-secret-key=key scm-type="+scmType)
 			equal(t, "source", f.resolves(providerRef, "task"), "git+https://scm.test/o/r.git sha1:"+commit+" dir/task")
 			f.fails(providerRef+" revision=typo", `find revision "typo"`)
 			f.fails(providerRef+" pathInRepo=typo", `read file "typo"`)

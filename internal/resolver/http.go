@@ -27,16 +27,17 @@ func (r *request) httpDownloadSpec(ctx context.Context) (downloadSpec, error) {
 		return downloadSpec{}, errors.New("param digest must be sha256: with 64 hex digits or sha512: with 128")
 	}
 	authorization, err := r.basicAuth(ctx)
-	return downloadSpec{immutable: digest != "", credentials: authorization, host: hostOf(address), download: func(ctx context.Context) (fetchedDocument, error) {
-		data, err := r.httpClient(authorization).Get(ctx, address, maxHTTPBytes)
-		if err != nil {
-			return fetchedDocument{}, err
-		}
-		if digest != "" && digest != fmt.Sprintf("sha256:%x", sha256.Sum256(data)) && digest != fmt.Sprintf("sha512:%x", sha512.Sum512(data)) {
-			return fetchedDocument{}, errors.New("the content does not match param digest: check the URL, or update the digest")
-		}
-		return documentFromURL(address, data), nil
-	}}, err
+	return downloadSpec{immutable: digest != "", credentials: authorization, host: hostOf(address),
+		download: func(ctx context.Context) (fetchedDocument, error) {
+			data, err := r.httpClient(authorization).Get(ctx, address, maxHTTPBytes)
+			if err != nil {
+				return fetchedDocument{}, err
+			}
+			if digest != "" && digest != fmt.Sprintf("sha256:%x", sha256.Sum256(data)) && digest != fmt.Sprintf("sha512:%x", sha512.Sum512(data)) {
+				return fetchedDocument{}, errors.New("the content does not match param digest: check the URL, or update the digest")
+			}
+			return documentFromURL(address, data), nil
+		}}, err
 }
 
 func (r *request) basicAuth(ctx context.Context) (string, error) {

@@ -39,7 +39,8 @@ type hubVersion struct {
 
 func (r *request) hubDownloadSpec() (downloadSpec, error) {
 	name, wanted := r.params["name"], r.params["version"]
-	if err := cmp.Or(r.requireParams("name", "version"), rejectPathTraversal(map[string]string{"name": name, "version": wanted, "catalog": r.params["catalog"]})); err != nil {
+	if err := cmp.Or(r.requireParams("name", "version"),
+		rejectPathTraversal(map[string]string{"name": name, "version": wanted, "catalog": r.params["catalog"]})); err != nil {
 		return downloadSpec{}, err
 	}
 	h := hubPackage{client: r.httpClient("")}

@@ -67,7 +67,8 @@ func (s *packStore) acquire(k hashKey) *storedPack {
 
 // acquireOrDownload returns a pack, which the caller must release. It calls fetch only if the pack
 // is not stored yet. Concurrent callers share one download.
-func (s *packStore) acquireOrDownload(ctx context.Context, k hashKey, namespace string, fetch func(context.Context, git.Spool) (*git.Pack, error)) (*storedPack, error) {
+func (s *packStore) acquireOrDownload(ctx context.Context, k hashKey, namespace string,
+	fetch func(context.Context, git.Spool) (*git.Pack, error)) (*storedPack, error) {
 	s.mu.Lock()
 	p := s.packs[k]
 	if p == nil {

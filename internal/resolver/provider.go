@@ -37,9 +37,10 @@ func (r *request) providerDownloadSpec(ctx context.Context, revision, path strin
 		return downloadSpec{}, err
 	}
 	token, err := r.providerToken(ctx, server)
-	return downloadSpec{immutable: commitPattern.MatchString(revision), credentials: token, host: hostOf(server), download: func(ctx context.Context) (fetchedDocument, error) {
-		return p.download(ctx, r.httpClient(p.authScheme+" "+token), revision, path)
-	}}, err
+	return downloadSpec{immutable: commitPattern.MatchString(revision), credentials: token, host: hostOf(server),
+		download: func(ctx context.Context) (fetchedDocument, error) {
+			return p.download(ctx, r.httpClient(p.authScheme+" "+token), revision, path)
+		}}, err
 }
 
 // providerToken returns the API token that the run specifies, or else the operator's token, which

@@ -184,9 +184,10 @@ func TestClusterResolverDefaultsToTheRunsNamespaceUnlessBlocked(t *testing.T) {
 	ref := crds.ResolverRef{Resolver: "cluster", Params: crds.Params{{Name: "name", Value: crds.NewString("p")}}}
 	for namespace, want := range map[string]string{"team": "team/p", "secret": "namespace secret is blocked"} {
 		s := &resolution.Scope{Hooks: resolution.Hooks{ClusterPolicy: f.clusterPolicy}, Run: &metav1.ObjectMeta{Namespace: namespace}}
-		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, ref, func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
-			return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
-		})
+		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, ref,
+			func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
+				return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+			})
 		got := fmt.Sprint(out.Err, err)
 		if found != nil {
 			got = found.Namespace + "/" + found.Name
@@ -203,7 +204,8 @@ func TestOmittedKindParamFollowsTheReferenceNotTheConfigMap(t *testing.T) {
 	f.configure("hubresolver-config", "default-kind=task")
 	for _, resolver := range []string{"bundles", "hub"} {
 		for kind, want := range map[string]string{"Task": "task", "Pipeline": "pipeline", "StepAction": "stepaction"} {
-			r, err := f.newRequest(t.Context(), resolution.Query{Run: &metav1.ObjectMeta{Namespace: "team"}, Kind: kind, Ref: crds.ResolverRef{Resolver: resolver}})
+			r, err := f.newRequest(t.Context(),
+				resolution.Query{Run: &metav1.ObjectMeta{Namespace: "team"}, Kind: kind, Ref: crds.ResolverRef{Resolver: resolver}})
 			if err != nil || r.kind != want {
 				t.Errorf("%s %s: got %+v, %v", resolver, kind, r, err)
 			}
@@ -221,10 +223,12 @@ func TestProvenanceAndErrorsHaveNoCredentials(t *testing.T) {
 	f.fails(bundleRef+" bundle=me:canary@registry.test/tasks", "invalid bundle reference")
 
 	f = newFixture(t, reply("task"))
-	equal(t, "http", f.resolves("http url=https://canary@files.test/task?ref=main&private_token=canary", "task"), "https://files.test/task?ref=main "+taskDigest)
+	equal(t, "http", f.resolves("http url=https://canary@files.test/task?ref=main&private_token=canary", "task"),
+		"https://files.test/task?ref=main "+taskDigest)
 
 	f = newFixture(t, reply(`{"data":{"manifestRaw":"task"}}`))
-	equal(t, "hub", f.resolves("hub name=t version=latest catalog=c url=https://me:canary@hub.test", "task"), "https://hub.test/api/v1/packages/tekton-task/c/t/latest "+taskDigest)
+	equal(t, "hub", f.resolves("hub name=t version=latest catalog=c url=https://me:canary@hub.test", "task"),
+		"https://hub.test/api/v1/packages/tekton-task/c/t/latest "+taskDigest)
 	f.configure("hubresolver-config", "artifact-hub-urls=https://me:canary@hub.test")
 	f.fails("hub name=t version=latest", "artifact-hub-urls must be a YAML list")
 }

@@ -140,7 +140,8 @@ func TestGitResolverClonesOverSSH(t *testing.T) {
 	f.sshSecret(userKey.pem, s.entry(hostKey))
 	equal(t, "files", f.newRun().resolve(catalogRefs("gitToken=login url=ssh://"+s.address+s.Dir)...), twenty("two"))
 	equal(t, "connections", s.logins.Load(), 1)
-	equal(t, "source", f.resolves(strings.Replace(s.ref, "git@", "git:canary@", 1), "two"), fmt.Sprintf("git+ssh://git@%s%s sha1:%s t0", s.address, s.Dir, second))
+	equal(t, "source", f.resolves(strings.Replace(s.ref, "git@", "git:canary@", 1), "two"),
+		fmt.Sprintf("git+ssh://git@%s%s sha1:%s t0", s.address, s.Dir, second))
 	ref := s.ref + " cache=never"
 	for _, setting := range []string{"uploadpack.allowFilter=false", "uploadpack.allowFilter=true", "uploadpackfilter.blob:limit.allow=false"} {
 		s.Git(append([]string{"config"}, strings.Split(setting, "=")...)...)

@@ -48,9 +48,11 @@ func TestActiveTracksUnfinishedRuns(t *testing.T) {
 	working := NewActive(taskRuns, succeeded)
 	list := `{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"9"},"items":[
 		{"metadata":{"namespace":"ci","name":"new","uid":"new","resourceVersion":"1"}},
-		{"metadata":{"namespace":"ci","name":"running","uid":"running","resourceVersion":"2"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}},
+		{"metadata":{"namespace":"ci","name":"running","uid":"running","resourceVersion":"2"},` +
+		`"status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}},
 		{"metadata":{"namespace":"ci","name":"good","uid":"good","resourceVersion":"3"},"status":{"conditions":[{"type":"Succeeded","status":"True"}]}},
-		{"metadata":{"namespace":"ci","name":"bad","uid":"bad","resourceVersion":"4"},"status":{"conditions":[{"type":"Other","status":"Unknown"},{"type":"Succeeded","status":"False"}]}}]}`
+		{"metadata":{"namespace":"ci","name":"bad","uid":"bad","resourceVersion":"4"},` +
+		`"status":{"conditions":[{"type":"Other","status":"Unknown"},{"type":"Succeeded","status":"False"}]}}]}`
 	deltas := firstList(t, taskRuns, succeeded, list)
 	// An owner that is not in the cache yet counts as not running.
 	orphan, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"namespace":"ci","name":"p","ownerReferences":[{"name":"unheard","uid":"unheard"}]}}`))

@@ -106,7 +106,8 @@ func TestBackoffDoesNotExtendAPipelineRunsBatchingDelay(t *testing.T) {
 			}
 			start := time.Now()
 			b.Wrap(func(indexer.Change) { b.PipelineRuns.AddUrgent(parent, workqueue.Cause{}) })(indexer.Change{
-				Key: types.NamespacedName{Namespace: "ci", Name: "child"}, Old: childWithStatus(t, b.Succeeded, "Unknown"), New: childWithStatus(t, b.Succeeded, "True"),
+				Key: types.NamespacedName{Namespace: "ci", Name: "child"}, Old: childWithStatus(t, b.Succeeded, "Unknown"),
+				New: childWithStatus(t, b.Succeeded, "True"),
 			})
 			if c.failsAfter > 0 {
 				time.Sleep(c.failsAfter)

@@ -82,10 +82,12 @@ func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 	var list strings.Builder
 	list.WriteString(`{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"999"},"items":[`)
 	for i := range 100 {
-		fmt.Fprintf(&list, `{"metadata":{"namespace":"ci","name":"old-%d","uid":"u%d","resourceVersion":"%d"},"status":{"conditions":[{"type":"Succeeded","status":%q}]}},`,
+		fmt.Fprintf(&list,
+			`{"metadata":{"namespace":"ci","name":"old-%d","uid":"u%d","resourceVersion":"%d"},"status":{"conditions":[{"type":"Succeeded","status":%q}]}},`,
 			i, i, i+1, []string{"True", "False"}[i%2])
 	}
-	list.WriteString(`{"metadata":{"namespace":"ci","name":"running","uid":"r","resourceVersion":"200"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}},
+	list.WriteString(
+		`{"metadata":{"namespace":"ci","name":"running","uid":"r","resourceVersion":"200"},"status":{"conditions":[{"type":"Succeeded","status":"Unknown"}]}},
 		{"metadata":{"namespace":"ci","name":"waiting","uid":"w","resourceVersion":"300"}}]}`)
 
 	for name, takeOver := range map[string]func(*Standby, Active, handler.Queue){

@@ -39,7 +39,8 @@ func TestSecuritySettingsReachTheReconcilers(t *testing.T) {
 		"disable-inline-spec": "pipeline, TaskRun",
 	}, nil)
 	kinds := []string{"pipeline", "taskrun"}
-	if len(complaints) > 0 || !c.RequireSPIRE || !c.RequireKnownHosts || !c.SetSecurityContext || !slices.Equal(c.DisableInlineSpec, kinds) || !slices.Equal(p.DisableInlineSpec, kinds) {
+	if len(complaints) > 0 || !c.RequireSPIRE || !c.RequireKnownHosts || !c.SetSecurityContext ||
+		!slices.Equal(c.DisableInlineSpec, kinds) || !slices.Equal(p.DisableInlineSpec, kinds) {
 		t.Errorf("%+v\n%+v\n%v", c, p, complaints)
 	}
 }

@@ -63,7 +63,8 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 			lastValid.recordFallbackIfTektonAccepts(k, text, err)
 			previous, hasValid := lastValid[id]
 			_ = setUnlessEmpty(k, previous) // cannot fail: this text has been parsed before
-			complaints = append(complaints, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: cm.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !hasValid})
+			complaints = append(complaints, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: cm.uid,
+				Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !hasValid})
 		} else if loaded {
 			lastValid[id] = text
 		}

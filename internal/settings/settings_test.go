@@ -77,12 +77,15 @@ func TestDefaultsMatchTekton(t *testing.T) {
 func TestConfigMapValuesReachTheReconcilers(t *testing.T) {
 	c, p, complaints := load(map[string]string{
 		"results-from": "sidecar-logs", "max-result-size": "8192", "keep-pod-on-cancel": "true", "disable-creds-init": "true",
-		"enable-termination-message-compression": "true", "enable-provenance-in-status": "false", "enable-param-enum": "true", "enable-cel-in-whenexpression": "true",
+		"enable-termination-message-compression": "true", "enable-provenance-in-status": "false",
+		"enable-param-enum": "true", "enable-cel-in-whenexpression": "true",
 	}, map[string]string{
-		"default-timeout-minutes": "5", "default-service-account": "builder", "default-managed-by-label-value": "us", "default-max-matrix-combinations-count": "12",
-		"default-imagepullbackoff-timeout": "2m", "default-create-container-error-timeout": "3m", "default-forbidden-env": "A, B\nC",
+		"default-timeout-minutes": "5", "default-service-account": "builder", "default-managed-by-label-value": "us",
+		"default-max-matrix-combinations-count": "12",
+		"default-imagepullbackoff-timeout":      "2m", "default-create-container-error-timeout": "3m", "default-forbidden-env": "A, B\nC",
 	})
-	if c.ResultsFrom != taskrun.ResultsFromLogs || c.MaxResultSize != 8192 || !c.KeepPodOnCancel || !c.DisableCredentials || !c.CompressMessages || !c.ParamEnum || !c.CEL || c.Provenance != nil || !c.OmitRefSource ||
+	if c.ResultsFrom != taskrun.ResultsFromLogs || c.MaxResultSize != 8192 || !c.KeepPodOnCancel || !c.DisableCredentials ||
+		!c.CompressMessages || !c.ParamEnum || !c.CEL || c.Provenance != nil || !c.OmitRefSource ||
 		c.DefaultTimeout != 5*time.Minute || c.DefaultServiceAccount != "builder" || c.ManagedByLabel != "us" ||
 		c.ImagePullBackOffTimeout != 2*time.Minute || c.CreateContainerErrorTimeout != 3*time.Minute || len(c.ForbiddenEnv) != 3 {
 		t.Errorf("%+v", c)
@@ -148,7 +151,8 @@ func TestInvalidValuesAreReported(t *testing.T) {
 		s := settings.New(settings.Trace{})
 		s.Take(c.configMap, "1", map[string]string{c.key: c.value})
 		all := s.Complaints()
-		if len(all) != 1 || all[0].ConfigMap != c.configMap || all[0].Key != c.key || all[0].Value != c.value || all[0].Fault != settings.Invalid || !strings.Contains(all[0].Wants, c.wants) {
+		if len(all) != 1 || all[0].ConfigMap != c.configMap || all[0].Key != c.key || all[0].Value != c.value ||
+			all[0].Fault != settings.Invalid || !strings.Contains(all[0].Wants, c.wants) {
 			t.Errorf("%s: %q: %+v", c.key, c.value, all)
 		}
 	}
@@ -250,11 +254,14 @@ func TestEachProblemIsReportedOnce(t *testing.T) {
 	for range 3 {
 		s.Take(settings.FeatureFlags, "1", wrong)
 	}
-	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`,
+		`feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-concise-resolver-syntax": "false", "enable-magic": "true", "max-result-size": "few"})
-	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`,
+		`feature-flags: max-result-size: "few" is not valid`)
 	s.Take(settings.FeatureFlags, "1", wrong)
-	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`, `feature-flags: max-result-size: "many" is not valid`)
+	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`,
+		`feature-flags: max-result-size: "many" is not valid`)
 }
 
 // An unsupported setting is reported only if its value differs from what Millrace does anyway.
@@ -275,9 +282,11 @@ func TestUnsupportedSettingsAreReported(t *testing.T) {
 // These are the keys of the ConfigMaps that Tekton 1.18 installs, with their values.
 func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 	_, _, complaints := load(map[string]string{
-		"enable-api-fields": "beta", "coschedule": "workspaces", "results-from": "termination-message", "max-result-size": "4096", "keep-pod-on-cancel": "false",
+		"enable-api-fields": "beta", "coschedule": "workspaces", "results-from": "termination-message",
+		"max-result-size": "4096", "keep-pod-on-cancel": "false",
 		"await-sidecar-readiness": "true", "running-in-environment-with-injected-sidecars": "true", "disable-creds-init": "false", "disable-inline-spec": "",
-		"set-security-context": "true", "set-security-context-read-only-root-filesystem": "false", "enable-kubernetes-sidecar": "false", "enable-step-actions": "true",
+		"set-security-context": "true", "set-security-context-read-only-root-filesystem": "false",
+		"enable-kubernetes-sidecar": "false", "enable-step-actions": "true",
 		"enable-cel-in-whenexpression": "false", "enable-param-enum": "false", "enable-artifacts": "false", "enable-provenance-in-status": "true",
 		"enable-termination-message-compression": "false", "enable-wait-exponential-backoff": "false", "enable-concise-resolver-syntax": "false",
 		"enforce-nonfalsifiability": "none", "require-git-ssh-secret-known-hosts": "false", "send-cloudevents-for-runs": "true",
@@ -299,7 +308,8 @@ func TestValuesAreConsistentSnapshots(t *testing.T) {
 		defer close(over)
 		for i := range 2000 {
 			odd := i%2 == 1
-			s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": fmt.Sprint(odd), "max-result-size": map[bool]string{false: "1000", true: "2000"}[odd]})
+			s.Take(settings.FeatureFlags, "1",
+				map[string]string{"keep-pod-on-cancel": fmt.Sprint(odd), "max-result-size": map[bool]string{false: "1000", true: "2000"}[odd]})
 		}
 	})
 	for done := false; !done; {

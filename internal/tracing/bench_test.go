@@ -56,7 +56,8 @@ func oneRun(b *testing.B, ctl *Controller) *indexer.Indexer {
 	b.Helper()
 	runs := indexer.New("taskruns")
 	f := fifo.New(runs, fifo.Config{})
-	o, err := wire.NewScanner(ctl.Facets()...).Scan(wire.JSON, []byte(`{"metadata":{"name":"build","namespace":"ci","uid":"57ad0e9e-3c79-4f39-9d9c-0c94f8ad6f1d","resourceVersion":"9"}}`))
+	o, err := wire.NewScanner(ctl.Facets()...).
+		Scan(wire.JSON, []byte(`{"metadata":{"name":"build","namespace":"ci","uid":"57ad0e9e-3c79-4f39-9d9c-0c94f8ad6f1d","resourceVersion":"9"}}`))
 	if err == nil {
 		f.Begin()
 		err = f.Item(o)

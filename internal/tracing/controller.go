@@ -283,12 +283,13 @@ func (c *Controller) emitRunSpan(key types.NamespacedName, state *reconcileTrace
 		ctx = trace.ContextWithRemoteSpanContext(ctx, state.runTrace.parent)
 	}
 	now := time.Now()
-	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, state.runTrace.runSpanContext), c.name, trace.WithTimestamp(now.Add(-state.completion.duration)), trace.WithAttributes(
-		attribute.String("k8s.namespace.name", key.Namespace),
-		attribute.String("millrace.key", key.String()),
-		attribute.String("millrace.of", state.completion.taskOrPipelineName),
-		attribute.String("millrace.reason", state.completion.reason),
-	))
+	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, state.runTrace.runSpanContext), c.name,
+		trace.WithTimestamp(now.Add(-state.completion.duration)), trace.WithAttributes(
+			attribute.String("k8s.namespace.name", key.Namespace),
+			attribute.String("millrace.key", key.String()),
+			attribute.String("millrace.of", state.completion.taskOrPipelineName),
+			attribute.String("millrace.reason", state.completion.reason),
+		))
 	if state.completion.status == corev1.ConditionFalse {
 		span.SetStatus(codes.Error, state.completion.reason)
 	}

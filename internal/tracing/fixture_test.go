@@ -141,8 +141,9 @@ func (r *fixture) run(key types.NamespacedName, annotations string) {
 func (r *fixture) sendUpdate(key types.NamespacedName, metadata, status string) {
 	r.t.Helper()
 	r.version++
-	o, err := r.scanner.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"name":%q,"namespace":%q,"uid":"uid-of-%s","resourceVersion":"%d","generation":%d,%s},"status":{%s}}`,
-		key.Name, key.Namespace, key.Name, r.version, r.version, metadata, status))
+	o, err := r.scanner.Scan(wire.JSON,
+		fmt.Appendf(nil, `{"metadata":{"name":%q,"namespace":%q,"uid":"uid-of-%s","resourceVersion":"%d","generation":%d,%s},"status":{%s}}`,
+			key.Name, key.Namespace, key.Name, r.version, r.version, metadata, status))
 	if err == nil {
 		err = r.fifo.Update(o)
 	}

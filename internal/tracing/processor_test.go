@@ -241,10 +241,12 @@ func TestResourceAttributePrecedence(t *testing.T) {
 		cfg  Config
 		want []string
 	}{
-		"defaults":   {Config{}, []string{"service.name=millrace"}},
-		"built-in":   {Config{Version: "v1", Pod: "p", Namespace: "n"}, []string{"service.name=millrace", "service.version=v1", "service.instance.id=p", "k8s.namespace.name=n", "k8s.pod.name=p"}},
-		"attributes": {Config{Version: "v1", ResourceAttributes: "deployment.environment.name=pro%2Cd, service.version=v2,service.name=builds,empty="}, []string{"service.name=builds", "service.version=v2", "deployment.environment.name=pro,d"}},
-		"a name":     {Config{ResourceAttributes: "service.name=builds", ServiceName: "ci"}, []string{"service.name=ci"}},
+		"defaults": {Config{}, []string{"service.name=millrace"}},
+		"built-in": {Config{Version: "v1", Pod: "p", Namespace: "n"},
+			[]string{"service.name=millrace", "service.version=v1", "service.instance.id=p", "k8s.namespace.name=n", "k8s.pod.name=p"}},
+		"attributes": {Config{Version: "v1", ResourceAttributes: "deployment.environment.name=pro%2Cd, service.version=v2,service.name=builds,empty="},
+			[]string{"service.name=builds", "service.version=v2", "deployment.environment.name=pro,d"}},
+		"a name": {Config{ResourceAttributes: "service.name=builds", ServiceName: "ci"}, []string{"service.name=ci"}},
 	} {
 		collector := tracetest.New()
 		defer collector.Close()

@@ -607,7 +607,8 @@ func TestHeaderErrorDoesNotLeakSecret(t *testing.T) {
 			t.Errorf("%q gives %v, want %s of %s", text, err, place, path)
 			continue
 		}
-		if hooks := strings.ReplaceAll(err.Error(), path, ""); strings.Contains(hooks, "s3cret") || strings.Contains(hooks, "Bearer") || strings.Contains(hooks, "padding") {
+		if hooks := strings.ReplaceAll(err.Error(), path, ""); strings.Contains(hooks, "s3cret") ||
+			strings.Contains(hooks, "Bearer") || strings.Contains(hooks, "padding") {
 			t.Errorf("%q leaked into the error: %s", text, hooks)
 		}
 	}

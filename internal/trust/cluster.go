@@ -45,7 +45,8 @@ func (v Verifier) listPolicies(ctx context.Context, namespace string) ([]crds.Ve
 		// installed. Use API discovery to tell the two cases apart.
 		var served metav1.APIResourceList
 		err = v.getJSON(ctx, policyAPIPath, &served)
-		if apierrors.IsForbidden(err) || slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == crds.ResourceVerificationPolicies }) {
+		if apierrors.IsForbidden(err) ||
+			slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == crds.ResourceVerificationPolicies }) {
 			return nil, fmt.Errorf("the controller may not list verificationpolicies.tekton.dev in namespace %s: grant it this RBAC permission", namespace)
 		}
 	}

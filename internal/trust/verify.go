@@ -77,14 +77,16 @@ func (v Verifier) verify(ctx context.Context, doc resolution.Document) (*crds.Co
 	if len(policies) > 0 {
 		return v.checkPolicies(ctx, policies, doc, &object.ObjectMeta)
 	}
-	err = fmt.Errorf("no matching policies are found for resource: %s against source: %s: add a VerificationPolicy, or change trusted-resources-verification-no-match-policy", object.Name, source)
+	err = fmt.Errorf("no matching policies are found for resource: %s against source: %s: add a VerificationPolicy, "+
+		"or change trusted-resources-verification-no-match-policy", object.Name, source)
 	if noMatch == NoMatchWarn {
 		return verifiedCondition(err), nil
 	}
 	return nil, err
 }
 
-func (v Verifier) checkPolicies(ctx context.Context, policies []crds.VerificationPolicy, doc resolution.Document, meta *metav1.ObjectMeta) (*crds.Condition, error) {
+func (v Verifier) checkPolicies(ctx context.Context, policies []crds.VerificationPolicy,
+	doc resolution.Document, meta *metav1.ObjectMeta) (*crds.Condition, error) {
 	signature, err := base64.StdEncoding.DecodeString(meta.Annotations[crds.AnnotationSignature])
 	if err != nil { // a malformed signature fails the run even in warn mode, as in Tekton
 		return nil, fmt.Errorf("annotation %s of %s %s: %w", crds.AnnotationSignature, doc.Kind, meta.Name, err)

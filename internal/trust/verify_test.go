@@ -76,7 +76,8 @@ func wantOutcome(t *testing.T, api replies, noMatch NoMatchPolicy, raw, pattern 
 	t.Helper()
 	client := must(corev1client.NewForConfig(&rest.Config{Host: "api.invalid", Transport: api}))
 	v := Verifier{client.RESTClient(), func() NoMatchPolicy { return noMatch }}
-	verdict, err := v.Verify(t.Context(), resolution.Document{Namespace: "team", Kind: "Task", Raw: []byte(raw), Source: &crds.RefSource{URI: "git+https://example.com/tasks"}})
+	verdict, err := v.Verify(t.Context(),
+		resolution.Document{Namespace: "team", Kind: "Task", Raw: []byte(raw), Source: &crds.RefSource{URI: "git+https://example.com/tasks"}})
 	got := "runs"
 	if err != nil {
 		got = "retry"
@@ -201,7 +202,8 @@ func TestVerificationPoliciesAllowWarnOrReject(t *testing.T) {
 func TestPatternsMatchTheWholeSource(t *testing.T) {
 	const trusted = "https://example.com/tasks"
 	for _, pattern := range []string{trusted, "^" + trusted, trusted + "$", "https|" + trusted, "^" + trusted + "|other$", `\Q` + trusted} {
-		for source, want := range map[string]int{trusted: 1, "git+" + trusted: 1, trusted + "-fork": 0, "https://example.org/?" + trusted: 0, trusted + "\nx": 0, "": 0} {
+		for source, want := range map[string]int{trusted: 1, "git+" + trusted: 1, trusted + "-fork": 0,
+			"https://example.org/?" + trusted: 0, trusted + "\nx": 0, "": 0} {
 			if got := len(must(matchingPolicies([]crds.VerificationPolicy{policy(pattern, "")}, source))); got != want {
 				t.Errorf("pattern %q, source %q: %d matches, want %d", pattern, source, got, want)
 			}

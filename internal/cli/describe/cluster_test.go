@@ -58,7 +58,8 @@ type cluster struct {
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{t: t, objects: map[string][]metav1.Object{}, errors: map[string]*apierrors.StatusError{}, log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
+	c := &cluster{t: t, objects: map[string][]metav1.Object{}, errors: map[string]*apierrors.StatusError{},
+		log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
 	server := httptest.NewServer(c)
 	t.Cleanup(server.Close)
 	c.config = &rest.Config{Host: server.URL, QPS: -1}
@@ -216,7 +217,8 @@ func (f *taskFixture) scheduled(second int) *taskFixture {
 
 func (f *taskFixture) running(second int) *taskFixture {
 	running := crds.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: at(second)}}
-	f.Status.Steps = []crds.StepState{{Name: "main", Container: "step-main", ContainerState: running}, {Name: "report", Container: "step-report", ContainerState: running}}
+	f.Status.Steps = []crds.StepState{{Name: "main", Container: "step-main", ContainerState: running},
+		{Name: "report", Container: "step-report", ContainerState: running}}
 	return f.reports("Unknown", "Running", "Not all Steps in the Task have finished executing")
 }
 
@@ -224,7 +226,8 @@ func (f *taskFixture) running(second int) *taskFixture {
 func (f *taskFixture) ran(start, end int, exitCode int32) *taskFixture {
 	f.running(start).reports("True", "Succeeded", "")
 	for i, from := range []int{start, end} {
-		f.Status.Steps[i].ContainerState = crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: exitCode, ContainerID: "id", StartedAt: at(from), FinishedAt: at(end)}}
+		f.Status.Steps[i].ContainerState = crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: exitCode,
+			ContainerID: "id", StartedAt: at(from), FinishedAt: at(end)}}
 	}
 	if f.Status.CompletionTime = new(at(end)); exitCode != 0 {
 		f.Status.Steps[1].TerminationReason = "Skipped"

@@ -32,7 +32,8 @@ var scenarios = map[string]func(c *cluster){
 		p.task("test#1", 50).scheduled(50).ran(53, 75, 1)
 		p.task("notify", 75).scheduled(75).ran(78, 80, 0)
 		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "deploy", Reason: crds.SkippingReasonStopping}, {Name: "docs", Reason: crds.SkippingReasonStopping,
-			WhenExpressions: crds.WhenExpressions{{Input: "a", Operator: "notin", Values: []string{"b"}}, {Input: "fix", Operator: "in", Values: []string{"main"}}}}}
+			WhenExpressions: crds.WhenExpressions{{Input: "a", Operator: "notin", Values: []string{"b"}},
+				{Input: "fix", Operator: "in", Values: []string{"main"}}}}}
 		p.complete(80, "False", "Failed", "Tasks Completed: 5 (Failed: 2 (Ignored: 1), Cancelled 0), Skipped: 2")
 	},
 	"waiting": func(c *cluster) {
@@ -88,13 +89,16 @@ var scenarios = map[string]func(c *cluster){
 		p.complete(60, "False", "Failed", "Tasks Completed: 3 (Failed: 2, Cancelled 0), Skipped: 0")
 	},
 	"rerun": func(c *cluster) {
-		p := c.pipelineRun("run", `{tasks: [{name: build}, {name: test, runAfter: [build], `+shards(2)+`}, {name: sign, params: [{name: d, value: $(tasks.build.results.digest)}]},
+		p := c.pipelineRun("run",
+			`{tasks: [{name: build}, {name: test, runAfter: [build], `+shards(2)+`}, {name: sign, params: [{name: d, value: $(tasks.build.results.digest)}]},
 			{name: push, runAfter: [sign]}, {name: cel}]}`)
 		p.CreationTimestamp = at(-3600)
 		p.Status.Annotations = map[string]string{rerun.AnnotationOrigin: "old/uid",
-			rerun.AnnotationReused: `{"build":[{"pipelineRun":"old","name":"old-build"}],"test":[{"pipelineRun":"old","name":"old-test-0","matrix":{"shard":"0"}}]}`}
+			rerun.AnnotationReused: `{"build":[{"pipelineRun":"old","name":"old-build"}],` +
+				`"test":[{"pipelineRun":"old","name":"old-test-0","matrix":{"shard":"0"}}]}`}
 		p.task("test#1", 0).scheduled(0).ran(2, 10, 75).toBeRetried("").scheduled(30).ran(32, 40, 0)
-		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "sign", Reason: crds.SkippingReasonMissingResults}, {Name: "push", Reason: crds.SkippingReasonParentTasks},
+		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "sign", Reason: crds.SkippingReasonMissingResults},
+			{Name: "push", Reason: crds.SkippingReasonParentTasks},
 			{Name: "cel", Reason: crds.SkippingReasonWhen, WhenExpressions: crds.WhenExpressions{{CEL: "'a' == 'b'"}}}}
 		p.complete(40, "True", "Completed", "Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 3")
 	},
@@ -105,7 +109,8 @@ var scenarios = map[string]func(c *cluster){
 		p.complete(50, "True", "Succeeded", "")
 	},
 	"invalid": func(c *cluster) {
-		c.pipelineRun("run", `{tasks: [{name: a, runAfter: [b]}, {name: b, runAfter: [a, missing]}]}`).complete(0, "False", "PipelineInvalidGraph", "a and b form a cycle")
+		c.pipelineRun("run", `{tasks: [{name: a, runAfter: [b]}, {name: b, runAfter: [a, missing]}]}`).
+			complete(0, "False", "PipelineInvalidGraph", "a and b form a cycle")
 	},
 	"queued": func(c *cluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: a}]}`)

@@ -17,7 +17,8 @@ func TestTaskRefResolvesToTheNearestDirectory(t *testing.T) {
 		{[]string{"a/b", "a/b/c/d/e"}, `spec.params: Task "t" requires the param "p1"`},
 		{[]string{"a/b/x", "a/b", "a"}, `spec.params: Task "t" requires the param "p1"`},
 		{[]string{".", "a/bb", "a/b/x/y"}, `spec.params: Task "t" requires the param "p2"`},
-		{[]string{"x/tests", "y"}, `warning: spec.params: Task "t" requires the param "p1": pass it, or give it a default (assuming the definition in y/task.yaml)`},
+		{[]string{"x/tests", "y"},
+			`warning: spec.params: Task "t" requires the param "p1": pass it, or give it a default (assuming the definition in y/task.yaml)`},
 		{[]string{"a/x", "a/y", "."}, `warning: spec.taskRef.name: Task "t" is defined in a/x/task.yaml and again in a/y/task.yaml`},
 	} {
 		t.Chdir(t.TempDir())

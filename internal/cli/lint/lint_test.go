@@ -61,7 +61,8 @@ func TestLintFindingsMatchGoldenFileInEveryEncoding(t *testing.T) {
 		for _, f := range report.Findings {
 			fmt.Fprintln(&out, f)
 		}
-		return fmt.Sprintf("%sobjects=%d errors=%d unchecked tasks=%d pipelines=%d", &out, report.Objects, report.Errors, report.UncheckedTasks, report.UncheckedPipelines)
+		return fmt.Sprintf("%sobjects=%d errors=%d unchecked tasks=%d pipelines=%d",
+			&out, report.Objects, report.Errors, report.UncheckedTasks, report.UncheckedPipelines)
 	})
 }
 
@@ -77,7 +78,8 @@ func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 	}
 	want := Report{Objects: 4, Errors: 1, UncheckedTasks: 1, Findings: []Finding{
 		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, ruleMissingParam},
-		{"run.yaml", 4, 18, Warning, "spec.taskRef.name", `Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
+		{"run.yaml", 4, 18, Warning, "spec.taskRef.name",
+			`Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
 	}}
 	if diff := cmp.Diff(want, check(t, "", ".", "./.tekton/task.YML")); diff != "" {
 		t.Error(diff)

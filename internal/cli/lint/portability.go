@@ -70,14 +70,16 @@ func (c portabilityChecker) checkTask(spec *crds.TaskSpec, at *field.Path) {
 	}
 	for i, sidecar := range spec.Sidecars {
 		if sidecar.RestartPolicy != nil && !c.config.NativeSidecars {
-			c.warnf(at.Child("sidecars").Index(i).Child("restartPolicy"), "Tekton does not restart this sidecar: remove the field, or set enable-kubernetes-sidecar")
+			c.warnf(at.Child("sidecars").Index(i).Child("restartPolicy"),
+				"Tekton does not restart this sidecar: remove the field, or set enable-kubernetes-sidecar")
 		}
 	}
 }
 
 func (c portabilityChecker) checkWorkingDir(dir string, container *field.Path) {
 	if dir != "" && !strings.HasPrefix(dir, "/") && !strings.HasPrefix(dir, "$(") {
-		c.warnf(container.Child("workingDir"), "on Tekton, the container runtime rejects a relative path: use an absolute one, such as %.80q", path.Join("/workspace", dir))
+		c.warnf(container.Child("workingDir"), "on Tekton, the container runtime rejects a relative path: use an absolute one, such as %.80q",
+			path.Join("/workspace", dir))
 	}
 }
 

@@ -32,7 +32,8 @@ func (c portabilityChecker) checkTemplateMerge(template *crds.StepTemplate, step
 		case seen[variable.Name]:
 			c.warnf(at.Child("env").Index(i), "Tekton drops or rejects a repeated variable if stepTemplate has env: set %.80s once", variable.Name)
 		case own != "" && inherited != "" && own != inherited:
-			c.warnf(at.Child("env").Index(i).Child("valueFrom"), "Tekton rejects a %s over the %s in stepTemplate: move that variable to the steps that use it", own, inherited)
+			c.warnf(at.Child("env").Index(i).Child("valueFrom"), "Tekton rejects a %s over the %s in stepTemplate: move that variable to the steps that use it",
+				own, inherited)
 		}
 		seen[variable.Name] = true
 	}
@@ -123,7 +124,8 @@ func (c portabilityChecker) checkEnumSubsets(t *crds.PipelineTask, pipelineEnums
 	for i, param := range t.Params {
 		enum, isPipelineParam := pipelineEnums[param.Value.StringVal]
 		if inner := allowed[param.Name]; inner != nil && isPipelineParam && (len(enum) == 0 || !inner.HasAll(enum...)) {
-			c.warnf(at.Index(i).Child("value"), "Tekton fails the run, because %.80s allows values outside the Task's enum: give the pipeline param the same enum", param.Value.StringVal)
+			c.warnf(at.Index(i).Child("value"),
+				"Tekton fails the run, because %.80s allows values outside the Task's enum: give the pipeline param the same enum", param.Value.StringVal)
 		}
 	}
 }
@@ -162,7 +164,8 @@ func (c portabilityChecker) checkBindingDefaults(run *crds.PipelineRunSpec, spec
 			}
 			reported := false
 			eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
-				binds := slices.ContainsFunc(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(w.Workspace, w.Name) == binding.Name })
+				binds := slices.ContainsFunc(t.Workspaces,
+					func(w crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(w.Workspace, w.Name) == binding.Name })
 				if reported || !binds || passesParam(t, v.Name) {
 					return
 				}

@@ -31,8 +31,9 @@ var (
 	portableContainerField = regexp.MustCompile(`^(name|displayName|image|imagePullPolicy|command|args|script|workingDir|onError|std(out|err)Config\.path` +
 		`|env\.(value|valueFrom\.(secret|configMap)KeyRef\.(name|key))|envFrom\.(prefix|(secret|configMap)Ref\.name)` +
 		`|volumeMounts\.(name|mountPath|subPath)|(when|params|ref|results)\..*)$`)
-	portableVolumeField = regexp.MustCompile(`^(name|configMap\.name|secret\.secretName|(configMap|secret)\.items\.(key|path)|persistentVolumeClaim\.claimName` +
-		`|projected\.sources\.((configMap|secret)\.name|serviceAccountToken\.audience)|csi\.(nodePublishSecretRef\.name|volumeAttributes\..*))$`)
+	portableVolumeField = regexp.MustCompile(
+		`^(name|configMap\.name|secret\.secretName|(configMap|secret)\.items\.(key|path)|persistentVolumeClaim\.claimName` +
+			`|projected\.sources\.((configMap|secret)\.name|serviceAccountToken\.audience)|csi\.(nodePublishSecretRef\.name|volumeAttributes\..*))$`)
 )
 
 // checkPortableVariables warns about the first variable in a string that only Millrace expands.
@@ -42,7 +43,8 @@ func (o *Object) checkPortableVariables(text string, at *field.Path) {
 	}
 	path := listIndex.ReplaceAllString(at.String(), "")
 	if name := unknownPrefixIn(text); name != "" && pipelineTaskValue.MatchString(path) {
-		o.report(RulePortability, Warning, at.String(), fmt.Sprintf("Tekton rejects $(%.80s), which is not a pipeline variable: correct it, or write ${NAME} or $( command ) for the shell", name))
+		o.report(RulePortability, Warning, at.String(),
+			fmt.Sprintf("Tekton rejects $(%.80s), which is not a pipeline variable: correct it, or write ${NAME} or $( command ) for the shell", name))
 	}
 	place := newVariablePlace(o.Kind, path)
 	found := false

@@ -43,10 +43,12 @@ func (r referenceChecker) find(kind, name string, resolver crds.ResolverRef, at 
 	}
 	switch m := r.index.find(r.referrer, kind, name); {
 	case len(m.nearest) == 0:
-		r.referrer.report(ruleMissingDefinition, Warning, at.Child("name").String(), fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
+		r.referrer.report(ruleMissingDefinition, Warning, at.Child("name").String(),
+			fmt.Sprintf("%s %q is not in these files, so its use is not checked", kind, name))
 	case m.likeliest == nil:
-		r.referrer.report(ruleAmbiguousDefinition, Warning, at.Child("name").String(), fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
-			kind, name, m.nearest[0].document, m.nearest[1].document))
+		r.referrer.report(ruleAmbiguousDefinition, Warning, at.Child("name").String(),
+			fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
+				kind, name, m.nearest[0].document, m.nearest[1].document))
 	case m.likeliest.signature != nil:
 		return &use{signature: m.likeliest.signature, referrer: r.referrer, definition: m.likeliest, guessed: len(m.nearest) > 1}
 	}
@@ -127,7 +129,8 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path
 	pipeline.checkRequiredWorkspaces(boundWorkspaces(run.Spec.Workspaces), at)
 	for i, spec := range run.Spec.TaskRunSpecs {
 		if !pipeline.tasks[spec.PipelineTaskName] {
-			pipeline.errorf(ruleUnknownTask, at.Child("taskRunSpecs").Index(i), "%s has no task %q: correct pipelineTaskName", pipeline.title, spec.PipelineTaskName)
+			pipeline.errorf(ruleUnknownTask, at.Child("taskRunSpecs").Index(i), "%s has no task %q: correct pipelineTaskName",
+				pipeline.title, spec.PipelineTaskName)
 		}
 	}
 	pipeline.checkMatrixLimits(run.Annotations)

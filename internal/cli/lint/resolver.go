@@ -40,8 +40,9 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 	known := slices.Concat(required, optional)
 	for i, param := range ref.Params {
 		if !slices.Contains(known, param.Name) {
-			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(), fmt.Sprintf("the %s resolver has no param %q, so the value is ignored: %s",
-				ref.Resolver, param.Name, suggest(param.Name, known, "use one of "+strings.Join(known, ", "))))
+			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
+				fmt.Sprintf("the %s resolver has no param %q, so the value is ignored: %s",
+					ref.Resolver, param.Name, suggest(param.Name, known, "use one of "+strings.Join(known, ", "))))
 		}
 	}
 	for _, name := range required {

@@ -58,7 +58,8 @@ func (u *use) checkParams(params crds.Params, matrix *crds.Matrix, at *field.Pat
 		}
 	}
 	for _, name := range u.requiredParams {
-		if !passed[name] && !u.propagated.hasParam(name) && !u.errorf(ruleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
+		if !passed[name] && !u.propagated.hasParam(name) &&
+			!u.errorf(ruleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
 			break
 		}
 	}
@@ -93,14 +94,16 @@ func checkEmbeddedParams(o *Object, declared crds.ParamSpecs, params crds.Params
 	for i, param := range params {
 		if _, ok := s.params[param.Name]; !ok && !o.usedParams[param.Name] && !o.inlinedWith.hasParam(param.Name) {
 			o.report(ruleUnknownParam, Warning, at.Child("params").Index(i).String(),
-				fmt.Sprintf("the embedded spec neither declares nor uses the param %q, so the value is ignored: %s", param.Name, suggest(param.Name, s.paramNames, "remove it")))
+				fmt.Sprintf("the embedded spec neither declares nor uses the param %q, so the value is ignored: %s",
+					param.Name, suggest(param.Name, s.paramNames, "remove it")))
 		}
 	}
 }
 
 func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 	for _, name := range u.requiredWorkspaces {
-		if !bound[name] && !u.propagated.hasWorkspace(name) && !u.errorf(ruleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
+		if !bound[name] && !u.propagated.hasWorkspace(name) &&
+			!u.errorf(ruleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
 			break
 		}
 	}

@@ -91,9 +91,11 @@ func TestAPIResumesDroppedStream(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}`)
 		case running:
-			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"7"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]}}}`)
+			_, _ = io.WriteString(w,
+				`{"metadata":{"namespace":"ci","name":"build","resourceVersion":"7"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]}}}`)
 		default:
-			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"8"},"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]}}`)
+			_, _ = io.WriteString(w, `{"metadata":{"namespace":"ci","name":"build","resourceVersion":"8"},`+
+				`"status":{"podName":"p","taskSpec":{"steps":[{"name":"s"}]},"conditions":[{"type":"Succeeded","status":"True"}]}}`)
 		}
 	}))
 	defer server.Close()

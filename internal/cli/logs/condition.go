@@ -24,7 +24,8 @@ type anyRun interface {
 }
 
 // waitAndReport is waitForChange, but reports the condition of a run that is slow to start running.
-func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName, run T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
+func waitAndReport[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName, run T,
+	read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	resource := strings.ToLower(kind) + "s"
 	if c := run.Succeeded(); p.Progress != nil && c.Reason != string(crds.TaskRunReasonRunning) { // both kinds use this reason
 		quiet, cancel := context.WithTimeout(ctx, reportWaitAfter)

@@ -50,7 +50,8 @@ func (p *logPrinter) printFailedTasks(ctx context.Context, key types.NamespacedN
 }
 
 // waitForCompletion returns the completed run with Follow, and otherwise run itself.
-func waitForCompletion[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName, run T, read func(context.Context, types.NamespacedName) (T, error)) T {
+func waitForCompletion[T anyRun](ctx context.Context, p *logPrinter, kind string, key types.NamespacedName,
+	run T, read func(context.Context, types.NamespacedName) (T, error)) T {
 	var err error
 	for p.Follow && !run.IsDone() && err == nil {
 		run, err = waitAndReport(ctx, p, kind, key, run, read)

@@ -129,7 +129,8 @@ func findRun(ctx context.Context, c Cluster, kind string, key types.NamespacedNa
 	pipeline, errPipeline := c.PipelineRun(ctx, key)
 	switch {
 	case errTask == nil && errPipeline == nil:
-		return nil, nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s", key, key.Name, key.Namespace)
+		return nil, nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s",
+			key, key.Name, key.Namespace)
 	case errTask == nil:
 		return task, nil, nil
 	case errPipeline == nil:

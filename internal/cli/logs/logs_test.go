@@ -33,7 +33,8 @@ type fakeCluster struct {
 }
 
 func newFakeCluster() *fakeCluster {
-	return &fakeCluster{taskRuns: map[string]*crds.TaskRun{}, pipelines: map[string]*crds.PipelineRun{}, logs: map[string]io.Reader{}, fakeLogs: map[string]*fakeLog{}, changed: make(chan struct{})}
+	return &fakeCluster{taskRuns: map[string]*crds.TaskRun{}, pipelines: map[string]*crds.PipelineRun{},
+		logs: map[string]io.Reader{}, fakeLogs: map[string]*fakeLog{}, changed: make(chan struct{})}
 }
 
 func (s *fakeCluster) change(how func()) {
@@ -162,7 +163,8 @@ func TestStepsArePrintedInOrder(t *testing.T) {
 	} {
 		s.logs[name] = strings.NewReader(text)
 	}
-	wantLines(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again", "[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
+	wantLines(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again",
+		"[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
 }
 
 func TestFailureReasonIsPrintedLast(t *testing.T) {
@@ -344,7 +346,8 @@ func TestTasksArePrintedInOrder(t *testing.T) {
 	custom := crds.ChildStatusReference{Kind: crds.KindCustomRun, Name: "w", PipelineTaskName: "wait"}
 	pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, custom)
 	s.pipelines["build"] = pipeline
-	wantLines(t, printed(t, s, Config{}), "[one : s] hello", "[two : s] hello", "[m-0 : s] hello", "[m-1 : s] hello", "-- wait is a CustomRun, which has no steps")
+	wantLines(t, printed(t, s, Config{}), "[one : s] hello", "[two : s] hello", "[m-0 : s] hello", "[m-1 : s] hello",
+		"-- wait is a CustomRun, which has no steps")
 }
 
 func TestEachStepHasItsColour(t *testing.T) {
@@ -362,12 +365,14 @@ func TestErrorsNameTheMissingRun(t *testing.T) {
 		t.Error(err)
 	}
 	s.taskRuns["build"], s.pipelines["build"] = run("build", "a"), &crds.PipelineRun{}
-	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "use taskrun/build or pipelinerun/build with -n ci") {
+	if err = Print(t.Context(), s, key, Config{}, io.Discard); err == nil ||
+		!strings.Contains(err.Error(), "use taskrun/build or pipelinerun/build with -n ci") {
 		t.Error(err)
 	}
 	broken := forbiddenLogs{s}
 	delete(s.pipelines, "build")
-	if err = Print(t.Context(), broken, key, Config{}, io.Discard); err == nil || !strings.Contains(err.Error(), "log of step a") || !apierrors.IsForbidden(err) {
+	if err = Print(t.Context(), broken, key, Config{}, io.Discard); err == nil ||
+		!strings.Contains(err.Error(), "log of step a") || !apierrors.IsForbidden(err) {
 		t.Error(err)
 	}
 }

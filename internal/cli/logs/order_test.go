@@ -22,7 +22,8 @@ func (s *fakeCluster) setPipeline(spec *crds.PipelineSpec, status corev1.Conditi
 	done(&pipeline.Status.Conditions, status, "Running", "")
 	for _, child := range children {
 		task, _, _ := strings.Cut(child, "-")
-		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences, crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + child, PipelineTaskName: task})
+		pipeline.Status.ChildReferences = append(pipeline.Status.ChildReferences,
+			crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "build-" + child, PipelineTaskName: task})
 	}
 	s.change(func() { s.pipelines["build"] = pipeline })
 }
@@ -62,7 +63,8 @@ func TestCyclicDependenciesTerminate(t *testing.T) {
 		s := newFakeCluster()
 		s.addTask("a", 0)
 		s.addTask("b", 0)
-		s.setPipeline(&crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", RunAfter: []string{"b"}}, {Name: "b", RunAfter: []string{"a"}}}}, corev1.ConditionTrue, "a", "b")
+		s.setPipeline(&crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", RunAfter: []string{"b"}}, {Name: "b", RunAfter: []string{"a"}}}},
+			corev1.ConditionTrue, "a", "b")
 		wantLines(t, printed(t, s, Config{Follow: true}), "[b : s] done", "[a : s] done")
 	})
 }
@@ -97,7 +99,8 @@ func TestFollowThroughRetryBackoff(t *testing.T) {
 			waiting.Status.PodName, waiting.Status.RetriesStatus = "", []crds.TaskRunStatus{{PodName: "first"}}
 			done(&waiting.Status.Conditions, corev1.ConditionUnknown, "ToBeRetried", "retry 1 starts later")
 			s.taskRuns["build"], s.logs["first/step-s"], s.logs["second/step-s"] = waiting, strings.NewReader("1\n"), strings.NewReader("2\n")
-			wantLines(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again", "-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
+			wantLines(t, printed(t, s, Config{}), "[s] 1", "-- TaskRun ci/build is tried again",
+				"-- TaskRun ci/build has no log yet: ToBeRetried: retry 1 starts later")
 
 			s.logs["first/step-s"] = strings.NewReader("1\n")
 			final, last := *waiting, "[s] 2"
@@ -124,9 +127,10 @@ func TestFollowThroughRetryBackoff(t *testing.T) {
 
 func TestExitStatusAndConditionWithoutLog(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]string{
-		corev1.ConditionTrue:    "-- PipelineRun ci/build has no log: Why: because\n<nil>",
-		corev1.ConditionFalse:   "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",
-		corev1.ConditionUnknown: "-- PipelineRun ci/build has no log yet: Why: because\nPipelineRun ci/build has not completed; add --follow to wait for its result",
+		corev1.ConditionTrue:  "-- PipelineRun ci/build has no log: Why: because\n<nil>",
+		corev1.ConditionFalse: "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",
+		corev1.ConditionUnknown: "-- PipelineRun ci/build has no log yet: Why: because\n" +
+			"PipelineRun ci/build has not completed; add --follow to wait for its result",
 	} {
 		s := newFakeCluster()
 		s.pipelines["build"], s.taskRuns["build"] = &crds.PipelineRun{}, run("build", "s")

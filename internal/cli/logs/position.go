@@ -124,7 +124,8 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 // streamLog prints a container's log starting at position, and advances position. progressed is
 // true if output arrived or the stream stayed open for maxRetryDelay. With follow, an unterminated
 // last line is saved instead of printed, because the next read returns the whole line.
-func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, position *logPosition, follow bool) (progressed bool, err error) {
+func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, container, label string,
+	position *logPosition, follow bool) (progressed bool, err error) {
 	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
 	}

@@ -153,7 +153,8 @@ func TestDroppedLogResumesWithoutDuplicates(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "s")
 		log := numberedLog(200, 300*time.Millisecond)
-		log.drops = []streamDrop{{1234, io.ErrUnexpectedEOF}, {0, errReset}, {0, errReset}, {0, apierrors.NewInternalError(errReset)}, {7, errReset}, {2000, errReset}}
+		log.drops = []streamDrop{{1234, io.ErrUnexpectedEOF}, {0, errReset}, {0, errReset},
+			{0, apierrors.NewInternalError(errReset)}, {7, errReset}, {2000, errReset}}
 		s.fakeLogs["build-pod/step-s"] = log
 		printed, err := follow(t, s, Config{}, func() {
 			time.Sleep(70 * time.Second)
@@ -288,9 +289,10 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 			[]string{"[s] one", "-- no response from the API server; retrying (connection reset by peer)", "[s] tw"}, true},
 		"dropped in a timestamp": {[]string{one, two}, []streamDrop{{len(one) + 9, errReset}},
 			[]string{"[s] one"}, true},
-		"EOF, then pod not found":    {[]string{one, two}, []streamDrop{{1000, io.EOF}}, []string{"[s] one", "[s] two"}, true},
-		"EOF, then more output":      {[]string{one, two}, []streamDrop{{len(one), io.EOF}, {1000, io.EOF}}, []string{"[s] one", "[s] two"}, true},
-		"log removed before the pod": {[]string{one, two}, []streamDrop{{1000, errReset}, {0, apierrors.NewBadRequest("not available")}}, []string{"[s] one", "[s] two"}, true},
+		"EOF, then pod not found": {[]string{one, two}, []streamDrop{{1000, io.EOF}}, []string{"[s] one", "[s] two"}, true},
+		"EOF, then more output":   {[]string{one, two}, []streamDrop{{len(one), io.EOF}, {1000, io.EOF}}, []string{"[s] one", "[s] two"}, true},
+		"log removed before the pod": {[]string{one, two}, []streamDrop{{1000, errReset}, {0, apierrors.NewBadRequest("not available")}},
+			[]string{"[s] one", "[s] two"}, true},
 	} {
 		for only, end := range map[string]func(*fakeCluster){
 			"run completed": func(s *fakeCluster) { s.succeed("build", "s") },
@@ -302,7 +304,8 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s := newFakeCluster()
 					s.taskRuns["build"] = run("build", "s")
-					s.fakeLogs["build-pod/step-s"] = &fakeLog{lines: c.lines, drops: append(slices.Clone(c.drops), slices.Repeat([]streamDrop{{0, noPod}}, 9)...)}
+					s.fakeLogs["build-pod/step-s"] = &fakeLog{lines: c.lines,
+						drops: append(slices.Clone(c.drops), slices.Repeat([]streamDrop{{0, noPod}}, 9)...)}
 					got, err := follow(t, s, Config{}, func() {
 						time.Sleep(time.Minute)
 						end(s)
@@ -323,7 +326,8 @@ func TestPartialLineIsPrintedWhenLogFails(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	s := newFakeCluster()
 	s.taskRuns["build"] = run("build", "s")
-	s.fakeLogs["build-pod/step-s"] = &fakeLog{lines: []string{stamped(at, "one"), stamped(at, "two")}, drops: []streamDrop{{len(stamped(at, "one")+stamped(at, "two")) - 2, errReset}}}
+	s.fakeLogs["build-pod/step-s"] = &fakeLog{lines: []string{stamped(at, "one"), stamped(at, "two")},
+		drops: []streamDrop{{len(stamped(at, "one")+stamped(at, "two")) - 2, errReset}}}
 	var out strings.Builder
 	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{}, &out)
 	if !errors.Is(err, errReset) {

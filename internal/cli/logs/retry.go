@@ -83,7 +83,8 @@ func isPermanent(err error) bool {
 
 type versionedObject interface{ GetResourceVersion() string }
 
-func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key types.NamespacedName, read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
+func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key types.NamespacedName,
+	read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
 	for retry := p.newRetrier(); ; {
 		if run, err = read(ctx, key); err == nil {
 			return run, nil
@@ -95,7 +96,8 @@ func getWithRetry[T versionedObject](ctx context.Context, p *logPrinter, key typ
 }
 
 // waitForChange returns the run once its resourceVersion differs from that of previous.
-func waitForChange[T versionedObject](ctx context.Context, p *logPrinter, resource string, key types.NamespacedName, previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
+func waitForChange[T versionedObject](ctx context.Context, p *logPrinter, resource string, key types.NamespacedName,
+	previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
 	for retry := p.newRetrier(); ; {
 		err := p.News(ctx, resource, key, previous.GetResourceVersion())
 		if err == nil {

@@ -66,7 +66,8 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 // The pod may be deleted before that read, so the stream is also reopened right after each EOF. The
 // kubelet keeps a running container's stream open, so a second EOF without output proves that the
 // log is complete. If neither read succeeds, the error says that output may be missing.
-func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
+func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun,
+	attempt int, label string, c container) (*crds.TaskRun, error) {
 	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete := false, false
 	label += c.logPrefix

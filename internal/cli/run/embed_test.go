@@ -81,7 +81,8 @@ func TestPipelineWorkspacesDoNotReachAnEmbeddedTask(t *testing.T) {
 
 func TestEmbeddingWarnsWhenItChangesVariableExpansion(t *testing.T) {
 	r := mustBuild(t, withSpec("Task", "t", `steps: [{image: i, script: "$(context.pipelineRun.name) $(date)"}]`)+
-		withSpec("Pipeline", "p", `params: [{name: a}, {name: b}], tasks: [{name: t, taskRef: {name: t}}]`), Arguments{Params: []string{"a=1", "b=$(params.a)"}})
+		withSpec("Pipeline", "p",
+			`params: [{name: a}, {name: b}], tasks: [{name: t, taskRef: {name: t}}]`), Arguments{Params: []string{"a=1", "b=$(params.a)"}})
 	expect(t, r.Warnings, `
 - a param value contains $(params.a), which an embedded Pipeline does not expand; pass the value itself
 - Task "t" uses $(context.pipelineRun.name), which is expanded only because the Task is embedded; pass it as a param`)
@@ -100,7 +101,8 @@ func TestNestedPipelineIsEmbeddedUnlessItLosesAControlAnnotation(t *testing.T) {
 	expect(t, r.Warnings, `['nested Pipeline "inner" loses these labels and annotations when it is embedded: team']`)
 
 	_, err := build(t, files("", failFast), "", Arguments{})
-	expectError(t, err, `pipeline task "nested": nested Pipeline "inner" would lose its annotation millrace.dev/fail-fast when embedded; apply that Pipeline to the cluster and leave its file out`)
+	expectError(t, err, `pipeline task "nested": nested Pipeline "inner" would lose its annotation millrace.dev/fail-fast when embedded; `+
+		`apply that Pipeline to the cluster and leave its file out`)
 }
 
 func TestV1beta1InputsAreConverted(t *testing.T) {
@@ -117,23 +119,30 @@ func TestStepActionBecomesAStep(t *testing.T) {
   params: [{name: text}, {name: image, default: "i:$(params.tag)"}, {name: tag, default: v1}, {name: list, type: array},
     {name: obj, properties: {k: {}, l: {}}, default: {k: dk, l: dl}}]`)
 	task := func(params string) string {
-		return action + withSpec("Task", "t", `params: [{name: tag, default: mine}, {name: items, default: [a]}, {name: o, properties: {k: {}}, default: {k: v}}],
-  steps: [{name: first, image: i, results: [{name: r, type: array}]}, {name: s, onError: continue, ref: {name: act}, params: [{name: text, value: "$(params.tag)"}, `+params+`]}]`)
+		return action + withSpec("Task", "t",
+			`params: [{name: tag, default: mine}, {name: items, default: [a]}, {name: o, properties: {k: {}}, default: {k: v}}],
+  steps: [{name: first, image: i, results: [{name: r, type: array}]}, {name: s, onError: continue, `+
+				`ref: {name: act}, params: [{name: text, value: "$(params.tag)"}, `+params+`]}]`)
 	}
 	for params, want := range map[string]string{
-		`{name: list, value: ["$(params.tag)", "$(params.items[*])"]}, {name: obj, value: {k: v}}`: `args: [$(params.tag), "$(params.items[*])", $(params.tag), $(params.tag)], env: [{name: K, value: v-dl}]`,
-		`{name: list, value: "$(params.items[*])"}, {name: obj, value: "$(params.o[*])"}`:          `args: ["$(params.items[*])", "$(params.items[0])", $(params.tag)], env: [{name: K, value: $(params.o.k)-dl}]`,
-		`{name: list, value: "$(steps.first.results.r[*])"}`:                                       `args: ["$(steps.first.results.r[*])", "$(steps.first.results.r[0])", $(params.tag)], env: [{name: K, value: dk-dl}]`,
+		`{name: list, value: ["$(params.tag)", "$(params.items[*])"]}, {name: obj, value: {k: v}}`: `args: [$(params.tag), ` +
+			`"$(params.items[*])", $(params.tag), $(params.tag)], env: [{name: K, value: v-dl}]`,
+		`{name: list, value: "$(params.items[*])"}, {name: obj, value: "$(params.o[*])"}`: `args: ["$(params.items[*])", ` +
+			`"$(params.items[0])", $(params.tag)], env: [{name: K, value: $(params.o.k)-dl}]`,
+		`{name: list, value: "$(steps.first.results.r[*])"}`: `args: ["$(steps.first.results.r[*])", ` +
+			`"$(steps.first.results.r[0])", $(params.tag)], env: [{name: K, value: dk-dl}]`,
 	} {
 		step := mustBuild(t, task(params), Arguments{}).Object.(*crds.TaskRun).Spec.TaskSpec.Steps[1]
 		expect(t, step, `{name: s, onError: continue, image: "i:v1", results: [{name: out, type: string}], `+want+`}`)
 	}
 	_, err := build(t, task(`{name: list, value: ["$(params.items[*])"]}`), "", Arguments{})
-	expectError(t, err, `cannot embed StepAction "act": $(params.list[0]) has no value before the run starts; check the step's param "list", or apply the StepAction to the cluster and leave its file out`)
+	expectError(t, err, `cannot embed StepAction "act": $(params.list[0]) has no value before the run starts; `+
+		`check the step's param "list", or apply the StepAction to the cluster and leave its file out`)
 }
 
 func TestStepActionObjectParamUsesDefaultsForMissingKeys(t *testing.T) {
-	r := mustBuild(t, withSpec("StepAction", "act", `image: i, args: ["$(params.obj.k) $(params.obj.l)"], params: [{name: obj, properties: {k: {}, l: {}}, default: {k: dk, l: dl}}]`)+
+	r := mustBuild(t, withSpec("StepAction", "act",
+		`image: i, args: ["$(params.obj.k) $(params.obj.l)"], params: [{name: obj, properties: {k: {}, l: {}}, default: {k: dk, l: dl}}]`)+
 		withSpec("PipelineRun", "r", `params: [{name: o, value: {k: v}}],
   pipelineSpec: {tasks: [{name: t, taskSpec: {steps: [{ref: {name: act}, params: [{name: obj, value: "$(params.o[*])"}]}]}}]}`), Arguments{})
 	expect(t, firstTask(r).TaskSpec.Steps[0].Args, `[$(params.o.k) dl]`)

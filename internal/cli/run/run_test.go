@@ -202,10 +202,12 @@ func TestFlagsSupplyParamsAndWorkspacesToARunFromAFile(t *testing.T) {
 func TestRunOfAClusterPipelineAcceptsOnlyItsOwnParams(t *testing.T) {
 	files := withSpec("PipelineRun", "r, uid: u, resourceVersion: '1', namespace: ci", `pipelineRef: {name: p}, params: [{name: a, value: [x]}]`)
 	r := mustBuild(t, files, Arguments{Params: []string{"a=c,d"}})
-	expect(t, r.Object, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-, namespace: ci}, spec: {pipelineRef: {name: p}, params: [{name: a, value: [c, d]}]}}`)
+	expect(t, r.Object, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-, namespace: ci}, `+
+		`spec: {pipelineRef: {name: p}, params: [{name: a, value: [c, d]}]}}`)
 	expect(t, r.External, `['Pipeline "p"']`)
 	_, err := build(t, files, "", Arguments{Params: []string{"b=1"}})
-	expectError(t, err, `-p b: PipelineRun "r" does not set this param, and its definition is not in the files; add the param to spec.params, or add the definition with -f`)
+	expectError(t, err,
+		`-p b: PipelineRun "r" does not set this param, and its definition is not in the files; add the param to spec.params, or add the definition with -f`)
 }
 
 func FuzzArguments(f *testing.F) {

@@ -22,13 +22,15 @@ const shardRangeAnnotation = "millrace/claim"
 // contains the namespace. A leader and shards coexist only while sharding is being turned off. If
 // reading Leases is forbidden or no Lease names a pod, all ready pods are added. The list is empty
 // only if there is an error.
-func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter, leases coordination.LeasesGetter, namespace string) (names []string, err error) {
+func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter,
+	leases coordination.LeasesGetter, namespace string) (names []string, err error) {
 	pods, err := core.Pods(install.Namespace).List(ctx, metav1.ListOptions{LabelSelector: install.Labels})
 	if err != nil {
 		return nil, fmt.Errorf("list the controller's pods: %w", err)
 	}
 	if len(pods.Items) == 0 {
-		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--controller-namespace)", install.Namespace, install.Labels)
+		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--controller-namespace)",
+			install.Namespace, install.Labels)
 	}
 	add := func(matches func(*corev1.Pod) bool) {
 		for i := range pods.Items {

@@ -111,7 +111,8 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 		case response.StatusCode == http.StatusNotFound && isUnknownKey(body):
 			return nil, errUnknownKey
 		case response.StatusCode != http.StatusOK:
-			return nil, fmt.Errorf("--server=%s returned %s: %s", server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(body)), "\n\t"))
+			return nil, fmt.Errorf("--server=%s returned %s: %s",
+				server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(body)), "\n\t"))
 		}
 		return body, nil
 	}
@@ -127,16 +128,19 @@ func requestDebugToken(ctx context.Context, core typedcorev1.ServiceAccountsGett
 	request := &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{Audiences: []string{guard.Audience}, ExpirationSeconds: &seconds}}
 	issued, err := core.ServiceAccounts(install.Namespace).CreateToken(ctx, install.ServiceAccount, request, metav1.CreateOptions{})
 	if apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("there is no ServiceAccount %s/%s (single-namespace installs omit it); use port forwarding: %s", install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
+		return "", fmt.Errorf("there is no ServiceAccount %s/%s (single-namespace installs omit it); use port forwarding: %s",
+			install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
 	}
 	if err != nil {
-		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s", install.Namespace, install.ServiceAccount, err, install.portForwardHint(pod))
+		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s",
+			install.Namespace, install.ServiceAccount, err, install.portForwardHint(pod))
 	}
 	return issued.Status.Token, nil
 }
 
 func (install Install) portForwardHint(pod string) string {
-	return fmt.Sprintf("kubectl -n %s port-forward pod/%s %s, and in another terminal millrace why --server http://127.0.0.1:%s …", install.Namespace, pod, install.Port, install.Port)
+	return fmt.Sprintf("kubectl -n %s port-forward pod/%s %s, and in another terminal millrace why --server http://127.0.0.1:%s …",
+		install.Namespace, pod, install.Port, install.Port)
 }
 
 // explainError adds the likely fix to an error from the proxy.
@@ -146,9 +150,11 @@ func (install Install) explainError(pod string, body []byte, err error) error {
 	case err == nil:
 		return nil
 	case strings.Contains(message, "error trying to reach service"):
-		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
+		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, "+
+			"or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("ask pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)", pod, install.ServiceAccount, err, message)
+		return fmt.Errorf("ask pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)",
+			pod, install.ServiceAccount, err, message)
 	}
 	return fmt.Errorf("ask pod %s: %w (%s)", pod, err, message)
 }

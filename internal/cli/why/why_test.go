@@ -93,13 +93,15 @@ func (c *cluster) serve(w http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(r.URL.Path, "/tokenreviews"):
 		var review authentication.TokenReview
 		if json.NewDecoder(r.Body).Decode(&review) == nil && review.Spec.Token == "short-lived" && len(review.Spec.Audiences) == 1 {
-			review.Status = authentication.TokenReviewStatus{Authenticated: true, Audiences: review.Spec.Audiences, User: authentication.UserInfo{Username: "system:serviceaccount:tekton-pipelines:millrace-debug"}}
+			review.Status = authentication.TokenReviewStatus{Authenticated: true, Audiences: review.Spec.Audiences,
+				User: authentication.UserInfo{Username: "system:serviceaccount:tekton-pipelines:millrace-debug"}}
 		}
 		reply(w, review)
 	case strings.HasSuffix(r.URL.Path, "/subjectaccessreviews"):
 		reply(w, authorization.SubjectAccessReview{Status: authorization.SubjectAccessReviewStatus{Allowed: c.mayAsk}})
 	case proxied && c.closed:
-		refuse(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "error trying to reach service: dial tcp 10.0.0.7:6060: connect: connection refused")
+		refuse(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable,
+			"error trying to reach service: dial tcp 10.0.0.7:6060: connect: connection refused")
 	case proxied:
 		inside := httptest.NewRequest(r.Method, path+"?"+r.URL.RawQuery, nil)
 		inside.Header = r.Header.Clone()
@@ -244,7 +246,8 @@ func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 		t.Error(err)
 	}
 	c.pods = nil
-	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err == nil || !strings.Contains(err.Error(), "is it installed elsewhere? (--controller-namespace)") {
+	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err == nil ||
+		!strings.Contains(err.Error(), "is it installed elsewhere? (--controller-namespace)") {
 		t.Error(err)
 	}
 }
@@ -256,11 +259,14 @@ func TestErrorsIncludeTheFix(t *testing.T) {
 		key  string
 		want string
 	}{
-		"unknown":    {func(*cluster) {}, "other", "no taskrun or pipelinerun of that name is known: ci/other"},
-		"loopback":   {func(c *cluster) { c.closed = true }, "build", "--debug-bind-address=:6060, or use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug (single-namespace installs omit it); use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"no token":   {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
-		"forbidden":  {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
+		"unknown": {func(*cluster) {}, "other", "no taskrun or pipelinerun of that name is known: ci/other"},
+		"loopback": {func(c *cluster) { c.closed = true }, "build",
+			"--debug-bind-address=:6060, or use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"no account": {func(c *cluster) { c.noAccount = true }, "build", "no ServiceAccount tekton-pipelines/millrace-debug " +
+			"(single-namespace installs omit it); use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"no token": {func(c *cluster) { c.forbidden = []string{"/token"} }, "build", "create serviceaccounts/token of tekton-pipelines/millrace-debug): " +
+			"is forbidden; without it, use port forwarding: kubectl -n tekton-pipelines port-forward pod/millrace-b 6060"},
+		"forbidden": {func(c *cluster) { c.mayAsk = false }, "build", "ServiceAccount millrace-debug needs permission to get /debug/*"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster, rc := newCluster(t)
@@ -281,12 +287,14 @@ func TestServerFlagBypassesTheAPIServerProxy(t *testing.T) {
 	if err := At(t.Context(), server.URL+"/", question("build"), &out); err != nil || !strings.Contains(out.String(), "pipelineruns create →7") {
 		t.Errorf("%v: %s", err, out.String())
 	}
-	if err := At(t.Context(), server.URL, question("other"), io.Discard); err == nil || err.Error() != "no taskrun or pipelinerun of that name is known: ci/other" {
+	if err := At(t.Context(), server.URL, question("other"), io.Discard); err == nil ||
+		err.Error() != "no taskrun or pipelinerun of that name is known: ci/other" {
 		t.Error(err)
 	}
 	other := httptest.NewServer(http.NotFoundHandler())
 	defer other.Close()
-	if err := At(t.Context(), other.URL, question("build"), io.Discard); err == nil || err.Error() != fmt.Sprintf("--server=%s returned 404 Not Found: 404 page not found", other.URL) {
+	if err := At(t.Context(), other.URL, question("build"), io.Discard); err == nil ||
+		err.Error() != fmt.Sprintf("--server=%s returned 404 Not Found: 404 page not found", other.URL) {
 		t.Error(err)
 	}
 }

@@ -140,7 +140,8 @@ func (s *Session) encodeFetchRequest(omitLargeBlobs bool) string {
 		options = append(options, fmt.Sprintf("filter blob:limit=%d", maxObjectBytes))
 	}
 	if s.protocolV2 {
-		return encodePackets("command=fetch") + delimiterPacket + encodePackets("ofs-delta", "no-progress", "want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
+		return encodePackets("command=fetch") + delimiterPacket + encodePackets("ofs-delta", "no-progress",
+			"want "+s.Hash()) + encodePackets(options...) + encodePackets("done", "")
 	}
 	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
 		func(c string) bool { return !s.supports(c) || c == "filter" && !omitLargeBlobs })

@@ -68,7 +68,8 @@ func FuzzServerResponse(f *testing.F) {
 	for _, seed := range []string{
 		string(valid), string(forward), taskTree,
 		encodePackets("# service=git-upload-pack", "", commit.String()+" HEAD\x00filter", ""), encodePackets("version 2", "fetch=shallow filter", ""),
-		encodePackets("NAK", "\x02counting") + band(valid), encodePackets("shallow-info") + "0001" + encodePackets("packfile", "\x03failed"), encodePackets("ERR no"),
+		encodePackets("NAK", "\x02counting") + band(valid), encodePackets("shallow-info") + "0001" + encodePackets("packfile", "\x03failed"),
+		encodePackets("ERR no"),
 	} {
 		f.Add([]byte(seed))
 	}

@@ -143,7 +143,8 @@ func (k hostKeys) check(address string, key ssh.PublicKey) error {
 		trusted = !k.lists(markerRevoked, certificate.Key) && checker.CheckHostKey(address, nil, key) == nil
 	}
 	if !trusted || k.lists(markerRevoked, key) {
-		return egress.Errorf("the host key %s does not match known_hosts or is revoked: verify the server's key and update known_hosts", ssh.FingerprintSHA256(key))
+		return egress.Errorf("the host key %s does not match known_hosts or is revoked: verify the server's key and update known_hosts",
+			ssh.FingerprintSHA256(key))
 	}
 	return nil
 }

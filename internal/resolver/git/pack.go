@@ -84,7 +84,8 @@ func (p *Pack) getObject(ctx context.Context, hash plumbing.Hash) (gitObject, er
 		case found:
 			return p.readObjectAt(ctx, offset, 0)
 		case p.sequentialScanner == nil:
-			p.objectIndex = objectIndex{sequentialScanner: newPackScanner(p.data), randomAccessScanner: newPackScanner(p.data), offsets: map[plumbing.Hash]int64{}, deferredDeltas: map[plumbing.Hash][]int64{}}
+			p.objectIndex = objectIndex{sequentialScanner: newPackScanner(p.data), randomAccessScanner: newPackScanner(p.data),
+				offsets: map[plumbing.Hash]int64{}, deferredDeltas: map[plumbing.Hash][]int64{}}
 			p.unreadObjects, err = p.sequentialScanner.readObjectCount()
 		case p.unreadObjects == 0:
 			return gitObject{}, egress.Errorf("git object %s is missing or exceeds the limit of %d MiB", hash, maxObjectBytes>>20)

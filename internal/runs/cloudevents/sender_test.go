@@ -86,10 +86,12 @@ func history(t *testing.T, kind, spec string, conditions ...string) (changes []i
 	for i, condition := range conditions {
 		status := ""
 		if c := strings.Split(condition+"//", "/"); condition != "" {
-			status = fmt.Sprintf(`"startTime":"2026-01-01T00:00:00Z","conditions":[{"type":"Succeeded","status":%q,"reason":%q,"message":%q}]`, c[0], c[1], c[2])
+			status = fmt.Sprintf(`"startTime":"2026-01-01T00:00:00Z","conditions":[{"type":"Succeeded","status":%q,"reason":%q,"message":%q}]`,
+				c[0], c[1], c[2])
 		}
 		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil,
-			`{"apiVersion":"tekton.dev/v1","kind":%q,"metadata":{"namespace":"ci","name":"build","uid":"u","resourceVersion":"%d"},"spec":{%s},"status":{%s}}`, kind, i+1, spec, status))
+			`{"apiVersion":"tekton.dev/v1","kind":%q,"metadata":{"namespace":"ci","name":"build","uid":"u","resourceVersion":"%d"},"spec":{%s},"status":{%s}}`,
+			kind, i+1, spec, status))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -105,7 +107,8 @@ func TestRunStateChangesEmitCloudEvents(t *testing.T) {
 	}{
 		{"success", "TaskRun", "", ",,Unknown/Started,Unknown/Running,True,True", "queued started running successful", false},
 		{"progress", "PipelineRun", "", ",Unknown/Running/1,Unknown/Running/2,False", "queued started running failed", false},
-		{"retry", "TaskRun", "", "Unknown/Running,Unknown/Pending/a,Unknown/Pending/a,Unknown/Pending/b,Unknown/Running", "started running unknown unknown", false},
+		{"retry", "TaskRun", "", "Unknown/Running,Unknown/Pending/a,Unknown/Pending/a,Unknown/Pending/b,Unknown/Running",
+			"started running unknown unknown", false},
 		{"custom", "CustomRun", "", ",Unknown/Waiting,Unknown/Other,True", "started running successful", false},
 		{"finished before a restart", "TaskRun", "", "True,True", "", true},
 		{"running during a restart", "TaskRun", "", "Unknown/Running/1,Unknown/Running/2,True", "successful", true},
@@ -139,7 +142,8 @@ func TestCloudEventHasExpectedHeadersAndV1beta1Body(t *testing.T) {
 			t.Errorf("%s = %q, want %q", name, got, want)
 		}
 	}
-	if body := s.bodies[0]; !strings.HasPrefix(body, `{"pipelineRun":{"apiVersion":"tekton.dev/v1beta1"`) || !strings.Contains(body, `"spec":{"serviceAccountName":"robot"}`) {
+	if body := s.bodies[0]; !strings.HasPrefix(body, `{"pipelineRun":{"apiVersion":"tekton.dev/v1beta1"`) ||
+		!strings.Contains(body, `"spec":{"serviceAccountName":"robot"}`) {
 		t.Errorf("the body is not v1beta1: %s", body)
 	}
 }

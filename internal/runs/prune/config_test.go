@@ -9,11 +9,12 @@ import (
 
 func TestAmbiguousOrMalformedPrunerPolicyIsRejected(t *testing.T) {
 	for text, want := range map[string]string{
-		"ttlSecondsAfterFinished: 600\n---\nnamespaces: {p1: {}}\n":                              "line 2: a second YAML document starts here: remove it, or merge it into the first",
-		"pipelineRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]": "line 1: the document expands to more than 4 MiB: use fewer aliases, or split it",
-		"historyLimit: 9\nhistorylimit: 1":                                                       `line 2: the key "historylimit" replaces the one on line 1: remove one of them`,
-		"historyLimits: 9":                                                                       `line 1: historyLimits: unknown field: did you mean "historyLimit"?`,
-		"ttlSecondsAfterFinished: 1h":                                                            "line 1: ttlSecondsAfterFinished: must be a whole number, not a string: write one without quotes or a unit",
+		"ttlSecondsAfterFinished: 600\n---\nnamespaces: {p1: {}}\n": "line 2: a second YAML document starts here: remove it, or merge it into the first",
+		"pipelineRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) +
+			"]": "line 1: the document expands to more than 4 MiB: use fewer aliases, or split it",
+		"historyLimit: 9\nhistorylimit: 1": `line 2: the key "historylimit" replaces the one on line 1: remove one of them`,
+		"historyLimits: 9":                 `line 1: historyLimits: unknown field: did you mean "historyLimit"?`,
+		"ttlSecondsAfterFinished: 1h":      "line 1: ttlSecondsAfterFinished: must be a whole number, not a string: write one without quotes or a unit",
 	} {
 		if _, err := parseGlobalSpec(map[string]string{globalConfigKey: text}); err == nil || err.Error() != "global-config: "+want {
 			t.Errorf("global %.60q: %v; want %s", text, err, want)

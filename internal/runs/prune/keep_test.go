@@ -62,8 +62,10 @@ func TestRunWithUnrecognizedPrunerAnnotationIsNeverDeleted(t *testing.T) {
 	}
 	for _, key := range []string{
 		"pruner.tekton.dev/keep", "pruner.tekton.dev/historyLimit", "pruner.tekton.dev/TTLSecondsAfterFinished", "Pruner.Tekton.dev/ttlSecondsAfterFinished",
-		"prunner.tekton.dev/keep", "prune.tekton.dev/ttl", "pruner.tekton.io/keep", "purner.tketon.dev/ttlSecondsAfterFinished", "pruner/ttlSecondsAfterFinished",
-		"tekton.dev/ttlSecondsAfterFinished", "millrace.dev/failedHistoryLimit", "ttlSecondsAfterFinished", "ttl-seconds-after-finished", "pruner.tekton.dev.keep",
+		"prunner.tekton.dev/keep", "prune.tekton.dev/ttl", "pruner.tekton.io/keep",
+		"purner.tketon.dev/ttlSecondsAfterFinished", "pruner/ttlSecondsAfterFinished",
+		"tekton.dev/ttlSecondsAfterFinished", "millrace.dev/failedHistoryLimit", "ttlSecondsAfterFinished",
+		"ttl-seconds-after-finished", "pruner.tekton.dev.keep",
 	} {
 		cases["annotations: {"+key+": '-1'}"] = "annotation " + key + " is unknown"
 	}
@@ -72,7 +74,8 @@ func TestRunWithUnrecognizedPrunerAnnotationIsNeverDeleted(t *testing.T) {
 	}
 	for metadata, problem := range cases {
 		for _, level := range []string{levelGlobal, levelNamespace, levelResource} {
-			plan := planOf(t, policyOf("ttlSecondsAfterFinished: 1, enforcedConfigLevel: "+level, ""), fixture{"marked", 2, "", metadata}, fixture{"plain", 1, "", ""})
+			plan := planOf(t, policyOf("ttlSecondsAfterFinished: 1, enforcedConfigLevel: "+level, ""),
+				fixture{"marked", 2, "", metadata}, fixture{"plain", 1, "", ""})
 			want := "plain"
 			if problem == "" {
 				want = "marked plain"
@@ -104,23 +107,33 @@ func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 		{name: "inherited typo", global: expire, runs: family(typo, typo), problem: "ci/a:"},
 		{name: "unfinished descendant", global: expire, runs: append(family("", ""), fixture{"late", 1, "Unknown", childOf("nested")})},
 		{name: "ignored exemption of a descendant", global: expire + global, runs: family("", exemption), want: "a", ignored: "ci/leaf", notice: true},
-		{name: "TTL of a descendant", global: expire, runs: family("", "annotations: {"+ttlKey+": '9999'}"), want: "a", ignored: "deleted with its PipelineRun", notice: true},
+		{name: "TTL of a descendant", global: expire, runs: family("", "annotations: {"+ttlKey+": '9999'}"),
+			want: "a", ignored: "deleted with its PipelineRun", notice: true},
 		{name: "inherited exemption", global: expire + global, runs: family(exemption, exemption), want: "a", ignored: "ci/a:", notice: true},
 		{name: "source of a new rerun", global: expire, runs: append(one(""), fixture{"b", 1, "Unknown", "annotations: {millrace.dev/rerun-of: a}"})},
-		{name: "source of a failed rerun", global: expire, runs: append(one(""), fixture{"b", 1, "False", "annotations: {millrace.dev/rerun-of: a}"}), want: "a b"},
+		{name: "source of a failed rerun", global: expire,
+			runs: append(one(""), fixture{"b", 1, "False", "annotations: {millrace.dev/rerun-of: a}"}), want: "a b"},
 
-		{name: "ignored exemption", global: expire + byNamespace, runs: one(exemption), want: "a", ignored: `"-1" is ignored because enforcedConfigLevel is namespace`, notice: true},
+		{name: "ignored exemption", global: expire + byNamespace, runs: one(exemption), want: "a",
+			ignored: `"-1" is ignored because enforcedConfigLevel is namespace`, notice: true},
 		{name: "ignored exemption of a running run", global: expire + global, runs: []fixture{{"a", 1, "Unknown", exemption}}, ignored: ttlKey},
-		{name: "ignored shorter TTL", global: "ttlSecondsAfterFinished: 9" + global, runs: one("annotations: {" + ttlKey + ": '5'}"), want: "a", ignored: ttlKey},
-		{name: "ignored history", global: expire + global, runs: one("annotations: {pruner.tekton.dev/failedHistoryLimit: '5'}"), want: "a", ignored: "failedHistoryLimit", notice: true},
-		{name: "ConfigMap at the default level", global: expire, namespace: "historyLimit: 5", want: "a", ignored: "ns-config is ignored because enforcedConfigLevel is resource", notice: true},
-		{name: "ConfigMap at the global level", global: expire + global, namespace: "historyLimit: 5", want: "a", ignored: "ns-config is ignored", notice: true},
+		{name: "ignored shorter TTL", global: "ttlSecondsAfterFinished: 9" + global,
+			runs: one("annotations: {" + ttlKey + ": '5'}"), want: "a", ignored: ttlKey},
+		{name: "ignored history", global: expire + global, runs: one("annotations: {pruner.tekton.dev/failedHistoryLimit: '5'}"),
+			want: "a", ignored: "failedHistoryLimit", notice: true},
+		{name: "ConfigMap at the default level", global: expire, namespace: "historyLimit: 5", want: "a",
+			ignored: "ns-config is ignored because enforcedConfigLevel is resource", notice: true},
+		{name: "ConfigMap at the global level", global: expire + global, namespace: "historyLimit: 5",
+			want: "a", ignored: "ns-config is ignored", notice: true},
 		{name: "entry at the global level", global: expire + global + ", namespaces: {ci: {}}", want: "a", ignored: "namespaces.ci is ignored", notice: true},
 		{name: "entry of another namespace", global: expire + global + ", namespaces: {other: {}}", want: "a", ignored: "namespaces.other is ignored"},
 		{name: "entry that only sets its level", global: expire + ", namespaces: {ci: {enforcedConfigLevel: global}}", want: "a"},
-		{name: "an entry's group", global: "namespaces: {ci: {taskRuns: [{name: t}], " + expire + byNamespace + "}}", want: "a", ignored: "each group in", notice: true},
-		{name: "level in a ConfigMap", global: expire + byNamespace, namespace: "enforcedConfigLevel: resource", want: "a", ignored: "ns-config.enforcedConfigLevel", notice: true},
-		{name: "level in a group", global: "namespaces: {ci: {taskRuns: [{name: t" + global + "}], " + expire + "}}", want: "a", ignored: "taskRuns[0].enforcedConfigLevel", notice: true},
+		{name: "an entry's group", global: "namespaces: {ci: {taskRuns: [{name: t}], " + expire + byNamespace + "}}",
+			want: "a", ignored: "each group in", notice: true},
+		{name: "level in a ConfigMap", global: expire + byNamespace, namespace: "enforcedConfigLevel: resource",
+			want: "a", ignored: "ns-config.enforcedConfigLevel", notice: true},
+		{name: "level in a group", global: "namespaces: {ci: {taskRuns: [{name: t" + global + "}], " + expire + "}}",
+			want: "a", ignored: "taskRuns[0].enforcedConfigLevel", notice: true},
 
 		{name: "empty entry", global: expire + ", namespaces: {ci: }"},
 		{name: "empty list", global: expire + byNamespace, namespace: "taskRuns: ", want: "a"},
@@ -137,7 +150,8 @@ func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 		{name: "pattern in a label", global: expire + byNamespace, namespace: "taskRuns: [{selector: [{matchLabels: {env: '*'}}]}]", problem: "matches no run"},
 		{name: "annotation name", global: expire + byNamespace, namespace: "taskRuns: [{selector: [{matchAnnotations: {a=b: c}}]}]", problem: "matches no run"},
 		{name: "duplicate group", global: expire + byNamespace, namespace: "taskRuns: [{name: t}, {name: t}]", problem: "taskRuns[1].name"},
-		{name: "missing name label", global: expire + byNamespace, namespace: "pipelineRuns: [{name: p}]", runs: one("annotations: {pruner.tekton.dev/resourceNameLabelKey: ap}"), problem: `no label "ap"`},
+		{name: "missing name label", global: expire + byNamespace, namespace: "pipelineRuns: [{name: p}]",
+			runs: one("annotations: {pruner.tekton.dev/resourceNameLabelKey: ap}"), problem: `no label "ap"`},
 	} {
 		if c.runs == nil {
 			c.runs = one("")
@@ -151,7 +165,8 @@ func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 }
 
 func TestUnknownConfigMapKeySuspendsCleanup(t *testing.T) {
-	for key, problem := range map[string]string{"_example": "", "global_config": "the key global_config is unknown", namespaceConfigKey: "the key ns-config is unknown"} {
+	for key, problem := range map[string]string{"_example": "", "global_config": "the key global_config is unknown",
+		namespaceConfigKey: "the key ns-config is unknown"} {
 		c := configMap("system", globalConfigMap, globalConfigKey, "historyLimit: 0")
 		c.Data[key] = "namespaces: {ci: {}}"
 		if plan := planOf(t, newPolicy(c), fixture{"a", 1, "", ""}); !has(plan.Problems, problem) || (names(plan) == "a") != (problem == "") {
@@ -193,9 +208,11 @@ func (c *testCluster) must(_ any, err error) {
 }
 
 func (c *testCluster) restart() {
-	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", QPS: -1, Transport: &http.Transport{DialContext: c.server.Connect("pruner").Dial}})
+	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", QPS: -1,
+		Transport: &http.Transport{DialContext: c.server.Connect("pruner").Dial}})
 	c.events = record.NewFakeRecorder(10)
-	c.pruner = &Pruner{Cluster: Cluster{Client: client, SystemNamespace: "tekton-pipelines"}, Recorder: c.events, Trace: Trace{Deleted: func(string) {}, Invalid: func(int) {}}}
+	c.pruner = &Pruner{Cluster: Cluster{Client: client, SystemNamespace: "tekton-pipelines"}, Recorder: c.events,
+		Trace: Trace{Deleted: func(string) {}, Invalid: func(int) {}}}
 }
 
 func (c *testCluster) finish(resource, name string) {
@@ -265,7 +282,8 @@ func TestIgnoredExemptionIsReportedAnHourBeforeTheDeletion(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		plan, err := c.pruner.Cluster.DryRun(c.ctx)
-		if err != nil || !has(plan.Ignored, "ci/keep: annotation "+ttlKey) || !has(plan.Problems, "ci/keep-typo: annotation pruner.tekton.dev/ttlSecondsAfterFinish is unknown") {
+		if err != nil || !has(plan.Ignored, "ci/keep: annotation "+ttlKey) ||
+			!has(plan.Problems, "ci/keep-typo: annotation pruner.tekton.dev/ttlSecondsAfterFinish is unknown") {
 			t.Errorf("dry run: %+v, %v", plan, err)
 		}
 		for range 2 { // Each restart resets the one-hour delay between the warning and the deletion.
@@ -345,7 +363,8 @@ func TestPipelineRunIsKeptWhileItsCachedChildIsStale(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
-		parent, err := user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "parent"}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
+		parent, err := user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "parent"},
+			Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
 		c.must(nil, err)
 		c.must(user.Create("taskruns", &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}, ObjectMeta: metav1.ObjectMeta{
 			Namespace: "ci", Name: "child", Labels: map[string]string{labelPipelineRun: "parent"},
@@ -384,7 +403,8 @@ func TestRerunCreatedDuringPruningProtectsItsSource(t *testing.T) {
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
 		for i := range 70 { // At ten deletions per second, pruning takes seven seconds.
 			name := fmt.Sprintf("run-%02d", i)
-			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))
+			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name},
+				Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))
 			c.finish("pipelineruns", name)
 		}
 		c.sync()

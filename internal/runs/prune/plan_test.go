@@ -71,7 +71,8 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 	const build, byNamespace = "labels: {tekton.dev/pipeline: build, env: dev}", "enforcedConfigLevel: namespace"
 	annotated := func(text string) string { return "annotations: {" + annotationPrefix + text + "}" }
 	usual := []fixture{{"a", 50, "", build}, {"b", 40, "False", ""}, {"c", 30, "", build + ", annotations: {k: v}"}, {"d", 20, "False", ""}, {"e", 10, "", ""}}
-	overrides := []fixture{{"pinned", 9, "", annotated("ttlSecondsAfterFinished: '-1'")}, {"long", 8, "", annotated("ttlSecondsAfterFinished: '999'")}, {"short", 1, "", annotated("ttlSecondsAfterFinished: '5'")}}
+	overrides := []fixture{{"pinned", 9, "", annotated("ttlSecondsAfterFinished: '-1'")}, {"long", 8, "", annotated("ttlSecondsAfterFinished: '999'")},
+		{"short", 1, "", annotated("ttlSecondsAfterFinished: '5'")}}
 	for _, c := range []struct {
 		name, global, namespace string
 		runs                    []fixture
@@ -81,23 +82,29 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 		{name: "TTL", global: "ttlSecondsAfterFinished: 1800", want: "a b c"},
 		{name: "history for each outcome", global: "historyLimit: 1", want: "a b c"},
 		{name: "specific limit first", global: "historyLimit: 2, failedHistoryLimit: 0", want: "a b d"},
-		{name: "global level", global: "enforcedConfigLevel: global, historyLimit: 2, namespaces: {ci: {historyLimit: 0}}", namespace: "historyLimit: 0", want: "a"},
+		{name: "global level", global: "enforcedConfigLevel: global, historyLimit: 2, namespaces: {ci: {historyLimit: 0}}",
+			namespace: "historyLimit: 0", want: "a"},
 		{name: "an entry inherits nothing", global: "ttlSecondsAfterFinished: 0, namespaces: {ci: {failedHistoryLimit: 1}}", want: "b"},
-		{name: "an entry sets the level", global: "enforcedConfigLevel: global, namespaces: {ci: {" + byNamespace + "}}", namespace: "historyLimit: 2", want: "a"},
+		{name: "an entry sets the level", global: "enforcedConfigLevel: global, namespaces: {ci: {" + byNamespace + "}}",
+			namespace: "historyLimit: 2", want: "a"},
 		{name: "a ConfigMap inherits", global: byNamespace + ", historyLimit: 2", namespace: "failedHistoryLimit: 1", want: "a b"},
 		{name: "a group counts separately", global: byNamespace, namespace: "historyLimit: 1, pipelineRuns: [{name: build, historyLimit: 2}]", want: "b"},
-		{name: "name before selector", global: byNamespace, namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}}], historyLimit: 0}, {name: build, historyLimit: 1}]", want: "a"},
-		{name: "labels and annotations", global: byNamespace, namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}, matchAnnotations: {k: v}}], historyLimit: 0}]", want: "c"},
+		{name: "name before selector", global: byNamespace,
+			namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}}], historyLimit: 0}, {name: build, historyLimit: 1}]", want: "a"},
+		{name: "labels and annotations", global: byNamespace,
+			namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}, matchAnnotations: {k: v}}], historyLimit: 0}]", want: "c"},
 		{name: "group of the other kind", global: byNamespace, namespace: "taskRuns: [{name: build, historyLimit: 0}]"},
 		{name: "annotations", global: "ttlSecondsAfterFinished: 120", runs: overrides, want: "short"},
 		{name: "annotations at the global level", global: "enforcedConfigLevel: global, ttlSecondsAfterFinished: 120", runs: overrides, want: "pinned long"},
 		{name: "expired and pinned runs do not count", global: "historyLimit: 1", runs: overrides, want: "short"},
 		{name: "a history annotation spares other runs", want: "b", runs: []fixture{{"a", 4, "", build},
-			{"b", 3, "", build + ", " + annotated("successfulHistoryLimit: '1'")}, {"c", 2, "", build + ", " + annotated("successfulHistoryLimit: '1'")}, {"d", 1, "", annotated("successfulHistoryLimit: '1'")}}},
+			{"b", 3, "", build + ", " + annotated("successfulHistoryLimit: '1'")}, {"c", 2, "", build + ", " + annotated("successfulHistoryLimit: '1'")},
+			{"d", 1, "", annotated("successfulHistoryLimit: '1'")}}},
 		{name: "name label", global: "namespaces: {ci: {pipelineRuns: [{name: dev, historyLimit: 0}]}}", want: "b",
 			runs: []fixture{{"a", 2, "", build}, {"b", 1, "", build + ", " + annotated("resourceNameLabelKey: env")}}},
 		{name: "protected runs", global: "ttlSecondsAfterFinished: 0", want: "done", runs: []fixture{
-			{"done", 1, "", ""}, {"child", 1, "", "ownerReferences: [{kind: PipelineRun, uid: done}]"}, {"labelled", 1, "", "labels: {tekton.dev/pipelineRun: p}"},
+			{"done", 1, "", ""}, {"child", 1, "", "ownerReferences: [{kind: PipelineRun, uid: done}]"},
+			{"labelled", 1, "", "labels: {tekton.dev/pipelineRun: p}"},
 			{"parent", 1, "", ""}, {"busy", 1, "Unknown", "ownerReferences: [{kind: PipelineRun, uid: parent}]"},
 			{"running", 1, "Unknown", ""}, {"terminating", 1, "", "deletionTimestamp: '2000-01-01T00:00:00Z'"}}},
 
@@ -108,15 +115,23 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 		{name: "global selector", global: "namespaces: {ci: {taskRuns: [{selector: [{}]}]}}", problem: "selector is not supported"},
 		{name: "ceiling", global: byNamespace + ", historyLimit: 0", namespace: "failedHistoryLimit: 5", problem: "ns-config.failedHistoryLimit: 5 exceeds"},
 		{name: "default ceiling", global: byNamespace, namespace: "ttlSecondsAfterFinished: 2592001", problem: "limit of 2592000"},
-		{name: "sum", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], historyLimit: 60}]", problem: "add up to 120"},
-		{name: "a group's TTL", global: byNamespace + ", ttlSecondsAfterFinished: 60", namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}}], ttlSecondsAfterFinished: 61}]", problem: "pipelineRuns[0].ttlSecondsAfterFinished: 61 exceeds"},
-		{name: "a named group's history", global: byNamespace + ", historyLimit: 1", namespace: "pipelineRuns: [{name: build, failedHistoryLimit: 2}]", problem: "pipelineRuns[0].failedHistoryLimit: 2 exceeds"},
-		{name: "a group of an entry", global: "historyLimit: 1, namespaces: {ci: {taskRuns: [{name: build, historyLimit: 2}]}}", problem: "ci.taskRuns[0].historyLimit: 2 exceeds"},
-		{name: "historyLimit over a specific ceiling", global: byNamespace + ", failedHistoryLimit: 1", namespace: "historyLimit: 2", problem: "ns-config.historyLimit: 2 exceeds the cluster's limit of 1"},
-		{name: "sum of mixed fields", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], failedHistoryLimit: 60}]", problem: "add up to 120"},
+		{name: "sum", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], historyLimit: 60}]",
+			problem: "add up to 120"},
+		{name: "a group's TTL", global: byNamespace + ", ttlSecondsAfterFinished: 60", namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}}], " +
+			"ttlSecondsAfterFinished: 61}]", problem: "pipelineRuns[0].ttlSecondsAfterFinished: 61 exceeds"},
+		{name: "a named group's history", global: byNamespace + ", historyLimit: 1", namespace: "pipelineRuns: [{name: build, failedHistoryLimit: 2}]",
+			problem: "pipelineRuns[0].failedHistoryLimit: 2 exceeds"},
+		{name: "a group of an entry", global: "historyLimit: 1, namespaces: {ci: {taskRuns: [{name: build, historyLimit: 2}]}}",
+			problem: "ci.taskRuns[0].historyLimit: 2 exceeds"},
+		{name: "historyLimit over a specific ceiling", global: byNamespace + ", failedHistoryLimit: 1", namespace: "historyLimit: 2",
+			problem: "ns-config.historyLimit: 2 exceeds the cluster's limit of 1"},
+		{name: "sum of mixed fields", global: byNamespace,
+			namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], failedHistoryLimit: 60}]", problem: "add up to 120"},
 		{name: "empty group", global: byNamespace, namespace: "historyLimit: 0, taskRuns: [{historyLimit: 1}]", problem: "ns-config.taskRuns[0]"},
-		{name: "aliases", global: byNamespace + ", historyLimit: 0", namespace: "taskRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]", problem: "expands to more than 4 MiB"},
-		{name: "bad annotation", global: "historyLimit: 0", runs: []fixture{{"a", 1, "", annotated("ttlSecondsAfterFinished: 7d")}}, problem: `ttlSecondsAfterFinished: "7d"`},
+		{name: "aliases", global: byNamespace + ", historyLimit: 0",
+			namespace: "taskRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]", problem: "expands to more than 4 MiB"},
+		{name: "bad annotation", global: "historyLimit: 0", runs: []fixture{{"a", 1, "", annotated("ttlSecondsAfterFinished: 7d")}},
+			problem: `ttlSecondsAfterFinished: "7d"`},
 	} {
 		if c.runs == nil {
 			c.runs = usual
@@ -151,7 +166,8 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 	tb.Helper()
 	cache, scanner := indexer.New("taskruns"), wire.NewScanner(Facets("taskruns")...)
 	for i := range n {
-		put(tb, cache, scanner, fixture{fmt.Sprint("run-", i), i, "", "labels: {tekton.dev/task: build}, annotations: {text: " + strings.Repeat("word ", 800) + "}"}.json(tb))
+		put(tb, cache, scanner,
+			fixture{fmt.Sprint("run-", i), i, "", "labels: {tekton.dev/task: build}, annotations: {text: " + strings.Repeat("word ", 800) + "}"}.json(tb))
 	}
 	if err := indexer.NewPacker(cache, indexer.PackConfig{}).Sweep(tb.Context()); err != nil {
 		tb.Fatal(err)
@@ -213,7 +229,8 @@ func BenchmarkPlan50000(b *testing.B) {
 }
 
 func FuzzPolicy(f *testing.F) {
-	f.Add("enforcedConfigLevel: namespace, historyLimit: 1, namespaces: {ci: , b: {historyLimit: 0}}", "ttlSecondsAfterFinished: 0, taskRuns: [{selector: [{}]}]")
+	f.Add("enforcedConfigLevel: namespace, historyLimit: 1, namespaces: {ci: , b: {historyLimit: 0}}",
+		"ttlSecondsAfterFinished: 0, taskRuns: [{selector: [{}]}]")
 	p := Pruner{Caches: []*indexer.Indexer{indexer.New("taskruns")}}
 	for _, run := range []fixture{{"done", 1, "", ""}, {"running", 1, "Unknown", ""}} {
 		put(f, p.Caches[0], wire.NewScanner(Facets("taskruns")...), run.json(f))

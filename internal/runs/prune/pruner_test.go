@@ -40,14 +40,16 @@ func TestPrunerSparesChangedRunsAndStopsOnInvalidPolicy(t *testing.T) {
 		defer group.Wait()
 		defer stop()
 		group.Go(func() { _ = server.Run(ctx) })
-		client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", QPS: -1, Transport: &http.Transport{DialContext: server.Connect("pruner").Dial}})
+		client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", QPS: -1,
+			Transport: &http.Transport{DialContext: server.Connect("pruner").Dial}})
 
 		user, cache := server.Actor("user"), indexer.New("taskruns")
 		key := func(i int) types.NamespacedName {
 			return types.NamespacedName{Namespace: "ci", Name: fmt.Sprintf("run-%02d", i)}
 		}
 		create := func(i int) {
-			must(user.Create("taskruns", &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: key(i).Name}, Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}}))
+			must(user.Create("taskruns",
+				&crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: key(i).Name}, Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}}))
 		}
 		deltas := fifo.New(cache, fifo.Config{})
 		deltas.Begin()
@@ -56,7 +58,8 @@ func TestPrunerSparesChangedRunsAndStopsOnInvalidPolicy(t *testing.T) {
 		must(nil, cache.Run(ctx, deltas))
 		for i := range 20 {
 			create(i)
-			run, err := user.Patch("taskruns", "status", key(i), `{"status":{"completionTime":"2000-01-01T00:00:00Z","conditions":[{"type":"Succeeded","status":"True"}]}}`)
+			run, err := user.Patch("taskruns", "status", key(i),
+				`{"status":{"completionTime":"2000-01-01T00:00:00Z","conditions":[{"type":"Succeeded","status":"True"}]}}`)
 			must(nil, err)
 			raw, err := json.Marshal(apiserver.As[crds.TaskRun](run))
 			must(nil, err)
@@ -65,7 +68,8 @@ func TestPrunerSparesChangedRunsAndStopsOnInvalidPolicy(t *testing.T) {
 		must(user.Create("configmaps", configMap("system", globalConfigMap, globalConfigKey, "historyLimit: 1")))
 
 		events := record.NewFakeRecorder(10)
-		p := Pruner{Cluster: Cluster{Client: client, SystemNamespace: "system"}, Caches: []*indexer.Indexer{cache}, Interval: time.Minute, Rate: 1, Recorder: events,
+		p := Pruner{Cluster: Cluster{Client: client, SystemNamespace: "system"}, Caches: []*indexer.Indexer{cache},
+			Interval: time.Minute, Rate: 1, Recorder: events,
 			Trace: Trace{Deleted: func(string) {}, Invalid: func(int) {}, Failed: func() { t.Error("a pass failed") }}}
 		plan, err := p.Cluster.DryRun(ctx)
 		if err != nil || len(plan.Deletions) != 19 || plan.Deletions[0].Reason != "historyLimit is 1 in global-config" {
