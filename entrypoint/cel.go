@@ -15,7 +15,7 @@ const exitCELFalse = 3
 // alternates between expression text and result values.
 func evaluateCEL(parts []string) (bool, error) {
 	program := filepath.Join(filepath.Dir(os.Args[0]), "cel")
-	pid, err := syscall.ForkExec(program, append([]string{program}, parts...), &syscall.ProcAttr{Files: []uintptr{0, 1, 2}}) //nolint:gosec // runs our own binary
+	pid, err := syscall.ForkExec(program, append([]string{program}, parts...), &syscall.ProcAttr{Files: []uintptr{0, 1, 2}}) //nolint:gosec // our own binary
 	if err != nil {
 		return false, fmt.Errorf("when.cel: starting %s: %w", program, err)
 	}

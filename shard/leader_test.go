@@ -27,7 +27,7 @@ func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
 		s, _, m := twoShardsWithLeaderLease(t)
 		s.setLease(t, leaderLease, "old", nil)
 		if r, ok := m.tryStart(t, 3); ok {
-			t.Fatalf("begins on %v", r)
+			t.Fatalf("started work on %v", r)
 		}
 		if claim := s.leases[leaseName(0)].Annotations[rangeClaimAnnotation]; claim != "" || !m.Led() || m.Ready() != nil {
 			t.Errorf("claims %q, waits for a leader: %v, ready: %v", claim, m.Led(), m.Ready())
@@ -36,11 +36,11 @@ func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
 		s.setLease(t, leaderLease, "old", nil) // The leader renews its Lease.
 		time.Sleep(14 * time.Second)
 		if _, ok := m.tryStart(t, 3); ok {
-			t.Error("begins, though the Lease was renewed 14 seconds ago")
+			t.Error("started work, though the Lease was renewed 14 seconds ago")
 		}
 		time.Sleep(15 * time.Second)
 		if _, ok := m.tryStart(t, 3); !ok || m.Led() {
-			t.Error("does not begin, and the Lease has run out")
+			t.Error("did not start work after the leader Lease expired")
 		}
 	})
 }
@@ -51,7 +51,7 @@ func TestMemberIgnoresReleasedOrOwnLeaderLease(t *testing.T) {
 		s, _, m := twoShardsWithLeaderLease(t)
 		s.setLease(t, leaderLease, holder, nil)
 		if _, ok := m.tryStart(t, 2); !ok {
-			t.Errorf("%q holds it: does not begin", holder)
+			t.Errorf("%q holds it: did not start work", holder)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func TestMemberWaitsWhenLeaderLeaseIsUnreadable(t *testing.T) {
 	l.client = unreadableLeaderLease{l.client.(*fakeLeases)}
 	for range 3 {
 		if _, ok, _, err := m.tryClaimRange(t.Context()); ok || !errors.Is(err, errRefused) {
-			t.Errorf("begins: %v, %v", ok, err)
+			t.Errorf("started work: %v, %v", ok, err)
 		}
 	}
 }
@@ -117,7 +117,7 @@ func TestShardWithoutNamespaceRangeIsNotReady(t *testing.T) {
 	s, _, m := twoShards(t)
 	s.setLease(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
 	if _, ok := m.tryStart(t, 2); ok || m.Ready() == nil {
-		t.Errorf("begins: %v, ready: %v", ok, m.Ready())
+		t.Errorf("started work: %v, ready: %v", ok, m.Ready())
 	}
 }
 

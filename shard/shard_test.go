@@ -41,7 +41,7 @@ func TestShardClaimIsRewrittenAfterFailedRelease(t *testing.T) {
 	s, l, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)
 	if !ok || half != (Range{To: 1 << 63}) {
-		t.Fatalf("begins on %v: %v", half, ok)
+		t.Fatalf("started work on %v: %v", half, ok)
 	}
 	s.refuse = true
 	if err := m.releaseRangeClaim(t.Context(), &half); err == nil {
@@ -49,13 +49,13 @@ func TestShardClaimIsRewrittenAfterFailedRelease(t *testing.T) {
 	}
 	s.refuse = false
 	if again, ok := m.tryStart(t, 3); !ok || again != half {
-		t.Fatalf("begins on %v: %v", again, ok)
+		t.Fatalf("started work on %v: %v", again, ok)
 	}
 	if err := l.Update(t.Context(), recordFor(l)); err != nil {
 		t.Fatal(err)
 	}
 	if got := s.leases[leaseName(0)].Annotations[rangeClaimAnnotation]; got != half.String() {
-		t.Errorf("at work on %v, and the claim is %q", half, got)
+		t.Errorf("working on %v, and the claim is %q", half, got)
 	}
 }
 
@@ -64,11 +64,11 @@ func TestShardDoesNotStartAfterLosingItsLease(t *testing.T) {
 	s, _, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)
 	if !ok {
-		t.Fatal("does not begin")
+		t.Fatal("did not start work")
 	}
 	s.setLease(t, leaseName(0), "c", map[string]string{rangeClaimAnnotation: half.String()})
 	if _, ok := m.tryStart(t, 3); ok {
-		t.Error("begins on what c claims")
+		t.Error("started work on what c claims")
 	}
 	if m.Ready() == nil {
 		t.Error("ready without working on its assigned range")
@@ -88,7 +88,7 @@ func TestShardStopsWhenItsRangeClaimDisappears(t *testing.T) {
 			s, l, m := twoShards(t)
 			half, ok := m.tryStart(t, 2)
 			if !ok {
-				t.Fatal("does not begin")
+				t.Fatal("did not start work")
 			}
 			ends := func() bool {
 				v, err := l.listLeases(context.Background())

@@ -214,7 +214,7 @@ func TestPanicFailsOnlyOneRequest(t *testing.T) {
 	}
 	shouldPanic = false
 	if r := admit(t, h, PathValidate, review{object: good}); !r.Allowed {
-		t.Error("the next one is refused")
+		t.Error("the request after the panic was rejected")
 	}
 	if codes[500] != 1 || codes[200] != 1 {
 		t.Errorf("recorded status codes %v, want one 500 and one 200", codes)

@@ -253,7 +253,7 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 			}
 			beta := convert(t, object, V1Beta1)
 			if beta["kind"] != "Task" || beta["metadata"].(map[string]any)["name"] != "x" {
-				t.Errorf("now it is %v", beta)
+				t.Errorf("the kind or name changed: %v", beta)
 			}
 			if err := validateTopLevelFields(beta); err != nil {
 				t.Errorf("the result could not be converted again: %v", err)

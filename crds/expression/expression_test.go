@@ -24,7 +24,7 @@ func TestLiteralEvaluatesToItsValue(t *testing.T) {
 	}
 	for place, value := range map[string]string{"": "1 || true", "r'": "'", "x //": "\n", `'\`: "n"} {
 		if literal, err := (Place{}).After(place).Literal(value); err == nil {
-			t.Errorf("after %q it is %q", place, literal)
+			t.Errorf("Literal after %q = %q, want an error", place, literal)
 		}
 	}
 }

@@ -85,7 +85,7 @@ func countValid[T any](t *testing.T, file string, validate func(*T, Options) (fi
 		n++
 		fill(&object)
 		if errs, _ := validate(&object, o); len(errs) > 0 {
-			t.Errorf("with %+v it is refused: %v\n%s", o.Defaults, errs, text)
+			t.Errorf("with %+v the object is rejected: %v\n%s", o.Defaults, errs, text)
 		}
 	}
 	return n
@@ -136,7 +136,7 @@ func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Optio
 		t.Errorf("defaults filled in once and twice:\n%s\n%s", once, twice)
 	}
 	if after, _ := validate(&object, o); len(before) == 0 && len(after) > 0 {
-		t.Errorf("with defaults it is refused: %v\n%s", after, once)
+		t.Errorf("with defaults the object is rejected: %v\n%s", after, once)
 	}
 	return object, true
 }

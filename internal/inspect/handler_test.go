@@ -103,7 +103,7 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 	}
 	defer response.Body.Close()
 	if kind := response.Header.Get("Content-Type"); kind != "text/event-stream" {
-		t.Errorf("it is a %s", kind)
+		t.Errorf("Content-Type is %s, want text/event-stream", kind)
 	}
 	var snapshots []inspect.Snapshot
 	for lines := bufio.NewScanner(response.Body); len(snapshots) < 2 && lines.Scan(); {
@@ -122,7 +122,7 @@ func TestEventStreamSendsSnapshots(t *testing.T) {
 	}
 	last := snapshots[1]
 	if came := last.Now.Sub(asked); came < time.Second { // Measure from the request, because the first snapshot may be delayed.
-		t.Errorf("the second comes %v after it was asked for", came)
+		t.Errorf("the second snapshot arrived after %v, want at least 1s", came)
 	}
 	if !last.Leads || last.Version != "v1.2.3" || len(last.Resources) != 2 || len(last.Controllers) != 1 {
 		t.Fatalf("%+v", last)

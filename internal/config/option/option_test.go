@@ -118,7 +118,7 @@ func TestSecretIsRedacted(t *testing.T) {
 	}
 	for _, wrong := range []any{map[string]any{"Authorization": "s3cret"}, []any{"s3cret"}, json.Number("53")} {
 		if _, err := v.FromJSON(wrong); err == nil || strings.ContainsAny(err.Error(), "35") || !strings.Contains(err.Error(), "want a string") {
-			t.Errorf("of %v it says %v", wrong, err)
+			t.Errorf("FromJSON(%v) = %v, want a redacted type error", wrong, err)
 		}
 	}
 	var number int

@@ -84,7 +84,8 @@ function drawBox(svg, b, x, y, w, h) {
   const g = appendSVG(svg, "g", { transform: `translate(${x} ${y})` });
   appendSVG(g, "rect", { class: "box " + (b.tone || ""), width: w, height: h, rx: 6 });
   appendSVG(g, "text", { class: "title", x: 8, y: 17 }, b.title);
-  b.lines.forEach(([text, tone], i) => appendSVG(g, "text", { class: tone || "", x: 8, y: 36 + i * 17 }, truncateToWidth(text, w, (tone || "").includes("strong"))));
+  b.lines.forEach(([text, tone], i) => appendSVG(g, "text", { class: tone || "", x: 8, y: 36 + i * 17 },
+    truncateToWidth(text, w, (tone || "").includes("strong"))));
   if (b.bar) drawBar(g, b.bar, w, h);
   if (b.dots) drawWorkerDots(g, b.dots, w);
 }
@@ -111,25 +112,39 @@ function drawWorkerDots(g, { n, busy }, w) {
 
 // --- informers -----------------------------------------------------------
 
-const stateStyles = { watching: ["●", "well"], listing: ["◐", "care"], "watch-listing": ["◐", "care"], probing: ["◐", "care"], "backing-off": ["▲", "bad"], suspended: ["■", "bad"], stopped: ["■", "bad"] };
+const stateStyles = { watching: ["●", "well"], listing: ["◐", "care"], "watch-listing": ["◐", "care"], probing: ["◐", "care"], "backing-off": ["▲", "bad"],
+  suspended: ["■", "bad"], stopped: ["■", "bad"] };
 
 function resourceView(r) {
   const previous = findPrevious("resources", r.name), [icon, tone] = stateStyles[r.state] || ["○", ""];
   const events = counterRate(r, previous, (x) => x.added + x.modified + x.deleted);
-  const decodes = counterRate(r, previous, "decodes"), enqueueRates = snapshot.controllers.map((c) => [c.name, counterRate(c, findPrevious("controllers", c.name), (x) => x.asked[r.name] || 0)]).filter(([c]) => snapshot.controllers.find((x) => x.name === c).asked[r.name]);
+  const decodes = counterRate(r, previous, "decodes"),
+    enqueueRates = snapshot.controllers.map((c) => [c.name,
+    counterRate(c, findPrevious("controllers", c.name),
+    (x) => x.asked[r.name] || 0)]).filter(([c]) => snapshot.controllers.find((x) => x.name === c).asked[r.name]);
   const hitPercent = r.decodes > 0 ? 100 * Math.max(0, 1 - r.unpacks / r.decodes) : null;
-  const activityLines = r.state === "watching" ? [[`events ${formatRate(events)}`], [`last ${r.lastEvent < 0 ? "—" : formatSeconds(r.lastEvent) + " ago"}`, "faint"]]
+  const activityLines = r.state === "watching" ? [[`events ${formatRate(events)}`], [`last ${r.lastEvent < 0 ? "—" : formatSeconds(r.lastEvent) + " ago"}`,
+    "faint"]]
     : r.retryIn > 0 ? [[`retry in ${formatSeconds(r.retryIn)}`], [`${formatCount(r.failures)} failed`, "faint"]]
     : [[`events ${formatRate(events)}`], [`for ${formatSeconds(r.inState)}`, "faint"]];
   const backlogTone = r.oldest > 5 ? "bad" : r.oldest > .5 ? "care" : "";
   const boxes = [
     { title: "REFLECTOR", tone: tone === "well" ? "" : tone, lines: [[`${icon} ${r.state}`, "strong " + tone], ...activityLines] },
-    { title: "FIFO", tone: backlogTone, lines: [[`${formatCount(r.backlog)} waiting`, r.backlog ? "strong" : ""], [r.backlog ? `oldest ${formatSeconds(r.oldest)}` : "empty", backlogTone || "faint"]] },
-    { title: "STORE", lines: [[`${abbreviate(formatCount(r.plainObjects))} raw ${abbreviate(formatBytes(r.plainBytes))}`], [`${abbreviate(formatCount(r.packedObjects))} zstd ${abbreviate(formatBytes(r.packedBytes))}`], [`stripped ${abbreviate(formatBytes(r.savedBytes))}`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
-    { title: "READERS, QUEUES", lines: [[`decodes ${formatRate(decodes)}`], [hitPercent === null ? "no reads yet" : `hits ${hitPercent.toFixed(hitPercent > 99 && hitPercent < 100 ? 1 : 0)} %`, "faint"], ...(enqueueRates.length ? enqueueRates.slice(0, 2).map(([c, n]) => [`→ ${c} ${formatRate(n)}`, n > 0 ? "flow" : "faint"]) : [["no enqueues", "faint"]])] },
+    { title: "FIFO", tone: backlogTone, lines: [[`${formatCount(r.backlog)} waiting`, r.backlog ? "strong" : ""],
+      [r.backlog ? `oldest ${formatSeconds(r.oldest)}` : "empty", backlogTone || "faint"]] },
+    { title: "STORE", lines: [[`${abbreviate(formatCount(r.plainObjects))} raw ${abbreviate(formatBytes(r.plainBytes))}`],
+      [`${abbreviate(formatCount(r.packedObjects))} zstd ${abbreviate(formatBytes(r.packedBytes))}`],
+      [`stripped ${abbreviate(formatBytes(r.savedBytes))}`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
+    { title: "READERS, QUEUES",
+      lines: [[`decodes ${formatRate(decodes)}`],
+      [hitPercent === null ? "no reads yet" : `hits ${hitPercent.toFixed(hitPercent > 99 && hitPercent < 100 ? 1 : 0)} %`, "faint"],
+      ...(enqueueRates.length ? enqueueRates.slice(0, 2).map(([c, n]) => [`→ ${c} ${formatRate(n)}`, n > 0 ? "flow" : "faint"]) : [["no enqueues",
+      "faint"]])] },
   ];
   const flows = [events, events, Math.max(decodes || 0, ...enqueueRates.map(([, n]) => n || 0))];
-  const label = `${r.name}: ${r.state}${r.why ? ", " + r.why : ""}; ${r.backlog} waiting; ${r.plainObjects} objects uncompressed in ${formatBytes(r.plainBytes)}, ${r.packedObjects} compressed in ${formatBytes(r.packedBytes)}; events ${formatRate(events)}, decodes ${formatRate(decodes)}`;
+  const label = `${r.name}: ${r.state}${r.why ? ", " + r.why : ""}; ${r.backlog} waiting; ` +
+    `${r.plainObjects} objects uncompressed in ${formatBytes(r.plainBytes)}, ${r.packedObjects} compressed in ${formatBytes(r.packedBytes)}; ` +
+    `events ${formatRate(events)}, decodes ${formatRate(decodes)}`;
   return { label, boxes, flows, note: r.why ? `${r.why}` : "", side: r.resourceVersion ? `at ${r.resourceVersion}` : "" };
 }
 
@@ -137,15 +152,24 @@ function resourceView(r) {
 
 function controllerView(c) {
   const previous = findPrevious("controllers", c.name);
-  const enqueueRate = counterRate(c, previous, (x) => sum(x.asked)), dropped = counterRate(c, previous, (x) => sum(x.dropped)), runs = counterRate(c, previous, "runs"), failed = counterRate(c, previous, "failed");
+  const enqueueRate = counterRate(c, previous, (x) => sum(x.asked)), dropped = counterRate(c, previous, (x) => sum(x.dropped)),
+    runs = counterRate(c, previous, "runs"), failed = counterRate(c, previous, "failed");
   const allBusy = c.workers > 0 && c.busy === c.workers, mergedPercent = sum(c.asked) ? 100 * c.shared / sum(c.asked) : 0;
   const boxes = [
-    { title: "HANDLERS", lines: [[`enqueues ${formatRate(enqueueRate)}`], [`merged ${mergedPercent.toFixed(0)} %`, "faint"], [`dropped ${formatRate(dropped)}`, "faint"]] },
-    { title: "QUEUE", tone: c.ready + c.dirty > 1000 ? "care" : "", lines: [[`${formatCount(c.ready + c.dirty)} ready`, c.ready ? "strong" : ""], [`${formatCount(c.waiting)} waiting`], [`${formatCount(c.backingOff)} backing off`, c.backingOff ? "care" : "faint"]], bar: [["busy", c.ready + c.dirty], ["packed", c.waiting], ["care", c.backingOff]] },
-    { title: `WORKERS ${c.busy}/${c.workers}`, tone: allBusy ? "care" : "", dots: { n: c.workers, busy: c.busy }, lines: [["", ""], c.workers > 16 ? ["", ""] : [c.busy ? `longest ${formatSeconds(c.longest)}` : "all idle", "faint"], [`waited ${formatSeconds(c.waited)}`, "faint"]] },
-    { title: "RESULTS", tone: failed > 0 ? "care" : "", lines: [[`reconciles ${formatRate(runs)}`], [`failed ${formatRate(failed)}`, failed > 0 ? "care" : "faint"], [c.panicked ? `${formatCount(c.panicked)} panics` : `${formatCount(c.runs)} in all`, c.panicked ? "bad" : "faint"]] },
+    { title: "HANDLERS", lines: [[`enqueues ${formatRate(enqueueRate)}`], [`merged ${mergedPercent.toFixed(0)} %`, "faint"],
+      [`dropped ${formatRate(dropped)}`, "faint"]] },
+    { title: "QUEUE", tone: c.ready + c.dirty > 1000 ? "care" : "", lines: [[`${formatCount(c.ready + c.dirty)} ready`, c.ready ? "strong" : ""],
+      [`${formatCount(c.waiting)} waiting`], [`${formatCount(c.backingOff)} backing off`, c.backingOff ? "care" : "faint"]],
+      bar: [["busy", c.ready + c.dirty], ["packed", c.waiting], ["care", c.backingOff]] },
+    { title: `WORKERS ${c.busy}/${c.workers}`, tone: allBusy ? "care" : "", dots: { n: c.workers, busy: c.busy },
+      lines: [["", ""], c.workers > 16 ? ["", ""] : [c.busy ? `longest ${formatSeconds(c.longest)}` : "all idle", "faint"],
+      [`waited ${formatSeconds(c.waited)}`, "faint"]] },
+    { title: "RESULTS", tone: failed > 0 ? "care" : "",
+      lines: [[`reconciles ${formatRate(runs)}`], [`failed ${formatRate(failed)}`, failed > 0 ? "care" : "faint"],
+      [c.panicked ? `${formatCount(c.panicked)} panics` : `${formatCount(c.runs)} in all`, c.panicked ? "bad" : "faint"]] },
   ];
-  const label = `${c.name}: ${c.ready + c.dirty} ready, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; reconciles ${formatRate(runs)}, failed ${formatRate(failed)}`;
+  const label = `${c.name}: ${c.ready + c.dirty} ready, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; ` +
+    `reconciles ${formatRate(runs)}, failed ${formatRate(failed)}`;
   return { label, boxes, flows: [enqueueRate, runs, runs], side: `history of ${formatCount(c.memory.keys)} keys in ${formatBytes(c.memory.bytes)}`, note: "" };
 }
 
@@ -213,12 +237,14 @@ function keyButton(name, key) {
 function renderAlarms() {
   const list = [];
   for (const c of snapshot.controllers) {
-    for (const a of c.alarms || []) list.push([`${c.name} ${a.key}`, a.kind, `${a.key} of ${c.name}: ${a.runs} consecutive reconciles, delayed for ${formatSeconds(a.delay)}${a.error ? ": " + a.error : ""}`, "", c.name, a.key]);
+    for (const a of c.alarms || []) list.push([`${c.name} ${a.key}`, a.kind,
+      `${a.key} of ${c.name}: ${a.runs} consecutive reconciles, delayed for ${formatSeconds(a.delay)}${a.error ? ": " + a.error : ""}`, "", c.name, a.key]);
     if (c.alarmed > (c.alarms || []).length) list.push([c.name + " more", "and", `${c.alarmed - c.alarms.length} more of ${c.name}`, ""]);
   }
   for (const r of snapshot.resources) {
     for (const q of r.quarantine || []) list.push([`${r.name} ${q.key}`, "quarantine", `${q.key} of ${r.name}, ${q.attempts} attempts: ${q.error}`, "care"]);
-    if (r.quarantined > (r.quarantine || []).length) list.push([r.name + " more", "and", `${r.quarantined - r.quarantine.length} more of ${r.name} in quarantine`, "care"]);
+    if (r.quarantined > (r.quarantine || []).length) list.push([r.name + " more", "and",
+      `${r.quarantined - r.quarantine.length} more of ${r.name} in quarantine`, "care"]);
     if (r.why) list.push([r.name, r.state, `${r.name}: ${r.why}`, "care"]);
   }
   const ul = $("alarms"), existing = new Map([...ul.children].map((li) => [li.dataset.of, li]));
@@ -271,7 +297,8 @@ async function fetchReport() {
   const requested = selectedKey;
   if (!requested) return;
   try {
-    const response = await fetch(`key?controller=${encodeURIComponent(requested.name)}&key=${encodeURIComponent(requested.key)}`, { headers: { Accept: "application/json" } });
+    const response = await fetch(`key?controller=${encodeURIComponent(requested.name)}&key=${encodeURIComponent(requested.key)}`,
+      { headers: { Accept: "application/json" } });
     if (selectedKey !== requested) return;
     if (!response.ok) return showReportError((await response.text()).trim());
     renderReport(await response.json());
@@ -286,13 +313,15 @@ function showReportError(text) {
   $("hint").textContent = text;
 }
 
-const formatCauses = (list) => list.map((c) => [c.source, c.event, c.name, c.oldRV || c.newRV ? `${c.oldRV || ""}→${c.newRV || ""}` : "", c.count > 1 ? "×" + c.count : ""].filter(Boolean).join(" ")).join("\n");
+const formatCauses = (list) => list.map((c) => [c.source, c.event, c.name, c.oldRV || c.newRV ? `${c.oldRV || ""}→${c.newRV || ""}` : "", c.count > 1 ? "×" +
+  c.count : ""].filter(Boolean).join(" ")).join("\n");
 
 function renderReport(r) {
   $("report").hidden = false;
   $("hint").hidden = true;
   $("report-title").textContent = `${r.controller} ${r.key}`;
-  const q = r.queue, facts = [["queue", q.state + (q.failures ? `, ${q.failures} failures in a row` : "") + (q.ahead ? ", ahead in its namespace" : "") + (q.low ? ", low priority" : "")]];
+  const q = r.queue, facts = [["queue", q.state + (q.failures ? `, ${q.failures} failures in a row` : "") + (q.ahead ? ", ahead in its namespace" : "") +
+    (q.low ? ", low priority" : "")]];
   if (q.due) facts.push(["due", `${formatTime(q.due)}, in ${formatSeconds(Math.max(0, (Date.parse(q.due) - Date.parse(r.now)) / 1000))}`]);
   if (r.object.cached) facts.push(["object", `${r.object.resource}, version ${r.object.resourceVersion}, ${formatBytes(r.object.bytes)} ${r.object.tier}`]);
   else facts.push(["object", `${r.object.resource}: not in the cache`]);
