@@ -19,23 +19,23 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// startTheirs runs client-go's informer.
-func startTheirs(t *testing.T, k kind, resync time.Duration) *side {
+// startClientGo starts a fake API server and a client-go informer that watches it.
+func startClientGo(t *testing.T, k serverConfig, resync time.Duration) *side {
 	t.Helper()
-	s := &side{server: serve(t, k), ear: newEar()}
-	informer := s.theirInformer(t, resync)
-	must(t, informer.SetTransform(s.theirTransform))
+	s := &side{server: serve(t, k), eventRecorder: newEventRecorder()}
+	informer := s.clientGoInformer(t, resync)
+	must(t, informer.SetTransform(s.clientGoTransform))
 	_, err := informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc: func(o any) {
-			s.hear(keyOf(o), tell("added", o))
+			s.recordEvent(keyOf(o), newEvent("added", o))
 		},
-		UpdateFunc: s.theyUpdate,
-		DeleteFunc: s.theyDelete,
+		UpdateFunc: s.onClientGoUpdate,
+		DeleteFunc: s.onClientGoDelete,
 	})
 	must(t, err)
-	s.held = func() held { return k.Resource.theyHold(t, informer.GetIndexer()) }
+	s.snapshot = func() cacheSnapshot { return k.Resource.clientGoSnapshot(t, informer.GetIndexer()) }
 
-	ctx, cancel := context.WithCancel(quietly(t))
+	ctx, cancel := context.WithCancel(quietContext(t))
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -55,8 +55,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// theirInformer is the dynamic one, or that of a clientset.
-func (s *side) theirInformer(t *testing.T, resync time.Duration) cache.SharedIndexInformer {
+// clientGoInformer returns a typed informer for typed resources, and a dynamic informer otherwise.
+func (s *side) clientGoInformer(t *testing.T, resync time.Duration) cache.SharedIndexInformer {
 	t.Helper()
 	r := s.Resource
 	indexers := cache.Indexers{"label": r.theirLabel, "owner": theirOwners}
@@ -94,11 +94,12 @@ func theirOwners(o any) (uids []string, err error) {
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-var errRefused = errors.New("refused, this once")
+var errRefused = errors.New("injected transform error")
 
-// theirTransform is what transform.Default does, and refuses what it is told to.
-func (s *side) theirTransform(o any) (any, error) {
-	if s.refuses(o.(metav1.Object).GetResourceVersion()) {
+// clientGoTransform strips the same fields as transform.Default. It fails for the resourceVersions that the script
+// marks for rejection.
+func (s *side) clientGoTransform(o any) (any, error) {
+	if s.rejects(o.(metav1.Object).GetResourceVersion()) {
 		return nil, errRefused
 	}
 	switch o := o.(type) {
@@ -117,54 +118,54 @@ func keyOf(o any) types.NamespacedName {
 	return types.NamespacedName{Namespace: m.GetNamespace(), Name: m.GetName()}
 }
 
-func tell(what string, o any) told {
+func newEvent(what string, o any) handlerEvent {
 	m := o.(metav1.Object)
-	return told{What: what, UID: m.GetUID(), Version: m.GetResourceVersion()}
+	return handlerEvent{What: what, UID: m.GetUID(), Version: m.GetResourceVersion()}
 }
 
-func (s *side) theyUpdate(before, after any) {
-	was, is := tell("deleted", before), tell("updated", after)
+func (s *side) onClientGoUpdate(before, after any) {
+	was, is := newEvent("deleted", before), newEvent("updated", after)
 	switch {
 	case was.UID != is.UID:
-		s.hearOtherwise(newLifeIsNoUpdate)
+		s.recordException(recreateIsNotUpdate)
 		is.What = "added"
 	case was.Version == is.Version:
-		s.hearAgain(keyOf(after))
+		s.recordRedelivery(keyOf(after))
 		return
 	}
-	s.hear(keyOf(after), is)
+	s.recordEvent(keyOf(after), is)
 }
 
-func (s *side) theyDelete(o any) {
+func (s *side) onClientGoDelete(o any) {
 	tombstone, unknown := o.(cache.DeletedFinalStateUnknown)
 	if unknown {
 		o = tombstone.Obj
 	}
-	t := tell("deleted", o)
+	t := newEvent("deleted", o)
 	t.Unknown = unknown
-	s.hear(keyOf(o), t)
+	s.recordEvent(keyOf(o), t)
 }
 
-func (r resource) theyHold(t *testing.T, x cache.Indexer) held {
+func (r resource) clientGoSnapshot(t *testing.T, x cache.Indexer) cacheSnapshot {
 	t.Helper()
-	h := holding()
+	h := newCacheSnapshot()
 	for _, o := range x.List() {
 		fields := fieldsOf(t, o)
 		h.Objects[keyOf(o)] = fields
 		for _, f := range r.facets {
-			h.Facets[keyOf(o)] = append(h.Facets[keyOf(o)], f.String()+": "+theirFacet(fields, f.String()))
+			h.Facets[keyOf(o)] = append(h.Facets[keyOf(o)], f.String()+": "+referenceFacet(fields, f.String()))
 		}
 	}
 	for _, value := range r.values {
-		h.Found["label "+value] = theyFind(t, x, "label", value)
+		h.Found["label "+value] = clientGoIndexKeys(t, x, "label", value)
 	}
 	for _, uid := range r.owners() {
-		h.Found["owner "+string(uid)] = theyFind(t, x, "owner", string(uid))
+		h.Found["owner "+string(uid)] = clientGoIndexKeys(t, x, "owner", string(uid))
 	}
 	return h
 }
 
-func theyFind(t *testing.T, x cache.Indexer, index, value string) []string {
+func clientGoIndexKeys(t *testing.T, x cache.Indexer, index, value string) []string {
 	t.Helper()
 	found, err := x.IndexKeys(index, value)
 	must(t, err)
@@ -172,8 +173,8 @@ func theyFind(t *testing.T, x cache.Indexer, index, value string) []string {
 	return append([]string{}, found...)
 }
 
-// fieldsOf is a decoded object, field by field. A Go type says more than its
-// fields as JSON, such as fractions of seconds: its protobuf stands beside them.
+// fieldsOf converts a decoded object to a map for comparison. For a Pod it adds the protobuf encoding, because
+// JSON loses details such as fractional seconds.
 func fieldsOf(t *testing.T, o any) map[string]any {
 	t.Helper()
 	switch o := o.(type) {
@@ -185,6 +186,6 @@ func fieldsOf(t *testing.T, o any) map[string]any {
 		fields["protobuf"] = string(marshal(o))
 		return fields
 	}
-	t.Fatalf("client-go has a %T", o)
+	t.Fatalf("unexpected object type %T", o)
 	return nil
 }

@@ -6,34 +6,33 @@ import (
 	"time"
 )
 
-// A stream of a list that closes before its bookmark: client-go asks again as
-// soon as it can, for as long as it lasts (issue 140890 of kubernetes). Ours
-// reads pages instead, once, and lets the stream be for half an hour.
-func TestAStreamThatClosesEarlyIsALoopToClientGoAndNotToUs(t *testing.T) {
-	for _, of := range []resource{anything(), pods()} {
+// When a streaming list closes before its final bookmark, client-go retries without delay. Millrace falls back to
+// one paginated list and does not try streaming again for half an hour.
+func TestTruncatedWatchListCausesHotLoopOnlyInClientGo(t *testing.T) {
+	for _, of := range []resource{arbitraryJSON(), pods()} {
 		t.Run(of.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := script{server: capable(of)}
-				s.server.Born = 3
-				b := sit(t, s, 0)
+				s := script{server: fullFeatured(of)}
+				s.server.InitialObjects = 3
+				b := startPair(t, s, 0)
 				defer b.stop()
 				for _, each := range []verb{early, moment, late, settle} {
 					b.play(step{do: each})
 				}
 				synctest.Wait()
-				if wrong := b.everything(); wrong != "" {
-					t.Error(wrong)
+				if mismatch := b.cachesAndEvents(); mismatch != "" {
+					t.Error(mismatch)
 				}
 				theirs, ours := b.theirs.requestsIn(time.Second), b.ours.requestsIn(time.Second)
 				if theirs < 50 || ours > 3 {
-					t.Errorf("in the first second client-go made %d requests and we %d", theirs, ours)
+					t.Errorf("requests in the first second: client-go %d, want at least 50; Millrace %d, want at most 3", theirs, ours)
 				}
 			})
 		})
 	}
 }
 
-// requestsIn counts those that came in the first so long.
+// requestsIn counts the requests that arrived within d of the server's start.
 func (s *server) requestsIn(d time.Duration) (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -45,25 +44,25 @@ func (s *server) requestsIn(d time.Duration) (n int) {
 	return n
 }
 
-// Where it lasts for ever there is nobody to compare with: client-go asks on and
-// on. Ours shows what the server has, whatever else goes wrong.
-func TestAStreamThatNeverEndsLeavesUsWithWhatTheServerHas(t *testing.T) {
+// client-go never syncs if every streaming list is truncated, so this test compares Millrace's cache with the
+// server instead.
+func TestCacheMatchesServerWhenEveryWatchListIsTruncated(t *testing.T) {
 	for seed := range uint64(30) {
-		s := wild(seed)
+		s := continuousFaults(seed)
 		s.server.WatchList = true
 		synctest.Test(t, func(t *testing.T) {
-			alone := startOurs(t, s, 0)
-			defer alone.stop()
-			alone.play(step{do: early})
+			standalone := startMillrace(t, s, 0)
+			defer standalone.stop()
+			standalone.play(step{do: early})
 			for _, each := range s.steps {
 				if each.do != late && each.do != hold {
-					alone.play(each)
+					standalone.play(each)
 				}
-				time.Sleep(each.takes())
+				time.Sleep(each.duration())
 			}
 			synctest.Wait()
-			if wrong := alone.likeTheServer(alone.held()); wrong != "" {
-				t.Errorf("seed %d: %s", seed, wrong)
+			if mismatch := standalone.diffWithServer(standalone.snapshot()); mismatch != "" {
+				t.Errorf("seed %d: %s", seed, mismatch)
 			}
 		})
 	}

@@ -1,75 +1,66 @@
 package oracle
 
-// exception is a difference that we mean. Where it applies, what the two sides
-// say counts as equal. TestEveryExceptionIsNeeded asks for a story that needs it.
+// exception names an intended difference between Millrace and client-go that the comparison accepts.
+// TestEveryAllowedInformerDifferenceOccurs has a script for each one.
 type exception string
 
 const (
-	// client-go calls OnUpdate for every object of every relist, changed or
-	// not: 50,000 calls for nothing after a 410. Ours is silent.
-	relistIsSilent exception = "a relist says nothing about what has not changed"
+	// After a relist, client-go calls OnUpdate for every object. Millrace notifies handlers only of objects that
+	// changed.
+	relistIsSilent exception = "a relist emits no events for unchanged objects"
 
-	// To client-go, an object that was deleted and made anew under its name
-	// while nobody looked is an update of the old one; that crashed a scheduler
-	// (issue 141255 of kubernetes). Ours are two changes: the end of the one, and
-	// another beginning.
-	newLifeIsNoUpdate exception = "another UID is no update"
+	// If an object is deleted and recreated while the watch is down, client-go reports an update. Millrace reports
+	// a deletion followed by an add.
+	recreateIsNotUpdate exception = "a recreated object is not an update"
 
-	// Each side lists in its own moments: their pauses are random, and after
-	// most troubles client-go lists again where ours watches on from where it
-	// was. So one may be told as an event what the other has to work out from a
-	// list: then it does not know the final state, takes for new what has
-	// changed since it was made, and misses what came and went.
-	ownMoments exception = "one has seen happen what the other has to work out"
+	// The two informers relist at different times: backoff is jittered, and after most errors client-go relists
+	// while Millrace resumes the watch. One informer may therefore receive a watch event for a change that the
+	// other infers from a list. The informer that lists misses final states and short-lived objects, and reports a
+	// created and then updated object as added.
+	differentRelistTimes exception = "one informer watched a change that the other listed"
 
-	// While the store is busy, ours merges what waits for one object: of lives
-	// that began and ended meanwhile, the first end is told, and the others
-	// are counted. client-go keeps each event, without bound.
-	mergedWhileWaiting exception = "what waits is merged"
+	// While the consumer is busy, Millrace merges an object's pending deltas. If the object is deleted several
+	// times, Millrace reports the first deletion and counts the rest. client-go queues every event.
+	mergedWhileWaiting exception = "pending deltas are merged"
 
-	// Of an object that a transform refuses, client-go forgets the event, and
-	// moves on past its resourceVersion; of one whose metadata make no sense it
-	// keeps what it got where it decodes into maps. (Where it decodes into a Go
-	// type, it lists everything again.) Ours keeps what it had, asks for that
-	// one object again, and ends with what the server has.
-	askedForAgain exception = "what could not be taken in is asked for again"
+	// client-go drops an event if the transform fails. If the metadata is malformed, its dynamic informer caches
+	// the object anyway and its typed informer relists. In both cases Millrace keeps the previous version and
+	// refetches only that object.
+	rejectedIsRefetched exception = "a rejected object is refetched"
 
-	// Objects that client-go decodes into Go types do not know what they are:
-	// kind and apiVersion are taken out (issue 80609 of kubernetes). Ours are as
-	// the server sent them.
-	knowsWhatItIs exception = "an object knows its kind"
+	// client-go clears kind and apiVersion when it decodes into a Go type. Millrace keeps both fields.
+	keepsTypeMeta exception = "typed objects keep kind and apiVersion"
 )
 
-// known is what the servers know about the last change of an object.
-type known struct {
-	ours, theirs bool   // who was told it as an event
-	untaken      string // its last version, if that could not be taken in, once
+// delivery describes how the fake servers delivered an object's last change.
+type delivery struct {
+	ours, theirs bool   // true if that informer received the change as a watch event
+	rejected     string // the object's last resourceVersion, if it was corrupted or rejected
 }
 
-// excuse finds the exception that makes two different events equal.
-func excuse(ours, theirs told, watched known) (exception, bool) {
+// matchException returns the intended difference, if any, that explains why the two events differ.
+func matchException(ours, theirs handlerEvent, watched delivery) (exception, bool) {
 	switch {
-	case watched.untaken != "":
+	case watched.rejected != "":
 		end := ours.What == "deleted" && (theirs.What == "" || theirs.What == "deleted")
-		return askedForAgain, end || ours.Version == watched.untaken || ours.What == "" && theirs.Version == watched.untaken
+		return rejectedIsRefetched, end || ours.Version == watched.rejected || ours.What == "" && theirs.Version == watched.rejected
 	case ours.Merged && ours.What == "deleted" && theirs.What == "deleted" && ours.UID != theirs.UID:
 		return mergedWhileWaiting, true
 	case watched.ours && !watched.theirs:
-		return ownMoments, theirs.isGuessOf(ours)
+		return differentRelistTimes, theirs.isListEquivalentOf(ours)
 	case watched.theirs && !watched.ours:
-		return ownMoments, ours.isGuessOf(theirs)
+		return differentRelistTimes, ours.isListEquivalentOf(theirs)
 	}
 	return "", false
 }
 
-// seen is an end that somebody saw.
-func (t told) seen() bool { return t.What == "deleted" && !t.Unknown }
+// observedDeletion reports whether the event is a deletion with a known final state.
+func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isGuessOf says that a list could have been taken for t where the events were
-// those that ended with seen.
-func (t told) isGuessOf(seen told) bool {
+// isListEquivalentOf reports whether a relist could produce t for a change that a watch delivered as seen.
+func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
-	case seen.seen():
+	case seen.observedDeletion():
 		return t.What == "" || t.What == "deleted" && (t.Unknown || t.UID != seen.UID)
 	case seen.What == "updated":
 		return t.What == "added" && t.UID == seen.UID && t.Version == seen.Version

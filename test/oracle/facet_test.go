@@ -6,27 +6,27 @@ import (
 	"strings"
 )
 
-// theirFacet finds in decoded fields what a facet's path leads to, as wire spells
-// it: the values one after the other.
-func theirFacet(fields map[string]any, path string) string {
-	return strings.Join(follow(fields, steps(path)), ", ")
+// referenceFacet evaluates a field path on a decoded object and joins the values with commas. It is the reference
+// for the values that package wire extracts.
+func referenceFacet(fields map[string]any, path string) string {
+	return strings.Join(evalPath(fields, steps(path)), ", ")
 }
 
-// steps takes a path apart, of the few forms that are used here.
+// steps splits a field path into segments. It supports only the syntax that these tests use.
 func steps(path string) []string {
 	path = strings.ReplaceAll(path, `["`, ".")
 	path = strings.ReplaceAll(path, `"]`, "")
 	return strings.FieldsFunc(strings.ReplaceAll(path, "[", ".["), func(r rune) bool { return r == '.' })
 }
 
-func follow(at any, steps []string) (found []string) {
+func evalPath(at any, steps []string) (found []string) {
 	if len(steps) == 0 {
 		return scalar(at)
 	}
 	step, rest := steps[0], steps[1:]
 	if !strings.HasPrefix(step, "[") {
 		fields, _ := at.(map[string]any)
-		return follow(fields[step], rest)
+		return evalPath(fields[step], rest)
 	}
 	list, _ := at.([]any)
 	switch name, value, only := strings.Cut(strings.Trim(step, "[]"), "="); {
@@ -35,12 +35,12 @@ func follow(at any, steps []string) (found []string) {
 	case only:
 		for _, each := range list {
 			if fields, is := each.(map[string]any); is && fields[name] == value {
-				return follow(each, rest)
+				return evalPath(each, rest)
 			}
 		}
 	default:
 		for _, each := range list {
-			found = append(found, follow(each, rest)...)
+			found = append(found, evalPath(each, rest)...)
 		}
 	}
 	return found

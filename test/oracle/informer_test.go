@@ -14,22 +14,22 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// record is what stories were good for.
-type record struct {
-	used    map[exception]int
-	answers map[string]map[string]int // by side
-	failed  bool
+// coverage counts the intended differences and server responses that the scripts exercised.
+type coverage struct {
+	used      map[exception]int
+	responses map[string]map[string]int // response counts, keyed by informer
+	failed    bool
 }
 
-func newRecord() *record {
-	return &record{used: map[exception]int{}, answers: map[string]map[string]int{"client-go": {}, "ours": {}}}
+func newCoverage() *coverage {
+	return &coverage{used: map[exception]int{}, responses: map[string]map[string]int{"client-go": {}, "ours": {}}}
 }
 
-func (r *record) take(b *bench) {
+func (r *coverage) take(b *informerPair) {
 	add(r.used, b.used)
 	add(r.used, b.theirs.used)
-	add(r.answers["client-go"], b.theirs.answers)
-	add(r.answers["ours"], b.ours.answers)
+	add(r.responses["client-go"], b.theirs.responses)
+	add(r.responses["ours"], b.ours.responses)
 }
 
 func add[K comparable](sum, counts map[K]int) {
@@ -38,22 +38,22 @@ func add[K comparable](sum, counts map[K]int) {
 	}
 }
 
-// tellStory plays a script to both sides, and returns what is not equal when
-// all has settled, or "".
-func tellStory(t *testing.T, s script, compare func(*bench) string, r *record) (wrong string) {
+// runScript runs a script against both informers and compares them after each settle step. It returns the first
+// mismatch, or "".
+func runScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		t.Helper()
 		rand.Seed(1) //nolint:staticcheck // client-go's jitter comes from the global source.
-		b := sit(t, s, 0)
+		b := startPair(t, s, 0)
 		for i, each := range s.steps {
 			b.play(each)
 			if each.do != settle {
 				continue
 			}
 			synctest.Wait()
-			if wrong = compare(b); wrong != "" {
-				wrong = fmt.Sprintf("after step %d:\n%s", i+1, wrong)
+			if mismatch = compare(b); mismatch != "" {
+				mismatch = fmt.Sprintf("after step %d:\n%s", i+1, mismatch)
 				break
 			}
 		}
@@ -61,17 +61,17 @@ func tellStory(t *testing.T, s script, compare func(*bench) string, r *record) (
 		synctest.Wait()
 		r.take(b)
 	})
-	return wrong
+	return mismatch
 }
 
-// caches compares what both hold, and ours with what the server has.
-func (b *bench) caches() string {
-	ours, theirs := b.ours.held(), b.theirs.held()
-	return b.ours.likeTheServer(ours) + b.forgetKinds(ours) + b.forgetUntaken(ours, theirs) + diff("the caches", theirs, ours)
+// caches compares Millrace's cache with client-go's cache and with the server.
+func (b *informerPair) caches() string {
+	ours, theirs := b.ours.snapshot(), b.theirs.snapshot()
+	return b.ours.diffWithServer(ours) + b.stripTypeMeta(ours) + b.dropRejected(ours, theirs) + diff("the caches", theirs, ours)
 }
 
-// likeTheServer compares what a side holds with what its server has.
-func (s *side) likeTheServer(h held) (wrong string) {
+// diffWithServer returns the differences between a cache snapshot and the server's objects.
+func (s *side) diffWithServer(h cacheSnapshot) (mismatch string) {
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()
 	for _, key := range keys(s.objects) {
@@ -80,38 +80,38 @@ func (s *side) likeTheServer(h held) (wrong string) {
 			uid, version = meta["uid"].(string), meta["resourceVersion"].(string)
 		}
 		if uid != string(has.uid) || version != strconv.Itoa(has.version) {
-			wrong += fmt.Sprintf("the server has %s as %s@%d, we have %s@%s\n", key, has.uid, has.version, uid, version)
+			mismatch += fmt.Sprintf("the server has %s as %s@%d, the cache has %s@%s\n", key, has.uid, has.version, uid, version)
 		}
 	}
 	if len(h.Objects) != len(s.objects) {
-		wrong += fmt.Sprintf("the server has %d objects, we have %d\n", len(s.objects), len(h.Objects))
+		mismatch += fmt.Sprintf("the server has %d objects, the cache has %d\n", len(s.objects), len(h.Objects))
 	}
-	return wrong
+	return mismatch
 }
 
-// forgetKinds takes away what client-go does not say of objects that have a type.
-func (b *bench) forgetKinds(ours held) (wrong string) {
+// stripTypeMeta checks kind and apiVersion on Millrace's typed objects and then removes both, as client-go does.
+func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 	r := b.ours.Resource
 	if !r.typed {
 		return ""
 	}
 	for key, fields := range ours.Objects {
 		if fields["kind"] != r.kind || fields["apiVersion"] != r.apiVersion() {
-			wrong += fmt.Sprintf("%s is a %v of %v\n", key, fields["kind"], fields["apiVersion"])
+			mismatch += fmt.Sprintf("%s has wrong kind %v or apiVersion %v\n", key, fields["kind"], fields["apiVersion"])
 		}
 		delete(fields, "kind")
 		delete(fields, "apiVersion")
-		b.used[knowsWhatItIs]++
+		b.used[keepsTypeMeta]++
 	}
-	return wrong
+	return mismatch
 }
 
-// forgetUntaken takes away the objects whose newest state could not be taken in,
-// once, where client-go has made something else of it.
-func (b *bench) forgetUntaken(ours, theirs held) string {
-	for key := range b.ours.untaken {
-		if b.ours.untakenOf(key) != "" && diff("", theirs.Objects[key], ours.Objects[key]) != "" {
-			b.used[askedForAgain]++
+// dropRejected removes an object from both snapshots if they disagree on it and its latest version was corrupted
+// or rejected.
+func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
+	for key := range b.ours.rejected {
+		if b.ours.rejectedVersion(key) != "" && diff("", theirs.Objects[key], ours.Objects[key]) != "" {
+			b.used[rejectedIsRefetched]++
 			ours.forget(key)
 			theirs.forget(key)
 		}
@@ -120,20 +120,20 @@ func (b *bench) forgetUntaken(ours, theirs held) string {
 }
 
 func diff(what string, theirs, ours any) string {
-	if reflect.DeepEqual(theirs, ours) { // cmp takes its time
+	if reflect.DeepEqual(theirs, ours) { // much faster than cmp.Diff
 		return ""
 	}
 	return what + " (-client-go +ours):\n" + cmp.Diff(theirs, ours)
 }
 
-// everything compares the caches, and what was heard since it last did.
-func (b *bench) everything() string { return b.caches() + b.events() }
+// cachesAndEvents compares the two caches, and the handler events since the previous call.
+func (b *informerPair) cachesAndEvents() string { return b.caches() + b.events() }
 
-func (b *bench) events() (wrong string) {
-	ours, again := b.ours.heard()
-	theirs, theirAgain := b.theirs.heard()
+func (b *informerPair) events() (mismatch string) {
+	ours, again := b.ours.takeEvents()
+	theirs, theirAgain := b.theirs.takeEvents()
 	if len(again) > 0 {
-		wrong += fmt.Sprintf("we told %v again, as they were\n", again)
+		mismatch += fmt.Sprintf("Millrace redelivered unchanged objects: %v\n", again)
 	}
 	if len(theirAgain) > 0 {
 		b.used[relistIsSilent]++
@@ -143,45 +143,45 @@ func (b *bench) events() (wrong string) {
 		if o.same(th) {
 			continue
 		}
-		x, excused := excuse(o, th, known{b.ours.toldOf(key), b.theirs.toldOf(key), b.ours.untakenOf(key)})
+		x, excused := matchException(o, th, delivery{b.ours.sentAsEvent(key), b.theirs.sentAsEvent(key), b.ours.rejectedVersion(key)})
 		if !excused {
-			wrong += fmt.Sprintf("the last event about %s: client-go's is %v, ours %v\n", key, th, o)
+			mismatch += fmt.Sprintf("the last event about %s: client-go's is %v, ours %v\n", key, th, o)
 			continue
 		}
 		b.used[x]++
 	}
-	return wrong
+	return mismatch
 }
 
-// same leaves out how many it stands for.
-func (t told) same(o told) bool {
+// same reports whether two events are equal, ignoring the Merged flag.
+func (t handlerEvent) same(o handlerEvent) bool {
 	t.Merged, o.Merged = false, false
 	return t == o
 }
 
-// likeTheCache says whether the last event about each key was about what the
-// cache has now.
-func (s *side) likeTheCache() (wrong string) {
-	h := s.held()
-	last, _ := s.heard()
+// diffEventsWithCache checks that each key's last handler event matches the cached object, and returns the
+// mismatches.
+func (s *side) diffEventsWithCache() (mismatch string) {
+	h := s.snapshot()
+	last, _ := s.takeEvents()
 	for _, key := range keys(last) {
 		meta, there := h.Objects[key]["metadata"].(map[string]any)
 		switch t := last[key]; {
 		case !there && t.What != "deleted",
 			there && (t.What == "deleted" || meta["resourceVersion"] != t.Version || meta["uid"] != string(t.UID)):
-			wrong += fmt.Sprintf("the last event about %s was %v, and the cache has %v\n", key, t, meta)
+			mismatch += fmt.Sprintf("the last event about %s was %v, and the cache has %v\n", key, t, meta)
 		}
 	}
 	for _, key := range keys(h.Objects) {
 		if _, said := last[key]; !said {
-			wrong += fmt.Sprintf("nothing was said of %s\n", key)
+			mismatch += fmt.Sprintf("no event for cached object %s\n", key)
 		}
 	}
-	return wrong
+	return mismatch
 }
 
-// shorten leaves out steps for as long as the rest still fails.
-func shorten(s script, fails func(script) bool) script {
+// shrink minimizes a failing script by removing every step that is not needed for the failure.
+func shrink(s script, fails func(script) bool) script {
 	for i := range slices.Backward(s.steps) {
 		if slices.Contains([]verb{settle, up, release}, s.steps[i].do) {
 			continue
@@ -195,37 +195,37 @@ func shorten(s script, fails func(script) bool) script {
 	return s
 }
 
-// ask tells a story, and if it goes wrong makes it as short as can be, unless
-// others of the record did before: one is enough to begin with.
-func ask(t *testing.T, s script, compare func(*bench) string, r *record) {
+// checkScript runs a script and fails the test on a mismatch. To save time, it shrinks only the first failing
+// script.
+func checkScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) {
 	t.Helper()
-	wrong := tellStory(t, s, compare, r)
-	if wrong == "" {
+	mismatch := runScript(t, s, compare, r)
+	if mismatch == "" {
 		return
 	}
 	if !r.failed {
-		s = shorten(s, func(s script) bool { return tellStory(t, s, compare, newRecord()) != "" })
-		wrong = tellStory(t, s, compare, newRecord())
+		s = shrink(s, func(s script) bool { return runScript(t, s, compare, newCoverage()) != "" })
+		mismatch = runScript(t, s, compare, newCoverage())
 	}
 	r.failed = true
-	t.Errorf("%s\nThe story:\n%v", wrong, s)
+	t.Errorf("%s\nScript:\n%v", mismatch, s)
 }
 
-func TestAnyStoryLeavesTheSameCache(t *testing.T) {
-	r := newRecord()
-	for seed := range uint64(orderlySeeds) {
+func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
+	r := newCoverage()
+	for seed := range uint64(isolatedFaultSeeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			ask(t, orderly(seed), (*bench).everything, r)
+			checkScript(t, isolatedFaults(seed), (*informerPair).cachesAndEvents, r)
 		})
 	}
-	r.wentEverywhere(t)
+	r.requireAllResponses(t)
 }
 
-// wentEverywhere fails if the stories of all seeds together did not meet one of
-// the answers that a server can give, or if ours has not done what only it does.
-func (r *record) wentEverywhere(t *testing.T) {
+// requireAllResponses fails unless the scripts together triggered every kind of server response, a single-object
+// refetch, compression and decompression.
+func (r *coverage) requireAllResponses(t *testing.T) {
 	t.Helper()
-	if !enough {
+	if !requireFullCoverage {
 		return
 	}
 	for _, want := range []string{
@@ -233,32 +233,32 @@ func (r *record) wentEverywhere(t *testing.T) {
 		"no end of a watch-list", "spoilt", "refused by the transform",
 		"refused", "reset", "429", "500", "503", string(end), string(tear), string(expire), string(down),
 	} {
-		for side, answers := range r.answers {
-			if answers[want] == 0 {
-				t.Errorf("%s was never answered with: %s", side, want)
+		for side, responses := range r.responses {
+			if responses[want] == 0 {
+				t.Errorf("%s never received the response %s", side, want)
 			}
 		}
 	}
 	for _, want := range []string{"a list of one", "packed", "unpacked"} {
-		if r.answers["ours"][want] == 0 {
-			t.Errorf("ours has never come by: %s", want)
+		if r.responses["ours"][want] == 0 {
+			t.Errorf("Millrace never exercised: %s", want)
 		}
 	}
 }
 
-func TestAServerThatNeverSettlesLeavesTheSameCacheInTheEnd(t *testing.T) {
-	r := newRecord()
-	for seed := range uint64(wildSeeds) {
+func TestFinalCacheMatchesClientGoAfterContinuousFaults(t *testing.T) {
+	r := newCoverage()
+	for seed := range uint64(continuousFaultSeeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			ask(t, wild(seed), (*bench).cachesAndTheirOwnEvents, r)
+			checkScript(t, continuousFaults(seed), (*informerPair).cachesAndTheirOwnEvents, r)
 		})
 	}
-	r.wentEverywhere(t)
+	r.requireAllResponses(t)
 }
 
-// cachesAndTheirOwnEvents compares the caches, and each with what it said.
-func (b *bench) cachesAndTheirOwnEvents() string {
-	return b.caches() + prefix("client-go: ", b.theirs.likeTheCache()) + prefix("ours: ", b.ours.likeTheCache())
+// cachesAndTheirOwnEvents compares the two caches, and checks each cache against its own handler events.
+func (b *informerPair) cachesAndTheirOwnEvents() string {
+	return b.caches() + prefix("client-go: ", b.theirs.diffEventsWithCache()) + prefix("ours: ", b.ours.diffEventsWithCache())
 }
 
 func prefix(with, text string) string {
@@ -268,62 +268,62 @@ func prefix(with, text string) string {
 	return with + text
 }
 
-func TestRecordedTrafficLeavesTheSameCache(t *testing.T) {
+func TestCacheMatchesClientGoOnRecordedTraffic(t *testing.T) {
 	for _, of := range []resource{recordedPods(t), recordedPodsInJSON(t), recordedRuns(t)} {
 		t.Run(of.name, func(t *testing.T) {
-			r := newRecord()
-			for seed := range uint64(tapedSeeds) {
-				ask(t, taped(seed, of), (*bench).everything, r)
+			r := newCoverage()
+			for seed := range uint64(replaySeeds) {
+				checkScript(t, replayWithFaults(seed, of), (*informerPair).cachesAndEvents, r)
 			}
-			if enough && r.answers["ours"]["packed"]*r.answers["ours"]["unpacked"] == 0 {
-				t.Errorf("nothing was packed, or nothing unpacked: %v", r.answers["ours"])
+			if requireFullCoverage && r.responses["ours"]["packed"]*r.responses["ours"]["unpacked"] == 0 {
+				t.Errorf("want objects to be both compressed and decompressed, got %v", r.responses["ours"])
 			}
 		})
 	}
 }
 
-func TestAResyncShowsEveryObjectOnBothSides(t *testing.T) {
+func TestResyncDeliversSameObjectsAsClientGo(t *testing.T) {
 	const period = 10 * time.Minute
 	synctest.Test(t, func(t *testing.T) {
-		b := sit(t, script{server: capable(anything())}, period)
+		b := startPair(t, script{server: fullFeatured(arbitraryJSON())}, period)
 		defer b.stop()
-		for _, each := range orderly(1).steps {
+		for _, each := range isolatedFaults(1).steps {
 			b.play(each)
 		}
-		b.ours.heard()
-		b.theirs.heard()
+		b.ours.takeEvents()
+		b.theirs.takeEvents()
 		time.Sleep(period)
 		synctest.Wait()
-		_, ours := b.ours.heard()
-		_, theirs := b.theirs.heard()
+		_, ours := b.ours.takeEvents()
+		_, theirs := b.theirs.takeEvents()
 		if len(ours) == 0 || !maps.Equal(ours, theirs) {
-			t.Errorf("in one period client-go showed again %v, we %v", theirs, ours)
+			t.Errorf("in one resync period client-go delivered %v, Millrace %v", theirs, ours)
 		}
 	})
 }
 
-// An exception that no story needs would hide a bug, some day.
-func TestEveryExceptionIsNeeded(t *testing.T) {
+// An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
+func TestEveryAllowedInformerDifferenceOccurs(t *testing.T) {
 	for _, each := range []struct {
-		needs exception
-		of    resource
-		story string
+		needs    exception
+		of       resource
+		scenario string
 	}{
-		{relistIsSilent, anything(), "put a/x, settle, down 503, compact, up, settle"},
-		{newLifeIsNoUpdate, anything(), "put a/x, settle, down 503, recreate a/x, compact, up, settle"},
-		{ownMoments, anything(), "put a/x, settle, down 503, remove a/x, up, settle"},
-		{mergedWhileWaiting, anything(), "put a/x, settle, hold, put a/y, recreate a/x, remove a/x, release, settle"},
-		{askedForAgain, anything(), "put a/x, settle, refuse a/x, settle"},
-		{askedForAgain, pods(), "put a/x, settle, refuse a/y, settle"},
-		{askedForAgain, anything(), "put a/x, settle, spoil a/x, settle"},
-		{knowsWhatItIs, pods(), "put a/x, settle"},
-		{knowsWhatItIs, podsInJSON(), "put a/x, settle"},
+		{relistIsSilent, arbitraryJSON(), "put a/x, settle, down 503, compact, up, settle"},
+		{recreateIsNotUpdate, arbitraryJSON(), "put a/x, settle, down 503, recreate a/x, compact, up, settle"},
+		{differentRelistTimes, arbitraryJSON(), "put a/x, settle, down 503, remove a/x, up, settle"},
+		{mergedWhileWaiting, arbitraryJSON(), "put a/x, settle, hold, put a/y, recreate a/x, remove a/x, release, settle"},
+		{rejectedIsRefetched, arbitraryJSON(), "put a/x, settle, reject a/x, settle"},
+		{rejectedIsRefetched, pods(), "put a/x, settle, reject a/y, settle"},
+		{rejectedIsRefetched, arbitraryJSON(), "put a/x, settle, corrupt a/x, settle"},
+		{keepsTypeMeta, pods(), "put a/x, settle"},
+		{keepsTypeMeta, podsInJSON(), "put a/x, settle"},
 	} {
 		t.Run(string(each.needs), func(t *testing.T) {
-			r := newRecord()
-			ask(t, read(each.of, each.story), (*bench).everything, r)
+			r := newCoverage()
+			checkScript(t, parseScript(each.of, each.scenario), (*informerPair).cachesAndEvents, r)
 			if r.used[each.needs] == 0 {
-				t.Errorf("%s is equal without it", each.story)
+				t.Errorf("script %s does not trigger this difference", each.scenario)
 			}
 		})
 	}

@@ -13,26 +13,24 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// TestMain takes away the error handler that paces itself by the clock of the
-// process's start: a bubble begins in the year 2000, and the handler's first
-// call would sleep until today. And it keeps client-go's log, which goes on about
-// the troubles that it is given, out of the tests' output.
+// TestMain silences client-go's log and removes its rate-limiting error handler. That handler records the real
+// time at process start, so under synctest, whose clock starts in 2000, its first call would sleep for decades.
 func TestMain(m *testing.M) {
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // It is exported to be.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // The variable is exported so that callers can replace it.
 	flags := flag.NewFlagSet("klog", flag.PanicOnError)
 	klog.InitFlags(flags)
 	_ = flags.Set("logtostderr", "false")
 	_ = flags.Set("stderrthreshold", "FATAL")
 	klog.SetOutput(io.Discard)
-	// The same operations in every run, unless flags say otherwise.
+	// Use a fixed seed so that runs are reproducible. Command-line flags override these values.
 	_ = flag.Set("rapid.checks", "5000")
 	_ = flag.Set("rapid.seed", "1")
 	_ = flag.Set("rapid.nofailfile", "true")
 	os.Exit(m.Run())
 }
 
-// quietly is a context without a log.
-func quietly(t *testing.T) context.Context {
+// quietContext returns a context whose logger discards all output.
+func quietContext(t *testing.T) context.Context {
 	t.Helper()
 	return klog.NewContext(t.Context(), klog.Logger{})
 }

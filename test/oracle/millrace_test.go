@@ -24,14 +24,13 @@ import (
 	"millrace/wire"
 )
 
-// packAfter is soon enough that all is packed between two steps that are a moment
-// apart.
+// packAfter is short enough that every cached object is compressed during a one-second pause in the script.
 const packAfter = 400 * time.Millisecond
 
-// startOurs runs our chain.
-func startOurs(t *testing.T, told script, resync time.Duration) *side {
+// startMillrace starts a fake API server and a Millrace informer pipeline that watches it.
+func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	t.Helper()
-	s := &side{server: serve(t, told.server), ear: newEar()}
+	s := &side{server: serve(t, sc.server), eventRecorder: newEventRecorder()}
 	r := s.Resource
 	x := indexer.New(r.Resource)
 	label := indexer.AddIndex(x, "label", indexer.Label(r.label))
@@ -41,13 +40,13 @@ func startOurs(t *testing.T, told script, resync time.Duration) *side {
 	if r.typed {
 		cfg.Format = wire.Protobuf
 	}
-	if told.ours.Facets {
+	if sc.ours.Facets {
 		cfg.Facets = r.facets
 	}
 	cfg.Room = f.Room
-	handlers := []func(indexer.Change){s.weChange}
+	handlers := []func(indexer.Change){s.onMillraceChange}
 	var packer *indexer.Packer
-	if told.ours.Packed {
+	if sc.ours.Packed {
 		packer = indexer.NewPacker(x, indexer.PackConfig{After: packAfter, Every: packAfter / 4, Crowd: 2})
 		handlers = append(handlers, packer.Handle)
 	}
@@ -58,20 +57,20 @@ func startOurs(t *testing.T, told script, resync time.Duration) *side {
 	if packer != nil {
 		stages = append(stages, packer.Run)
 	}
-	s.held = func() held { return r.weHold(t, x, label, owner, told.ours) }
+	s.snapshot = func() cacheSnapshot { return r.millraceSnapshot(t, x, label, owner, sc.ours) }
 	stop := runAll(t, stages)
 	s.stop = func() {
 		stop()
-		s.answers["packed"] += int(x.Stats().Packs)
-		s.answers["unpacked"] += int(x.Stats().Unpacks)
+		s.responses["packed"] += int(x.Stats().Packs)
+		s.responses["unpacked"] += int(x.Stats().Unpacks)
 	}
 	return s
 }
 
-// runAll runs stages, until the function that it returns is called.
+// runAll runs each stage in a goroutine until stop is called.
 func runAll(t *testing.T, stages []func(context.Context) error) (stop func()) {
 	t.Helper()
-	ctx, cancel := context.WithCancel(quietly(t))
+	ctx, cancel := context.WithCancel(quietContext(t))
 	done := make(chan error, len(stages))
 	for _, run := range stages {
 		go func() { done <- run(ctx) }()
@@ -85,7 +84,7 @@ func runAll(t *testing.T, stages []func(context.Context) error) (stop func()) {
 }
 
 func (s *side) refuseOnce(o *wire.Object) (*wire.Object, error) {
-	if s.refuses(o.ResourceVersion()) {
+	if s.rejects(o.ResourceVersion()) {
 		return nil, errRefused
 	}
 	return o, nil
@@ -109,23 +108,23 @@ func (s *side) ourClient(t *testing.T) rest.Interface {
 	return client
 }
 
-func (s *side) weChange(c indexer.Change) {
+func (s *side) onMillraceChange(c indexer.Change) {
 	if c.Resync || c.Old != nil && c.New != nil && c.Old.ResourceVersion() == c.New.ResourceVersion() {
-		s.hearAgain(c.Key)
+		s.recordRedelivery(c.Key)
 		return
 	}
 	o := c.Object()
-	s.hear(c.Key, told{
+	s.recordEvent(c.Key, handlerEvent{
 		What: map[indexer.ChangeType]string{indexer.Created: "added", indexer.Updated: "updated", indexer.Deleted: "deleted"}[c.Type],
 		UID:  o.UID(), Version: o.ResourceVersion(), Unknown: c.FinalStateUnknown, Merged: c.Merged > 0,
 	})
 }
 
-func (r resource) weHold(t *testing.T, x *indexer.Indexer, label *indexer.Index[string], owner *indexer.Index[types.UID], with extras) held {
+func (r resource) millraceSnapshot(t *testing.T, x *indexer.Indexer, label *indexer.Index[string], owner *indexer.Index[types.UID], with extras) cacheSnapshot {
 	t.Helper()
-	h := holding()
+	h := newCacheSnapshot()
 	for _, o := range x.Objects("") {
-		h.Objects[o.Key()] = r.weDecode(t, o)
+		h.Objects[o.Key()] = r.decodeFields(t, o)
 		for _, f := range r.facets {
 			h.Facets[o.Key()] = append(h.Facets[o.Key()], f.String()+": "+ourFacet(o, f, h.Objects[o.Key()], with))
 		}
@@ -144,12 +143,12 @@ func texts(keys []types.NamespacedName) []string {
 	for _, key := range keys {
 		all = append(all, key.String())
 	}
-	slices.Sort(all) // the slash of a key does not sort as the two parts do
+	slices.Sort(all) // "namespace/name" strings sort differently from (namespace, name) pairs
 	return all
 }
 
-// weDecode decodes as whoever reads such a resource would.
-func (r resource) weDecode(t *testing.T, o *wire.Object) map[string]any {
+// decodeFields decodes o into a Pod for typed resources and into a map otherwise, and returns its fields.
+func (r resource) decodeFields(t *testing.T, o *wire.Object) map[string]any {
 	t.Helper()
 	if r.typed {
 		pod, err := wire.Decode[*corev1.Pod](o)
@@ -161,8 +160,8 @@ func (r resource) weDecode(t *testing.T, o *wire.Object) map[string]any {
 	return fields
 }
 
-// ourFacet is what the scan took out, if it was asked to, or else what a
-// decoded object says.
+// ourFacet returns the field value extracted while scanning. If extraction is disabled, it reads the decoded
+// object instead.
 func ourFacet(o *wire.Object, f wire.Facet, fields map[string]any, with extras) string {
 	values, known := o.FacetValues(f)
 	switch {
@@ -171,5 +170,5 @@ func ourFacet(o *wire.Object, f wire.Facet, fields map[string]any, with extras) 
 	case known:
 		return strings.Join(values, ", ")
 	}
-	return theirFacet(fields, f.String())
+	return referenceFacet(fields, f.String())
 }

@@ -14,16 +14,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// object is one state of an object as the server has it.
+// object is one version of an object on the fake server.
 type object struct {
 	key     types.NamespacedName
 	uid     types.UID
 	version int
-	item    []byte // as a list shows it
+	item    []byte // encoded as a list item
 }
 
-// newObject makes up fields. The same key, UID and version have the same fields,
-// on both servers.
+// newObject generates an object with pseudo-random fields. It is deterministic, so both servers generate the same
+// object.
 func (r resource) newObject(key types.NamespacedName, uid types.UID, version int) object {
 	random := rand.New(rand.NewPCG(uint64(version), uint64(len(uid))))
 	meta := metav1.ObjectMeta{
@@ -46,7 +46,7 @@ func (r resource) newObject(key types.NamespacedName, uid types.UID, version int
 	return object{key, uid, version, mustMarshal(fields)}
 }
 
-// encode is a pod as a list shows it.
+// encode encodes a pod as a list item.
 func (r resource) encode(pod *corev1.Pod) []byte {
 	if r.protobuf() {
 		return marshal(pod)
@@ -73,7 +73,7 @@ func someAnnotations(r *rand.Rand) map[string]string {
 	return annotations
 }
 
-// somePod is a pod of which each part is there or not.
+// somePod returns a pod with a random subset of its fields set.
 func somePod(r *rand.Rand, meta metav1.ObjectMeta) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: meta}
 	some := func(do func()) {
@@ -116,7 +116,7 @@ func someContainer(name string, some func(func())) corev1.Container {
 	return c
 }
 
-// someValue is any JSON value, at most so deep.
+// someValue returns a random JSON value nested at most depth levels.
 func someValue(r *rand.Rand, depth int) any {
 	leaves := []any{nil, true, "", "text", 0, -7, int64(1) << 53, 1.5, 1e21, "0x", "\t\n"}
 	n := r.IntN(len(leaves) + 2*depth)

@@ -10,42 +10,37 @@ import (
 	ours "millrace/workqueue"
 )
 
-// queueException is a difference between the queues that we mean. Operations that
-// fall under one are left out, and TestEveryQueueExceptionIsNeeded shows what
-// would come of each.
+// queueException names an intended difference from client-go's work queue. The randomized comparison skips
+// operations that would trigger one.
 type queueException string
 
 const (
-	// There, Add does not know of the delay: the key runs now, and once more at
-	// the time that nobody wants any more (issue 126027 of kubernetes). Here, a
-	// key has one next run, and the earliest wish wins.
-	oneRunForAll queueException = "AddAfter and Add are one run"
+	// In client-go, Add does not cancel a pending AddAfter, so the key is processed twice. Millrace processes the
+	// key once, at the earlier time.
+	oneRunForAll queueException = "AddAfter and Add are coalesced"
 
-	// There, a key that fails and hears of itself meanwhile is run again at
-	// once, 235,000 times in 300 ms. Here, a backoff is a floor for all but
-	// AddUrgent.
+	// In client-go, Add makes a key ready during its backoff, which can cause a hot loop. In Millrace, only
+	// AddUrgent shortens a backoff.
 	backoffIsAFloor queueException = "a backoff is not cut short by Add"
 
-	// There, a key that is queued is queued a second time by a Done too many,
-	// and handed out to two workers at once. Here, such a Done is counted, and
-	// ignored.
-	unpairedDone queueException = "a Done too many does nothing"
+	// In client-go, an extra Done enqueues a queued key again, so two workers can get it at once. Millrace counts
+	// the extra Done and ignores it.
+	unpairedDone queueException = "an extra Done is ignored"
 
-	// There, a delay that ends while a worker has the key is an Add at that
-	// moment, so that a shutdown between the two keeps it. Here, what a worker
-	// has asked for later begins to bind at Done, and a shutdown drops it.
-	dueAtDone queueException = "a delay that ended in the worker's hands is dropped by a shutdown"
+	// If a delay expires while a worker holds the key, client-go adds the key immediately, so it survives a
+	// shutdown. Millrace applies the delay at Done, so an earlier shutdown drops the key.
+	dueAtDone queueException = "shutdown drops a delay that expired during processing"
 )
 
-// exception finds the one that o falls under, as its key stands now.
+// exception returns the intended difference, if any, that o would trigger in the key's current state.
 func (q *queues) exception(o op) (queueException, bool) {
 	x := q.ours.Explain(o.Key)
 	now := time.Now()
 	ready := x.State == ours.Ready || x.State == ours.Dirty
-	over := !x.Due.IsZero() && !x.Due.After(now) // to client-go it is ready
+	over := !x.Due.IsZero() && !x.Due.After(now) // client-go already treats the key as ready
 	waiting := !x.Due.IsZero() && !over
 	backoff := waiting && (x.State == ours.BackingOff || q.failed[o.Key])
-	// before says that what the key is to do comes before what o asks for.
+	// before reports whether the key is due in less than d.
 	before := func(d time.Duration) bool { return x.Due.Before(now.Add(d)) }
 	switch o.Do {
 	case "Add":
@@ -62,7 +57,7 @@ func (q *queues) exception(o op) (queueException, bool) {
 	case "Done":
 		return first(when(x.State == ours.Ready, unpairedDone))
 	case "ShutDown":
-		return first(when(slices.ContainsFunc(q.held, q.isOver), dueAtDone))
+		return first(when(slices.ContainsFunc(q.held, q.delayExpired), dueAtDone))
 	}
 	return "", false
 }
@@ -83,39 +78,39 @@ func first(xs ...queueException) (queueException, bool) {
 	return "", false
 }
 
-// isOver says that the delay of a key that a worker has is over.
-func (q *queues) isOver(key string) bool {
+// delayExpired reports whether a worker holds the key and the key's delay has expired.
+func (q *queues) delayExpired(key string) bool {
 	x := q.ours.Explain(key)
 	return x.State == ours.Processing && !x.Due.IsZero() && !x.Due.After(time.Now())
 }
 
-var queueStories = map[queueException]string{
+var queueScenarios = map[queueException]string{
 	oneRunForAll:    "AddAfter a 50ms, Add a, Get, Done a, wait 60ms",
 	backoffIsAFloor: "AddRateLimited a, Add a",
 	unpairedDone:    "Add a, Done a",
 	dueAtDone:       "Add a, Get, AddAfter a 10ms, wait 20ms, ShutDown, Done a",
 }
 
-// An exception that no operations need would hide a bug, some day.
-func TestEveryQueueExceptionIsNeeded(t *testing.T) {
-	for x, story := range queueStories {
+// An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
+func TestEveryAllowedQueueDifferenceOccurs(t *testing.T) {
+	for x, scenario := range queueScenarios {
 		t.Run(string(x), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				q := newQueues()
 				defer q.theirs.ShutDown()
-				var wrong string
+				var mismatch string
 				var met []queueException
-				for words := range strings.SplitSeq(story, ", ") {
+				for words := range strings.SplitSeq(scenario, ", ") {
 					o := readOp(t, words)
 					if x, meant := q.exception(o); meant {
 						met = append(met, x)
 					}
-					if wrong = q.do(t, o) + q.compare(); wrong != "" {
+					if mismatch = q.do(t, o) + q.compare(); mismatch != "" {
 						break
 					}
 				}
-				if wrong == "" || !slices.Contains(met, x) {
-					t.Errorf("%s: not equal %q, under the exceptions %q", story, wrong, met)
+				if mismatch == "" || !slices.Contains(met, x) {
+					t.Errorf("%s: got mismatch %q and exceptions %q, want a mismatch caused by this exception", scenario, mismatch, met)
 				}
 			})
 		})
@@ -139,9 +134,9 @@ func readOp(t *testing.T, words string) op {
 	return o
 }
 
-// There, a shutdown that waits for what is being worked on returns with a dirty
-// key still queued. Here, Drain returns when that one is done too.
-func TestDrainWaitsForWhatIsDirtyAndClientGoDoesNot(t *testing.T) {
+// client-go's ShutDownWithDrain returns while a dirty key is still queued. Millrace's Drain waits until that key
+// is processed too.
+func TestDrainWaitsForDirtyKeysUnlikeClientGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueues()
 		for _, words := range []string{"Add a", "Get", "Add a"} {
@@ -163,6 +158,6 @@ func TestDrainWaitsForWhatIsDirtyAndClientGoDoesNot(t *testing.T) {
 		q.do(t, readOp(t, "Get"))
 		q.do(t, readOp(t, "Done a"))
 		must(t, <-ourEnd)
-		q.theirs.ShutDown() // ends the goroutine that ShutDownWithDrain forgets
+		q.theirs.ShutDown() // stops a goroutine that ShutDownWithDrain leaks
 	})
 }

@@ -14,11 +14,11 @@ import (
 	ours "millrace/workqueue"
 )
 
-// An op is one thing that somebody does to a queue.
+// An op is one work queue operation.
 type op struct {
 	Do    string // Add, AddAfter, AddRateLimited or another failure, Forget, Get, Done, ShutDown, or wait
 	Key   string
-	Delay time.Duration // of AddAfter and wait
+	Delay time.Duration // used by AddAfter and wait
 }
 
 func (o op) String() string {
@@ -32,19 +32,19 @@ func (o op) String() string {
 	return strings.Join(words, " ")
 }
 
-// The limiter of both queues. The largest delay is reached at the fifth failure.
+// Both queues use exponential backoff with these bounds.
 const (
 	baseDelay = 10 * time.Millisecond
 	maxDelay  = 200 * time.Millisecond
 )
 
-// queues are client-go's queue and ours, in the same hands.
+// queues applies the same operations to client-go's queue and Millrace's queue.
 type queues struct {
 	theirs theirs.TypedRateLimitingInterface[string]
 	ours   *ours.Queue[string]
 
-	held   []string        // keys that were handed out, by both
-	failed map[string]bool // keys that have failed since they were handed out
+	held   []string        // keys returned by Get and not yet Done
+	failed map[string]bool // keys that have failed since Get last returned them
 }
 
 func newQueues() *queues {
@@ -55,8 +55,8 @@ func newQueues() *queues {
 	}
 }
 
-// do does o to both. A wait or a moment passes, so that no two times are equal.
-func (q *queues) do(t *testing.T, o op) (wrong string) {
+// do applies o to both queues. It then advances the clock slightly so that no two deadlines are equal.
+func (q *queues) do(t *testing.T, o op) (mismatch string) {
 	t.Helper()
 	switch o.Do {
 	case "Add":
@@ -71,7 +71,7 @@ func (q *queues) do(t *testing.T, o op) (wrong string) {
 		q.theirs.Forget(o.Key)
 		q.ours.Forget(o.Key)
 	case "Get":
-		wrong = q.get(t)
+		mismatch = q.get(t)
 	case "Done":
 		q.held = slices.DeleteFunc(q.held, func(k string) bool { return k == o.Key })
 		q.theirs.Done(o.Key)
@@ -86,11 +86,11 @@ func (q *queues) do(t *testing.T, o op) (wrong string) {
 	}
 	time.Sleep(1009 * time.Nanosecond)
 	synctest.Wait()
-	return wrong
+	return mismatch
 }
 
-// fail is a failure, for which client-go has one word. Ours has three, which say
-// the same as long as no bound is met and nobody calls Release.
+// fail requeues a key with backoff. Millrace's three variants all behave like client-go's AddRateLimited unless a
+// delay bound is reached or Release is called.
 func (q *queues) fail(o op) {
 	q.failed[o.Key] = true
 	q.theirs.AddRateLimited(o.Key)
@@ -104,7 +104,7 @@ func (q *queues) fail(o op) {
 	}
 }
 
-// get takes a key, if there is one to take, or hears that the queue is shut down.
+// get calls Get on both queues, unless it would block, and returns any mismatch.
 func (q *queues) get(t *testing.T) string {
 	t.Helper()
 	if q.theirs.Len() == 0 && !q.theirs.ShuttingDown() {
@@ -122,13 +122,13 @@ func (q *queues) get(t *testing.T) string {
 	return ""
 }
 
-// compare is what shows without taking anything.
+// compare returns any mismatch in queue length or failure counts. It does not modify the queues.
 func (q *queues) compare() string {
 	if their, our := q.theirs.Len(), q.ours.Len(); their != our {
 		return fmt.Sprintf("client-go has %d keys ready, ours %d", their, our)
 	}
 	if q.theirs.ShuttingDown() {
-		return "" // client-go counts failures still, of keys that it does not take
+		return "" // after shutdown, client-go still counts failures for keys that it drops
 	}
 	for _, key := range queueKeys {
 		if their, our := q.theirs.NumRequeues(key), q.ours.NumRequeues(key); their != our {
@@ -138,41 +138,42 @@ func (q *queues) compare() string {
 	return ""
 }
 
-// perform does the operations, less those that fall under an exception, and
-// says what was not equal, or "".
-func perform(t *testing.T, ops []op, spare map[queueException]int) (wrong string) {
+// perform applies ops to both queues, skipping those that trigger an intended difference. It returns the first
+// mismatch, or "".
+func perform(t *testing.T, ops []op, skipped map[queueException]int) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		t.Helper()
 		q := newQueues()
 		defer q.theirs.ShutDown()
-		for i, o := range slices.Concat(ops, ending) {
+		for i, o := range slices.Concat(ops, drainOps) {
 			if x, meant := q.exception(o); meant {
-				spare[x]++
+				skipped[x]++
 				continue
 			}
-			wrong = q.do(t, o)
-			if wrong == "" {
-				wrong = q.compare()
+			mismatch = q.do(t, o)
+			if mismatch == "" {
+				mismatch = q.compare()
 			}
-			if wrong != "" {
-				wrong = fmt.Sprintf("operation %d, %v: %s", i+1, o, wrong)
+			if mismatch != "" {
+				mismatch = fmt.Sprintf("operation %d, %v: %s", i+1, o, mismatch)
 				return
 			}
 		}
 	})
-	return wrong
+	return mismatch
 }
 
 var queueKeys = []string{"a", "b", "c", "d"}
 
-// ending shows what is left, in order: after the longest delay, and shut down.
-var ending = slices.Concat(
-	[]op{{Do: "wait", Delay: 2 * time.Second}}, everybody("Get"), everybody("Done"),
-	[]op{{Do: "wait", Delay: 2 * time.Second}, {Do: "ShutDown"}}, everybody("Get"), everybody("Done"), everybody("Get"),
+// drainOps waits for all delays to expire, shuts the queues down and gets the remaining keys, so that their order
+// is compared too.
+var drainOps = slices.Concat(
+	[]op{{Do: "wait", Delay: 2 * time.Second}}, forEachKey("Get"), forEachKey("Done"),
+	[]op{{Do: "wait", Delay: 2 * time.Second}, {Do: "ShutDown"}}, forEachKey("Get"), forEachKey("Done"), forEachKey("Get"),
 )
 
-func everybody(do string) (ops []op) {
+func forEachKey(do string) (ops []op) {
 	for _, key := range queueKeys {
 		o := op{Do: do}
 		if do != "Get" {
@@ -183,7 +184,7 @@ func everybody(do string) (ops []op) {
 	return ops
 }
 
-// anyOp draws an operation. A ShutDown is rare, since little happens after it.
+// anyOp generates a random operation. ShutDown is rare, because most operations are no-ops after it.
 func anyOp() *rapid.Generator[op] {
 	return rapid.Custom(func(t *rapid.T) op {
 		kinds := []string{"Get", "Add", "Done", "AddRateLimited", "AddAfter", "wait", "Forget", "AddRateLimitedWithin", "AddTroubled"}
@@ -205,17 +206,17 @@ func anyOp() *rapid.Generator[op] {
 	})
 }
 
-func TestAnyOperationsHandOutTheSameKeysAtTheSameTimes(t *testing.T) {
-	spare := map[queueException]int{}
+func TestQueueMatchesClientGoOnRandomOperations(t *testing.T) {
+	skipped := map[queueException]int{}
 	rapid.Check(t, func(r *rapid.T) {
 		ops := rapid.SliceOfN(anyOp(), 1, 80).Draw(r, "operations")
-		if wrong := perform(t, ops, spare); wrong != "" {
-			r.Fatalf("%s\n%v", wrong, ops)
+		if mismatch := perform(t, ops, skipped); mismatch != "" {
+			r.Fatalf("%s\n%v", mismatch, ops)
 		}
 	})
-	for x := range queueStories {
-		if spare[x] == 0 {
-			t.Errorf("nobody met the exception: %s", x)
+	for x := range queueScenarios {
+		if skipped[x] == 0 {
+			t.Errorf("no operation triggered the exception: %s", x)
 		}
 	}
 }

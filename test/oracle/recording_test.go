@@ -21,21 +21,18 @@ import (
 	"millrace/wire"
 )
 
-// recorded is where the benchmarks keep what a kube-apiserver said of real runs
-// and their pods.
+// recorded is the directory of responses recorded from a real kube-apiserver.
 const recorded = "../../bench/objects/testdata/"
 
-// tape is what was recorded of a resource: its changes in the order of their
-// resourceVersions, as events showed them, and the first page of a list.
-type tape struct {
+// recording holds a resource's recorded watch events, sorted by resourceVersion, and the first page of a list.
+type recording struct {
 	frames  [][]byte
 	changes []change
 	page    []byte
 }
 
-func (t *tape) String() string { return "a tape" }
+func (t *recording) String() string { return "recording" }
 
-// recordedPods are pods of real runs.
 func recordedPods(t *testing.T) resource {
 	t.Helper()
 	r := pods()
@@ -43,7 +40,7 @@ func recordedPods(t *testing.T) resource {
 	return r.recorded(t, "pods.pb")
 }
 
-// recordedPodsInJSON are the same pods from a server without protobuf.
+// recordedPodsInJSON returns the recorded pods as served by an API server without protobuf support.
 func recordedPodsInJSON(t *testing.T) resource {
 	t.Helper()
 	r := podsInJSON()
@@ -51,10 +48,9 @@ func recordedPodsInJSON(t *testing.T) resource {
 	return r.recorded(t, "pods.json")
 }
 
-// recordedRuns are the TaskRuns.
 func recordedRuns(t *testing.T) resource {
 	t.Helper()
-	r := anything()
+	r := arbitraryJSON()
 	r.name, r.kind = "recorded TaskRuns", "TaskRun"
 	r.Group, r.Resource = "tekton.dev", "taskruns"
 	r.facets = []wire.Facet{
@@ -64,16 +60,16 @@ func recordedRuns(t *testing.T) resource {
 	return r.recorded(t, "taskruns.json")
 }
 
-// recorded is the resource with its tape.
+// recorded returns a copy of r that replays the given recording file.
 func (r resource) recorded(t *testing.T, file string) resource {
 	t.Helper()
 	r.label, r.values = "app.kubernetes.io/managed-by", []string{"tekton-pipelines", "none"}
-	r.tape = &tape{frames: r.frames(unpack(t, file)), page: unpack(t, "list-"+file)}
-	for _, frame := range r.tape.frames {
-		r.tape.changes = append(r.tape.changes, r.change(frame))
+	r.recording = &recording{frames: r.frames(unpack(t, file)), page: unpack(t, "list-"+file)}
+	for _, frame := range r.recording.frames {
+		r.recording.changes = append(r.recording.changes, r.change(frame))
 	}
-	// The frames of an object stand together on the tape.
-	slices.SortFunc(r.tape.changes, func(a, b change) int { return cmp.Compare(a.version, b.version) })
+	// The file groups events by object, so sort them by resourceVersion.
+	slices.SortFunc(r.recording.changes, func(a, b change) int { return cmp.Compare(a.version, b.version) })
 	return r
 }
 
@@ -89,7 +85,7 @@ func unpack(t *testing.T, file string) []byte {
 	return raw
 }
 
-// frames cuts a stream.
+// frames splits a watch stream into one frame per event.
 func (r resource) frames(stream []byte) (frames [][]byte) {
 	if r.protobuf() {
 		for len(stream) > 0 {
@@ -111,9 +107,9 @@ func (r resource) frames(stream []byte) (frames [][]byte) {
 	}
 }
 
-// change reads one frame.
+// change decodes one watch frame.
 func (r resource) change(frame []byte) change {
-	kind, object := r.opened(frame)
+	kind, object := r.decodeFrame(frame)
 	meta := r.metaOf(r.item(object))
 	version, err := strconv.Atoi(meta.ResourceVersion)
 	if err != nil {
@@ -125,8 +121,8 @@ func (r resource) change(frame []byte) change {
 	return c
 }
 
-// opened is what is in a frame.
-func (r resource) opened(frame []byte) (kind string, object []byte) {
+// decodeFrame returns the event type and encoded object of a watch frame.
+func (r resource) decodeFrame(frame []byte) (kind string, object []byte) {
 	if r.protobuf() {
 		var e metav1.WatchEvent
 		if err := e.Unmarshal(frame[4:]); err != nil {
@@ -159,32 +155,30 @@ func (r resource) metaOf(item []byte) metav1.ObjectMeta {
 	return partial.ObjectMeta
 }
 
-// What the server of these tests says of recorded objects is, to the byte, what
-// the recorded one said: each event, and a page of a list.
-func TestTheServerSpellsWhatWasRecordedAsItWasRecorded(t *testing.T) {
+func TestFakeServerReproducesRecordedResponsesByteForByte(t *testing.T) {
 	for _, r := range []resource{recordedPods(t), recordedPodsInJSON(t), recordedRuns(t)} {
 		t.Run(r.name, func(t *testing.T) {
-			for _, frame := range r.tape.frames {
+			for _, frame := range r.recording.frames {
 				c := r.change(frame)
-				if got := r.event(c.kind, r.alone(c.item)); !bytes.Equal(got, frame) {
-					t.Fatalf("recorded, and said:\n%.200q\n%.200q", frame, got)
+				if got := r.event(c.kind, r.standalone(c.item)); !bytes.Equal(got, frame) {
+					t.Fatalf("want, got:\n%.200q\n%.200q", frame, got)
 				}
 			}
-			if got := r.list(r.pageOnTape(t)); !bytes.Equal(got, r.tape.page) {
-				t.Errorf("recorded, and said:\n%.300q\n%.300q", r.tape.page, got)
+			if got := r.list(r.recordedPage(t)); !bytes.Equal(got, r.recording.page) {
+				t.Errorf("want, got:\n%.300q\n%.300q", r.recording.page, got)
 			}
 		})
 	}
 }
 
-// pageOnTape is what the recorded page says of itself, and the items that it
-// should have, from the recorded events.
-func (r resource) pageOnTape(t *testing.T) (meta metav1.ListMeta, items [][]byte) {
+// recordedPage returns the metadata of the recorded list page, and its items rebuilt from the recorded watch
+// events.
+func (r resource) recordedPage(t *testing.T) (meta metav1.ListMeta, items [][]byte) {
 	t.Helper()
-	meta, shown := r.openedPage(t)
+	meta, shown := r.decodePage(t)
 	for _, item := range shown {
 		of := r.metaOf(item)
-		for _, c := range r.tape.changes {
+		for _, c := range r.recording.changes {
 			if c.uid == of.UID && strconv.Itoa(c.version) == of.ResourceVersion {
 				items = append(items, c.item)
 			}
@@ -193,14 +187,14 @@ func (r resource) pageOnTape(t *testing.T) (meta metav1.ListMeta, items [][]byte
 	return meta, items
 }
 
-func (r resource) openedPage(t *testing.T) (meta metav1.ListMeta, items [][]byte) {
+func (r resource) decodePage(t *testing.T) (meta metav1.ListMeta, items [][]byte) {
 	t.Helper()
 	if !r.protobuf() {
 		var page struct {
 			Metadata metav1.ListMeta
 			Items    []json.RawMessage
 		}
-		must(t, json.Unmarshal(r.tape.page, &page))
+		must(t, json.Unmarshal(r.recording.page, &page))
 		for _, each := range page.Items {
 			items = append(items, each)
 		}
@@ -208,7 +202,7 @@ func (r resource) openedPage(t *testing.T) (meta metav1.ListMeta, items [][]byte
 	}
 	var u runtime.Unknown
 	var page corev1.PodList
-	must(t, u.Unmarshal(r.tape.page[4:]))
+	must(t, u.Unmarshal(r.recording.page[4:]))
 	must(t, page.Unmarshal(u.Raw))
 	for _, pod := range page.Items {
 		items = append(items, marshal(&pod))

@@ -16,31 +16,31 @@ import (
 	"millrace/wire"
 )
 
-// resource is what a server has objects of, and how it spells them.
+// resource describes the API resource that a fake server serves, and its encoding.
 type resource struct {
 	name string
 	schema.GroupVersionResource
 	kind string
-	// typed: client-go asks for protobuf, and decodes into a Go type. Otherwise it
-	// asks for JSON, and decodes into maps. Ours does the same.
+	// typed makes both informers request protobuf and decode into a Go type. Otherwise they request JSON and
+	// decode into maps.
 	typed bool
-	// format is that of the answers: a server need not have protobuf.
+	// format is the encoding of responses. It may be JSON even if the client prefers protobuf.
 	format wire.Format
-	// label has an index, and these are its values; the last is nobody's.
+	// label is the indexed label key, and values are the values to look up. No object has the last value.
 	label  string
 	values []string
-	// facets are values of its objects that ours takes out as it scans.
+	// facets are the fields that Millrace extracts while scanning each object.
 	facets []wire.Facet
-	// tape is what was recorded of it; nil: its objects are made up.
-	tape *tape
+	// recording is the traffic to replay. If it is nil, the server generates objects.
+	recording *recording
 }
 
 func (r resource) String() string { return r.name }
 
 var colours = []string{"red", "green", "", "none"}
 
-// anything has objects whose fields are any JSON values.
-func anything() resource {
+// arbitraryJSON returns a resource whose objects have random JSON in spec and status.
+func arbitraryJSON() resource {
 	return resource{
 		name: "anything", GroupVersionResource: corev1.SchemeGroupVersion.WithResource("pods"), kind: "Pod", format: wire.JSON,
 		label: "colour", values: colours,
@@ -48,10 +48,9 @@ func anything() resource {
 	}
 }
 
-// pods have protobuf, and podsInJSON are those of a server that has none, though
-// it is asked for it.
+// pods returns a resource of generated pods, served as protobuf.
 func pods() resource {
-	r := anything()
+	r := arbitraryJSON()
 	r.name, r.typed, r.format = "pods", true, wire.Protobuf
 	r.facets = []wire.Facet{
 		wire.NewFacetOf[corev1.Pod]("status.phase"), wire.NewFacetOf[corev1.Pod](`status.conditions[type=Ready].status`),
@@ -66,7 +65,6 @@ func podsInJSON() resource {
 	return r
 }
 
-// restConfig is how a client asks for it.
 func (r resource) restConfig() *rest.Config {
 	cfg := &rest.Config{Host: "http://api", QPS: -1}
 	if r.typed {
@@ -82,7 +80,7 @@ func (r resource) protobuf() bool { return r.format == wire.Protobuf }
 
 func (r resource) apiVersion() string { return r.GroupVersion().String() }
 
-// contentType is that of answers, streams or not.
+// contentType returns the Content-Type of a watch stream or a regular response.
 func (r resource) contentType(stream bool) string {
 	switch {
 	case !r.protobuf():
@@ -93,40 +91,39 @@ func (r resource) contentType(stream bool) string {
 	return runtime.ContentTypeProtobuf
 }
 
-// item is an object as a list shows it: without what the list says for all, if
-// the kind is built in.
-func (r resource) item(alone []byte) []byte {
+// item converts a standalone object to a list item. List items of built-in kinds omit kind and apiVersion.
+func (r resource) item(standalone []byte) []byte {
 	switch {
 	case r.protobuf():
 		var u runtime.Unknown
-		if err := u.Unmarshal(alone[4:]); err != nil {
+		if err := u.Unmarshal(standalone[4:]); err != nil {
 			panic(err)
 		}
 		return u.Raw
 	case r.custom():
-		return alone
+		return standalone
 	}
-	return append([]byte("{"), bytes.TrimPrefix(alone, []byte(r.head()))...)
+	return append([]byte("{"), bytes.TrimPrefix(standalone, []byte(r.head()))...)
 }
 
-// alone is an object, of which an item is given, as an event shows it.
-func (r resource) alone(item []byte) []byte {
+// standalone converts a list item to the form used in watch events, which includes kind and apiVersion.
+func (r resource) standalone(item []byte) []byte {
 	switch {
 	case r.protobuf():
-		return sealed(r.apiVersion(), r.kind, item)
+		return envelope(r.apiVersion(), r.kind, item)
 	case r.custom():
 		return item
 	}
 	return append([]byte(r.head()), item[1:]...)
 }
 
-// head is how JSON of a built-in kind begins.
+// head returns the kind and apiVersion prefix of a built-in object's JSON.
 func (r resource) head() string {
 	return fmt.Sprintf(`{"kind":%q,"apiVersion":%q,`, r.kind, r.apiVersion())
 }
 
-// sealed is a protobuf message in its envelope.
-func sealed(apiVersion, kind string, body []byte) []byte {
+// envelope wraps a protobuf message in the Kubernetes magic number and runtime.Unknown.
+func envelope(apiVersion, kind string, body []byte) []byte {
 	u := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, Raw: body}
 	return append([]byte("k8s\x00"), marshal(&u)...)
 }
@@ -139,7 +136,7 @@ func marshal(m interface{ Marshal() ([]byte, error) }) []byte {
 	return raw
 }
 
-// event is a frame of a watch.
+// event encodes one watch event.
 func (r resource) event(kind string, object []byte) []byte {
 	if !r.protobuf() {
 		return fmt.Appendf(nil, `{"type":%q,"object":%s}`+"\n", kind, object)
@@ -148,49 +145,38 @@ func (r resource) event(kind string, object []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 }
 
-// bookmark is the object of a BOOKMARK event.
+// bookmark encodes the object of a BOOKMARK event.
 func (r resource) bookmark(version int, endsInitial bool) []byte {
 	meta := metav1.ObjectMeta{ResourceVersion: strconv.Itoa(version)}
 	if endsInitial {
 		meta.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
 	}
 	if r.protobuf() {
-		return sealed(r.apiVersion(), r.kind, marshal(&corev1.Pod{ObjectMeta: meta}))
+		return envelope(r.apiVersion(), r.kind, marshal(&corev1.Pod{ObjectMeta: meta}))
 	}
-	raw, err := json.Marshal(map[string]any{"kind": r.kind, "apiVersion": r.apiVersion(), "metadata": meta})
-	if err != nil {
-		panic(err)
-	}
-	return raw
+	return mustMarshal(map[string]any{"kind": r.kind, "apiVersion": r.apiVersion(), "metadata": meta})
 }
 
-// status is an answer that is an error, or the object of an ERROR event.
+// status encodes a failure Status for an error response or an ERROR event.
 func (r resource) status(code int, reason, message string) []byte {
 	s := metav1.Status{Status: metav1.StatusFailure, Code: int32(code), Reason: metav1.StatusReason(reason), Message: message}
 	if r.protobuf() {
-		return sealed("v1", "Status", marshal(&s))
+		return envelope("v1", "Status", marshal(&s))
 	}
 	s.TypeMeta = metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}
-	raw, err := json.Marshal(s)
-	if err != nil {
-		panic(err)
-	}
-	return raw
+	return mustMarshal(s)
 }
 
-// list is a page.
+// list encodes one page of a list response.
 func (r resource) list(meta metav1.ListMeta, items [][]byte) []byte {
 	if r.protobuf() {
 		body := appendBlock(nil, 1, marshal(&meta))
 		for _, each := range items {
 			body = appendBlock(body, 2, each)
 		}
-		return sealed(r.apiVersion(), r.kind+"List", body)
+		return envelope(r.apiVersion(), r.kind+"List", body)
 	}
-	raw, err := json.Marshal(meta)
-	if err != nil {
-		panic(err)
-	}
+	raw := mustMarshal(meta)
 	all := bytes.Join(items, []byte(","))
 	if r.custom() {
 		return fmt.Appendf(nil, `{"apiVersion":%q,"items":[%s],"kind":%q,"metadata":%s}`+"\n", r.apiVersion(), all, r.kind+"List", sorted(raw))
@@ -198,35 +184,30 @@ func (r resource) list(meta metav1.ListMeta, items [][]byte) []byte {
 	return fmt.Appendf(nil, `{"kind":%q,"apiVersion":%q,"metadata":%s,"items":[%s]}`+"\n", r.kind+"List", r.apiVersion(), raw, all)
 }
 
-// appendBlock is one field of a protobuf message.
+// appendBlock appends a length-delimited protobuf field.
 func appendBlock(to []byte, number byte, value []byte) []byte {
 	to = binary.AppendUvarint(append(to, number<<3|2), uint64(len(value)))
 	return append(to, value...)
 }
 
-// sorted has the members of an object in the order of their names, in which a
-// server spells what is custom.
+// sorted re-encodes a JSON object with sorted keys, as the API server does for custom resources.
 func sorted(raw []byte) []byte {
 	var members map[string]any
 	if err := json.Unmarshal(raw, &members); err != nil {
 		panic(err)
 	}
-	raw, err := json.Marshal(members)
-	if err != nil {
-		panic(err)
-	}
-	return raw
+	return mustMarshal(members)
 }
 
-// torn is the beginning of an event, and no more.
-func (r resource) torn() []byte {
+// truncatedEvent returns the first bytes of a watch event.
+func (r resource) truncatedEvent() []byte {
 	if r.protobuf() {
-		return r.event("MODIFIED", sealed(r.apiVersion(), r.kind, nil))[:9]
+		return r.event("MODIFIED", envelope(r.apiVersion(), r.kind, nil))[:9]
 	}
 	return []byte(`{"type":"MODIFIED","object":{"kind":"Pod","metadata":{"na`)
 }
 
-// at is an item as of another resourceVersion.
+// at returns a copy of item with its resourceVersion replaced.
 func (r resource) at(item []byte, from, to int) []byte {
 	if !r.protobuf() {
 		return bytes.Replace(item, fmt.Appendf(nil, `"resourceVersion":"%d"`, from), fmt.Appendf(nil, `"resourceVersion":"%d"`, to), 1)
@@ -239,9 +220,9 @@ func (r resource) at(item []byte, from, to int) []byte {
 	return marshal(&pod)
 }
 
-// spoilt is an item that has its key and its version, and is no object: its
-// generation is a text, or its metadata has a field of no type that there is.
-func (r resource) spoilt(item []byte) []byte {
+// corrupted returns a copy of item that cannot be decoded but still has a readable key and resourceVersion. In
+// JSON, generation becomes a string. In protobuf, metadata gets an invalid field.
+func (r resource) corrupted(item []byte) []byte {
 	if r.protobuf() {
 		return appendBlock(bytes.Clone(item), 1, []byte{7})
 	}

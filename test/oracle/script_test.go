@@ -10,74 +10,72 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A script is what happens at a server, and to those who watch it.
+// A script is a test scenario: a server configuration and a sequence of changes and faults.
 type script struct {
-	server kind
+	server serverConfig
 	ours   extras
 	steps  []step
 }
 
-// extras are what ours can do and client-go cannot: turned on, they change
-// nothing that shows.
+// extras enables Millrace features that client-go lacks. They must not change the cache contents or events.
 type extras struct {
-	Packed bool // what is not read for a second is packed
-	Facets bool // the scan takes values out
+	Packed bool // compress idle cached objects
+	Facets bool // extract fields while scanning
 }
 
-// kind is what a server has, and what it can do.
-type kind struct {
+// serverConfig sets a fake server's resource and features.
+type serverConfig struct {
 	behaviour
 
 	Resource resource
 }
 
-// behaviour is what a server can do.
+// behaviour sets a fake server's initial size and optional API features.
 type behaviour struct {
-	Born      int  // how many objects it has before anybody asks
-	PageCap   int  // the most items of a page, whatever is asked for; 0: no pages
-	WatchList bool // it streams lists
-	Bookmarks bool // it sends a bookmark once a minute
+	InitialObjects int  // number of objects before the first request
+	PageCap        int  // maximum items per page, regardless of the requested limit; 0 disables pagination
+	WatchList      bool // support streaming lists
+	Bookmarks      bool // send a bookmark every minute
 }
 
-// A step is one thing that happens.
+// A step is one action in a script.
 type step struct {
 	do  verb
-	key types.NamespacedName // of put, remove, recreate, spoil, refuse
-	how string               // of down: the kind of trouble; of wind: how many
+	key types.NamespacedName // target of put, remove, recreate, corrupt and reject
+	how string               // the failure mode for down, or the number of changes for replay
 }
 
 type verb string
 
 const (
-	put      verb = "put"      // an object is made, or changed if it is there
-	remove   verb = "remove"   // an object is deleted, if it is there
-	recreate verb = "recreate" // an object is deleted and made anew under its name
-	spoil    verb = "spoil"    // put, and the first event that tells of it cannot be read
-	refuse   verb = "refuse"   // put, and the first transform that sees it refuses it
-	wind     verb = "wind"     // so many changes happen that are on the tape
-	bookmark verb = "bookmark" // all watches get a bookmark
-	end      verb = "end"      // all watches end in good order
-	tear     verb = "tear"     // all watches end within an event
-	expire   verb = "expire"   // all watches end with an ERROR event, 410, and the history is forgotten
-	early    verb = "early"    // watch-lists end before their bookmark from now on
-	late     verb = "late"     // watch-lists end with their bookmark again
-	forget   verb = "forget"   // continuations of lists expire
-	compact  verb = "compact"  // the history is forgotten; watches that are open go on
-	down     verb = "down"     // all watches break, and every request fails
-	up       verb = "up"       // requests are answered again
-	hold     verb = "hold"     // handlers stand still
-	release  verb = "release"  // handlers go on
-	moment   verb = "moment"   // a second passes
-	settle   verb = "settle"   // time passes until all is well again on both sides
+	put      verb = "put"      // create or update an object
+	remove   verb = "remove"   // delete an object if it exists
+	recreate verb = "recreate" // delete an object and create it again with a new UID
+	corrupt  verb = "corrupt"  // like put, but the watch event is malformed the first time it is sent
+	reject   verb = "reject"   // like put, but the transform fails the first time it sees this version
+	replay   verb = "replay"   // apply the next changes from the recording
+	bookmark verb = "bookmark" // send a bookmark on all watches
+	end      verb = "end"      // close all watches cleanly
+	tear     verb = "tear"     // drop all watches in the middle of an event
+	expire   verb = "expire"   // compact the history and end all watches with a 410 ERROR event
+	early    verb = "early"    // start closing streaming lists before their final bookmark
+	late     verb = "late"     // stop closing streaming lists early
+	forget   verb = "forget"   // expire all continue tokens
+	compact  verb = "compact"  // compact the history, leaving open watches running
+	down     verb = "down"     // drop all watches and fail every request
+	up       verb = "up"       // serve requests again
+	hold     verb = "hold"     // block the event handlers
+	release  verb = "release"  // unblock the event handlers
+	moment   verb = "moment"   // wait one second
+	settle   verb = "settle"   // wait until both informers have recovered
 )
 
-// tick passes after every step: long enough for an event to go all the way,
-// shorter than any backoff.
+// tick is the pause after each step. It is long enough for an event to reach the handlers, and shorter than any
+// backoff.
 const tick = 20 * time.Millisecond
 
-// settling is longer than the longest pause of either side, which is client-go's:
-// 30 s, and as much again of jitter; some more passes until all is well. It is
-// no multiple of the 90 s after which ours cuts a watch that has said nothing.
+// settling is the time allowed for recovery. It exceeds client-go's maximum backoff (30 s plus 30 s of jitter),
+// and is not a multiple of Millrace's 90 s idle watch timeout.
 const settling = 200 * time.Second
 
 func (s step) String() string {
@@ -96,14 +94,14 @@ func (s script) String() string {
 	return strings.Join(lines, "\n")
 }
 
-// capable is a server that can do all.
-func capable(r resource) kind {
-	return kind{behaviour{WatchList: true, Bookmarks: true}, r}
+// fullFeatured configures a server that supports streaming lists and bookmarks.
+func fullFeatured(r resource) serverConfig {
+	return serverConfig{behaviour{WatchList: true, Bookmarks: true}, r}
 }
 
-// read makes a script of one line, at a server that can do all.
-func read(r resource, line string) script {
-	s := script{server: capable(r)}
+// parseScript parses comma-separated steps, such as "put a/x, settle".
+func parseScript(r resource, line string) script {
+	s := script{server: fullFeatured(r)}
 	for words := range strings.SplitSeq(line, ", ") {
 		do, about, _ := strings.Cut(words, " ")
 		each := step{do: verb(do)}
@@ -117,52 +115,52 @@ func read(r resource, line string) script {
 	return s
 }
 
-// author writes scripts.
-type author struct {
+// generator builds a random script.
+type generator struct {
 	*rand.Rand
 
 	script
 
-	left int // changes on the tape that have not happened
+	left int // recorded changes not yet replayed
 }
 
-func newAuthor(seed uint64) *author {
-	a := &author{Rand: rand.New(rand.NewPCG(seed, 3))}
+func newGenerator(seed uint64) *generator {
+	a := &generator{Rand: rand.New(rand.NewPCG(seed, 3))}
 	a.server.WatchList, a.server.Bookmarks = a.IntN(3) > 0, a.IntN(3) > 0
 	a.ours = extras{Packed: a.IntN(8) == 0, Facets: a.IntN(2) == 0}
 	return a
 }
 
-// write begins a script of objects that are made up.
-func write(seed uint64) *author {
-	a := newAuthor(seed)
-	a.server.Resource = []func() resource{anything, anything, pods, podsInJSON}[a.IntN(4)]()
-	a.server.Born, a.server.PageCap = a.IntN(9), a.IntN(4)
-	if a.ours.Packed { // a dictionary is made of many objects
-		a.server.Born, a.server.PageCap = 80+a.IntN(9), 20*a.IntN(4)
+// syntheticGenerator starts a script that uses generated objects.
+func syntheticGenerator(seed uint64) *generator {
+	a := newGenerator(seed)
+	a.server.Resource = []func() resource{arbitraryJSON, arbitraryJSON, pods, podsInJSON}[a.IntN(4)]()
+	a.server.InitialObjects, a.server.PageCap = a.IntN(9), a.IntN(4)
+	if a.ours.Packed { // the compression dictionary needs many sample objects
+		a.server.InitialObjects, a.server.PageCap = 80+a.IntN(9), 20*a.IntN(4)
 	}
 	return a
 }
 
-// play begins a script of what is on a tape.
-func play(seed uint64, r resource) *author {
-	a := newAuthor(seed)
+// replayGenerator starts a script that replays recorded traffic.
+func replayGenerator(seed uint64, r resource) *generator {
+	a := newGenerator(seed)
 	a.server.Resource = r
-	a.server.Born, a.server.PageCap = a.IntN(200), 10*a.IntN(4)
-	a.left = len(r.tape.changes) - a.server.Born
+	a.server.InitialObjects, a.server.PageCap = a.IntN(200), 10*a.IntN(4)
+	a.left = len(r.recording.changes) - a.server.InitialObjects
 	return a
 }
 
-func (a *author) add(verbs ...verb) {
+func (a *generator) add(verbs ...verb) {
 	for _, v := range verbs {
 		a.steps = append(a.steps, step{do: v})
 	}
 }
 
-// changes are a few of them, each to an object of its own or to the same.
-func (a *author) changes(n int) {
-	if a.server.Resource.tape != nil {
-		a.goOn(n)
+// changes appends n steps that modify randomly chosen objects.
+func (a *generator) changes(n int) {
+	if a.server.Resource.recording != nil {
+		a.replayChanges(n)
 		return
 	}
 	for range n {
@@ -171,12 +169,12 @@ func (a *author) changes(n int) {
 	}
 }
 
-// goOn lets some of the tape happen, and at its end deletes: nobody has recorded
-// how objects go.
-func (a *author) goOn(n int) {
+// replayChanges appends n replay steps. Once the recording is used up it appends deletions, because the recording
+// contains none.
+func (a *generator) replayChanges(n int) {
 	if a.left <= 0 {
 		for range n {
-			changes := a.server.Resource.tape.changes
+			changes := a.server.Resource.recording.changes
 			a.steps = append(a.steps, step{do: remove, key: changes[a.IntN(len(changes))].key})
 		}
 		return
@@ -184,24 +182,24 @@ func (a *author) goOn(n int) {
 	for range n {
 		some := 1 + a.IntN(8)
 		a.left -= some
-		a.steps = append(a.steps, step{do: wind, how: strconv.Itoa(some)})
+		a.steps = append(a.steps, step{do: replay, how: strconv.Itoa(some)})
 	}
 }
 
-func (a *author) name() types.NamespacedName {
+func (a *generator) name() types.NamespacedName {
 	return types.NamespacedName{Namespace: string("ab"[a.IntN(2)]), Name: fmt.Sprint("o", a.IntN(5))}
 }
 
-func (a *author) down() {
+func (a *generator) down() {
 	troubles := []string{"refused", "reset", "500", "503", "429"}
 	a.steps = append(a.steps, step{do: down, how: troubles[a.IntN(len(troubles))]})
 }
 
-// orderly is a script in rounds. In each something goes wrong at most once, and
-// then all settles. So both sides meet it in the same state.
-func orderly(seed uint64) script {
-	a := write(seed)
-	if a.IntN(3) == 0 { // while the first list is on its way
+// isolatedFaults generates a script in rounds. Each round has at most one fault and ends with full recovery, so
+// both informers are in the same state when a fault occurs.
+func isolatedFaults(seed uint64) script {
+	a := syntheticGenerator(seed)
+	if a.IntN(3) == 0 { // expire the continue token during the initial list
 		a.add(bookmark, forget)
 	}
 	a.changes(a.IntN(8))
@@ -215,10 +213,10 @@ func orderly(seed uint64) script {
 	return a.script
 }
 
-func (a *author) fault() {
+func (a *generator) fault() {
 	faults := 12
-	if a.server.Resource.tape != nil {
-		faults = 9 // the others are about objects that are made up
+	if a.server.Resource.recording != nil {
+		faults = 9 // the remaining faults need generated objects
 	}
 	switch a.IntN(faults) {
 	case 0:
@@ -230,34 +228,34 @@ func (a *author) fault() {
 	case 3:
 		a.add(bookmark)
 	case 4:
-		a.away()
+		a.outage()
 	case 5:
-		a.away(compact)
-	case 6: // the list that follows takes a while, if it has pages
-		a.away(compact)
+		a.outage(compact)
+	case 6: // expire the continue token during the relist
+		a.outage(compact)
 		a.changes(2)
 		a.add(forget)
 	case 7:
 		a.add(hold)
 		a.changes(1 + a.IntN(8))
 		a.add(release)
-	case 8: // a list that is a stream has no end
+	case 8: // streaming lists close before their final bookmark
 		a.add(early, expire, moment)
-		if a.server.Resource.tape == nil { // else it is megabytes, all the time
+		if a.server.Resource.recording == nil { // with recorded objects, each client-go retry would transfer megabytes
 			a.add(moment)
 		}
 		a.add(late)
-	case 9: // a relist meets what waits
+	case 9: // relist while deltas are still queued
 		a.holdOverRelist()
-	case 10: // an object cannot be taken in
-		a.steps = append(a.steps, step{do: []verb{spoil, refuse}[a.IntN(2)], key: a.name()})
-	case 11: // nothing goes wrong
+	case 10: // an object is malformed or fails the transform
+		a.steps = append(a.steps, step{do: []verb{corrupt, reject}[a.IntN(2)], key: a.name()})
+	case 11: // no fault
 	}
 }
 
-// holdOverRelist is a list that finds gone what nobody has taken in yet. It is
-// held for longer than it takes to list again.
-func (a *author) holdOverRelist() {
+// holdOverRelist blocks the handlers, queues a change to an object, and then forces a relist that finds the object
+// deleted. The handlers stay blocked until the relist is complete.
+func (a *generator) holdOverRelist() {
 	waits := a.name()
 	a.add(hold)
 	a.changes(1 + a.IntN(4))
@@ -268,9 +266,9 @@ func (a *author) holdOverRelist() {
 	a.add(compact, up, moment, moment, moment, moment, moment, moment, release)
 }
 
-// away is a time without the server, in which things happen; the last of them
-// before it is back are given.
-func (a *author) away(last ...verb) {
+// outage appends a server outage during which objects change. The steps in last run just before the server
+// recovers.
+func (a *generator) outage(last ...verb) {
 	a.down()
 	a.changes(a.IntN(6))
 	for range a.IntN(4) {
@@ -280,9 +278,9 @@ func (a *author) away(last ...verb) {
 	a.add(up)
 }
 
-// taped is an orderly script of the whole of a tape.
-func taped(seed uint64, r resource) script {
-	a := play(seed, r)
+// replayWithFaults generates a script that replays a whole recording, with one fault per round.
+func replayWithFaults(seed uint64, r resource) script {
+	a := replayGenerator(seed, r)
 	a.changes(a.IntN(8))
 	a.add(settle)
 	for a.left > 0 {
@@ -298,9 +296,9 @@ func taped(seed uint64, r resource) script {
 	return a.script
 }
 
-// wild is a script in which all sorts of things happen all the time.
-func wild(seed uint64) script {
-	a := write(seed)
+// continuousFaults generates a script that injects faults without waiting for the informers to recover.
+func continuousFaults(seed uint64) script {
+	a := syntheticGenerator(seed)
 	if a.IntN(3) == 0 {
 		a.add(bookmark, forget)
 	}

@@ -2,11 +2,10 @@
 
 package oracle
 
-// With the race detector a story takes ten times as long, and what it looks for
-// does not need many.
+// Scripts run about ten times slower under the race detector, and a few seeds are enough to find races.
 const (
-	orderlySeeds = 60
-	wildSeeds    = 20
-	tapedSeeds   = 1
-	enough       = false
+	isolatedFaultSeeds   = 60
+	continuousFaultSeeds = 20
+	replaySeeds          = 1
+	requireFullCoverage  = false
 )

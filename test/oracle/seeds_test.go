@@ -2,11 +2,11 @@
 
 package oracle
 
-// How many stories are told, of each sort.
+// The number of seeds for each kind of random script.
 const (
-	orderlySeeds = 300
-	wildSeeds    = 100
-	tapedSeeds   = 2
-	// They are enough to have met all that can happen.
-	enough = true
+	isolatedFaultSeeds   = 300
+	continuousFaultSeeds = 100
+	replaySeeds          = 2
+	// With this many seeds, every kind of server response must occur at least once.
+	requireFullCoverage = true
 )

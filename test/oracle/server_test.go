@@ -21,85 +21,85 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// server is an API server of one resource that plays a script for one client.
+// server is a scripted fake API server for one resource and one client.
 type server struct {
-	kind
+	serverConfig
 
 	mu        sync.Mutex
 	version   int
-	lives     int // objects that were ever made, for their UIDs
+	created   int // number of objects created, used to generate UIDs
 	objects   map[types.NamespacedName]object
 	history   []change
-	compacted int                          // the last version that is forgotten
-	snapshots map[string]snapshot          // lists that are not at their end, by the token of their continuation
-	trouble   string                       // what is wrong with every request; empty: nothing
-	told      map[int]bool                 // the versions that were told as events
-	played    int                          // changes of the tape that have happened
-	spoiling  map[int]bool                 // versions that are spoilt the first time that an event tells of them
-	refusing  map[int]bool                 // versions that a transform refuses the first time that it sees them
-	untaken   map[types.NamespacedName]int // the last version of each that somebody could not take in
-	early     bool                         // watch-lists end before their bookmark
+	compacted int                          // history is compacted up to this resourceVersion
+	snapshots map[string]snapshot          // unfinished paginated lists, by continue token
+	failure   string                       // how every request fails; empty if the server is healthy
+	sent      map[int]bool                 // resourceVersions sent as watch events
+	played    int                          // number of recorded changes replayed
+	toCorrupt map[int]bool                 // resourceVersions to corrupt in their first watch event
+	toReject  map[int]bool                 // resourceVersions that the transform rejects once
+	rejected  map[types.NamespacedName]int // each key's last corrupted or rejected resourceVersion
+	early     bool                         // close streaming lists before their final bookmark
 	began     time.Time
-	asked     []time.Time    // when requests came
-	answers   map[string]int // how often it gave each kind of answer
+	asked     []time.Time    // arrival time of each request
+	responses map[string]int // number of responses of each kind
 
-	news   chan struct{} // closed when something happens
-	cuts   int           // how often all watches were told to end
-	cut    verb          // how they were told the last time
-	marked int           // how often all watches got a bookmark
+	changed chan struct{} // closed after each step to wake up the watches
+	cuts    int           // incremented to end all watches
+	cut     verb          // the step that last ended the watches
+	marked  int           // incremented to send a bookmark on all watches
 
 	pipes chan net.Conn
 	over  chan struct{}
 	once  sync.Once
 }
 
-// change is one version's.
+// change is one event in the server's history.
 type change struct {
 	kind string
 	object
 }
 
-// snapshot is what is left to show of a list.
+// snapshot holds the remaining items of a paginated list.
 type snapshot struct {
 	version int
 	items   []object
 }
 
-// latency is how long each request takes, so that things happen in the middle of
-// a list that has pages.
+// latency delays each request so that script steps can run between the pages of a list.
 const latency = 7 * time.Millisecond
 
-// serve starts a server, which ends with the test.
-func serve(t *testing.T, k kind) *server {
+// serve starts a fake server and stops it when the test ends.
+func serve(t *testing.T, k serverConfig) *server {
 	t.Helper()
 	s := &server{
-		kind: k, version: 1, compacted: 1, objects: map[types.NamespacedName]object{}, snapshots: map[string]snapshot{}, told: map[int]bool{}, answers: map[string]int{},
-		spoiling: map[int]bool{}, refusing: map[int]bool{}, untaken: map[types.NamespacedName]int{}, began: time.Now(),
-		news: make(chan struct{}), pipes: make(chan net.Conn), over: make(chan struct{}),
+		serverConfig: k, version: 1, compacted: 1, objects: map[types.NamespacedName]object{},
+		snapshots: map[string]snapshot{}, sent: map[int]bool{}, responses: map[string]int{},
+		toCorrupt: map[int]bool{}, toReject: map[int]bool{}, rejected: map[types.NamespacedName]int{}, began: time.Now(),
+		changed: make(chan struct{}), pipes: make(chan net.Conn), over: make(chan struct{}),
 	}
-	s.bearLocked()
+	s.populateLocked()
 	h := &http.Server{Handler: s}
 	go func() { _ = h.Serve(s) }()
 	t.Cleanup(func() { _ = h.Close() })
 	return s
 }
 
-// bearLocked makes what is there before anybody asks.
-func (s *server) bearLocked() {
-	if s.Resource.tape != nil {
-		s.version = s.Resource.tape.changes[0].version - 1
+// populateLocked creates the initial objects.
+func (s *server) populateLocked() {
+	if s.Resource.recording != nil {
+		s.version = s.Resource.recording.changes[0].version - 1
 		s.compacted = s.version
-		s.windLocked(s.Born)
+		s.replayLocked(s.InitialObjects)
 		return
 	}
-	for i := range s.Born {
+	for i := range s.InitialObjects {
 		s.putLocked(types.NamespacedName{Namespace: string("ab"[i%2]), Name: fmt.Sprint("o", i/2)})
 	}
 }
 
-// windLocked lets the next changes of the tape happen.
-func (s *server) windLocked(n int) {
-	left := s.Resource.tape.changes[s.played:]
+// replayLocked applies the next n recorded changes.
+func (s *server) replayLocked(n int) {
+	left := s.Resource.recording.changes[s.played:]
 	for _, c := range left[:min(n, len(left))] {
 		s.played, s.version = s.played+1, c.version
 		s.objects[c.key] = c.object
@@ -107,7 +107,7 @@ func (s *server) windLocked(n int) {
 	}
 }
 
-// client is an HTTP client that reaches the server and nobody else.
+// client returns an HTTP client that connects to this server through in-memory pipes.
 func (s *server) client(t *testing.T) *http.Client {
 	t.Helper()
 	transport := &http.Transport{DialContext: s.dial, DisableCompression: true}
@@ -116,7 +116,7 @@ func (s *server) client(t *testing.T) *http.Client {
 }
 
 func (s *server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	if s.wrong() == "refused" {
+	if s.failureMode() == "refused" {
 		s.count("refused")
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 	}
@@ -131,7 +131,7 @@ func (s *server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// Accept, Close and Addr make the server its own listener.
+// Accept, Close and Addr implement net.Listener.
 func (s *server) Accept() (net.Conn, error) {
 	select {
 	case c := <-s.pipes:
@@ -148,24 +148,24 @@ func (s *server) Close() error {
 
 func (s *server) Addr() net.Addr { return &net.UnixAddr{Name: "api"} }
 
-func (s *server) wrong() string {
+func (s *server) failureMode() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.trouble
+	return s.failure
 }
 
-// play does one step.
+// play applies one script step to the server.
 func (s *server) play(do step) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch do.do {
 	case put:
 		s.putLocked(do.key)
-	case spoil, refuse:
+	case corrupt, reject:
 		s.putLocked(do.key)
-		s.spoilLocked(do)
-	case wind:
-		s.windLocked(number(do.how))
+		s.markBadLocked(do)
+	case replay:
+		s.replayLocked(number(do.how))
 	case early, late:
 		s.early = do.do == early
 	case remove:
@@ -186,46 +186,47 @@ func (s *server) play(do step) {
 		s.compacted = s.version
 		clear(s.snapshots)
 	case down:
-		s.trouble = do.how
+		s.failure = do.how
 		s.cutLocked(down)
 	case up:
-		s.trouble = ""
+		s.failure = ""
 	case hold, release, moment, settle:
 	}
-	close(s.news)
-	s.news = make(chan struct{})
+	close(s.changed)
+	s.changed = make(chan struct{})
 }
 
 func (s *server) cutLocked(how verb) { s.cuts, s.cut = s.cuts+1, how }
 
-// spoilLocked sees to it that the version which is there now is not taken in.
-func (s *server) spoilLocked(do step) {
-	s.untaken[do.key] = s.version
-	if do.do == spoil {
-		s.spoiling[s.version] = true
+// markBadLocked marks the current resourceVersion to be corrupted or rejected once.
+func (s *server) markBadLocked(do step) {
+	s.rejected[do.key] = s.version
+	if do.do == corrupt {
+		s.toCorrupt[s.version] = true
 		return
 	}
-	s.refusing[s.version] = true
+	s.toReject[s.version] = true
 }
 
-// refuses says, once, that a transform refuses a version.
-func (s *server) refuses(version string) bool {
+// rejects reports whether the transform should fail for a resourceVersion. It returns true at most once per
+// version.
+func (s *server) rejects(version string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	v := number(version)
-	if !s.refusing[v] {
+	if !s.toReject[v] {
 		return false
 	}
-	delete(s.refusing, v)
-	s.answers["refused by the transform"]++
+	delete(s.toReject, v)
+	s.responses["refused by the transform"]++
 	return true
 }
 
 func (s *server) putLocked(key types.NamespacedName) {
 	kind, uid := "MODIFIED", s.objects[key].uid
 	if uid == "" {
-		s.lives++
-		kind, uid = "ADDED", types.UID(fmt.Sprint("life-", s.lives))
+		s.created++
+		kind, uid = "ADDED", types.UID(fmt.Sprint("life-", s.created))
 	}
 	s.version++
 	o := s.Resource.newObject(key, uid, s.version)
@@ -254,24 +255,24 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	s.asked = append(s.asked, time.Now())
 	s.mu.Unlock()
-	switch trouble := s.wrong(); {
+	switch failure := s.failureMode(); {
 	case !strings.Contains(r.Header.Get("Accept"), s.Resource.contentType(false)):
-		panic("nobody has asked for " + s.Resource.contentType(false))
-	case trouble == "refused": // on a connection that was there before
+		panic("the Accept header does not include " + s.Resource.contentType(false))
+	case failure == "refused": // the request arrived on an existing connection
 		panic(http.ErrAbortHandler)
-	case trouble == "reset":
-		s.count(trouble)
+	case failure == "reset":
+		s.count(failure)
 		panic(http.ErrAbortHandler)
-	case trouble != "":
-		s.count(trouble)
-		code, _ := strconv.Atoi(trouble)
+	case failure != "":
+		s.count(failure)
+		code, _ := strconv.Atoi(failure)
 		s.fail(w, code, "", "not now")
 	case q.Has("sendInitialEvents"):
 		s.watchList(w, r)
 	case q.Has("watch"):
 		s.watch(w, r)
 	case q.Has("fieldSelector"):
-		s.one(w, r.URL)
+		s.listOne(w, r.URL)
 	default:
 		s.list(w, q)
 	}
@@ -280,7 +281,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *server) count(answer string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.answers[answer]++
+	s.responses[answer]++
 }
 
 func (s *server) fail(w http.ResponseWriter, code int, reason, message string) {
@@ -299,7 +300,7 @@ func (s *server) sendEvent(w http.ResponseWriter, kind string, object []byte) {
 	s.send(w, true, s.Resource.event(kind, object))
 }
 
-// list shows the present, in pages if it has them.
+// list serves a list request, paginated if PageCap is set.
 func (s *server) list(w http.ResponseWriter, q url.Values) {
 	s.mu.Lock()
 	shown, next, ok := s.pageLocked(number(q.Get("limit")), q.Get("continue"))
@@ -320,8 +321,8 @@ func (r resource) page(shown snapshot, next string) []byte {
 	return r.list(metav1.ListMeta{ResourceVersion: strconv.Itoa(shown.version), Continue: next}, items)
 }
 
-// one shows a single object, as it was at a version.
-func (s *server) one(w http.ResponseWriter, u *url.URL) {
+// listOne serves a list that selects one object by name at a given resourceVersion.
+func (s *server) listOne(w http.ResponseWriter, u *url.URL) {
 	path := strings.Split(u.Path, "/")
 	key := types.NamespacedName{Namespace: path[len(path)-2], Name: strings.TrimPrefix(u.Query().Get("fieldSelector"), "metadata.name=")}
 	at := number(u.Query().Get("resourceVersion"))
@@ -337,7 +338,7 @@ func (s *server) one(w http.ResponseWriter, u *url.URL) {
 	s.send(w, false, s.Resource.page(shown, ""))
 }
 
-// atLocked is what an object was at a version: one, or none.
+// atLocked returns the object as of a resourceVersion, or nil if it did not exist then.
 func (s *server) atLocked(key types.NamespacedName, at int) (was []object) {
 	for _, c := range s.history {
 		if c.key != key || c.version > at {
@@ -361,7 +362,7 @@ func (s *server) pageLocked(limit int, token string) (shown snapshot, next strin
 		shown.items = shown.items[:s.PageCap]
 	}
 	if token != "" && ok {
-		s.answers["a page"]++
+		s.responses["a page"]++
 	}
 	return shown, next, ok
 }
@@ -377,11 +378,12 @@ func number(s string) int {
 	return n
 }
 
-// watchList shows the present as a stream, and goes on to what happens.
+// watchList serves a streaming list: the current objects, a bookmark, and then live events.
 func (s *server) watchList(w http.ResponseWriter, r *http.Request) {
 	if !s.WatchList {
 		s.count("no watch-list")
-		s.fail(w, http.StatusUnprocessableEntity, "Invalid", "sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")
+		s.fail(w, http.StatusUnprocessableEntity, "Invalid",
+			"sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")
 		return
 	}
 	s.mu.Lock()
@@ -389,7 +391,7 @@ func (s *server) watchList(w http.ResponseWriter, r *http.Request) {
 	objects, early := s.sortedLocked(), s.early
 	s.mu.Unlock()
 	for _, o := range objects {
-		s.sendEvent(w, "ADDED", s.Resource.alone(o.item))
+		s.sendEvent(w, "ADDED", s.Resource.standalone(o.item))
 	}
 	if early {
 		s.count("no end of a watch-list")
@@ -397,7 +399,7 @@ func (s *server) watchList(w http.ResponseWriter, r *http.Request) {
 	}
 	s.count("a watch-list")
 	s.sendEvent(w, "BOOKMARK", s.Resource.bookmark(v.version, true))
-	s.follow(w, r, v)
+	s.streamEvents(w, r, v)
 }
 
 func (s *server) watch(w http.ResponseWriter, r *http.Request) {
@@ -412,26 +414,26 @@ func (s *server) watch(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", s.Resource.contentType(true))
 	_ = http.NewResponseController(w).Flush()
-	s.follow(w, r, v)
+	s.streamEvents(w, r, v)
 }
 
-// view is how far one watch has come.
+// view records the server state that one watch has already handled.
 type view struct{ version, cuts, marked int }
 
 func (s *server) viewLocked(version int) view { return view{version, s.cuts, s.marked} }
 
-// follow tells what happens until the watch is told to end.
-func (s *server) follow(w http.ResponseWriter, r *http.Request, v view) {
+// streamEvents sends watch events until the watch times out or the script or client ends it.
+func (s *server) streamEvents(w http.ResponseWriter, r *http.Request, v view) {
 	over := time.After(time.Duration(number(r.URL.Query().Get("timeoutSeconds"))) * time.Second)
 	minutes := time.NewTicker(time.Minute)
 	defer minutes.Stop()
 	for {
 		s.mu.Lock()
-		missed, now, news := s.missedLocked(v.version), s.viewLocked(s.version), s.news
+		missed, now, changed := s.missedLocked(v.version), s.viewLocked(s.version), s.changed
 		how := s.cut
 		s.mu.Unlock()
 		for _, c := range missed {
-			s.sendEvent(w, c.kind, s.Resource.alone(c.item))
+			s.sendEvent(w, c.kind, s.Resource.standalone(c.item))
 		}
 		if now.marked > v.marked {
 			s.sendEvent(w, "BOOKMARK", s.Resource.bookmark(now.version, false))
@@ -443,7 +445,7 @@ func (s *server) follow(w http.ResponseWriter, r *http.Request, v view) {
 		}
 		v = now
 		select {
-		case <-news:
+		case <-changed:
 		case <-minutes.C:
 			if s.Bookmarks {
 				s.sendEvent(w, "BOOKMARK", s.Resource.bookmark(v.version, false))
@@ -456,13 +458,13 @@ func (s *server) follow(w http.ResponseWriter, r *http.Request, v view) {
 	}
 }
 
-// hangUp ends a watch.
+// hangUp ends a watch in the way that the script step specifies.
 func (s *server) hangUp(w http.ResponseWriter, how verb) {
 	switch how {
 	case expire:
 		s.sendEvent(w, "ERROR", s.Resource.status(http.StatusGone, "Expired", "too old resource version"))
 	case tear:
-		s.send(w, true, s.Resource.torn())
+		s.send(w, true, s.Resource.truncatedEvent())
 		panic(http.ErrAbortHandler)
 	case down:
 		panic(http.ErrAbortHandler)
@@ -470,45 +472,45 @@ func (s *server) hangUp(w http.ResponseWriter, how verb) {
 	}
 }
 
-// missedLocked is what a watch that has come to version tells next.
+// missedLocked returns the events after version and marks them as sent.
 func (s *server) missedLocked(version int) []change {
 	i, _ := slices.BinarySearchFunc(s.history, version+1, func(c change, v int) int { return cmp.Compare(c.version, v) })
 	missed := slices.Clone(s.history[i:])
 	for i, c := range missed {
-		s.told[c.version] = true
-		if s.spoiling[c.version] {
-			delete(s.spoiling, c.version)
-			s.answers["spoilt"]++
-			missed[i].item = s.Resource.spoilt(c.item)
+		s.sent[c.version] = true
+		if s.toCorrupt[c.version] {
+			delete(s.toCorrupt, c.version)
+			s.responses["spoilt"]++
+			missed[i].item = s.Resource.corrupted(c.item)
 		}
 	}
 	return missed
 }
 
-// toldOf is whether the last change of an object was told as an event.
-func (s *server) toldOf(key types.NamespacedName) (told bool) {
+// sentAsEvent reports whether the object's last change was sent as a watch event.
+func (s *server) sentAsEvent(key types.NamespacedName) (sent bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range s.history {
 		if c.key == key {
-			told = s.told[c.version]
+			sent = s.sent[c.version]
 		}
 	}
-	return told
+	return sent
 }
 
-// untakenOf is the last state of an object, if that could not be taken in, once;
-// or else empty.
-func (s *server) untakenOf(key types.NamespacedName) (untaken string) {
+// rejectedVersion returns the object's latest resourceVersion if that version was corrupted or rejected, and ""
+// otherwise.
+func (s *server) rejectedVersion(key types.NamespacedName) (rejected string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range s.history {
 		if c.key != key || c.kind == "DELETED" {
 			continue
 		}
-		if untaken = ""; s.untaken[key] == c.version {
-			untaken = strconv.Itoa(c.version)
+		if rejected = ""; s.rejected[key] == c.version {
+			rejected = strconv.Itoa(c.version)
 		}
 	}
-	return untaken
+	return rejected
 }

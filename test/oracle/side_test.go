@@ -3,8 +3,8 @@ package oracle
 import (
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,28 +12,28 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// side is one of the two: an informer, and the server that it looks at.
+// side is one informer under comparison, with its own fake server.
 type side struct {
 	*server
-	*ear
+	*eventRecorder
 
-	held func() held // what its cache has
-	stop func()      // returns when all of its goroutines have
+	snapshot func() cacheSnapshot // copies the cache contents
+	stop     func()               // stops the informer and waits for its goroutines
 }
 
-// held is a cache.
-type held struct {
+// cacheSnapshot is the contents of an informer's cache in a comparable form.
+type cacheSnapshot struct {
 	Objects map[types.NamespacedName]map[string]any
-	Found   map[string][]string // keys by what an index was asked for, sorted
+	Found   map[string][]string // sorted keys returned by each index query
 	Facets  map[types.NamespacedName][]string
 }
 
-func holding() held {
-	return held{map[types.NamespacedName]map[string]any{}, map[string][]string{}, map[types.NamespacedName][]string{}}
+func newCacheSnapshot() cacheSnapshot {
+	return cacheSnapshot{map[types.NamespacedName]map[string]any{}, map[string][]string{}, map[types.NamespacedName][]string{}}
 }
 
-// forget leaves an object out.
-func (h held) forget(key types.NamespacedName) {
+// forget removes an object from the snapshot.
+func (h cacheSnapshot) forget(key types.NamespacedName) {
 	delete(h.Objects, key)
 	delete(h.Facets, key)
 	for asked, found := range h.Found {
@@ -41,13 +41,13 @@ func (h held) forget(key types.NamespacedName) {
 	}
 }
 
-// owners are those that objects may have.
+// owners returns the owner UIDs to look up in the owner index.
 func (r resource) owners() []types.UID {
-	if r.tape == nil {
+	if r.recording == nil {
 		return []types.UID{"owner-0", "owner-1", "nobody"}
 	}
 	var all []types.UID
-	for _, c := range r.tape.changes[:min(9, len(r.tape.changes))] {
+	for _, c := range r.recording.changes[:min(9, len(r.recording.changes))] {
 		for _, o := range r.metaOf(c.item).OwnerReferences {
 			all = append(all, o.UID)
 		}
@@ -55,44 +55,44 @@ func (r resource) owners() []types.UID {
 	return all
 }
 
-// told is an event.
-type told struct {
+// handlerEvent is a notification that an event handler received.
+type handlerEvent struct {
 	What    string // added, updated, deleted
 	UID     types.UID
-	Version string // of the object; of its last state that was seen if it was deleted
-	Unknown bool   // its final state was not seen
-	Merged  bool   // the event stands for more than one; only ours does
+	Version string // resourceVersion; for a deletion, the last one observed
+	Unknown bool   // the deleted object's final state was not observed
+	Merged  bool   // several events were merged into this one (Millrace only)
 }
 
-// ear hears events.
-type ear struct {
+// eventRecorder records the last handler event for each key.
+type eventRecorder struct {
 	mu    sync.Mutex
-	last  map[types.NamespacedName]told
-	again map[types.NamespacedName]int // objects that were shown once more as they were
-	used  map[exception]int            // what was heard in other words than it was said
-	wait  chan struct{}                // until it is closed nothing is heard; nil: it is
+	last  map[types.NamespacedName]handlerEvent
+	again map[types.NamespacedName]int // number of redeliveries of each unchanged object
+	used  map[exception]int            // intended differences applied while recording
+	wait  chan struct{}                // if not nil, handlers block until it is closed
 }
 
-func newEar() *ear {
-	return &ear{last: map[types.NamespacedName]told{}, again: map[types.NamespacedName]int{}, used: map[exception]int{}}
+func newEventRecorder() *eventRecorder {
+	return &eventRecorder{last: map[types.NamespacedName]handlerEvent{}, again: map[types.NamespacedName]int{}, used: map[exception]int{}}
 }
 
-func (e *ear) hear(key types.NamespacedName, t told) {
-	e.attend()
+func (e *eventRecorder) recordEvent(key types.NamespacedName, t handlerEvent) {
+	e.waitIfHeld()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.last[key] = t
 }
 
-func (e *ear) hearAgain(key types.NamespacedName) {
-	e.attend()
+func (e *eventRecorder) recordRedelivery(key types.NamespacedName) {
+	e.waitIfHeld()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.again[key]++
 }
 
-// attend is where a handler stands still.
-func (e *ear) attend() {
+// waitIfHeld blocks the calling handler between a hold step and the next release step.
+func (e *eventRecorder) waitIfHeld() {
 	e.mu.Lock()
 	wait := e.wait
 	e.mu.Unlock()
@@ -101,7 +101,7 @@ func (e *ear) attend() {
 	}
 }
 
-func (e *ear) hold() {
+func (e *eventRecorder) hold() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.wait == nil {
@@ -109,7 +109,7 @@ func (e *ear) hold() {
 	}
 }
 
-func (e *ear) release() {
+func (e *eventRecorder) release() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.wait != nil {
@@ -118,14 +118,14 @@ func (e *ear) release() {
 	}
 }
 
-func (e *ear) hearOtherwise(x exception) {
+func (e *eventRecorder) recordException(x exception) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.used[x]++
 }
 
-// heard is what was heard since it was last asked.
-func (e *ear) heard() (last map[types.NamespacedName]told, again map[types.NamespacedName]int) {
+// takeEvents returns and clears the recorded events.
+func (e *eventRecorder) takeEvents() (last map[types.NamespacedName]handlerEvent, again map[types.NamespacedName]int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	last, again = maps.Clone(e.last), maps.Clone(e.again)
@@ -134,27 +134,26 @@ func (e *ear) heard() (last map[types.NamespacedName]told, again map[types.Names
 	return last, again
 }
 
-// bench is both sides.
-type bench struct {
+// informerPair runs client-go's informer and Millrace's informer on the same script.
+type informerPair struct {
 	theirs, ours *side
 	used         map[exception]int
 }
 
-// sit starts both sides.
-func sit(t *testing.T, s script, resync time.Duration) *bench {
+func startPair(t *testing.T, s script, resync time.Duration) *informerPair {
 	t.Helper()
-	return &bench{theirs: startTheirs(t, s.server, resync), ours: startOurs(t, s, resync), used: map[exception]int{}}
+	return &informerPair{theirs: startClientGo(t, s.server, resync), ours: startMillrace(t, s, resync), used: map[exception]int{}}
 }
 
-func (b *bench) stop() {
+func (b *informerPair) stop() {
 	for _, s := range []*side{b.theirs, b.ours} {
 		s.release()
 		s.stop()
 	}
 }
 
-// play does one step on both sides.
-func (b *bench) play(do step) {
+// play applies one script step to both informers and advances the clock.
+func (b *informerPair) play(do step) {
 	for _, s := range []*side{b.theirs, b.ours} {
 		s.play(do)
 		switch do.do {
@@ -165,11 +164,11 @@ func (b *bench) play(do step) {
 		default:
 		}
 	}
-	time.Sleep(do.takes())
+	time.Sleep(do.duration())
 }
 
-// takes is how long a step is.
-func (s step) takes() time.Duration {
+// duration returns how far the clock advances after the step.
+func (s step) duration() time.Duration {
 	switch s.do {
 	case settle:
 		return settling
@@ -180,7 +179,7 @@ func (s step) takes() time.Duration {
 	}
 }
 
-// keys are those of both maps, sorted.
+// keys returns the sorted union of the maps' keys.
 func keys[V any](maps ...map[types.NamespacedName]V) []types.NamespacedName {
 	var all []types.NamespacedName
 	for _, m := range maps {
@@ -188,21 +187,11 @@ func keys[V any](maps ...map[types.NamespacedName]V) []types.NamespacedName {
 			all = append(all, k)
 		}
 	}
-	slices.SortFunc(all, func(a, b types.NamespacedName) int { return cmpStrings(a.String(), b.String()) })
+	slices.SortFunc(all, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) })
 	return slices.Compact(all)
 }
 
-func cmpStrings(a, b string) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
-}
-
-func (t told) String() string {
+func (t handlerEvent) String() string {
 	if t.What == "" {
 		return "nothing"
 	}
@@ -215,5 +204,3 @@ func (t told) String() string {
 	}
 	return s
 }
-
-var _ http.Handler = (*server)(nil)

@@ -11,8 +11,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// A Command is a line of a story: a verb, what it is about, and arguments with values
-// or without.
+// A Command is one line of a script: a verb and its arguments.
 type Command struct {
 	Verb string
 	Args []Arg
@@ -21,7 +20,7 @@ type Command struct {
 // An Arg is a word, or key=value.
 type Arg struct{ Key, Value string }
 
-// CommandOf is a command as datadriven has read it.
+// CommandOf converts a command parsed by the datadriven package.
 func CommandOf(verb string, args []datadriven.CmdArg) Command {
 	c := Command{Verb: verb}
 	for _, a := range args {
@@ -30,7 +29,7 @@ func CommandOf(verb string, args []datadriven.CmdArg) Command {
 	return c
 }
 
-// value is that of an argument, empty if there is none.
+// value returns the value of the named argument, or "" if it is absent.
 func (c Command) value(key string) string {
 	for _, a := range c.Args {
 		if a.Key == key {
@@ -40,7 +39,7 @@ func (c Command) value(key string) string {
 	return ""
 }
 
-// word is the n-th argument, empty if there is none.
+// word returns the n-th argument, or "" if it is absent.
 func (c Command) word(n int) string {
 	if n >= len(c.Args) {
 		return ""
@@ -48,30 +47,29 @@ func (c Command) word(n int) string {
 	return c.Args[n].Key
 }
 
-// A verb does a command, and returns what it has to show beside what the stages say.
+// A verb runs a command and returns any output to append to the stages' own output.
 type verb func(context.Context, Command) (string, error)
 
-// verbs are all commands of stories.
+// verbs returns the commands that scripts can use.
 func (w *World) verbs() map[string]verb {
 	return map[string]verb{
-		"start":     w.doStart,     // start taskruns|pods [selector=k=v] [via=predicate] [resync=30s]: begin to follow the server
-		"via":       w.doVia,       // via taskruns|pods [predicate]: another predicate before the handler, or none
-		"server":    w.doServer,    // server set|delete kind/name …, has RESOURCE, or drop|tear|expire|down|up: something happens there
+		"start":     w.doStart,     // start taskruns|pods [selector=k=v] [via=predicate] [resync=30s]: start an informer
+		"via":       w.doVia,       // via taskruns|pods [predicate]: replace or remove the handler's predicate
+		"server":    w.doServer,    // server set|delete kind/name …, has RESOURCE, or drop|tear|expire|down|up: change, list or disrupt the server
 		"step":      w.doStep,      // step taskruns|pods [all]: the indexer takes an entry out of the FIFO
 		"show":      w.doShow,      // show deltas|cache taskruns, queue, index pods owner=taskrun/a
-		"resync":    w.doResync,    // resync taskruns: what a resync period does
-		"advance":   w.doAdvance,   // advance 5s: time passes
+		"resync":    w.doResync,    // resync taskruns: trigger a resync
+		"advance":   w.doAdvance,   // advance 5s: advance the clock
 		"worker":    w.doWorker,    // worker get, or done NAME [error] [after=1m] [requeue] [no-forget]
-		"reconcile": w.doReconcile, // reconcile [error] [after=1m] [requeue] [no-forget] [no-gate]: get, look, done
-		"add":       w.doAdd,       // add NAME [after=1m] [urgent]: somebody asks for a run
-		"write":     w.doWrite,     // write taskrun/a status=x: a reconcile writes, and means to read it again
+		"reconcile": w.doReconcile, // reconcile [error] [after=1m] [requeue] [no-forget] [no-gate]: get a key, read the cache, call Done
+		"add":       w.doAdd,       // add NAME [after=1m] [urgent]: enqueue a key
+		"write":     w.doWrite,     // write taskrun/a status=x: write as a reconciler that must later read its own write
 		"await":     w.doAwait,     // await taskruns 5: has the cache seen that resourceVersion?
-		"drain":     w.doDrain,     // drain: the program is told to stop
+		"drain":     w.doDrain,     // drain: start a graceful shutdown
 	}
 }
 
-// Do does a command and returns all that came of it. The error says what is wrong
-// with the command.
+// Do runs a command and returns its output. It returns an error if the command is invalid.
 func (w *World) Do(ctx context.Context, c Command) (string, error) {
 	do := w.verbs()[c.Verb]
 	if do == nil {
@@ -82,14 +80,13 @@ func (w *World) Do(ctx context.Context, c Command) (string, error) {
 		return "", fmt.Errorf("%s: %w", c.Verb, err)
 	}
 	w.settle()
-	return w.hear() + shown, nil
+	return w.takeOutput() + shown, nil
 }
 
-// chainOf is the chain that a command is about.
-func (w *World) chainOf(name string) (*chain, error) {
-	c := w.chains[name]
+func (w *World) informerFor(name string) (*informer, error) {
+	c := w.informers[name]
 	if c == nil {
-		return nil, fmt.Errorf("no chain of %q: want one of %s, and start it first", name, strings.Join(w.names, ", "))
+		return nil, fmt.Errorf("no informer is running for %q: start it first, or use one of %s", name, strings.Join(w.names, ", "))
 	}
 	return c, nil
 }
@@ -113,7 +110,7 @@ func (w *World) doVia(_ context.Context, c Command) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	of, err := w.chainOf(r.name)
+	of, err := w.informerFor(r.name)
 	if err != nil {
 		return "", err
 	}
@@ -121,7 +118,7 @@ func (w *World) doVia(_ context.Context, c Command) (string, error) {
 }
 
 func (w *World) doStep(ctx context.Context, c Command) (string, error) {
-	of, err := w.chainOf(c.word(0))
+	of, err := w.informerFor(c.word(0))
 	if err != nil {
 		return "", err
 	}
@@ -142,7 +139,7 @@ func (w *World) doShow(_ context.Context, c Command) (string, error) {
 	if c.word(0) == "queue" {
 		return w.queued(), nil
 	}
-	of, err := w.chainOf(c.word(1))
+	of, err := w.informerFor(c.word(1))
 	if err != nil {
 		return "", err
 	}
@@ -154,12 +151,12 @@ func (w *World) doShow(_ context.Context, c Command) (string, error) {
 	case "index":
 		return w.found(of, c)
 	default:
-		return "", fmt.Errorf("no %q: want deltas, cache, queue or index", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want deltas, cache, queue or index", c.word(0))
 	}
 }
 
-// found is what an index finds: owner=taskrun/a, first-owner=taskrun/a or app=web.
-func (w *World) found(of *chain, c Command) (string, error) {
+// found runs an index query: owner=taskrun/a, first-owner=taskrun/a or app=web.
+func (w *World) found(of *informer, c Command) (string, error) {
 	if label := c.value("app"); label != "" {
 		return keys(of.byLabel.Keys(label)), nil
 	}
@@ -176,7 +173,7 @@ func (w *World) found(of *chain, c Command) (string, error) {
 }
 
 func (w *World) doResync(_ context.Context, c Command) (string, error) {
-	of, err := w.chainOf(c.word(0))
+	of, err := w.informerFor(c.word(0))
 	if err == nil {
 		of.fifo.Resync()
 	}
@@ -196,14 +193,13 @@ func (w *World) doAdvance(ctx context.Context, c Command) (string, error) {
 	}
 }
 
-// doAwait asks whether a cache has come as far as a resourceVersion, as a reconcile
-// does that has written.
+// doAwait reports whether a cache has reached a resourceVersion, which a reconciler checks after a write.
 func (w *World) doAwait(ctx context.Context, c Command) (string, error) {
-	of, err := w.chainOf(c.word(0))
+	of, err := w.informerFor(c.word(0))
 	if err != nil {
 		return "", err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	if err := of.store.WaitFor(ctx, c.word(1)); err != nil {
 		return fmt.Sprintf("not yet: the cache is at @%s\n", of.store.ResourceVersion()), nil
@@ -211,8 +207,8 @@ func (w *World) doAwait(ctx context.Context, c Command) (string, error) {
 	return fmt.Sprintf("it has: the cache is at @%s\n", of.store.ResourceVersion()), nil
 }
 
-// patience is how long a command waits for what may never come.
-const patience = time.Millisecond
+// commandTimeout limits commands that could otherwise block forever.
+const commandTimeout = time.Millisecond
 
 func has(c Command, word string) bool {
 	return slices.ContainsFunc(c.Args, func(a Arg) bool { return a.Key == word })

@@ -11,14 +11,13 @@ import (
 	"millrace/internal/testing/stagetest"
 )
 
-// Each story is played, and is to come out as it is written down.
 func TestGoldenFiles(t *testing.T) {
-	stories, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(stories) < 20 {
-		t.Fatalf("%d stories, %v", len(stories), err)
+	files, err := filepath.Glob("testdata/*.txt")
+	if err != nil || len(files) < 20 {
+		t.Fatalf("found %d golden files, want at least 20: %v", len(files), err)
 	}
-	for _, story := range stories {
-		t.Run(filepath.Base(story), func(t *testing.T) {
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				w := stagetest.New(synctest.Wait)
@@ -30,13 +29,13 @@ func TestGoldenFiles(t *testing.T) {
 						t.Error(err)
 					}
 				}()
-				datadriven.RunTestAny(t, story, player(ctx, w))
+				datadriven.RunTestAny(t, file, player(ctx, w))
 			})
 		})
 	}
 }
 
-// player does each command of a story.
+// player returns a datadriven callback that runs each command in w.
 func player(ctx context.Context, w *stagetest.World) func(testing.TB, *datadriven.TestData) string {
 	return func(tb testing.TB, d *datadriven.TestData) string {
 		tb.Helper()

@@ -23,8 +23,8 @@ import (
 	"millrace/wire"
 )
 
-// A chain is that of one resource, with its last stage in the story's hands.
-type chain struct {
+// An informer is the pipeline for one resource. The script, not a goroutine, pops its FIFO.
+type informer struct {
 	source   *reflector.Reflector
 	fifo     *fifo.FIFO
 	store    *indexer.Indexer
@@ -33,25 +33,25 @@ type chain struct {
 	byLabel  *indexer.Index[string]
 	handlers []func(indexer.Change)
 
-	// What it has said that it is: guarded by World.mu.
-	state reflector.State
-	heard string // the resourceVersion that it has come to
+	// The reflector's last reported state, guarded by World.mu.
+	state   reflector.State
+	version string // the last resourceVersion that the reflector observed
 
-	taken types.NamespacedName // the object of the last event; its reflector's own
+	lastKey types.NamespacedName // key of the last event; used only by the reflector's goroutine
 }
 
-// sink is a FIFO that says what becomes of each event.
+// sink wraps a FIFO to record the key of the last event.
 type sink struct {
 	*fifo.FIFO
 
-	of *chain
+	of *informer
 }
 
-func (s sink) Add(o *wire.Object) error    { s.of.taken = o.Key(); return s.FIFO.Add(o) }
-func (s sink) Update(o *wire.Object) error { s.of.taken = o.Key(); return s.FIFO.Update(o) }
-func (s sink) Delete(o *wire.Object) error { s.of.taken = o.Key(); return s.FIFO.Delete(o) }
+func (s sink) Add(o *wire.Object) error    { s.of.lastKey = o.Key(); return s.FIFO.Add(o) }
+func (s sink) Update(o *wire.Object) error { s.of.lastKey = o.Key(); return s.FIFO.Update(o) }
+func (s sink) Delete(o *wire.Object) error { s.of.lastKey = o.Key(); return s.FIFO.Delete(o) }
 
-// A resource is one that a story can speak of.
+// A resource is an API resource that scripts can use.
 type resource struct {
 	name, kind string
 	version    schema.GroupVersion
@@ -73,10 +73,10 @@ func byKind(name string) (resource, error) {
 		}
 		known = append(known, strings.ToLower(r.kind))
 	}
-	return resource{}, fmt.Errorf("no resource %q: want one of %s", name, strings.Join(known, ", "))
+	return resource{}, fmt.Errorf("unknown resource %q: want one of %s", name, strings.Join(known, ", "))
 }
 
-// client talks to the model server about one group.
+// client returns a REST client for one API group of the fake server.
 func (w *World) client(of schema.GroupVersion) (rest.Interface, error) {
 	path := "/apis"
 	if of.Group == "" {
@@ -88,7 +88,7 @@ func (w *World) client(of schema.GroupVersion) (rest.Interface, error) {
 	})
 }
 
-// predicates are those that a story can put between a cache and the queue.
+// predicates returns the event filters that a script can select by name.
 func predicates() map[string]predicate.Func {
 	return map[string]predicate.Func{
 		"":                   func(indexer.Change) bool { return true },
@@ -97,48 +97,48 @@ func predicates() map[string]predicate.Func {
 	}
 }
 
-// start starts the chain of a resource. TaskRuns wake themselves, pods the TaskRuns
-// that own them, if the predicate lets them.
+// start starts the informer for a resource. If the predicate passes, a TaskRun event enqueues the TaskRun and a
+// pod event enqueues the pod's owners.
 func (w *World) start(ctx context.Context, r resource, selector, via string, resync time.Duration) error {
 	client, err := w.client(r.version)
 	if err != nil {
 		return fmt.Errorf("client of %s: %w", r.name, err)
 	}
-	c, looks := &chain{store: indexer.New(r.name)}, w.shown.Resource(r.name)
+	c, view := &informer{store: indexer.New(r.name)}, w.shown.Resource(r.name)
 	c.byOwner = indexer.AddIndex(c.store, "owner", indexer.OwnerUID)
 	c.byFirst = indexer.AddIndex(c.store, "first-owner", firstOwner)
 	c.byLabel = indexer.AddIndex(c.store, "label", indexer.Label("app"))
 	c.fifo = fifo.New(c.store, fifo.Config{Transform: transform.Default()})
 	c.source = reflector.New(client, r.name, sink{c.fifo, c}, reflector.Config{
-		Kind: r.kind, LabelSelector: selector, ResyncPeriod: resync, Rand: rand.NewPCG(1, 2), Trace: looks.Source(w.tracing(r.name, c)),
+		Kind: r.kind, LabelSelector: selector, ResyncPeriod: resync, Rand: rand.NewPCG(1, 2), Trace: view.Source(w.tracing(r.name, c)),
 	})
-	looks.Attach(c.source, c.fifo, c.store)
+	view.Attach(c.source, c.fifo, c.store)
 	if err := w.handle(r, c, via); err != nil {
 		return err
 	}
-	w.chains[r.name] = c
+	w.informers[r.name] = c
 	w.names = append(w.names, r.name)
 	w.parts.Go(func() error { return c.source.Run(ctx) })
 	return nil
 }
 
-// handle puts a predicate before the handler of a chain: via is its name, or nothing.
-func (w *World) handle(r resource, c *chain, via string) error {
+// handle sets an informer's handler, filtered by the predicate named via. An empty name disables filtering.
+func (w *World) handle(r resource, c *informer, via string) error {
 	lets, known := predicates()[via]
 	if !known {
-		return fmt.Errorf("no predicate %q: want generation-changed, dependent or none", via)
+		return fmt.Errorf("unknown predicate %q: want generation-changed, dependent or none", via)
 	}
-	enqueue := handler.Enqueue(r.name, asker{w})
+	enqueue := handler.Enqueue(r.name, printingQueue{w})
 	if r.kind != crds.KindTaskRun {
-		enqueue = handler.EnqueueOwner(r.name, schema.GroupKind{Group: crds.Group, Kind: crds.KindTaskRun}, asker{w})
+		enqueue = handler.EnqueueOwner(r.name, schema.GroupKind{Group: crds.Group, Kind: crds.KindTaskRun}, printingQueue{w})
 	}
 	c.handlers = []func(indexer.Change){handler.WhenElse(lets, enqueue, func(indexer.Change) {
-		w.sayf("predicate", "%s drops it", via)
+		w.printf("predicate", "%s drops it", via)
 	})}
 	return nil
 }
 
-// firstOwner is the index that many controllers have begun with.
+// firstOwner indexes an object by its first owner only, to demonstrate a common controller mistake.
 func firstOwner(o *wire.Object, add func(types.UID)) {
 	for _, owner := range o.Owners() {
 		add(owner.UID)
@@ -146,63 +146,63 @@ func firstOwner(o *wire.Object, add func(types.UID)) {
 	}
 }
 
-// tracing has the reflector say what it does.
-func (w *World) tracing(name string, c *chain) reflector.Trace {
+// tracing returns hooks that print the reflector's activity.
+func (w *World) tracing(name string, c *informer) reflector.Trace {
 	return reflector.Trace{
 		Moved: func(from, to reflector.State) {
-			w.sayOf("reflector", name, "%s → %s", from, to)
+			w.printResourcef("reflector", name, "%s → %s", from, to)
 			w.note(c, to)
 		},
 		Listed: func(l reflector.List) {
-			w.sayOf("reflector", name, "listed %d, because: %s", l.Items, l.Cause)
-			w.sayWaiting(name, c, func(key types.NamespacedName) bool { return key.Name != "" })
+			w.printResourcef("reflector", name, "listed %d, because: %s", l.Items, l.Cause)
+			w.printPending(name, c, func(key types.NamespacedName) bool { return key.Name != "" })
 		},
 		Event: func(t wire.EventType) {
 			if t != wire.Bookmark {
-				w.sayOf("reflector", name, "%s", t)
-				w.sayWaiting(name, c, func(key types.NamespacedName) bool { return key == c.taken })
+				w.printResourcef("reflector", name, "%s", t)
+				w.printPending(name, c, func(key types.NamespacedName) bool { return key == c.lastKey })
 			}
 			w.note(c, reflector.Watching)
 		},
 		Failed: func(f reflector.Failure) {
-			w.sayOf("reflector", name, "failed: %v; again in %s", f.Err, f.Wait.Round(time.Millisecond))
+			w.printResourcef("reflector", name, "failed: %v; again in %s", f.Err, f.Wait.Round(time.Millisecond))
 		},
-		Refused:     func(r reflector.Refusal) { w.sayOf("reflector", name, "refused %s: %v", r.Key, r.Err) },
-		Quarantined: func(r reflector.Refusal) { w.sayOf("reflector", name, "quarantined %s", r.Key) },
-		Released:    func(q reflector.Quarantined) { w.sayOf("reflector", name, "released %s", q.Key) },
-		Resynced:    func() { w.sayOf("reflector", name, "resync") },
+		Refused:     func(r reflector.Refusal) { w.printResourcef("reflector", name, "refused %s: %v", r.Key, r.Err) },
+		Quarantined: func(r reflector.Refusal) { w.printResourcef("reflector", name, "quarantined %s", r.Key) },
+		Released:    func(q reflector.Quarantined) { w.printResourcef("reflector", name, "released %s", q.Key) },
+		Resynced:    func() { w.printResourcef("reflector", name, "resync") },
 	}
 }
 
-// sayWaiting has the FIFO say what it holds of some keys.
-func (w *World) sayWaiting(name string, c *chain, of func(types.NamespacedName) bool) {
+// printPending prints the pending FIFO entries whose keys match a filter.
+func (w *World) printPending(name string, c *informer, of func(types.NamespacedName) bool) {
 	for _, e := range c.fifo.Waiting(1000) {
 		if of(e.Key) {
-			w.sayOf("fifo", name, "%s", w.entry(e))
+			w.printResourcef("fifo", name, "%s", w.entry(e))
 		}
 	}
 }
 
-// note keeps what a reflector has said it is, after it has said it.
-func (w *World) note(c *chain, state reflector.State) {
-	heard := c.source.Status().ResourceVersion
+// note records the reflector's state for CaughtUp. Call it after printing, so that the output is complete when
+// CaughtUp returns true.
+func (w *World) note(c *informer, state reflector.State) {
+	version := c.source.Status().ResourceVersion
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c.state, c.heard = state, heard
+	c.state, c.version = state, version
 }
 
-// CaughtUp reports whether every reflector has said all that it has to say about what
-// has happened on the server so far: for who plays a story in real time, where
-// synctest.Wait is not to be had.
+// CaughtUp reports whether every reflector has processed and printed all server changes so far. It replaces
+// synctest.Wait when a script runs in real time.
 func (w *World) CaughtUp() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for name, c := range w.chains {
-		order, err := wire.CompareResourceVersions(c.heard, w.newest[name])
+	for name, c := range w.informers {
+		order, err := wire.CompareResourceVersions(c.version, w.newest[name])
 		switch {
-		case w.away && c.state != reflector.BackingOff:
+		case w.down && c.state != reflector.BackingOff:
 			return false
-		case !w.away && (c.state != reflector.Watching || err == nil && order < 0):
+		case !w.down && (c.state != reflector.Watching || err == nil && order < 0):
 			return false
 		}
 	}
@@ -210,10 +210,10 @@ func (w *World) CaughtUp() bool {
 }
 
 // step takes one entry out of the FIFO, as the indexer's Run does.
-func (w *World) step(ctx context.Context, name string, c *chain) error {
+func (w *World) step(ctx context.Context, name string, c *informer) error {
 	return c.fifo.Pop(ctx, func(e fifo.Entry) error {
 		for _, change := range c.store.Apply(e) {
-			w.sayf("indexer", "%s %s", name, w.change(change))
+			w.printf("indexer", "%s %s", name, w.change(change))
 			for _, handle := range c.handlers {
 				handle(change)
 			}

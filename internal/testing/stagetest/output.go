@@ -15,7 +15,7 @@ import (
 	"millrace/wire"
 )
 
-// change is one that handlers are told of.
+// change formats a cache change as handlers receive it.
 func (w *World) change(c indexer.Change) string {
 	of := c.Object()
 	text := []string{fmt.Sprintf("%s %s %s %s → %s", c.Type, c.Key, w.uid(uidOf(of)), versionOf(c.Old), versionOf(c.New))}
@@ -49,8 +49,8 @@ func versionOf(o *wire.Object) string {
 	return "@" + o.ResourceVersion()
 }
 
-// deltas shows what waits in a FIFO.
-func (w *World) deltas(c *chain) string {
+// deltas formats the pending entries of a FIFO.
+func (w *World) deltas(c *informer) string {
 	var text strings.Builder
 	for _, e := range c.fifo.Waiting(1000) {
 		fmt.Fprintln(&text, w.entry(e))
@@ -58,7 +58,6 @@ func (w *World) deltas(c *chain) string {
 	return cmp.Or(text.String(), "nothing waits\n")
 }
 
-// entry is one of a FIFO.
 func (w *World) entry(e fifo.Entry) string {
 	deltas := make([]string, len(e.Deltas))
 	for i, d := range e.Deltas {
@@ -75,7 +74,6 @@ func entryName(e fifo.Entry) string {
 	return e.Key.String()
 }
 
-// delta is one of an entry.
 func (w *World) delta(d fifo.Delta) string {
 	text := fmt.Sprintf("%s %s", d.Type, w.uid(d.UID))
 	if d.Object != nil {
@@ -90,8 +88,8 @@ func (w *World) delta(d fifo.Delta) string {
 	return text
 }
 
-// cache shows what an indexer holds.
-func (w *World) cache(c *chain) string {
+// cache formats the cached objects and the cache's resourceVersion.
+func (w *World) cache(c *informer) string {
 	var text strings.Builder
 	for _, o := range c.store.Objects("") {
 		fmt.Fprintf(&text, "%s %s @%s generation %d, %d bytes\n", o.Key(), w.uid(o.UID()), o.ResourceVersion(), o.Generation(), o.Size())
@@ -100,7 +98,7 @@ func (w *World) cache(c *chain) string {
 	return text.String()
 }
 
-// keys shows those that an index finds.
+// keys formats the result of an index query.
 func keys(found []types.NamespacedName) string {
 	if len(found) == 0 {
 		return "nobody\n"
@@ -112,10 +110,10 @@ func keys(found []types.NamespacedName) string {
 	return text.String()
 }
 
-// queued shows what the queue knows of every key that it was ever asked for.
+// queued formats the queue state of every key that was ever enqueued.
 func (w *World) queued() string {
 	var text strings.Builder
-	for _, key := range slices.SortedFunc(maps.Keys(w.asks), compareKeys) {
+	for _, key := range slices.SortedFunc(maps.Keys(w.enqueued), compareKeys) {
 		x := w.queue.Explain(key)
 		fmt.Fprintf(&text, "%s is %s", key, x.State)
 		if x.Failures > 0 {

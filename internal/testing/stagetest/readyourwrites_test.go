@@ -17,22 +17,22 @@ import (
 	"millrace/workqueue"
 )
 
-// A stream is a FIFO, the indexer behind it, and a pool with one worker at its
-// gate, as they are wired here; the test plays the reflector.
+// A stream connects a FIFO, an indexer and one worker that waits for the cache to observe its own writes. The test
+// acts as the reflector.
 type stream struct {
 	t     *testing.T
 	fifo  *fifo.FIFO
 	pods  *indexer.Indexer
 	queue *workqueue.Queue[types.NamespacedName]
 	gate  *reconcile.Gate
-	ran   []string // what each reconcile saw
+	ran   []string // the cache's resourceVersion at each reconcile
 	write func(key types.NamespacedName)
 	stale []error
 }
 
 var run = types.NamespacedName{Namespace: "ci", Name: "build"}
 
-func follow(t *testing.T, tell func(s *stream)) {
+func withStream(t *testing.T, test func(s *stream)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		s := &stream{t: t, pods: indexer.New("pods"), gate: reconcile.NewGate(), write: func(types.NamespacedName) {}}
@@ -47,7 +47,7 @@ func follow(t *testing.T, tell func(s *stream)) {
 		go func() { ended <- s.pods.Run(ctx, s.fifo) }()
 		go func() { ended <- pool.Run(ctx) }()
 		s.list("10", s.pod("old", "9"))
-		tell(s)
+		test(s)
 		cancel()
 		for range 2 {
 			if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
@@ -57,7 +57,7 @@ func follow(t *testing.T, tell func(s *stream)) {
 	})
 }
 
-// reconcile notes what it sees, and whether it is to trust that; then it writes.
+// reconcile records the cache's resourceVersion and whether the cache is untrusted, then calls s.write.
 func (s *stream) reconcile(_ context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	saw := "at " + s.pods.ResourceVersion()
 	if s.gate.InDoubt(key) {
@@ -90,17 +90,16 @@ func (s *stream) list(version string, pods ...*wire.Object) {
 	synctest.Wait()
 }
 
-// wrote has the next reconcile make a write that the server answers with version.
+// wrote triggers a reconcile that makes a write with the given resulting resourceVersion.
 func (s *stream) wrote(version string) {
 	s.write = func(key types.NamespacedName) {
 		s.gate.Wrote(key, s.pods, version)
 		s.write = func(types.NamespacedName) {}
 	}
-	s.news()
+	s.enqueue()
 }
 
-// news asks for a reconcile.
-func (s *stream) news() {
+func (s *stream) enqueue() {
 	s.queue.AddUrgent(run, workqueue.Cause{Source: "test", Event: "update"})
 	synctest.Wait()
 }
@@ -113,11 +112,11 @@ func (s *stream) saw(want ...string) {
 	}
 }
 
-// The pod comes back on the watch; other news before it do not open the gate.
-func TestAKeyWaitsForTheEventOfItsOwnWrite(t *testing.T) {
-	follow(t, func(s *stream) {
+// An event with an older resourceVersion than the write must not unblock the key.
+func TestReconcileWaitsForWatchEventOfItsOwnWrite(t *testing.T) {
+	withStream(t, func(s *stream) {
 		s.wrote("13")
-		s.news()
+		s.enqueue()
 		if err := s.fifo.Update(s.pod("old", "12")); err != nil {
 			t.Fatal(err)
 		}
@@ -129,13 +128,12 @@ func TestAKeyWaitsForTheEventOfItsOwnWrite(t *testing.T) {
 	})
 }
 
-// What was written is out of the watch's selector, or was a deletion of what the
-// watch never showed: no event will come, and a bookmark says so.
-// (controller-runtime waits for events, and so to the end of its ctx.)
-func TestABookmarkReleasesAKeyWhoseObjectLeftTheSelector(t *testing.T) {
-	follow(t, func(s *stream) {
+// A write to an object outside the watch's selector produces no event. Only a bookmark shows that the cache has
+// passed the write's resourceVersion.
+func TestBookmarkUnblocksReconcileWhenWriteHasNoEvent(t *testing.T) {
+	withStream(t, func(s *stream) {
 		s.wrote("13")
-		s.news()
+		s.enqueue()
 		s.fifo.Bookmark("12")
 		s.saw("at 10")
 		s.fifo.Bookmark("14")
@@ -143,23 +141,22 @@ func TestABookmarkReleasesAKeyWhoseObjectLeftTheSelector(t *testing.T) {
 	})
 }
 
-// The connection was down meanwhile, and the list that follows does not have the
-// object any more: nobody knows its last state.
-func TestAListReleasesAKeyWhoseObjectIsGone(t *testing.T) {
-	follow(t, func(s *stream) {
+// The written object is deleted while the watch is down, so the cache never observes it.
+func TestRelistUnblocksReconcileWhenWrittenObjectIsDeleted(t *testing.T) {
+	withStream(t, func(s *stream) {
 		s.wrote("13")
-		s.news()
+		s.enqueue()
 		s.list("20")
 		s.saw("at 10", "at 20")
 	})
 }
 
-// A watch that says nothing costs the worker ten seconds, three times; then the
-// reconcile is told not to trust the cache.
-func TestAKeyOfASilentWatchIsInDoubt(t *testing.T) {
-	follow(t, func(s *stream) {
+// The worker waits for the cache three times, ten seconds each, and then reconciles with the cache marked
+// untrusted.
+func TestStalledWatchMarksCacheUntrustedAfterThreeWaits(t *testing.T) {
+	withStream(t, func(s *stream) {
 		s.wrote("13")
-		s.news()
+		s.enqueue()
 		time.Sleep(time.Minute)
 		s.saw("at 10", "at 10 in doubt")
 		for _, err := range s.stale {
@@ -169,28 +166,28 @@ func TestAKeyOfASilentWatchIsInDoubt(t *testing.T) {
 			}
 		}
 		if len(s.stale) != 3 {
-			t.Errorf("%d waits in vain", len(s.stale))
+			t.Errorf("got %d timed-out waits, want 3", len(s.stale))
 		}
 	})
 }
 
-// The server was restored from a backup: the list has older versions than those
-// that were seen, and no wait will show what was written before.
-func TestARestoredServerPutsOwnWritesInDoubtAtOnce(t *testing.T) {
-	follow(t, func(s *stream) {
+// After an etcd restore, resourceVersions go backward, so waiting for an earlier write to reach the cache is
+// pointless.
+func TestServerRestoreMarksCacheUntrustedImmediately(t *testing.T) {
+	withStream(t, func(s *stream) {
 		s.wrote("13")
-		s.news() // one worker waits
+		s.enqueue() // the worker now blocks waiting for the cache
 		time.Sleep(time.Second)
 		s.list("7")
 		s.saw("at 10", "at 7 in doubt")
 
 		s.wrote("8")
 		s.saw("at 10", "at 7 in doubt", "at 7")
-		s.news()
+		s.enqueue()
 		s.fifo.Bookmark("8")
 		s.saw("at 10", "at 7 in doubt", "at 7", "at 8")
 		if len(s.stale) != 0 {
-			t.Errorf("waits in vain: %v", s.stale)
+			t.Errorf("unexpected timed-out waits: %v", s.stale)
 		}
 	})
 }

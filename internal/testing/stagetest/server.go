@@ -15,7 +15,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-func (c *chain) owners() map[string]*indexer.Index[types.UID] {
+func (c *informer) owners() map[string]*indexer.Index[types.UID] {
 	return map[string]*indexer.Index[types.UID]{"owner": c.byOwner, "first-owner": c.byFirst}
 }
 
@@ -39,17 +39,17 @@ func (w *World) doServer(_ context.Context, c Command) (string, error) {
 		"drop":   func() { w.server.EndWatches(apiserver.Close) },
 		"tear":   func() { w.server.EndWatches(apiserver.CloseMidEvent) },
 		"expire": w.server.Compact,
-		"down":   func() { w.away = true; w.server.Down() },
-		"up":     func() { w.away = false; w.server.Up() },
+		"down":   func() { w.down = true; w.server.Down() },
+		"up":     func() { w.down = false; w.server.Up() },
 	}[c.word(0)]
 	if disturb == nil {
-		return "", fmt.Errorf("no %q: want set, delete, has, drop, tear, expire, down or up", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want set, delete, has, drop, tear, expire, down or up", c.word(0))
 	}
 	disturb()
 	return "", nil
 }
 
-// object is one that the server has, by kind/name.
+// object looks up "kind/name" on the server.
 func (w *World) object(kindAndName string) (*apiserver.Object, error) {
 	kind, name, _ := strings.Cut(kindAndName, "/")
 	r, err := byKind(kind)
@@ -63,7 +63,7 @@ func (w *World) object(kindAndName string) (*apiserver.Object, error) {
 	return o, nil
 }
 
-// present is what the server has of a resource.
+// present formats the server's objects of one resource.
 func (w *World) present(resource string) (string, error) {
 	r, err := byKind(resource)
 	if err != nil {
@@ -80,13 +80,13 @@ func (w *World) remove(r resource, name string) error {
 	_, err := w.user.Delete(r.name, nameOf(name), metav1.DeleteOptions{GracePeriodSeconds: new(int64)})
 	if err == nil {
 		w.newest[r.name] = strconv.FormatUint(w.server.Version(), 10)
-		w.sayf("server", "DELETED %s/%s", namespace, name)
+		w.printf("server", "DELETED %s/%s", namespace, name)
 	}
 	return err
 }
 
-// set makes an object, or changes it: spec=… its spec, status=… its status, app=…
-// a label, app= none, owners=(taskrun/a, taskrun/b) who owns it. A status is a write of its own.
+// set creates or updates an object. The arguments spec=, status=, app= and owners=(taskrun/a, taskrun/b) set its
+// spec, status, label and owners. An empty app= removes the labels. The status is written in a separate request.
 func (w *World) set(r resource, name string, c Command) (o *apiserver.Object, err error) {
 	change, status, err := w.changes(r, c)
 	if err != nil {
@@ -110,7 +110,7 @@ func (w *World) set(r resource, name string, c Command) (o *apiserver.Object, er
 	if !there {
 		what = "ADDED"
 	}
-	w.sayf("server", "%s %s/%s %s @%s", what, namespace, name, w.uid(o.GetUID()), o.GetResourceVersion())
+	w.printf("server", "%s %s/%s %s @%s", what, namespace, name, w.uid(o.GetUID()), o.GetResourceVersion())
 	return o, nil
 }
 
@@ -122,7 +122,7 @@ func (w *World) patch(r resource, subresource, name string, change tree) (*apise
 	return w.user.Patch(r.name, subresource, nameOf(name), string(raw))
 }
 
-// changes are what a command says of an object, and of its status.
+// changes builds the merge patches for an object and its status from a command's arguments.
 func (w *World) changes(r resource, c Command) (change, status tree, err error) {
 	change, status = tree{}, tree{}
 	for _, a := range c.Args {
@@ -150,7 +150,7 @@ func (w *World) changes(r resource, c Command) (change, status tree, err error) 
 	return change, status, nil
 }
 
-// merged puts the branches of one tree into another.
+// merged recursively merges one JSON object into another and returns the result.
 func merged(into, from tree) tree {
 	for key, branch := range from {
 		if more, ok := branch.(tree); ok {
@@ -164,10 +164,10 @@ func merged(into, from tree) tree {
 	return into
 }
 
-// tree is JSON.
+// tree is a decoded JSON object.
 type tree = map[string]any
 
-// references are owner references to objects that the server has.
+// references builds owner references from a comma-separated list of "kind/name".
 func (w *World) references(names string) ([]metav1.OwnerReference, error) {
 	var refs []metav1.OwnerReference
 	for name := range strings.SplitSeq(names, ",") {
@@ -180,7 +180,7 @@ func (w *World) references(names string) ([]metav1.OwnerReference, error) {
 	return refs, nil
 }
 
-// blank is a new object with nothing in it but what the server asks for.
+// blank returns an object with only the required fields.
 func blank(r resource, name string) tree {
 	spec := tree{"taskRef": tree{"name": "build"}}
 	if r.kind != crds.KindTaskRun {

@@ -13,9 +13,9 @@ import (
 	"millrace/workqueue"
 )
 
-// take has a worker take the next key, and tells what for.
+// take gets the next key from the queue, as a worker does, and prints why the key was enqueued.
 func (w *World) take(ctx context.Context) (name string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	key, causes, err := w.queue.Get(ctx)
 	if err != nil {
@@ -25,12 +25,12 @@ func (w *World) take(ctx context.Context) (name string, err error) {
 	for i, cause := range causes {
 		because[i] = cause.String()
 	}
-	w.sayf("worker", "gets %s because of %s", key, strings.Join(because, "; "))
+	w.printf("worker", "gets %s because of %s", key, strings.Join(because, "; "))
 	return key.Name, nil
 }
 
-// give gives a key back, after a reconcile that came to what the command says.
-func (w *World) give(name string, c Command) error {
+// finish marks a key done, and requeues it according to the reconcile result in the command.
+func (w *World) finish(name string, c Command) error {
 	key := nameOf(name)
 	switch after := c.value("after"); {
 	case has(c, "error"):
@@ -52,16 +52,16 @@ func (w *World) give(name string, c Command) error {
 	return nil
 }
 
-// giveBack is give, and tells what becomes of the key.
-func (w *World) giveBack(name string, c Command) error {
+// finishAndReport calls finish and prints the key's state transition.
+func (w *World) finishAndReport(name string, c Command) error {
 	key := nameOf(name)
 	before := w.queue.Explain(key).State
-	if err := w.give(name, c); err != nil {
+	if err := w.finish(name, c); err != nil {
 		return err
 	}
 	w.settle()
 	if now := w.queue.Explain(key).State; now != before {
-		w.sayf("queue", "%s: %s → %s", key, before, now)
+		w.printf("queue", "%s: %s → %s", key, before, now)
 	}
 	return nil
 }
@@ -70,16 +70,16 @@ func (w *World) doWorker(ctx context.Context, c Command) (string, error) {
 	switch c.word(0) {
 	case "get":
 		_, err := w.take(ctx)
-		return nobody(err)
+		return describeGetError(err)
 	case "done":
-		return "", w.giveBack(c.word(1), c)
+		return "", w.finishAndReport(c.word(1), c)
 	default:
-		return "", fmt.Errorf("no %q: want get or done", c.word(0))
+		return "", fmt.Errorf("unknown subcommand %q: want get or done", c.word(0))
 	}
 }
 
-// nobody is what is shown when there was no key to take.
-func nobody(err error) (string, error) {
+// describeGetError converts the errors for an empty or shut-down queue to script output.
+func describeGetError(err error) (string, error) {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "worker    gets nothing: no key is ready\n", nil
 	}
@@ -89,31 +89,31 @@ func nobody(err error) (string, error) {
 	return "", err
 }
 
-// doReconcile is a worker's turn: it takes a key, waits until the cache has what it
-// wrote last (no-gate: as those do who have no gate), and looks at the object there.
+// doReconcile simulates one reconcile. It gets a key, checks that the cache has observed the key's last write
+// (unless no-gate is set), and reads the object from the cache.
 func (w *World) doReconcile(ctx context.Context, c Command) (string, error) {
 	name, err := w.take(ctx)
 	if err != nil {
-		return nobody(err)
+		return describeGetError(err)
 	}
 	key := nameOf(name)
 	if !has(c, "no-gate") && w.isStale(ctx, key) {
-		w.sayf("worker", "waits: the cache has not seen what the last reconcile wrote")
+		w.printf("worker", "waits: the cache has not seen what the last reconcile wrote")
 		w.queue.AddAfter(key, time.Second, workqueue.Cause{Source: "reconcile", Event: "stale"})
 		w.queue.Done(key)
 		return "", nil
 	}
-	if o, ok := w.chains[crds.ResourceTaskRuns].store.Object(key); ok {
-		w.sayf("worker", "finds %s %s @%s in the cache", key, w.uid(o.UID()), o.ResourceVersion())
+	if o, ok := w.informers[crds.ResourceTaskRuns].store.Object(key); ok {
+		w.printf("worker", "finds %s %s @%s in the cache", key, w.uid(o.UID()), o.ResourceVersion())
 	} else {
-		w.sayf("worker", "finds no %s in the cache", key)
+		w.printf("worker", "finds no %s in the cache", key)
 	}
-	return "", w.give(name, c)
+	return "", w.finish(name, c)
 }
 
-// isStale asks the gate whether the caches have what the key's last reconcile wrote.
+// isStale reports whether the caches have yet to observe the writes of the key's last reconcile.
 func (w *World) isStale(ctx context.Context, key types.NamespacedName) bool {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	return w.gate.Wait(ctx, key) != nil
 }
@@ -136,15 +136,14 @@ func (w *World) doAdd(_ context.Context, c Command) (string, error) {
 	return "", nil
 }
 
-// doWrite is a write of a reconcile, which has its answer before the watch has the
-// event.
+// doWrite simulates a reconciler's write, whose response arrives before its watch event reaches the cache.
 func (w *World) doWrite(_ context.Context, c Command) (string, error) {
 	kind, name, _ := strings.Cut(c.word(0), "/")
 	r, err := byKind(kind)
 	if err != nil {
 		return "", err
 	}
-	of, err := w.chainOf(r.name)
+	of, err := w.informerFor(r.name)
 	if err != nil {
 		return "", err
 	}
@@ -156,14 +155,13 @@ func (w *World) doWrite(_ context.Context, c Command) (string, error) {
 	return "", nil
 }
 
-// doDrain shuts the queue down and says when what was ready or at work has been given
-// back.
+// doDrain shuts the queue down, and prints a line once all ready and in-flight keys are done.
 func (w *World) doDrain(ctx context.Context, _ Command) (string, error) {
 	w.parts.Go(func() error {
 		if err := w.queue.Drain(ctx); err != nil {
-			return nil //nolint:nilerr // The story has ended first.
+			return nil //nolint:nilerr // The script ended before the queue drained.
 		}
-		w.sayf("program", "can exit: the queue is drained")
+		w.printf("program", "can exit: the queue is drained")
 		return nil
 	})
 	return "", nil

@@ -20,13 +20,13 @@ import (
 	"millrace/workqueue"
 )
 
-// namespace of all objects of a story.
+// namespace contains every object that a script creates.
 const namespace = "n"
 
-// A World is a server, some chains that follow it, and a queue at their end. Its
-// methods belong to one goroutine, in a bubble of testing/synctest.
+// A World is a fake API server, the informer pipelines that watch it, and the work queue that they feed. Call its
+// methods from one goroutine, inside a testing/synctest bubble.
 type World struct {
-	// settle waits until nobody has anything left to do.
+	// settle waits until all background goroutines are idle.
 	settle func()
 
 	server *apiserver.Server
@@ -34,55 +34,55 @@ type World struct {
 	http   *http.Transport
 	parts  errgroup.Group
 
-	chains map[string]*chain
-	names  []string // of the chains, in the order in which they were started
-	queue  *workqueue.Queue[types.NamespacedName]
-	shown  *inspect.Inspector
-	gate   *reconcile.Gate
-	asks   map[types.NamespacedName]bool // keys that the queue was asked for
+	informers map[string]*informer
+	names     []string // resource names, in the order their informers started
+	queue     *workqueue.Queue[types.NamespacedName]
+	shown     *inspect.Inspector
+	gate      *reconcile.Gate
+	enqueued  map[types.NamespacedName]bool // every key that was ever enqueued
 
-	// For CaughtUp: the server is away, and the last change of each resource.
-	away   bool
+	// CaughtUp uses these fields: whether the server is down, and each resource's latest resourceVersion.
+	down   bool
 	newest map[string]string
 
-	mu   sync.Mutex
-	said []line // since the last command
-	uids map[types.UID]string
+	mu     sync.Mutex
+	output []line // output since the last command
+	uids   map[types.UID]string
 }
 
-// A line is something that a stage has said, and where in the chain that stands.
+// A line is one line of stage output, with the position that it is sorted by.
 type line struct {
 	place int
 	text  string
 }
 
-// New makes a world in which nothing runs. settle is synctest.Wait.
+// New returns a World with no informers running. Pass synctest.Wait as settle.
 func New(settle func()) *World {
 	return NewInspected(settle, inspect.New("story", func() bool { return true }))
 }
 
-// NewInspected is New, with somebody who looks on: the live page shows what the story has
-// come to.
+// NewInspected is like New, but also reports the state of each stage to an Inspector for the live debug page.
 func NewInspected(settle func(), shown *inspect.Inspector) *World {
 	w := &World{
 		settle: settle, server: apiserver.New(apiserver.Config{}),
-		chains: map[string]*chain{}, gate: reconcile.NewGate(), asks: map[types.NamespacedName]bool{}, uids: map[types.UID]string{}, newest: map[string]string{},
+		informers: map[string]*informer{}, gate: reconcile.NewGate(), enqueued: map[types.NamespacedName]bool{},
+		uids: map[types.UID]string{}, newest: map[string]string{},
 	}
 	w.user = w.server.Actor("user")
 	w.http = &http.Transport{DialContext: w.server.Connect("millrace").Dial}
 	w.shown = shown
-	looks := shown.Controller("taskrun", crds.ResourceTaskRuns)
+	view := shown.Controller("taskrun", crds.ResourceTaskRuns)
 	w.queue = workqueue.New(workqueue.Config[types.NamespacedName]{
 		Name:  "taskruns",
-		Trace: looks.Queue(workqueue.Trace[types.NamespacedName]{OnAsk: w.asked, OnUnpairedDone: w.unpaired}),
+		Trace: view.Queue(workqueue.Trace[types.NamespacedName]{OnAsk: w.asked, OnUnpairedDone: w.unpaired}),
 	})
-	// Workers are in the story's hands, and this pool never runs: it is there to be shown.
-	looks.Attach(w.queue, reconcile.NewPool("taskrun", w.queue, nil, reconcile.PoolConfig{Workers: 1}))
+	// The script acts as the worker. This pool never runs and exists only for the Inspector to display.
+	view.Attach(w.queue, reconcile.NewPool("taskrun", w.queue, nil, reconcile.PoolConfig{Workers: 1}))
 	return w
 }
 
-// Run runs the server until ctx ends, and waits for all that commands have started
-// with the same ctx.
+// Run runs the server until ctx is cancelled, then waits for the goroutines that commands started with the same
+// ctx.
 func (w *World) Run(ctx context.Context) error {
 	err := w.server.Run(ctx)
 	w.http.CloseIdleConnections()
@@ -90,12 +90,12 @@ func (w *World) Run(ctx context.Context) error {
 	return errors.Join(err, w.parts.Wait())
 }
 
-// Unavailable reports whether the server is. Then reflectors try again by the clock, and who
-// plays a story in real time should not stop to think.
-func (w *World) Unavailable() bool { return w.away }
+// Unavailable reports whether the server is down. Reflectors then retry on a timer, so a caller that runs a script
+// in real time should not pause.
+func (w *World) Unavailable() bool { return w.down }
 
-// sayf adds a line to what this command came to.
-func (w *World) sayf(stage, format string, args ...any) {
+// printf adds a line to the current command's output.
+func (w *World) printf(stage, format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	place := len(w.names)
@@ -105,33 +105,32 @@ func (w *World) sayf(stage, format string, args ...any) {
 	case "program":
 		place++
 	}
-	w.said = append(w.said, line{place, fmt.Sprintf("%-9s %s", stage, fmt.Sprintf(format, args...))})
+	w.output = append(w.output, line{place, fmt.Sprintf("%-9s %s", stage, fmt.Sprintf(format, args...))})
 }
 
-// sayOf is sayf for the stages that a resource has of its own, and that run by
-// themselves. They talk at once with each other: their lines stand in the order of the
-// chains.
-func (w *World) sayOf(stage, resource, format string, args ...any) {
+// printResourcef is like printf for a stage that belongs to one resource. Those stages run concurrently, so their
+// lines are sorted by resource to keep the output deterministic.
+func (w *World) printResourcef(stage, resource, format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	text := fmt.Sprintf("%-9s %s %s", stage, resource, fmt.Sprintf(format, args...))
-	w.said = append(w.said, line{max(slices.Index(w.names, resource), 0), text})
+	w.output = append(w.output, line{max(slices.Index(w.names, resource), 0), text})
 }
 
-// hear is what has been said since the last time.
-func (w *World) hear() string {
+// takeOutput returns and clears the buffered output.
+func (w *World) takeOutput() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	slices.SortStableFunc(w.said, func(a, b line) int { return a.place - b.place })
+	slices.SortStableFunc(w.output, func(a, b line) int { return a.place - b.place })
 	var text strings.Builder
-	for _, l := range w.said {
+	for _, l := range w.output {
 		fmt.Fprintln(&text, strings.TrimRight(l.text, " "))
 	}
-	w.said = nil
+	w.output = nil
 	return text.String()
 }
 
-// uid is the name that a story has for one: u1, u2, in the order in which they came.
+// uid returns a stable alias for a UID: u1, u2 and so on, in order of first use.
 func (w *World) uid(of types.UID) string {
 	if of == "" {
 		return "-"
@@ -144,10 +143,10 @@ func (w *World) uid(of types.UID) string {
 	return w.uids[of]
 }
 
-// asked is told by the queue what came of an ask. Why it was asked, the handler has
-// said, if it was one.
+// asked prints a key's state transition after an enqueue. It includes the cause unless a handler has already
+// printed it.
 func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
-	w.asks[key] = true
+	w.enqueued[key] = true
 	by, due := "", ""
 	if !slices.Contains(w.names, asked.Cause.Source) {
 		by = " enqueued by " + asked.Cause.String()
@@ -162,36 +161,36 @@ func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 	if asked.From == asked.To {
 		becomes = fmt.Sprintf("%s, unchanged", asked.To)
 	}
-	w.sayf("queue", "%s%s: %s%s", key, by, becomes, due)
+	w.printf("queue", "%s%s: %s%s", key, by, becomes, due)
 }
 
-// asker is the queue as handlers see it, and tells what they ask of it.
-type asker struct{ *World }
+// printingQueue wraps the work queue and prints each call that a handler makes.
+type printingQueue struct{ *World }
 
-func (a asker) Add(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "enqueues %s: %s", key, cause)
+func (a printingQueue) Add(key types.NamespacedName, cause workqueue.Cause) {
+	a.printf("handler", "enqueues %s: %s", key, cause)
 	a.queue.Add(key, cause)
 }
 
-func (a asker) AddUrgent(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "enqueues %s, urgent: %s", key, cause)
+func (a printingQueue) AddUrgent(key types.NamespacedName, cause workqueue.Cause) {
+	a.printf("handler", "enqueues %s, urgent: %s", key, cause)
 	a.queue.AddUrgent(key, cause)
 }
 
-func (a asker) AddLow(key types.NamespacedName, cause workqueue.Cause) {
-	a.sayf("handler", "enqueues %s, low priority: %s", key, cause)
+func (a printingQueue) AddLow(key types.NamespacedName, cause workqueue.Cause) {
+	a.printf("handler", "enqueues %s, low priority: %s", key, cause)
 	a.queue.AddLow(key, cause)
 }
 
-func (a asker) Reset(key types.NamespacedName) {
+func (a printingQueue) Reset(key types.NamespacedName) {
 	if a.queue.Explain(key).Failures > 0 {
-		a.sayf("handler", "%s: new object, failure count reset", key)
+		a.printf("handler", "%s: new object, failure count reset", key)
 	}
 	a.queue.Reset(key)
 }
 
 func (w *World) unpaired(key types.NamespacedName) {
-	w.sayf("queue", "%s: Done without a Get; counted and ignored", key)
+	w.printf("queue", "%s: Done without a Get; counted and ignored", key)
 }
 
 func nameOf(name string) types.NamespacedName {
