@@ -12,30 +12,29 @@ import (
 	"millrace/fifo"
 )
 
-// shared is a store that producer and consumer use at once.
-type shared struct {
+// lockedStore is a store that the producer and the consumer can use concurrently.
+type lockedStore struct {
 	sync.Mutex
 	store
 }
 
-func (s *shared) Known(key types.NamespacedName) (types.UID, string, bool) {
+func (s *lockedStore) Known(key types.NamespacedName) (types.UID, string, bool) {
 	s.Lock()
 	defer s.Unlock()
 	return s.store.Known(key)
 }
 
-func (s *shared) take(e fifo.Entry) error {
+func (s *lockedStore) take(e fifo.Entry) error {
 	s.Lock()
 	defer s.Unlock()
 	return s.store.take(e)
 }
 
 // Guarantee 14: the queue is bounded and never blocks a watch.
-// A first list is news from its first object to its last: it comes no faster than it is
-// taken in. What comes later never waits.
+// Every object in the initial list is new, so the producer must wait for the consumer to bound memory.
 func TestRoomBlocksOnlyDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shared{store: store{}}
+		s := &lockedStore{store: store{}}
 		q := fifo.New(s, fifo.Config{Crowd: 10})
 		give := func(n int, take func(i int)) (given *int, over chan struct{}) {
 			given, over = new(int), make(chan struct{})
@@ -60,35 +59,35 @@ func TestRoomBlocksOnlyDuringInitialList(t *testing.T) {
 		given, over := give(100, item)
 		synctest.Wait()
 		if *given != 10 || q.Len() != 10 {
-			t.Errorf("%d were given while nobody took any, %d wait", *given, q.Len())
+			t.Errorf("with no consumer: %d produced and %d queued, want 10 each", *given, q.Len())
 		}
 		pop()
 		if *given != 11 {
-			t.Errorf("%d were given after one was taken", *given)
+			t.Errorf("%d produced after one Pop, want 11", *given)
 		}
 		for range 89 {
 			pop()
 		}
 		<-over
 		if q.Len() != 10 {
-			t.Errorf("%d wait at the end of the list", q.Len())
+			t.Errorf("%d queued at the end of the list, want 10", q.Len())
 		}
 		q.Commit("100")
 		_, over = give(100, func(i int) { _ = q.Update(obj(t, fmt.Sprintf("pod-%03d", i), "u", fmt.Sprint(i+200))) })
 		<-over
 		q.Begin()
 		_, over = give(100, func(i int) { _ = q.Item(obj(t, fmt.Sprintf("pod-%03d", i), "u", fmt.Sprint(i+400))) })
-		<-over // a relist brings what is known, for the most part, and each object once
+		<-over // a relist needs no backpressure: most of its objects are already cached
 		if q.Len() != 100 {
-			t.Errorf("%d wait", q.Len())
+			t.Errorf("%d queued, want 100", q.Len())
 		}
 	})
 }
 
 func TestRoomReturnsOnCancelOrClose(t *testing.T) {
 	for name, end := range map[string]func(*fifo.FIFO, context.CancelFunc){
-		"of its context": func(_ *fifo.FIFO, stop context.CancelFunc) { stop() },
-		"of the queue":   func(q *fifo.FIFO, _ context.CancelFunc) { q.Close() },
+		"context cancelled": func(_ *fifo.FIFO, stop context.CancelFunc) { stop() },
+		"queue closed":      func(q *fifo.FIFO, _ context.CancelFunc) { q.Close() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -105,7 +104,7 @@ func TestRoomReturnsOnCancelOrClose(t *testing.T) {
 				synctest.Wait()
 				select {
 				case <-over:
-					t.Error("it did not wait")
+					t.Error("Room did not block")
 				default:
 				}
 				end(q, stop)

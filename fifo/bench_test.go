@@ -10,7 +10,7 @@ import (
 	"millrace/wire"
 )
 
-// BenchmarkUpdatePop is one event of a known object through the FIFO.
+// BenchmarkUpdatePop measures queueing and popping one update of a cached object.
 func BenchmarkUpdatePop(b *testing.B) {
 	s := store{}
 	f := fifo.New(s, fifo.Config{})
@@ -27,8 +27,7 @@ func BenchmarkUpdatePop(b *testing.B) {
 	}
 }
 
-// BenchmarkEvent is an event of a run of 10 KB, from the bytes of the stream to a
-// store: as far as it is read, as far as it is kept, and all the way.
+// BenchmarkEvent measures a watch event for a 10 KB TaskRun up to three points: scanned, transformed, and stored.
 func BenchmarkEvent(b *testing.B) {
 	frame := fmt.Sprintf(`{"type":"MODIFIED","object":%s}`+"\n", run("1"))
 	frame += fmt.Sprintf(`{"type":"MODIFIED","object":%s}`+"\n", run("2"))
@@ -61,18 +60,30 @@ func BenchmarkEvent(b *testing.B) {
 	})
 }
 
-// run is a TaskRun of the 10 KB class, with four labels and an owner.
+// run returns the JSON of a TaskRun of about 10 KB, with four labels and an owner.
 func run(version string) string {
 	var steps, fields []string
 	for i := range 16 {
-		steps = append(steps, fmt.Sprintf(`{"name":"step-%d","image":"registry.example.com/team/image@sha256:%064d","container":"step-step-%d","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-09-01T10:00:%02dZ","containerID":"containerd://%064d"},"inputs":[],"outputs":[{"name":"digest","type":"string","value":"sha256:%064d"}]}`, i, i, i, i, i, i))
-		fields = append(fields, fmt.Sprintf(`"k:{\"name\":\"step-%d\"}":{".":{},"f:container":{},"f:image":{},"f:name":{},"f:terminated":{".":{},"f:exitCode":{},"f:reason":{}}}`, i))
+		steps = append(steps, fmt.Sprintf(`{"name":"step-%d","image":"registry.example.com/team/image@sha256:%064d","container":"step-step-%d",`+
+			`"terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-09-01T10:00:%02dZ","containerID":"containerd://%064d"},`+
+			`"inputs":[],"outputs":[{"name":"digest","type":"string","value":"sha256:%064d"}]}`, i, i, i, i, i, i))
+		fields = append(fields, fmt.Sprintf(`"k:{\"name\":\"step-%d\"}":{".":{},"f:container":{},`+
+			`"f:image":{},"f:name":{},"f:terminated":{".":{},"f:exitCode":{},"f:reason":{}}}`, i))
 	}
-	return fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"generation":1,"labels":{"app.kubernetes.io/managed-by":"millrace","tekton.dev/pipelineRun":"build-7","tekton.dev/pipelineTask":"compile","tekton.dev/memberOf":"tasks"},"managedFields":[{"apiVersion":"tekton.dev/v1","fieldsType":"FieldsV1","fieldsV1":{"f:status":{%s}},"manager":"millrace","operation":"Update","subresource":"status","time":"2026-09-01T10:00:00Z"}],"name":"build-7-compile","namespace":"ci","ownerReferences":[{"apiVersion":"tekton.dev/v1","blockOwnerDeletion":true,"controller":true,"kind":"PipelineRun","name":"build-7","uid":"0c1f0d3a-90bd-4d5c-9d55-0e6a59d0f6a2"}],"resourceVersion":%q,"uid":"7b0d2c9e-4c1f-4f0e-8f43-7f7a0c2b9a11"},"spec":{"params":[{"name":"revision","value":"main"}],"serviceAccountName":"default","taskRef":{"kind":"Task","name":"compile"},"timeout":"1h0m0s"},"status":{"conditions":[{"lastTransitionTime":"2026-09-01T10:00:00Z","message":"Not all Steps in the Task have finished executing","reason":"Running","status":"Unknown","type":"Succeeded"}],"podName":"build-7-compile-pod","startTime":"2026-09-01T10:00:00Z","steps":[%s]}}`,
+	return fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"generation":1,`+
+		`"labels":{"app.kubernetes.io/managed-by":"millrace","tekton.dev/pipelineRun":"build-7","tekton.dev/pipelineTask":"compile",`+
+		`"tekton.dev/memberOf":"tasks"},"managedFields":[{"apiVersion":"tekton.dev/v1","fieldsType":"FieldsV1","fieldsV1":{"f:status":{%s}},`+
+		`"manager":"millrace","operation":"Update","subresource":"status","time":"2026-09-01T10:00:00Z"}],"name":"build-7-compile",`+
+		`"namespace":"ci","ownerReferences":[{"apiVersion":"tekton.dev/v1","blockOwnerDeletion":true,"controller":true,"kind":"PipelineRun",`+
+		`"name":"build-7","uid":"0c1f0d3a-90bd-4d5c-9d55-0e6a59d0f6a2"}],"resourceVersion":%q,"uid":"7b0d2c9e-4c1f-4f0e-8f43-7f7a0c2b9a11"},`+
+		`"spec":{"params":[{"name":"revision","value":"main"}],"serviceAccountName":"default","taskRef":{"kind":"Task","name":"compile"},`+
+		`"timeout":"1h0m0s"},"status":{"conditions":[{"lastTransitionTime":"2026-09-01T10:00:00Z",`+
+		`"message":"Not all Steps in the Task have finished executing","reason":"Running","status":"Unknown","type":"Succeeded"}],`+
+		`"podName":"build-7-compile-pod","startTime":"2026-09-01T10:00:00Z","steps":[%s]}}`,
 		strings.Join(fields, ","), version, strings.Join(steps, ","))
 }
 
-// endless is a stream of the same text for ever.
+// endless is an io.Reader that repeats a string forever.
 type endless struct {
 	text string
 	rest string
@@ -87,8 +98,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// BenchmarkRelistUnchanged is a list of ten thousand objects, none of which has
-// changed.
+// BenchmarkRelistUnchanged measures a relist of 10,000 unchanged objects.
 func BenchmarkRelistUnchanged(b *testing.B) {
 	s := store{}
 	var objects []*wire.Object

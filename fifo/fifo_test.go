@@ -9,22 +9,22 @@ import (
 )
 
 // Guarantee 1: entries keep their arrival order.
-// Upstream: TestDeltaFIFO_detectLineJumpers.
+// Corresponds to client-go's TestDeltaFIFO_detectLineJumpers.
 func TestUpdatedObjectKeepsItsQueuePosition(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 +b/u2@2 ~a/u1@3 +c/u3@4 ~b/u2@5")
 	r.expect("a Added u1@1 Updated u1@3 →1", "b Added u2@2 Updated u2@5 →3", "c Added u3@4 →5")
 	r.do("~c/u3@6 ~a/u1@7")
 	r.expect("c Updated u3@6 →6", "a Updated u1@7 →7")
 }
 
-// Guarantee 5: an entry is the latest state until it is processed.
+// Guarantee 5: while an entry is being processed, new events are compared with it instead of the store.
 func TestEntryCountsAsLatestStateUntilProcessed(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
-		// The store does not have it yet. It must neither be added a second
-		// time nor be forgotten by a list.
+		// The object is not in the store yet. The FIFO must still ignore the duplicate add, and detect that the
+		// relist lacks the object.
 		r.do("+a/u1@1 ~a/u1@2 begin commit@3")
 		return r.store.take(e)
 	})
@@ -34,13 +34,13 @@ func TestEntryCountsAsLatestStateUntilProcessed(t *testing.T) {
 	r.expect("a Deleted u1@2+1 unseen →3")
 }
 
-// Guarantee 5: an entry is the latest state until it is processed.
+// Guarantee 5: while an entry is being processed, new events are compared with it instead of the store.
 func TestDeletionCountsAsLatestStateUntilProcessed(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
-		// The store still has u1, yet this is a new beginning and no change of
-		// u1; and nothing has vanished.
+		// The store still holds u1, but its deletion is being processed. The FIFO must treat the add as a new
+		// object, and the relist must not queue a second deletion.
 		r.do("+a/u1@3 -a/u1@4 begin commit@5 resync")
 		return r.store.take(e)
 	})
@@ -51,7 +51,7 @@ func TestDeletionCountsAsLatestStateUntilProcessed(t *testing.T) {
 }
 
 func TestPopReturnsConsumerErrorWithoutRequeuing(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@1 commit@2")
 	for range 2 {
 		if err := r.Pop(context.Background(), func(fifo.Entry) error { return errProcess }); !errors.Is(err, errProcess) {
@@ -63,11 +63,10 @@ func TestPopReturnsConsumerErrorWithoutRequeuing(t *testing.T) {
 	}
 }
 
-// Guarantee 7: Synced follows the initial list.
-// Issue 129024 of kubernetes: a panic on an item of the first list left
-// HasSynced false for ever.
+// Guarantee 7: the FIFO is synced only after the initial list is processed.
+// A panic while processing an item of the initial list must not leave the FIFO unsynced forever.
 func TestConsumerPanicPropagatesAndFinishesEntry(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 commit@2")
 	func() {
 		defer func() {
@@ -78,14 +77,14 @@ func TestConsumerPanicPropagatesAndFinishesEntry(t *testing.T) {
 		_ = r.Pop(context.Background(), func(fifo.Entry) error { panic("boom") })
 	}()
 	if !r.synced() || r.Len() != 0 {
-		t.Errorf("synced %v, %d wait", r.synced(), r.Len())
+		t.Errorf("synced %v with %d queued, want true and 0", r.synced(), r.Len())
 	}
 	r.do("+b/u2@3")
 	r.expect("b Added u2@3 →3")
 }
 
 func TestConcurrentPopPanics(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 +b/u2@2")
 	defer func() {
 		if recover() == nil {
@@ -98,7 +97,7 @@ func TestConcurrentPopPanics(t *testing.T) {
 }
 
 func TestLenCountsQueuedKeys(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("bookmark@1 +a/u1@2 ~a/u1@3 +b/u2@4")
 	if r.Len() != 2 {
 		t.Errorf("%d", r.Len())
@@ -111,13 +110,13 @@ func TestLenCountsQueuedKeys(t *testing.T) {
 
 func TestTraceDoneFollowsEachProcessedEntry(t *testing.T) {
 	var done []string
-	var r *rig
-	r = newRig(t, fifo.Config{Trace: fifo.Trace{Done: func(e fifo.Entry) {
+	var r *fixture
+	r = newFixture(t, fifo.Config{Trace: fifo.Trace{Done: func(e fifo.Entry) {
 		if e.Deltas[0].Received.IsZero() {
-			t.Error("received at no time")
+			t.Error("Received is not set")
 		}
 		done = append(done, show(e))
-		r.Len() // the lock is free
+		r.Len() // would deadlock if the hook ran with the lock held
 	}}})
 	r.do("+a/u1@1 bookmark@2")
 	r.pop()

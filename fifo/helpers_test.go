@@ -15,7 +15,7 @@ import (
 	"millrace/wire"
 )
 
-// obj is an object n/name of which only identity and version matter: "a/u1@7".
+// obj returns a minimal object in namespace "n".
 func obj(tb testing.TB, name, uid, version string) *wire.Object {
 	tb.Helper()
 	o, err := wire.Scan(wire.JSON, fmt.Appendf(nil,
@@ -30,7 +30,7 @@ func key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: "n", Name: name}
 }
 
-// store is the simplest consumer: a map of what it has.
+// store is a minimal FIFO consumer that keeps objects in a map.
 type store map[types.NamespacedName]*wire.Object
 
 func (s store) Known(key types.NamespacedName) (types.UID, string, bool) {
@@ -43,30 +43,29 @@ func (s store) Known(key types.NamespacedName) (types.UID, string, bool) {
 
 func (s store) Keys() iter.Seq[types.NamespacedName] { return maps.Keys(s) }
 
-// take does what the deltas say, and finds fault with those that make no sense
-// to it.
+// take applies an entry's deltas. It returns an error if a delta is inconsistent with the stored object.
 func (s store) take(e fifo.Entry) error {
 	for _, d := range e.Deltas {
 		has := s[e.Key]
 		switch d.Type {
 		case fifo.Added:
 			if has != nil {
-				return fmt.Errorf("%s is added and there", e.Key)
+				return fmt.Errorf("Added delta for %s, which is already stored", e.Key)
 			}
 			s[e.Key] = d.Object
 		case fifo.Updated:
 			if has == nil || has.UID() != d.Object.UID() {
-				return fmt.Errorf("%s is updated and not there", e.Key)
+				return fmt.Errorf("Updated delta for %s, which is not stored", e.Key)
 			}
 			s[e.Key] = d.Object
 		case fifo.Deleted:
 			if has != nil && has.UID() != d.UID {
-				return fmt.Errorf("%s is deleted as %s and there as %s", e.Key, d.UID, has.UID())
+				return fmt.Errorf("Deleted delta for %s has UID %s, but the stored UID is %s", e.Key, d.UID, has.UID())
 			}
 			delete(s, e.Key)
 		case fifo.Sync:
 			if has == nil || has.UID() != d.UID {
-				return fmt.Errorf("%s is synced and not there", e.Key)
+				return fmt.Errorf("Sync delta for %s, which is not stored", e.Key)
 			}
 		default: // a bookmark changes nothing
 		}
@@ -74,21 +73,21 @@ func (s store) take(e fifo.Entry) error {
 	return nil
 }
 
-// rig is a FIFO with a store behind it.
-type rig struct {
+// fixture is a FIFO and the store that consumes it.
+type fixture struct {
 	*fifo.FIFO
 	t     testing.TB
 	store store
 }
 
-func newRig(tb testing.TB, cfg fifo.Config) *rig {
+func newFixture(tb testing.TB, cfg fifo.Config) *fixture {
 	tb.Helper()
 	s := store{}
-	return &rig{FIFO: fifo.New(s, cfg), t: tb, store: s}
+	return &fixture{FIFO: fifo.New(s, cfg), t: tb, store: s}
 }
 
-// has puts objects into the store by a first list as of resourceVersion 1.
-func (r *rig) has(objects ...*wire.Object) *rig {
+// has fills the store through an initial list at resourceVersion 1.
+func (r *fixture) has(objects ...*wire.Object) *fixture {
 	r.t.Helper()
 	r.Begin()
 	for _, o := range objects {
@@ -101,9 +100,9 @@ func (r *rig) has(objects ...*wire.Object) *rig {
 	return r
 }
 
-// do calls the producer's side: "+a/u1@7" Add, "~a/u1@8" Update, "-a/u1@9"
-// Delete, "=a/u1@7" Item, "?a" Keep, and begin, abort, commit@12, bookmark@13, resync.
-func (r *rig) do(script string) {
+// do runs a script of producer calls, with objects written as name/uid@resourceVersion. The prefix + calls Add, ~
+// Update, - Delete, = Item and ? Keep. The other steps are begin, abort, commit@12, bookmark@13 and resync.
+func (r *fixture) do(script string) {
 	r.t.Helper()
 	for step := range strings.FieldsSeq(script) {
 		word, version, _ := strings.Cut(step, "@")
@@ -134,8 +133,8 @@ func (r *rig) do(script string) {
 	}
 }
 
-// pop takes what waits, one entry after the other, and says what it was.
-func (r *rig) pop() []string {
+// pop drains the queue into the store and returns one formatted line per entry.
+func (r *fixture) pop() []string {
 	r.t.Helper()
 	var lines []string
 	for !r.Idle() {
@@ -150,14 +149,14 @@ func (r *rig) pop() []string {
 	return lines
 }
 
-func (r *rig) expect(want ...string) {
+func (r *fixture) expect(want ...string) {
 	r.t.Helper()
 	if got := strings.Join(r.pop(), "\n"); got != strings.Join(want, "\n") {
 		r.t.Errorf("popped:\n%s\nwant:\n%s", got, strings.Join(want, "\n"))
 	}
 }
 
-func (r *rig) synced() bool {
+func (r *fixture) synced() bool {
 	select {
 	case <-r.Synced():
 		return true
@@ -166,8 +165,7 @@ func (r *rig) synced() bool {
 	}
 }
 
-// show is an entry in one line: its deltas, and how far the stream has come
-// with it.
+// show formats an entry's deltas and resourceVersion on one line.
 func show(e fifo.Entry) string {
 	var b strings.Builder
 	b.WriteString(e.Key.Name)

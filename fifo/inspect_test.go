@@ -7,7 +7,6 @@ import (
 	"millrace/fifo"
 )
 
-// Whoever looks sees what waits, in its order, and takes nothing.
 func TestWaitingReturnsEntriesWithoutPopping(t *testing.T) {
 	q := fifo.New(store{}, fifo.Config{})
 	if got := q.Waiting(10); got != nil {
@@ -18,13 +17,13 @@ func TestWaitingReturnsEntriesWithoutPopping(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 2 { // looking changes nothing
+	for range 2 { // a second call must return the same entries
 		got := q.Waiting(2)
 		if len(got) != 2 || got[0].Key.Name != "pod-0" || got[1].Key.Name != "pod-1" || got[0].Deltas[0].Type != fifo.Added {
-			t.Errorf("it shows %v", got)
+			t.Errorf("Waiting(2) = %v, want Added entries for pod-0 and pod-1", got)
 		}
 	}
 	if q.Len() != 3 {
-		t.Errorf("%d wait", q.Len())
+		t.Errorf("%d queued, want 3", q.Len())
 	}
 }

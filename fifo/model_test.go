@@ -16,8 +16,7 @@ import (
 	"millrace/wire"
 )
 
-// server is the model: a history of every object, one resourceVersion for each
-// change.
+// server models an API server as a log of changes, each with its own resourceVersion.
 type server struct {
 	*rand.Rand
 	t       *testing.T
@@ -27,8 +26,7 @@ type server struct {
 	log     []change
 }
 
-// change is one write. object is the new state, or the last one of what was
-// deleted.
+// change is one write. Its object is the new state, or the final state for a deletion.
 type change struct {
 	version int
 	deleted bool
@@ -66,7 +64,7 @@ func (s *server) held(key types.NamespacedName, o *wire.Object, since int) bool 
 		}
 		return o.ResourceVersion()
 	}
-	state := "" // as of since
+	state := "" // the resourceVersion of the object so far; empty if absent
 	for _, c := range s.log {
 		if c.object.Key() != key {
 			continue
@@ -81,41 +79,40 @@ func (s *server) held(key types.NamespacedName, o *wire.Object, since int) bool 
 	return state == version(o)
 }
 
-// stream is the client's side of the producer: what of the log it has told the
-// FIFO.
+// stream acts as the reflector: it feeds the server's changes to the FIFO.
 type stream struct {
 	*server
-	r    *rig
-	told int    // changes of the log
-	last string // the resourceVersion that was published last
-	busy bool   // the consumer has an entry in hand
+	r         *fixture
+	delivered int    // number of log entries delivered
+	last      string // the last resourceVersion that the consumer received
+	busy      bool   // the consumer is processing an entry
 
-	// spoils: every list is complete, and has objects that cannot be read.
-	spoils bool
-	unread map[types.NamespacedName]bool
+	// If corrupts is set, lists are never aborted but contain unparsable objects.
+	corrupts bool
+	unread   map[types.NamespacedName]bool
 }
 
-// event tells the next change, if there is one.
+// event delivers the next change, if any.
 func (s *stream) event() {
-	if s.told == len(s.log) {
+	if s.delivered == len(s.log) {
 		return
 	}
-	c := s.log[s.told]
-	s.told++
-	tell := s.r.Update
+	c := s.log[s.delivered]
+	s.delivered++
+	deliver := s.r.Update
 	switch {
 	case c.deleted:
-		tell = s.r.Delete
+		deliver = s.r.Delete
 	case c.created:
-		tell = s.r.Add
+		deliver = s.r.Add
 	}
-	if err := tell(c.object); err != nil {
+	if err := deliver(c.object); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-// list tells all that is there, or a part of it, in any order, while the consumer
-// goes on. After that the stream goes on behind the list, or where it was.
+// list delivers the server's objects in random order while the consumer keeps running. If complete is false, it
+// delivers a subset and aborts, and the watch resumes from its previous position.
 func (s *stream) list(complete bool) {
 	s.r.Begin()
 	names := slices.Sorted(maps.Keys(s.now))
@@ -125,7 +122,7 @@ func (s *stream) list(complete bool) {
 		if !complete && s.IntN(2) == 0 {
 			continue
 		}
-		if s.spoils && s.IntN(4) == 0 {
+		if s.corrupts && s.IntN(4) == 0 {
 			s.unread[key(name)] = true
 			s.r.Keep(key(name))
 			continue
@@ -138,32 +135,32 @@ func (s *stream) list(complete bool) {
 		s.r.Abort()
 		return
 	}
-	s.told = len(s.log)
+	s.delivered = len(s.log)
 	s.changes()
 	s.r.Commit(strconv.Itoa(s.version))
 }
 
-// changes is what happens while a list is sent as a stream (KEP-3157): it comes
-// before the end of the list, and belongs to it.
+// changes delivers writes that occur during a streaming list (KEP-3157). They arrive before the final bookmark and
+// count as part of the list.
 func (s *stream) changes() {
 	for range s.IntN(4) {
 		s.write()
 	}
-	for s.told < len(s.log) {
+	for s.delivered < len(s.log) {
 		s.consume()
-		c := s.log[s.told]
-		s.told++
-		tell := s.r.Item
+		c := s.log[s.delivered]
+		s.delivered++
+		deliver := s.r.Item
 		if c.deleted {
-			tell = s.r.Delete
+			deliver = s.r.Delete
 		}
-		if err := tell(c.object); err != nil {
+		if err := deliver(c.object); err != nil {
 			s.t.Fatal(err)
 		}
 	}
 }
 
-// consume lets the consumer take an entry or none, if it has none in hand.
+// consume randomly pops one entry, unless the consumer is already processing one.
 func (s *stream) consume() {
 	if !s.busy && !s.r.Idle() && s.IntN(3) == 0 {
 		s.pop(0)
@@ -175,11 +172,11 @@ func (s *stream) step() {
 	case 0:
 		s.list(true)
 	case 1:
-		s.list(s.spoils)
+		s.list(s.corrupts)
 	case 2:
 		s.r.Resync()
 	case 3:
-		if s.told == len(s.log) && s.version > 0 {
+		if s.delivered == len(s.log) && s.version > 0 {
 			s.r.Bookmark(strconv.Itoa(s.version))
 		}
 	case 4, 5, 6, 7, 8, 9, 10:
@@ -189,8 +186,7 @@ func (s *stream) step() {
 	}
 }
 
-// pop lets the consumer take one entry, while the producer goes on, and checks
-// what it was told.
+// pop processes and validates one entry. The producer runs the given number of steps during processing.
 func (s *stream) pop(meanwhile int) {
 	s.busy = true
 	defer func() { s.busy = false }()
@@ -208,29 +204,28 @@ func (s *stream) pop(meanwhile int) {
 			return err
 		}
 		s.last = cmp.Or(e.ResourceVersion, s.last)
-		return s.asFarAs(e.ResourceVersion)
+		return s.checkFreshness(e.ResourceVersion)
 	})
 	if err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-// deletesNothingAlive checks that nobody is told of the end of what the server
-// has, whatever of it could not be read. (After a list that was aborted, the
-// stream tells the past once more, and with it such ends.)
+// deletesNothingAlive checks that an unparsable object never causes a Deleted delta while it still exists on the
+// server. Runs with aborted lists are exempt, because the resumed watch replays old deletions.
 func (s *stream) deletesNothingAlive(e fifo.Entry) error {
 	is := s.now[e.Key.Name]
 	for _, d := range e.Deltas {
-		if s.spoils && d.Type == fifo.Deleted && is != nil && is.UID() == d.UID {
-			return fmt.Errorf("told of the end of %s, which is alive: %s", is.UID(), show(e))
+		if s.corrupts && d.Type == fifo.Deleted && is != nil && is.UID() == d.UID {
+			return fmt.Errorf("Deleted delta for %s, which still exists: %s", is.UID(), show(e))
 		}
 	}
 	return nil
 }
 
-// asFarAs checks the promise of a published resourceVersion: no object in the
-// store is older than it, but those that could not be read.
-func (s *stream) asFarAs(resourceVersion string) error {
+// checkFreshness checks that every stored object, except unparsable ones, is at least as recent as
+// resourceVersion.
+func (s *stream) checkFreshness(resourceVersion string) error {
 	if resourceVersion == "" {
 		return nil
 	}
@@ -247,15 +242,15 @@ func (s *stream) asFarAs(resourceVersion string) error {
 	return nil
 }
 
-// Guarantee 6: Entry.ResourceVersion covers every earlier change.
+// Guarantee 6: once an entry is processed, the consumer has every change up to its ResourceVersion.
 func TestConsumerConvergesUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &stream{
-				server: &server{Rand: rand.New(rand.NewPCG(seed, 4)), t: t, now: map[string]*wire.Object{}},
-				r:      newRig(t, fifo.Config{}),
-				spoils: seed%5 == 0,
-				unread: map[types.NamespacedName]bool{},
+				server:   &server{Rand: rand.New(rand.NewPCG(seed, 4)), t: t, now: map[string]*wire.Object{}},
+				r:        newFixture(t, fifo.Config{}),
+				corrupts: seed%5 == 0,
+				unread:   map[types.NamespacedName]bool{},
 			}
 			s.list(true)
 			for range 300 {
@@ -264,11 +259,11 @@ func TestConsumerConvergesUnderRandomOperations(t *testing.T) {
 					s.pop(s.IntN(4))
 				}
 			}
-			for s.told < len(s.log) {
+			for s.delivered < len(s.log) {
 				s.event()
 			}
-			if s.spoils { // what could not be read can be at last
-				s.spoils = false
+			if s.corrupts { // finish with a list in which every object can be parsed
+				s.corrupts = false
 				s.list(true)
 			}
 			s.r.Bookmark(strconv.Itoa(s.version))

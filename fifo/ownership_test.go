@@ -12,13 +12,14 @@ import (
 	"millrace/wire"
 )
 
-// objectState is a state of an object, as long as objects are.
+// objectState returns the JSON of an object of realistic size.
 func objectState(name, version string) string {
-	return fmt.Sprintf(`{"metadata":{"namespace":"n","name":%q,"uid":"u-%s","resourceVersion":%q,"labels":{"of":%q},"managedFields":[{"manager":"m"}]},"spec":{"text":%q}}`,
+	return fmt.Sprintf(`{"metadata":{"namespace":"n","name":%q,"uid":"u-%s","resourceVersion":%q,"labels":{"of":%q},`+
+		`"managedFields":[{"manager":"m"}]},"spec":{"text":%q}}`,
 		name, name, version, name, strings.Repeat(name+" ", 1000))
 }
 
-// read gives a stream to the queue, as a reflector does.
+// read feeds a watch stream to the FIFO, as a reflector does.
 func read(t *testing.T, f *fifo.FIFO, stream string) {
 	t.Helper()
 	events := new(wire.Scanner).Events(wire.JSON, strings.NewReader(stream))
@@ -43,16 +44,15 @@ func cutting(path ...string) func(*wire.Object) (*wire.Object, error) {
 }
 
 // Guarantee 13: queued objects own their memory.
-// What is read is lent, and overwritten by what is read next; with the race
-// detector on, with rubbish.
+// The scanner reuses its buffer for the next event. Race builds also overwrite the buffer with garbage.
 func TestQueuedObjectsDoNotShareTheReadBuffer(t *testing.T) {
 	for name, cfg := range map[string]fifo.Config{
-		"without a transform":    {},
-		"with one that cuts":     {Transform: cutting("metadata", "managedFields")},
-		"with one that does not": {Transform: cutting("status")},
+		"without a transform":       {},
+		"transform strips a field":  {Transform: cutting("metadata", "managedFields")},
+		"transform changes nothing": {Transform: cutting("status")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRig(t, cfg)
+			r := newFixture(t, cfg)
 			read(t, r.FIFO, `{"type":"ADDED","object":`+objectState("a", "1")+`}
 {"type":"ADDED","object":`+objectState("b", "2")+`}
 {"type":"MODIFIED","object":`+objectState("b", "3")+`}
@@ -94,10 +94,11 @@ func TestQueuedObjectsDoNotShareTheReadBuffer(t *testing.T) {
 	}
 }
 
-// What is kept of an event are the object, its bytes, its labels, and three short
-// strings in one; the queue adds an entry.
+// Copying an object takes four allocations: the struct, its bytes, its labels and its identifying strings. The
+// queue may add one more for the entry.
 func TestEventAllocatesOneEntry(t *testing.T) {
-	events := new(wire.Scanner).Events(wire.JSON, &endless{text: fmt.Sprintf(`{"type":"MODIFIED","object":%s}{"type":"MODIFIED","object":%s}`, run("1"), run("2"))})
+	events := new(wire.Scanner).Events(wire.JSON,
+		&endless{text: fmt.Sprintf(`{"type":"MODIFIED","object":%s}{"type":"MODIFIED","object":%s}`, run("1"), run("2"))})
 	next := func() *wire.Object {
 		e, err := events.Next()
 		if err != nil {
@@ -111,7 +112,7 @@ func TestEventAllocatesOneEntry(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	r := newRig(t, fifo.Config{Transform: keep})
+	r := newFixture(t, fifo.Config{Transform: keep})
 	popped := testing.AllocsPerRun(500, func() {
 		if err := r.Update(next()); err != nil {
 			t.Fatal(err)
@@ -121,11 +122,11 @@ func TestEventAllocatesOneEntry(t *testing.T) {
 		}
 	})
 	if kept > 4 || popped > kept+1 {
-		t.Errorf("%v allocations for an event that is kept, %v for one that comes through here", kept, popped)
+		t.Errorf("%v allocations to copy an object, %v including the FIFO; want at most 4, plus 1", kept, popped)
 	}
 }
 
-// Guarantee 2: a known version is not queued or copied.
+// Guarantee 2: an already cached resourceVersion is not queued or copied.
 func TestUnchangedRelistCopiesNothing(t *testing.T) {
 	const n = 500
 	var items []string
@@ -133,7 +134,7 @@ func TestUnchangedRelistCopiesNothing(t *testing.T) {
 		items = append(items, objectState(fmt.Sprint("pod-", i), fmt.Sprint(i+1)))
 	}
 	list := `{"items":[` + strings.Join(items, ",") + `]}`
-	r := newRig(t, fifo.Config{Transform: cutting("metadata", "managedFields")})
+	r := newFixture(t, fifo.Config{Transform: cutting("metadata", "managedFields")})
 	var scanner wire.Scanner
 	read := func() {
 		r.Begin()
@@ -158,11 +159,10 @@ func TestUnchangedRelistCopiesNothing(t *testing.T) {
 	}
 	first, again := allocated(read), allocated(read)
 	if first < uint64(len(list)) {
-		t.Errorf("the first list of %d bytes has taken %d: it was not kept", len(list), first)
+		t.Errorf("the initial list of %d bytes allocated only %d, so its objects were not copied", len(list), first)
 	}
-	// What is left is the read buffer, the table of what is there, and three
-	// short strings for each object.
+	// Allow for the read buffer, the set of listed keys, and three short strings per object.
 	if most := uint64(200*n + 64<<10); again > most {
-		t.Errorf("a list of nothing new has taken %d bytes, of %d that it has; want at most %d", again, len(list), most)
+		t.Errorf("an unchanged relist allocated %d bytes for %d bytes of input, want at most %d", again, len(list), most)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 func TestPopBlocksUntilEntryIsQueued(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, fifo.Config{})
+		r := newFixture(t, fifo.Config{})
 		got := make(chan string)
 		go func() {
 			_ = r.Pop(t.Context(), func(e fifo.Entry) error { got <- show(e); return nil })
@@ -20,7 +20,7 @@ func TestPopBlocksUntilEntryIsQueued(t *testing.T) {
 		synctest.Wait()
 		select {
 		case e := <-got:
-			t.Fatalf("popped %q of nothing", e)
+			t.Fatalf("popped %q from an empty queue", e)
 		default:
 		}
 		r.do("+a/u1@1")
@@ -33,7 +33,7 @@ func TestPopBlocksUntilEntryIsQueued(t *testing.T) {
 // Guarantee 14: the queue is bounded and never blocks a watch.
 func TestSlowConsumerDoesNotBlockProducer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, fifo.Config{})
+		r := newFixture(t, fifo.Config{})
 		r.do("+a/u1@1")
 		goOn, done := make(chan struct{}), make(chan error)
 		go func() {
@@ -43,7 +43,7 @@ func TestSlowConsumerDoesNotBlockProducer(t *testing.T) {
 			})
 		}()
 		synctest.Wait()
-		r.do("~a/u1@2 +b/u2@3 begin =a/u1@2 =b/u2@3 commit@4 resync") // does not wait, or this test would never end
+		r.do("~a/u1@2 +b/u2@3 begin =a/u1@2 =b/u2@3 commit@4 resync") // the test deadlocks if these calls block
 		close(goOn)
 		if err := <-done; err != nil {
 			t.Error(err)
@@ -54,7 +54,7 @@ func TestSlowConsumerDoesNotBlockProducer(t *testing.T) {
 
 func TestPopReturnsWhenContextIsDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, fifo.Config{})
+		r := newFixture(t, fifo.Config{})
 		why := errors.New("shut down")
 		ctx, cancel := context.WithCancelCause(t.Context())
 		done := make(chan error)
@@ -69,14 +69,14 @@ func TestPopReturnsWhenContextIsDone(t *testing.T) {
 		if !errors.Is(err, why) {
 			t.Errorf("%v", err)
 		}
-		r.expect("a Added u1@1 →1") // it is not lost
+		r.expect("a Added u1@1 →1") // the entry is still queued
 	})
 }
 
-// Upstream: TestDeltaFIFO_PopShouldUnblockWhenClosed.
+// Corresponds to client-go's TestDeltaFIFO_PopShouldUnblockWhenClosed.
 func TestCloseWakesTheConsumer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, fifo.Config{})
+		r := newFixture(t, fifo.Config{})
 		done := make(chan error)
 		go func() { done <- r.Pop(t.Context(), func(fifo.Entry) error { return nil }) }()
 		synctest.Wait()
@@ -89,7 +89,7 @@ func TestCloseWakesTheConsumer(t *testing.T) {
 
 // Guarantee 10: Pop drains a closed queue.
 func TestPopDrainsQueueAfterClose(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@2 commit@3")
 	r.Close()
 	r.Close()
@@ -111,16 +111,16 @@ func TestPopDrainsQueueAfterClose(t *testing.T) {
 
 func TestOldestReturnsArrivalTimeOfNextEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, fifo.Config{})
+		r := newFixture(t, fifo.Config{})
 		if since, ok := r.Oldest(); ok {
-			t.Errorf("something waits in an empty FIFO since %v", since)
+			t.Errorf("Oldest = %v for an empty FIFO", since)
 		}
 		begun := time.Now()
 		r.do("+a/u1@1")
 		time.Sleep(time.Second)
 		r.do("~a/u1@2 +b/u2@3")
 		if since, ok := r.Oldest(); !ok || !since.Equal(begun) {
-			t.Errorf("the oldest waits since %v, %t, and not since its first change, %v", since, ok, begun)
+			t.Errorf("Oldest = %v, %t; want the time of the first change, %v", since, ok, begun)
 		}
 		r.expect("a Added u1@1 Updated u1@2 →2", "b Added u2@3 →3")
 	})

@@ -7,17 +7,16 @@ import (
 )
 
 // Guarantee 12: a refetch does not advance the version.
-// What was refused is asked for again by its key; the answer is as old
-// as the object, the stream has gone on.
+// A refetched object carries its own resourceVersion, which may be older than the watch's position.
 func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("bookmark@20")
 	r.expect("Bookmark →20")
 	if err := r.Found(obj(t, "a", "u1", "5")); err != nil {
 		t.Fatal(err)
 	}
 	r.expect("a Updated u1@5 →20")
-	if err := r.Found(obj(t, "a", "u1", "5")); err != nil { // known as it is
+	if err := r.Found(obj(t, "a", "u1", "5")); err != nil { // this version is already cached
 		t.Fatal(err)
 	}
 	r.expect()
@@ -26,12 +25,11 @@ func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
 	r.expect("b Deleted u2 unseen →20")
 }
 
-// Both are folded into what waits, as events are, and neither is heard after the
-// end.
-func TestFoundAndGoneAreMergedLikeEvents(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
+// Refetch results (Found and Gone) merge with pending deltas, and are dropped after Close.
+func TestRefetchResultsAreMergedLikeEvents(t *testing.T) {
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("~a/u1@2 +b/u3@3")
-	if err := r.Found(obj(t, "a", "u9", "4")); err != nil { // deleted and made again
+	if err := r.Found(obj(t, "a", "u9", "4")); err != nil { // recreated with a new UID
 		t.Fatal(err)
 	}
 	r.Gone(key("b"))

@@ -6,72 +6,70 @@ import (
 	"millrace/fifo"
 )
 
-// Guarantee 2: a known version is not queued or copied.
+// Guarantee 2: an already cached resourceVersion is not queued or copied.
 func TestUnchangedRelistQueuesNoDeltas(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@1 =b/u2@2 commit@9")
 	r.expect("Bookmark →9")
 }
 
 // Guarantee 1: entries keep their arrival order.
-// Upstream: TestDeltaFIFO_ReplaceMakesDeletions, …Replaced.
+// Corresponds to client-go's TestDeltaFIFO_ReplaceMakesDeletions.
 func TestRelistDetectsAddsUpdatesAndDeletions(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"), obj(t, "d", "u4", "2"), obj(t, "c", "u3", "2"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"), obj(t, "d", "u4", "2"), obj(t, "c", "u3", "2"))
 	r.do("begin =new/u9@8 =b/u2@7 =a/u1@1 commit@9")
 	r.expect("new Added u9@8 →1", "b Updated u2@7 →1", "c Deleted u3 unseen →1", "d Deleted u4 unseen →9")
 }
 
-// Upstream: TestDeltaFIFOW_ReplaceMakesDeletionsForObjectsOnlyInQueue, issue
-// 115658 of kubernetes.
+// Corresponds to client-go's TestDeltaFIFOW_ReplaceMakesDeletionsForObjectsOnlyInQueue.
 func TestRelistDeletesObjectThatIsOnlyQueued(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 ~a/u1@2 begin commit@3")
 	r.expect("a Deleted u1@2+2 unseen →3")
 }
 
-// Upstream: TestDeltaFIFO_replaceWithDeleteDeltaIn.
+// Corresponds to client-go's TestDeltaFIFO_replaceWithDeleteDeltaIn.
 func TestRelistDoesNotRepeatQueuedDeletion(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2 begin commit@3")
 	r.expect("a Deleted u1@2 →3")
 }
 
-// Guarantee 3: a new UID is never an update.
-// Issue 141255 of kubernetes: the old life's end was folded into an update.
+// Guarantee 3: a changed UID is reported as a delete and an add, never as an update.
 func TestRecreatedObjectIsDeletedThenAdded(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("begin =a/u2@5 commit@6")
 	r.expect("a Deleted u1 unseen Added u2@5 →6")
 }
 
-// Guarantee 4: only a committed list deletes.
+// Guarantee 4: only a complete list causes missing objects to be deleted.
 func TestAbortedListDeletesNothing(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@7 abort")
 	r.expect("a Updated u1@7 →1")
-	r.do("~a/u1@8") // and the stream goes on
+	r.do("~a/u1@8") // the watch resumes
 	r.expect("a Updated u1@8 →8")
 	r.do("begin =b/u2@2 commit@9")
 	r.expect("a Deleted u1 unseen →9")
 }
 
-// Guarantee 11: a list keeps an object that it cannot parse.
+// Guarantee 11: a relist does not delete a cached object whose list item cannot be parsed.
 func TestRelistKeepsUnparsableObject(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"))
-	r.do("~b/u2@2 +w/u4@3") // b and w wait
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"))
+	r.do("~b/u2@2 +w/u4@3") // b and w now have pending deltas
 	r.do("begin ?a ?b ?w ?unheard-of commit@9")
 	r.expect("b Updated u2@2 →2", "w Added u4@3 →3", "c Deleted u3 unseen →9")
-	// It speaks for one list only, and for none if there is none.
+	// Keep applies only to the list in progress, and has no effect outside a list.
 	r.do("begin ?a abort ?a begin =b/u2@2 ?w commit@10")
 	r.expect("a Deleted u1 unseen →10")
-	// The deletion comes in the same stream, after the object that was there.
+	// A deletion later in the same streaming list overrides Keep.
 	r.do("begin ?b -b/u2@11 ?w commit@12")
 	r.expect("b Deleted u2@11 →12")
 }
 
-// Guarantee 11: a list keeps an object that it cannot parse.
+// Guarantee 11: a relist does not delete a cached object whose list item cannot be parsed.
 func TestRelistKeepsUnparsableObjectBeingProcessed(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {
 		r.do("begin ?a commit@2")
@@ -83,18 +81,18 @@ func TestRelistKeepsUnparsableObjectBeingProcessed(t *testing.T) {
 	r.expect("Bookmark →2")
 }
 
-// A streaming list shares its connection with what happens meanwhile.
+// A streaming list can deliver live watch events before its final bookmark.
 func TestChangesDuringAListCountAsPartOfIt(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@1 =b/u2@2 +c/u3@5 -a/u1@6 ~b/u2@7 commit@7")
 	r.expect("c Added u3@5 →1", "a Deleted u1@6 →1", "b Updated u2@7 →7")
 	r.do("begin +a/u4@8 =b/u2@7 =c/u3@5 -b/u2@9 commit@9")
 	r.expect("a Added u4@8 →7", "b Deleted u2@9 →9")
 }
 
-// Guarantee 7: Synced follows the initial list.
+// Guarantee 7: the FIFO is synced only after the initial list is processed.
 func TestSyncedClosesAfterInitialListIsProcessed(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	step := func(do string, want bool) {
 		t.Helper()
 		r.do(do)
@@ -106,26 +104,25 @@ func TestSyncedClosesAfterInitialListIsProcessed(t *testing.T) {
 	r.expect("a Added u1@1 initial →", "b Added u2@2 initial →")
 	step("=c/u3@3", false)
 	step("commit@4", false)
-	step("+d/u4@5", false) // behind the list: it does not count
+	step("+d/u4@5", false) // arrives after the list, so Synced does not wait for it
 	popOne(r)
 	step("", true)
 	r.expect("d Added u4@5 →5")
 }
 
-// popOne pops one entry.
-func popOne(r *rig) {
+func popOne(r *fixture) {
 	r.t.Helper()
 	if err := r.Pop(r.t.Context(), r.store.take); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-// Guarantee 7: Synced follows the initial list.
+// Guarantee 7: the FIFO is synced only after the initial list is processed.
 func TestEmptyInitialListSyncsAfterItsBookmark(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("begin commit@4")
 	if r.synced() {
-		t.Error("synced before the consumer knows")
+		t.Error("synced before the consumer processed the bookmark")
 	}
 	r.expect("Bookmark →4")
 	if !r.synced() {
@@ -133,9 +130,9 @@ func TestEmptyInitialListSyncsAfterItsBookmark(t *testing.T) {
 	}
 }
 
-// Guarantee 7: Synced follows the initial list.
-func TestNeitherEventsNorAnAbortedListSync(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+// Guarantee 7: the FIFO is synced only after the initial list is processed.
+func TestEventsAndAbortedListDoNotMarkSynced(t *testing.T) {
+	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 begin =b/u2@2 abort bookmark@3")
 	r.pop()
 	if r.synced() {
@@ -148,10 +145,10 @@ func TestNeitherEventsNorAnAbortedListSync(t *testing.T) {
 	}
 }
 
-// Guarantee 7: Synced follows the initial list.
-// Upstream: TestDeltaFIFO_HasSyncedCorrectOnDeletion.
+// Guarantee 7: the FIFO is synced only after the initial list is processed.
+// Corresponds to client-go's TestDeltaFIFO_HasSyncedCorrectOnDeletion.
 func TestInitialListSyncsDespiteDeletions(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@1 commit@2 begin commit@3")
 	r.expect("a Deleted u1@1+1 unseen →", "b Deleted u2@1+1 unseen →3")
 	if !r.synced() {
@@ -159,8 +156,8 @@ func TestInitialListSyncsDespiteDeletions(t *testing.T) {
 	}
 }
 
-func TestOnlyInitialListSetsInitial(t *testing.T) {
-	r := newRig(t, fifo.Config{})
+func TestOnlyDeltasOfFirstListAreMarkedInitial(t *testing.T) {
+	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 commit@1")
 	r.pop()
 	r.do("begin =a/u1@2 =b/u2@2 commit@3")
@@ -168,21 +165,21 @@ func TestOnlyInitialListSetsInitial(t *testing.T) {
 }
 
 // Guarantee 9: a resync replays the cache.
-// Upstream: TestDeltaFIFO_Resync, _ResyncNonExisting, _UpdateResyncRace.
+// Corresponds to client-go's DeltaFIFO resync tests.
 func TestResyncQueuesSyncForKeysWithoutDeltas(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "d", "u4", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "d", "u4", "1"))
 	r.do("~b/u2@2 -d/u4@3 +new/u5@4 resync resync")
 	r.expect("b Updated u2@2 →2", "d Deleted u4@3 →3", "new Added u5@4 →4", "a Sync u1 →4", "c Sync u3 →4")
 }
 
 func TestChangeReplacesPendingSync(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"), obj(t, "d", "u4", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"), obj(t, "d", "u4", "1"))
 	r.do("resync ~a/u1@2 -b/u2@3 +c/u9@4")
 	r.expect("a Updated u1@2 →1", "b Deleted u2@3 →1", "c Deleted u3 unseen Added u9@4 →1", "d Sync u4 →4")
 }
 
 func TestResyncSkipsEntryBeingProcessed(t *testing.T) {
-	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
+	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("~a/u1@2")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {
 		r.do("resync")

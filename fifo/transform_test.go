@@ -2,6 +2,7 @@ package fifo_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"millrace/fifo"
@@ -10,7 +11,7 @@ import (
 
 var errTransform = errors.New("cannot be transformed")
 
-// counted is a transform that notes what it was asked for.
+// counted returns a transform that records its calls and fails for the object with the given name.
 func counted(calls *[]string, refuse string) func(*wire.Object) (*wire.Object, error) {
 	return func(o *wire.Object) (*wire.Object, error) {
 		*calls = append(*calls, o.Key().Name+"@"+o.ResourceVersion())
@@ -21,30 +22,25 @@ func counted(calls *[]string, refuse string) func(*wire.Object) (*wire.Object, e
 	}
 }
 
-// Guarantee 8: the transform runs once, and fails per object.
+// Guarantee 8: the transform runs once per object version, and an error affects only that object.
 func TestTransformRunsOncePerNewVersion(t *testing.T) {
 	var calls []string
-	r := newRig(t, fifo.Config{Transform: counted(&calls, "")})
+	r := newFixture(t, fifo.Config{Transform: counted(&calls, "")})
 	r.do("begin =a/u1@1 =b/u2@2 commit@3")
 	r.pop()
-	r.do("begin =a/u1@1 =b/u2@4 commit@5 resync begin =a/u1@1 commit@6") // b vanishes: there is no state to transform
+	r.do("begin =a/u1@1 =b/u2@4 commit@5 resync begin =a/u1@1 commit@6") // the last list lacks b, so its deletion has no object to transform
 	r.pop()
 	r.do("-a/u1@7")
 	r.pop()
 	want := []string{"a@1", "b@2", "b@4", "a@7"}
-	if len(calls) != len(want) {
-		t.Fatalf("%q, want %q", calls, want)
-	}
-	for i := range want {
-		if calls[i] != want[i] {
-			t.Errorf("%q, want %q", calls, want)
-		}
+	if !slices.Equal(calls, want) {
+		t.Errorf("transform calls = %q, want %q", calls, want)
 	}
 }
 
 func TestConsumerSeesOnlyTransformedObjects(t *testing.T) {
 	var calls []string
-	r := newRig(t, fifo.Config{Transform: counted(&calls, "")})
+	r := newFixture(t, fifo.Config{Transform: counted(&calls, "")})
 	r.do("+a/u1@1 ~a/u1@2 +b/u2@3 -b/u2@4")
 	for !r.Idle() {
 		err := r.Pop(t.Context(), func(e fifo.Entry) error {
@@ -61,13 +57,12 @@ func TestConsumerSeesOnlyTransformedObjects(t *testing.T) {
 	}
 }
 
-// Guarantee 8: the transform runs once, and fails per object.
-// Upstream loses the event of a watch, and the whole of a list, for one object
-// that the transform refuses.
+// Guarantee 8: the transform runs once per object version, and an error affects only that object.
+// In client-go, a transform error drops the watch event or fails the whole list.
 func TestTransformErrorAffectsOnlyOneObject(t *testing.T) {
 	var calls []string
 	cfg := fifo.Config{Transform: counted(&calls, "bad")}
-	r := newRig(t, cfg)
+	r := newFixture(t, cfg)
 	r.Begin()
 	r.do("=a/u1@1")
 	if err := r.Item(obj(t, "bad", "u2", "2")); !errors.Is(err, errTransform) {
@@ -85,10 +80,9 @@ func TestTransformErrorAffectsOnlyOneObject(t *testing.T) {
 	r.expect("Bookmark →5", "c Updated u3@6 →6")
 }
 
-// A panic over an object is that object's loss: it would kill every process that
-// lists it.
+// Without recovery, one bad object would crash every process that lists it.
 func TestTransformPanicBecomesError(t *testing.T) {
-	r := newRig(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
+	r := newFixture(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
 		if o.Key().Name == "bad" {
 			panic("index out of range")
 		}
@@ -108,7 +102,7 @@ func TestTransformPanicBecomesError(t *testing.T) {
 
 func TestRelistKeepsObjectRejectedByTransform(t *testing.T) {
 	refuse := false
-	r := newRig(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
+	r := newFixture(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
 		if refuse {
 			return nil, errTransform
 		}
@@ -122,13 +116,13 @@ func TestRelistKeepsObjectRejectedByTransform(t *testing.T) {
 	r.Commit("3")
 	r.expect("Bookmark →3")
 	if len(r.store) != 1 {
-		t.Error("it was taken for vanished")
+		t.Error("the rejected object was treated as deleted")
 	}
-	// Its deletion needs no state.
+	// A deletion must be delivered even if the transform rejects the final state.
 	r.do("-a/u1@4")
 	r.expect("a Deleted u1 unseen →4")
 	if len(r.store) != 0 {
-		t.Error("it cannot be deleted")
+		t.Error("the object is still stored after its deletion")
 	}
 }
 
@@ -139,7 +133,7 @@ func TestTransformMustNotChangeIdentity(t *testing.T) {
 		"another UID":             obj(t, "a", "u2", "1"),
 		"another resourceVersion": obj(t, "a", "u1", "2"),
 	} {
-		r := newRig(t, fifo.Config{Transform: func(*wire.Object) (*wire.Object, error) { return other, nil }})
+		r := newFixture(t, fifo.Config{Transform: func(*wire.Object) (*wire.Object, error) { return other, nil }})
 		if err := r.Add(obj(t, "a", "u1", "1")); err == nil || r.Len() != 0 {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -8,13 +8,13 @@ import (
 	"millrace/wire"
 )
 
-// facts is an object in the terms that predicates look at.
+// facts holds the object fields that predicates inspect.
 type facts struct {
 	uid, version, status, spec, label string
 	generation                        int
 	deleting                          bool
 	managed                           string
-	labels                            string // more of them, as JSON
+	labels                            string // additional labels, as a JSON fragment
 }
 
 func (f facts) object(tb testing.TB) *wire.Object {
@@ -33,10 +33,10 @@ func (f facts) object(tb testing.TB) *wire.Object {
 	return o
 }
 
-// Guarantee 1: nil objects pass.
+// Guarantee 1: updates with a nil object are not filtered out.
 // Guarantee 2: merged events are evaluated together.
-// Guarantee 3: a new UID passes.
-// Guarantee 6: the documented table holds.
+// Guarantee 3: an update that changes the UID is not filtered out.
+// Guarantee 6: each predicate behaves as the table in doc.go specifies.
 func TestPredicatesMatchDocumentedTable(t *testing.T) {
 	base := facts{generation: 1}
 	zero := facts{}
@@ -62,22 +62,24 @@ func TestPredicatesMatchDocumentedTable(t *testing.T) {
 		{"resync", resync(base), true, false, false, true},
 		{"resync of generation 0", resync(zero), true, true, false, true},
 		{"status", updated(base, facts{generation: 1, version: "1", status: "s"}), false, false, false, false},
-		{"status, merged", indexer.Change{Type: indexer.Updated, Old: base.object(t), New: facts{generation: 1, status: "s"}.object(t), Merged: 9}, false, false, false, false},
+		{"status, merged", indexer.Change{Type: indexer.Updated, Old: base.object(t), New: facts{generation: 1, status: "s"}.object(t), Merged: 9},
+			false, false, false, false},
 		{"status of generation 0", updated(zero, facts{version: "1", status: "s"}), false, true, false, false},
 		{"managedFields", updated(base, facts{generation: 1, version: "1", managed: "m"}), false, false, false, false},
 		{"spec", updated(base, facts{generation: 2, version: "1", spec: "s"}), true, false, true, false},
 		{"spec of generation 0", updated(zero, facts{version: "1", spec: "s"}), false, true, true, false},
 		{"spec and status", updated(base, facts{generation: 2, version: "1", spec: "s", status: "s"}), true, false, true, false},
 		{"label", updated(base, facts{generation: 1, version: "1", label: "l"}), false, false, true, true},
-		{"a label less", updated(facts{generation: 1, labels: `,"m":"1"`}, base), false, false, true, true},
-		{"a label more", updated(base, facts{generation: 1, labels: `,"m":"1"`}), false, false, true, true},
+		{"label removed", updated(facts{generation: 1, labels: `,"m":"1"`}, base), false, false, true, true},
+		{"label added", updated(base, facts{generation: 1, labels: `,"m":"1"`}), false, false, true, true},
 		{"another label", updated(facts{generation: 1, labels: `,"m":"1"`}, facts{generation: 1, labels: `,"n":"1"`}), false, false, true, true},
-		{"labels in another order", updated(facts{generation: 1, labels: `,"m":"1","n":"2"`}, facts{generation: 1, labels: `,"n":"2","m":"1"`}), false, false, false, false},
+		{"labels in another order",
+			updated(facts{generation: 1, labels: `,"m":"1","n":"2"`}, facts{generation: 1, labels: `,"n":"2","m":"1"`}), false, false, false, false},
 		{"deletionTimestamp", updated(base, facts{generation: 1, version: "1", deleting: true}), true, false, true, true},
-		{"deletionTimestamp, counted", updated(base, facts{generation: 2, version: "1", deleting: true}), true, false, true, true},
+		{"deletionTimestamp and new generation", updated(base, facts{generation: 2, version: "1", deleting: true}), true, false, true, true},
 		{"deletionTimestamp of generation 0", updated(zero, facts{version: "1", deleting: true}), true, true, true, true},
 		{"another UID", updated(base, facts{generation: 1, version: "1", uid: "2"}), true, false, true, true},
-		{"a generation begins", updated(zero, base), true, false, true, false},
+		{"generation set for the first time", updated(zero, base), true, false, true, false},
 		{"update without old", indexer.Change{Type: indexer.Updated, New: base.object(t)}, true, true, true, true},
 		{"update without new", indexer.Change{Type: indexer.Updated, Old: base.object(t)}, true, true, true, true},
 	} {
@@ -96,7 +98,7 @@ func TestPredicatesMatchDocumentedTable(t *testing.T) {
 func check(t *testing.T, what string, got, want bool) {
 	t.Helper()
 	if got != want {
-		t.Errorf("%s says %v, want %v", what, got, want)
+		t.Errorf("%s = %v, want %v", what, got, want)
 	}
 }
 
@@ -152,8 +154,10 @@ func BenchmarkDependent(b *testing.B) {
 
 // Guarantee 4: predicates do not allocate.
 func TestPredicatesDoNotAllocate(t *testing.T) {
-	c := indexer.Change{Type: indexer.Updated, Old: facts{generation: 1, labels: `,"m":"1"`}.object(t), New: facts{generation: 1, status: "s", labels: `,"m":"1"`}.object(t)}
-	for name, p := range map[string]Func{"GenerationChanged": GenerationChanged, "NoGeneration": NoGeneration, "Dependent": Dependent, "LabelChanged": LabelChanged} {
+	c := indexer.Change{Type: indexer.Updated, Old: facts{generation: 1, labels: `,"m":"1"`}.object(t),
+		New: facts{generation: 1, status: "s", labels: `,"m":"1"`}.object(t)}
+	for name, p := range map[string]Func{"GenerationChanged": GenerationChanged,
+		"NoGeneration": NoGeneration, "Dependent": Dependent, "LabelChanged": LabelChanged} {
 		if n := testing.AllocsPerRun(100, func() { p(c) }); n != 0 {
 			t.Errorf("%s: %v allocations", name, n)
 		}

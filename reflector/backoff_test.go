@@ -7,7 +7,6 @@ import (
 	"time"
 )
 
-// Pauses double up to their limit, whatever the number of failures.
 func TestBackoffDoublesToItsLimit(t *testing.T) {
 	b := Backoff{}.withDefaults()
 	random := rand.New(zero{})
@@ -21,8 +20,8 @@ func TestBackoffDoublesToItsLimit(t *testing.T) {
 	}
 }
 
-// For any setting and any number of failures: at least Base (or Max/2 where
-// that is less), less than Max, and never less than the server's wish.
+// For any configuration and failure count, the delay is between min(Base, Max/2) and Max, and never below the
+// server's Retry-After.
 func TestBackoffStaysWithinItsBounds(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 20_000 {
@@ -31,12 +30,12 @@ func TestBackoffStaysWithinItsBounds(t *testing.T) {
 			Max:  time.Duration(random.Int64N(int64(time.Hour))),
 		}.withDefaults()
 		failures := 1 + int(random.ExpFloat64()*100)
-		wish := time.Duration(random.Int64N(int64(time.Minute)))
+		serverDelay := time.Duration(random.Int64N(int64(time.Minute)))
 		if got := b.delay(failures, 0, random); got < min(b.Base, b.Max/2) || got > max(b.Max, 2) {
 			t.Fatalf("%+v after %d failures: %v", b, failures, got)
 		}
-		if got := b.delay(failures, wish, random); got < wish || got > max(wish, b.Max)+b.Max {
-			t.Fatalf("%+v after %d failures, asked for %v: %v", b, failures, wish, got)
+		if got := b.delay(failures, serverDelay, random); got < serverDelay || got > max(serverDelay, b.Max)+b.Max {
+			t.Fatalf("%+v after %d failures, asked for %v: %v", b, failures, serverDelay, got)
 		}
 	}
 	extreme := Backoff{Base: 1, Max: math.MaxInt64}
@@ -45,7 +44,7 @@ func TestBackoffStaysWithinItsBounds(t *testing.T) {
 	}
 }
 
-// Jitter spreads those who failed together over as long again.
+// Jitter spreads a delay d over [d, 2d), so clients that failed together do not retry together.
 func TestBackoffIsJittered(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	b := Backoff{}.withDefaults()

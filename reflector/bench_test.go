@@ -11,39 +11,40 @@ import (
 	"millrace/wire"
 )
 
-// blind is a sink that looks at nothing.
-type blind struct{}
+// noopSink is a Sink that discards every call.
+type noopSink struct{}
 
-func (blind) Begin()                    {}
-func (blind) Item(*wire.Object) error   { return nil }
-func (blind) Keep(types.NamespacedName) {}
-func (blind) Found(*wire.Object) error  { return nil }
-func (blind) Gone(types.NamespacedName) {}
-func (blind) Commit(string)             {}
-func (blind) Abort()                    {}
-func (blind) Add(*wire.Object) error    { return nil }
-func (blind) Update(*wire.Object) error { return nil }
-func (blind) Delete(*wire.Object) error { return nil }
-func (blind) Bookmark(string)           {}
-func (blind) Resync()                   {}
+func (noopSink) Begin()                    {}
+func (noopSink) Item(*wire.Object) error   { return nil }
+func (noopSink) Keep(types.NamespacedName) {}
+func (noopSink) Found(*wire.Object) error  { return nil }
+func (noopSink) Gone(types.NamespacedName) {}
+func (noopSink) Commit(string)             {}
+func (noopSink) Abort()                    {}
+func (noopSink) Add(*wire.Object) error    { return nil }
+func (noopSink) Update(*wire.Object) error { return nil }
+func (noopSink) Delete(*wire.Object) error { return nil }
+func (noopSink) Bookmark(string)           {}
+func (noopSink) Resync()                   {}
 
 const benchEvents = 1000
 
-// benchStream is a watch of objects of some 2 KB each.
+// benchStream returns a watch stream of objects of about 2 KB each.
 func benchStream() []byte {
 	var b bytes.Buffer
 	filler := strings.Repeat("x", 1800)
 	for i := range benchEvents {
-		fmt.Fprintf(&b, `{"type":"MODIFIED","object":{"metadata":{"name":"pod-%d","namespace":"default","uid":"u","resourceVersion":"%d"},"spec":{"x":%q}}}`+"\n", i, i+10, filler)
+		fmt.Fprintf(&b, `{"type":"MODIFIED","object":{"metadata":{"name":"pod-%d",`+
+			`"namespace":"default","uid":"u","resourceVersion":"%d"},"spec":{"x":%q}}}`+"\n", i, i+10, filler)
 	}
 	return b.Bytes()
 }
 
-// What the reflector adds to reading the frames, which BenchmarkFramesAlone
-// measures: the two allocate the same.
+// BenchmarkEvent measures the reflector's cost per watch event. It should allocate no more than
+// BenchmarkFramesAlone, which only parses the stream.
 func BenchmarkEvent(b *testing.B) {
 	stream := benchStream()
-	r := New(nil, "pods", blind{}, Config{})
+	r := New(nil, "pods", noopSink{}, Config{})
 	b.ReportAllocs()
 	b.SetBytes(int64(len(stream) / benchEvents))
 	for i := 0; i < b.N; i += benchEvents {

@@ -15,8 +15,7 @@ func failure(code int32, reason metav1.StatusReason, message string) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
-// What servers say, and what it means here.
-func TestClassify(t *testing.T) {
+func TestClassifyMapsErrorsToEndReasons(t *testing.T) {
 	for _, c := range []struct {
 		err  error
 		want endReason
@@ -60,7 +59,6 @@ func TestClassify(t *testing.T) {
 	}
 }
 
-// A wish is honoured within reason.
 func TestRetryAfterIsCapped(t *testing.T) {
 	for seconds, want := range map[int32]time.Duration{-5: 0, 0: 0, 7: 7 * time.Second, 1 << 30: maxRetryAfter} {
 		err := &apierrors.StatusError{ErrStatus: metav1.Status{Details: &metav1.StatusDetails{RetryAfterSeconds: seconds}}}

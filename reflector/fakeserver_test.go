@@ -29,102 +29,100 @@ import (
 	"millrace/wire"
 )
 
-// TestMain takes away the error handler that paces itself by the clock of the
-// process's start: a bubble begins in the year 2000, and the handler's first
-// call would sleep until today.
+// TestMain removes apimachinery's rate-limiting error handler. That handler records the real time at process
+// start, so under synctest, whose clock starts in 2000, its first call would sleep for decades.
 func TestMain(m *testing.M) {
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // It is exported to be.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // The variable is exported so that callers can replace it.
 	os.Exit(m.Run())
 }
 
-// A story is one reflector, with client-go's real REST client and real HTTP
-// over in-memory connections, against a server that follows a script. What the
-// server is asked, what the sink is told and what is traced goes into one log,
-// which the test compares. Time is the bubble's.
-type story struct {
+// A scenario runs one reflector against a scripted server, using client-go's REST client over in-memory HTTP
+// connections. Requests, sink calls and trace hooks go into one log with fake-clock timestamps, which tests
+// compare with the expected text.
+type scenario struct {
 	t       testing.TB
 	began   time.Time
 	r       *Reflector
 	stop    context.CancelFunc
 	stopped chan error
 
-	mu     sync.Mutex
-	lines  []string
-	script []answer
-	down   bool
-	deaf   bool   // no connection is made, nor refused
-	refuse string // the name that the sink refuses
-	urls   []url.Values
-	accept []string
-	paths  []string
-	dials  int
-	active int // requests that are being answered
-	most   int // how many of them there may be at the end; 0 is as good as 1
-	commit func()
+	mu         sync.Mutex
+	lines      []string
+	script     []response
+	down       bool
+	dialBlocks bool   // dials block instead of connecting or failing
+	refuse     string // name of the object that the sink rejects
+	urls       []url.Values
+	accept     []string
+	paths      []string
+	dials      int
+	active     int // number of requests in flight
+	most       int // maximum requests in flight when the test ends; 0 means 1
+	commit     func()
 
 	dialed chan net.Conn
 	closed chan struct{}
 	once   sync.Once
 }
 
-// tell runs a story. Random numbers are all zero, so pauses have their lower
-// bounds and watches the shortest timeout, unless the Config brings a source.
-func tell(t *testing.T, cfg Config, script []answer, story func(*story)) {
+// runScenario runs a test function against a scripted server. Unless cfg.Rand is set, jitter is zero, so backoffs
+// and watch timeouts take their minimum values.
+func runScenario(t *testing.T, cfg Config, script []response, test func(*scenario)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		t.Helper()
 		s := serve(t, script)
 		s.begin(cfg)
-		story(s)
+		test(s)
 		s.end()
 	})
 }
 
 // begin starts the reflector.
-func (s *story) begin(cfg Config) {
+func (s *scenario) begin(cfg Config) {
 	s.t.Helper()
 	s.beginWith(s, cfg)
 }
 
-// beginWith starts the reflector with another sink.
-func (s *story) beginWith(sink Sink, cfg Config) {
+// beginWith starts the reflector with a custom sink.
+func (s *scenario) beginWith(sink Sink, cfg Config) {
 	s.t.Helper()
 	if cfg.Rand == nil {
 		cfg.Rand = zero{}
 	}
 	s.trace(&cfg.Trace)
-	ctx, cancel := context.WithCancel(quietly(s.t))
+	ctx, cancel := context.WithCancel(quietContext(s.t))
 	s.stop = cancel
 	s.r = New(s.client(), "pods", sink, cfg)
 	go func() { s.stopped <- s.r.Run(ctx) }()
 }
 
-// serve starts a server.
-func serve(t *testing.T, script []answer) *story {
+// serve starts a fake API server that replies with the scripted responses in order.
+func serve(t *testing.T, script []response) *scenario {
 	t.Helper()
-	s := newStory(t, script)
+	s := newScenario(t, script)
 	server := &http.Server{Handler: s}
 	go func() { _ = server.Serve(s) }()
 	t.Cleanup(func() { _ = server.Close() })
 	return s
 }
 
-func newStory(tb testing.TB, script []answer) *story {
+func newScenario(tb testing.TB, script []response) *scenario {
 	tb.Helper()
-	return &story{
+	return &scenario{
 		t: tb, began: time.Now(), script: script, refuse: "bad",
 		dialed: make(chan net.Conn), closed: make(chan struct{}), stopped: make(chan error, 1),
 	}
 }
 
-// quietly is a context without a log.
-func quietly(tb testing.TB) context.Context {
+// quietContext returns a context whose logger discards all output.
+func quietContext(tb testing.TB) context.Context {
 	tb.Helper()
 	return klog.NewContext(tb.Context(), klog.Logger{})
 }
 
-// end stops the reflector, and fails if that takes any time.
-func (s *story) end() {
+// end stops the reflector, and fails the test unless Run returns immediately.
+func (s *scenario) end() {
 	s.t.Helper()
 	synctest.Wait()
 	s.mu.Lock()
@@ -145,8 +143,8 @@ func (s *story) end() {
 	}
 }
 
-// after lets time pass and compares the log since the last look.
-func (s *story) after(d time.Duration, want string) {
+// after advances the clock by d, compares the log with want, and clears the log.
+func (s *scenario) after(d time.Duration, want string) {
 	s.t.Helper()
 	time.Sleep(d)
 	synctest.Wait()
@@ -169,14 +167,14 @@ func unindent(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-func (s *story) logf(format string, args ...any) {
+func (s *scenario) logf(format string, args ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lines = append(s.lines, fmt.Sprintf("%v %s", time.Since(s.began), strings.Join(strings.Fields(fmt.Sprintf(format, args...)), " ")))
 }
 
-// trace logs what the sink is not told. Hooks that a test has set stay.
-func (s *story) trace(t *Trace) {
+// trace installs hooks that write to the scenario's log. It preserves a test's own Failed and Moved hooks.
+func (s *scenario) trace(t *Trace) {
 	failed := t.Failed
 	t.Failed = func(f Failure) {
 		s.logf("failed %d, wait %v", f.Failures, f.Wait)
@@ -202,12 +200,12 @@ func (s *story) trace(t *Trace) {
 	}
 }
 
-// client reaches the story's server.
-func (s *story) client() *rest.RESTClient {
+// client returns a REST client for the fake server.
+func (s *scenario) client() *rest.RESTClient {
 	return clientFor(s.t, &rest.Config{Host: "http://api", Dial: s.dial})
 }
 
-// clientFor is what main makes of a kubeconfig.
+// clientFor returns a core/v1 REST client without a rate limit.
 func clientFor(tb testing.TB, cfg *rest.Config) *rest.RESTClient {
 	tb.Helper()
 	scheme := runtime.NewScheme()
@@ -222,14 +220,14 @@ func clientFor(tb testing.TB, cfg *rest.Config) *rest.RESTClient {
 	return client
 }
 
-// dial connects to the story's server, or is refused while it is down.
-func (s *story) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+// dial connects to the fake server. It returns ECONNREFUSED while the server is down.
+func (s *scenario) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	s.mu.Lock()
-	down, deaf := s.down, s.deaf
+	down, dialBlocks := s.down, s.dialBlocks
 	s.dials++
 	s.mu.Unlock()
-	if deaf {
-		select { // the transport goes on without the request that wanted it
+	if dialBlocks {
+		select { // the transport keeps dialing after the request is cancelled
 		case <-ctx.Done():
 		case <-s.closed:
 		}
@@ -248,35 +246,35 @@ func (s *story) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// pass lets time pass that the test has nothing to say about.
-func (s *story) pass(d time.Duration) {
+// pass advances the clock by d and discards the log.
+func (s *scenario) pass(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 	s.forget()
 }
 
 // forget empties the log.
-func (s *story) forget() {
+func (s *scenario) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lines = nil
 }
 
-// relent makes the sink take what is called bad.
-func (s *story) relent() {
+// stopRejecting makes the sink accept the object named "bad".
+func (s *scenario) stopRejecting() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refuse = ""
 }
 
-func (s *story) setDown(down bool) {
+func (s *scenario) setDown(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.down = down
 }
 
-// Accept, Close and Addr make the story the listener of its server.
-func (s *story) Accept() (net.Conn, error) {
+// Accept, Close and Addr implement net.Listener.
+func (s *scenario) Accept() (net.Conn, error) {
 	select {
 	case c := <-s.dialed:
 		return c, nil
@@ -284,21 +282,22 @@ func (s *story) Accept() (net.Conn, error) {
 		return nil, net.ErrClosed
 	}
 }
-func (s *story) Close() error {
+func (s *scenario) Close() error {
 	s.once.Do(func() { close(s.closed) })
 	return nil
 }
-func (s *story) Addr() net.Addr { return &net.UnixAddr{Name: "api"} }
+func (s *scenario) Addr() net.Addr { return &net.UnixAddr{Name: "api"} }
 
-// ServeHTTP gives the next answer of the script; when there is none, silence.
-func (s *story) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+// ServeHTTP sends the next scripted response. After the last one, it sends only headers and keeps the response
+// open.
+func (s *scenario) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	s.logf("%s", describe(q))
 	s.mu.Lock()
 	s.urls, s.accept, s.paths = append(s.urls, q), append(s.accept, r.Header.Get("Accept")), append(s.paths, r.URL.Path)
 	s.active++
 	defer s.answered()
-	next := answer{open}
+	next := response{open}
 	if len(s.script) > 0 {
 		next, s.script = s.script[0], s.script[1:]
 	}
@@ -311,13 +310,13 @@ func (s *story) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *story) answered() {
+func (s *scenario) answered() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.active--
 }
 
-// describe is a request in few words.
+// describe summarizes a request for the log.
 func describe(q url.Values) string {
 	words := []string{"LIST"}
 	switch {
@@ -342,18 +341,16 @@ func describe(q url.Values) string {
 	return strings.Join(words, " ")
 }
 
-// An answer is a series of acts; when they are done the answer ends as HTTP
-// wants it.
-type answer []act
+// A response is a sequence of server actions. The HTTP response ends cleanly after the last one.
+type response []act
 
 type act func(http.ResponseWriter, *http.Request)
 
-// flush sends what was written.
 func flush(w http.ResponseWriter) {
 	_ = http.NewResponseController(w).Flush()
 }
 
-// send writes a text as it is.
+// send returns an action that writes and flushes raw text.
 func send(text string) act {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -362,29 +359,29 @@ func send(text string) act {
 	}
 }
 
-// event is one watch event, with its line end.
+// event returns an action that sends one JSON watch event.
 func event(kind, object string) act {
 	return send(fmt.Sprintf(`{"type":%q,"object":%s}`+"\n", kind, object))
 }
 
-// headers opens the answer and says nothing yet.
+// headers sends the response headers without a body.
 func headers(w http.ResponseWriter, _ *http.Request) {
 	flush(w)
 }
 
-// open leaves the answer open until the client goes away.
+// open sends the headers and keeps the response open until the client disconnects.
 func open(w http.ResponseWriter, r *http.Request) {
 	headers(w, r)
 	<-r.Context().Done()
 }
 
-// mute says nothing at all, no header either.
-func mute(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+// hang sends nothing, not even headers, until the client disconnects.
+func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
 // reset breaks the connection.
 func reset(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
-// pause lets time pass.
+// pause returns an action that waits for d.
 func pause(d time.Duration) act {
 	return func(_ http.ResponseWriter, r *http.Request) {
 		select {
@@ -394,7 +391,7 @@ func pause(d time.Duration) act {
 	}
 }
 
-// fail is an answer that is a Status.
+// fail returns an action that sends an HTTP error with the given body.
 func fail(code int, status string) act {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -403,7 +400,7 @@ func fail(code int, status string) act {
 	}
 }
 
-// status is a Status as servers write it; details may be empty.
+// status returns the JSON of a failure Status. The details may be empty.
 func status(code int, reason, message, details string) string {
 	if details != "" {
 		details = `,"details":` + details
@@ -414,26 +411,31 @@ func status(code int, reason, message, details string) string {
 
 var (
 	expiredStatus = status(410, "Expired", "too old resource version: 10 (99)", "")
-	noWatchList   = status(422, "Invalid", "sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled", "")
-	tooLargeNow   = status(504, "Timeout", "Too large resource version: 10, current: 7", `{"causes":[{"reason":"ResourceVersionTooLarge","message":"Too large resource version"}],"retryAfterSeconds":1}`)
+	noWatchList   = status(422, "Invalid",
+		"sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled", "")
+	tooLargeNow = status(504, "Timeout", "Too large resource version: 10, current: 7",
+		`{"causes":[{"reason":"ResourceVersionTooLarge","message":"Too large resource version"}],"retryAfterSeconds":1}`)
 )
 
-// pod is an object, as small as can be.
+// pod returns the JSON of a minimal pod.
 func pod(name, resourceVersion string) string {
-	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":%q,"namespace":"default","uid":"uid-%s","resourceVersion":%q}}`, name, name, resourceVersion)
+	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":%q,"namespace":"default","uid":"uid-%s","resourceVersion":%q}}`,
+		name, name, resourceVersion)
 }
 
-// bookmark is the object of a BOOKMARK event.
+// bookmark returns the JSON object of a BOOKMARK event.
 func bookmark(resourceVersion string) string {
-	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":%q,"creationTimestamp":null},"spec":{"containers":null},"status":{}}`, resourceVersion)
+	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":%q,`+
+		`"creationTimestamp":null},"spec":{"containers":null},"status":{}}`, resourceVersion)
 }
 
-// endOfInitial ends the initial events.
+// endOfInitial sends the bookmark that ends a streaming list's initial events.
 func endOfInitial(resourceVersion string) act {
-	return event("BOOKMARK", fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":%q,"creationTimestamp":null,"annotations":{"k8s.io/initial-events-end":"true"}}}`, resourceVersion))
+	return event("BOOKMARK", fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":%q,`+
+		`"creationTimestamp":null,"annotations":{"k8s.io/initial-events-end":"true"}}}`, resourceVersion))
 }
 
-// list is a whole list or a page of one.
+// list sends one page of a list, with next as its continue token.
 func list(resourceVersion, next string, items ...string) act {
 	meta := fmt.Sprintf(`"resourceVersion":%q`, resourceVersion)
 	if next != "" {
@@ -442,35 +444,35 @@ func list(resourceVersion, next string, items ...string) act {
 	return send(fmt.Sprintf(`{"kind":"PodList","apiVersion":"v1","metadata":{%s},"items":[%s]}`+"\n", meta, strings.Join(items, ",")))
 }
 
-// zero is a source of randomness that has none.
+// zero is a rand.Source that always returns 0, which disables jitter.
 type zero struct{}
 
 func (zero) Uint64() uint64 { return 0 }
 
-// The story is the sink.
+// The following methods implement Sink by logging each call.
 
-func (s *story) Begin() { s.logf("begin") }
-func (s *story) Commit(rv string) {
+func (s *scenario) Begin() { s.logf("begin") }
+func (s *scenario) Commit(rv string) {
 	s.logf("commit %s", rv)
 	if s.commit != nil {
 		s.commit()
 	}
 }
-func (s *story) Abort()                      { s.logf("abort") }
-func (s *story) Bookmark(rv string)          { s.logf("bookmark %s", rv) }
-func (s *story) Resync()                     { s.logf("resync") }
-func (s *story) Item(o *wire.Object) error   { return s.take("item", o) }
-func (s *story) Add(o *wire.Object) error    { return s.take("add", o) }
-func (s *story) Update(o *wire.Object) error { return s.take("update", o) }
-func (s *story) Delete(o *wire.Object) error { return s.take("delete", o) }
+func (s *scenario) Abort()                      { s.logf("abort") }
+func (s *scenario) Bookmark(rv string)          { s.logf("bookmark %s", rv) }
+func (s *scenario) Resync()                     { s.logf("resync") }
+func (s *scenario) Item(o *wire.Object) error   { return s.take("item", o) }
+func (s *scenario) Add(o *wire.Object) error    { return s.take("add", o) }
+func (s *scenario) Update(o *wire.Object) error { return s.take("update", o) }
+func (s *scenario) Delete(o *wire.Object) error { return s.take("delete", o) }
 
-func (s *story) Found(o *wire.Object) error    { return s.take("found", o) }
-func (s *story) Gone(key types.NamespacedName) { s.logf("gone %s", key.Name) }
-func (s *story) Keep(key types.NamespacedName) { s.logf("keep %s", key.Name) }
+func (s *scenario) Found(o *wire.Object) error    { return s.take("found", o) }
+func (s *scenario) Gone(key types.NamespacedName) { s.logf("gone %s", key.Name) }
+func (s *scenario) Keep(key types.NamespacedName) { s.logf("keep %s", key.Name) }
 
-var errRefused = errors.New("the sink does not want it")
+var errRefused = errors.New("injected sink error")
 
-func (s *story) take(what string, o *wire.Object) error {
+func (s *scenario) take(what string, o *wire.Object) error {
 	s.mu.Lock()
 	refused := s.refuse == o.Key().Name
 	s.mu.Unlock()

@@ -13,10 +13,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// wireBetween forwards connections, until it freezes those that there are: they
-// stay open, and nothing comes through any more in either direction. That is
-// what is left when a node, a NAT entry or a load balancer is gone.
-type wireBetween struct {
+// freezableProxy is a TCP proxy that can stop forwarding on its current connections without closing them. This
+// simulates the loss of a node, NAT entry or load balancer.
+type freezableProxy struct {
 	net.Listener
 
 	to     string
@@ -25,19 +24,19 @@ type wireBetween struct {
 	conns  []net.Conn
 }
 
-func newWire(t *testing.T, to string) *wireBetween {
+func newFreezableProxy(t *testing.T, to string) *freezableProxy {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &wireBetween{Listener: l, to: to, frozen: make(chan struct{})}
+	w := &freezableProxy{Listener: l, to: to, frozen: make(chan struct{})}
 	go w.run()
 	t.Cleanup(w.cut)
 	return w
 }
 
-func (w *wireBetween) run() {
+func (w *freezableProxy) run() {
 	for {
 		near, err := w.Accept()
 		if err != nil {
@@ -57,7 +56,7 @@ func (w *wireBetween) run() {
 	}
 }
 
-// forward ends the other side when one has ended, but not when it is frozen.
+// forward copies data, and propagates a close, until the connection is frozen.
 func forward(to, from net.Conn, frozen chan struct{}) {
 	buffer := make([]byte, 4096)
 	for {
@@ -74,14 +73,14 @@ func forward(to, from net.Conn, frozen chan struct{}) {
 	}
 }
 
-func (w *wireBetween) freeze() {
+func (w *freezableProxy) freeze() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	close(w.frozen)
 	w.frozen = make(chan struct{})
 }
 
-func (w *wireBetween) cut() {
+func (w *freezableProxy) cut() {
 	_ = w.Close()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,7 +89,7 @@ func (w *wireBetween) cut() {
 	}
 }
 
-// watchServer answers every watch-list with nothing, and stays open.
+// watchServer serves an empty streaming list and keeps every watch open.
 type watchServer struct {
 	asked chan string // the protocol of each request
 	r     *Reflector
@@ -103,31 +102,30 @@ func (s *watchServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	headers(w, r)
 	select {
 	case s.asked <- r.Proto:
-	default: // of so many nobody asks, and it may not hold up an answer
+	default: // drop the notification if the channel is full
 	}
 	<-r.Context().Done()
 }
 
-// distant is a reflector whose server is behind a wire, over TLS as client-go
-// sets it up.
-func distant(t *testing.T, cfg Config) (*wireBetween, *watchServer) {
+// startBehindProxy starts a reflector that reaches a TLS server through a freezableProxy.
+func startBehindProxy(t *testing.T, cfg Config) (*freezableProxy, *watchServer) {
 	t.Helper()
 	handler := &watchServer{asked: make(chan string, 100)}
 	server := httptest.NewUnstartedServer(handler)
 	server.EnableHTTP2 = true
 	server.StartTLS()
 	t.Cleanup(server.Close)
-	w := newWire(t, server.Listener.Addr().String())
+	w := newFreezableProxy(t, server.Listener.Addr().String())
 	client := clientFor(t, &rest.Config{
 		Host: "https://" + w.Addr().String(),
-		Dial: new(net.Dialer).DialContext, // a transport of its own, which reads the environment anew
+		Dial: new(net.Dialer).DialContext, // bypasses client-go's transport cache, so the HTTP/2 environment variables are read again
 		TLSClientConfig: rest.TLSClientConfig{
 			CAData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
 		},
 	})
-	ctx, cancel := context.WithCancel(quietly(t))
+	ctx, cancel := context.WithCancel(quietContext(t))
 	done := make(chan error, 1)
-	handler.r = New(client, "pods", blind{}, cfg)
+	handler.r = New(client, "pods", noopSink{}, cfg)
 	go func() { done <- handler.r.Run(ctx) }()
 	t.Cleanup(func() {
 		cancel()
@@ -138,8 +136,8 @@ func distant(t *testing.T, cfg Config) (*wireBetween, *watchServer) {
 	return w, handler
 }
 
-// watched waits for the first watch, and says over which protocol it is. On a machine that
-// stands still it may have been cut by now, and asked for again.
+// watched waits for the first watch and returns its HTTP protocol version. On a slow machine the watch may already
+// have timed out and been retried.
 func (s *watchServer) watched(t *testing.T) string {
 	t.Helper()
 	proto := s.next(t)
@@ -149,12 +147,12 @@ func (s *watchServer) watched(t *testing.T) string {
 	return proto
 }
 
-// comesBack freezes the wire, and waits for a request that comes all the same.
-func (s *watchServer) comesBack(t *testing.T, w *wireBetween) {
+// expectReconnect freezes the current connections and waits for a request on a new one.
+func (s *watchServer) expectReconnect(t *testing.T, w *freezableProxy) {
 	t.Helper()
 	w.freeze()
 	for len(s.asked) > 0 {
-		<-s.asked // of before
+		<-s.asked // discard earlier requests
 	}
 	s.next(t)
 }
@@ -164,38 +162,38 @@ func (s *watchServer) next(t *testing.T) string {
 	select {
 	case proto := <-s.asked:
 		return proto
-	case <-time.After(time.Minute): // before the SilenceTimeout that is the default, 90 s
+	case <-time.After(time.Minute): // shorter than the default SilenceTimeout of 90 s
 		t.Fatal("no request within a minute")
 		return ""
 	}
 }
 
 // Guarantee 8: a silent connection is abandoned.
-// HTTP/2 pings find a connection whose other end is gone, long before silence
-// does: client-go's transport sends one after HTTP2_READ_IDLE_TIMEOUT_SECONDS
-// (30) without a frame, and waits HTTP2_PING_TIMEOUT_SECONDS (15) for the answer.
+// HTTP/2 pings detect a dead peer before the reflector's idle timeout does. By default, client-go sends a ping
+// after 30 s without a frame and waits 15 s for the reply.
 func TestPingsDetectHalfOpenConnection(t *testing.T) {
 	t.Setenv("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "1")
 	t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", "1")
-	w, s := distant(t, Config{HealthyAfter: time.Millisecond})
+	w, s := startBehindProxy(t, Config{HealthyAfter: time.Millisecond})
 	if got := s.watched(t); got != "HTTP/2.0" {
 		t.Errorf("the request came over %s", got)
 	}
-	s.comesBack(t, w)
+	s.expectReconnect(t, w)
 }
 
 // Guarantee 8: a silent connection is abandoned.
-// Without pings, the watch is cut; the request after it still goes over the dead
-// connection, and the one after that over a new one.
+// Without pings, the idle timeout ends the watch. The next request may reuse the dead connection, but the one
+// after it must open a new connection.
 func TestIdleTimeoutDetectsHalfOpenConnection(t *testing.T) {
 	for proto, variable := range map[string]string{"HTTP/2.0": "HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP/1.1": "DISABLE_HTTP2"} {
 		t.Run(proto, func(t *testing.T) {
 			t.Setenv(variable, "0")
-			w, s := distant(t, Config{SilenceTimeout: 500 * time.Millisecond, HealthyAfter: time.Millisecond, Backoff: Backoff{Base: time.Millisecond, Max: time.Second}})
+			w, s := startBehindProxy(t,
+				Config{SilenceTimeout: 500 * time.Millisecond, HealthyAfter: time.Millisecond, Backoff: Backoff{Base: time.Millisecond, Max: time.Second}})
 			if got := s.watched(t); got != proto {
 				t.Errorf("the request came over %s", got)
 			}
-			s.comesBack(t, w)
+			s.expectReconnect(t, w)
 		})
 	}
 }

@@ -8,13 +8,12 @@ import (
 	"millrace/wire"
 )
 
-// Whatever the server does or does not do, and for how long: the loop is alive.
-func TestServerFailuresDoNotTriggerStuck(t *testing.T) {
-	for name, m := range moments() {
+func TestServerFailuresDoNotFailLivenessCheck(t *testing.T) {
+	for name, m := range blockingPoints() {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := serve(t, m.script)
-				s.deaf, s.most = m.deaf, m.requests
+				s.dialBlocks, s.most = m.dialBlocks, m.requests
 				s.begin(m.cfg)
 				for range 360 {
 					s.pass(10 * time.Second)
@@ -28,22 +27,21 @@ func TestServerFailuresDoNotTriggerStuck(t *testing.T) {
 	}
 }
 
-// wall is a sink that does not return from an event.
-type wall struct {
-	*story
+// blockingSink blocks in Update until unblock is closed.
+type blockingSink struct {
+	*scenario
 
-	fallen chan struct{}
+	unblock chan struct{}
 }
 
-func (w wall) Update(o *wire.Object) error { <-w.fallen; return w.story.Update(o) }
+func (w blockingSink) Update(o *wire.Object) error { <-w.unblock; return w.scenario.Update(o) }
 
-// A loop that is dead is told from one that waits.
-func TestBlockedSinkTriggersStuck(t *testing.T) {
+func TestBlockedSinkFailsLivenessCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The pause lets whoever asks for single objects go to rest: where it meets the turn
-		// that the event holds, it waits for a mutex, and the bubble's clock with it.
-		s := serve(t, []answer{synced("9", pause(time.Second), event("MODIFIED", pod("a", "10")), open)})
-		w := wall{s, make(chan struct{})}
+		// The pause lets the refetch goroutine go idle first. Otherwise it could wait for the mutex that the
+		// blocked event holds, and synctest's clock does not advance during a mutex wait.
+		s := serve(t, []response{synced("9", pause(time.Second), event("MODIFIED", pod("a", "10")), open)})
+		w := blockingSink{s, make(chan struct{})}
 		s.beginWith(w, Config{})
 		s.pass(10 * time.Minute)
 		if err := s.r.Stuck(); err != nil {
@@ -51,9 +49,9 @@ func TestBlockedSinkTriggersStuck(t *testing.T) {
 		}
 		s.pass(2 * time.Minute)
 		if err := s.r.Stuck(); err == nil {
-			t.Error("after twelve minutes in the sink, the loop is called well")
+			t.Error("Stuck = nil after the sink blocked for twelve minutes, want an error")
 		}
-		close(w.fallen)
+		close(w.unblock)
 		s.end()
 		if err := s.r.Stuck(); err != nil {
 			t.Errorf("after the end: %v", err)

@@ -10,10 +10,10 @@ import (
 	"millrace/wire"
 )
 
-// Guarantee 15: only the resource's kind can end Run, not the kind of one object.
+// Guarantee 15: Run fails if the resource has the wrong kind, but not if a single object does.
 func TestFirstObjectOfWrongKindDoesNotEndRun(t *testing.T) {
 	configMap := strings.Replace(pod("a", "5"), `"Pod"`, `"ConfigMap"`, 1)
-	tell(t, Config{Kind: "Pod"}, []answer{{event("ADDED", configMap), open}, {list("9", "", configMap, pod("b", "6"))}}, func(s *story) {
+	runScenario(t, Config{Kind: "Pod"}, []response{{event("ADDED", configMap), open}, {list("9", "", configMap, pod("b", "6"))}}, func(s *scenario) {
 		s.after(0, `
 			0s WATCHLIST
 			0s begin
@@ -32,11 +32,11 @@ func TestFirstObjectOfWrongKindDoesNotEndRun(t *testing.T) {
 
 // Guarantee 15: a CRD's listKind need not be its kind plus "List".
 func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
-	discovery := answer{send(`{"resources":[{"name":"pods/status","kind":"Other"},{"name":"pods","kind":"Foo"}]}`)}
-	notFound, unavailable := answer{fail(404, status(404, "NotFound", "", ""))}, answer{fail(503, status(503, "ServiceUnavailable", "", ""))}
+	discovery := response{send(`{"resources":[{"name":"pods/status","kind":"Other"},{"name":"pods","kind":"Foo"}]}`)}
+	notFound, unavailable := response{fail(404, status(404, "NotFound", "", ""))}, response{fail(503, status(503, "ServiceUnavailable", "", ""))}
 	for _, c := range []struct {
 		kind, listKind string
-		discovery      answer
+		discovery      response
 		want           State
 	}{
 		{"Foo", "FooItemList", discovery, Watching},
@@ -48,7 +48,7 @@ func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			page := send(`{"apiVersion":"example.com/v1","items":[],"kind":"` + c.listKind + `","metadata":{"resourceVersion":"9"}}`)
-			s := serve(t, []answer{{page}, c.discovery})
+			s := serve(t, []response{{page}, c.discovery})
 			s.begin(Config{Kind: c.kind, PagedListOnly: true})
 			s.pass(0)
 			got := s.r.State()
@@ -60,14 +60,14 @@ func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
 	}
 }
 
-// The message is that of Kubernetes 1.34 with an etcd that lacks progress notifications.
+// Kubernetes 1.34 returns this error message when etcd does not support watch progress notifications.
 func TestStorageWithoutStreamingListsFallsBackWithoutBackoff(t *testing.T) {
 	const unsupported = "a watch stream was requested by the client but the required storage feature RequestWatchProgress is disabled"
 	for message, end := range map[string]string{
 		unsupported:                     "0s LIST\n0s begin\n0s commit 9\n0s WATCH rv=9",
 		"etcdserver: request timed out": "0s failed 1, wait 800ms\n800ms LIST\n800ms begin\n800ms commit 9\n800ms WATCH rv=9",
 	} {
-		tell(t, Config{}, []answer{{event("ERROR", status(500, "InternalError", message, ""))}, {list("9", "")}}, func(s *story) {
+		runScenario(t, Config{}, []response{{event("ERROR", status(500, "InternalError", message, ""))}, {list("9", "")}}, func(s *scenario) {
 			s.after(time.Second, "0s WATCHLIST\n0s begin\n0s abort\n"+end)
 		})
 	}

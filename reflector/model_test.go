@@ -24,9 +24,9 @@ import (
 
 func newRand(seed uint64) rand.Source { return rand.NewPCG(seed, seed) }
 
-// Guarantee 10: the sink converges.
-// Whatever the server does for half an hour, the sink shows what the server
-// has, soon after it has come to its senses; and the server was not flooded.
+// Guarantee 10: the sink eventually matches the API server.
+// The server injects random faults for 30 minutes and then recovers. The sink must soon match the server, and the
+// request rate must stay bounded throughout.
 func TestSinkConvergesUnderRandomFaults(t *testing.T) {
 	seeds := uint64(40)
 	if testing.Short() {
@@ -42,41 +42,41 @@ func TestSinkConvergesUnderRandomFaults(t *testing.T) {
 func simulate(t *testing.T, seed uint64) {
 	t.Helper()
 	m := newModel(seed)
-	s := &story{t: t, dialed: make(chan net.Conn), closed: make(chan struct{})}
+	s := &scenario{t: t, dialed: make(chan net.Conn), closed: make(chan struct{})}
 	server := &http.Server{Handler: m}
 	go func() { _ = server.Serve(s) }()
 	t.Cleanup(func() { _ = server.Close() })
 
-	ctx, cancel := context.WithCancel(quietly(t))
-	view := &view{objects: map[string]string{}, restored: m.everRestored}
+	ctx, cancel := context.WithCancel(quietContext(t))
+	mapSink := &mapSink{objects: map[string]string{}, restored: m.everRestored}
 	if seed%3 == 0 {
-		view.refuses = m.refuses
+		mapSink.refuses = m.refuses
 	}
-	r := New(s.client(), "pods", view, Config{Rand: newRand(seed), PageSize: 3, PagedListOnly: seed%5 == 0})
+	r := New(s.client(), "pods", mapSink, Config{Rand: newRand(seed), PageSize: 3, PagedListOnly: seed%5 == 0})
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 
-	patience := 6 * time.Minute
-	if m.spoils || view.refuses != nil {
-		patience += 6 * time.Minute // until it is asked for again, or the watch ends
+	timeout := 6 * time.Minute
+	if m.corrupts || mapSink.refuses != nil {
+		timeout += 6 * time.Minute // allow for the longest refetch backoff or watch timeout
 	}
 	m.live(30 * time.Minute)
-	m.sane()
-	time.Sleep(patience)
+	m.stopFaults()
+	time.Sleep(timeout)
 	synctest.Wait()
 	m.mu.Lock()
-	if diff := cmp.Diff(m.objects, view.shown()); diff != "" {
+	if diff := cmp.Diff(m.objects, mapSink.shown()); diff != "" {
 		t.Errorf("server and sink (-server +sink), status %+v:\n%s", r.Status(), diff)
 	}
 	if most := m.busiest(); most > 90 {
 		t.Errorf("%d requests in one minute", most)
 	}
 	m.mu.Unlock()
-	if len(view.faults) > 0 || view.refuses != nil && view.asked == 0 {
-		t.Errorf("%d objects were asked for, %v", view.asked, view.faults)
+	if len(mapSink.faults) > 0 || mapSink.refuses != nil && mapSink.asked == 0 {
+		t.Errorf("%d refetches, violations: %v", mapSink.asked, mapSink.faults)
 	}
 	if got := r.Quarantine(); len(got) > 0 {
-		t.Errorf("in quarantine are %+v", got)
+		t.Errorf("Quarantine() = %+v", got)
 	}
 	cancel()
 	if err := <-done; err != nil {
@@ -84,40 +84,40 @@ func simulate(t *testing.T, seed uint64) {
 	}
 }
 
-// view is a sink that keeps to the contract of Sink, and refuses an object now
-// and then.
-type view struct {
+// mapSink is a Sink that stores resourceVersions in a map, and can reject objects at random.
+type mapSink struct {
 	mu      sync.Mutex
 	objects map[string]string // name to resourceVersion
-	seen    map[string]bool   // not nil within a list
+	seen    map[string]bool   // objects in the current list; nil outside a list
 	refuses func() bool
 
-	restored func() bool // whether the server's versions have ever gone back
+	restored func() bool // reports whether the server was ever restored from a backup
 	faults   []string
-	asked    int // answers for one object
+	asked    int // number of refetch results received
 }
 
-func (v *view) shown() map[string]string {
+func (v *mapSink) shown() map[string]string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return maps.Clone(v.objects)
 }
 
-func (v *view) Begin() { v.seen = map[string]bool{} }
-func (v *view) Abort() { v.seen = nil }
-func (v *view) Commit(string) {
+func (v *mapSink) Begin() { v.seen = map[string]bool{} }
+func (v *mapSink) Abort() { v.seen = nil }
+func (v *mapSink) Commit(string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	maps.DeleteFunc(v.objects, func(name, _ string) bool { return !v.seen[name] })
 	v.seen = nil
 }
-func (v *view) Bookmark(string)             {}
-func (v *view) Resync()                     {}
-func (v *view) Add(o *wire.Object) error    { return v.put(o) }
-func (v *view) Update(o *wire.Object) error { return v.put(o) }
+func (v *mapSink) Bookmark(string)             {}
+func (v *mapSink) Resync()                     {}
+func (v *mapSink) Add(o *wire.Object) error    { return v.put(o) }
+func (v *mapSink) Update(o *wire.Object) error { return v.put(o) }
 
-// Found must not bring an object back to what it was, unless the server did.
-func (v *view) Found(o *wire.Object) error {
+// Found records a violation if a refetched object arrives during a list, or is older than the stored one without a
+// server restore.
+func (v *mapSink) Found(o *wire.Object) error {
 	restored := v.restored()
 	v.mu.Lock()
 	v.asked++
@@ -128,23 +128,23 @@ func (v *view) Found(o *wire.Object) error {
 	return v.put(o)
 }
 
-func (v *view) Gone(key types.NamespacedName) {
+func (v *mapSink) Gone(key types.NamespacedName) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.asked++
 	delete(v.objects, key.Name)
 }
 
-func (v *view) Keep(key types.NamespacedName) {
+func (v *mapSink) Keep(key types.NamespacedName) {
 	v.seen[key.Name] = true
 }
 
-func (v *view) Item(o *wire.Object) error {
+func (v *mapSink) Item(o *wire.Object) error {
 	v.seen[o.Key().Name] = true
 	return v.put(o)
 }
 
-func (v *view) put(o *wire.Object) error {
+func (v *mapSink) put(o *wire.Object) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.refuses != nil && v.refuses() {
@@ -154,7 +154,7 @@ func (v *view) put(o *wire.Object) error {
 	return nil
 }
 
-func (v *view) Delete(o *wire.Object) error {
+func (v *mapSink) Delete(o *wire.Object) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	delete(v.objects, o.Key().Name)
@@ -162,19 +162,19 @@ func (v *view) Delete(o *wire.Object) error {
 	return nil
 }
 
-// model is an API server of one resource with a history, and with moods.
+// model is a fake API server for one resource. It keeps an event history and injects random faults.
 type model struct {
-	mu      sync.Mutex
-	random  *rand.Rand
-	wild    bool
-	spoils  bool // some objects of its lists cannot be read
-	version int
-	objects map[string]string
-	history []change
-	// compacted is the last version that is forgotten.
+	mu       sync.Mutex
+	random   *rand.Rand
+	faulty   bool
+	corrupts bool // send some malformed objects
+	version  int
+	objects  map[string]string
+	history  []change
+	// compacted is the resourceVersion up to which the history is compacted.
 	compacted int
-	restored  int           // how often
-	news      chan struct{} // closed with each change
+	restored  int           // number of restores from backup
+	changed   chan struct{} // closed with each change
 	minutes   map[int]int   // requests in each minute
 	began     time.Time
 }
@@ -182,20 +182,19 @@ type model struct {
 type change struct {
 	version    int
 	kind, name string
-	before     string // the version of the object before it, empty if there was none
+	before     string // the object's previous resourceVersion; empty if it did not exist
 }
 
 func newModel(seed uint64) *model {
-	m := &model{random: rand.New(newRand(seed + 1000)), wild: true, spoils: seed%4 == 0, version: 1, objects: map[string]string{},
-		news: make(chan struct{}), minutes: map[int]int{}, began: time.Now()}
+	m := &model{random: rand.New(newRand(seed + 1000)), faulty: true, corrupts: seed%4 == 0, version: 1, objects: map[string]string{},
+		changed: make(chan struct{}), minutes: map[int]int{}, began: time.Now()}
 	for range 10 {
 		m.change()
 	}
 	return m
 }
 
-// live changes objects, forgets history, and now and then goes back in time,
-// as a restored backup does.
+// live randomly changes objects, compacts the history and restores from backup for the duration d.
 func (m *model) live(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		m.mu.Lock()
@@ -214,10 +213,10 @@ func (m *model) live(d time.Duration) {
 	}
 }
 
-func (m *model) sane() {
+func (m *model) stopFaults() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.wild = false
+	m.faulty = false
 	m.change()
 }
 
@@ -236,14 +235,13 @@ func (m *model) change() {
 		delete(m.objects, name)
 	}
 	m.history = append(m.history, c)
-	close(m.news)
-	m.news = make(chan struct{})
+	close(m.changed)
+	m.changed = make(chan struct{})
 }
 
-// restore puts an old backup in the place of everything, and restarts: nobody's
-// watch survives. The backup is so old that its numbers do not reach the
-// present again before everybody has noticed. (If they do, no client can tell;
-// that is why etcdutl bumps revisions when it restores.)
+// restore simulates an etcd restore from an old backup, which also drops all watches. The backup is old enough
+// that the client notices before resourceVersions catch up. No client can detect a restore after that point, which
+// is why etcdutl can bump revisions.
 func (m *model) restore() {
 	if m.version < 400 {
 		return
@@ -263,7 +261,7 @@ func (m *model) busiest() (most int) {
 	return most
 }
 
-// refuses is the mood of a sink.
+// refuses randomly decides whether the sink rejects an object.
 func (m *model) refuses() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -276,18 +274,18 @@ func (m *model) everRestored() bool {
 	return m.restored > 0
 }
 
-// chance is one in n, as long as the server is wild.
-func (m *model) chance(n int) bool { return m.wild && m.random.IntN(n) == 0 }
+// chance returns true with probability 1/n while faults are enabled.
+func (m *model) chance(n int) bool { return m.faulty && m.random.IntN(n) == 0 }
 
 func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	m.mu.Lock()
 	m.minutes[int(time.Since(m.began)/time.Minute)]++
-	mood := m.mood()
+	randomFault := m.randomFault()
 	m.mu.Unlock()
 	switch {
-	case mood != nil:
-		mood(w, r)
+	case randomFault != nil:
+		randomFault(w, r)
 	case q.Has("sendInitialEvents"):
 		m.watchList(w, r, q)
 	case q.Has("watch"):
@@ -297,12 +295,12 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// mood is a refusal, or nil.
-func (m *model) mood() act {
+// randomFault returns a faulty response, or nil if the request should be served normally.
+func (m *model) randomFault() act {
 	if !m.chance(4) {
 		return nil
 	}
-	moods := []act{
+	choices := []act{
 		reset,
 		headers,
 		fail(410, expiredStatus),
@@ -317,10 +315,10 @@ func (m *model) mood() act {
 		func(w http.ResponseWriter, r *http.Request) {
 			event("ERROR", status(500, "InternalError", "", ""))(w, r)
 		},
-		mute,
+		hang,
 		open,
 	}
-	return moods[m.random.IntN(len(moods))]
+	return choices[m.random.IntN(len(choices))]
 }
 
 func number(s string) int {
@@ -331,24 +329,24 @@ func number(s string) int {
 func (m *model) list(w http.ResponseWriter, r *http.Request, q url.Values) {
 	m.mu.Lock()
 	if q.Has("fieldSelector") {
-		answer := m.one(strings.TrimPrefix(q.Get("fieldSelector"), "metadata.name="), number(q.Get("resourceVersion")))
+		response := m.listOne(strings.TrimPrefix(q.Get("fieldSelector"), "metadata.name="), number(q.Get("resourceVersion")))
 		m.mu.Unlock()
-		answer(w, r)
+		response(w, r)
 		return
 	}
 	version, after, _ := strings.Cut(q.Get("continue"), "/")
-	answer := m.page(q, version, after)
+	response := m.page(q, version, after)
 	if m.chance(10) {
-		answer = send(`{"kind":"PodList","metadata":{"resourceVersion":"1"},"items":[` + pod("pod-0", "1") + `,{`)
+		response = send(`{"kind":"PodList","metadata":{"resourceVersion":"1"},"items":[` + pod("pod-0", "1") + `,{`)
 	}
 	m.mu.Unlock()
-	answer(w, r)
+	response(w, r)
 }
 
 func (m *model) page(q url.Values, version, after string) act {
 	switch {
 	case version != "" && number(version) != m.version:
-		return fail(410, expiredStatus) // only the present can be listed
+		return fail(410, expiredStatus) // the model keeps no snapshots, so any change expires a continue token
 	case number(q.Get("resourceVersion")) > m.version:
 		return fail(504, tooLargeNow)
 	}
@@ -367,15 +365,15 @@ func (m *model) page(q url.Values, version, after string) act {
 	return list(strconv.Itoa(m.version), next, items...)
 }
 
-// one is what an object was at exactly one version.
-func (m *model) one(name string, version int) act {
+// listOne returns a list with one object as of an exact resourceVersion.
+func (m *model) listOne(name string, version int) act {
 	switch {
 	case version > m.version:
 		return fail(504, tooLargeNow)
 	case version < m.compacted:
 		return fail(410, expiredStatus)
 	}
-	if m.chance(4) { // it passes over resourceVersionMatch, and has what it has
+	if m.chance(4) { // simulate a server that ignores resourceVersionMatch
 		version = m.compacted + m.random.IntN(m.version-m.compacted+1)
 	}
 	now, there := m.objects[name]
@@ -387,16 +385,16 @@ func (m *model) one(name string, version int) act {
 	if !there {
 		return list(strconv.Itoa(version), "")
 	}
-	return list(strconv.Itoa(version), "", m.spoil(pod(name, now)))
+	return list(strconv.Itoa(version), "", m.maybeCorrupt(pod(name, now)))
 }
 
-// shown is an object as a list shows it.
+// shown returns an object's JSON for a list response, possibly corrupted.
 func (m *model) shown(name string) string {
-	return m.spoil(pod(name, m.objects[name]))
+	return m.maybeCorrupt(pod(name, m.objects[name]))
 }
 
-func (m *model) spoil(o string) string {
-	if m.spoils && m.chance(10) {
+func (m *model) maybeCorrupt(o string) string {
+	if m.corrupts && m.chance(10) {
 		return strings.Replace(o, `"namespace"`, `"labels":7,"namespace"`, 1)
 	}
 	return o
@@ -430,8 +428,8 @@ func (m *model) watchList(w http.ResponseWriter, r *http.Request, q url.Values) 
 	m.watch(w, r, version)
 }
 
-// watch tells the history after a version, and goes on until it ends as it
-// likes. One from the future is accepted and mute, as by the real server.
+// watch streams the events after version until a timeout or a random fault. Like the real API server, it accepts a
+// future resourceVersion and then sends nothing.
 func (m *model) watch(w http.ResponseWriter, r *http.Request, version int) {
 	headers(w, r)
 	m.mu.Lock()
@@ -452,12 +450,12 @@ func (m *model) watch(w http.ResponseWriter, r *http.Request, version int) {
 			event("ERROR", expiredStatus)(w, r)
 			return
 		}
-		missed, now, news := m.since(version), m.version, m.news
+		missed, now, changed := m.since(version), m.version, m.changed
 		end := m.ending()
 		m.mu.Unlock()
 		for _, c := range missed {
 			m.mu.Lock()
-			object := m.spoil(pod(c.name, strconv.Itoa(c.version)))
+			object := m.maybeCorrupt(pod(c.name, strconv.Itoa(c.version)))
 			m.mu.Unlock()
 			event(c.kind, object)(w, r)
 			version = c.version
@@ -467,7 +465,7 @@ func (m *model) watch(w http.ResponseWriter, r *http.Request, version int) {
 			return
 		}
 		select {
-		case <-news:
+		case <-changed:
 		case <-bookmarks.C:
 			if version <= now {
 				event("BOOKMARK", bookmark(strconv.Itoa(max(version, now))))(w, r)
@@ -485,7 +483,7 @@ func (m *model) since(version int) []change {
 	return slices.Clone(m.history[i:])
 }
 
-// ending is how a watch ends now, or nil if it does not.
+// ending returns a random way to end the watch, or nil to keep it running.
 func (m *model) ending() act {
 	if !m.chance(40) {
 		return nil

@@ -18,7 +18,7 @@ import (
 	"millrace/wire"
 )
 
-// binaryOf spells an object as an API server's protobuf.
+// binaryOf encodes an object as Kubernetes protobuf.
 func binaryOf(t *testing.T, o runtime.Object, kind string) []byte {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -37,7 +37,7 @@ func aPod(name, resourceVersion string) *corev1.Pod {
 	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "default", UID: "u", ResourceVersion: resourceVersion}}
 }
 
-// binaryEvent is a frame of a protobuf watch.
+// binaryEvent returns an action that sends one protobuf watch event.
 func binaryEvent(t *testing.T, kind string, pod *corev1.Pod) act {
 	t.Helper()
 	frame, err := (&metav1.WatchEvent{Type: kind, Object: runtime.RawExtension{Raw: binaryOf(t, pod, "Pod")}}).Marshal()
@@ -55,7 +55,7 @@ func binarySend(b []byte) act {
 	}
 }
 
-func (s *story) accepted(want ...string) {
+func (s *scenario) accepted(want ...string) {
 	s.t.Helper()
 	if diff := cmp.Diff(want, s.accept); diff != "" {
 		s.t.Errorf("Accept of each request (-want +got):\n%s", diff)
@@ -69,18 +69,17 @@ const (
 	wantJSONDrop   = "application/json;drop=metadata.managedFields"
 )
 
-// A server that has protobuf of the resource sends it, streamed or in a list.
 func TestProtobufResponsesAreRead(t *testing.T) {
 	end := aPod("", "9")
 	end.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
 	page := binaryOf(t, &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "20"}, Items: []corev1.Pod{*aPod("a", "12")}}, "PodList")
-	tell(t, Config{Format: wire.Protobuf}, []answer{
+	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{binaryEvent(t, "ADDED", aPod("a", "5")), binaryEvent(t, "BOOKMARK", end), pause(time.Minute), binaryEvent(t, "MODIFIED", aPod("a", "12"))},
 		{fail(410, expiredStatus)},
 		{fail(422, noWatchList)},
 		{binarySend(page)},
 		{binaryEvent(t, "DELETED", aPod("a", "21")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -101,13 +100,12 @@ func TestProtobufResponsesAreRead(t *testing.T) {
 	})
 }
 
-// Guarantee 11: the response determines the format.
-// What comes decides how it is read, not what was asked for.
+// Guarantee 11: the response body, not the Accept header, determines how it is decoded.
 func TestJSONResponseToProtobufRequestIsRead(t *testing.T) {
-	tell(t, Config{Format: wire.Protobuf}, []answer{
+	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{event("ADDED", pod("a", "5")), endOfInitial("9"), pause(time.Minute)},
 		{binaryEvent(t, "MODIFIED", aPod("a", "12")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -119,17 +117,17 @@ func TestJSONResponseToProtobufRequestIsRead(t *testing.T) {
 	})
 }
 
-// Guarantee 11: the response determines the format.
-// An aggregated API may refuse to hear of protobuf at all. It is asked for JSON
-// at once, and from then on.
+// Guarantee 11: the response body, not the Accept header, determines how it is decoded.
+// An aggregated API may return 406 for any Accept header that includes protobuf. The reflector retries with JSON
+// immediately.
 func TestNotAcceptableFallsBackToJSONPermanently(t *testing.T) {
 	no := fail(406, status(406, "NotAcceptable", "only the following media types are accepted: application/json", ""))
-	tell(t, Config{Format: wire.Protobuf}, []answer{
+	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{no},
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		synced("20", quiet(1, "21")),
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(2*time.Minute, `
 			0s WATCHLIST
 			0s WATCHLIST
@@ -147,11 +145,10 @@ func TestNotAcceptableFallsBackToJSONPermanently(t *testing.T) {
 	})
 }
 
-// A server that accepts nothing is no hot loop: it shows, and it is asked again
-// at the pace of the backoff.
+// If the server rejects every format, the reflector reports the error and retries with backoff.
 func TestNoAcceptableFormatBacksOff(t *testing.T) {
-	no := answer{fail(406, status(406, "NotAcceptable", "only application/yaml", ""))}
-	tell(t, Config{Format: wire.Protobuf}, []answer{no, no, no, no}, func(s *story) {
+	no := response{fail(406, status(406, "NotAcceptable", "only application/yaml", ""))}
+	runScenario(t, Config{Format: wire.Protobuf}, []response{no, no, no, no}, func(s *scenario) {
 		s.after(time.Second, `
 			0s WATCHLIST
 			0s WATCHLIST
@@ -166,10 +163,10 @@ func TestNoAcceptableFormatBacksOff(t *testing.T) {
 	})
 }
 
-// The door for KEP-5958. Servers that do not know the parameter pass over it;
-// one that refuses it gets the same request without.
+// KEP-5958 adds a drop parameter to the Accept header. Older servers ignore it. If a server rejects it, the
+// reflector retries without it.
 func TestDropManagedFieldsIsNegotiated(t *testing.T) {
-	no := answer{fail(406, status(406, "NotAcceptable", "drop", ""))}
+	no := response{fail(406, status(406, "NotAcceptable", "drop", ""))}
 	for _, c := range []struct {
 		format  wire.Format
 		refuses int
@@ -182,11 +179,11 @@ func TestDropManagedFieldsIsNegotiated(t *testing.T) {
 		{wire.Protobuf, 2, []string{wantEitherDrop, wantEither, wantJSON}},
 	} {
 		t.Run(fmt.Sprint(c.format, " refused ", c.refuses), func(t *testing.T) {
-			script := make([]answer, 0, c.refuses+1)
+			script := make([]response, 0, c.refuses+1)
 			for range c.refuses {
 				script = append(script, no)
 			}
-			tell(t, Config{Format: c.format, DropManagedFields: true}, append(script, synced("9", open)), func(s *story) {
+			runScenario(t, Config{Format: c.format, DropManagedFields: true}, append(script, synced("9", open)), func(s *scenario) {
 				s.pass(time.Minute)
 				s.accepted(c.want...)
 				if s.r.State() != Watching {
@@ -197,12 +194,12 @@ func TestDropManagedFieldsIsNegotiated(t *testing.T) {
 	}
 }
 
-// Guarantee 11: the response determines the format.
-// A login page, with a 200 before it as usual, is called what it is, and is no
-// hot loop.
+// Guarantee 11: the response body, not the Accept header, determines how it is decoded.
+// A proxy may return an HTML login page with status 200. The error must quote the response, and retries must back
+// off.
 func TestUnknownWatchFormatIsReported(t *testing.T) {
-	rubbish := answer{send("\n<html>login</html>\n")}
-	tell(t, Config{}, []answer{rubbish, {list("10", "")}, rubbish, rubbish, {open}}, func(s *story) {
+	rubbish := response{send("\n<html>login</html>\n")}
+	runScenario(t, Config{}, []response{rubbish, {list("10", "")}, rubbish, rubbish, {open}}, func(s *scenario) {
 		s.after(time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -225,18 +222,19 @@ func TestUnknownWatchFormatIsReported(t *testing.T) {
 	})
 }
 
-// Guarantee 11: the response determines the format.
-// So is a list that is none.
+// Guarantee 11: the response body, not the Accept header, determines how it is decoded.
 func TestUnknownListFormatIsReported(t *testing.T) {
-	for name, c := range map[string]struct{ answer, want string }{
-		"page":   {"<html>", `list pods: the response is neither JSON nor Kubernetes protobuf: it starts with "<html>"`},
-		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`, `list pods: read list of kind "Status": the response is not a list: it has no items field`},
-		"table":  {`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":[],"rows":[]}`, "list pods: " + errTableResponse.Error()},
+	for name, c := range map[string]struct{ response, want string }{
+		"page": {"<html>", `list pods: the response is neither JSON nor Kubernetes protobuf: it starts with "<html>"`},
+		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`,
+			`list pods: read list of kind "Status": the response is not a list: it has no items field`},
+		"table": {`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":[],"rows":[]}`,
+			"list pods: " + errTableResponse.Error()},
 		"events": {`{"type":"ADDED","object":{"kind":"Table","apiVersion":"meta.k8s.io/v1","rows":[]}}`, "list pods: " + errTableResponse.Error()},
 		"cut":    {`k8s` + "\x00", `list pods: read list of kind "": the response is not a list: it has no items field`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{PagedListOnly: true}, []answer{{send(c.answer)}, {list("11", "")}}, func(s *story) {
+			runScenario(t, Config{PagedListOnly: true}, []response{{send(c.response)}, {list("11", "")}}, func(s *scenario) {
 				s.pass(0)
 				if err := s.r.LastError(); err == nil || err.Error() != c.want {
 					s.t.Errorf("LastError is %v\n want %v", err, c.want)
@@ -252,11 +250,11 @@ func TestUnknownListFormatIsReported(t *testing.T) {
 	}
 }
 
-// A watch of a Table is a mistake of somebody on the way; its events have no
-// keys to put right.
+// A misconfigured proxy can turn responses into Tables. Table events have no object key, so the whole watch must
+// fail.
 func TestTableResponseIsRejected(t *testing.T) {
 	table := `{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":null,"rows":[]}`
-	tell(t, Config{PagedListOnly: true}, []answer{{list("9", "")}, {event("ADDED", table), open}}, func(s *story) {
+	runScenario(t, Config{PagedListOnly: true}, []response{{list("9", "")}, {event("ADDED", table), open}}, func(s *scenario) {
 		s.after(0, `
 			0s LIST
 			0s begin
@@ -270,14 +268,14 @@ func TestTableResponseIsRejected(t *testing.T) {
 	})
 }
 
-// The first bytes tell the formats apart, wherever the first piece ends.
-func TestDetectFormat(t *testing.T) {
+// Detection must work even if the first read returns a single byte.
+func TestFormatIsDetectedFromFirstBytes(t *testing.T) {
 	frame := binary.BigEndian.AppendUint32(nil, wire.MaxFrame-4)
 	for head, want := range map[string]wire.Format{
 		`{"kind":`: wire.JSON, "{": wire.JSON, " \n\t{": wire.JSON, "\n": wire.JSON,
 		"k8s\x00": wire.Protobuf, "k": wire.Protobuf, string(frame): wire.Protobuf, "\x00": wire.Protobuf, "\x00\x00\x00\x0a": wire.Protobuf,
 		`{"kind":"Table","apiVersion":"tables.example.com/v1"`: wire.JSON,
-		"[": 0, "<": 0, "upstream connect error": 0, "\xd9\xd9\xf7\xa4": 0, // CBOR: not yet
+		"[": 0, "<": 0, "upstream connect error": 0, "\xd9\xd9\xf7\xa4": 0, // the last input is CBOR, which is not supported
 	} {
 		got, err := detectFormat([]byte(head))
 		if got != want || (err == nil) != (want != 0) {

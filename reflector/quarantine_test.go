@@ -13,23 +13,23 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// spoilt is an object whose labels cannot be read.
-func spoilt(name, resourceVersion string) string {
+// malformed returns an object whose labels cannot be parsed.
+func malformed(name, resourceVersion string) string {
 	return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"default","resourceVersion":%q,"labels":[]}}`, name, resourceVersion)
 }
 
 // Guarantee 1: no object is skipped silently.
-// What the sink refuses is told, holds nobody up, and is asked for again, less
-// and less often, until it is taken. No list is made for it.
+// An object that the sink rejects is reported and refetched with backoff until the sink accepts it. It neither
+// blocks other events nor causes a relist.
 func TestRejectedObjectIsRefetched(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("bad", "6")), endOfInitial("9"),
 			event("MODIFIED", pod("bad", "10")), event("ADDED", pod("b", "11")), quiet(1, "12")},
 		{list("11", "", pod("bad", "10"))},
 		{list("11", "", pod("bad", "10"))},
 		{list("11", "", pod("bad", "10"))},
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(3*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -48,7 +48,7 @@ func TestRejectedObjectIsRefetched(t *testing.T) {
 			Since: s.began, Attempts: 2, Next: s.began.Add(7 * time.Second)}}
 		got := s.r.Quarantine()
 		if len(got) != 1 || !errors.Is(got[0].Err, errRefused) {
-			s.t.Fatalf("in quarantine are %+v", got)
+			s.t.Fatalf("Quarantine() = %+v", got)
 		}
 		got[0].Err = nil
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -57,7 +57,7 @@ func TestRejectedObjectIsRefetched(t *testing.T) {
 		if got := s.r.Status(); got.Refused != 4 || got.Quarantined != 1 || got.ResourceVersion != "11" {
 			s.t.Errorf("status is %+v", got)
 		}
-		s.relent()
+		s.stopRejecting()
 		s.after(2*time.Minute, `
 			7s LIST of metadata.name=bad rv=11
 			7s found bad@10
@@ -72,17 +72,16 @@ func TestRejectedObjectIsRefetched(t *testing.T) {
 }
 
 // Guarantee 1: no object is skipped silently.
-// Issue 76624 of kubernetes: an event that could not be read was skipped, and a
-// deletion with it for ever. The stream goes on behind it, since its key is
-// taken care of.
+// Skipping an unparsable event could lose a deletion permanently. The reflector refetches the object and keeps the
+// watch running.
 func TestUnparsableEventIsRefetched(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "6")), endOfInitial("9"),
-			event("DELETED", spoilt("a", "10")), event("MODIFIED", spoilt("b", "11")), quiet(1, "12")},
+			event("DELETED", malformed("a", "10")), event("MODIFIED", malformed("b", "11")), quiet(1, "12")},
 		{list("11", "")},
 		{list("11", "", pod("b", "11"))},
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -106,19 +105,18 @@ func TestUnparsableEventIsRefetched(t *testing.T) {
 }
 
 // Guarantee 1: no object is skipped silently.
-// Where neither key nor resourceVersion can be read there is nothing to ask for
-// but everything.
+// A refetch needs the object's key and a valid resourceVersion. Without them, only a relist can recover the event.
 func TestEventWithoutKeyCausesRelist(t *testing.T) {
 	for name, object := range map[string]string{
-		"without a key":              `{"kind":"Pod","metadata":{"name":7,"resourceVersion":"10"}}`,
-		"without a resourceVersion":  `{"metadata":{"name":"a","labels":[]}}`,
-		"with one of another server": `{"metadata":{"name":"a","resourceVersion":"3","labels":[]}}`,
+		"without a key":                 `{"kind":"Pod","metadata":{"name":7,"resourceVersion":"10"}}`,
+		"without a resourceVersion":     `{"metadata":{"name":"a","labels":[]}}`,
+		"with an older resourceVersion": `{"metadata":{"name":"a","resourceVersion":"3","labels":[]}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{}, []answer{
+			runScenario(t, Config{}, []response{
 				{event("ADDED", pod("a", "5")), endOfInitial("9"), event("DELETED", object), event("ADDED", pod("b", "11")), quiet(1, "12")},
 				{event("ADDED", pod("b", "11")), endOfInitial("13"), open},
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.t.Helper()
 				s.pass(time.Second)
 				if got := s.r.Status(); got.Refused != 1 || got.Quarantined != 0 {
@@ -137,18 +135,17 @@ func TestEventWithoutKeyCausesRelist(t *testing.T) {
 }
 
 // Guarantee 1: no object is skipped silently.
-// Where each list is followed by another event that cannot be read, lists become
-// fewer and fewer: in the end there is one for each watch that ends by itself.
+// If every relist is followed by another unparsable event, the interval between relists doubles.
 func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
-	var script []answer
+	var script []response
 	for i := range 20 {
-		script = append(script, answer{event("ADDED", pod("a", "5")), endOfInitial(fmt.Sprint(9 + i)), event("MODIFIED", `{"metadata":7}`), open})
+		script = append(script, response{event("ADDED", pod("a", "5")), endOfInitial(fmt.Sprint(9 + i)), event("MODIFIED", `{"metadata":7}`), open})
 	}
-	tell(t, Config{SilenceTimeout: time.Hour}, script, func(s *story) {
+	runScenario(t, Config{SilenceTimeout: time.Hour}, script, func(s *scenario) {
 		s.pass(30 * time.Minute)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		// After 10, 20, 40, 80, 160, 320 and 640 s.
+		// Expect the initial list, plus relists after 10, 20, 40, 80, 160, 320 and 640 s.
 		if got := len(s.urls); got != 8 {
 			s.t.Errorf("%d requests in half an hour", got)
 		}
@@ -156,20 +153,19 @@ func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
 }
 
 // Guarantee 2: incomplete data deletes nothing.
-// An item that could not be read is there all the same. Where its key is known,
-// the sink is told, or it would take it for deleted; where it is not, another
-// list must say. A complete list that does not show a key any more releases it.
+// An unparsable list item must not be treated as deleted. If its key is readable, the reflector calls Keep;
+// otherwise it schedules a relist. Refetching stops once a complete list lacks the key.
 func TestUnparsableListItemIsKept(t *testing.T) {
 	bad := `{"metadata":{"name":"odd","namespace":"default","resourceVersion":"6","labels":[]}}`
-	same := answer{list("9", "", bad)}
-	tell(t, Config{}, []answer{
+	same := response{list("9", "", bad)}
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", bad), endOfInitial("9"), quiet(1, "10"), event("ERROR", expiredStatus)},
 		same, same, same, same, same,
 		{fail(422, noWatchList)},
 		{list("20", "", pod("a", "5"), bad, `{"metadata":7}`, pod("c", "11"))},
 		{pause(500 * time.Millisecond)},
 		{list("30", "", pod("a", "5"), pod("c", "11"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(2*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -211,28 +207,27 @@ func TestUnparsableListItemIsKept(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// A later event that is taken in releases its key; the answer that is on its way
-// then is dropped, for it may be older.
+// Once the sink accepts a newer watch event, the response to an in-flight refetch may be stale and is dropped.
 func TestRefetchOlderThanEventIsDiscarded(t *testing.T) {
-	late := answer{pause(2 * time.Second), list("10", "", pod("bad", "10"))}
-	tell(t, Config{}, []answer{
+	late := response{pause(2 * time.Second), list("10", "", pod("bad", "10"))}
+	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		late,
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(1500 * time.Millisecond)
-		s.relent()
+		s.stopRejecting()
 		s.after(10*time.Second, `
 			2s update bad@12
 			2s released bad
 		`)
 	})
-	// The same, if nothing is left of the object.
-	tell(t, Config{}, []answer{
+	// A stale response is also dropped if it reports the object as deleted.
+	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(1500 * time.Millisecond)
-		s.relent()
+		s.stopRejecting()
 		s.after(10*time.Second, `
 			2s update bad@12
 			2s released bad
@@ -241,16 +236,16 @@ func TestRefetchOlderThanEventIsDiscarded(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// A later event that is refused as well makes the answer on its way worthless
-// too: it is asked for anew, at the resourceVersion that the stream has now.
+// A newer event invalidates an in-flight refetch even if the sink rejects that event too. The reflector refetches
+// again at the watch's current resourceVersion.
 func TestRefetchOlderThanRejectionIsDiscarded(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "", pod("bad", "10"))},
 		{list("12", "", pod("bad", "12"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(2500 * time.Millisecond)
-		s.relent()
+		s.stopRejecting()
 		s.after(10*time.Second, `
 			4s LIST of metadata.name=bad rv=12
 			4s found bad@12
@@ -260,17 +255,16 @@ func TestRefetchOlderThanRejectionIsDiscarded(t *testing.T) {
 }
 
 // Guarantee 1: no object is skipped silently.
-// The stream does not wait for an answer, and a server that gives none costs
-// its own key's time only.
+// Watch events keep flowing while a refetch request hangs.
 func TestRefetchDoesNotBlockWatch(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(30 * time.Second), event("ADDED", pod("b", "11")), quiet(2, "12"), open},
-		{mute},
+		{hang},
 		{fail(429, status(429, "TooManyRequests", "", `{"retryAfterSeconds":20}`))},
 		{list("12", "", pod("bad", "10"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(time.Second)
-		s.relent()
+		s.stopRejecting()
 		s.after(3*time.Minute, `
 			30s add b@11
 			1m30s bookmark 12
@@ -283,8 +277,8 @@ func TestRefetchDoesNotBlockWatch(t *testing.T) {
 	})
 }
 
-// A server that does not answer such a question is asked for a list, once the
-// watch ends; that list puts an end to it.
+// If the server cannot list one object at an exact resourceVersion, the reflector relists when the current watch
+// ends.
 func TestUnsupportedRefetchCausesRelist(t *testing.T) {
 	for name, no := range map[string]act{
 		"expired":   fail(410, expiredStatus),
@@ -293,14 +287,14 @@ func TestUnsupportedRefetchCausesRelist(t *testing.T) {
 		"ignored":   list("10", "", pod("other", "7"), pod("bad", "10")),
 	} {
 		t.Run(name, func(t *testing.T) {
-			no := answer{no}
-			tell(t, Config{}, []answer{
+			no := response{no}
+			runScenario(t, Config{}, []response{
 				{endOfInitial("9"), event("ADDED", pod("bad", "10")), quiet(1, "12")},
 				no, no, no, no, no,
 				{event("ADDED", pod("bad", "10")), endOfInitial("13"), open},
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.pass(40 * time.Second)
-				s.relent()
+				s.stopRejecting()
 				s.after(30*time.Second, `
 					1m0s bookmark 12
 					1m0s WATCHLIST rv=12
@@ -315,15 +309,15 @@ func TestUnsupportedRefetchCausesRelist(t *testing.T) {
 	}
 }
 
-// What is asked, to the letter: the verb is list, the selectors are those of
-// the watch, and the time is where the stream stands.
-func TestRefetchRequestParameters(t *testing.T) {
+// A refetch is a list request with the watch's selectors plus the object's name, at the watch's current
+// resourceVersion.
+func TestRefetchListsOneObjectAtExactResourceVersion(t *testing.T) {
 	cfg := Config{LabelSelector: "app=x", FieldSelector: "status.phase!=Failed", ShardSelector: half}
-	tell(t, cfg, []answer{
-		oneOf(shardInfo, ""),
+	runScenario(t, cfg, []response{
+		probeResponse(shardInfo, ""),
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), open},
 		{list("10", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(5 * time.Second)
 		want := url.Values{"labelSelector": {"app=x"}, "fieldSelector": {"status.phase!=Failed,metadata.name=bad"}, "shardSelector": {half},
 			"resourceVersion": {"10"}, "resourceVersionMatch": {"Exact"}}
@@ -333,16 +327,15 @@ func TestRefetchRequestParameters(t *testing.T) {
 	})
 }
 
-// Somebody else's object is no answer.
 func TestRefetchOfWrongObjectIsDiscarded(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), open},
 		{list("10", "", pod("other", "7"), pod("bad", "10"))},
 		{list("10", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(2 * time.Second)
 		if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongObject) {
-			s.t.Errorf("in quarantine are %+v", got)
+			s.t.Errorf("Quarantine() = %+v", got)
 		}
 		s.after(2*time.Second, `
 			3s LIST of metadata.name=bad rv=10
@@ -353,31 +346,29 @@ func TestRefetchOfWrongObjectIsDiscarded(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// An answer that shows another moment than the one asked about, or a part of one,
-// says nothing about the stream: an object may be missing there that is here, and
-// one that is there may be older than what an event has brought. A server that
-// does not know resourceVersionMatch gives such answers.
+// A server that ignores resourceVersionMatch may respond at a different resourceVersion. Using such a response, or
+// an incomplete page, could delete a live object or overwrite a newer version.
 func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
 	for name, no := range map[string]act{
-		"nothing, in the past":          list("8", ""),
-		"nothing, in the future":        list("15", ""),
-		"nothing, on the first page":    list("10", "c1"),
-		"nothing, at no moment":         list("", ""),
-		"the object, as it was":         list("8", "", pod("bad", "7")),
-		"the object, as it will be":     list("15", "", pod("bad", "14")),
-		"the object, before the moment": send(`{"kind":"PodList","items":[` + pod("bad", "7") + `],"metadata":{"resourceVersion":"8"}}`),
+		"empty list at an older version":  list("8", ""),
+		"empty list at a newer version":   list("15", ""),
+		"empty first page":                list("10", "c1"),
+		"empty list without a version":    list("", ""),
+		"object at an older version":      list("8", "", pod("bad", "7")),
+		"object at a newer version":       list("15", "", pod("bad", "14")),
+		"items precede the list metadata": send(`{"kind":"PodList","items":[` + pod("bad", "7") + `],"metadata":{"resourceVersion":"8"}}`),
 	} {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{}, []answer{
+			runScenario(t, Config{}, []response{
 				{event("ADDED", pod("bad", "5")), endOfInitial("9"), event("MODIFIED", pod("bad", "10")), quiet(1, "12")},
 				{no}, {no}, {no}, {no}, {no},
 				{event("ADDED", pod("bad", "10")), endOfInitial("13"), open},
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.pass(500 * time.Millisecond)
-				s.relent()
+				s.stopRejecting()
 				s.pass(30 * time.Second)
 				if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongVersion) {
-					s.t.Errorf("in quarantine are %+v", got)
+					s.t.Errorf("Quarantine() = %+v", got)
 				}
 				s.pass(29 * time.Second)
 				s.after(time.Second, `
@@ -395,15 +386,14 @@ func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// The pace is one over all watches: where they are short, nothing is asked for
-// more often.
+// Restarting the watch must not reset the limit of one refetch per second.
 func TestRefetchRateLimitSpansWatches(t *testing.T) {
-	tell(t, Config{HealthyAfter: time.Millisecond}, []answer{
-		synced("9", event("ADDED", spoilt("a", "10")), event("ADDED", spoilt("b", "11")), pause(1100*time.Millisecond)),
+	runScenario(t, Config{HealthyAfter: time.Millisecond}, []response{
+		synced("9", event("ADDED", malformed("a", "10")), event("ADDED", malformed("b", "11")), pause(1100*time.Millisecond)),
 		{list("11", "")},
 		{open},
 		{list("11", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(500 * time.Millisecond)
 		s.after(2*time.Second, `
 			1s LIST of metadata.name=a rv=11
@@ -418,10 +408,9 @@ func TestRefetchRateLimitSpansWatches(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// Nothing is asked for while there is no watch: an outage sees no more requests
-// for it.
+// Refetches run only while a watch is open, so they add no load during an outage.
 func TestNoRefetchDuringOutage(t *testing.T) {
-	tell(t, Config{}, []answer{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *story) {
+	runScenario(t, Config{}, []response{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *scenario) {
 		s.pass(0)
 		s.setDown(true)
 		s.after(2*time.Second, `
@@ -433,18 +422,18 @@ func TestNoRefetchDuringOutage(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// However many are bad, they are asked for one at a time and one in a second,
-// and there is a bound to how many are; the rest comes with a list.
-func TestQuarantineIsBounded(t *testing.T) {
-	many := answer{endOfInitial("9")}
+// At most maxQuarantined rejected objects are tracked, and they are refetched at one per second. A relist recovers
+// the rest.
+func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
+	many := response{endOfInitial("9")}
 	for i := range maxQuarantined + 5 {
-		many = append(many, event("ADDED", spoilt(fmt.Sprintf("bad-%04d", i), fmt.Sprint(i+10))))
+		many = append(many, event("ADDED", malformed(fmt.Sprintf("bad-%04d", i), fmt.Sprint(i+10))))
 	}
-	script := []answer{append(many, pause(300*time.Millisecond), quiet(1, "3000"))}
+	script := []response{append(many, pause(300*time.Millisecond), quiet(1, "3000"))}
 	for i := range 60 {
-		script = append(script, answer{list(fmt.Sprint(maxQuarantined+14), "", spoilt(fmt.Sprintf("bad-%04d", i), "10"))})
+		script = append(script, response{list(fmt.Sprint(maxQuarantined+14), "", malformed(fmt.Sprintf("bad-%04d", i), "10"))})
 	}
-	tell(t, Config{}, append(script, synced("4000", open)), func(s *story) {
+	runScenario(t, Config{}, append(script, synced("4000", open)), func(s *scenario) {
 		s.pass(59500 * time.Millisecond)
 		if got := s.r.Status(); got.Quarantined != maxQuarantined || got.Refused != uint64(maxQuarantined+5+59) {
 			s.t.Errorf("status is %+v", got)
@@ -466,7 +455,6 @@ func TestQuarantineIsBounded(t *testing.T) {
 }
 
 // Guarantee 12: refetches are bounded and never stale.
-// The pauses between two requests for one object.
 func TestRefetchesBackOff(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
@@ -491,44 +479,44 @@ func TestRefetchesBackOff(t *testing.T) {
 	}
 	q.recordRefetchFailure(types.NamespacedName{Name: "unknown"}, nil, false, 0, noon)
 	if len(q.entries) != 1 {
-		t.Error("what is not in quarantine was put there")
+		t.Error("a refetch failure for an unknown key added an entry")
 	}
 }
 
-// A key keeps its pace when it is refused again, or an object that changes every
-// second would be asked for every second.
+// Another rejection must not reset the refetch backoff. Otherwise an object that changes every second would be
+// refetched every second.
 func TestRepeatedRejectionKeepsRefetchSchedule(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
 	f := Refusal{Key: types.NamespacedName{Name: "a"}, ResourceVersion: "1"}
 	if fresh, ok := q.add(f, noon); !fresh || !ok {
-		t.Fatal("not put")
+		t.Fatal("the first add did not create an entry")
 	}
 	was, _ := q.nextEntryToRefetch()
 	q.recordRefetchFailure(f.Key, errRefused, true, 0, noon)
 	f.ResourceVersion = "2"
 	if fresh, ok := q.add(f, noon.Add(time.Minute)); fresh || !ok {
-		t.Fatal("not kept")
+		t.Fatal("the second add did not reuse the entry")
 	}
 	c, _ := q.nextEntryToRefetch()
-	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 || c.ResourceVersion != "2" || q.isLatestRejection(was) || !q.isLatestRejection(c) {
+	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 ||
+		c.ResourceVersion != "2" || q.isLatestRejection(was) || !q.isLatestRejection(c) {
 		t.Errorf("got %+v", c)
 	}
 	if _, ok := q.add(Refusal{}, noon); ok {
-		t.Error("no key, and in quarantine")
+		t.Error("a rejection without a key was quarantined")
 	}
 }
 
 // Guarantee 1: no object is skipped silently.
-// Something that stands between may answer with another object in the place of one:
-// it has the name, and all that it says would be taken for the object's.
+// A faulty proxy may return an object with the right name but another kind. It must not replace the cached object.
 func TestObjectOfWrongKindIsRefetched(t *testing.T) {
 	stranger := strings.Replace(pod("a", "10"), `"Pod"`, `"ConfigMap"`, 1)
-	tell(t, Config{Kind: "Pod"}, []answer{
+	runScenario(t, Config{Kind: "Pod"}, []response{
 		{event("ADDED", pod("a", "5")), endOfInitial("9"), event("MODIFIED", stranger), quiet(1, "12")},
 		{list("10", "", pod("a", "10"))},
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin

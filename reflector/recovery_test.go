@@ -6,12 +6,11 @@ import (
 	"time"
 )
 
-// Guarantee 14: a Pulse ends every backoff.
-// After an outage the first reflector that is answered wakes the others; none
-// waits out its own pause.
-func TestPulseEndsBackoffAfterOutage(t *testing.T) {
+// Guarantee 14: a recovery signal (Pulse) ends every backoff. After an outage, the first reflector to reach the
+// server wakes the others.
+func TestRecoverySignalEndsBackoffAfterOutage(t *testing.T) {
 	pulse := &Pulse{}
-	tell(t, Config{Pulse: pulse}, []answer{synced("9", quiet(1, "15"), reset), {open}}, func(s *story) {
+	runScenario(t, Config{Pulse: pulse}, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
 		s.pass(30 * time.Second)
 		s.setDown(true)
 		s.pass(60 * time.Second)
@@ -22,7 +21,7 @@ func TestPulseEndsBackoffAfterOutage(t *testing.T) {
 		s.setDown(false)
 		s.pass(3 * time.Second)
 		heard := pulse.recoverySignal()
-		pulse.Beat() // by another one
+		pulse.Beat() // simulates another reflector reaching the server
 		s.after(0, `1m42.8s WATCH rv=15`)
 		<-heard
 		if err := s.r.LastError(); err != nil {
@@ -31,17 +30,16 @@ func TestPulseEndsBackoffAfterOutage(t *testing.T) {
 	})
 }
 
-// Whoever is answered says so.
-func TestSuccessfulRequestSignalsPulse(t *testing.T) {
+func TestSuccessfulRequestSendsRecoverySignal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pulse := &Pulse{}
-		s := serve(t, []answer{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
+		s := serve(t, []response{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
 		s.begin(Config{Pulse: pulse})
 		heard := pulse.recoverySignal()
 		s.pass(time.Second)
 		select {
 		case <-heard:
-			t.Error("a beat without an answer")
+			t.Error("recovery was signalled before any request succeeded")
 		default:
 		}
 		s.pass(10 * time.Second)
@@ -50,12 +48,11 @@ func TestSuccessfulRequestSignalsPulse(t *testing.T) {
 	})
 }
 
-// Guarantee 14: a Pulse ends every backoff.
-// Beats that do not help are no reason to ask more often: where the server
-// answers others and not us, the pauses grow as ever.
-func TestPulseWakesOncePerMaxBackoff(t *testing.T) {
+// Guarantee 14: a recovery signal (Pulse) ends every backoff. If other reflectors succeed while this one keeps
+// failing, their signals must not cause a hot loop.
+func TestRecoverySignalEndsBackoffAtMostOncePerMaxDelay(t *testing.T) {
 	pulse := &Pulse{}
-	tell(t, Config{Pulse: pulse}, []answer{{mute}}, func(s *story) {
+	runScenario(t, Config{Pulse: pulse}, []response{{hang}}, func(s *scenario) {
 		s.setDown(true)
 		dials := func() int {
 			s.mu.Lock()
@@ -67,7 +64,7 @@ func TestPulseWakesOncePerMaxBackoff(t *testing.T) {
 			pulse.Beat()
 		}
 		s.forget()
-		// One in 15 s, after the first six; and one early in each 30 s.
+		// Allow six attempts while the backoff grows, then one every 15 s, plus one early retry every 30 s.
 		if got := dials(); got < 20 || got > 6+20+11 {
 			s.t.Errorf("%d attempts in five minutes", got)
 		}
@@ -76,17 +73,15 @@ func TestPulseWakesOncePerMaxBackoff(t *testing.T) {
 	})
 }
 
-// A pause that the server asked for, or that has another reason, is not cut
-// short.
-func TestPulseDoesNotEndOtherBackoffs(t *testing.T) {
-	for name, first := range map[string]answer{
+func TestRecoverySignalDoesNotEndRetryAfterOrClientErrorBackoff(t *testing.T) {
+	for name, first := range map[string]response{
 		"Retry-After": {fail(503, status(503, "ServiceUnavailable", "", `{"retryAfterSeconds":5}`))},
 		"denied":      {fail(403, status(403, "Forbidden", "no", ""))},
-		"missing":     noSuchThing,
+		"missing":     resourceNotFound,
 	} {
 		t.Run(name, func(t *testing.T) {
 			pulse := &Pulse{}
-			tell(t, Config{Pulse: pulse, Backoff: Backoff{Base: 5 * time.Second}}, []answer{first, {open}}, func(s *story) {
+			runScenario(t, Config{Pulse: pulse, Backoff: Backoff{Base: 5 * time.Second}}, []response{first, {open}}, func(s *scenario) {
 				s.pass(time.Second)
 				pulse.Beat()
 				s.pass(3999 * time.Millisecond)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// quiet is some minutes of a server with nothing to tell but a bookmark each.
+// quiet returns an action that sends only one bookmark per minute, for the given number of minutes.
 func quiet(minutes int, resourceVersion string) act {
 	return func(w http.ResponseWriter, r *http.Request) {
 		headers(w, r)
@@ -22,17 +22,16 @@ func quiet(minutes int, resourceVersion string) act {
 	}
 }
 
-// synced is a watch-list of nothing.
-func synced(resourceVersion string, then ...act) answer {
-	return append(answer{endOfInitial(resourceVersion)}, then...)
+// synced returns an empty streaming list, followed by the given actions.
+func synced(resourceVersion string, then ...act) response {
+	return append(response{endOfInitial(resourceVersion)}, then...)
 }
 
-// One request streams what is there, and goes on with what happens.
-func TestColdStartIsOneConsistentStream(t *testing.T) {
-	tell(t, Config{}, []answer{
+func TestInitialListAndWatchShareOneRequest(t *testing.T) {
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), pause(time.Minute),
 			event("ADDED", pod("c", "11")), event("MODIFIED", pod("a", "12")), event("DELETED", pod("b", "13")), event("BOOKMARK", bookmark("20")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(0, `
 			0s WATCHLIST
 			0s begin
@@ -53,12 +52,11 @@ func TestColdStartIsOneConsistentStream(t *testing.T) {
 	})
 }
 
-// Changes that happen while the initial events flow are part of the list.
 func TestChangesDuringStreamingListArePartOfIt(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), event("MODIFIED", pod("a", "8")), event("DELETED", pod("b", "9")),
 			event("BOOKMARK", bookmark("9")), endOfInitial("9"), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(0, `
 			0s WATCHLIST
 			0s begin
@@ -72,14 +70,13 @@ func TestChangesDuringStreamingListArePartOfIt(t *testing.T) {
 }
 
 // Guarantee 5: a healthy watch resumes at once.
-// The end that the server makes every few minutes is followed by another watch
-// at once, and by no list.
+// The API server closes watches every few minutes. The reflector must reconnect without a backoff or a relist.
 func TestCleanCloseResumesFromLastVersion(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(2, "15")),
 		{event("ADDED", pod("a", "16")), pause(time.Minute), event("MODIFIED", pod("a", "17"))},
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(3*time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -94,14 +91,13 @@ func TestCleanCloseResumesFromLastVersion(t *testing.T) {
 	})
 }
 
-// A list comes in pages and reaches the sink as one.
-func TestPagesAreOneList(t *testing.T) {
-	tell(t, Config{PagedListOnly: true}, []answer{
+func TestPaginatedListReachesSinkAsOneList(t *testing.T) {
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"), pod("b", "4"))},
 		{list("10", "c2", pod("c", "5"))},
 		{list("10", "", pod("d", "6"))},
 		{event("ADDED", pod("e", "11")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(0, `
 			0s LIST
 			0s begin
@@ -118,13 +114,12 @@ func TestPagesAreOneList(t *testing.T) {
 	})
 }
 
-// A sink that has no room is waited for with each object of a list, as long as it takes,
-// and that is not taken for the server's silence.
+// Time spent waiting for a full sink must not count towards the idle timeout or the streaming list's deadline.
 func TestListWaitsForSinkBackpressure(t *testing.T) {
-	patience := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
-	tell(t, patience, []answer{
+	cfg := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
+	runScenario(t, cfg, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), event("ADDED", pod("c", "11")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(44*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -135,10 +130,10 @@ func TestListWaitsForSinkBackpressure(t *testing.T) {
 		`)
 	})
 	var long []act
-	for i := range 7 { // 140 s
+	for i := range 7 { // takes 140 s, longer than the two-minute deadline
 		long = append(long, event("ADDED", pod(fmt.Sprint("a", i), fmt.Sprint(i+1))))
 	}
-	tell(t, patience, []answer{append(long, endOfInitial("9"), open)}, func(s *story) {
+	runScenario(t, cfg, []response{append(long, endOfInitial("9"), open)}, func(s *scenario) {
 		s.after(144*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -152,8 +147,8 @@ func TestListWaitsForSinkBackpressure(t *testing.T) {
 			2m20s commit 9
 		`)
 	})
-	patience.PagedListOnly = true
-	tell(t, patience, []answer{{list("10", "c1", pod("a", "3"))}, {list("10", "", pod("b", "4"))}, {open}}, func(s *story) {
+	cfg.PagedListOnly = true
+	runScenario(t, cfg, []response{{list("10", "c1", pod("a", "3"))}, {list("10", "", pod("b", "4"))}, {open}}, func(s *scenario) {
 		s.after(44*time.Second, `
 			0s LIST
 			0s begin
@@ -164,8 +159,8 @@ func TestListWaitsForSinkBackpressure(t *testing.T) {
 			40s WATCH rv=10
 		`)
 	})
-	patience.Room = func(ctx context.Context) { <-ctx.Done() }
-	tell(t, patience, []answer{{list("10", "", pod("a", "3"))}}, func(s *story) { // and told to stop, it stops
+	cfg.Room = func(ctx context.Context) { <-ctx.Done() }
+	runScenario(t, cfg, []response{{list("10", "", pod("a", "3"))}}, func(s *scenario) { // cancellation interrupts the wait for the sink
 		s.after(time.Hour, `
 			0s LIST
 			0s begin
@@ -173,18 +168,18 @@ func TestListWaitsForSinkBackpressure(t *testing.T) {
 	})
 }
 
-// How long a server takes to accept a watch-list is not taken from the time that the list
-// has; one that does not end by then is asked for pages, which may take as long as they do.
-func TestWatchListDeadlineStartsAtAcceptance(t *testing.T) {
-	slow := func(items int, every time.Duration, then ...act) (all answer) {
-		all = answer{pause(30 * time.Second)}
+// A streaming list's two-minute deadline starts when the server responds. If it expires, the reflector falls back
+// to a paginated list, which has no overall deadline.
+func TestWatchListDeadlineStartsWhenServerResponds(t *testing.T) {
+	slow := func(items int, every time.Duration, then ...act) (all response) {
+		all = response{pause(30 * time.Second)}
 		for i := range items {
 			all = append(all, event("ADDED", pod(fmt.Sprint("a", i), fmt.Sprint(i+1))), pause(every))
 		}
 		return append(all, then...)
 	}
 	room := Config{Room: func(context.Context) {}}
-	tell(t, room, []answer{slow(12, 9*time.Second, endOfInitial("20"), open)}, func(s *story) {
+	runScenario(t, room, []response{slow(12, 9*time.Second, endOfInitial("20"), open)}, func(s *scenario) {
 		s.pass(119 * time.Second)
 		s.after(20*time.Second, `
 			2m0s item a10@11
@@ -192,12 +187,12 @@ func TestWatchListDeadlineStartsAtAcceptance(t *testing.T) {
 			2m18s commit 20
 		`)
 	})
-	page := func(then act) answer { return answer{pause(30 * time.Second), then} }
-	tell(t, room, []answer{
+	page := func(then act) response { return response{pause(30 * time.Second), then} }
+	runScenario(t, room, []response{
 		slow(20, 9*time.Second, endOfInitial("20"), open),
 		page(list("20", "c1", pod("a0", "1"))), page(list("20", "c2", pod("a1", "2"))), page(list("20", "c3", pod("a2", "3"))),
 		page(list("20", "c4", pod("a3", "4"))), page(list("20", "", pod("a4", "5"))),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(2*time.Minute + 28*time.Second)
 		s.after(3*time.Minute, `
 			2m30s abort
@@ -218,12 +213,11 @@ func TestWatchListDeadlineStartsAtAcceptance(t *testing.T) {
 	})
 }
 
-// The last page knows best how far the list goes.
 func TestVersionOfTheListComesFromItsLastPage(t *testing.T) {
-	tell(t, Config{PagedListOnly: true}, []answer{
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))},
 		{list("12", "", pod("b", "11"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(0, `
 			0s LIST
 			0s begin
@@ -236,17 +230,18 @@ func TestVersionOfTheListComesFromItsLastPage(t *testing.T) {
 	})
 }
 
-// A server without watch-lists is asked once, and again after half an hour.
+// After the server rejects a streaming list, the reflector uses paginated lists for half an hour before trying
+// again.
 func TestFallbackToPagingIsRemembered(t *testing.T) {
 	gone := event("ERROR", expiredStatus)
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{fail(422, noWatchList)},
 		{list("10", "", pod("a", "3"))},
 		{quiet(1, "20"), gone},
 		{list("21", "", pod("a", "3"))},
 		{quiet(30, "40"), gone},
 		synced("41", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s LIST
@@ -274,16 +269,15 @@ func TestFallbackToPagingIsRemembered(t *testing.T) {
 }
 
 // Guarantee 6: there are no hot loops.
-// Issue 140890 of kubernetes: streams that close before their initial events
-// have ended made 230,226 requests in a second. Three are enough, though here
-// the watch after the list closes too.
+// Retrying a streaming list that always closes early would be a hot loop. The reflector makes only three requests
+// before it backs off, even though the watch closes early too.
 func TestWatchListClosedEarlyFallsBackToPaging(t *testing.T) {
-	hasty := answer{event("ADDED", pod("a", "5"))}
-	tell(t, Config{}, []answer{
-		hasty,
+	closesEarly := response{event("ADDED", pod("a", "5"))}
+	runScenario(t, Config{}, []response{
+		closesEarly,
 		{list("10", "", pod("a", "5"))},
 		{headers}, {headers}, {headers}, {open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(10*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -303,14 +297,14 @@ func TestWatchListClosedEarlyFallsBackToPaging(t *testing.T) {
 	})
 }
 
-// Issue 135895 of kubernetes: a proxy or an aggregated API that never sends
-// the bookmark, first on a quiet resource, then on a busy one.
+// A proxy or aggregated API may never send the bookmark that ends the initial events. The subtests cover an idle
+// resource and a busy one.
 func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 	t.Run("silence", func(t *testing.T) {
-		tell(t, Config{}, []answer{
+		runScenario(t, Config{}, []response{
 			{event("ADDED", pod("a", "5")), open},
 			{list("10", "", pod("a", "5"))},
-		}, func(s *story) {
+		}, func(s *scenario) {
 			s.after(11*time.Second, `
 				0s WATCHLIST
 				0s begin
@@ -325,11 +319,11 @@ func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 		})
 	})
 	t.Run("deadline", func(t *testing.T) {
-		busy := answer{}
+		busy := response{}
 		for range 60 {
 			busy = append(busy, event("MODIFIED", pod("a", "6")), pause(7*time.Second))
 		}
-		tell(t, Config{}, []answer{busy, {list("10", "", pod("a", "6"))}}, func(s *story) {
+		runScenario(t, Config{}, []response{busy, {list("10", "", pod("a", "6"))}}, func(s *scenario) {
 			s.pass(118 * time.Second)
 			s.after(3*time.Second, `
 				1m59s item a@6
@@ -345,12 +339,12 @@ func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 }
 
 // Guarantee 7: a 410 causes a relist, and an outage does not.
-// Expired, the first place: an event of a watch.
+// Here the 410 arrives as an ERROR event on an open watch.
 func TestExpiredEventRelistsImmediately(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		{event("ADDED", pod("b", "17")), endOfInitial("20"), event("ADDED", pod("c", "21")), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -367,13 +361,13 @@ func TestExpiredEventRelistsImmediately(t *testing.T) {
 }
 
 // Guarantee 7: a 410 causes a relist, and an outage does not.
-// Expired, the second place: the answer to a watch request.
+// Here the 410 is the HTTP response to the watch request.
 func TestExpiredResponseRelistsImmediately(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15")),
 		{fail(410, expiredStatus)},
 		synced("20", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -388,15 +382,15 @@ func TestExpiredResponseRelistsImmediately(t *testing.T) {
 	})
 }
 
-// Expired, the third place: a continuation. One piece has none.
+// An unpaginated list has no continue token, so it cannot expire again.
 func TestExpiredContinueTokenRelistsUnpaged(t *testing.T) {
-	tell(t, Config{PagedListOnly: true}, []answer{
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))},
 		{fail(410, status(410, "Expired", "The provided continue parameter is too old", ""))},
 		{list("30", "", pod("b", "25"))},
 		{quiet(1, "31"), event("ERROR", expiredStatus)},
 		{list("40", "", pod("b", "25"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s LIST
 			0s begin
@@ -419,15 +413,15 @@ func TestExpiredContinueTokenRelistsUnpaged(t *testing.T) {
 	})
 }
 
-// Issue 102718 of kubernetes: a list slower than the server forgets.
+// A slow paginated list can outlast compaction, so the watch that follows it fails with 410.
 func TestListExpiredOnCompletionRelistsUnpaged(t *testing.T) {
-	gone := answer{fail(410, expiredStatus)}
-	tell(t, Config{PagedListOnly: true}, []answer{
+	gone := response{fail(410, expiredStatus)}
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "")}, gone,
 		{list("20", "")}, gone,
 		{list("30", "")}, gone,
 		{list("40", "")}, {open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s LIST
 			0s begin
@@ -455,16 +449,17 @@ func TestListExpiredOnCompletionRelistsUnpaged(t *testing.T) {
 	})
 }
 
-// Guarantee 3: lists never go back in time.
-// A server that does not reach our resourceVersion has a newest state still.
+// Guarantee 3: a list never returns older state than was already observed.
+// If the server cannot serve the last observed resourceVersion, the reflector relists without one to get the
+// latest state.
 func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 	older := func(name string, code int, text string) {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{}, []answer{
+			runScenario(t, Config{}, []response{
 				synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 				{fail(code, text)},
 				synced("7", open),
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.after(time.Minute, `
 					0s WATCHLIST
 					0s begin
@@ -480,11 +475,11 @@ func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 		})
 	}
 	t.Run("too large, as an event", func(t *testing.T) {
-		tell(t, Config{}, []answer{
+		runScenario(t, Config{}, []response{
 			synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 			{event("ERROR", tooLargeNow)},
 			synced("7", open),
-		}, func(s *story) {
+		}, func(s *scenario) {
 			s.pass(59 * time.Second)
 			s.after(time.Second, `
 				1m0s bookmark 15
@@ -506,13 +501,13 @@ func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 
 // Guarantee 6: there are no hot loops.
 // Guarantee 7: a 410 causes a relist, and an outage does not.
-// An outage: pauses grow to their limit, the watch goes on where it was, and
-// health starts the pauses over.
+// During an outage the backoff grows to its limit. Afterwards the watch resumes from its last resourceVersion, and
+// a healthy watch resets the backoff.
 func TestOutageBacksOffAndResumesWatch(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), reset),
 		{event("ADDED", pod("a", "16")), quiet(1, "17"), reset},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		time.Sleep(59 * time.Second)
 		s.setDown(true)
 		s.after(time.Minute, `
@@ -559,12 +554,12 @@ func TestOutageBacksOffAndResumesWatch(t *testing.T) {
 }
 
 // Guarantee 6: there are no hot loops.
-// Upstream's clock starts its delays over two minutes into an outage, and every
-// two minutes again; ours go on as they were.
+// client-go resets its backoff every two minutes, even during an outage. This reflector stays at the maximum
+// delay.
 func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
 	var waits []time.Duration
 	cfg := Config{Trace: Trace{Failed: func(f Failure) { waits = append(waits, f.Wait) }}}
-	tell(t, cfg, []answer{synced("9", quiet(1, "15"), reset), {open}}, func(s *story) {
+	runScenario(t, cfg, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
 		s.pass(59 * time.Second)
 		s.setDown(true)
 		s.pass(30 * time.Minute)
@@ -582,19 +577,19 @@ func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
 }
 
 // Guarantee 6: there are no hot loops.
-// Retry-After is honoured wherever it stands.
+// The delay can come from the HTTP header, a Status response or an ERROR event.
 func TestRetryAfterIsHonored(t *testing.T) {
 	busy := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Retry-After", "7")
 		http.Error(w, "Too many requests, please try again later.", http.StatusTooManyRequests)
 	}
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{busy},
 		synced("9", quiet(1, "15"), event("ERROR", status(429, "TooManyRequests", "storage is (re)initializing", `{"retryAfterSeconds":20}`))),
 		{busy},
 		{fail(429, status(429, "TooManyRequests", "no", `{"retryAfterSeconds":3600}`))},
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(7*time.Minute, `
 			0s WATCHLIST
 			0s failed 1, wait 7s
@@ -612,15 +607,15 @@ func TestRetryAfterIsHonored(t *testing.T) {
 	})
 }
 
-// Trouble of the server is no reason to list; but where a watch fails from one
-// version again and again, a list may pass.
+// A server error alone does not cause a relist. If the watch keeps failing at the same resourceVersion, a relist
+// may get past the bad event.
 func TestRepeatedWatchErrorsCauseRelist(t *testing.T) {
-	trouble := answer{event("ERROR", status(500, "InternalError", "etcdserver: leader changed", "")), open}
-	tell(t, Config{}, []answer{
+	trouble := response{event("ERROR", status(500, "InternalError", "etcdserver: leader changed", "")), open}
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), event("ERROR", status(500, "InternalError", "unable to decode", ""))),
 		trouble, trouble, {fail(503, "upstream connect error")}, trouble, trouble,
 		synced("20", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(2*time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -645,19 +640,18 @@ func TestRepeatedWatchErrorsCauseRelist(t *testing.T) {
 	})
 }
 
-// A frame that is too long for anybody ends its stream. It comes again from
-// the same version, so in the end a list goes around it.
+// An oversized event ends the watch, and the server resends it on every retry. Only a relist can get past it.
 func TestOversizedFrameCausesRelist(t *testing.T) {
-	huge := answer{func(w http.ResponseWriter, r *http.Request) {
+	huge := response{func(w http.ResponseWriter, r *http.Request) {
 		send(`{"type":"ADDED","object":{"metadata":{"name":"`)(w, r)
 		for block := strings.Repeat("x", 1<<20); r.Context().Err() == nil; {
 			send(block)(w, r)
 		}
 	}}
-	tell(t, Config{PagedListOnly: true}, []answer{
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "")}, huge, huge, huge, huge, huge,
 		{list("20", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s LIST
 			0s begin
@@ -681,12 +675,11 @@ func TestOversizedFrameCausesRelist(t *testing.T) {
 	})
 }
 
-// An error among the initial events: pages may do better, after a pause.
 func TestWatchListErrorFallsBackToPaging(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ERROR", status(500, "InternalError", "", "")), open},
 		{list("10", "", pod("a", "5"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -702,15 +695,15 @@ func TestWatchListErrorFallsBackToPaging(t *testing.T) {
 	})
 }
 
-// A CRD that is not there yet, comes, is removed, and comes again.
-func TestMissingResourceSuspends(t *testing.T) {
+// The script simulates a CRD that is missing at first, then installed, removed and reinstalled.
+func TestMissingResourceIsRetriedUntilInstalled(t *testing.T) {
 	notHere := func(w http.ResponseWriter, r *http.Request) { http.NotFound(w, r) }
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		{notHere}, {notHere},
 		synced("9", quiet(1, "15")),
 		{notHere}, {notHere},
 		{event("ADDED", pod("a", "30")), endOfInitial("31"), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Second, `
 			0s WATCHLIST
 			0s suspended
@@ -745,11 +738,11 @@ func TestMissingResourceSuspends(t *testing.T) {
 	})
 }
 
-// A grant that is missing shows, and is noticed when it comes.
+// LastError reports a missing RBAC permission, and clears once the permission is granted.
 func TestForbiddenIsReportedByLastError(t *testing.T) {
 	const text = `pods is forbidden: User "millrace" cannot list resource "pods"`
-	no := answer{fail(403, status(403, "Forbidden", text, ""))}
-	tell(t, Config{}, []answer{no, no, synced("9", open)}, func(s *story) {
+	no := response{fail(403, status(403, "Forbidden", text, ""))}
+	runScenario(t, Config{}, []response{no, no, synced("9", open)}, func(s *scenario) {
 		s.after(time.Second, `
 			0s WATCHLIST
 			0s failed 1, wait 800ms
@@ -771,16 +764,15 @@ func TestForbiddenIsReportedByLastError(t *testing.T) {
 }
 
 // Guarantee 8: a silent connection is abandoned.
-// A connection whose peer is gone says nothing, as one with nothing to say
-// does; but for a minute only.
+// A healthy idle watch still gets a bookmark every minute, so a longer silence suggests a dead connection.
 func TestIdleWatchTimesOut(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), open),
 		{event("ADDED", pod("a", "16")), open},
-		{mute},
+		{hang},
 		{open},
 		synced("7", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(4*time.Minute+time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -790,8 +782,8 @@ func TestIdleWatchTimesOut(t *testing.T) {
 			2m30s add a@16
 			4m0s WATCH rv=16
 		`)
-		// A watch that is accepted and mute, at a server that is known to send
-		// bookmarks: its numbers may have gone back.
+		// This server normally sends bookmarks. If it accepts a watch and sends none, its resourceVersions may
+		// have gone backward, so the reflector relists.
 		s.after(4*time.Minute, `
 			5m30s failed 1, wait 800ms
 			5m30.8s WATCH rv=16
@@ -804,14 +796,14 @@ func TestIdleWatchTimesOut(t *testing.T) {
 }
 
 // Guarantee 4: lists are not buffered.
-// A list that stops in the middle is cut as well.
+// The first item reaches the sink although the response stalls afterwards.
 func TestStalledListTimesOut(t *testing.T) {
 	var reasons []error
 	trace := Trace{Failed: func(f Failure) { reasons = append(reasons, f.Err) }}
-	tell(t, Config{PagedListOnly: true, Trace: trace}, []answer{
+	runScenario(t, Config{PagedListOnly: true, Trace: trace}, []response{
 		{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"10"},"items":[` + pod("a", "3")), open},
 		{list("11", "", pod("a", "3"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(2*time.Minute, `
 			0s LIST
 			0s begin
@@ -830,12 +822,12 @@ func TestStalledListTimesOut(t *testing.T) {
 	})
 }
 
-// After the restore of a backup the numbers go back. To go on would be blind.
-func TestRewoundVersionsCauseRelist(t *testing.T) {
-	tell(t, Config{}, []answer{
+// After an etcd restore, resourceVersions go backward, and resuming the watch would miss changes.
+func TestResourceVersionGoingBackwardCausesRelist(t *testing.T) {
+	runScenario(t, Config{}, []response{
 		synced("99", quiet(1, "100"), event("MODIFIED", pod("a", "50"))),
 		synced("51", event("MODIFIED", pod("a", "52")), open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -850,14 +842,13 @@ func TestRewoundVersionsCauseRelist(t *testing.T) {
 	})
 }
 
-// A frame that was cut is not half an event.
 func TestTruncatedFrameIsNotDelivered(t *testing.T) {
 	for name, cut := range map[string]act{"reset": reset, "closed": func(http.ResponseWriter, *http.Request) {}} {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{}, []answer{
+			runScenario(t, Config{}, []response{
 				synced("9", quiet(1, "15"), event("ADDED", pod("a", "16")), send(`{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"b"`), cut),
 				{event("ADDED", pod("b", "17")), open},
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.after(time.Minute, `
 					0s WATCHLIST
 					0s begin
@@ -873,13 +864,12 @@ func TestTruncatedFrameIsNotDelivered(t *testing.T) {
 }
 
 // Guarantee 2: incomplete data deletes nothing.
-// A list that was cut deletes nothing.
 func TestTruncatedListIsAborted(t *testing.T) {
-	tell(t, Config{PagedListOnly: true}, []answer{
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))},
 		{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"10"},"items":[` + pod("b", "4") + `,{"meta`), reset},
 		{list("12", "", pod("a", "3"), pod("b", "4"))},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Second, `
 			0s LIST
 			0s begin
@@ -899,16 +889,16 @@ func TestTruncatedListIsAborted(t *testing.T) {
 }
 
 // Guarantee 6: there are no hot loops.
-// Watches that end at once are not asked for in a loop; those that bring
-// something keep to the shortest pause.
+// Watches that close immediately are retried with growing delays. A watch that delivers a new event resets the
+// delay to the minimum.
 func TestShortWatchesBackOff(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9"), {headers}, {headers},
 		{event("ADDED", pod("a", "10"))},
 		{event("MODIFIED", pod("a", "11"))},
-		{event("MODIFIED", pod("a", "11"))}, // nothing new: the server ignores where we are
+		{event("MODIFIED", pod("a", "11"))}, // a repeated event does not count as progress
 		{open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(20*time.Second, `
 			0s WATCHLIST
 			0s begin
@@ -932,16 +922,15 @@ func TestShortWatchesBackOff(t *testing.T) {
 	})
 }
 
-// Resyncs begin when there is something to replay.
 func TestResyncStartsAfterInitialList(t *testing.T) {
-	tell(t, Config{ResyncPeriod: time.Hour, SilenceTimeout: 10 * time.Hour}, []answer{
-		{mute},
-	}, func(s *story) {
+	runScenario(t, Config{ResyncPeriod: time.Hour, SilenceTimeout: 10 * time.Hour}, []response{
+		{hang},
+	}, func(s *scenario) {
 		s.after(90*time.Minute, `0s WATCHLIST`)
 	})
-	tell(t, Config{ResyncPeriod: time.Hour, SilenceTimeout: 10 * time.Hour}, []answer{
+	runScenario(t, Config{ResyncPeriod: time.Hour, SilenceTimeout: 10 * time.Hour}, []response{
 		synced("9", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(150*time.Minute, `
 			0s WATCHLIST
 			0s begin
@@ -950,7 +939,7 @@ func TestResyncStartsAfterInitialList(t *testing.T) {
 			2h0m0s resync
 		`)
 	})
-	tell(t, Config{SilenceTimeout: 1000 * time.Hour}, []answer{synced("9", open)}, func(s *story) {
+	runScenario(t, Config{SilenceTimeout: 1000 * time.Hour}, []response{synced("9", open)}, func(s *scenario) {
 		s.after(100*time.Hour, `
 			0s WATCHLIST
 			0s begin
@@ -959,9 +948,9 @@ func TestResyncStartsAfterInitialList(t *testing.T) {
 	})
 }
 
-// A stop between a streaming list and the watch that goes on with its stream.
+// The context is cancelled after a streaming list commits, but before the watch takes over its connection.
 func TestStopBetweenListAndWatch(t *testing.T) {
-	tell(t, Config{}, []answer{{pause(time.Second), endOfInitial("9"), open}}, func(s *story) {
+	runScenario(t, Config{}, []response{{pause(time.Second), endOfInitial("9"), open}}, func(s *scenario) {
 		s.mu.Lock()
 		s.commit = s.stop
 		s.mu.Unlock()
@@ -976,9 +965,9 @@ func TestStopBetweenListAndWatch(t *testing.T) {
 	})
 }
 
-// slow is a sink that takes a while to replay.
+// slow is a Sink whose Resync takes one second.
 type slow struct {
-	view
+	mapSink
 
 	replayed bool
 }
@@ -988,13 +977,13 @@ func (s *slow) Resync() {
 	s.replayed = true
 }
 
-// Run waits for what it started: after it has returned, the sink is left alone.
+// The reflector must not call the sink after Run returns.
 func TestRunWaitsForAResync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := serve(t, []answer{synced("9", open)})
+		s := serve(t, []response{synced("9", open)})
 		sink := &slow{}
 		r := New(s.client(), "pods", sink, Config{ResyncPeriod: time.Minute})
-		ctx, cancel := context.WithCancel(quietly(t))
+		ctx, cancel := context.WithCancel(quietContext(t))
 		done := make(chan error)
 		go func() { done <- r.Run(ctx) }()
 		time.Sleep(time.Minute + time.Millisecond)
@@ -1005,9 +994,8 @@ func TestRunWaitsForAResync(t *testing.T) {
 	})
 }
 
-// lagging is a server behind another one that the program has talked to before:
-// what it shows from memory is old, and it takes a question to its quorum to see
-// the newest (issue 59848 of kubernetes).
+// lagging simulates an API server replica with a stale watch cache. Only a consistent read, which sets no
+// resourceVersion, returns the latest state.
 func lagging(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	rv, objects := "90", []string{pod("a", "85"), pod("new", "90")}
@@ -1025,10 +1013,10 @@ func lagging(w http.ResponseWriter, r *http.Request) {
 	open(w, r)
 }
 
-// Guarantee 3: lists never go back in time.
-// After a start, nobody is shown what an earlier process has seen the end of.
+// Guarantee 3: a list never returns older state than was already observed.
+// After a restart, the cache must not contain objects that the previous process already saw deleted.
 func TestFirstReadIsConsistent(t *testing.T) {
-	tell(t, Config{}, []answer{{lagging}}, func(s *story) {
+	runScenario(t, Config{}, []response{{lagging}}, func(s *scenario) {
 		s.after(0, `
 			0s WATCHLIST
 			0s begin
@@ -1037,7 +1025,7 @@ func TestFirstReadIsConsistent(t *testing.T) {
 			0s commit 90
 		`)
 	})
-	tell(t, Config{PagedListOnly: true}, []answer{{fail(500, "no")}, {lagging}}, func(s *story) {
+	runScenario(t, Config{PagedListOnly: true}, []response{{fail(500, "no")}, {lagging}}, func(s *scenario) {
 		s.after(time.Second, `
 			0s LIST
 			0s failed 1, wait 800ms
@@ -1052,14 +1040,13 @@ func TestFirstReadIsConsistent(t *testing.T) {
 }
 
 // Guarantee 7: a 410 causes a relist, and an outage does not.
-// A server that was away for long enough to forget where we were: one attempt to
-// go on, one list.
-func TestCompactionDuringAnOutage(t *testing.T) {
-	tell(t, Config{}, []answer{
+// The reflector tries once to resume the watch, gets a 410, and relists once.
+func TestCompactionDuringOutageCausesOneRelist(t *testing.T) {
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), reset),
 		{event("ERROR", expiredStatus)},
 		{event("ADDED", pod("a", "800")), endOfInitial("900"), open},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(59 * time.Second)
 		s.setDown(true)
 		s.pass(10 * time.Minute)

@@ -9,17 +9,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// What is asked, to the letter.
 func TestListAndWatchRequestParameters(t *testing.T) {
 	cfg := Config{Namespace: "ci", LabelSelector: "app=x,tier in (a,b)", FieldSelector: "status.phase!=Failed", PageSize: 2}
-	tell(t, cfg, []answer{
+	runScenario(t, cfg, []response{
 		{fail(422, noWatchList)},
 		{list("10", "c1", pod("a", "3"), pod("b", "4"))},
 		{list("10", "", pod("c", "5"))},
 		{quiet(1, "11"), event("ERROR", expiredStatus)},
 		{list("20", "c2", pod("a", "3"))},
 		{list("20", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(time.Minute)
 		with := func(pairs ...string) url.Values {
 			q := url.Values{"labelSelector": {cfg.LabelSelector}, "fieldSelector": {cfg.FieldSelector}}
@@ -34,7 +33,7 @@ func TestListAndWatchRequestParameters(t *testing.T) {
 			with("limit", "2", "continue", "c1"),
 			with("watch", "true", "resourceVersion", "10", "allowWatchBookmarks", "true", "timeoutSeconds", "300"),
 			with("limit", "2", "resourceVersion", "11", "resourceVersionMatch", "NotOlderThan"),
-			with("limit", "2", "continue", "c2"), // beside its own resourceVersion another one would be an error
+			with("limit", "2", "continue", "c2"), // the server rejects a resourceVersion together with a continue token
 			with("watch", "true", "resourceVersion", "20", "allowWatchBookmarks", "true", "timeoutSeconds", "300"),
 		}
 		if diff := cmp.Diff(want, s.urls); diff != "" {
@@ -48,13 +47,12 @@ func TestListAndWatchRequestParameters(t *testing.T) {
 	})
 }
 
-// A relist by watch-list names the floor; without a namespace the path has
-// none.
+// A streaming relist sends the last observed resourceVersion as its minimum.
 func TestStreamingRelistRequestParameters(t *testing.T) {
-	tell(t, Config{}, []answer{
+	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		synced("20", open),
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(time.Minute)
 		want := url.Values{"watch": {"true"}, "sendInitialEvents": {"true"}, "resourceVersion": {"15"}, "resourceVersionMatch": {"NotOlderThan"},
 			"allowWatchBookmarks": {"true"}, "timeoutSeconds": {"300"}}
@@ -64,17 +62,18 @@ func TestStreamingRelistRequestParameters(t *testing.T) {
 	})
 }
 
-// The timeouts of watches are spread over as long again as the shortest.
+// Each watch requests a timeout between WatchTimeout and twice that value.
 func TestWatchTimeoutsAreJittered(t *testing.T) {
-	hasty := make([]answer, 200)
-	for i := range hasty {
-		hasty[i] = answer{headers}
+	closesEarly := make([]response, 200)
+	for i := range closesEarly {
+		closesEarly[i] = response{headers}
 	}
-	hasty[0] = synced("9")
-	tell(t, Config{Rand: newRand(1), WatchTimeout: 10 * time.Minute, HealthyAfter: time.Nanosecond, Backoff: Backoff{Base: time.Second, Max: 2 * time.Second}}, hasty, func(s *story) {
+	closesEarly[0] = synced("9")
+	runScenario(t, Config{Rand: newRand(1), WatchTimeout: 10 * time.Minute, HealthyAfter: time.Nanosecond,
+		Backoff: Backoff{Base: time.Second, Max: 2 * time.Second}}, closesEarly, func(s *scenario) {
 		s.pass(10 * time.Minute)
 		low, high := 1<<30, 0
-		for _, q := range s.urls[:len(hasty)] {
+		for _, q := range s.urls[:len(closesEarly)] {
 			seconds, err := strconv.Atoi(q.Get("timeoutSeconds"))
 			if err != nil {
 				s.t.Fatal(err)
@@ -87,12 +86,11 @@ func TestWatchTimeoutsAreJittered(t *testing.T) {
 	})
 }
 
-// The pages of a list and the watch after it share a connection: each answer is
-// read to its end.
+// The reflector must read each response to the end so that HTTP/1.1 can reuse the connection.
 func TestPagesShareAConnection(t *testing.T) {
-	tell(t, Config{PagedListOnly: true}, []answer{
+	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))}, {list("10", "c2", pod("b", "3"))}, {list("10", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(time.Second)
 		if s.dials != 1 || len(s.urls) != 4 {
 			s.t.Errorf("%d requests over %d connections", len(s.urls), s.dials)
@@ -100,12 +98,12 @@ func TestPagesShareAConnection(t *testing.T) {
 	})
 }
 
-// A whole list has no limit, not even a negative one.
+// An unpaginated list must omit the limit parameter instead of sending a negative value.
 func TestNegativePageSizeDisablesPaging(t *testing.T) {
-	tell(t, Config{PagedListOnly: true, PageSize: -1}, []answer{
-		{list("10", "c1", pod("a", "3"))}, // a server may page all the same
+	runScenario(t, Config{PagedListOnly: true, PageSize: -1}, []response{
+		{list("10", "c1", pod("a", "3"))}, // the server may paginate anyway
 		{list("10", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.pass(time.Second)
 		want := []url.Values{{}, {"continue": {"c1"}}}
 		if diff := cmp.Diff(want, s.urls[:2]); diff != "" {
@@ -114,9 +112,9 @@ func TestNegativePageSizeDisablesPaging(t *testing.T) {
 	})
 }
 
-// A resource that cannot be asked for ends Run: no server can mend it.
+// Retrying cannot fix an invalid resource name.
 func TestInvalidResourceNameEndsRun(t *testing.T) {
-	s := &story{t: t}
+	s := &scenario{t: t}
 	err := New(s.client(), "pods/status", s, Config{}).Run(t.Context())
 	if err == nil {
 		t.Fatal("Run returned no error")

@@ -14,25 +14,25 @@ import (
 
 const half = "shardRange(object.metadata.namespace, '0x0000000000000000', '0x8000000000000000')"
 
-// oneOf is the answer to a probe; a server that selects by shard says so.
-func oneOf(shardInfo, items string) answer {
-	return answer{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"8","continue":"x"` + shardInfo + `},"items":[` + items + `]}`)}
+// probeResponse is the server's reply to the shard support check. A server that supports shard selectors includes
+// shardInfo.
+func probeResponse(shardInfo, items string) response {
+	return response{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"8","continue":"x"` + shardInfo + `},"items":[` + items + `]}`)}
 }
 
 var shardInfo = `,"shardInfo":{"selector":"` + half + `"}`
 
 // Guarantee 13: shard support is probed.
-// A server that selects by shard is asked for the shard from then on.
 func TestShardSelectorIsSentIfSupported(t *testing.T) {
 	cfg := Config{ShardSelector: half, LabelSelector: "a=b", Format: wire.Protobuf}
-	tell(t, cfg, []answer{
-		oneOf(shardInfo, pod("a", "5")),
+	runScenario(t, cfg, []response{
+		probeResponse(shardInfo, pod("a", "5")),
 		{event("ADDED", pod("a", "5")), endOfInitial("9"), quiet(1, "15")},
 		{event("ERROR", expiredStatus)},
 		{fail(422, noWatchList)},
 		{list("20", "c1", pod("a", "5"))},
 		{list("20", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(time.Minute, `
 			0s LIST shard
 			0s sharded: true
@@ -53,7 +53,7 @@ func TestShardSelectorIsSentIfSupported(t *testing.T) {
 		`)
 		want := url.Values{"shardSelector": {half}, "labelSelector": {"a=b"}, "limit": {"1"}}
 		if diff := cmp.Diff(want, s.urls[0]); diff != "" {
-			s.t.Errorf("the question (-want +got):\n%s", diff)
+			s.t.Errorf("probe query (-want +got):\n%s", diff)
 		}
 		if s.accept[0] != "application/json" || s.urls[1].Get("shardSelector") != half {
 			s.t.Errorf("Accept %q, then %v", s.accept[0], s.urls[1])
@@ -65,20 +65,19 @@ func TestShardSelectorIsSentIfSupported(t *testing.T) {
 }
 
 // Guarantee 13: shard support is probed.
-// A server without the feature, or with its gate off, passes over the parameter
-// in silence. It is not asked again, and nothing is asked of it that it would
-// do to one list and not to the next.
+// A server without the feature ignores or rejects the shard selector. The reflector then omits the selector
+// permanently, so that all lists cover the same objects.
 func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
-	for name, reply := range map[string]answer{
-		"ignored":  oneOf("", pod("a", "5")),
+	for name, reply := range map[string]response{
+		"ignored":  probeResponse("", pod("a", "5")),
 		"rejected": {fail(400, status(400, "BadRequest", "unknown parameter", ""))},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tell(t, Config{ShardSelector: half}, []answer{
+			runScenario(t, Config{ShardSelector: half}, []response{
 				reply,
 				{event("ADDED", pod("a", "5")), endOfInitial("9"), quiet(1, "15"), event("ERROR", expiredStatus)},
 				{event("ADDED", pod("a", "5")), endOfInitial("20"), open},
-			}, func(s *story) {
+			}, func(s *scenario) {
 				s.after(time.Minute, `
 					0s LIST shard
 					0s sharded: false
@@ -102,16 +101,17 @@ func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 }
 
 // Guarantee 13: shard support is probed.
-// Custom resources are selected by servers that do not say so. A sink that drops the
-// rest loses nothing if they are not.
+// For custom resources, the server may apply the shard selector without returning shardInfo. Sending the selector
+// is safe if the sink also filters by shard.
 func TestShardSelectorIsSentIfSinkFilters(t *testing.T) {
-	rejects := answer{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
+	rejects := response{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {
-		reply answer
+		reply response
 		tells string
-	}{{oneOf("", pod("a", "5")), "0s WATCHLIST shard"}, {rejects, "0s WATCHLIST"}} {
-		tell(t, Config{ShardSelector: half, ShardFiltered: true}, []answer{c.reply, {event("ADDED", pod("a", "5")), endOfInitial("9"), open}}, func(s *story) {
-			s.after(time.Second, `
+	}{{probeResponse("", pod("a", "5")), "0s WATCHLIST shard"}, {rejects, "0s WATCHLIST"}} {
+		runScenario(t, Config{ShardSelector: half, ShardFiltered: true},
+			[]response{c.reply, {event("ADDED", pod("a", "5")), endOfInitial("9"), open}}, func(s *scenario) {
+				s.after(time.Second, `
 				0s LIST shard
 				0s sharded: false
 				`+c.tells+`
@@ -119,22 +119,22 @@ func TestShardSelectorIsSentIfSinkFilters(t *testing.T) {
 				0s item a@5
 				0s commit 9
 			`)
-		})
+			})
 	}
 }
 
-// Trouble is no answer: the question is asked again, and until it is answered
-// nothing is listed.
+// A transient error does not show whether the server supports sharding, so the reflector retries the check before
+// it lists.
 func TestShardProbeIsRetried(t *testing.T) {
-	tell(t, Config{ShardSelector: half, PagedListOnly: true}, []answer{
+	runScenario(t, Config{ShardSelector: half, PagedListOnly: true}, []response{
 		{fail(503, "no")},
 		{send("<html>")},
 		{fail(404, status(404, "NotFound", "", ""))},
 		{send(`{"kind":"PodList"}`)},
-		{mute},
-		oneOf(shardInfo, ""),
+		{hang},
+		probeResponse(shardInfo, ""),
 		{list("9", "")},
-	}, func(s *story) {
+	}, func(s *scenario) {
 		s.after(3*time.Minute, `
 			0s LIST shard
 			0s failed 1, wait 800ms
@@ -158,14 +158,15 @@ func TestShardProbeIsRetried(t *testing.T) {
 }
 
 // Guarantee 8: a silent connection is abandoned.
-// A question that went out by a dead connection is not asked by it again.
+// After the check times out, the retry sets "Connection: close" so that a dead connection is discarded.
 func TestShardProbeAbandonsDeadConnection(t *testing.T) {
-	var bids []bool
-	note := func(_ http.ResponseWriter, r *http.Request) { bids = append(bids, r.Close) }
-	tell(t, Config{ShardSelector: half}, []answer{{note, mute}, append(answer{note}, oneOf(shardInfo, "")...), append(answer{note}, synced("9", open)...)}, func(s *story) {
+	var closes []bool
+	note := func(_ http.ResponseWriter, r *http.Request) { closes = append(closes, r.Close) }
+	runScenario(t, Config{ShardSelector: half}, []response{{note, hang},
+		append(response{note}, probeResponse(shardInfo, "")...), append(response{note}, synced("9", open)...)}, func(s *scenario) {
 		s.pass(2 * time.Minute)
-		if want := []bool{false, true, false}; !slices.Equal(bids, want) {
-			s.t.Errorf("the connection was bidden to close: %v, want %v", bids, want)
+		if want := []bool{false, true, false}; !slices.Equal(closes, want) {
+			s.t.Errorf("Connection: close per request = %v, want %v", closes, want)
 		}
 	})
 }

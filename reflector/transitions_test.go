@@ -10,14 +10,14 @@ import (
 	"millrace/wire"
 )
 
-// Every state has an answer to every ending: it waits, or it goes to another
-// exchange. The table is the drawing of the package doc, complete.
+// This table is the complete form of the state diagram in doc.go: the next state for each way that a request can
+// end.
 func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 	noon := time.Unix(0, 0)
 	for _, c := range []struct {
 		in   State
 		end  endReason
-		how  string // what else is true of the exchange
+		how  string // extra conditions, interpreted by arrange
 		want string
 	}{
 		{Probing, endComplete, "", "watch-listing"},
@@ -49,7 +49,7 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 		{WatchListing, endNotFound, "", "suspended, then watch-listing"},
 		{WatchListing, endRejected, "", "listing"},
 		{WatchListing, endNotAcceptable, "", "listing"},
-		{WatchListing, endNotAcceptable, "spellings", "watch-listing"},
+		{WatchListing, endNotAcceptable, "formats", "watch-listing"},
 
 		{Listing, endComplete, "", "watching"},
 		{Listing, endStopped, "", "listing"},
@@ -66,7 +66,7 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 		{Listing, endNotFound, "pages", "suspended, then listing"},
 		{Listing, endRejected, "pages", "backing-off, then listing"},
 		{Listing, endNotAcceptable, "pages", "backing-off, then listing"},
-		{Listing, endNotAcceptable, "pages spellings", "listing"},
+		{Listing, endNotAcceptable, "pages formats", "listing"},
 
 		{Watching, endStopped, "opened", "watching"},
 		{Watching, endClosed, "opened healthy", "watching"},
@@ -103,8 +103,8 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 		{Watching, endNotFound, "", "suspended, then watch-listing: missing"},
 		{Watching, endRejected, "", "watch-listing: rejected"},
 		{Watching, endNotAcceptable, "", "watch-listing: rejected"},
-		{Watching, endNotAcceptable, "spellings", "watching"},
-		{Watching, endNotAcceptable, "opened spellings", "watch-listing: rejected"},
+		{Watching, endNotAcceptable, "formats", "watching"},
+		{Watching, endNotAcceptable, "opened formats", "watch-listing: rejected"},
 		{Watching, endRejected, "failures", "backing-off, then watch-listing: rejected"},
 		{Watching, endRejected, "fresh", "backing-off, then watch-listing: rejected"},
 	} {
@@ -116,11 +116,11 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 }
 
 // Guarantee 6: there are no hot loops.
-// A clean close opens no hot loop, whatever the order of the endings: between
-// two exchanges without a pause there is health, or another way is tried, and
-// of those there are few.
+// For every repeating sequence of three request outcomes, the reflector makes at most 12 requests between two
+// backoffs.
 func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
-	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired, endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}
+	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired,
+		endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}
 	for first := range endings {
 		for second := range endings {
 			for third := range endings {
@@ -134,9 +134,10 @@ func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
 						continue
 					}
 					if atOnce++; atOnce > 12 {
-						t.Fatalf("endings %v: %d exchanges without a pause", script, atOnce)
+						t.Fatalf("outcomes %v: %d requests without a backoff", script, atOnce)
 					}
-					o := requestResult{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), gotHTTPSuccess: script[i%3] != endNotAcceptable, sawEvent: true, versionAdvanced: i%2 == 0}
+					o := requestResult{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0),
+						gotHTTPSuccess: script[i%3] != endNotAcceptable, sawEvent: true, versionAdvanced: i%2 == 0}
 					p = p.nextState(o)
 				}
 			}
@@ -166,7 +167,7 @@ func arrange(in State, end endReason, how string, now time.Time) (loopState, req
 			p.pagedListUntil = now.Add(time.Minute)
 		case "fresh":
 			p.noHealthyWatchSinceList = true
-		case "spellings":
+		case "formats":
 			p.acceptHeadersLeft = 2
 		case "failures":
 			p.consecutiveFailures = 1
@@ -197,20 +198,20 @@ func describePosition(p loopState) string {
 	return text
 }
 
-// Guarantee 3: lists never go back in time.
-// The floor of the next list is where the sink stands, so that it never goes
-// back; but nothing, where the server's numbers have.
-func TestMinimumVersionOfRelist(t *testing.T) {
+// Guarantee 3: a list never returns older state than was already observed.
+// A relist requires at least the last observed resourceVersion, unless the server's versions went backward or the
+// resource was removed.
+func TestRelistRequestsAtLeastLastObservedVersion(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
 		if got := p.nextState(o).minListRV; got != want {
-			t.Errorf("after ending %d the floor is %q, want %q", end, got, want)
+			t.Errorf("after end reason %d, minListRV = %q, want %q", end, got, want)
 		}
 	}
 }
 
-// Three mute watches in a row lead to a list where bookmarks are unheard of;
-// one word between them, and the count begins anew.
+// If the server has never sent a bookmark, three consecutive watches without events cause a relist. Any event
+// resets the count.
 func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 	mute := requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true, watchWasHealthy: true}
 	word := mute
@@ -226,10 +227,10 @@ func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 	}
 }
 
-// A list alone is no health: else lists that work and watches that never do
-// would take turns without pause.
-func TestCommitDoesNotResetBackoff(t *testing.T) {
-	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2, disablePaging: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
+// If a successful list reset the backoff, a server whose watches always fail would cause a relist loop.
+func TestSuccessfulListDoesNotResetBackoff(t *testing.T) {
+	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2,
+		disablePaging: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
 	got := p.afterList(requestResult{reason: endComplete, rv: "10"})
 	want := loopState{state: Watching, consecutiveFailures: 3, noHealthyWatchSinceList: true, rv: "10"}
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(loopState{})); diff != "" {
@@ -237,17 +238,16 @@ func TestCommitDoesNotResetBackoff(t *testing.T) {
 	}
 }
 
-// A connection that was silent is left by the next request, with a pause before
-// it or without, and by no other.
+// Only the first request after an idle timeout closes its connection, even if a backoff comes between the two.
 func TestRequestAfterIdleTimeoutClosesConnection(t *testing.T) {
 	p := loopState{state: Watching, rv: "10"}.nextState(requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
 	if p.state != BackingOff || !p.connMayBeDead {
-		t.Fatalf("after silence: %v, suspect is %v", p.state, p.connMayBeDead)
+		t.Fatalf("after the idle timeout: state %v, connMayBeDead %v", p.state, p.connMayBeDead)
 	}
 	if p = p.nextState(requestResult{reason: endComplete}); p.state != Watching || !p.connMayBeDead {
-		t.Fatalf("after the pause: %v, suspect is %v", p.state, p.connMayBeDead)
+		t.Fatalf("after the backoff: state %v, connMayBeDead %v", p.state, p.connMayBeDead)
 	}
 	if p = p.nextState(requestResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.connMayBeDead {
-		t.Error("suspect for ever")
+		t.Error("connMayBeDead is still set after the next request")
 	}
 }

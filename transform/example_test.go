@@ -19,11 +19,11 @@ func ExampleChain() {
 	if err != nil {
 		panic(err)
 	}
-	fmt.Printf("%s\n%s is known still\n", smaller.Bytes(), smaller.UID())
+	fmt.Printf("%s\nUID: %s\n", smaller.Bytes(), smaller.UID())
 	again, _ := cut(smaller)
 	fmt.Println("again:", len(again.Bytes()) == len(smaller.Bytes()))
 	// Output:
 	// {"metadata":{"name":"web","uid":"u1"},"spec":{"nodeName":"n1"},"status":{"phase":"Running"}}
-	// u1 is known still
+	// UID: u1
 	// again: true
 }

@@ -12,7 +12,9 @@ import (
 	"millrace/wire"
 )
 
-const pod = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","namespace":"shop","uid":"u1","resourceVersion":"41","labels":{"app":"web"},"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","note":"keep"},"managedFields":[{"manager":"kubectl"}]},"spec":{"containers":[{"name":"a","image":"i"}],"nodeName":"n1"}}`
+const pod = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","namespace":"shop","uid":"u1","resourceVersion":"41",` +
+	`"labels":{"app":"web"},"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","note":"keep"},` +
+	`"managedFields":[{"manager":"kubectl"}]},"spec":{"containers":[{"name":"a","image":"i"}],"nodeName":"n1"}}`
 
 func scan(tb testing.TB, raw string) *wire.Object {
 	tb.Helper()
@@ -58,7 +60,7 @@ func TestTransformIsIdempotent(t *testing.T) {
 	}
 }
 
-// Guarantee 2: scanned metadata is unchanged.
+// Guarantee 2: stripping fields does not change the key, UID, resourceVersion or labels that an Object reports.
 func TestCutKeepsScannedMetadata(t *testing.T) {
 	o := scan(t, pod)
 	made := apply(t, transform.Cut(wire.Path{"metadata"}), o)
@@ -107,7 +109,8 @@ func ExampleCut() {
 		transform.Default(),
 		transform.Cut(wire.Path{"status"}, wire.Path{"spec", "containers", "env"}),
 	)
-	o, _ := wire.Scan(wire.JSON, []byte(`{"metadata":{"name":"web","managedFields":[]},"spec":{"containers":[{"name":"a","env":[]},{"env":[],"name":"b"}]},"status":{"phase":"Running"}}`))
+	o, _ := wire.Scan(wire.JSON, []byte(`{"metadata":{"name":"web","managedFields":[]},`+
+		`"spec":{"containers":[{"name":"a","env":[]},{"env":[],"name":"b"}]},"status":{"phase":"Running"}}`))
 	kept, err := smaller(o)
 	fmt.Println(string(kept.Bytes()), err)
 	fmt.Println(kept.Saved(), "bytes less")

@@ -14,13 +14,20 @@ import (
 	"millrace/wire"
 )
 
-// bigPod is of the 10 KB class: the pod of a run with several steps,
-// managedFields included.
+// bigPod is the JSON of a TaskRun's pod of about 10 KB, with several steps and managedFields.
 var bigPod = func() []byte {
 	var steps, fields []string
 	for i := range 6 {
-		steps = append(steps, fmt.Sprintf(`{"name":"step-%d","image":"registry.example.com/team/image@sha256:%064d","command":["/tekton/bin/entrypoint"],"args":["-wait_file","/tekton/run/%d/out","-post_file","/tekton/run/%d/out","-termination_path","/tekton/termination","-step_metadata_dir","/tekton/steps/step-%d","-entrypoint","sh","--","-c","echo \"step %d\"\nexit 0\n"],"env":[{"name":"HOME","value":"/tekton/home"},{"name":"GOFLAGS","value":"-mod=mod"}],"resources":{"requests":{"cpu":"100m","memory":"128Mi"}},"volumeMounts":[{"name":"tekton-internal-workspace","mountPath":"/workspace"},{"name":"tekton-internal-home","mountPath":"/tekton/home"},{"name":"tekton-internal-steps","mountPath":"/tekton/steps","readOnly":true}],"terminationMessagePath":"/tekton/termination","imagePullPolicy":"IfNotPresent"}`, i, i, i-1, i, i, i))
-		fields = append(fields, fmt.Sprintf(`"k:{\"name\":\"step-%d\"}":{".":{},"f:args":{},"f:command":{},"f:env":{".":{},"k:{\"name\":\"HOME\"}":{".":{},"f:name":{},"f:value":{}}},"f:image":{},"f:imagePullPolicy":{},"f:name":{},"f:resources":{},"f:volumeMounts":{}}`, i))
+		steps = append(steps, fmt.Sprintf(`{"name":"step-%d","image":"registry.example.com/team/image@sha256:%064d","command":[`+
+			`"/tekton/bin/entrypoint"],"args":["-wait_file","/tekton/run/%d/out","-post_file","/tekton/run/%d/out","-termination_path",`+
+			`"/tekton/termination","-step_metadata_dir","/tekton/steps/step-%d","-entrypoint","sh","--","-c","echo \"step %d\"\nexit 0\n"],`+
+			`"env":[{"name":"HOME","value":"/tekton/home"},{"name":"GOFLAGS","value":"-mod=mod"}],"resources":{"requests":{"cpu":"100m",`+
+			`"memory":"128Mi"}},"volumeMounts":[{"name":"tekton-internal-workspace","mountPath":"/workspace"},{"name":"tekton-internal-home",`+
+			`"mountPath":"/tekton/home"},{"name":"tekton-internal-steps","mountPath":"/tekton/steps","readOnly":true}],`+
+			`"terminationMessagePath":"/tekton/termination","imagePullPolicy":"IfNotPresent"}`, i, i, i-1, i, i, i))
+		fields = append(fields, fmt.Sprintf(`"k:{\"name\":\"step-%d\"}":{".":{},"f:args":{},"f:command":{},"f:env":{".":{},`+
+			`"k:{\"name\":\"HOME\"}":{".":{},"f:name":{},"f:value":{}}},"f:image":{},`+
+			`"f:imagePullPolicy":{},"f:name":{},"f:resources":{},"f:volumeMounts":{}}`, i))
 	}
 	p := strings.Replace(pod, `"k:{\"name\":\"step-hello\"}":{".":{},"f:image":{}}`, strings.Join(fields, ","), 1)
 	return []byte(strings.Replace(p, `"containers":[`, `"containers":[`+strings.Join(steps, ",")+",", 1))
@@ -36,8 +43,7 @@ func BenchmarkScan(b *testing.B) {
 	}
 }
 
-// BenchmarkDecodeMetadata is what the ordinary decoder takes for the same
-// facts.
+// BenchmarkDecodeMetadata is the baseline for BenchmarkScan. It reads the same metadata with the standard decoder.
 func BenchmarkDecodeMetadata(b *testing.B) {
 	b.SetBytes(int64(len(bigPod)))
 	b.ReportAllocs()
@@ -49,10 +55,9 @@ func BenchmarkDecodeMetadata(b *testing.B) {
 	}
 }
 
-// BenchmarkScanProtobuf and the other benchmarks of protobuf are those of JSON,
-// for the same pod.
+// BenchmarkScanProtobuf and the other protobuf benchmarks use the same pod as the JSON benchmarks.
 func BenchmarkScanProtobuf(b *testing.B) {
-	raw := sealed(b, podOf(b, bigPod))
+	raw := encodeProtobuf(b, podOf(b, bigPod))
 	b.SetBytes(int64(len(raw)))
 	b.ReportAllocs()
 	for b.Loop() {
@@ -63,12 +68,12 @@ func BenchmarkScanProtobuf(b *testing.B) {
 }
 
 func BenchmarkDecodeMetadataProtobuf(b *testing.B) {
-	raw := sealed(b, podOf(b, bigPod))
+	raw := encodeProtobuf(b, podOf(b, bigPod))
 	b.SetBytes(int64(len(raw)))
 	b.ReportAllocs()
 	for b.Loop() {
 		var p metav1.PartialObjectMetadata
-		if err := ordinarily(raw, &p); err != nil {
+		if err := standardDecode(raw, &p); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -132,17 +137,16 @@ func BenchmarkCut(b *testing.B) {
 	}
 }
 
-// BenchmarkChanged is what a predicate asks that is not interested in the
-// status: for the big pod, for the same as the cache has it, for an object of
-// 200 bytes; where only the status has changed (which is usual), where the spec
-// has, and where a member has been added, so that both have to be taken apart.
+// BenchmarkChanged measures a comparison that ignores the status, as predicates do. It covers a large pod, the
+// same pod stripped for the cache, and a small object. The "added" case forces the slow path.
 func BenchmarkChanged(b *testing.B) {
 	big := string(bigPod)
 	cut, err := scan(b, big).Cut(managedFields, lastApplied)
 	if err != nil {
 		b.Fatal(err)
 	}
-	small := `{"kind":"Task","metadata":{"name":"x","namespace":"n","uid":"u","resourceVersion":"1"},"spec":{"image":"a","steps":[{"name":"one"}]},"status":{"phase":"Running"}}`
+	small := `{"kind":"Task","metadata":{"name":"x","namespace":"n","uid":"u","resourceVersion":"1"},` +
+		`"spec":{"image":"a","steps":[{"name":"one"}]},"status":{"phase":"Running"}}`
 	status := []string{`"phase":"Running"`, `"phase":"Succeeded"`}
 	for _, c := range []struct {
 		name, object string
@@ -172,21 +176,20 @@ func BenchmarkChanged(b *testing.B) {
 	}
 }
 
-// BenchmarkEvent is one watch event from the stream's bytes to the object that
-// is kept.
+// BenchmarkEvent measures reading one watch event and stripping its object for the cache.
 func BenchmarkEvent(b *testing.B) {
 	benchmarkEvent(b, wire.JSON, append(append([]byte(`{"type":"MODIFIED","object":`), bigPod...), "}\n"...))
 }
 
 func BenchmarkEventProtobuf(b *testing.B) {
-	benchmarkEvent(b, wire.Protobuf, framed(b, "MODIFIED", sealed(b, podOf(b, bigPod))))
+	benchmarkEvent(b, wire.Protobuf, framed(b, "MODIFIED", encodeProtobuf(b, podOf(b, bigPod))))
 }
 
 func benchmarkEvent(b *testing.B, f wire.Format, frame []byte) {
 	b.Helper()
 	b.SetBytes(int64(len(frame)))
 	b.ReportAllocs()
-	r := new(wire.Scanner).Events(f, &again{of: frame})
+	r := new(wire.Scanner).Events(f, &repeatReader{of: frame})
 	for b.Loop() {
 		e, err := r.Next()
 		if err != nil {
@@ -198,17 +201,17 @@ func benchmarkEvent(b *testing.B, f wire.Format, frame []byte) {
 	}
 }
 
-// again is a stream of the same bytes for ever.
-type again struct {
+// repeatReader is an io.Reader that repeats the same bytes forever.
+type repeatReader struct {
 	of   []byte
 	rest bytes.Reader
 }
 
-func (a *again) Read(p []byte) (int, error) {
+func (a *repeatReader) Read(p []byte) (int, error) {
 	if a.rest.Len() == 0 {
 		a.rest.Reset(a.of)
 	}
 	return a.rest.Read(p)
 }
 
-var _ io.Reader = (*again)(nil)
+var _ io.Reader = (*repeatReader)(nil)

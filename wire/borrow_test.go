@@ -12,17 +12,18 @@ import (
 	"millrace/wire"
 )
 
-// namedPod is a pod that says what it is, as one does that comes alone.
+// namedPod is a pod with kind and apiVersion, as in a watch event or a GET response.
 const namedPod = `{"kind":"Pod","apiVersion":"v1",` + podMembers
 
-// lending is one object, read in every way in which objects are lent.
-func lending(t *testing.T, see func(way string, o *wire.Object)) {
+// forEachBorrowed reads the same pod from watch events and list items in both formats. It passes each to the
+// callback while the object still points into the read buffer.
+func forEachBorrowed(t *testing.T, see func(way string, o *wire.Object)) {
 	t.Helper()
 	sent := podOf(t, []byte(pod))
 	body := marshalled(t, sent)
 	for way, stream := range map[string]string{
 		"event":          `{"type":"ADDED","object":` + namedPod + `}`,
-		"protobuf event": string(framed(t, "ADDED", sealed(t, sent))),
+		"protobuf event": string(framed(t, "ADDED", encodeProtobuf(t, sent))),
 	} {
 		f := wire.JSON
 		if way != "event" {
@@ -55,8 +56,8 @@ func lending(t *testing.T, see func(way string, o *wire.Object)) {
 	}
 }
 
-// alone is the same object, read as one that comes alone.
-func alone(t *testing.T, f wire.Format) *wire.Object {
+// scanStandalone returns the test pod scanned directly, outside a list or watch.
+func scanStandalone(t *testing.T, f wire.Format) *wire.Object {
 	t.Helper()
 	if f == wire.Protobuf {
 		return scanProtobuf(t, podOf(t, []byte(pod)))
@@ -64,7 +65,7 @@ func alone(t *testing.T, f wire.Format) *wire.Object {
 	return scan(t, namedPod)
 }
 
-// sameObject compares all that can be asked of an object.
+// sameObject compares the bytes and metadata of two objects.
 func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	t.Helper()
 	if !bytes.Equal(got.Bytes(), want.Bytes()) {
@@ -80,17 +81,17 @@ func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	check(t, what, facts(got), facts(want))
 }
 
-// Guarantee 11: a borrowed object is complete and is copied at most once.
+// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
 func TestBorrowedObjectEqualsScannedObject(t *testing.T) {
-	lending(t, func(way string, o *wire.Object) {
-		want := alone(t, o.Format())
+	forEachBorrowed(t, func(way string, o *wire.Object) {
+		want := scanStandalone(t, o.Format())
 		sameObject(t, way, o, want)
 		sameObject(t, way+", owned", o.Own(), want)
 		if o.Own() == o {
-			t.Errorf("%s: it was not lent", way)
+			t.Errorf("%s: the object is not borrowed", way)
 		}
 		if own := o.Own(); own.Own() != own {
-			t.Errorf("%s: what is its own is copied again", way)
+			t.Errorf("%s: Own copied an object that was already owned", way)
 		}
 		if wire.Changed(o, want) || wire.Changed(want, o) {
 			t.Errorf("%s: changed", way)
@@ -102,8 +103,8 @@ func TestBorrowedObjectEqualsScannedObject(t *testing.T) {
 	})
 }
 
-// Guarantee 11: a borrowed object is complete and is copied at most once.
-func TestCutOfBorrowedObjectIsOwned(t *testing.T) {
+// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
+func TestStrippingBorrowedObjectReturnsOwnedCopy(t *testing.T) {
 	for _, paths := range [][]wire.Path{
 		{managedFields, lastApplied},
 		{managedFields},
@@ -111,30 +112,30 @@ func TestCutOfBorrowedObjectIsOwned(t *testing.T) {
 		{{"metadata"}},
 		{{"status"}},
 	} {
-		lending(t, func(way string, o *wire.Object) {
+		forEachBorrowed(t, func(way string, o *wire.Object) {
 			c := cut(t, o, paths...)
-			sameObject(t, fmt.Sprint(way, paths), c, cut(t, alone(t, o.Format()), paths...))
+			sameObject(t, fmt.Sprint(way, paths), c, cut(t, scanStandalone(t, o.Format()), paths...))
 			if c.Own() != c {
-				t.Errorf("%s: cut %v: it is lent still", way, paths)
+				t.Errorf("%s: Cut(%v) returned a borrowed object", way, paths)
 			}
-			// It can be cut further, from where it is now.
-			sameObject(t, way, cut(t, c, lastApplied), cut(t, alone(t, o.Format()), append(paths, lastApplied)...))
+			// A second Cut must use the offsets of the stripped copy.
+			sameObject(t, way, cut(t, c, lastApplied), cut(t, scanStandalone(t, o.Format()), append(paths, lastApplied)...))
 		})
 	}
-	lending(t, func(way string, o *wire.Object) {
+	forEachBorrowed(t, func(way string, o *wire.Object) {
 		if c := cut(t, o, wire.Path{"metadata", "finalizers"}); c != o {
-			t.Errorf("%s: where nothing is cut, there is a copy", way)
+			t.Errorf("%s: Cut made a copy although it removed nothing", way)
 		}
 	})
 }
 
-// Guarantee 11: a borrowed object is complete and is copied at most once.
+// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
 func TestEventIsCopiedOnce(t *testing.T) {
 	frame := `{"type":"MODIFIED","object":` + string(bigPod) + `}`
-	r := new(wire.Scanner).Events(wire.JSON, &again{of: []byte(frame)})
+	r := new(wire.Scanner).Events(wire.JSON, &repeatReader{of: []byte(frame)})
 	size := len(bigPod)
 	if n := bytesPerRun(t, func() { next(t, r) }); n > 300 {
-		t.Errorf("%d bytes for an event that nobody keeps", n)
+		t.Errorf("allocated %d bytes for a discarded event", n)
 	}
 	if n := bytesPerRun(t, func() { next(t, r).Own() }); n < size || n > size*3/2 {
 		t.Errorf("%d bytes for an event of %d that is kept", n, size)
@@ -154,7 +155,7 @@ func next(tb testing.TB, r *wire.EventReader) *wire.Object {
 	return e.Object
 }
 
-// bytesPerRun is how many bytes are allocated by one call, on average.
+// bytesPerRun returns the average number of bytes that one call of f allocates.
 func bytesPerRun(t *testing.T, f func()) int {
 	t.Helper()
 	const runs = 200
@@ -168,16 +169,17 @@ func bytesPerRun(t *testing.T, f func()) int {
 	return int(after.TotalAlloc-before.TotalAlloc) / runs
 }
 
-// The mistake that a loan invites, and what comes of it.
+// An event's object is valid only until the next call to Next. Its key, its resourceVersion and a copy made with
+// Own stay valid.
 func TestBorrowedObjectIsOverwrittenByNext(t *testing.T) {
 	r := events(event("ADDED", "a", "1") + event("ADDED", "b", "2"))
-	lent := next(t, r)
-	key, version, own := lent.Key(), lent.ResourceVersion(), lent.Own()
+	borrowed := next(t, r)
+	key, version, own := borrowed.Key(), borrowed.ResourceVersion(), borrowed.Own()
 	next(t, r)
-	check(t, "what was kept", lent.Key().Name, "b")
+	check(t, "borrowed object", borrowed.Key().Name, "b")
 	check(t, "its key", key.Name, "a")
 	check(t, "its resourceVersion", version, "1")
-	check(t, "its own", own.String(), "n/a@1")
+	check(t, "owned copy", own.String(), "n/a@1")
 	if !strings.Contains(string(own.Bytes()), `"name":"a"`) {
 		t.Errorf("%s", own.Bytes())
 	}

@@ -10,32 +10,32 @@ import (
 	"millrace/wire"
 )
 
-// A tree is a JSON value that remembers its spelling, so that a test can make of
-// one object another that differs in little: in content, in spelling, or both.
+// A tree is a JSON value that preserves its exact text, so that tests can vary content and formatting
+// independently.
 type tree struct {
-	scalar  string // as it is spelled; empty for objects and lists
+	scalar  string // literal JSON text; empty for objects and lists
 	list    bool
-	names   []string // of an object's children, as they are spelled
+	names   []string // literal JSON text of an object's keys
 	entries []tree
 }
 
-// gardener grows trees and changes them.
-type gardener struct{ *rand.Rand }
+// treeGenerator generates and mutates random JSON trees.
+type treeGenerator struct{ *rand.Rand }
 
-func (g gardener) pick(from ...string) string { return from[g.IntN(len(from))] }
+func (g treeGenerator) pick(from ...string) string { return from[g.IntN(len(from))] }
 
-func (g gardener) name() string {
+func (g treeGenerator) name() string {
 	return g.pick(`"a"`, `"a"`, `"b"`, `"b"`, `"c"`, `"status"`, `""`, `"é"`, `"\u0061"`)
 }
 
-func (g gardener) leaf() tree {
+func (g treeGenerator) leaf() tree {
 	return tree{scalar: g.pick(
 		`1`, `12`, `1.0`, `1e0`, `10E-1`, `-1`, `-12`, `0`, `true`, `false`, `null`,
 		`""`, `"a"`, `"ab"`, `"1"`, `"é"`, `"\u00e9"`, `"a\"b"`, `"\u0061"`, `"{"`, `"]"`,
 	)}
 }
 
-func (g gardener) grow(depth int) tree {
+func (g treeGenerator) grow(depth int) tree {
 	kind := g.IntN(3)
 	if depth > 3 || kind == 0 {
 		return g.leaf()
@@ -50,8 +50,8 @@ func (g gardener) grow(depth int) tree {
 	return t
 }
 
-// object is what the API server might send, more or less.
-func (g gardener) object() tree {
+// object returns a random tree shaped like a Kubernetes object.
+func (g treeGenerator) object() tree {
 	metadata := tree{
 		names:   []string{`"name"`, `"resourceVersion"`, `"annotations"`, `"managedFields"`},
 		entries: []tree{{scalar: `"x"`}, {scalar: `"1"`}, {names: []string{`"a"`, `"b"`}, entries: []tree{{scalar: `"1"`}, {scalar: `"2"`}}}, {list: true}},
@@ -62,13 +62,13 @@ func (g gardener) object() tree {
 	}
 }
 
-// changed is a copy of a tree with some changes: about one in so many nodes.
-func (g gardener) changed(t tree, one int) tree {
+// changed returns a copy of t in which each node is mutated with probability 1/oneIn.
+func (g treeGenerator) changed(t tree, oneIn int) tree {
 	t.names, t.entries = slices.Clone(t.names), slices.Clone(t.entries)
 	for i := range t.entries {
-		t.entries[i] = g.changed(t.entries[i], one)
+		t.entries[i] = g.changed(t.entries[i], oneIn)
 	}
-	if g.IntN(one) > 0 {
+	if g.IntN(oneIn) > 0 {
 		return t
 	}
 	n := len(t.entries)
@@ -80,22 +80,22 @@ func (g gardener) changed(t tree, one int) tree {
 	}
 	i, j := g.IntN(n), g.IntN(n)
 	switch g.IntN(4) {
-	case 0: // another order
+	case 0: // swap two entries
 		t.entries[i], t.entries[j] = t.entries[j], t.entries[i]
 		if !t.list {
 			t.names[i], t.names[j] = t.names[j], t.names[i]
 		}
-	case 1: // one less
+	case 1: // remove an entry
 		t.entries = slices.Delete(t.entries, i, i+1)
 		if !t.list {
 			t.names = slices.Delete(t.names, i, i+1)
 		}
-	case 2: // one more
+	case 2: // insert an entry
 		t.entries = slices.Insert(t.entries, i, g.grow(3))
 		if !t.list {
 			t.names = slices.Insert(t.names, i, g.name())
 		}
-	case 3: // one twice, perhaps with another value
+	case 3: // duplicate an entry, possibly with another value
 		t.entries = slices.Insert(t.entries, i, g.changed(t.entries[j], 3))
 		if !t.list {
 			t.names = slices.Insert(t.names, i, t.names[j])
@@ -104,7 +104,7 @@ func (g gardener) changed(t tree, one int) tree {
 	return t
 }
 
-func (g gardener) write(b *strings.Builder, t tree, space int) {
+func (g treeGenerator) write(b *strings.Builder, t tree, space int) {
 	pause := func() {
 		if space > 0 && g.IntN(space) == 0 {
 			b.WriteString(g.pick(" ", "\n", " \t\r\n  "))
@@ -137,13 +137,13 @@ func (g gardener) write(b *strings.Builder, t tree, space int) {
 	b.WriteByte(brackets[1])
 }
 
-func (g gardener) spelled(t tree, space int) string {
+func (g treeGenerator) spelled(t tree, space int) string {
 	var b strings.Builder
 	g.write(&b, t, space)
 	return b.String()
 }
 
-func (g gardener) paths() []wire.Path {
+func (g treeGenerator) paths() []wire.Path {
 	all := []wire.Path{{"status"}, {"a"}, {"a", "b"}, {"spec", "a"}, {"metadata", "annotations", "a"}, {"spec", ""}, {}, {"é"}}
 	g.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all[:g.IntN(4)]
@@ -153,7 +153,7 @@ func (g gardener) paths() []wire.Path {
 func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 	var unchanged, changed, left, scanned int
 	for seed := range uint64(5_000) {
-		g := gardener{rand.New(rand.NewPCG(seed, 6))}
+		g := treeGenerator{rand.New(rand.NewPCG(seed, 6))}
 		tree := g.object()
 		first := g.spelled(tree, 0)
 		second := g.spelled(g.changed(tree, 1+g.IntN(60)), g.IntN(2)*(1+g.IntN(50)))
@@ -163,7 +163,7 @@ func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 		}
 		y, err := wire.Scan(wire.JSON, []byte(second))
 		if err != nil {
-			continue // the metadata is of no use any more
+			continue // the mutation made the metadata invalid
 		}
 		scanned++
 		except := g.paths()
@@ -172,7 +172,7 @@ func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 			got, sure := wire.ChangedInLockstep(x, y, except...)
 			switch {
 			case sure && got != want:
-				t.Fatalf("seed %d: in lockstep changed is %v, taken apart %v, except %q\n%s\n%s", seed, got, want, except, x.Bytes(), y.Bytes())
+				t.Fatalf("seed %d: fast path = %v, slow path = %v, except %q\n%s\n%s", seed, got, want, except, x.Bytes(), y.Bytes())
 			case !sure:
 				left++
 			case got:
@@ -181,30 +181,33 @@ func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 				unchanged++
 			}
 			if got := wire.Changed(x, y, except...); got != want {
-				t.Fatalf("seed %d: changed is %v, taken apart %v", seed, got, want)
+				t.Fatalf("seed %d: Changed = %v, slow path = %v", seed, got, want)
 			}
 			x, y = y, x
 		}
 	}
-	t.Logf("of %d pairs in both directions: unchanged %d, changed %d, left to be taken apart %d", scanned, unchanged, changed, left)
+	t.Logf("%d pairs in both directions: %d unchanged, %d changed, %d needed the slow path", scanned, unchanged, changed, left)
 	if min(unchanged, changed, left) < 700 {
-		t.Error("the test has lost its point")
+		t.Error("the random inputs no longer cover enough cases")
 	}
 }
 
-// What comes from a server all the time has to be decided by the walk alone, and
-// costs no memory.
+// The fast path must handle typical updates from the API server without allocating.
 func TestChangedDoesNotAllocateForStatusUpdate(t *testing.T) {
 	old := scan(t, `{"kind":"Pod","metadata":{"name":"x","resourceVersion":"1","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]},"status":{"phase":"Pending"}}`)
 	for name, test := range map[string]struct {
 		now  string
 		want bool
 	}{
-		"another status":     {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]},"status":{"phase":"Running","ip":"1.2.3.4"}}`, false},
-		"no status":          {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]}}`, false},
-		"managed fields too": {`{"kind":"Pod","metadata":{"managedFields":[{"manager":"m"}],"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]}}`, false},
-		"another spec":       {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"o"}]},"status":{"phase":"Pending"}}`, true},
-		"a longer list":      {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"},2]},"status":{"phase":"Pending"}}`, true},
+		"another status": {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},` +
+			`"spec":{"l":[1,{"m":"n"}]},"status":{"phase":"Running","ip":"1.2.3.4"}}`, false},
+		"no status": {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]}}`, false},
+		"managed fields too": {`{"kind":"Pod","metadata":{"managedFields":[{"manager":"m"}],` +
+			`"name":"x","resourceVersion":"2","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]}}`, false},
+		"another spec": {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},` +
+			`"spec":{"l":[1,{"m":"o"}]},"status":{"phase":"Pending"}}`, true},
+		"a longer list": {`{"kind":"Pod","metadata":{"name":"x","resourceVersion":"2","labels":{"a":"b"}},` +
+			`"spec":{"l":[1,{"m":"n"},2]},"status":{"phase":"Pending"}}`, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			now := scan(t, test.now)
@@ -218,8 +221,8 @@ func TestChangedDoesNotAllocateForStatusUpdate(t *testing.T) {
 	}
 }
 
-// More exceptions than the walk can follow at once are followed all the same.
-func TestChangedAcceptsManyExceptions(t *testing.T) {
+// Changed must stay correct with more ignored paths than its fast path can track.
+func TestChangedSupportsManyIgnoredPaths(t *testing.T) {
 	var except []wire.Path
 	var a, b []string
 	for i := range 100 {

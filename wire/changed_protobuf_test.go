@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestChangedInProtobuf(t *testing.T) {
+func TestChangedDetectsProtobufChangesOutsideIgnoredPaths(t *testing.T) {
 	status, labels := wire.Path{"status"}, wire.Path{"metadata", "labels"}
 	tests := []struct {
 		name   string
@@ -28,9 +28,9 @@ func TestChangedInProtobuf(t *testing.T) {
 		{"the status", func(p *corev1.Pod) { p.Status.Phase = "Failed" }, nil, true},
 		{"the status, excepted", func(p *corev1.Pod) { p.Status.Phase = "Failed" }, []wire.Path{status}, false},
 		{"no status, excepted", func(p *corev1.Pod) { p.Status.Reset() }, []wire.Path{status}, false},
-		{"a field of the status, which nobody knows", func(p *corev1.Pod) { p.Status.Phase = "Failed" }, []wire.Path{{"status", "phase"}}, true},
+		{"unsupported path below status is not ignored", func(p *corev1.Pod) { p.Status.Phase = "Failed" }, []wire.Path{{"status", "phase"}}, true},
 		{"the spec", func(p *corev1.Pod) { p.Spec.NodeName = "n" }, []wire.Path{status}, true},
-		{"the spec, which nobody knows", func(p *corev1.Pod) { p.Spec.NodeName = "n" }, []wire.Path{{"spec"}}, true},
+		{"unsupported path spec is not ignored", func(p *corev1.Pod) { p.Spec.NodeName = "n" }, []wire.Path{{"spec"}}, true},
 		{"a label", func(p *corev1.Pod) { p.Labels["a"] = "b" }, nil, true},
 		{"labels, excepted", func(p *corev1.Pod) { p.Labels = nil }, []wire.Path{labels}, false},
 		{"one label, excepted", func(p *corev1.Pod) { p.Labels["a"] = "b" }, []wire.Path{{"metadata", "labels", "a"}}, false},
@@ -38,11 +38,12 @@ func TestChangedInProtobuf(t *testing.T) {
 		{"an annotation, excepted", func(p *corev1.Pod) { delete(p.Annotations, lastApplied[2]) }, []wire.Path{lastApplied}, false},
 		{"an owner", func(p *corev1.Pod) { p.OwnerReferences = nil }, nil, true},
 		{"a field of an owner, excepted", func(p *corev1.Pod) { p.OwnerReferences[0].Name = "x" }, []wire.Path{{"metadata", "ownerReferences", "name"}}, false},
-		{"an owner more, of which a field is excepted", func(p *corev1.Pod) { p.OwnerReferences = append(p.OwnerReferences, p.OwnerReferences[0]) }, []wire.Path{{"metadata", "ownerReferences", "name"}}, true},
+		{"added owner with an ignored field", func(p *corev1.Pod) { p.OwnerReferences = append(p.OwnerReferences, p.OwnerReferences[0]) },
+			[]wire.Path{{"metadata", "ownerReferences", "name"}}, true},
 		{"deletion", func(p *corev1.Pod) { p.DeletionTimestamp = p.CreationTimestamp.DeepCopy() }, []wire.Path{status}, true},
 		{"all metadata, excepted", func(p *corev1.Pod) { p.ObjectMeta.Reset() }, []wire.Path{{"metadata"}}, false},
 		{"the kind", func(p *corev1.Pod) { p.Kind = "Job" }, nil, true},
-		{"more exceptions than can be followed", func(p *corev1.Pod) { p.ResourceVersion = "1" }, make([]wire.Path, 63), true},
+		{"too many ignored paths", func(p *corev1.Pod) { p.ResourceVersion = "1" }, make([]wire.Path, 63), true},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -59,10 +60,10 @@ func TestChangedInProtobuf(t *testing.T) {
 	}
 }
 
-// Metadata with nothing in it that counts is like none.
+// Metadata that contains only ignored fields is equal to absent metadata.
 func TestChangedIgnoresMetadataWithOnlyIgnoredFields(t *testing.T) {
 	object := func(fields ...[]byte) *wire.Object {
-		o, err := wire.Scan(wire.Protobuf, around(t, bytes.Join(fields, nil)))
+		o, err := wire.Scan(wire.Protobuf, envelope(t, bytes.Join(fields, nil)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,9 +77,7 @@ func TestChangedIgnoresMetadataWithOnlyIgnoredFields(t *testing.T) {
 	check(t, "a name less", wire.Changed(name, version), true)
 }
 
-// Two states of a pod have changed if their decoded pods differ in what counts.
-//
-// Guarantee 5: Changed compares content.
+// Guarantee 5: Changed compares content. It must agree with comparing the decoded pods without the ignored fields.
 func TestChangedInProtobufMatchesDecoder(t *testing.T) {
 	status := wire.Path{"status"}
 	changed := 0
@@ -101,11 +100,11 @@ func TestChangedInProtobufMatchesDecoder(t *testing.T) {
 		}
 	}
 	if changed < 500 || changed > 1500 {
-		t.Errorf("%d of 2000 have changed: the test has lost its point", changed)
+		t.Errorf("%d of 2000 have changed: the random inputs no longer cover enough cases", changed)
 	}
 }
 
-// edit gives a pod some fields of another.
+// edit copies up to two randomly chosen fields from other to p.
 func edit(r *rand.Rand, p, other *corev1.Pod) {
 	for range r.IntN(3) {
 		switch r.IntN(9) {
@@ -133,7 +132,7 @@ func TestDifferentEncodingCountsAsChanged(t *testing.T) {
 	}
 }
 
-// A secret has its type where a pod has its status.
+// Protobuf field 3 is the status of a Pod but the type of a Secret.
 func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
 	secret := func(kind string) *wire.Object {
 		s := &corev1.Secret{Type: corev1.SecretType(kind)}
@@ -145,8 +144,8 @@ func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
 	}
 }
 
-// The kinds of which the status can be excepted are those that have one, in the
-// field that we take for it. Kinds that nobody can watch are left out.
+// Ignoring "status" in protobuf must work for exactly the built-in kinds whose status is field 3. Kinds that
+// cannot be watched are exempt.
 func TestStatusFieldIsKnownForBuiltInKinds(t *testing.T) {
 	known := 0
 	for gvk, typ := range scheme.Scheme.AllKnownTypes() {
@@ -158,9 +157,9 @@ func TestStatusFieldIsKnownForBuiltInKinds(t *testing.T) {
 		if status, ok := typ.FieldByName("Status"); ok {
 			has = strings.Contains(status.Tag.Get("protobuf"), "bytes,3,")
 		}
-		taken := statusIsTaken(t, gvk.GroupVersion().String(), gvk.Kind)
+		taken := ignoresStatus(t, gvk.GroupVersion().String(), gvk.Kind)
 		if taken && !has || has && !taken && !onlyCreated(gvk.Kind) {
-			t.Errorf("%v: has a status in field 3: %v, taken for one: %v", gvk, has, taken)
+			t.Errorf("%v: has a status in field 3: %v, field 3 is treated as status: %v", gvk, has, taken)
 		}
 		if taken {
 			known++
@@ -169,8 +168,8 @@ func TestStatusFieldIsKnownForBuiltInKinds(t *testing.T) {
 	if known < 30 {
 		t.Errorf("only %d kinds", known)
 	}
-	if statusIsTaken(t, "example.com/v1", "Pod") {
-		t.Error("a Pod that is not Kubernetes' is taken for one")
+	if ignoresStatus(t, "example.com/v1", "Pod") {
+		t.Error("a Pod from another API group is treated as the built-in Pod")
 	}
 }
 
@@ -178,7 +177,7 @@ func onlyCreated(kind string) bool {
 	return strings.HasSuffix(kind, "Review") || strings.HasSuffix(kind, "Request") || kind == "Scale" || kind == "Eviction"
 }
 
-func statusIsTaken(t *testing.T, apiVersion, kind string) bool {
+func ignoresStatus(t *testing.T, apiVersion, kind string) bool {
 	t.Helper()
 	b := append([]byte("k8s\x00"), tagged(1, 2, bytes.Join([][]byte{tagged(1, 2, []byte(apiVersion)), tagged(2, 2, []byte(kind))}, nil))...)
 	before, err := wire.Scan(wire.Protobuf, append(bytes.Clone(b), tagged(2, 2, tagged(3, 2, []byte("a")))...))

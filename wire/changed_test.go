@@ -27,20 +27,22 @@ func TestChangedIgnoresFormatting(t *testing.T) {
 		{name: "escapes in a name", a: `{"a":1,"b":2}`, b: `{"b":2,"\u0061":1}`},
 		{name: "order of a list", a: `{"a":[1,2]}`, b: `{"a":[2,1]}`, want: true},
 		{name: "length of a list", a: `{"a":[1,2]}`, b: `{"a":[1]}`, want: true},
-		{name: "a member more", a: `{"a":1}`, b: `{"a":1,"b":null}`, want: true},
-		{name: "a member less", a: `{"a":1,"b":1}`, b: `{"a":1}`, want: true},
+		{name: "added member", a: `{"a":1}`, b: `{"a":1,"b":null}`, want: true},
+		{name: "removed member", a: `{"a":1,"b":1}`, b: `{"a":1}`, want: true},
 		{name: "a member with an empty name", a: `{"spec":{}}`, b: `{"spec":{"":1}}`, want: true},
-		{name: "an empty map is not none", a: `{"a":{}}`, b: `{}`, want: true},
+		{name: "an empty map differs from an absent map", a: `{"a":{}}`, b: `{}`, want: true},
 		{name: "resourceVersion never counts", a: `{"metadata":{"name":"x","resourceVersion":"1"}}`, b: `{"metadata":{"name":"x","resourceVersion":"2"}}`},
 		{name: "managedFields never count", a: `{"metadata":{"managedFields":[{"manager":"a"}]}}`, b: `{"metadata":{"managedFields":[]}}`},
-		{name: "managedFields elsewhere do", a: `{"spec":{"managedFields":1}}`, b: `{"spec":{"managedFields":2}}`, want: true},
+		{name: "managedFields outside metadata count", a: `{"spec":{"managedFields":1}}`, b: `{"spec":{"managedFields":2}}`, want: true},
 		{name: "an excepted field", a: `{"spec":1,"status":{"x":1}}`, b: `{"spec":1,"status":{"x":2}}`, except: []wire.Path{status}},
 		{name: "an excepted field that is new", a: `{"spec":1}`, b: `{"spec":1,"status":{"x":2}}`, except: []wire.Path{status}},
-		{name: "a field beside it", a: `{"spec":1,"status":1}`, b: `{"spec":2,"status":1}`, except: []wire.Path{status}, want: true},
-		{name: "a map with excepted fields only is as good as none", a: `{"metadata":{}}`, b: `{"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}}}`, except: []wire.Path{lastApplied}},
-		{name: "a map with another field too is not", a: `{"metadata":{}}`, b: `{"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","b":"c"}}}`, except: []wire.Path{lastApplied}, want: true},
+		{name: "a field next to an excepted field", a: `{"spec":1,"status":1}`, b: `{"spec":2,"status":1}`, except: []wire.Path{status}, want: true},
+		{name: "a map with only excepted fields equals an absent map", a: `{"metadata":{}}`,
+			b: `{"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}}}`, except: []wire.Path{lastApplied}},
+		{name: "a map with other fields differs from an absent map", a: `{"metadata":{}}`,
+			b: `{"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","b":"c"}}}`, except: []wire.Path{lastApplied}, want: true},
 		{name: "an exception through a list", a: `{"l":[{"a":1,"b":1}]}`, b: `{"l":[{"b":1,"a":2}]}`, except: []wire.Path{{"l", "a"}}},
-		{name: "of a name that comes twice the last counts", a: `{"a":1,"a":2}`, b: `{"a":2}`},
+		{name: "the last duplicate key wins", a: `{"a":1,"a":2}`, b: `{"a":2}`},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -61,15 +63,12 @@ func TestChangedIsTrueBeyondDepthLimit(t *testing.T) {
 	}
 	for _, now := range []string{`{"c":2,"b":1}`, `{"b": 1,"c":2}`} {
 		if !wire.Changed(deep(`{"b":1,"c":2}`), deep(now)) {
-			t.Error("not changed, which nobody can have seen")
+			t.Error("Changed = false beyond the depth limit, want true")
 		}
 	}
 }
 
-// FuzzChanged holds Changed against comparing what the ordinary decoder makes
-// of two objects.
-//
-// Guarantee 5: Changed compares content.
+// Guarantee 5: Changed compares content. The fuzzer checks it against a comparison of the decoded objects.
 func FuzzChanged(f *testing.F) {
 	for i, s := range seeds {
 		f.Add([]byte(s), []byte(seeds[(i+1)%len(seeds)]))
@@ -102,29 +101,29 @@ func TestChangedMatchesDecoderOnRandomObjects(t *testing.T) {
 		}
 	}
 	if same < 100 {
-		t.Errorf("only %d pairs were equal: the test has lost its point", same)
+		t.Errorf("only %d pairs were equal: the random inputs no longer cover enough cases", same)
 	}
 }
 
-// checkChanged compares both answers; the right one is returned.
+// checkChanged checks Changed against a comparison of the decoded objects, and returns the result.
 func checkChanged(t *testing.T, x, y *wire.Object) bool {
 	t.Helper()
-	want := !reflect.DeepEqual(counting(t, x), counting(t, y))
+	want := !reflect.DeepEqual(decodeForComparison(t, x), decodeForComparison(t, y))
 	if got := wire.Changed(x, y); got != want {
 		t.Fatalf("changed: %v, want %v\n%s\n%s", got, want, x.Bytes(), y.Bytes())
 	}
 	return want
 }
 
-// counting is the decoded object without what never counts.
-func counting(t *testing.T, o *wire.Object) any {
+// decodeForComparison decodes an object and removes the fields that Changed always ignores.
+func decodeForComparison(t *testing.T, o *wire.Object) any {
 	t.Helper()
 	v := generic(t, o.Bytes())
 	remove(v, managedFields)
 	remove(v, wire.Path{"metadata", "resourceVersion"})
 	if top, ok := v.(map[string]any); ok {
 		if m, ok := top["metadata"].(map[string]any); ok && len(m) == 0 {
-			delete(top, "metadata") // as good as none
+			delete(top, "metadata") // empty metadata equals absent metadata
 		}
 	}
 	return v
@@ -138,7 +137,7 @@ func checkUnchangedByEncoding(t *testing.T, o *wire.Object) {
 	}
 	rescan, err := wire.Scan(wire.JSON, raw)
 	if err != nil {
-		return // last of two names won, and it does not scan
+		return // re-encoding drops duplicate keys, which can make the metadata invalid
 	}
 	if wire.Changed(o, rescan) {
 		t.Fatalf("changed by encoding it again:\n%s\n%s", o.Bytes(), raw)

@@ -9,9 +9,9 @@ import (
 	"millrace/wire"
 )
 
-// What was cut is to be free: the object before, and with it its bytes, may not
-// hang on what both have in common.
-func TestCutResultDoesNotRetainOriginal(t *testing.T) {
+// The stripped copy shares metadata with the original. That must not keep the original's bytes from being garbage
+// collected.
+func TestStrippedObjectDoesNotRetainOriginal(t *testing.T) {
 	two := strings.Replace(pod, `"ownerReferences":[`, `"ownerReferences":[{"kind":"Job","name":"j","uid":"u"},`, 1)
 	for _, raw := range []string{pod, two, `{"metadata":{"name":"a","managedFields":[]}}`} {
 		o := scan(t, raw)
@@ -19,7 +19,7 @@ func TestCutResultDoesNotRetainOriginal(t *testing.T) {
 		o = cut(t, o, wire.Path{"metadata", "managedFields"})
 		runtime.GC()
 		if before.Value() != nil {
-			t.Errorf("an object of %d owners is kept by what was cut from it", len(o.Owners()))
+			t.Errorf("with %d owners, the stripped copy keeps the original alive", len(o.Owners()))
 		}
 		runtime.KeepAlive(o)
 	}

@@ -21,10 +21,9 @@ func path(tb testing.TB, text string) wire.Path {
 	return p
 }
 
-// What is cut out of the bytes is what is missing in the decoded pod.
-//
-// Guarantee 3: Cut removes only the named fields.
-func TestProtobufCutMatchesDecoder(t *testing.T) {
+// Guarantee 3: Cut removes only the named fields. The result must equal a decoded pod with the same fields
+// cleared.
+func TestStrippingProtobufFieldsMatchesDecoder(t *testing.T) {
 	cuts := map[string]func(*corev1.Pod){
 		"metadata.managedFields":   func(p *corev1.Pod) { p.ManagedFields = nil },
 		lastApplied.String():       func(p *corev1.Pod) { delete(p.Annotations, lastApplied[2]) },
@@ -64,7 +63,7 @@ func TestProtobufCutMatchesDecoder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// An empty map has no bytes, so there is none when it is read again.
+		// Round-trip the expected pod too, because protobuf decodes an empty map as nil.
 		wanted, err := wire.Decode[*corev1.Pod](scanProtobuf(t, want))
 		if err != nil {
 			t.Fatal(err)
@@ -75,8 +74,7 @@ func TestProtobufCutMatchesDecoder(t *testing.T) {
 	}
 }
 
-// A path that cannot be followed is an error, and what Scan has read stays
-// known whatever is cut.
+// The test also checks that the key, labels and owners stay readable after metadata is stripped.
 func TestProtobufCutRejectsUnsupportedPath(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {
@@ -84,16 +82,21 @@ func TestProtobufCutRejectsUnsupportedPath(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
-	if _, err := scanProtobuf(t, p).Cut(wire.Path{}); err == nil {
-		t.Error("a path without names was taken")
+	const want = "cut spec.containers.env out of Pod ci/hello-pod: wire: this path is not supported in protobuf; " +
+		"use a path under metadata, the whole status of a kind that has one, or wire.JSON"
+	if _, err := scanProtobuf(t, p).Cut(path(t, "spec.containers.env")); err == nil || err.Error() != want {
+		t.Errorf("got error %v, want %s", err, want)
 	}
-	secret := &corev1.Secret{Type: "tls"} // in field 3
+	if _, err := scanProtobuf(t, p).Cut(wire.Path{}); err == nil {
+		t.Error("an empty path was accepted")
+	}
+	secret := &corev1.Secret{Type: "tls"} // Type is protobuf field 3, like a Pod's status
 	secret.Kind, secret.APIVersion = "Secret", "v1"
 	if _, err := scanProtobuf(t, secret).Cut(path(t, "status")); !errors.Is(err, wire.ErrPath) {
 		t.Errorf("status of a secret: %v", err)
 	}
 	o := cut(t, scanProtobuf(t, p), path(t, "metadata"))
 	if v, _ := o.Label("tekton.dev/taskRun"); v != "hello" || len(o.Owners()) != 1 || o.Key().Name != "hello-pod" {
-		t.Errorf("what was known is lost: %v", o)
+		t.Errorf("the scanned metadata is lost: %v", o)
 	}
 }

@@ -39,21 +39,21 @@ func cut(tb testing.TB, o *wire.Object, paths ...wire.Path) *wire.Object {
 // Guarantee 3: Cut removes only the named fields.
 func TestCutRemovesOnlyFieldAndComma(t *testing.T) {
 	tests := []struct{ name, in, path, want string }{
-		{"the only one", `{"a":1}`, `a`, `{}`},
-		{"the first", `{"a":1, "b":2}`, `a`, `{"b":2}`},
-		{"the last", `{"a":1 ,"b":2}`, `b`, `{"a":1 }`},
-		{"one between", `{"a":1,"b":2,"c":3}`, `b`, `{"a":1,"c":3}`},
+		{"only field", `{"a":1}`, `a`, `{}`},
+		{"first field", `{"a":1, "b":2}`, `a`, `{"b":2}`},
+		{"last field", `{"a":1 ,"b":2}`, `b`, `{"a":1 }`},
+		{"middle field", `{"a":1,"b":2,"c":3}`, `b`, `{"a":1,"c":3}`},
 		{"white space around", "{ \"a\" : 1 ,\n \"b\" : 2\n}", `a`, "{ \"b\" : 2\n}"},
 		{"several in a row", `{"a":1,"b":2,"c":3,"a":4}`, `a`, `{"b":2,"c":3}`},
-		{"all of one name", `{"a":1,"a":2}`, `a`, `{}`},
-		{"one that is not there", `{"b":1}`, `a`, `{"b":1}`},
-		{"within a map that stays, empty", `{"m":{"a":1},"n":2}`, `m.a`, `{"m":{},"n":2}`},
-		{"a name with points", `{"m":{"a.b/c":1,"d":2}}`, `m["a.b/c"]`, `{"m":{"d":2}}`},
+		{"duplicate keys", `{"a":1,"a":2}`, `a`, `{}`},
+		{"absent field", `{"b":1}`, `a`, `{"b":1}`},
+		{"emptied parent is kept", `{"m":{"a":1},"n":2}`, `m.a`, `{"m":{},"n":2}`},
+		{"name with dots", `{"m":{"a.b/c":1,"d":2}}`, `m["a.b/c"]`, `{"m":{"d":2}}`},
 		{"a name spelled with escapes", `{"\u0061":1,"b":2}`, `a`, `{"b":2}`},
-		{"another case is another name", `{"A":1}`, `a`, `{"A":1}`},
+		{"names are case-sensitive", `{"A":1}`, `a`, `{"A":1}`},
 		{"through a list", `{"l":[{"a":1,"b":2},{"b":3},[{"a":4}],5]}`, `l.a`, `{"l":[{"b":2},{"b":3},[{}],5]}`},
-		{"below what is no object", `{"a":"x","b":null}`, `a.b`, `{"a":"x","b":null}`},
-		{"what looks like it in a string", `{"b":"\"a\":1,","a":1}`, `a`, `{"b":"\"a\":1,"}`},
+		{"parent is not an object", `{"a":"x","b":null}`, `a.b`, `{"a":"x","b":null}`},
+		{"field name inside a string", `{"b":"\"a\":1,","a":1}`, `a`, `{"b":"\"a\":1,"}`},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -73,7 +73,8 @@ func TestCutRemovesOnlyFieldAndComma(t *testing.T) {
 }
 
 func TestCutRemovesSeveralPaths(t *testing.T) {
-	in := `{"metadata":{"name":"x","managedFields":[{}],"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","k":"v"}},"spec":{"a":1},"status":{}}`
+	in := `{"metadata":{"name":"x","managedFields":[{}],` +
+		`"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","k":"v"}},"spec":{"a":1},"status":{}}`
 	got := cut(t, scan(t, in), managedFields, lastApplied, wire.Path{"status"})
 	want := `{"metadata":{"name":"x","annotations":{"k":"v"}},"spec":{"a":1}}`
 	if string(got.Bytes()) != want {
@@ -142,12 +143,11 @@ func TestCutPodDecodesWithoutStrippedFields(t *testing.T) {
 	}
 }
 
-// fuzzPaths are cut out of whatever the fuzzer makes up.
+// fuzzPaths are the fields stripped from each fuzz input.
 var fuzzPaths = []wire.Path{managedFields, lastApplied, {"a"}, {"spec", "a"}, {"spec", "b", "n"}, {"metadata", "labels", "a"}}
 
-// FuzzCut holds Cut against decoding, deleting and encoding.
-//
-// Guarantee 3: Cut removes only the named fields.
+// Guarantee 3: Cut removes only the named fields. The fuzzer compares it with deleting the fields from the decoded
+// object.
 func FuzzCut(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))
@@ -189,7 +189,7 @@ func checkCut(t *testing.T, o *wire.Object) {
 	}
 }
 
-// generic decodes without a type, keeping numbers as they are spelled.
+// generic decodes JSON into maps and slices, preserving the literal text of numbers.
 func generic(t *testing.T, raw []byte) any {
 	t.Helper()
 	d := stdjson.NewDecoder(bytes.NewReader(raw))

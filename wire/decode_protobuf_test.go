@@ -14,10 +14,7 @@ import (
 	"millrace/wire"
 )
 
-// One pod, read in both formats, is the same pod: what is known of it, and what
-// it decodes to.
-//
-// Guarantee 10: an object is the same in every format and from every source.
+// Guarantee 10: an object reads the same from JSON or protobuf, and from a list or a watch.
 func TestPodIsSameInBothFormats(t *testing.T) {
 	for seed := range uint64(200) {
 		p := randomPod(rand.New(rand.NewPCG(seed, 9)))
@@ -50,14 +47,14 @@ func TestProtobufDecodeDoesNotAliasObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := marshalled(t, &p)
-	clear(o.Bytes()) // nobody may do this; here it shows who looks
+	clear(o.Bytes()) // overwrite the source bytes to detect aliasing
 	if !bytes.Equal(marshalled(t, &p), want) {
 		t.Error("the decoded pod has changed with the bytes it was decoded from")
 	}
 }
 
 func TestProtobufObjectDoesNotAliasInput(t *testing.T) {
-	raw := sealed(t, podOf(t, []byte(pod)))
+	raw := encodeProtobuf(t, podOf(t, []byte(pod)))
 	o, err := wire.Scan(wire.Protobuf, raw)
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +73,7 @@ func TestProtobufTypeMismatchIsDecodeError(t *testing.T) {
 	o := scanProtobuf(t, podOf(t, []byte(pod)))
 	_, noUnmarshal := wire.Decode[unstructured.Unstructured](o)
 	_, noStruct := wire.Decode[string](o)
-	broken, err := wire.Scan(wire.Protobuf, around(t, tagged(2, 2, []byte("spec"))))
+	broken, err := wire.Scan(wire.Protobuf, envelope(t, tagged(2, 2, []byte("spec"))))
 	if err != nil {
 		t.Fatal(err)
 	}

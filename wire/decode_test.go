@@ -25,14 +25,12 @@ func TestDecodeReturnsIndependentCopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(o.Bytes()) != pod || second.Labels["tekton.dev/taskRun"] != "hello" || second.Spec.Containers[0].Args[0] == "changed" {
-		t.Error("a change to what was decoded has reached the object")
+		t.Error("modifying the decoded pod changed the Object")
 	}
 }
 
-// The type that keeps raw bytes inside of managedFields is the one that could
-// keep ours.
-//
-// Guarantee 4: a decoded value shares no memory with the Object.
+// Guarantee 4: a decoded value shares no memory with the Object. FieldsV1 in managedFields is the likeliest field
+// to alias, because it stores raw bytes.
 func TestDecodeDoesNotAliasObject(t *testing.T) {
 	o := scan(t, pod)
 	p, err := wire.Decode[corev1.Pod](o)
@@ -44,7 +42,7 @@ func TestDecodeDoesNotAliasObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := bytes.Clone(o.Bytes())
-	clear(o.Bytes()) // nobody may do this; here it shows who looks
+	clear(o.Bytes()) // overwrite the source bytes to detect aliasing
 	got, err := p.Marshal()
 	copy(o.Bytes(), before)
 	if err != nil || !bytes.Equal(got, want) {

@@ -24,57 +24,58 @@ func protobufEvents(frames ...[]byte) *wire.EventReader {
 
 func protobufBookmark(tb testing.TB, rv string, annotations map[string]string) []byte {
 	tb.Helper()
-	return framed(tb, "BOOKMARK", sealed(tb, &corev1.Pod{
+	return framed(tb, "BOOKMARK", encodeProtobuf(tb, &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{ResourceVersion: rv, Annotations: annotations},
 	}))
 }
 
-// badFrames are frames of which each is one bad event.
+// badFrames returns correctly delimited frames that each contain an invalid event.
 func badFrames(tb testing.TB) [][]byte {
 	tb.Helper()
 	return [][]byte{
 		frame(tb, nil),
 		frame(tb, []byte("\xff\xff")),
-		frame(tb, sealed(tb, &metav1.WatchEvent{})), // with an envelope around the event
+		frame(tb, encodeProtobuf(tb, &metav1.WatchEvent{})), // with an envelope around the event
 		framed(tb, "ADDED", nil),
 		framed(tb, "ADDED", []byte(`{"metadata":{"name":"a"}}`)),
-		framed(tb, "ADDED", around(tb, tagged(1, 2, tagged(1, 2, nil)))), // no name
-		framed(tb, "ADDED", around(tb, tagged(1, 2, tagged(7, 2, nil)))),
-		framed(tb, "BOOKMARK", around(tb, nil)),
-		framed(tb, "SURPRISE", around(tb, tagged(1, 2, tagged(1, 2, []byte("a"))))),
+		framed(tb, "ADDED", envelope(tb, tagged(1, 2, tagged(1, 2, nil)))), // no name
+		framed(tb, "ADDED", envelope(tb, tagged(1, 2, tagged(7, 2, nil)))),
+		framed(tb, "BOOKMARK", envelope(tb, nil)),
+		framed(tb, "SURPRISE", envelope(tb, tagged(1, 2, tagged(1, 2, []byte("a"))))),
 	}
 }
 
 func TestProtobufEventsArriveInOrder(t *testing.T) {
-	expect(t, told(protobufEvents(podEvent(t, "ADDED", "a", "1"), podEvent(t, "MODIFIED", "a", "2"), podEvent(t, "DELETED", "a", "3"))),
+	expect(t, readAll(protobufEvents(podEvent(t, "ADDED", "a", "1"), podEvent(t, "MODIFIED", "a", "2"), podEvent(t, "DELETED", "a", "3"))),
 		"ADDED n/a@1 false", "MODIFIED n/a@2 false", "DELETED n/a@3 false", "EOF")
 }
 
 func TestProtobufBookmarkMarksInitialEventsEnd(t *testing.T) {
 	const end = metav1.InitialEventsAnnotationKey
-	expect(t, told(protobufEvents(protobufBookmark(t, "9", map[string]string{"a": "true", end: "true", "z": "x"}), protobufBookmark(t, "10", map[string]string{end: "false"}), protobufBookmark(t, "11", nil))),
+	expect(t, readAll(protobufEvents(protobufBookmark(t, "9", map[string]string{"a": "true", end: "true", "z": "x"}),
+		protobufBookmark(t, "10", map[string]string{end: "false"}), protobufBookmark(t, "11", nil))),
 		"BOOKMARK /@9 true", "BOOKMARK /@10 false", "BOOKMARK /@11 false", "EOF")
 
 	entry := func(value string) []byte {
 		return tagged(12, 2, slices.Concat(tagged(1, 2, []byte(end)), tagged(2, 2, []byte(value))))
 	}
-	twice := slices.Concat(tagged(6, 2, []byte("9")), entry("false"), entry("true")) // the last one counts
-	expect(t, told(protobufEvents(framed(t, "BOOKMARK", around(t, tagged(1, 2, twice))))), "BOOKMARK /@9 true", "EOF")
+	twice := slices.Concat(tagged(6, 2, []byte("9")), entry("false"), entry("true")) // the last duplicate annotation wins
+	expect(t, readAll(protobufEvents(framed(t, "BOOKMARK", envelope(t, tagged(1, 2, twice))))), "BOOKMARK /@9 true", "EOF")
 }
 
 func TestProtobufErrorEventHasStatus(t *testing.T) {
 	status := apierrors.NewResourceExpired("too old resource version: 1 (5)").Status()
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
-	e, err := protobufEvents(framed(t, "ERROR", sealed(t, &status))).Next()
+	e, err := protobufEvents(framed(t, "ERROR", encodeProtobuf(t, &status))).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 || e.Status.Kind != "Status" {
 		t.Fatalf("%+v, %v", e, err)
 	}
 }
 
 func TestProtobufErrorEventWithoutStatusGetsFallback(t *testing.T) {
-	other := around(t, tagged(2, 2, []byte("Failure"))) // would be a Status, if only it said so
-	for _, object := range [][]byte{nil, []byte("gone"), sealed(t, podOf(t, bigPod)), around(t, []byte("\xff")), other} {
+	other := envelope(t, tagged(2, 2, []byte("Failure"))) // has a Status body but no kind
+	for _, object := range [][]byte{nil, []byte("gone"), encodeProtobuf(t, podOf(t, bigPod)), envelope(t, []byte("\xff")), other} {
 		e, err := protobufEvents(framed(t, "ERROR", object)).Next()
 		if err != nil || e.Status == nil || !strings.Contains(e.Status.Message, "without a Status") || e.Status.Code != 500 || len(e.Status.Message) > 4000 {
 			t.Errorf("%+v, %v", e, err)
@@ -83,13 +84,14 @@ func TestProtobufErrorEventWithoutStatusGetsFallback(t *testing.T) {
 }
 
 func TestProtobufStreamIsIndependentOfReadSize(t *testing.T) {
-	stream := bytes.Join([][]byte{podEvent(t, "ADDED", "a", "1"), framed(t, "MODIFIED", sealed(t, podOf(t, bigPod))), framed(t, "ADDED", nil), protobufBookmark(t, "9", nil)}, nil)
-	want := told(protobufEvents(stream))
+	stream := bytes.Join([][]byte{podEvent(t, "ADDED", "a", "1"),
+		framed(t, "MODIFIED", encodeProtobuf(t, podOf(t, bigPod))), framed(t, "ADDED", nil), protobufBookmark(t, "9", nil)}, nil)
+	want := readAll(protobufEvents(stream))
 	if len(want) != 5 || want[4] != "EOF" {
 		t.Fatalf("%q", want)
 	}
-	expect(t, told(new(wire.Scanner).Events(wire.Protobuf, iotest.OneByteReader(bytes.NewReader(stream)))), want...)
-	expect(t, told(new(wire.Scanner).Events(wire.Protobuf, iotest.DataErrReader(bytes.NewReader(stream)))), want...)
+	expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.OneByteReader(bytes.NewReader(stream)))), want...)
+	expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.DataErrReader(bytes.NewReader(stream)))), want...)
 }
 
 func TestProtobufEventIsDeliveredOnLastByte(t *testing.T) {
@@ -120,22 +122,22 @@ func TestProtobufEventIsDeliveredOnLastByte(t *testing.T) {
 // Guarantee 7: a bad object yields one ScanError.
 func TestProtobufStreamContinuesAfterBadFrame(t *testing.T) {
 	for _, bad := range badFrames(t) {
-		lines := told(protobufEvents(podEvent(t, "ADDED", "a", "1"), bad, podEvent(t, "ADDED", "b", "2")))
+		lines := readAll(protobufEvents(podEvent(t, "ADDED", "a", "1"), bad, podEvent(t, "ADDED", "b", "2")))
 		if len(lines) != 4 || lines[0] != "ADDED n/a@1 false" || !strings.HasPrefix(lines[1], "bad ") || lines[2] != "ADDED n/b@2 false" || lines[3] != "EOF" {
 			t.Errorf("%q:\n%s", bad, strings.Join(lines, "\n"))
 		}
 	}
 }
 
-// The error of a bad object says which one it was, as far as that was read.
+// The error identifies the object, if its name was read before the malformed field.
 func TestProtobufScanErrorHasKey(t *testing.T) {
 	meta := slices.Concat(tagged(1, 2, []byte("web")), tagged(3, 2, []byte("shop")), tagged(6, 2, []byte("41")), tagged(7, 2, nil))
-	_, err := protobufEvents(framed(t, "ADDED", around(t, tagged(1, 2, meta)))).Next()
+	_, err := protobufEvents(framed(t, "ADDED", envelope(t, tagged(1, 2, meta)))).Next()
 	bad, ok := errors.AsType[*wire.ScanError](err)
 	if !ok || bad.Key.String() != "shop/web" || bad.ResourceVersion != "41" {
 		t.Errorf("%+v", err)
 	}
-	if _, ok := errors.AsType[*wire.SyntaxError](err); !ok || !strings.Contains(err.Error(), "not protobuf") {
+	if _, ok := errors.AsType[*wire.SyntaxError](err); !ok || !strings.Contains(err.Error(), "invalid protobuf") {
 		t.Errorf("%v", err)
 	}
 }
@@ -143,14 +145,13 @@ func TestProtobufScanErrorHasKey(t *testing.T) {
 func TestTruncatedProtobufFrameIsUnexpectedEOF(t *testing.T) {
 	whole := podEvent(t, "ADDED", "a", "1")
 	for n := 1; n < len(whole); n++ {
-		lines := told(protobufEvents(whole, whole[:n]))
+		lines := readAll(protobufEvents(whole, whole[:n]))
 		expect(t, lines, "ADDED n/a@1 false", io.ErrUnexpectedEOF.Error())
 	}
 }
 
-// A length is believed when the bytes are there.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. The buffer grows as data arrives, regardless of the declared
+// frame length.
 func TestHugeFrameLengthIsNotPreallocated(t *testing.T) {
 	long := binary.BigEndian.AppendUint32(nil, wire.MaxFrame-4)
 	var before, after runtime.MemStats
@@ -168,10 +169,8 @@ func TestHugeFrameLengthIsNotPreallocated(t *testing.T) {
 	}
 }
 
-// FuzzProtobufEvents: whatever comes in, a stream ends, has no more to tell
-// than it has bytes, and tells the same in any pieces.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. The reader must terminate, return a bounded number of
+// events, and give the same result for any read size.
 func FuzzProtobufEvents(f *testing.F) {
 	good := podEvent(f, "ADDED", "a", "1")
 	f.Add(slices.Concat(good, protobufBookmark(f, "9", map[string]string{metav1.InitialEventsAnnotationKey: "true"})))
@@ -183,11 +182,11 @@ func FuzzProtobufEvents(f *testing.F) {
 		f.Add(framed(f, "ERROR", s))
 	}
 	f.Fuzz(func(t *testing.T, stream []byte) {
-		lines := told(protobufEvents(stream))
+		lines := readAll(protobufEvents(stream))
 		if len(lines) > len(stream)/4+1 {
-			t.Fatalf("%d bytes tell %d lines", len(stream), len(lines))
+			t.Fatalf("%d bytes produced %d events", len(stream), len(lines))
 		}
-		expect(t, told(new(wire.Scanner).Events(wire.Protobuf, iotest.OneByteReader(bytes.NewReader(stream)))), lines...)
+		expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.OneByteReader(bytes.NewReader(stream)))), lines...)
 	})
 }
 
@@ -207,25 +206,17 @@ func TestSourceErrorEndsProtobufStream(t *testing.T) {
 	}
 }
 
-// The buffer that one long frame took is given back when it is not needed.
 func TestProtobufReadBufferShrinksAfterLargeFrame(t *testing.T) {
-	long := framed(t, "ADDED", around(t, slices.Concat(tagged(1, 2, tagged(1, 2, []byte("long"))), tagged(2, 2, make([]byte, 8<<20)))))
+	long := framed(t, "ADDED", envelope(t, slices.Concat(tagged(1, 2, tagged(1, 2, []byte("long"))), tagged(2, 2, make([]byte, 8<<20)))))
 	small := podEvent(t, "ADDED", "a", "1")
-	r := new(wire.Scanner).Events(wire.Protobuf, io.MultiReader(bytes.NewReader(long), &again{of: small}))
-	held := func() uint64 {
-		var now runtime.MemStats
-		runtime.GC()
-		runtime.GC() // for what a sync.Pool keeps
-		runtime.ReadMemStats(&now)
-		return now.HeapAlloc
-	}
-	before := held()
+	r := new(wire.Scanner).Events(wire.Protobuf, io.MultiReader(bytes.NewReader(long), &repeatReader{of: small}))
+	before := heap()
 	for range 100 {
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	after := held()
+	after := heap()
 	runtime.KeepAlive(r)
 	runtime.KeepAlive(long)
 	if after > before+4<<20 {

@@ -19,9 +19,8 @@ func events(stream string) *wire.EventReader {
 	return new(wire.Scanner).Events(wire.JSON, strings.NewReader(stream))
 }
 
-// told is everything that a stream has to say, up to and with the error that
-// ends it: one line each.
-func told(r *wire.EventReader) []string {
+// readAll reads a stream to its end and returns one line per event or error.
+func readAll(r *wire.EventReader) []string {
 	var lines []string
 	for {
 		e, err := r.Next()
@@ -46,23 +45,25 @@ func event(kind, name, rv string) string {
 func expect(t *testing.T, got []string, want ...string) {
 	t.Helper()
 	if g, w := strings.Join(got, "\n"), strings.Join(want, "\n"); g != w {
-		t.Errorf("told:\n%s\nwant:\n%s", g, w)
+		t.Errorf("got:\n%s\nwant:\n%s", g, w)
 	}
 }
 
 func TestEventsArriveInOrder(t *testing.T) {
-	expect(t, told(events(event("ADDED", "a", "1")+event("MODIFIED", "a", "2")+event("DELETED", "a", "3"))),
+	expect(t, readAll(events(event("ADDED", "a", "1")+event("MODIFIED", "a", "2")+event("DELETED", "a", "3"))),
 		"ADDED n/a@1 false", "MODIFIED n/a@2 false", "DELETED n/a@3 false", "EOF")
 }
 
 func TestBookmarkMarksInitialEventsEnd(t *testing.T) {
 	const bookmark = `{"type":"BOOKMARK","object":{"kind":"Pod","metadata":{"resourceVersion":"9","annotations":{"k8s.io/initial-events-end":%s}}}}`
-	expect(t, told(events(fmt.Sprintf(bookmark, `"true"`)+fmt.Sprintf(bookmark, `"tr\u0075e"`)+fmt.Sprintf(bookmark, `"false"`)+fmt.Sprintf(bookmark, `null`)+`{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"10"}}}`)),
+	expect(t, readAll(events(fmt.Sprintf(bookmark, `"true"`)+fmt.Sprintf(bookmark, `"tr\u0075e"`)+fmt.Sprintf(bookmark, `"false"`)+
+		fmt.Sprintf(bookmark, `null`)+`{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"10"}}}`)),
 		"BOOKMARK /@9 true", "BOOKMARK /@9 true", "BOOKMARK /@9 false", "BOOKMARK /@9 false", "BOOKMARK /@10 false", "EOF")
 }
 
 func TestErrorEventHasStatus(t *testing.T) {
-	e, err := events(`{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":"too old resource version: 1 (5)","reason":"Expired","code":410}}`).Next()
+	e, err := events(`{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","metadata":{},` +
+		`"status":"Failure","message":"too old resource version: 1 (5)","reason":"Expired","code":410}}`).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 {
 		t.Fatalf("%+v, %v", e, err)
 	}
@@ -80,7 +81,7 @@ func TestErrorEventWithoutStatusGetsFallback(t *testing.T) {
 func TestEventsAllowAnyNumberOfNewlines(t *testing.T) {
 	one := event("ADDED", "a", "1")
 	indented := "\r\n\t{\n \"object\" : {\n\"metadata\" : { \"name\":\"b\",\n\"resourceVersion\":\"2\"}\n}\n,\n\"type\" :\n\"ADDED\" }\n\n"
-	expect(t, told(events(strings.TrimSpace(one)+strings.TrimSpace(one)+indented+one)),
+	expect(t, readAll(events(strings.TrimSpace(one)+strings.TrimSpace(one)+indented+one)),
 		"ADDED n/a@1 false", "ADDED n/a@1 false", "ADDED /b@2 false", "ADDED n/a@1 false", "EOF")
 }
 
@@ -133,33 +134,33 @@ func TestStreamContinuesAfterBadObject(t *testing.T) {
 		{"no name", `{"type":"ADDED","object":{"metadata":{"namespace":"n"}}}`, "bad n/: metadata.name is missing"},
 		{"no object", `{"type":"MODIFIED"}`, "bad /: metadata.name is missing"},
 		{"null", `{"type":"DELETED","object":null}`, "bad /: byte 27: want an object"},
-		{"a bookmark of nothing", `{"type":"BOOKMARK","object":{"metadata":{}}}`, "bad /: bookmark event has no resourceVersion"},
+		{"empty bookmark", `{"type":"BOOKMARK","object":{"metadata":{}}}`, "bad /: bookmark event has no resourceVersion"},
 		{"an unknown type", `{"type":"RENAMED","object":{"metadata":{"name":"a"}}}`, `bad /a: unknown watch event type "RENAMED"`},
 		{"no type", `{"object":{"metadata":{"name":"a"}}}`, `bad /a: unknown watch event type ""`},
 		{"no event", `["ADDED"]`, "bad /: byte 0: want an object with type and object"},
 		{"no JSON", `{"type":"ADDED","object":{"metadata":{"name":"a"},}}`, "bad /a: invalid JSON at byte 50: want a member name"},
-		{"a line feed in a string", `{"type":"ADDED","object":{"metadata":{"name":"a","uid":"` + "\n" + `{"type":"ADDED","object":{"metadata":{"name":"c"}}}`, "bad /a: invalid JSON at byte 56: control character in a string\nADDED /c@ false"},
+		{"a line feed in a string", `{"type":"ADDED","object":{"metadata":{"name":"a","uid":"` + "\n" +
+			`{"type":"ADDED","object":{"metadata":{"name":"c"}}}`, "bad /a: invalid JSON at byte 56: control character in a string\nADDED /c@ false"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			expect(t, told(events(good+test.frame+"\n"+good)),
+			expect(t, readAll(events(good+test.frame+"\n"+good)),
 				"MODIFIED n/good@5 false", test.want, "MODIFIED n/good@5 false", "EOF")
 		})
 	}
 }
 
-// Wherever an object breaks off, it takes no other with it: half a TaskRun that
-// ended within a list had the event after it read as more of that list, and
-// passed over together with it (seed 388 of the storms).
-//
-// Guarantee 7: a bad object yields one ScanError.
+// Guarantee 7: a bad object yields one ScanError. An object truncated at any byte must not consume the next event,
+// for example as an element of an unclosed array.
 func TestMalformedFrameDoesNotLoseNextEvent(t *testing.T) {
-	const object = `{"kind":"Pod","metadata":{"name":"a","namespace":"n","resourceVersion":"7","labels":{"x":"y"}},"spec":{"list":[{"b":[1,2,{}]},{"c":"d"}],"no":false,"n":1.5e3}}`
+	const object = `{"kind":"Pod","metadata":{"name":"a","namespace":"n","resourceVersion":"7","labels":{"x":"y"}},` +
+		`"spec":{"list":[{"b":[1,2,{}]},{"c":"d"}],"no":false,"n":1.5e3}}`
 	good := event("MODIFIED", "good", "5")
 	for half := range len(object) {
 		for _, end := range []string{"}\n", "\n", "}\r\n", "}\n\n"} {
-			got := told(events(`{"type":"ADDED","object":` + object[:half] + end + good + good))
-			if len(got) != 4 || !slices.Equal(got[1:], []string{"MODIFIED n/good@5 false", "MODIFIED n/good@5 false", "EOF"}) || !strings.HasPrefix(got[0], "bad ") {
+			got := readAll(events(`{"type":"ADDED","object":` + object[:half] + end + good + good))
+			if len(got) != 4 || !slices.Equal(got[1:], []string{"MODIFIED n/good@5 false", "MODIFIED n/good@5 false", "EOF"}) ||
+				!strings.HasPrefix(got[0], "bad ") {
 				t.Errorf("cut before byte %d, %q: %q", half, object[half:], got)
 			}
 		}
@@ -203,7 +204,7 @@ func TestSourceErrorIsPermanent(t *testing.T) {
 // Guarantee 8: resource use is bounded for any input.
 func TestFrameSizeIsLimited(t *testing.T) {
 	long := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 5<<20) + `"}}`
-	expect(t, told(events(long+event("ADDED", "b", "1")+long)), "ADDED /a@ false", "ADDED n/b@1 false", "ADDED /a@ false", "EOF")
+	expect(t, readAll(events(long+event("ADDED", "b", "1")+long)), "ADDED /a@ false", "ADDED n/b@1 false", "ADDED /a@ false", "EOF")
 
 	endless := io.MultiReader(strings.NewReader(`{"type":"ADDED","object":{"metadata":{"name":"`), endless('x'))
 	r := new(wire.Scanner).Events(wire.JSON, endless)
@@ -243,7 +244,7 @@ func TestNestingDepthIsLimited(t *testing.T) {
 	}
 	for _, n := range []int{10000, 1 << 20} {
 		if _, err := wire.Scan(wire.JSON, []byte(nested(n))); err == nil {
-			t.Errorf("%d levels were taken", n+1)
+			t.Errorf("%d levels were accepted", n+1)
 		}
 	}
 }
@@ -261,11 +262,8 @@ func TestUnknownFormatIsRejected(t *testing.T) {
 	}
 }
 
-// FuzzEvents: whatever comes in, a stream ends, has no more to tell than it has
-// bytes, and tells the same however the network cuts it to pieces. What it
-// delivers are objects that scan alone as well.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. The reader must terminate and give the same result for any
+// read size. Each object that it returns must also pass Scan.
 func FuzzEvents(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(`{"type":"ADDED","object":` + s + "}\n" + event("DELETED", "a", "1")))
@@ -273,11 +271,11 @@ func FuzzEvents(f *testing.F) {
 	f.Add([]byte(`{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"1","annotations":{"k8s.io/initial-events-end":"true"}}}}`))
 	f.Add([]byte(`{"type":"ERROR","object":{"kind":"Status","code":410}}`))
 	f.Fuzz(func(t *testing.T, stream []byte) {
-		whole := told(new(wire.Scanner).Events(wire.JSON, bytes.NewReader(stream)))
+		whole := readAll(new(wire.Scanner).Events(wire.JSON, bytes.NewReader(stream)))
 		if len(whole) > len(stream)+1 {
 			t.Fatalf("%d events in %d bytes", len(whole), len(stream))
 		}
-		expect(t, told(new(wire.Scanner).Events(wire.JSON, iotest.OneByteReader(bytes.NewReader(stream)))), whole...)
+		expect(t, readAll(new(wire.Scanner).Events(wire.JSON, iotest.OneByteReader(bytes.NewReader(stream)))), whole...)
 		r := new(wire.Scanner).Events(wire.JSON, bytes.NewReader(stream))
 		for range whole {
 			if e, err := r.Next(); err == nil && e.Object != nil {
@@ -298,9 +296,8 @@ func checkAlone(t *testing.T, o *wire.Object) {
 	}
 }
 
-// FuzzList: the same for lists.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. List must give the same result for any read size. Each item
+// that it returns must also pass Scan.
 func FuzzList(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(`{"kind":"PodList","apiVersion":"v1","items":[` + s + `,` + s + `],"metadata":{"resourceVersion":"7"}}`))

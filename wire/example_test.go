@@ -16,7 +16,7 @@ import (
 // This example reads a watch stream, and decodes only the object that it needs.
 func Example() {
 	stream := strings.NewReader(`
-{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"web","namespace":"shop","resourceVersion":"41","managedFields":[{"manager":"kubectl"}]},"spec":{"nodeName":"n1"}}}
+{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"web","resourceVersion":"41","managedFields":[{"manager":"kubectl"}]},"spec":{"nodeName":"n1"}}}
 {"type":"MODIFIED","object":{"kind":"Pod","metadata":{"name":"web","labels":"oops"}}}
 {"type":"BOOKMARK","object":{"kind":"Pod","metadata":{"resourceVersion":"57"}}}
 `)
@@ -29,7 +29,7 @@ func Example() {
 			return
 		}
 		if bad, ok := errors.AsType[*wire.ScanError](err); ok {
-			fmt.Println("bad object:", bad.Key.Name) // the stream goes on
+			fmt.Println("bad object:", bad.Key.Name) // the stream is still readable
 			continue
 		}
 		fmt.Println(event.Type, event.Object.Key().Name, "at", event.Object.ResourceVersion())
@@ -47,7 +47,7 @@ func Example() {
 	}
 	// Output:
 	// ADDED web at 41
-	// kept: {"kind":"Pod","metadata":{"name":"web","namespace":"shop","resourceVersion":"41"},"spec":{"nodeName":"n1"}}
+	// kept: {"kind":"Pod","metadata":{"name":"web","resourceVersion":"41"},"spec":{"nodeName":"n1"}}
 	// decoded: it runs on n1 <nil>
 	// bad object: web
 	// BOOKMARK  at 57
@@ -74,7 +74,7 @@ func ExampleNewFacet() {
 	value, known = run.Facet(attempts)
 	fmt.Println("attempts before:", value, known)
 
-	// An object that did not come through that Scanner has to be decoded.
+	// A facet is known only to objects from a Scanner that declared it. Other objects must be decoded.
 	other, _ := wire.Scan(wire.JSON, run.Bytes())
 	value, known = other.Facet(succeeded)
 	fmt.Printf("of another one: %q %v\n", value, known)
@@ -92,22 +92,22 @@ func ExampleObject_Cut_protobuf() {
 		Spec:       corev1.PodSpec{NodeName: "n1"},
 	}
 	body, _ := sent.Marshal()
-	around := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: body}
-	rest, _ := around.Marshal()
+	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: body}
+	rest, _ := envelope.Marshal()
 	o, err := wire.Scan(wire.Protobuf, append([]byte("k8s\x00"), rest...))
 	fmt.Println(o, err)
 
 	kept, err := o.Cut(wire.Path{"metadata", "managedFields"})
 	fmt.Println(kept.Saved(), "bytes less", err)
 	_, err = o.Cut(wire.Path{"spec", "containers", "env"})
-	fmt.Println(err)
+	fmt.Println("unsupported path:", errors.Is(err, wire.ErrPath))
 
 	pod, err := wire.Decode[corev1.Pod](kept)
 	fmt.Println("decoded: a", pod.Kind, "on", pod.Spec.NodeName, err)
 	// Output:
 	// shop/web@ <nil>
 	// 20 bytes less <nil>
-	// cut spec.containers.env out of Pod shop/web: wire: this path is not supported in protobuf; use a path under metadata, the whole status of a kind that has one, or wire.JSON
+	// unsupported path: true
 	// decoded: a Pod on n1 <nil>
 }
 

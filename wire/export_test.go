@@ -7,7 +7,7 @@ func ChangedCanonically(a, b *Object, except ...Path) bool {
 	return jsonscan.DifferSorted(a.raw, b.raw, toFieldPaths(except))
 }
 
-// ChangedInLockstep is the fast path of Changed alone.
+// ChangedInLockstep runs only the fast path of Changed.
 func ChangedInLockstep(a, b *Object, except ...Path) (changed, sure bool) {
 	return jsonscan.DifferInOrder(a.raw, b.raw, toFieldPaths(except))
 }

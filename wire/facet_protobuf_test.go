@@ -14,7 +14,7 @@ import (
 	"millrace/wire"
 )
 
-// podFacets are of every kind that there is.
+// podFacets are field paths that cover every supported path syntax and value type.
 var podFacets = func() []wire.Facet {
 	var list []wire.Facet
 	for _, path := range []string{
@@ -37,7 +37,8 @@ func podWithStatus(r *rand.Rand) *corev1.Pod {
 	p.Status.Phase = corev1.PodPhase(pick("", "Running", "Succeeded"))
 	for range r.IntN(4) {
 		p.Status.Conditions = append(p.Status.Conditions, corev1.PodCondition{
-			Type: corev1.PodConditionType(pick("Ready", "Initialized", "")), Status: corev1.ConditionStatus(pick("True", "False", "")), Reason: pick("", "why")})
+			Type:   corev1.PodConditionType(pick("Ready", "Initialized", "")),
+			Status: corev1.ConditionStatus(pick("True", "False", "")), Reason: pick("", "why")})
 	}
 	for range r.IntN(4) {
 		yes := r.IntN(2) == 0
@@ -62,66 +63,63 @@ func podWithStatus(r *rand.Rand) *corev1.Pod {
 	return p
 }
 
-// Guarantee 10: an object is the same in every format and from every source.
+// Guarantee 10: an object reads the same from JSON or protobuf, and from a list or a watch.
 func TestFacetIsSameInBothFormats(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
-	told := map[string]int{}
+	counts := map[string]int{}
 	for seed := range uint64(1000) {
 		p := podWithStatus(rand.New(rand.NewPCG(seed, 7)))
-		o, err := s.Scan(wire.Protobuf, sealed(t, p))
+		o, err := s.Scan(wire.Protobuf, encodeProtobuf(t, p))
 		if err != nil {
 			t.Fatal(err)
 		}
-		sameFacets(t, s, o, p, told)
+		sameFacets(t, s, o, p, counts)
 		if t.Failed() {
 			t.Fatalf("seed %d", seed)
 		}
 	}
 	for _, f := range podFacets {
-		if told[f.String()] < 100 {
-			t.Errorf("%s had a value %d times: the test has lost its point", f, told[f.String()])
+		if counts[f.String()] < 100 {
+			t.Errorf("%s had a value %d times: the random inputs no longer cover enough cases", f, counts[f.String()])
 		}
 	}
 }
 
-// sameFacets holds the facets of an object in protobuf against those of the pod
-// that it is, in JSON.
-func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, told map[string]int) {
+// sameFacets compares the fields extracted from a protobuf object with those extracted from the same pod in JSON.
+func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, counts map[string]int) {
 	t.Helper()
 	raw, err := stdjson.Marshal(p)
 	if err != nil {
-		t.Skip("not to be spelled in JSON: ", err)
+		t.Skip("cannot encode as JSON: ", err)
 	}
 	in, err := s.Scan(wire.JSON, raw)
 	if err != nil {
-		t.Skip("no object in JSON: ", err)
+		t.Skip("cannot scan the JSON: ", err)
 	}
 	for _, f := range podFacets {
 		want, knownInJSON := in.FacetValues(f)
 		got, known := o.FacetValues(f)
-		for i := range got { // as JSON has it
+		for i := range got { // replace invalid UTF-8, as the JSON encoder does
 			got[i] = strings.Map(func(r rune) rune { return r }, got[i])
 		}
-		if told == nil { // a fuzzer leaves out zeros that a server writes
+		if counts == nil { // fuzz inputs may omit zero values that the API server always encodes
 			zero := func(s string) bool { return s == "" || s == "0" || s == "false" }
 			got, want = slices.DeleteFunc(got, zero), slices.DeleteFunc(want, zero)
 		}
 		if known && knownInJSON && !slices.Equal(got, want) {
 			t.Errorf("%s is %q, want %q of\n%s", f, got, want, raw)
 		}
-		if told != nil && len(got) > 0 {
-			told[f.String()]++
+		if counts != nil && len(got) > 0 {
+			counts[f.String()]++
 		}
-		if told != nil && !known {
+		if counts != nil && !known {
 			t.Errorf("%s is not known", f)
 		}
 	}
 }
 
-// What a message says twice is laid together: its lists are one list, in which an
-// item that comes later is not the first one of its kind.
-//
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown. Protobuf merges duplicate messages by
+// concatenating their lists, so [type=Ready] must select the first match overall.
 func TestFacetListsMergeAcrossDuplicateMessages(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{
@@ -133,34 +131,33 @@ func TestFacetListsMergeAcrossDuplicateMessages(t *testing.T) {
 		for _, c := range conditions {
 			status = append(status, tagged(3, 2, tagged(2, 2, marshalled(t, &c)))...)
 		}
-		raw := around(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), status...))
+		raw := envelope(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), status...))
 		o, err := s.Scan(wire.Protobuf, raw)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var p corev1.Pod
-		if err := ordinarily(raw, &p); err != nil {
+		if err := standardDecode(raw, &p); err != nil {
 			t.Fatal(err)
 		}
 		sameFacets(t, s, o, &p, map[string]int{})
 	}
 }
 
-// FuzzProtobufFacets holds facets in protobuf against decoding.
-//
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown. The fuzzer compares extraction from protobuf
+// with a full decode.
 func FuzzProtobufFacets(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
 	}
 	for seed := range uint64(20) {
-		f.Add(sealed(f, podWithStatus(rand.New(rand.NewPCG(seed, 8)))))
+		f.Add(encodeProtobuf(f, podWithStatus(rand.New(rand.NewPCG(seed, 8)))))
 	}
 	phase := func(s string) []byte { return tagged(3, 2, tagged(1, 2, []byte(s))) }
-	f.Add(around(f, slices.Concat(phase("first"), phase("second")))) // a message that comes twice is one
-	f.Add(around(f, slices.Concat(phase("first"), tagged(3, 2, tagged(2, 2, nil)))))
+	f.Add(envelope(f, slices.Concat(phase("first"), phase("second")))) // protobuf merges duplicate messages
+	f.Add(envelope(f, slices.Concat(phase("first"), tagged(3, 2, tagged(2, 2, nil)))))
 	ready := tagged(3, 2, tagged(2, 2, tagged(1, 2, []byte("Ready"))))
-	f.Add(around(f, slices.Concat(ready, ready)))
+	f.Add(envelope(f, slices.Concat(ready, ready)))
 	s := wire.NewScanner(podFacets...)
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		o, err := s.Scan(wire.Protobuf, raw)
@@ -171,16 +168,16 @@ func FuzzProtobufFacets(f *testing.F) {
 			return
 		}
 		var p corev1.Pod
-		if err := ordinarily(raw, &p); err == nil {
+		if err := standardDecode(raw, &p); err == nil {
 			sameFacets(t, s, o, &p, nil)
 		}
 	})
 }
 
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown.
 func TestUnsupportedProtobufFacetIsUnknown(t *testing.T) {
 	phase, ip, none := wire.NewFacetOf[corev1.Pod](`status.phase`), wire.NewFacet(`status.podIP`), wire.NewFacet(`status.phase`)
-	raw := sealed(t, podOf(t, []byte(pod)))
+	raw := encodeProtobuf(t, podOf(t, []byte(pod)))
 	see := func(what string, s *wire.Scanner, raw []byte, f wire.Facet, want string) {
 		t.Helper()
 		o, err := s.Scan(wire.Protobuf, raw)
@@ -195,26 +192,28 @@ func TestUnsupportedProtobufFacetIsUnknown(t *testing.T) {
 	see("one of each", wire.NewScanner(ip, phase), raw, ip, " false")
 	see("the other", wire.NewScanner(ip, phase), raw, phase, "Running true")
 	see("the same twice", wire.NewScanner(none, phase), raw, none, "Running true")
-	see("a status that is none", wire.NewScanner(phase), around(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, []byte("\xff"))...)), phase, " false")
-	see("a phase that is none", wire.NewScanner(phase), around(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, tagged(1, 0, []byte{1}))...)), phase, " false")
+	see("malformed status", wire.NewScanner(phase),
+		envelope(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, []byte("\xff"))...)), phase, " false")
+	see("phase with the wrong wire type", wire.NewScanner(phase),
+		envelope(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, tagged(1, 0, []byte{1}))...)), phase, " false")
 }
 
 func TestNewFacetOfPanicsOnUnsupportedPath(t *testing.T) {
 	for path, why := range map[string]string{
-		`status.nothing`:             "no field nothing",
-		`kind`:                       "no field kind",
-		`status`:                     "no value",
-		`metadata.creationTimestamp`: "no value",
-		`spec.overhead.cpu`:          "no field cpu",
-		`status.conditions.type`:     "no place",
-		`status.phase[#]`:            "no place",
-		`status.conditions[status`:   "not closed",
-		`status.containerStatuses[ready=true].name`: "not by a string",
+		`status.nothing`:             "no protobuf field nothing",
+		`kind`:                       "no protobuf field kind",
+		`status`:                     "cannot extract a field of type",
+		`metadata.creationTimestamp`: "cannot extract a field of type",
+		`spec.overhead.cpu`:          "no protobuf field cpu",
+		`status.conditions.type`:     "does not match path segment",
+		`status.phase[#]`:            "does not match path segment",
+		`status.conditions[status`:   "missing its closing ]",
+		`status.containerStatuses[ready=true].name`: "needs a string field",
 	} {
 		func() {
 			defer func() {
-				if said := fmt.Sprint(recover()); !strings.Contains(said, fmt.Sprintf("%q", path)) || !strings.Contains(said, why) {
-					t.Errorf("%s: %s, want %s", path, said, why)
+				if reported := fmt.Sprint(recover()); !strings.Contains(reported, fmt.Sprintf("%q", path)) || !strings.Contains(reported, why) {
+					t.Errorf("%s: %s, want %s", path, reported, why)
 				}
 			}()
 			wire.NewFacetOf[corev1.Pod](path)

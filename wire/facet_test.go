@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-// facetsOf scans an object for facets.
+// facetsOf scans JSON and extracts the given fields.
 func facetsOf(tb testing.TB, raw string, facets ...wire.Facet) *wire.Object {
 	tb.Helper()
 	o, err := wire.NewScanner(facets...).Scan(wire.JSON, []byte(raw))
@@ -72,7 +72,8 @@ func TestFacetReturnsValueAtPath(t *testing.T) {
 
 func TestScannerExtractsAllFacets(t *testing.T) {
 	paths := []string{`status.results[].name`, `status.conditions[type=A].status`, `status.conditions[type=A].reason`,
-		`status.conditions[type=B].status`, `status.conditions[].type`, `status.conditions[#]`, `status.results[#]`, `spec.x`, `status.conditions[type=A].status`}
+		`status.conditions[type=B].status`, `status.conditions[].type`,
+		`status.conditions[#]`, `status.results[#]`, `spec.x`, `status.conditions[type=A].status`}
 	var list []wire.Facet
 	for _, p := range paths {
 		list = append(list, wire.NewFacet(p))
@@ -118,8 +119,8 @@ func TestFacetIsSameFromEverySource(t *testing.T) {
 	}
 }
 
-// Guarantee 13: packing is lossless.
-func TestPackedObjectKeepsFacets(t *testing.T) {
+// Guarantee 13: compression is lossless.
+func TestCompressedObjectKeepsExtractedFields(t *testing.T) {
 	phase, none, other := wire.NewFacet(`status.phase`), wire.NewFacet(`status.none`), wire.NewFacet(`status.podIP`)
 	o := facetsOf(t, pod, phase, none)
 	d, err := wire.NewDictionary([]*wire.Object{o})
@@ -132,7 +133,7 @@ func TestPackedObjectKeepsFacets(t *testing.T) {
 	}
 	packed := p.Pack(o)
 	if packed == nil {
-		t.Fatal("it does not come back as it was")
+		t.Fatal("Pack returned nil")
 	}
 	rescan, err := packed.Object()
 	if err != nil {
@@ -149,14 +150,14 @@ func TestPackedObjectKeepsFacets(t *testing.T) {
 		t.Errorf("both: %q, %v", values, known)
 	}
 	if packed.Facets([]wire.Facet{phase, other}, values[:]) {
-		t.Error("what the scanner has not looked for is said to be known")
+		t.Error("an undeclared facet is reported as known")
 	}
 	if values, known := packed.FacetValues(phase); !known || !slices.Equal(values, []string{"Running"}) {
 		t.Errorf("%q, %v", values, known)
 	}
 }
 
-// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+// Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
 func TestEqualFacetValuesAreShared(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	s := wire.NewScanner(phase)
@@ -170,12 +171,12 @@ func TestEqualFacetValuesAreShared(t *testing.T) {
 	}
 	a, b := value(), value()
 	if unsafe.StringData(a) != unsafe.StringData(b) {
-		t.Error("they are held twice")
+		t.Error("equal values do not share memory")
 	}
 }
 
-// Guarantee 12: a facet is correct or unknown.
-func TestUnscannedFacetIsUnknown(t *testing.T) {
+// Guarantee 12: an extracted field (facet) is correct or unknown.
+func TestUndeclaredOrOversizedFacetIsUnknown(t *testing.T) {
 	name, other := wire.NewFacet(`status.results[].name`), wire.NewFacet(`spec.x`)
 	results := func(n, length int) string {
 		item := fmt.Sprintf(`{"name":%q}`, strings.Repeat("x", length))
@@ -195,7 +196,7 @@ func TestUnscannedFacetIsUnknown(t *testing.T) {
 			}
 		}
 	}
-	// What has no room is not known, and what has some is, whichever comes first.
+	// A value that exceeds the size limit is unknown, but other fields are still extracted, in either order.
 	for what, o := range map[string]*wire.Object{
 		"one long value":  facetsOf(t, results(1, 1025), name, other),
 		"a hostile value": facetsOf(t, results(1, 1<<20), other, name),
@@ -231,16 +232,14 @@ func TestUnscannedFacetIsUnknown(t *testing.T) {
 	}
 }
 
-// The border is the same whatever comes last: a list that is not there, one
-// without items, a text.
-//
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown. The size limit is the same whether the last
+// field is an absent list, an empty list or a string.
 func TestFacetsAreLimitedToOneKiB(t *testing.T) {
 	a := wire.NewFacet(`a`)
 	for size := range 20 {
 		size += 1010
-		first := 3+size <= 1<<10            // how many, how long, the text
-		last := !first || 3+size+3 <= 1<<10 // how many, how long, 0
+		first := 3+size <= 1<<10            // encoded as a count, a length and the string
+		last := !first || 3+size+3 <= 1<<10 // plus a count, a length and "0"
 		for _, other := range []struct{ path, member string }{{`b[#]`, ``}, {`b[#]`, `,"b":[]`}, {`b`, `,"b":"0"`}} {
 			raw := fmt.Sprintf(`{"a":%q%s}`, strings.Repeat("x", size), other.member)
 			b := wire.NewFacet(other.path)
@@ -262,8 +261,8 @@ func TestNewFacetPanicsOnInvalidPath(t *testing.T) {
 		`a[#].b`, `a[#][#]`, `a[].b[]`, `a[].b[#]`, `a[b=c]`, `a[b=c]d`} {
 		func() {
 			defer func() {
-				if said := fmt.Sprint(recover()); !strings.Contains(said, strconv.Quote(path)) {
-					t.Errorf("%q: %s", path, said)
+				if reported := fmt.Sprint(recover()); !strings.Contains(reported, strconv.Quote(path)) {
+					t.Errorf("%q: %s", path, reported)
 				}
 			}()
 			wire.NewFacet(path)
@@ -274,7 +273,7 @@ func TestNewFacetPanicsOnInvalidPath(t *testing.T) {
 	}
 }
 
-// fuzzFacets are asked of whatever the fuzzer makes up.
+// fuzzFacets are the fields extracted from each fuzz input.
 var fuzzFacets = func() []wire.Facet {
 	var list []wire.Facet
 	for _, path := range []string{
@@ -288,9 +287,8 @@ var fuzzFacets = func() []wire.Facet {
 	return list
 }()
 
-// FuzzFacets holds facets against decoding into a map and looking there.
-//
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown. The fuzzer compares extraction with a lookup in
+// the decoded object.
 func FuzzFacets(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))
@@ -306,7 +304,7 @@ func FuzzFacets(f *testing.F) {
 	f.Fuzz(checkFacets)
 }
 
-// Guarantee 12: a facet is correct or unknown.
+// Guarantee 12: an extracted field (facet) is correct or unknown.
 func TestFacetsMatchDecoderOnRandomObjects(t *testing.T) {
 	for seed := range uint64(5000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 9))}
@@ -332,7 +330,7 @@ func checkFacets(t *testing.T, raw []byte) {
 	v := generic(t, raw)
 	total, many := 0, 0
 	for _, f := range fuzzFacets {
-		want := look(v, f.String())
+		want := lookUpPath(v, f.String())
 		for _, s := range want {
 			total, many = total+len(s), many+1
 		}
@@ -353,8 +351,8 @@ func checkFacets(t *testing.T, raw []byte) {
 	}
 }
 
-// look finds what a facet's path leads to in a decoded object.
-func look(v any, path string) []string {
+// lookUpPath returns the values at a field path in a decoded object.
+func lookUpPath(v any, path string) []string {
 	if path == "" {
 		switch v := v.(type) {
 		case string:
@@ -374,14 +372,14 @@ func look(v any, path string) []string {
 	case strings.HasPrefix(path, "[]"):
 		var values []string
 		for _, e := range list {
-			values = append(values, look(e, strings.TrimPrefix(rest, "."))...)
+			values = append(values, lookUpPath(e, strings.TrimPrefix(rest, "."))...)
 		}
 		return values
 	case strings.HasPrefix(path, "["):
 		name, value, _ := strings.Cut(inner, "=")
 		for _, e := range list {
-			if m, ok := e.(map[string]any); ok && slices.Equal(look(m[name], ""), []string{value}) {
-				return look(e, strings.TrimPrefix(rest, "."))
+			if m, ok := e.(map[string]any); ok && slices.Equal(lookUpPath(m[name], ""), []string{value}) {
+				return lookUpPath(e, strings.TrimPrefix(rest, "."))
 			}
 		}
 		return nil
@@ -394,5 +392,5 @@ func look(v any, path string) []string {
 	if strings.HasSuffix(path, "[#]") && m == nil {
 		return []string{"0"}
 	}
-	return look(m[path[:end]], strings.TrimPrefix(path[end:], "."))
+	return lookUpPath(m[path[:end]], strings.TrimPrefix(path[end:], "."))
 }

@@ -18,8 +18,7 @@ import (
 	"millrace/wire"
 )
 
-// What the tests of protobuf read is written by the encoders of apimachinery
-// that the server has.
+// The protobuf fixtures use the same apimachinery encoders as the API server.
 
 type marshaler interface{ Marshal() ([]byte, error) }
 
@@ -32,8 +31,8 @@ func marshalled(tb testing.TB, m marshaler) []byte {
 	return b
 }
 
-// sealed is an object that comes alone.
-func sealed(tb testing.TB, o runtime.Object) []byte {
+// encodeProtobuf encodes an object with the Kubernetes protobuf envelope.
+func encodeProtobuf(tb testing.TB, o runtime.Object) []byte {
 	tb.Helper()
 	var b bytes.Buffer
 	if err := protobuf.NewSerializer(nil, nil).Encode(o, &b); err != nil {
@@ -42,22 +41,22 @@ func sealed(tb testing.TB, o runtime.Object) []byte {
 	return b.Bytes()
 }
 
-// around is a body in an envelope that says nothing.
-func around(tb testing.TB, body []byte) []byte {
+// envelope wraps a message in a protobuf envelope without kind or apiVersion.
+func envelope(tb testing.TB, body []byte) []byte {
 	tb.Helper()
 	return append([]byte("k8s\x00"), marshalled(tb, &runtime.Unknown{Raw: body})...)
 }
 
 func scanProtobuf(tb testing.TB, o runtime.Object) *wire.Object {
 	tb.Helper()
-	scanned, err := wire.Scan(wire.Protobuf, sealed(tb, o))
+	scanned, err := wire.Scan(wire.Protobuf, encodeProtobuf(tb, o))
 	if err != nil {
 		tb.Fatal(err)
 	}
 	return scanned
 }
 
-// framed is one event of a watch.
+// framed encodes one length-prefixed protobuf watch event.
 func framed(tb testing.TB, kind string, object []byte) []byte {
 	tb.Helper()
 	return frame(tb, marshalled(tb, &metav1.WatchEvent{Type: kind, Object: runtime.RawExtension{Raw: object}}))
@@ -74,13 +73,13 @@ func frame(tb testing.TB, content []byte) []byte {
 
 func podEvent(tb testing.TB, kind, name, rv string) []byte {
 	tb.Helper()
-	return framed(tb, kind, sealed(tb, &corev1.Pod{
+	return framed(tb, kind, encodeProtobuf(tb, &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: name, ResourceVersion: rv},
 	}))
 }
 
-// podOf is the pod that JSON describes, as a server has it.
+// podOf decodes JSON into a Pod and sets its kind and apiVersion.
 func podOf(tb testing.TB, raw []byte) *corev1.Pod {
 	tb.Helper()
 	p := new(corev1.Pod)
@@ -91,7 +90,7 @@ func podOf(tb testing.TB, raw []byte) *corev1.Pod {
 	return p
 }
 
-// randomPod is a pod with all that a pod has in its metadata, or some of it.
+// randomPod returns a pod with a random subset of its metadata fields set.
 func randomPod(r *rand.Rand) *corev1.Pod {
 	p := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
 	maybe := func(set func()) {
@@ -121,20 +120,23 @@ func randomPod(r *rand.Rand) *corev1.Pod {
 	maybe(func() { metav1.SetMetaDataAnnotation(&p.ObjectMeta, lastApplied[2], `{"a":"`+word()+`"}`) })
 	for range r.IntN(3) {
 		yes := r.IntN(2) == 0
-		p.OwnerReferences = append(p.OwnerReferences, metav1.OwnerReference{APIVersion: word(), Kind: word(), Name: word(), UID: types.UID(word()), Controller: &yes})
+		p.OwnerReferences = append(p.OwnerReferences,
+			metav1.OwnerReference{APIVersion: word(), Kind: word(), Name: word(), UID: types.UID(word()), Controller: &yes})
 	}
 	for range r.IntN(4) {
 		at := moment()
-		p.ManagedFields = append(p.ManagedFields, metav1.ManagedFieldsEntry{Manager: word(), Operation: "Update", Time: &at, FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:a":{"f:` + word() + `":{}}}`)})
+		p.ManagedFields = append(p.ManagedFields, metav1.ManagedFieldsEntry{Manager: word(), Operation: "Update",
+			Time: &at, FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:a":{"f:` + word() + `":{}}}`)})
 	}
 	for range r.IntN(4) {
-		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: word(), Image: word(), Args: []string{word(), word()}, Env: []corev1.EnvVar{{Name: word(), Value: word()}}})
+		p.Spec.Containers = append(p.Spec.Containers,
+			corev1.Container{Name: word(), Image: word(), Args: []string{word(), word()}, Env: []corev1.EnvVar{{Name: word(), Value: word()}}})
 	}
 	p.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: word()}
 	return p
 }
 
-// tagged is a field whose tag and length are in their usual form.
+// tagged encodes one protobuf field with the given number and wire type.
 func tagged(number, kind int, value []byte) []byte {
 	b := binary.AppendUvarint(nil, uint64(number<<3|kind))
 	if kind == 2 {

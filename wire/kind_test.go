@@ -35,11 +35,11 @@ func TestCheckTypeComparesFacetTypes(t *testing.T) {
 	}
 }
 
-// Guarantee 12: a facet never has the value of another field.
+// Guarantee 12: an extracted field (facet) never has the value of another field.
 func TestFacetOfAnotherTypeRejectsTheObject(t *testing.T) {
-	pod := sealed(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
+	pod := encodeProtobuf(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
 	for _, only := range []string{"", "Pod"} {
-		scanner := wire.NewScanner(wire.NewFacetOf[corev1.Service]("spec.clusterIP")) // The field number of restartPolicy.
+		scanner := wire.NewScanner(wire.NewFacetOf[corev1.Service]("spec.clusterIP")) // Same protobuf field number as a Pod's restartPolicy.
 		scanner.Only(only)
 		if _, err := scanner.Scan(wire.Protobuf, pod); !errors.Is(err, wire.ErrWrongKind) {
 			t.Errorf("Only(%q): got error %v, want ErrWrongKind", only, err)

@@ -19,7 +19,7 @@ import (
 	"millrace/wire"
 )
 
-// protobufList reads a list; bad items stop it.
+// protobufList reads a protobuf list and stops at the first invalid item.
 func protobufList(r io.Reader) ([]*wire.Object, wire.ListMeta, error) {
 	var items []*wire.Object
 	meta, err := new(wire.Scanner).List(wire.Protobuf, r, func(o *wire.Object, err error) error {
@@ -31,7 +31,7 @@ func protobufList(r io.Reader) ([]*wire.Object, wire.ListMeta, error) {
 	return items, meta, err
 }
 
-// listOf is a list of a kind, of a body.
+// listOf wraps encoded fields in a protobuf envelope of the given list kind.
 func listOf(tb testing.TB, kind string, body ...[]byte) []byte {
 	tb.Helper()
 	return append([]byte("k8s\x00"), marshalled(tb, &runtime.Unknown{
@@ -67,11 +67,11 @@ func TestProtobufListIsIndependentOfReadSize(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, r := range map[string]io.Reader{
-		"at once":     bytes.NewReader(sealed(t, aPodList)),
-		"streamed":    &streamed,
-		"bytewise":    iotest.OneByteReader(bytes.NewReader(sealed(t, aPodList))),
-		"halves":      iotest.HalfReader(bytes.NewReader(sealed(t, aPodList))),
-		"end with it": iotest.DataErrReader(bytes.NewReader(sealed(t, aPodList))),
+		"at once":                bytes.NewReader(encodeProtobuf(t, aPodList)),
+		"streamed":               &streamed,
+		"bytewise":               iotest.OneByteReader(bytes.NewReader(encodeProtobuf(t, aPodList))),
+		"halves":                 iotest.HalfReader(bytes.NewReader(encodeProtobuf(t, aPodList))),
+		"EOF with the last data": iotest.DataErrReader(bytes.NewReader(encodeProtobuf(t, aPodList))),
 	} {
 		t.Run(name, func(t *testing.T) {
 			items, about, err := protobufList(r)
@@ -90,14 +90,14 @@ func TestProtobufListIsIndependentOfReadSize(t *testing.T) {
 	}
 }
 
-// Guarantee 10: an object is the same in every format and from every source.
+// Guarantee 10: an object reads the same from JSON or protobuf, and from a list or a watch.
 func TestProtobufObjectIsSameFromListAndWatch(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	items, _, err := protobufList(bytes.NewReader(listOf(t, "PodList", tagged(2, 2, marshalled(t, p)))))
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := protobufEvents(framed(t, "ADDED", sealed(t, p))).Next()
+	e, err := protobufEvents(framed(t, "ADDED", encodeProtobuf(t, p))).Next()
 	if err != nil || !bytes.Equal(items[0].Bytes(), e.Object.Bytes()) || !bytes.Equal(items[0].Bytes(), scanProtobuf(t, p).Bytes()) {
 		t.Errorf("%v:\n%q\n%q", err, items[0].Bytes(), e.Object.Bytes())
 	}
@@ -110,17 +110,18 @@ func TestProtobufListContinuesAfterBadItem(t *testing.T) {
 		tagged(2, 2, tagged(1, 2, slices.Concat(tagged(1, 2, []byte("bad")), tagged(11, 0, []byte{1})))),
 		tagged(2, 2, []byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}),
 	} {
-		var told []string
-		_, err := new(wire.Scanner).List(wire.Protobuf, bytes.NewReader(listOf(t, "PodList", item(t, "a"), bad, item(t, "b"))), func(o *wire.Object, err error) error {
-			if scan, ok := errors.AsType[*wire.ScanError](err); ok && o == nil {
-				told = append(told, "bad "+scan.Key.Name)
-				return nil
-			}
-			told = append(told, o.Key().Name)
-			return err
-		})
-		if err != nil || len(told) != 3 || told[0] != "a" || !strings.HasPrefix(told[1], "bad") || told[2] != "b" {
-			t.Errorf("%q: %q, %v", bad, told, err)
+		var got []string
+		_, err := new(wire.Scanner).List(wire.Protobuf,
+			bytes.NewReader(listOf(t, "PodList", item(t, "a"), bad, item(t, "b"))), func(o *wire.Object, err error) error {
+				if scan, ok := errors.AsType[*wire.ScanError](err); ok && o == nil {
+					got = append(got, "bad "+scan.Key.Name)
+					return nil
+				}
+				got = append(got, o.Key().Name)
+				return err
+			})
+		if err != nil || len(got) != 3 || got[0] != "a" || !strings.HasPrefix(got[1], "bad") || got[2] != "b" {
+			t.Errorf("%q: %q, %v", bad, got, err)
 		}
 	}
 }
@@ -137,8 +138,8 @@ func TestProtobufListStreamsItems(t *testing.T) {
 		})
 		done <- err
 	}()
-	// Two items, and all of a third but its last byte. What stands behind the
-	// body, contentEncoding and contentType, has no bytes of its own here.
+	// Send everything up to the last byte of the third item. The envelope ends with four bytes for the empty
+	// contentEncoding and contentType fields.
 	whole := listOf(t, "PodList", item(t, "a"), item(t, "b"), item(t, "c"))
 	const behind = len("\x1a\x00\x22\x00")
 	last := len(whole) - behind - 1
@@ -165,8 +166,7 @@ func TestTruncatedProtobufListIsError(t *testing.T) {
 			t.Errorf("after %d bytes: %v", n, err)
 		}
 	}
-	// All that was announced is there when it ends between two fields that stand
-	// behind the list.
+	// Truncation between the envelope's trailing fields is not an error, because the list itself is complete.
 	for n := inner; n <= len(whole); n++ {
 		within := (n-inner)%2 == 1
 		items, _, err := protobufList(bytes.NewReader(whole[:n]))
@@ -181,31 +181,31 @@ func TestProtobufNonListIsRejected(t *testing.T) {
 	podList := slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))))
 	one := tagged(1, 2, tagged(1, 2, []byte("a")))
 	for name, body := range map[string][]byte{
-		"nothing":               {},
-		"JSON":                  []byte(`{"kind":"PodList","items":[]}`),
-		"no body":               append([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList")))...),
-		"a pod":                 sealed(t, podOf(t, []byte(pod))),
-		"a list of anything":    listOf(t, "List", item(t, "a")),
-		"what it is comes late": slices.Concat([]byte("k8s\x00"), raw, tagged(1, 2, tagged(2, 2, []byte("PodList")))),
-		"two lists":             append(listOf(t, "PodList", item(t, "a")), raw...),
-		"bad metadata":          listOf(t, "PodList", tagged(1, 2, tagged(4, 2, nil))),
-		"an item too long":      listOf(t, "PodList", []byte{0x12, 0x7f}),
-		"an item that begins in the list and ends behind it":  slices.Concat(podList, tagged(2, 2, []byte{0x12, byte(len(one))}), one),
-		"a length that begins in the list and ends behind it": slices.Concat(podList, tagged(2, 2, []byte{0x12}), []byte{byte(len(one))}, one),
-		"a group":           listOf(t, "PodList", tagged(5, 3, nil)),
-		"a negative length": listOf(t, "PodList", []byte{0x12, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01}),
-		"no number":         listOf(t, "PodList", []byte{0x02, 0x00}),
+		"nothing":                           {},
+		"JSON":                              []byte(`{"kind":"PodList","items":[]}`),
+		"no body":                           append([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList")))...),
+		"a pod":                             encodeProtobuf(t, podOf(t, []byte(pod))),
+		"generic List kind":                 listOf(t, "List", item(t, "a")),
+		"kind after the body":               slices.Concat([]byte("k8s\x00"), raw, tagged(1, 2, tagged(2, 2, []byte("PodList")))),
+		"two lists":                         append(listOf(t, "PodList", item(t, "a")), raw...),
+		"bad metadata":                      listOf(t, "PodList", tagged(1, 2, tagged(4, 2, nil))),
+		"an item too long":                  listOf(t, "PodList", []byte{0x12, 0x7f}),
+		"item extends past the list":        slices.Concat(podList, tagged(2, 2, []byte{0x12, byte(len(one))}), one),
+		"item length extends past the list": slices.Concat(podList, tagged(2, 2, []byte{0x12}), []byte{byte(len(one))}, one),
+		"a group":                           listOf(t, "PodList", tagged(5, 3, nil)),
+		"a negative length":                 listOf(t, "PodList", []byte{0x12, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01}),
+		"no number":                         listOf(t, "PodList", []byte{0x02, 0x00}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, _, err := protobufList(bytes.NewReader(body)); err == nil {
-				t.Error("it was taken")
+				t.Error("List succeeded, want an error")
 			}
 		})
 	}
 }
 
 func TestEmptyProtobufListIsAccepted(t *testing.T) {
-	items, about, err := protobufList(bytes.NewReader(sealed(t, &corev1.PodList{
+	items, about, err := protobufList(bytes.NewReader(encodeProtobuf(t, &corev1.PodList{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PodList"},
 		ListMeta: metav1.ListMeta{ResourceVersion: "7"},
 	})))
@@ -217,7 +217,7 @@ func TestEmptyProtobufListIsAccepted(t *testing.T) {
 func TestCallbackErrorStopsProtobufList(t *testing.T) {
 	enough := errors.New("enough")
 	n := 0
-	_, err := new(wire.Scanner).List(wire.Protobuf, bytes.NewReader(sealed(t, aPodList)), func(*wire.Object, error) error {
+	_, err := new(wire.Scanner).List(wire.Protobuf, bytes.NewReader(encodeProtobuf(t, aPodList)), func(*wire.Object, error) error {
 		n++
 		return enough
 	})
@@ -226,10 +226,8 @@ func TestCallbackErrorStopsProtobufList(t *testing.T) {
 	}
 }
 
-// FuzzProtobufList: what the ordinary decoder takes as a list of pods' metadata
-// has the same items here; what it refuses may be taken up to where it is bad.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. If List accepts the input, the standard decoder must accept
+// it too and return the same items.
 func FuzzProtobufList(f *testing.F) {
 	f.Add(listOf(f, "PodList", tagged(1, 2, tagged(2, 2, []byte("7"))), item(f, "a"), item(f, "b")))
 	f.Add(listOf(f, "List", item(f, "a")))
@@ -250,7 +248,7 @@ func FuzzProtobufList(f *testing.F) {
 			return
 		}
 		var want metav1.PartialObjectMetadataList
-		if err := ordinarily(raw, &want); err != nil {
+		if err := standardDecode(raw, &want); err != nil {
 			t.Fatalf("the ordinary decoder refuses it: %v", err)
 		}
 		check(t, "items", len(items), len(want.Items))
@@ -261,8 +259,7 @@ func FuzzProtobufList(f *testing.F) {
 	})
 }
 
-// What a newer server adds, to the list or to what stands around it, is passed
-// over.
+// A newer API server may add fields to the list or its envelope.
 func TestProtobufListSkipsUnknownFields(t *testing.T) {
 	unknown := slices.Concat(tagged(90, 0, []byte{0x80, 0x01}), tagged(91, 1, []byte("12345678")), tagged(92, 2, []byte("text")), tagged(93, 5, []byte("1234")))
 	what := slices.Concat(unknown, tagged(1, 2, []byte("v1")), tagged(2, 2, []byte("PodList")), unknown)
@@ -275,7 +272,7 @@ func TestProtobufListSkipsUnknownFields(t *testing.T) {
 	}
 }
 
-// A list may be longer than MaxFrame, an item not.
+// MaxFrame limits each item, not the whole list.
 func TestProtobufListItemSizeIsLimited(t *testing.T) {
 	long := binary.AppendUvarint([]byte{0x12}, wire.MaxFrame+1)
 	prefix := binary.AppendUvarint(slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))), []byte{0x12}), 1<<40)
@@ -288,7 +285,7 @@ func TestProtobufListItemSizeIsLimited(t *testing.T) {
 
 func TestSourceErrorEndsProtobufList(t *testing.T) {
 	removed := errors.New("connection reset")
-	whole := sealed(t, aPodList)
+	whole := encodeProtobuf(t, aPodList)
 	for _, n := range []int{0, 3, 5, 20, 1000, len(whole)} {
 		if _, _, err := protobufList(io.MultiReader(bytes.NewReader(whole[:n]), iotest.ErrReader(removed))); !errors.Is(err, removed) {
 			t.Errorf("after %d bytes: %v", n, err)

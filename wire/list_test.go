@@ -10,7 +10,7 @@ import (
 	"millrace/wire"
 )
 
-// list reads a list; bad items stop it.
+// list reads a JSON list and stops at the first invalid item.
 func list(body string) ([]*wire.Object, wire.ListMeta, error) {
 	var items []*wire.Object
 	meta, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(body), func(o *wire.Object, err error) error {
@@ -22,8 +22,9 @@ func list(body string) ([]*wire.Object, wire.ListMeta, error) {
 	return items, meta, err
 }
 
-func TestListMetadataInAnyPosition(t *testing.T) {
-	const meta, items, kind = `"metadata":{"resourceVersion":"77","continue":"next","remainingItemCount":3}`, `"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]`, `"kind":"PodList","apiVersion":"v1"`
+func TestListMetadataIsReadInAnyPosition(t *testing.T) {
+	const meta, items, kind = `"metadata":{"resourceVersion":"77","continue":"next","remainingItemCount":3}`,
+		`"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]`, `"kind":"PodList","apiVersion":"v1"`
 	for _, body := range []string{
 		`{` + kind + `,` + meta + `,` + items + `}`,
 		`{` + items + `,` + kind + `,` + meta + `}`,
@@ -42,10 +43,13 @@ func TestListMetadataInAnyPosition(t *testing.T) {
 func TestListItemsInheritKind(t *testing.T) {
 	tests := []struct{ name, list, item, want string }{
 		{"both missing", `"kind":"PodList","apiVersion":"v1"`, `{"metadata":{"name":"a"}}`, `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"}}`},
-		{"they have their own", `"kind":"PodList","apiVersion":"v1"`, `{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`, `{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`},
-		{"one missing", `"kind":"PodList","apiVersion":"v1"`, `{"apiVersion":"y","metadata":{"name":"a"}}`, `{"kind":"Pod","apiVersion":"y","metadata":{"name":"a"}}`},
-		{"a list of anything", `"kind":"List","apiVersion":"v1"`, `{"metadata":{"name":"a"}}`, `{"metadata":{"name":"a"}}`},
-		{"a kind that must be escaped", `"kind":"P\"\\\u0001éList","apiVersion":"v1"`, `{"metadata":{"name":"a"}}`, `{"kind":"P\"\\\u0001é","apiVersion":"v1","metadata":{"name":"a"}}`},
+		{"both present", `"kind":"PodList","apiVersion":"v1"`,
+			`{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`, `{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`},
+		{"one missing", `"kind":"PodList","apiVersion":"v1"`,
+			`{"apiVersion":"y","metadata":{"name":"a"}}`, `{"kind":"Pod","apiVersion":"y","metadata":{"name":"a"}}`},
+		{"generic List kind", `"kind":"List","apiVersion":"v1"`, `{"metadata":{"name":"a"}}`, `{"metadata":{"name":"a"}}`},
+		{"a kind that must be escaped", `"kind":"P\"\\\u0001éList","apiVersion":"v1"`,
+			`{"metadata":{"name":"a"}}`, `{"kind":"P\"\\\u0001é","apiVersion":"v1","metadata":{"name":"a"}}`},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -56,7 +60,7 @@ func TestListItemsInheritKind(t *testing.T) {
 			if got := string(items[0].Bytes()); got != test.want {
 				t.Errorf("%s, want %s", got, test.want)
 			}
-			// What knows where metadata is must know it after the shift.
+			// Inserting kind and apiVersion shifts the metadata, and Cut must use the new offset.
 			if got := string(cut(t, items[0], wire.Path{"metadata", "name"}).Bytes()); got != strings.Replace(test.want, `"name":"a"`, "", 1) {
 				t.Errorf("without name: %s", got)
 			}
@@ -118,7 +122,8 @@ func TestTruncatedListIsError(t *testing.T) {
 func TestListContinuesAfterBadItem(t *testing.T) {
 	var good, bad []string
 	meta, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(
-		`{"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b","namespace":"n","resourceVersion":"4","labels":7}},{"spec":{}},null,{"metadata":{"name":"c"}}],"metadata":{"resourceVersion":"9"}}`),
+		`{"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b","namespace":"n","resourceVersion":"4","labels":7}},`+
+			`{"spec":{}},null,{"metadata":{"name":"c"}}],"metadata":{"resourceVersion":"9"}}`),
 		func(o *wire.Object, err error) error {
 			var scan *wire.ScanError
 			switch {

@@ -10,7 +10,7 @@ import (
 	"millrace/wire"
 )
 
-// repeated is n elements between commas.
+// repeated joins n generated elements with commas.
 func repeated(n int, element func(i int) string) string {
 	var b strings.Builder
 	for i := range n {
@@ -24,26 +24,30 @@ func repeated(n int, element func(i int) string) string {
 
 func same(s string) func(int) string { return func(int) string { return s } }
 
-// hostile is objects that are all of one thing.
+// hostile holds pathological objects, each with one extremely large, repeated or nested field.
 var hostile = map[string]string{
-	"labels":             `{"metadata":{"name":"a","labels":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"%x":""`, i) }) + `}}}`,
-	"one label":          `{"metadata":{"name":"a","labels":{` + repeated(100000, same(`"":""`)) + `}}}`,
-	"long labels":        `{"metadata":{"name":"a","labels":{` + repeated(1000, func(i int) string { return fmt.Sprintf(`"%d":"%s"`, i, strings.Repeat("x", 1000)) }) + `}}}`,
-	"coded labels":       `{"metadata":{"name":"a","labels":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"\n%x":"\n"`, i) }) + `}}}`,
-	"empty owners":       `{"metadata":{"name":"a","ownerReferences":[` + repeated(10000, same(`{}`)) + `]}}`,
-	"owners":             `{"metadata":{"name":"a","ownerReferences":[` + repeated(10000, func(i int) string { return fmt.Sprintf(`{"kind":"K%d","name":"n%d","uid":"u%d"}`, i, i, i) }) + `]}}`,
-	"managed fields":     `{"metadata":{"name":"a","managedFields":[` + repeated(10000, same(`{"manager":"m","fieldsV1":{"f:a":{}}}`)) + `]}}`,
-	"annotations":        `{"metadata":{"name":"a","annotations":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"%d":""`, i) }) + `}}}`,
-	"finalizers":         `{"metadata":{"name":"a","finalizers":[` + repeated(100000, same(`""`)) + `]}}`,
-	"depth":              `{"metadata":{"name":"a"},"x":` + strings.Repeat(`{"a":[`, 4999) + strings.Repeat(`]}`, 4999) + `}`,
-	"a long name":        `{"metadata":{"name":"` + strings.Repeat("n", 1<<20) + `"}}`,
-	"results":            `{"metadata":{"name":"a"},"status":{"results":[` + repeated(100000, func(i int) string { return fmt.Sprintf(`{"name":"%d"}`, i) }) + `]}}`,
+	"labels":    `{"metadata":{"name":"a","labels":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"%x":""`, i) }) + `}}}`,
+	"one label": `{"metadata":{"name":"a","labels":{` + repeated(100000, same(`"":""`)) + `}}}`,
+	"long labels": `{"metadata":{"name":"a","labels":{` +
+		repeated(1000, func(i int) string { return fmt.Sprintf(`"%d":"%s"`, i, strings.Repeat("x", 1000)) }) + `}}}`,
+	"coded labels": `{"metadata":{"name":"a","labels":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"\n%x":"\n"`, i) }) + `}}}`,
+	"empty owners": `{"metadata":{"name":"a","ownerReferences":[` + repeated(10000, same(`{}`)) + `]}}`,
+	"owners": `{"metadata":{"name":"a","ownerReferences":[` +
+		repeated(10000, func(i int) string { return fmt.Sprintf(`{"kind":"K%d","name":"n%d","uid":"u%d"}`, i, i, i) }) + `]}}`,
+	"managed fields": `{"metadata":{"name":"a","managedFields":[` + repeated(10000, same(`{"manager":"m","fieldsV1":{"f:a":{}}}`)) + `]}}`,
+	"annotations":    `{"metadata":{"name":"a","annotations":{` + repeated(100000, func(i int) string { return fmt.Sprintf(`"%d":""`, i) }) + `}}}`,
+	"finalizers":     `{"metadata":{"name":"a","finalizers":[` + repeated(100000, same(`""`)) + `]}}`,
+	"depth":          `{"metadata":{"name":"a"},"x":` + strings.Repeat(`{"a":[`, 4999) + strings.Repeat(`]}`, 4999) + `}`,
+	"a long name":    `{"metadata":{"name":"` + strings.Repeat("n", 1<<20) + `"}}`,
+	"results": `{"metadata":{"name":"a"},"status":{"results":[` +
+		repeated(100000, func(i int) string { return fmt.Sprintf(`{"name":"%d"}`, i) }) + `]}}`,
 	"results over again": `{"metadata":{"name":"a"},"status":{` + repeated(20000, same(`"results":[{"name":"x"},{"name":"y"}]`)) + `}}`,
-	"conditions":         `{"metadata":{"name":"a"},"status":{"conditions":[` + repeated(20000, func(i int) string { return fmt.Sprintf(`{"type":"Ready","status":"%d"}`, i) }) + `]}}`,
+	"conditions": `{"metadata":{"name":"a"},"status":{"conditions":[` +
+		repeated(20000, func(i int) string { return fmt.Sprintf(`{"type":"Ready","status":"%d"}`, i) }) + `]}}`,
 }
 
-// mostRetained is how many bytes are held for each byte of the wire, at most. It
-// is the owner {} that needs so many; all others need less than ten.
+// mostRetained is the maximum memory retained per input byte. Only empty owner references come close; every other
+// input needs less than ten.
 const mostRetained = 32
 
 // Guarantee 8: resource use is bounded for any input.
@@ -67,10 +71,10 @@ func TestMemoryIsProportionalToInput(t *testing.T) {
 				t.Errorf("%d bytes are held for %d bytes, which are not owners", held, len(raw))
 			}
 			if size := o.Size(); size > mostRetained*len(raw) || size < len(raw) {
-				t.Errorf("it says that it has %d bytes, of %d", size, len(raw))
+				t.Errorf("Size() = %d for %d bytes of input", size, len(raw))
 			}
 			runtime.KeepAlive(o)
-			// Without it there are the shared strings left, which are few and short.
+			// Once the object is collected, only the scanner's bounded set of interned strings should remain.
 			if left := heap() - before; left > 2<<20 {
 				t.Errorf("%d bytes are left of it", left)
 			}
@@ -81,8 +85,7 @@ func TestMemoryIsProportionalToInput(t *testing.T) {
 	}
 }
 
-// heap is what is in use. What a sync.Pool keeps, of another test's dictionary it may be,
-// goes with the second collection.
+// heap returns the size of the live heap. It collects twice, because sync.Pool contents survive one collection.
 func heap() int64 {
 	runtime.GC()
 	runtime.GC()
@@ -103,18 +106,17 @@ func TestTooManyOwnersAreRejected(t *testing.T) {
 		t.Errorf("one more: %v", err)
 	}
 	meta := append(tagged(1, 2, []byte("a")), []byte(strings.Repeat(string(tagged(13, 2, nil)), most))...)
-	if _, err := wire.Scan(wire.Protobuf, around(t, tagged(1, 2, meta))); err != nil {
+	if _, err := wire.Scan(wire.Protobuf, envelope(t, tagged(1, 2, meta))); err != nil {
 		t.Errorf("in protobuf: %v", err)
 	}
 	meta = append(meta, tagged(13, 2, nil)...)
-	if _, err := wire.Scan(wire.Protobuf, around(t, tagged(1, 2, meta))); !errors.Is(err, wire.ErrManyOwners) {
+	if _, err := wire.Scan(wire.Protobuf, envelope(t, tagged(1, 2, meta))); !errors.Is(err, wire.ErrManyOwners) {
 		t.Errorf("in protobuf, one more: %v", err)
 	}
 }
 
-// Size is what a cache adds up, and what a person reads as its memory.
-//
-// Guarantee 8: resource use is bounded for any input.
+// Guarantee 8: resource use is bounded for any input. Size must be accurate, because caches report its sum as
+// their memory use.
 func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	for name, raw := range map[string]string{"pod": pod, "big pod": string(bigPod)} {
@@ -129,19 +131,18 @@ func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 			}
 			objects[i] = o
 		}
-		held, said := int(heap()-before)/n, objects[0].Size()
-		// What they share is counted with each; what the allocator rounds up is not.
-		if held < said*80/100 || held > said*115/100 {
-			t.Errorf("a %s takes %d bytes and says %d", name, held, said)
+		held, reported := int(heap()-before)/n, objects[0].Size()
+		// Size counts shared strings once per object and ignores allocator rounding, so allow some error.
+		if held < reported*80/100 || held > reported*115/100 {
+			t.Errorf("a %s uses %d bytes, but Size() = %d", name, held, reported)
 		}
 		runtime.KeepAlive(objects)
 	}
 }
 
-// Of an object that is packed, too, and whose facets are nobody else's.
-//
-// Guarantee 8: resource use is bounded for any input.
-func TestPackedSizeMatchesHeapUsage(t *testing.T) {
+// Guarantee 8: resource use is bounded for any input. Each object has a unique extracted value, which Size must
+// include.
+func TestCompressedSizeMatchesHeapUsage(t *testing.T) {
 	const n = 500
 	s := wire.NewScanner(wire.NewFacet(`status.log`))
 	p, err := dictionary(t, scan(t, pod)).Packer()
@@ -149,7 +150,7 @@ func TestPackedSizeMatchesHeapUsage(t *testing.T) {
 		t.Fatal(err)
 	}
 	packed := make([]*wire.Packed, n)
-	before, said := heap(), 0
+	before, reported := heap(), 0
 	for i := range packed {
 		log := fmt.Sprintf(`,"log":%q`, strings.Repeat(fmt.Sprintf("%05d ", i), 150))
 		o, err := s.Scan(wire.JSON, []byte(strings.Replace(pod, `"phase":"Running"`, `"phase":"Running"`+log, 1)))
@@ -157,13 +158,13 @@ func TestPackedSizeMatchesHeapUsage(t *testing.T) {
 			t.Fatal(err)
 		}
 		if packed[i] = p.Pack(o); packed[i] == nil {
-			t.Fatal("it does not pack")
+			t.Fatal("Pack returned nil")
 		}
-		said += packed[i].Size()
+		reported += packed[i].Size()
 	}
 	held := int(heap() - before)
-	if held < said*80/100 || held > said*120/100 {
-		t.Errorf("%d bytes each, and they say %d", held/n, said/n)
+	if held < reported*80/100 || held > reported*120/100 {
+		t.Errorf("each object uses %d bytes, but Size() = %d", held/n, reported/n)
 	}
 	runtime.KeepAlive(packed)
 }

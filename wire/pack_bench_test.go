@@ -7,23 +7,22 @@ import (
 	"millrace/wire"
 )
 
-// BenchmarkPack packs objects of each kind, and reports what they take then:
-// of the heap, all told but the dictionary.
+// BenchmarkPack measures compression, and reports the memory per compressed object, excluding the dictionary.
 func BenchmarkPack(b *testing.B) {
 	for _, k := range packables {
 		b.Run(k.name, func(b *testing.B) {
 			objects := k.some(b, 2, 500)
 			p := packer(b, k.some(b, 1, 40)...)
 			packed := make([]*wire.Packed, len(objects))
-			for i, o := range objects { // whatever the packer keeps, it has it now
+			for i, o := range objects { // warm up the compressor's buffers
 				packed[i] = p.Pack(o)
 			}
 			clear(packed)
-			before := heapAlloc()
+			before := heap()
 			for i, o := range objects {
 				packed[i] = p.Pack(o)
 			}
-			taken, raw, size := heapAlloc()-before, 0, 0
+			taken, raw, size := heap()-before, 0, 0
 			for i, o := range objects {
 				raw += len(o.Bytes())
 				size += packed[i].Size()
@@ -38,14 +37,6 @@ func BenchmarkPack(b *testing.B) {
 			runtime.KeepAlive(p)
 		})
 	}
-}
-
-func heapAlloc() int64 {
-	runtime.GC()
-	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
 }
 
 func BenchmarkUnpack(b *testing.B) {
@@ -67,23 +58,22 @@ func BenchmarkUnpack(b *testing.B) {
 	}
 }
 
-// BenchmarkDictionary reports what one takes with its decoder, once it is used,
-// and what a packer takes while there is one.
+// BenchmarkDictionary reports the memory used by a compression dictionary with its decoder, and by a Packer.
 func BenchmarkDictionary(b *testing.B) {
 	k := packables[0]
 	samples, o := k.some(b, 1, 40), k.some(b, 2, 1)[0]
 	var first, second int64
 	for b.Loop() {
-		before := heapAlloc()
+		before := heap()
 		d := dictionary(b, samples...)
 		p, err := d.Packer()
 		if err != nil {
 			b.Fatal(err)
 		}
 		packed := p.Pack(o)
-		both := heapAlloc()
+		both := heap()
 		runtime.KeepAlive(p)
-		alone := heapAlloc()
+		alone := heap()
 		if _, err := packed.Object(); err != nil {
 			b.Fatal(err)
 		}

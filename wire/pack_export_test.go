@@ -1,9 +1,9 @@
 package wire
 
-// BlobLen is how much of a packed object is compressed.
+// BlobLen returns the length of the compressed bytes.
 func (p *Packed) BlobLen() int { return len(p.data) - p.versionEnd() }
 
-// Damaged is p with a bit of its blob turned over.
+// Damaged returns a copy of p with one bit of the compressed bytes flipped.
 func (p *Packed) Damaged(at int) *Packed {
 	damaged := *p
 	text := []byte(p.data)

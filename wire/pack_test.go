@@ -41,7 +41,7 @@ func unpacked(tb testing.TB, p *wire.Packed) *wire.Object {
 	return o
 }
 
-// objectsIdentical finds what differs in all that can be asked of two objects.
+// objectsIdentical returns an error that describes the first difference between two objects.
 func objectsIdentical(a, b *wire.Object) error {
 	ac, aok := a.Controller()
 	bc, bok := b.Controller()
@@ -61,8 +61,8 @@ func objectsIdentical(a, b *wire.Object) error {
 	return nil
 }
 
-// Guarantee 13: packing is lossless.
-func TestPackRoundTrips(t *testing.T) {
+// Guarantee 13: compression is lossless.
+func TestCompressionRoundTrips(t *testing.T) {
 	for _, k := range packables {
 		t.Run(k.name, func(t *testing.T) {
 			p := packer(t, k.some(t, 1, 12)...)
@@ -72,10 +72,10 @@ func TestPackRoundTrips(t *testing.T) {
 					t.Fatalf("%s is not packed", o)
 				}
 				if packed.Key() != o.Key() || packed.UID() != o.UID() || packed.ResourceVersion() != o.ResourceVersion() || packed.String() != o.String() {
-					t.Errorf("%s says that it is %s", o, packed)
+					t.Errorf("%s is identified as %s after compression", o, packed)
 				}
 				if packed.PlainSize() != o.Size() {
-					t.Errorf("%s takes %d bytes, and is said to take %d", o, o.Size(), packed.PlainSize())
+					t.Errorf("%s: Size() = %d, but PlainSize() = %d", o, o.Size(), packed.PlainSize())
 				}
 				if packed.Size() > o.Size()/4 {
 					t.Errorf("%s takes %d bytes of %d", o, packed.Size(), o.Size())
@@ -84,7 +84,7 @@ func TestPackRoundTrips(t *testing.T) {
 				if err := objectsIdentical(o, back); err != nil {
 					t.Error(err)
 				}
-				// What it can do besides is as before, too.
+				// Changed and Cut must also work on the decompressed object.
 				if wire.Changed(o, back) {
 					t.Errorf("%s has changed", o)
 				}
@@ -96,11 +96,9 @@ func TestPackRoundTrips(t *testing.T) {
 	}
 }
 
-// Whatever is in an object, it comes back, or is not packed at all. Small ones
-// are often not: their dictionary is of other random objects.
-//
-// Guarantee 13: packing is lossless.
-func TestPackRoundTripsRandomObjects(t *testing.T) {
+// Guarantee 13: compression is lossless. Pack may skip an object, and often skips small random ones that do not
+// shrink.
+func TestCompressionRoundTripsRandomObjects(t *testing.T) {
 	var objects []*wire.Object
 	for seed := range uint64(4000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 1))}
@@ -123,27 +121,27 @@ func TestPackRoundTripsRandomObjects(t *testing.T) {
 		}
 	}
 	if came < len(objects)/3 {
-		t.Errorf("only %d of %d objects were packed: the test has lost its point", came, len(objects))
+		t.Errorf("only %d of %d objects were packed: the random inputs no longer cover enough cases", came, len(objects))
 	}
 }
 
 func TestPackSkipsIncompressibleObject(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	if p.Pack(scan(t, `{"x":[7]}`)) != nil {
-		t.Error("an object of no size was packed")
+		t.Error("a tiny object was compressed")
 	}
 	if p.Pack(scan(t, pod)) == nil {
 		t.Error("the dictionary itself was not packed")
 	}
 	long := strings.Replace(pod, "7b0d2c9e-4c1f-4f0e-8f43-7f7a0c2b9a11", strings.Repeat("u", 300), 1)
 	if p.Pack(scan(t, long)) != nil {
-		t.Error("an object was packed whose UID is longer than can be told")
+		t.Error("an object whose UID exceeds 255 bytes was compressed")
 	}
 }
 
-// Facts stay what the server said, even where Cut has taken them out of the
-// bytes. Bytes alone do not bring them back.
-func TestPackSkipsObjectWithStrippedMetadata(t *testing.T) {
+// An Object keeps its labels and owners after Cut strips them from its bytes. Decompression could not restore
+// them, so such an object stays uncompressed.
+func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	for _, path := range []string{"labels", "ownerReferences", "generation", "uid"} {
 		if p.Pack(cut(t, scan(t, pod), wire.Path{"metadata", path})) != nil {
@@ -158,8 +156,8 @@ func TestPackSkipsObjectWithStrippedMetadata(t *testing.T) {
 	}
 }
 
-// Of many objects of few kinds, a dictionary has each kind before it has one
-// twice.
+// The compression dictionary must include a sample of each distinct shape, even a rare one, before it repeats a
+// shape.
 func TestDictionaryPrefersDiverseSamples(t *testing.T) {
 	var samples, rare []*wire.Object
 	for i := range 200 {
@@ -175,12 +173,12 @@ func TestDictionaryPrefersDiverseSamples(t *testing.T) {
 	p := packer(t, samples...)
 	for _, o := range rare {
 		if packed := p.Pack(o); packed == nil || packed.BlobLen() > 100 {
-			t.Errorf("%s is of a kind that is in no dictionary: %s", o, packed)
+			t.Errorf("%s compresses poorly, so the dictionary lacks its shape: %s", o, packed)
 		}
 	}
 }
 
-// stringNamed is so many letters that no two kinds have in common.
+// stringNamed returns n pseudo-random letters, seeded by kind.
 func stringNamed(kind string, n int) string {
 	r := rand.New(rand.NewPCG(uint64(kind[0]), 1))
 	b := make([]byte, n)
@@ -190,9 +188,8 @@ func stringNamed(kind string, n int) string {
 	return string(b)
 }
 
-// Objects outlive the dictionary's days as the newest one.
-//
-// Guarantee 13: packing is lossless.
+// Guarantee 13: compression is lossless. An object stays readable after a newer dictionary replaces the one that
+// it was compressed with.
 func TestOldDictionaryStaysReadable(t *testing.T) {
 	k := packables[2]
 	objects := k.some(t, 3, 30)
@@ -220,7 +217,7 @@ func TestDictionarySizeIsLimited(t *testing.T) {
 	}
 }
 
-func TestConcurrentUnpack(t *testing.T) {
+func TestConcurrentDecompressionIsSafe(t *testing.T) {
 	objects := packables[2].some(t, 4, 40)
 	p := packer(t, objects[:8]...)
 	var all []*wire.Packed
@@ -244,8 +241,8 @@ func TestConcurrentUnpack(t *testing.T) {
 	readers.Wait()
 }
 
-// Memory that is damaged makes an error, or at worst other bytes; never a panic
-// or an object of another name.
+// Corrupt compressed data may yield an error or different bytes, but never a panic or an object with a different
+// key.
 func TestCorruptBlobIsError(t *testing.T) {
 	o := packables[2].some(t, 5, 1)[0]
 	p := packer(t, packables[2].some(t, 1, 8)...).Pack(o)
@@ -267,11 +264,11 @@ func TestCorruptBlobIsError(t *testing.T) {
 	}
 }
 
-// FuzzPack packs any two objects with any third one as dictionary.
+// FuzzPack checks that any object survives compression with a dictionary trained on any other object.
 func FuzzPack(f *testing.F) {
 	f.Add([]byte(pod), []byte(pod))
 	f.Add([]byte(`{"metadata":{"labels":{"a":"b","a":"c"}}}`), []byte(`{"metadata":{"name":"a"}}`))
-	f.Add(sealed(f, podOf(f, []byte(pod))), []byte(pod))
+	f.Add(encodeProtobuf(f, podOf(f, []byte(pod))), []byte(pod))
 	f.Fuzz(func(t *testing.T, raw, sample []byte) {
 		for _, format := range []wire.Format{wire.JSON, wire.Protobuf} {
 			o, err := wire.Scan(format, raw)
@@ -302,10 +299,10 @@ func TestPackAcceptsBorrowedObject(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lending(t, func(way string, o *wire.Object) {
+	forEachBorrowed(t, func(way string, o *wire.Object) {
 		packed := p.Pack(o)
 		if packed == nil {
-			t.Fatalf("%s: it does not pack", way)
+			t.Fatalf("%s: Pack returned nil", way)
 		}
 		back, err := packed.Object()
 		if err != nil {
@@ -323,8 +320,8 @@ func TestPackAcceptsBorrowedObject(t *testing.T) {
 	}
 }
 
-// However it was packed, an object comes back as it was.
-func TestQuickPackerRoundTrips(t *testing.T) {
+// The fast compression level must also stay within 10% of the default level's size.
+func TestFastCompressionRoundTrips(t *testing.T) {
 	for _, k := range packables {
 		d := dictionary(t, k.some(t, 1, 40)...)
 		quick, err := d.QuickPacker()
@@ -347,7 +344,7 @@ func TestQuickPackerRoundTrips(t *testing.T) {
 			quickly, well = quickly+packed.Size(), well+thorough.Pack(o).Size()
 		}
 		if float64(quickly) > 1.1*float64(well) {
-			t.Errorf("%s: %d bytes, packed quickly, and %d else", k.name, quickly, well)
+			t.Errorf("%s: %d bytes with QuickPacker, %d with Packer", k.name, quickly, well)
 		}
 	}
 }

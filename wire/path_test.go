@@ -11,7 +11,8 @@ func TestParsePathRoundTrips(t *testing.T) {
 	tests := map[string]wire.Path{
 		`status`:                 {"status"},
 		`metadata.managedFields`: {"metadata", "managedFields"},
-		`metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"]`: {"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
+		`metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"]`: {"metadata",
+			"annotations", "kubectl.kubernetes.io/last-applied-configuration"},
 		`["a.b"].c`:          {"a.b", "c"},
 		`["a.b"]["c.d"].e.f`: {"a.b", "c.d", "e", "f"},
 	}

@@ -13,8 +13,7 @@ import (
 	"millrace/wire"
 )
 
-// seeds are the inputs that the fuzzers start from: everything that the JSON of
-// an object may do at its corners.
+// seeds is the fuzzers' initial corpus of JSON edge cases.
 var seeds = []string{
 	pod,
 	`{}`,
@@ -59,10 +58,8 @@ var seeds = []string{
 	`{"a":"\u12g4"}`,
 }
 
-// FuzzScan holds the scanner against the ordinary decoder: for every input,
-// either both fail or both agree on all the facts that an Object has.
-//
-// Guarantee 1: a scan agrees with the standard decoder.
+// Guarantee 1: a scan agrees with the standard decoder. For every input, either both fail or both return the same
+// metadata.
 func FuzzScan(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))

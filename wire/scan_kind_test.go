@@ -12,22 +12,21 @@ import (
 	"millrace/wire"
 )
 
-// A scanner that is told what its objects are takes nothing for one that says of
-// itself that it is another thing, whatever its name. Those that say nothing are
-// what their list is.
-//
-// Guarantee 7: a bad object yields one ScanError.
-func TestOnlyRejectsOtherKinds(t *testing.T) {
+// Guarantee 7: a bad object yields one ScanError. After Only("Pod"), the scanner rejects objects of other kinds. A
+// list item without a kind inherits it from the list.
+func TestScannerRestrictedToOneKindRejectsOthers(t *testing.T) {
 	about := metav1.ObjectMeta{Namespace: "ci", Name: "b", ResourceVersion: "7"}
 	asPod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: about}
 	asMap := &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: about}
-	stranger := `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"namespace":"ci","name":"b","resourceVersion":"7"}}`
+	otherKind := `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"namespace":"ci","name":"b","resourceVersion":"7"}}`
 
 	var scanner wire.Scanner
 	scanner.Only("Pod")
 	events := map[string]*wire.EventReader{
-		"JSON":     scanner.Events(wire.JSON, strings.NewReader(`{"type":"MODIFIED","object":`+stranger+`}{"type":"MODIFIED","object":`+strings.Replace(stranger, "ConfigMap", "Pod", 1)+`}`)),
-		"protobuf": scanner.Events(wire.Protobuf, bytes.NewReader(append(framed(t, "MODIFIED", sealed(t, asMap)), framed(t, "MODIFIED", sealed(t, asPod))...))),
+		"JSON": scanner.Events(wire.JSON, strings.NewReader(`{"type":"MODIFIED","object":`+
+			otherKind+`}{"type":"MODIFIED","object":`+strings.Replace(otherKind, "ConfigMap", "Pod", 1)+`}`)),
+		"protobuf": scanner.Events(wire.Protobuf,
+			bytes.NewReader(append(framed(t, "MODIFIED", encodeProtobuf(t, asMap)), framed(t, "MODIFIED", encodeProtobuf(t, asPod))...))),
 	}
 	for format, e := range events {
 		_, err := e.Next()
@@ -36,13 +35,14 @@ func TestOnlyRejectsOtherKinds(t *testing.T) {
 			t.Errorf("%s: an event of a ConfigMap: %v", format, err)
 		}
 		if event, err := e.Next(); err != nil || event.Object.Key().Name != "b" {
-			t.Errorf("%s: the event behind it: %v", format, err)
+			t.Errorf("%s: the next event: %v", format, err)
 		}
 	}
 
 	lists := map[string]func(func(*wire.Object, error) error) error{
 		"JSON": func(item func(*wire.Object, error) error) error {
-			_, err := scanner.List(wire.JSON, strings.NewReader(`{"kind":"PodList","apiVersion":"v1","metadata":{},"items":[{"metadata":{"name":"a"}},`+stranger+`]}`), item)
+			_, err := scanner.List(wire.JSON,
+				strings.NewReader(`{"kind":"PodList","apiVersion":"v1","metadata":{},"items":[{"metadata":{"name":"a"}},`+otherKind+`]}`), item)
 			return err
 		},
 		"protobuf": func(item func(*wire.Object, error) error) error {
@@ -64,7 +64,7 @@ func TestOnlyRejectsOtherKinds(t *testing.T) {
 			t.Errorf("%s: %v", format, err)
 		}
 		if want := wanted[format]; bad != 1 || good != want {
-			t.Errorf("%s: of the list %d are good, and not %d; %d are bad", format, good, want, bad)
+			t.Errorf("%s: %d valid items, want %d; %d invalid items, want 1", format, good, want, bad)
 		}
 	}
 }

@@ -15,43 +15,43 @@ import (
 	"millrace/wire"
 )
 
-// ordinarily is what the ordinary decoder makes of a protobuf object.
-func ordinarily(raw []byte, into interface{ Unmarshal(data []byte) error }) error {
+// standardDecode decodes a protobuf object with the generated Kubernetes decoder.
+func standardDecode(raw []byte, into interface{ Unmarshal(data []byte) error }) error {
 	body, ok := bytes.CutPrefix(raw, []byte("k8s\x00"))
 	if !ok || len(body) == 0 {
-		return errors.New("no magic number, or nothing behind it")
+		return errors.New("missing magic number or empty body")
 	}
-	var around runtime.Unknown
-	if err := around.Unmarshal(body); err != nil {
+	var envelope runtime.Unknown
+	if err := envelope.Unmarshal(body); err != nil {
 		return err
 	}
-	return into.Unmarshal(around.Raw)
+	return into.Unmarshal(envelope.Raw)
 }
 
-// protobufSeeds are the corners of protobuf: what is spelled twice, too long,
-// too short, in another kind, or in groups.
+// protobufSeeds returns protobuf edge cases: duplicate, overlong and truncated fields, wrong wire types, and
+// groups.
 func protobufSeeds(tb testing.TB) [][]byte {
 	tb.Helper()
 	name := tagged(1, 2, []byte("a"))
 	meta := func(fields ...[]byte) []byte {
-		return around(tb, tagged(1, 2, bytes.Join(fields, nil)))
+		return envelope(tb, tagged(1, 2, bytes.Join(fields, nil)))
 	}
 	label := tagged(11, 2, append(tagged(1, 2, []byte("k")), tagged(2, 2, []byte("v"))...))
-	longer := []byte{0x8a, 0x80, 0x00, 0x83, 0x00, 0x0a, 0x01, 'x'} // metadata, tag and length longer than need be
+	longer := []byte{0x8a, 0x80, 0x00, 0x83, 0x00, 0x0a, 0x01, 'x'} // metadata with padded varints for its tag and length
 	return [][]byte{
-		sealed(tb, podOf(tb, []byte(pod))),
+		encodeProtobuf(tb, podOf(tb, []byte(pod))),
 		{}, []byte("k8s\x00"), []byte("k8s\x00\x0a"), []byte("k8s\x01abc"), []byte(`{"metadata":{"name":"a"}}`),
-		append(around(tb, nil), tagged(3, 0, []byte{1})...), append(around(tb, nil), tagged(4, 2, []byte("application/json"))...),
-		around(tb, nil), around(tb, longer), meta(), meta(name), meta(name, tagged(1, 2, []byte("b"))),
+		append(envelope(tb, nil), tagged(3, 0, []byte{1})...), append(envelope(tb, nil), tagged(4, 2, []byte("application/json"))...),
+		envelope(tb, nil), envelope(tb, longer), meta(), meta(name), meta(name, tagged(1, 2, []byte("b"))),
 		append(meta(name), tagged(2, 2, tagged(1, 2, tagged(1, 2, []byte("second"))))...),
-		around(tb, append(tagged(1, 2, name), tagged(1, 2, label)...)),
+		envelope(tb, append(tagged(1, 2, name), tagged(1, 2, label)...)),
 		meta(tagged(1, 0, []byte{1})), meta(tagged(7, 2, []byte("x"))),
 		meta(tagged(7, 0, []byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01})),
 		meta(tagged(7, 0, []byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f})),
 		meta(tagged(7, 0, []byte{0x81, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00})),
 		meta(label, label, tagged(11, 2, nil), tagged(11, 2, tagged(2, 2, []byte("no key")))),
-		meta(tagged(11, 2, []byte{0x0a, 0x03, 'k'}), name), // a key that leads into the name
-		meta(tagged(11, 2, []byte{0x08, 0x01, 'k'})),       // a key of another kind
+		meta(tagged(11, 2, []byte{0x0a, 0x03, 'k'}), name), // a label key that overruns its map entry
+		meta(tagged(11, 2, []byte{0x08, 0x01, 'k'})),       // a label key with the wrong wire type
 		meta(tagged(12, 2, tagged(1, 2, []byte("k"))), tagged(9, 2, nil), tagged(8, 2, tagged(1, 0, []byte{5}))),
 		meta(tagged(9, 2, tagged(1, 2, nil))), meta(tagged(8, 2, []byte{0x0a})),
 		meta(tagged(13, 2, append(tagged(1, 2, []byte("Kind")), tagged(6, 0, []byte{2})...)), tagged(13, 2, nil)),
@@ -60,28 +60,27 @@ func protobufSeeds(tb testing.TB) [][]byte {
 		meta(tagged(17, 2, tagged(7, 2, tagged(1, 0, []byte{1})))),
 		meta(tagged(99, 2, []byte("unknown")), tagged(98, 5, []byte("1234")), tagged(97, 1, []byte("12345678")), tagged(96, 0, []byte{7})),
 		meta(tagged(98, 5, []byte("123"))), meta(tagged(97, 1, []byte("1234567"))), meta(tagged(97, 6, nil)),
-		meta(tagged(50, 3, tagged(1, 3, tagged(1, 4, tagged(9, 4, nil)))), name), // groups, one in another
+		meta(tagged(50, 3, tagged(1, 3, tagged(1, 4, tagged(9, 4, nil)))), name), // nested groups
 		meta(tagged(50, 4, nil)), meta(tagged(50, 3, name)), meta([]byte{0x00, 0x00}),
 		meta([]byte{0x0a, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01}), // a negative length
-		meta([]byte{0x0a, 0xff, 0xff, 0xff, 0xff, 0x07}),                               // a huge one
-		meta(binary.AppendUvarint(nil, 1<<35|1<<3|2), []byte{1, 'z'}),                  // a number beyond 32 bits
-		around(tb, tagged(2, 2, []byte("spec is not looked into"))),
+		meta([]byte{0x0a, 0xff, 0xff, 0xff, 0xff, 0x07}),                               // a huge length
+		meta(binary.AppendUvarint(nil, 1<<35|1<<3|2), []byte{1, 'z'}),                  // a field number that exceeds 32 bits
+		envelope(tb, tagged(2, 2, []byte("spec is not looked into"))),
 	}
 }
 
-// FuzzScanProtobuf holds the scanner against the ordinary decoder, as FuzzScan
-// does: either both fail, or both agree. The exception is ErrMapEntry.
-//
-// Guarantee 1: a scan agrees with the standard decoder.
+// Guarantee 1: a scan agrees with the standard decoder. Either both fail or both return the same metadata, except
+// for ErrMapEntry and ErrManyOwners.
 func FuzzScanProtobuf(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
 	}
-	f.Fuzz(func(t *testing.T, raw []byte) { holdAgainstTheOrdinaryDecoder(t, raw) })
+	f.Fuzz(func(t *testing.T, raw []byte) { checkProtobufScan(t, raw) })
 }
 
-// holdAgainstTheOrdinaryDecoder reports whether the input was an object.
-func holdAgainstTheOrdinaryDecoder(t *testing.T, raw []byte) bool {
+// checkProtobufScan compares Scan, Decode and Cut with the standard decoder. It reports whether raw is a valid
+// object.
+func checkProtobufScan(t *testing.T, raw []byte) bool {
 	t.Helper()
 	before := string(raw)
 	o, err := wire.Scan(wire.Protobuf, raw)
@@ -89,7 +88,7 @@ func holdAgainstTheOrdinaryDecoder(t *testing.T, raw []byte) bool {
 		t.Fatal("the scan has changed its input")
 	}
 	var want metav1.PartialObjectMetadata
-	wantErr := ordinarily(raw, &want)
+	wantErr := standardDecode(raw, &want)
 	if errors.Is(err, wire.ErrMapEntry) || errors.Is(err, wire.ErrManyOwners) {
 		return false
 	}
@@ -104,27 +103,27 @@ func holdAgainstTheOrdinaryDecoder(t *testing.T, raw []byte) bool {
 	if err != nil || !bytes.Equal(rescan.Bytes(), o.Bytes()) {
 		t.Fatalf("what is kept does not scan to itself: %v", err)
 	}
-	decodesAsTheOrdinaryDecoder(t, o, raw)
-	cutsAsTheOrdinaryDecoder(t, o, &want)
+	checkProtobufDecode(t, o, raw)
+	checkProtobufCut(t, o, &want)
 	return true
 }
 
-func decodesAsTheOrdinaryDecoder(t *testing.T, o *wire.Object, raw []byte) {
+func checkProtobufDecode(t *testing.T, o *wire.Object, raw []byte) {
 	t.Helper()
 	var want corev1.Pod
-	wantErr := ordinarily(raw, &want)
+	wantErr := standardDecode(raw, &want)
 	got, err := wire.Decode[corev1.Pod](o)
 	if (err != nil) != (wantErr != nil) {
-		t.Fatalf("decode: %v, ordinarily: %v", err, wantErr)
+		t.Fatalf("Decode: %v, standard decoder: %v", err, wantErr)
 	}
 	if err == nil && !bytes.Equal(marshalled(t, &got), marshalled(t, &want)) {
 		t.Fatalf("decoded:\n%v\nwant:\n%v", got, want)
 	}
 }
 
-// cutsAsTheOrdinaryDecoder cuts, and compares with a decoded object that has
-// lost the same fields.
-func cutsAsTheOrdinaryDecoder(t *testing.T, o *wire.Object, want *metav1.PartialObjectMetadata) {
+// checkProtobufCut strips fields from o and compares the result with a decoded object that has the same fields
+// cleared.
+func checkProtobufCut(t *testing.T, o *wire.Object, want *metav1.PartialObjectMetadata) {
 	t.Helper()
 	cut, err := o.Cut(managedFields, lastApplied, wire.Path{"metadata", "ownerReferences", "name"})
 	if err != nil {
@@ -153,8 +152,8 @@ func cutsAsTheOrdinaryDecoder(t *testing.T, o *wire.Object, want *metav1.Partial
 	}
 }
 
-// A tagger writes random messages with the numbers of metadata in them, of the
-// right kind or another; mutations of bytes seldom make those.
+// A tagger generates random protobuf messages with ObjectMeta's field numbers and sometimes the wrong wire type.
+// Byte-level fuzzing rarely produces such messages.
 type tagger struct{ *rand.Rand }
 
 func (w tagger) message(depth int) []byte {
@@ -203,7 +202,7 @@ func TestProtobufScanMatchesDecoderOnRandomMessages(t *testing.T) {
 	good, bad := 0, 0
 	for seed := range uint64(20000) {
 		w := tagger{rand.New(rand.NewPCG(seed, 3))}
-		if holdAgainstTheOrdinaryDecoder(t, around(t, w.message(0))) {
+		if checkProtobufScan(t, envelope(t, w.message(0))) {
 			good++
 		} else {
 			bad++
@@ -213,6 +212,6 @@ func TestProtobufScanMatchesDecoderOnRandomMessages(t *testing.T) {
 		}
 	}
 	if good < 4000 || bad < 4000 {
-		t.Errorf("%d good messages and %d bad ones: the test has lost its point", good, bad)
+		t.Errorf("%d good messages and %d bad ones: the random inputs no longer cover enough cases", good, bad)
 	}
 }

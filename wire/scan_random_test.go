@@ -11,9 +11,8 @@ import (
 	"millrace/wire"
 )
 
-// A writer writes random objects: well-formed JSON with the names of metadata
-// in it, now and then twice, with values of the right kind or another. Byte
-// mutations seldom reach those corners; this does nothing else.
+// A writer generates well-formed JSON objects with metadata fields that are sometimes duplicated or of the wrong
+// type. Byte-level fuzzing rarely produces such objects.
 type writer struct {
 	*rand.Rand
 	strings.Builder
@@ -46,7 +45,7 @@ func (w *writer) member(name string, value func()) {
 	value()
 }
 
-// spelled is a name in quotes, now and then with an escape.
+// spelled quotes a field name, sometimes using a Unicode escape.
 func (w *writer) spelled(name string) string {
 	if w.IntN(20) == 0 && name[0] == 'n' {
 		return `"\u006E` + name[1:] + `"`
@@ -58,8 +57,8 @@ func (w *writer) text() {
 	w.WriteString(w.pick(`"a"`, `"b"`, `"c"`, `""`, `"é"`, `"\u00e9\n"`, `"\ud83d\ude00"`, `"\udead"`, `"7"`))
 }
 
-// odd writes a value of a kind that may not be wanted; seldom, or no object
-// would pass.
+// odd usually calls its argument, but sometimes writes null or a value of a random type. That must be rare, or no
+// object would be valid.
 func (w *writer) odd(or func()) {
 	switch w.IntN(40) {
 	case 0:
@@ -137,7 +136,7 @@ func (w *writer) manager() {
 	})
 }
 
-// anything writes a value that nobody looks into.
+// anything writes an arbitrary JSON value.
 func (w *writer) anything(depth int) {
 	kind := w.IntN(6)
 	if depth > 3 {
@@ -181,6 +180,6 @@ func TestScanMatchesDecoderOnRandomObjects(t *testing.T) {
 		}
 	}
 	if passed < 2000 {
-		t.Errorf("only %d of the objects were good ones: the test has lost its point", passed)
+		t.Errorf("only %d of the objects were good ones: the random inputs no longer cover enough cases", passed)
 	}
 }

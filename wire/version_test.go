@@ -9,7 +9,7 @@ import (
 	"millrace/wire"
 )
 
-// Guarantee 9: resourceVersions have any length.
+// Guarantee 9: resourceVersions of any length can be compared.
 func TestResourceVersionsCompareAsNumbersOfAnyLength(t *testing.T) {
 	ordered := []string{"1", "2", "9", "10", "99", "100", "9223372036854775807", "9223372036854775808", "99999999999999999999999999999999999999999"}
 	for i, a := range ordered {

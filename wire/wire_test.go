@@ -19,21 +19,23 @@ func object(tb testing.TB, raw string) *Object {
 	return o
 }
 
-// within reports whether a string or a slice lies in a buffer.
+// within reports whether p points into the buffer's backing array.
 func within(buffer []byte, p *byte) bool {
 	from := uintptr(unsafe.Pointer(unsafe.SliceData(buffer)))
 	at := uintptr(unsafe.Pointer(p))
 	return from <= at && at < from+uintptr(cap(buffer))
 }
 
-// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+// Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
 func TestObjectDoesNotAliasInput(t *testing.T) {
-	frame := []byte(`{"kind":"Pod","metadata":{"name":"name","namespace":"space","uid":"uid","resourceVersion":"12","labels":{"key":"value"},"ownerReferences":[{"apiVersion":"v1","kind":"Kind","name":"owner","uid":"u2"}]}}`)
+	frame := []byte(`{"kind":"Pod","metadata":{"name":"name","namespace":"space","uid":"uid","resourceVersion":"12",` +
+		`"labels":{"key":"value"},"ownerReferences":[{"apiVersion":"v1","kind":"Kind","name":"owner","uid":"u2"}]}}`)
 	o, err := Scan(JSON, frame)
 	if err != nil {
 		t.Fatal(err)
 	}
-	strings := []string{o.key.Name, o.key.Namespace, string(o.uid), o.resourceVersion, o.labels[0].key, o.labels[0].value, o.owners[0].APIVersion, o.owners[0].Kind, o.owners[0].Name, string(o.owners[0].UID)}
+	strings := []string{o.key.Name, o.key.Namespace, string(o.uid), o.resourceVersion, o.labels[0].key,
+		o.labels[0].value, o.owners[0].APIVersion, o.owners[0].Kind, o.owners[0].Name, string(o.owners[0].UID)}
 	for _, s := range strings {
 		if within(frame, unsafe.StringData(s)) {
 			t.Errorf("%q points into the frame", s)
@@ -47,13 +49,14 @@ func TestObjectDoesNotAliasInput(t *testing.T) {
 	}
 }
 
-// Issue 113305 of kubernetes: one object kept the memory of its whole list.
+// Keeping one item must not keep the whole list response in memory.
 func TestObjectDoesNotRetainList(t *testing.T) {
 	const n = 5000
-	body := strings.NewReader(`{"items":[` + strings.Repeat(`{"metadata":{"name":"a","labels":{"app":"web"}},"x":"`+strings.Repeat("y", 1000)+`"},`, n-1) + `{"metadata":{"name":"z"}}]}`)
+	body := strings.NewReader(`{"items":[` + strings.Repeat(`{"metadata":{"name":"a","labels":{"app":"web"}},"x":"`+
+		strings.Repeat("y", 1000)+`"},`, n-1) + `{"metadata":{"name":"z"}}]}`)
 	heap := func() uint64 {
 		runtime.GC()
-		runtime.GC() // for what a sync.Pool keeps
+		runtime.GC() // sync.Pool contents survive one collection
 		var m runtime.MemStats
 		runtime.ReadMemStats(&m)
 		return m.HeapAlloc
@@ -76,7 +79,7 @@ func TestObjectDoesNotRetainList(t *testing.T) {
 	runtime.KeepAlive(body)
 }
 
-// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+// Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
 func TestScannerSharesStrings(t *testing.T) {
 	const item = `{"metadata":{"name":"%s","namespace":"space","labels":{"app.kubernetes.io/name":"web"},"ownerReferences":[{"kind":"TaskRun","uid":"u"}]}}`
 	var s Scanner
@@ -199,7 +202,7 @@ func TestReadBufferIsReusedForLargeFrames(t *testing.T) {
 		}
 	}
 	if unsafe.SliceData(r.lexer.Storage()) != store {
-		t.Error("the buffer was made anew")
+		t.Error("the buffer was reallocated")
 	}
 }
 

@@ -27,7 +27,7 @@ func someKeys(n int) []key {
 	return keys
 }
 
-// BenchmarkAddGetDone is the life of a key that is well.
+// BenchmarkAddGetDone measures one successful pass of a key through the queue.
 func BenchmarkAddGetDone(b *testing.B) {
 	for _, fair := range []bool{false, true} {
 		b.Run(fmt.Sprintf("fair=%v", fair), func(b *testing.B) {
@@ -51,9 +51,8 @@ func BenchmarkAddGetDone(b *testing.B) {
 	}
 }
 
-// BenchmarkWorkers is one adder and eight workers, for each key that went
-// through. The adder waits when it is far ahead, or most of its keys would be
-// merged with those that wait, which costs little.
+// BenchmarkWorkers measures the cost per key with one producer and eight workers. The producer yields when the
+// queue is long, because deduplicated adds are cheap and would skew the result.
 func BenchmarkWorkers(b *testing.B) {
 	q := workqueue.New(workqueue.Config[key]{Namespace: namespace})
 	keys := someKeys(4096)
@@ -80,7 +79,7 @@ func BenchmarkWorkers(b *testing.B) {
 	wg.Wait()
 }
 
-// BenchmarkBackingOffHeap reports what a key costs while it backs off.
+// BenchmarkBackingOffHeap reports the memory used by each key in backoff.
 func BenchmarkBackingOffHeap(b *testing.B) {
 	const n = 100_000
 	keys := someKeys(n)

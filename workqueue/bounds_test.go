@@ -31,7 +31,7 @@ func TestNamespacesWithoutKeysAreRemoved(t *testing.T) {
 	}
 }
 
-// Guarantee 13: no goroutine and one timer.
+// Guarantee 13: a queue starts no goroutines and uses at most one timer.
 func TestShutDownStopsTheTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
@@ -49,7 +49,7 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 	})
 }
 
-// However many keys are due, the lock is not held for all of them at once.
+// Batching limits how long the timer holds the queue's lock.
 func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
@@ -62,7 +62,7 @@ func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 		q.makeDueKeysReadyLocked()
 		first := q.ready.len()
 		q.mu.Unlock()
-		time.Sleep(time.Second) // the alarm takes the rest
+		time.Sleep(time.Second) // the timer promotes the remaining keys
 		synctest.Wait()
 		if all := q.Len(); first != maxDueKeysPerLock || all != 3*maxDueKeysPerLock {
 			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, maxDueKeysPerLock, 3*maxDueKeysPerLock)
@@ -70,9 +70,8 @@ func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	})
 }
 
-// Guarantee 15: only an expired delay is a cause.
-// Checked in the moment between a time that has come and the alarm that says
-// so.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. The test stops the timer to
+// observe a key whose delay has expired but has not been handled yet.
 func TestExpiredDelayIsReportedBeforeTimerFires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
@@ -90,8 +89,8 @@ func TestExpiredDelayIsReportedBeforeTimerFires(t *testing.T) {
 }
 
 // Guarantee 6: backoffs are bounded and never overflow.
-// The count of failures stops where it would overflow, and the order
-// of keys that are due at once is right beyond the end of its count.
+// Counters saturate instead of overflowing. Keys that are due together stay in order when the sequence number
+// wraps around.
 func TestCountsDoNotOverflow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{Limiter: Exponential(time.Millisecond, time.Second)})
@@ -121,10 +120,8 @@ func TestCountsDoNotOverflow(t *testing.T) {
 	})
 }
 
-// Guarantee 13: no goroutine and one timer.
-// Kubernetes issue 94811 had 78,000 idle queues that kept three cores
-// busy. A queue that has never delayed a key has no timer, and one whose delayed
-// keys are gone sets none.
+// Guarantee 13: a queue starts no goroutines and uses at most one timer.
+// Idle queues must use no CPU, so the timer is created lazily and is not rearmed without delayed keys.
 func TestIdleQueueHasNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
@@ -135,7 +132,7 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 		q.AddAfter("a", time.Second, Cause{})
 		q.Done("a")
 		q.Reset("a")
-		time.Sleep(time.Second) // it rings once, in vain
+		time.Sleep(time.Second) // the timer fires once and finds no delayed key
 		synctest.Wait()
 		if q.delayTimer.armed {
 			t.Error("the timer is set without a key to wait for")
@@ -144,7 +141,7 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 }
 
 // Guarantee 12: memory is bounded.
-// The table and the heap have room to spare at this count.
+// At 50,000 keys the hash table and the heap have spare capacity, which the limit includes.
 func TestKeyInBackoffUses140Bytes(t *testing.T) {
 	type key struct{ namespace, name string }
 	const n = 50_000
@@ -167,7 +164,7 @@ func TestKeyInBackoffUses140Bytes(t *testing.T) {
 		t.Errorf("%d bytes for each key", each)
 	}
 	if q.delayed[0].delayCause != q.delayed[n-1].delayCause {
-		t.Error("the cause that all have is not shared")
+		t.Error("identical causes do not share memory")
 	}
 	q.ShutDown()
 	runtime.KeepAlive(keys)
@@ -181,8 +178,8 @@ func heapAlloc() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// Causes that are all different are kept one by one; what is shared is bounded.
-func TestSharedCausesAreBounded(t *testing.T) {
+// The queue interns at most maxInternedCauses distinct Cause values, and stores the rest per key.
+func TestNumberOfInternedCausesIsBounded(t *testing.T) {
 	q := New(Config[int]{})
 	for i := range 10 * maxInternedCauses {
 		q.AddAfter(i, time.Hour, Cause{Event: fmt.Sprint("event-", i)})

@@ -11,20 +11,20 @@ import (
 	"millrace/workqueue"
 )
 
-// Three events, of which two come before any worker is there and one while the
-// key is being processed, are two runs; a failure is a third.
+// Two events that arrive before Get share one reconcile. An event during processing triggers a second reconcile,
+// and its failure triggers a third.
 func Example() {
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{
 		Name:      "taskrun",
 		Namespace: func(k types.NamespacedName) string { return k.Namespace },
 	})
 	build := types.NamespacedName{Namespace: "ci", Name: "build"}
-	podNews := func(old, now string) workqueue.Cause {
+	podEvent := func(old, now string) workqueue.Cause {
 		return workqueue.Cause{Source: "pods", Event: "update", Name: "build-pod", OldRV: old, NewRV: now}
 	}
 
 	q.Add(build, workqueue.Cause{Source: "taskruns", Event: "create", NewRV: "5"})
-	q.Add(build, podNews("6", "7"))
+	q.Add(build, podEvent("6", "7"))
 
 	for run := 1; run <= 3; run++ {
 		key, causes, err := q.Get(context.Background())
@@ -35,7 +35,7 @@ func Example() {
 		fmt.Println("run", run, "of", key, "because of", causes)
 		switch run {
 		case 1:
-			q.Add(build, podNews("7", "9")) // comes while the worker is at it
+			q.Add(build, podEvent("7", "9")) // arrives during processing
 			q.Forget(key)
 		case 2:
 			q.AddRateLimited(key, workqueue.Cause{Source: "reconcile", Event: "retry"})
@@ -59,8 +59,8 @@ func Example() {
 	// true
 }
 
-// What comes for a key while a worker has it waits for that worker, and is one
-// more run, however much it was. No two workers ever have the same key.
+// Adds that arrive while a key is being processed are merged into one more reconcile after Done. Two workers never
+// hold the same key.
 func Example_addWhileProcessing() {
 	q := workqueue.New(workqueue.Config[string]{})
 	q.Add("ci/build", workqueue.Cause{Source: "taskruns", Event: "create", NewRV: "5"})
@@ -69,27 +69,27 @@ func Example_addWhileProcessing() {
 
 	q.Add("ci/build", workqueue.Cause{Source: "pods", Event: "update", OldRV: "6", NewRV: "7"})
 	q.Add("ci/build", workqueue.Cause{Source: "pods", Event: "update", OldRV: "7", NewRV: "9"})
-	fmt.Printf("two events later it is %v, and ready for others are %d\n", q.Explain(key).State, q.Len())
+	fmt.Printf("two events later it is %v, and %d keys are ready\n", q.Explain(key).State, q.Len())
 
 	q.Done(key)
 	key, causes, _ = q.Get(context.Background())
-	fmt.Println("then somebody has", key, causes)
+	fmt.Println("then the next worker has", key, causes)
 	q.Done(key)
 	fmt.Println("ready:", q.Len())
 	// Output:
 	// one worker has ci/build [taskruns create →5]
-	// two events later it is processing and dirty, and ready for others are 0
-	// then somebody has ci/build [pods update 6→9 ×2]
+	// two events later it is processing and dirty, and 0 keys are ready
+	// then the next worker has ci/build [pods update 6→9 ×2]
 	// ready: 0
 }
 
-// A key that fails stays away, longer each time. Ordinary news do not end that,
-// or a key that hears of its own failures would spin; urgent news do.
+// A failing key backs off exponentially. AddUrgent ends the backoff, but Add does not, because a failing
+// reconcile's own writes would otherwise cause a hot loop.
 func Example_backoff() {
 	q := workqueue.New(workqueue.Config[string]{
 		Limiter: workqueue.Exponential(time.Minute, time.Hour),
 		Trace: workqueue.Trace[string]{OnRetry: func(key string, failures int, delay time.Duration) {
-			fmt.Println(key, "has failed", failures, "times and stays away for", delay)
+			fmt.Println(key, "has failed", failures, "times and backs off for", delay)
 		}},
 	})
 	run := func(fails bool) {
@@ -115,17 +115,17 @@ func Example_backoff() {
 	fmt.Println("failures:", q.NumRequeues("ci/build"))
 	// Output:
 	// run of ci/build because of [taskruns create]
-	// ci/build has failed 1 times and stays away for 1m0s
+	// ci/build has failed 1 times and backs off for 1m0s
 	// after an update it is backing off
 	// after another spec it is ready
 	// run of ci/build because of [pods update taskruns update]
-	// ci/build has failed 2 times and stays away for 2m0s
+	// ci/build has failed 2 times and backs off for 2m0s
 	// run of ci/build because of [taskruns update]
 	// failures: 0
 }
 
-// The server was away, and two keys wait out their backoff. One of them finds
-// out that it is back, and the other need not wait.
+// Three keys back off during an API server outage. After recovery, Release ends the backoffs early, except for the
+// key that got a Retry-After.
 func ExampleQueue_Release() {
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(time.Minute, time.Hour)})
 	for _, key := range []string{"ci/build", "ci/test", "ci/busy"} {
@@ -133,7 +133,7 @@ func ExampleQueue_Release() {
 		key, _, _ = q.Get(context.Background())
 		var retryAfter time.Duration
 		if key == "ci/busy" {
-			retryAfter = 20 * time.Second // it was told so
+			retryAfter = 20 * time.Second // from the server's Retry-After header
 		}
 		q.AddTroubled(key, retryAfter, time.Minute, workqueue.Cause{Source: "reconcile", Event: "retry"})
 		q.Done(key)
@@ -153,7 +153,7 @@ func ExampleQueue_Release() {
 	// ci/busy is backing off
 }
 
-// Drain is how a process ends without leaving work half done.
+// Drain shuts down gracefully: it waits for ready and in-flight keys, and drops delayed keys.
 func ExampleQueue_Drain() {
 	q := workqueue.New(workqueue.Config[string]{Name: "demo"})
 	q.Add("ci/build", workqueue.Cause{Source: "demo", Event: "create"})

@@ -14,24 +14,23 @@ import (
 	"millrace/workqueue"
 )
 
-// A flood is many runs that are made at once, in few namespaces, and few workers. To begin a run, and to write down what it is at or how it has ended, takes a
-// worker a while; to see that there is nothing to do, hardly any time.
+// A flood simulates many runs created at once and reconciled by a few workers. A reconcile that starts a run or
+// writes its status is slow, and a no-op reconcile is fast.
 type flood struct {
 	*workqueue.Queue[string]
-	tellEnd func(key string, c workqueue.Cause)
-	start   time.Time
-	left    sync.WaitGroup // runs that have not ended
+	enqueueCompletion func(key string, c workqueue.Cause)
+	start             time.Time
+	left              sync.WaitGroup // runs that have not ended
 
 	mu   sync.Mutex
 	runs map[string]*floodRun
 }
 
-// A floodRun is what one of them is at, what of that has been written down, and when
-// what happened.
+// A floodRun tracks one run's actual stage, the stage last written to its status, and their times.
 type floodRun struct {
 	at, written stage
-	since       [stages]time.Duration // that it is at this
-	done        time.Duration         // its end was written down
+	since       [stages]time.Duration // when the run reached each stage
+	done        time.Duration         // when its completion was written to the status
 }
 
 type stage int
@@ -47,28 +46,28 @@ const (
 const (
 	floodWorkers = 8
 	floodWrite   = 20 * time.Millisecond
-	floodLook    = time.Millisecond
-	floodBegins  = time.Second     // after it was made, a pod's steps do,
-	floodEnds    = 5 * time.Second // and end
+	floodNoop    = time.Millisecond
+	floodBegins  = time.Second     // time from pod creation until the steps start
+	floodEnds    = 5 * time.Second // time from pod creation until the steps finish
 )
 
-// floodTimes is what the runs came to.
+// floodTimes summarizes the latencies of the simulated runs.
 type floodTimes struct {
-	median, last time.Duration // until their end was written down
-	late         time.Duration // and how long after the end that was, the median
+	median, last time.Duration // time until completion was written to the status
+	late         time.Duration // median delay between completion and its status write
 }
 
 func (t floodTimes) String() string {
-	return fmt.Sprintf("half are done after %v, all after %v, and each %v after its end", t.median, t.last, t.late)
+	return fmt.Sprintf("median %v, maximum %v, status delay %v", t.median, t.last, t.late)
 }
 
-// runFlood has the runs' ends told by AddUrgent, or by Add as everything else.
+// runFlood simulates n runs. It enqueues completions with AddUrgent if urgently is set, and with Add otherwise.
 func runFlood(n int, urgently bool) (times floodTimes) {
 	f := &flood{start: time.Now(), runs: map[string]*floodRun{}}
 	f.Queue = workqueue.New(workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }})
-	f.tellEnd = f.Add
+	f.enqueueCompletion = f.Add
 	if urgently {
-		f.tellEnd = f.AddUrgent
+		f.enqueueCompletion = f.AddUrgent
 	}
 	f.left.Add(n)
 	for i := range n {
@@ -97,21 +96,21 @@ func (f *flood) work() {
 	}
 }
 
-// reconcile writes down what a run is at; of one that waits, it makes the pod.
+// reconcile simulates writing a run's status, and creating its pod if the run has not started.
 func (f *flood) reconcile(key string) {
 	r := f.runs[key]
 	f.mu.Lock()
 	at, written := r.at, r.written
 	f.mu.Unlock()
 	if at == written && at != waits {
-		time.Sleep(floodLook)
+		time.Sleep(floodNoop)
 		return
 	}
 	time.Sleep(floodWrite)
 	if at == waits {
-		f.tell(key, begun, f.Add)
-		time.AfterFunc(floodBegins, func() { f.tell(key, works, f.Add) })
-		time.AfterFunc(floodEnds, func() { f.tell(key, hasEnded, f.tellEnd) })
+		f.advance(key, begun, f.Add)
+		time.AfterFunc(floodBegins, func() { f.advance(key, works, f.Add) })
+		time.AfterFunc(floodEnds, func() { f.advance(key, hasEnded, f.enqueueCompletion) })
 		at = begun
 	}
 	f.mu.Lock()
@@ -124,7 +123,7 @@ func (f *flood) reconcile(key string) {
 	}
 }
 
-func (f *flood) tell(key string, at stage, add func(string, workqueue.Cause)) {
+func (f *flood) advance(key string, at stage, add func(string, workqueue.Cause)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.runs[key].at, f.runs[key].since[at] = at, time.Since(f.start)
@@ -142,16 +141,15 @@ func (f *flood) times() floodTimes {
 }
 
 // Guarantee 17: urgent keys go first in their namespace.
-// Runs that have ended do not wait until all others have
-// begun: half of them are done in less than four fifths of the time, and the last is not
-// done much later, since it is the same work.
-func TestCompletionsOvertakeNewRunsInFlood(t *testing.T) {
+// Completed runs must not wait behind runs that have yet to start. Prioritizing them must cut the median
+// completion time by 20% and delay the last run by at most 5%.
+func TestCompletedRunsAreReconciledBeforeBacklogOfNewRuns(t *testing.T) {
 	for _, n := range []int{2_000, 10_000} {
 		synctest.Test(t, func(t *testing.T) {
 			as, first := runFlood(n, false), runFlood(n, true)
-			t.Logf("%d runs, their ends told as everything else: %s; urgently: %s", n, as, first)
+			t.Logf("%d runs: with Add: %s; with AddUrgent: %s", n, as, first)
 			if first.median > as.median*4/5 || first.last > as.last*21/20 || first.late > as.late/4 {
-				t.Errorf("of %d runs, their ends told as everything else: %s; urgently: %s", n, as, first)
+				t.Errorf("%d runs: AddUrgent does not help enough: with Add: %s; with AddUrgent: %s", n, as, first)
 			}
 		})
 	}

@@ -8,21 +8,21 @@ import (
 	"time"
 )
 
-// checkInvariants checks what the fields of Queue and entry say of themselves.
+// checkInvariants verifies that the queue's lists, counters and timer agree with the state of each key.
 func (q *Queue[K]) checkInvariants(t *testing.T) {
 	t.Helper()
 	s := q.Stats()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var counts [Dirty + 1]int
-	keys, troubled, tenants := 0, 0, map[*namespaceQueues[K]]int{}
+	keys, troubled, perNamespace := 0, 0, map[*namespaceQueues[K]]int{}
 	for _, e := range q.entries.entries {
 		if e == nil {
 			continue
 		}
 		keys++
 		counts[e.state()]++
-		tenants[e.namespaceQueues]++
+		perNamespace[e.namespaceQueues]++
 		if e.schedule.retryAfter > 0 && e.activeReconcile == nil {
 			troubled++
 		}
@@ -32,7 +32,7 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 		case e.state() == Idle && (e.causes != nil || e.delayCause != nil):
 			t.Fatalf("%v is idle and has causes", e.key)
 		case e.delayCause != nil && !e.schedule.isDelayed(), e.schedule.retryAfter > 0 && e.schedule.state != BackingOff:
-			t.Fatalf("%v has kept something of a backoff that is over: %+v", e.key, e.schedule)
+			t.Fatalf("%v has leftover backoff state: %+v", e.key, e.schedule)
 		}
 	}
 	reported := [Dirty + 1]int{q.idle.size + q.idleWithFailures.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
@@ -40,40 +40,39 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.entries.size, reported)
 	}
 	for place, n := range map[string][2]int{
-		"idle":     {q.idle.size + q.idleWithFailures.size, counts[Idle]},
-		"ready":    {q.ready.len(), counts[Ready]},
-		"delayed":  {len(q.delayed), counts[Waiting] + counts[BackingOff]},
-		"at work":  {q.processing.size, counts[Processing] + counts[Dirty]},
-		"troubled": {q.earlyRetryCandidates.size, troubled},
+		"idle":        {q.idle.size + q.idleWithFailures.size, counts[Idle]},
+		"ready":       {q.ready.len(), counts[Ready]},
+		"delayed":     {len(q.delayed), counts[Waiting] + counts[BackingOff]},
+		"processing":  {q.processing.size, counts[Processing] + counts[Dirty]},
+		"early retry": {q.earlyRetryCandidates.size, troubled},
 	} {
 		if n[0] != n[1] {
-			t.Fatalf("%d keys hang among those that are %s, where %d should", n[0], place, n[1])
+			t.Fatalf("%d keys are in the %s list, want %d", n[0], place, n[1])
 		}
 	}
 	lined := 0
-	for _, tenant := range q.ready.namespaces {
-		lined += tenant.byPriority[normalPriority].len() + tenant.byPriority[lowPriority].len()
+	for _, queues := range q.ready.namespaces {
+		lined += queues.byPriority[normalPriority].len() + queues.byPriority[lowPriority].len()
 	}
 	if lined != counts[Ready] {
-		t.Fatalf("%d keys stand in line, and %d are ready", lined, counts[Ready])
+		t.Fatalf("%d keys are in the namespace queues, but %d are ready", lined, counts[Ready])
 	}
-	for tenant, n := range tenants {
-		if tenant.refCount != n || q.ready.namespaces[tenant.name] != tenant {
-			t.Fatalf("tenant %q has %d keys, and says %d", tenant.name, n, tenant.refCount)
+	for queues, n := range perNamespace {
+		if queues.refCount != n || q.ready.namespaces[queues.name] != queues {
+			t.Fatalf("namespace %q has %d keys, but refCount is %d", queues.name, n, queues.refCount)
 		}
 	}
-	if len(tenants) != len(q.ready.namespaces) {
-		t.Fatalf("%d tenants have keys, %d are known", len(tenants), len(q.ready.namespaces))
+	if len(perNamespace) != len(q.ready.namespaces) {
+		t.Fatalf("%d tenants have keys, %d are known", len(perNamespace), len(q.ready.namespaces))
 	}
 	if len(q.delayed) > 0 && (!q.delayTimer.armed || q.delayTimer.deadline > q.delayed[0].schedule.dueAt) {
-		t.Fatalf("the first key is due at %d, the alarm is %+v", q.delayed[0].schedule.dueAt, q.delayTimer)
+		t.Fatalf("the first key is due at %d, but the timer is %+v", q.delayed[0].schedule.dueAt, q.delayTimer)
 	}
 }
 
-// A key hangs in one place, whatever is done to it, also where there are so many
-// that idle ones make room for others, which the model does not reach.
+// This test uses enough keys to trigger eviction of idle entries, which TestQueueMatchesModel does not reach.
 func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
-	const keys, steps, hands = 4 * maxCachedIdle, 60_000, 300
+	const keys, steps, maxHeld = 4 * maxCachedIdle, 60_000, 300
 	synctest.Test(t, func(t *testing.T) {
 		r := rand.New(rand.NewPCG(1, 2))
 		q := New(Config[int]{Namespace: func(k int) string { return fmt.Sprint(k % 500) }, MaxRemembered: 300})
@@ -81,7 +80,7 @@ func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
 		for step := range steps {
 			k, c := r.IntN(keys), Cause{Source: "test", Event: fmt.Sprint(r.IntN(12))}
 			if r.IntN(3) == 0 {
-				k %= 50 // some that come often
+				k %= 50 // make a few keys much more frequent
 			}
 			d := time.Duration(r.IntN(2000)) * time.Millisecond
 			switch r.IntN(11) {
@@ -114,7 +113,7 @@ func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
 				}
 				held[k] = true
 			}
-			if len(held) > hands {
+			if len(held) > maxHeld {
 				for k := range held {
 					q.Done(k)
 				}

@@ -13,8 +13,7 @@ import (
 const forever = time.Duration(math.MaxInt64)
 
 // Guarantee 6: backoffs are bounded and never overflow.
-// Checked for every base, limit and count that can be thought of; P2 is the
-// base of 1 ns.
+// The bases and limits range from 0 and 1 ns up to the largest Duration.
 func TestExponentialStaysWithinLimit(t *testing.T) {
 	durations := []time.Duration{0, 1, 2, 3, 5 * time.Millisecond, time.Second, 1000 * time.Second, 1<<62 - 1, 1 << 62, 1<<63 - 1}
 	for _, base := range durations {
@@ -52,9 +51,8 @@ func TestExponentialDoubles(t *testing.T) {
 	}
 }
 
-// The documented default: a burst of 100 at the pace of their own failures,
-// and then ten a second.
-func TestDefaultLimiterReturnsLongerDelay(t *testing.T) {
+// The default limiter allows a burst of 100 retries with only per-key backoff, and then ten retries per second.
+func TestDefaultLimiterUsesLongerOfBackoffAndTokenBucketDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := workqueue.DefaultLimiter()
 		for i := range 100 {
@@ -84,10 +82,9 @@ func TestBucketWithZeroBurstAdmitsKeys(t *testing.T) {
 	})
 }
 
-// Kubernetes issue 104554: ten thousand keys that fail share the bucket, and
-// nobody else waits for it.
+// 10,000 failing keys exhaust the shared token bucket, but Add and AddAfter must not be delayed by it.
 func TestBucketDelaysOnlyRetries(t *testing.T) {
-	story(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for i := range 10_000 {
 			r.AddRateLimited(fmt.Sprint("ns/", i), because("retry"))
 		}
@@ -103,10 +100,10 @@ func TestBucketDelaysOnlyRetries(t *testing.T) {
 	})
 }
 
-// The failures of an outage do not run up a debt in the bucket, which the first
-// key that fails by itself afterwards would have to pay: it would be 400 s here.
+// Retries during an outage must not reserve tokens far into the future. Otherwise the first ordinary failure
+// afterwards would wait 400 s here.
 func TestOutageLeavesNoTokenDebt(t *testing.T) {
-	story(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for range 20 {
 			for i := range 500 {
 				r.AddTroubled(fmt.Sprint("ns/", i), 0, 30*time.Second, because("retry"))

@@ -14,9 +14,8 @@ import (
 	"millrace/workqueue"
 )
 
-// The model keeps, for each key, the list of all wishes since its last run, and
-// looks through it whenever somebody wants to know what the key does next. The
-// queue must come to the same answer from the one wish that it keeps.
+// model is a reference implementation of the queue. It keeps every enqueue request since a key's last reconcile
+// and derives the key's state from that list. The real queue keeps one merged request, and must agree.
 type model struct {
 	t    *testing.T
 	q    *workqueue.Queue[string]
@@ -26,24 +25,24 @@ type model struct {
 
 	nextRelease time.Duration
 
-	lanes  [2]modelLane // news, low
-	passed int          // news since the last low key, while there were low keys
+	lanes  [2]modelLane // normal priority, low priority
+	passed int          // consecutive normal-priority Gets while a low-priority key was ready
 	log    []string
 }
 
 type modelKey struct {
-	held, ready   bool // ready: it lies in a lane
-	urgent, plain bool // somebody asked by AddUrgent; by Add or AddLow
+	held, ready   bool // held by a worker; waiting in a ready queue
+	urgent, plain bool // enqueued by AddUrgent; enqueued by Add or AddLow
 	delays        []modelDelay
 	backoffs      []modelDelay
 	asked, allLow bool
-	ahead         bool // somebody asked by AddUrgent, or it is the retry of such a run
+	ahead         bool // high priority: enqueued by AddUrgent, or retrying an urgent reconcile
 	ranLow        bool
 	ranAhead      bool
-	ranReleased   bool // the run at work came because of a Release
-	renewed       bool // the run at work is that of an object before a Reset
+	ranReleased   bool // Release triggered the in-flight reconcile
+	renewed       bool // Reset was called during the in-flight reconcile
 	failures      int
-	told          []string // the events that the next run has to account for, in order
+	events        []string // the events that the next Get must report, in order
 }
 
 // A modelDelay is a delay or a backoff.
@@ -52,15 +51,14 @@ type modelDelay struct {
 	event string
 
 	troubled bool          // a backoff that Release may end
-	pause    time.Duration // it may not before this
-	released bool          // it has
+	pause    time.Duration // Release must not end the backoff before this time
+	released bool          // Release has shortened the backoff
 }
 
-// A modelLane knows the order in which each namespace's keys became ready, and those
-// of them that are ahead came to be so, how many turns others have had while a
-// namespace was waiting, and how many keys have gone past its plain ones.
+// A modelLane models one priority level. For each namespace it tracks the order of ready keys, the turns that
+// other namespaces took while it waited, and how many urgent keys overtook its other keys.
 type modelLane struct {
-	keys   map[string]map[bool][]string // by whether they are ahead
+	keys   map[string]map[bool][]string // by namespace, then by whether the key is urgent
 	turns  map[string]map[string]int
 	passed map[string]int
 }
@@ -100,8 +98,7 @@ func newModel(t *testing.T) *model {
 	return m
 }
 
-// pending is the delay or the backoff, of those since its last run, that says
-// when the key should run; nil if none does.
+// pending returns the delay or backoff that determines when the key becomes ready, or nil if there is none.
 func (k *modelKey) pending() *modelDelay {
 	switch {
 	case k.urgent:
@@ -125,7 +122,7 @@ func earliest(delays []modelDelay) *modelDelay {
 	return first
 }
 
-// next is when the key should run, from the wishes since its last run.
+// next returns when the key should become ready, and whether it is enqueued at all.
 func (k *modelKey) next() (at time.Duration, asked bool) {
 	if d := k.pending(); d != nil {
 		return d.due, true
@@ -133,15 +130,14 @@ func (k *modelKey) next() (at time.Duration, asked bool) {
 	return 0, k.urgent || k.plain
 }
 
-// pass is what the clock does: a delay that says when the key should run is a
-// cause once that time has come.
+// pass adds the key's pending delay to its expected events if the delay expires in (before, now].
 func (k *modelKey) pass(before, now time.Duration) {
 	if d := k.pending(); d != nil && before < d.due && d.due <= now {
-		k.told = append(k.told, d.event)
+		k.events = append(k.events, d.event)
 	}
 }
 
-// account is how a set with room for modelCauses tells these events.
+// account formats events as the queue should report them, merging those beyond the modelCauses limit.
 func account(events []string) string {
 	var lines []string
 	counts := map[string]int{}
@@ -167,7 +163,7 @@ func accountOf(causes []workqueue.Cause) string {
 	return strings.Join(lines, " ")
 }
 
-// atOnce: it runs without waiting for any time.
+// atOnce reports whether the key is enqueued without a delay.
 func (k *modelKey) atOnce() bool { return k.urgent || k.plain && len(k.backoffs) == 0 }
 
 func (k *modelKey) state() workqueue.State {
@@ -192,14 +188,14 @@ func (k *modelKey) clear() {
 	*k = modelKey{held: k.held, ranLow: k.ranLow, ranAhead: k.ranAhead, ranReleased: k.ranReleased, renewed: k.renewed, failures: k.failures}
 }
 
-// news notes a wish to run now, and says for whom.
-func (m *model) news(name, event string, low, ahead bool) *modelKey {
+// enqueueNow records an enqueue without a delay, and the event that triggered it.
+func (m *model) enqueueNow(name, event string, low, ahead bool) *modelKey {
 	k := m.ask(name, low, ahead)
-	k.told = append(k.told, event)
+	k.events = append(k.events, event)
 	return k
 }
 
-// ask notes one wish; what kind it is of is noted by the caller.
+// ask updates a key's priority for one enqueue request. The caller records the type of request.
 func (m *model) ask(name string, low, ahead bool) *modelKey {
 	k := m.keys[name]
 	moves := k.ready && (k.allLow && !low || !k.ahead && ahead)
@@ -215,7 +211,7 @@ func (m *model) ask(name string, low, ahead bool) *modelKey {
 	return k
 }
 
-// lane is the number of the one that a key that is ready lies in.
+// lane returns the key's index into model.lanes: 0 for normal priority, 1 for low.
 func (k *modelKey) lane() int {
 	if k.allLow {
 		return 1
@@ -239,7 +235,7 @@ func (m *model) leave(name string) {
 	keys[k.ahead] = slices.Delete(keys[k.ahead], i, i+1)
 }
 
-// settle puts keys whose time has come into their lanes.
+// settle marks due keys as ready, earliest first.
 func (m *model) settle() {
 	for {
 		first, at := "", time.Duration(0)
@@ -257,7 +253,7 @@ func (m *model) settle() {
 	}
 }
 
-// got checks that the key that Get chose was one that it might choose.
+// got checks that the model allows the key and causes that Get returned, and marks the key as held.
 func (m *model) got(name string, causes []workqueue.Cause) {
 	k := m.keys[name]
 	if k == nil || !k.ready {
@@ -267,7 +263,7 @@ func (m *model) got(name string, causes []workqueue.Cause) {
 	m.checkTurn(k.lane(), name)
 	m.checkLine(k.lane(), name)
 	m.leave(name)
-	if got, want := accountOf(causes), account(k.told); got != want {
+	if got, want := accountOf(causes), account(k.events); got != want {
 		m.fatalf("the causes of %s are %s; the model says %s", name, got, want)
 	}
 	for i := range causes[1:] {
@@ -281,13 +277,13 @@ func (m *model) got(name string, causes []workqueue.Cause) {
 }
 
 func (m *model) checkLane(lane int) {
-	news, low := m.lanes[0].len(), m.lanes[1].len()
+	normal, low := m.lanes[0].len(), m.lanes[1].len()
 	want := 0
-	if news == 0 || low > 0 && m.passed == modelLowEvery-1 {
+	if normal == 0 || low > 0 && m.passed == modelLowEvery-1 {
 		want = 1
 	}
 	if lane != want {
-		m.fatalf("Get served lane %d with %d news and %d low ready, %d news since the last low", lane, news, low, m.passed)
+		m.fatalf("Get served priority level %d with %d normal and %d low keys ready, %d Gets after the last low key", lane, normal, low, m.passed)
 	}
 	switch {
 	case lane == 1:
@@ -310,8 +306,8 @@ func (m *model) checkTurn(lane int, name string) {
 	}
 }
 
-// checkLine: within a namespace, first those that are ahead, but for every third, and
-// each kind in its order.
+// checkLine checks the order within a namespace: urgent keys go first except on every third Get, and each group is
+// served in FIFO order.
 func (m *model) checkLine(lane int, name string) {
 	l, ns, ahead := m.lanes[lane], name[:1], m.keys[name].ahead
 	keys := l.keys[ns]
@@ -336,7 +332,7 @@ func (l modelLane) len() (n int) {
 	return n
 }
 
-// of is how many keys a namespace has there.
+// of returns the number of ready keys in a namespace.
 func (l modelLane) of(ns string) int { return len(l.keys[ns][true]) + len(l.keys[ns][false]) }
 
 func (m *model) done(name string) {
@@ -368,7 +364,7 @@ func (m *model) shutDown() {
 	}
 }
 
-// step does one move on both.
+// step applies one operation to both the queue and the model, and compares them.
 func (m *model) step(op, arg int, name string) {
 	m.sleep(time.Microsecond) // so that no two due times are the same
 	d := time.Duration(arg) * 10 * time.Millisecond
@@ -377,62 +373,62 @@ func (m *model) step(op, arg int, name string) {
 	ignored := m.down && (op <= 4 || op == 11)
 	switch op {
 	case 0:
-		m.sayf("Add %s", name)
+		m.logf("Add %s", name)
 		m.q.Add(name, c)
 		if !ignored {
-			m.news(name, c.Event, false, false).plain = true
+			m.enqueueNow(name, c.Event, false, false).plain = true
 		}
 	case 1:
-		m.sayf("AddLow %s", name)
+		m.logf("AddLow %s", name)
 		m.q.AddLow(name, c)
 		if !ignored {
-			m.news(name, c.Event, true, false).plain = true
+			m.enqueueNow(name, c.Event, true, false).plain = true
 		}
 	case 2:
-		m.sayf("AddUrgent %s", name)
+		m.logf("AddUrgent %s", name)
 		m.q.AddUrgent(name, c)
 		if !ignored {
-			m.news(name, c.Event, false, true).urgent = true
+			m.enqueueNow(name, c.Event, false, true).urgent = true
 		}
 	case 3:
-		m.sayf("AddAfter %s %v", name, d)
+		m.logf("AddAfter %s %v", name, d)
 		m.q.AddAfter(name, d, c)
 		if !ignored && d == 0 {
-			m.news(name, c.Event, false, false).plain = true
+			m.enqueueNow(name, c.Event, false, false).plain = true
 		} else if !ignored {
 			m.ask(name, false, false)
 			k.delays = append(k.delays, modelDelay{due: m.now + d, event: c.Event})
 		}
 	case 4:
-		m.sayf("AddRateLimited %s", name)
+		m.logf("AddRateLimited %s", name)
 		m.q.AddRateLimited(name, c)
 		if !ignored {
 			m.fail(name, true, modelDelay{due: m.now + modelLimiter(k.failures, 0), event: c.Event})
 		}
 	case 5:
-		m.sayf("Forget %s", name)
+		m.logf("Forget %s", name)
 		m.q.Forget(name)
 		k.failures = 0
 	case 6:
-		m.sayf("Reset %s", name)
+		m.logf("Reset %s", name)
 		m.q.Reset(name)
 		m.reset(name)
 	case 7:
 		m.get()
 	case 8:
-		m.sayf("Done %s", name)
+		m.logf("Done %s", name)
 		m.q.Done(name)
 		m.done(name)
 	case 9:
-		m.sayf("sleep %v", d)
+		m.logf("sleep %v", d)
 		m.sleep(d)
 	case 10:
-		m.sayf("ShutDown")
+		m.logf("ShutDown")
 		m.q.ShutDown()
 		m.shutDown()
 	case 11:
 		pause, longest := max(0, d-20*time.Millisecond), 100*time.Millisecond
-		m.sayf("AddTroubled %s %v", name, pause)
+		m.logf("AddTroubled %s %v", name, pause)
 		m.q.AddTroubled(name, pause, longest, c)
 		if !ignored {
 			m.fail(name, modelLimiter(k.failures, 0) < longest, modelDelay{
@@ -459,14 +455,14 @@ func (m *model) fail(name string, counts bool, backoff modelDelay) {
 	}
 }
 
-// release looks which keys have come nearer, and whether they were allowed to.
+// release calls Release and checks that it moved only eligible keys, to the expected times.
 func (m *model) release(n int) {
 	before := map[string]time.Time{}
 	for _, name := range modelNames {
 		before[name] = m.q.Explain(name).Due
 	}
 	released := m.q.Release(n, modelGap)
-	m.sayf("Release %d = %d", n, released)
+	m.logf("Release %d = %d", n, released)
 	if released > n {
 		m.fatalf("released %d keys, which are more than %d", released, n)
 	}
@@ -497,7 +493,7 @@ func (m *model) release(n int) {
 		}
 		m.nextRelease = want + modelGap
 		d.due, d.troubled, d.released = moved.due, false, true
-		k.pass(m.now-1, m.now) // the first of them is due at once
+		k.pass(m.now-1, m.now) // the first released key is due immediately
 	}
 	synctest.Wait()
 }
@@ -507,7 +503,7 @@ func (m *model) get() {
 		return
 	}
 	name, causes, err := m.q.Get(context.Background())
-	m.sayf("Get = %s %v", name, causes)
+	m.logf("Get = %s %v", name, causes)
 	if err != nil {
 		m.fatalf("Get: %v", err)
 	}
@@ -547,11 +543,10 @@ func (m *model) compare() {
 	}
 }
 
-// compareCauses looks at what the queue says that one key has been, and will be,
-// asked for.
+// compareCauses checks the enqueue reasons that Explain reports for a key, including its pending delay.
 func (m *model) compareCauses(name string) {
 	k := m.keys[name]
-	want := account(k.told)
+	want := account(k.events)
 	if d := k.pending(); d != nil && m.now < d.due {
 		want = strings.TrimSpace(want + " " + d.event + "×1")
 	}
@@ -560,7 +555,7 @@ func (m *model) compareCauses(name string) {
 	}
 }
 
-// finish gives everything back and looks that nothing stays behind.
+// finish processes all remaining keys and checks that the queue becomes empty.
 func (m *model) finish() {
 	for range 1000 {
 		for _, name := range modelNames {
@@ -578,7 +573,7 @@ func (m *model) finish() {
 	m.fatalf("the queue does not come to rest: %+v", m.q.Stats())
 }
 
-func (m *model) sayf(format string, args ...any) {
+func (m *model) logf(format string, args ...any) {
 	m.log = append(m.log, fmt.Sprintf("%12v  ", m.now)+fmt.Sprintf(format, args...))
 }
 
@@ -590,18 +585,19 @@ func (m *model) fatalf(format string, args ...any) {
 	m.t.Fatalf(format, args...)
 }
 
-// weights of the moves: Get and Done often enough that keys do go round, and a
-// ShutDown only now and then.
+// weights lists operation codes in proportion to their frequency. Get and Done are frequent so that keys keep
+// cycling. ShutDown is chosen separately.
 var weights = []int{0, 0, 0, 1, 1, 2, 3, 3, 4, 4, 4, 5, 6, 7, 7, 7, 7, 7, 8, 8, 8, 8, 8, 9, 9, 9, 11, 11, 11, 11, 12, 12, 12}
 
-// Guarantees 1 to 12 and 15 to 17 hold for any order of calls.
+// This test compares the queue with a reference model on random call sequences. It covers guarantees 1 to 12 and
+// 15 to 17 of doc.go.
 func TestQueueMatchesModel(t *testing.T) {
 	const runs, steps = 150, 300
 	for seed := range uint64(runs) {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			m := newModel(t)
-			m.sayf("seed %d", seed)
+			m.logf("seed %d", seed)
 			for range steps {
 				op := weights[r.IntN(len(weights))]
 				if r.IntN(2*steps) == 0 {
@@ -617,7 +613,8 @@ func TestQueueMatchesModel(t *testing.T) {
 	}
 }
 
-// The same with moves chosen by the fuzzer: two bytes each.
+// FuzzQueueAgreesWithTheModel compares the queue with the reference model. Each pair of input bytes selects one
+// operation.
 func FuzzQueueAgreesWithTheModel(f *testing.F) {
 	f.Add([]byte("\x00\x00\x07\x00\x00\x01\x04\x00\x08\x00\x09\x20\x07\x00\x08\x00"))
 	f.Add([]byte("\x00\x00\x00\x01\x02\x02\x02\x01\x07\x00\x04\x02\x08\x02\x07\x00\x08\x01\x09\x20\x07\x00\x07\x00"))

@@ -13,16 +13,16 @@ import (
 
 const gap = 4 * time.Millisecond
 
-// ail takes the next key and gives it back, failed by the server.
-func (r *rig) ail(want string, retryAfter time.Duration) {
+// failWithServerError gets the next key and requeues it as if the API server were unavailable.
+func (r *fixture) failWithServerError(want string, retryAfter time.Duration) {
 	r.t.Helper()
 	r.get(want)
 	r.AddTroubled(want, retryAfter, 30*time.Second, because("retry"))
 	r.Done(want)
 }
 
-// due is in how long a key will be ready.
-func (r *rig) due(key string) time.Duration {
+// due returns the time until a key is ready.
+func (r *fixture) due(key string) time.Duration {
 	r.t.Helper()
 	x := r.Explain(key)
 	if x.State == workqueue.Ready {
@@ -34,13 +34,13 @@ func (r *rig) due(key string) time.Duration {
 	return time.Until(x.Due)
 }
 
-// Guarantee 16: Release shortens only backoffs from AddTroubled.
+// Guarantee 16: Release shortens only backoffs caused by server errors.
 func TestReleaseEndsOnlyServerErrorBackoffs(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 5 {
 			k := fmt.Sprint("ns/", i)
 			r.Add(k, because("create"))
-			r.ail(k, 0)
+			r.failWithServerError(k, 0)
 		}
 		r.Add("ns/own", because("create"))
 		r.fail("ns/own")
@@ -68,17 +68,17 @@ func TestReleaseEndsOnlyServerErrorBackoffs(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs from AddTroubled.
-// What an earlier Release has given away is not given away again.
+// Guarantee 16: Release shortens only backoffs caused by server errors. Keys released by separate calls are still
+// spaced apart by the gap.
 func TestReleaseCallsShareRateLimit(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 100 {
 			k := fmt.Sprint("ns/", i)
 			r.Add(k, because("create"))
-			r.ail(k, 0)
+			r.failWithServerError(k, 0)
 		}
 		released := 0
-		for range 60 { // a crowd of successes in one moment
+		for range 60 { // many reconciles succeed at the same time
 			released += r.Release(2, gap)
 		}
 		if released != 100 {
@@ -94,18 +94,17 @@ func TestReleaseCallsShareRateLimit(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs from AddTroubled.
-// The pause that the server asked for is a lower bound.
+// Guarantee 16: Release shortens only backoffs caused by server errors, and never below the server's Retry-After.
 func TestReleaseRespectsRetryAfter(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		for range 4 {
-			r.ail("ns/a", 0)
+			r.failWithServerError("ns/a", 0)
 			time.Sleep(30 * time.Second)
 		}
-		r.ail("ns/a", 7*time.Second) // for 16 s by its own count
+		r.failWithServerError("ns/a", 7*time.Second) // the exponential backoff of 16 s exceeds Retry-After
 		r.Add("ns/b", because("create"))
-		r.ail("ns/b", 7*time.Second) // for these 7 s
+		r.failWithServerError("ns/b", 7*time.Second) // Retry-After exceeds the backoff of 1 s
 		for range 7 {
 			r.Release(10, gap)
 			if got := r.due("ns/a"); got < 7*time.Second {
@@ -123,11 +122,10 @@ func TestReleaseRespectsRetryAfter(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs from AddTroubled.
-// A server that comes and goes: whoever was released and has failed
-// again waits for its own time, however often somebody says that all is well.
-func TestFailedReleaseIsNotRepeated(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+// Guarantee 16: Release shortens only backoffs caused by server errors. If the early retry fails too, the key
+// waits out its full backoff, so a flapping server causes no hot loop.
+func TestFailedEarlyRetryWaitsForFullBackoff(t *testing.T) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var runs []time.Duration
 		start := time.Now()
 		r.Add("ns/a", because("create"))
@@ -136,26 +134,24 @@ func TestFailedReleaseIsNotRepeated(t *testing.T) {
 			synctest.Wait()
 			if r.Len() > 0 {
 				runs = append(runs, time.Since(start).Truncate(time.Second))
-				r.ail("ns/a", 0)
+				r.failWithServerError("ns/a", 0)
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
-		// Each run by its own time is followed by one for the news of a server
-		// that is well; without these, there would be 24.
+		// Backoff alone would give 24 reconciles. Release adds at most one early retry after each.
 		if len(runs) < 40 || len(runs) > 46 {
 			t.Errorf("%d runs in 10 minutes: %v", len(runs), runs)
 		}
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs from AddTroubled.
-// Whose own time comes before his turn would be let go later than he
-// goes anyway.
+// Guarantee 16: Release shortens only backoffs caused by server errors. It skips a key whose backoff ends before
+// the next early retry slot.
 func TestReleaseNeverExtendsBackoff(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
-			r.ail(k, 0)
+			r.failWithServerError(k, 0)
 		}
 		if got := r.Release(1, 10*time.Second); got != 1 {
 			t.Fatalf("released %d", got)
@@ -165,7 +161,7 @@ func TestReleaseNeverExtendsBackoff(t *testing.T) {
 			t.Errorf("released %d; ns/b is due in %v", got, r.due("ns/b"))
 		}
 		time.Sleep(time.Second)
-		r.ail("ns/b", 0)
+		r.failWithServerError("ns/b", 0)
 		if got := r.Stats().Troubled; got != 1 {
 			t.Errorf("Troubled = %d, want the one that has failed again", got)
 		}
@@ -178,38 +174,38 @@ func TestReleaseNeverExtendsBackoff(t *testing.T) {
 	})
 }
 
-// After a success, or news that made it run, a key can be released as before.
+// A successful or urgent reconcile makes a key eligible for an early retry again.
 func TestKeyCanBeReleasedAgainAfterReconcile(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
-		r.ail("ns/a", 0)
+		r.failWithServerError("ns/a", 0)
 		r.Release(1, gap)
 		r.run("ns/a")
 		r.Add("ns/a", because("update"))
-		r.ail("ns/a", 0)
+		r.failWithServerError("ns/a", 0)
 		if got := r.Release(1, gap); got != 1 {
 			t.Error("not released after a success")
 		}
 		time.Sleep(time.Second)
-		r.ail("ns/a", 0) // the released run
+		r.failWithServerError("ns/a", 0) // the early retry fails too
 		if got := r.Stats().Troubled; got != 0 {
 			t.Errorf("Troubled = %d", got)
 		}
 		r.AddUrgent("ns/a", because("spec"))
-		r.ail("ns/a", 0)
+		r.failWithServerError("ns/a", 0)
 		if got := r.Release(1, gap); got != 1 {
-			t.Error("not released after urgent news")
+			t.Error("not released after AddUrgent")
 		}
 	})
 }
 
-// Whatever takes a key out of its backoff takes it from those to be released.
+// However a key leaves its backoff, it must also leave the list of candidates for an early retry.
 func TestKeyLeavingBackoffIsNotReleased(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {
 			r.Add(k, because("create"))
-			r.ail(k, 0)
+			r.failWithServerError(k, 0)
 		}
 		r.AddUrgent("ns/urgent", because("spec"))
 		r.Reset("ns/reset")
@@ -226,7 +222,7 @@ func TestKeyLeavingBackoffIsNotReleased(t *testing.T) {
 				t.Fatal(err)
 			}
 			ready = append(ready, k)
-			r.AddTroubled(k, 0, time.Minute, because("retry")) // a worker has it
+			r.AddTroubled(k, 0, time.Minute, because("retry")) // Done is not called, so the key is still being processed
 		}
 		slices.Sort(ready)
 		if got := fmt.Sprint(ready); got != "[ns/due ns/held ns/sooner ns/urgent]" || r.Release(10, gap) != 0 {
@@ -244,22 +240,21 @@ func TestKeyLeavingBackoffIsNotReleased(t *testing.T) {
 }
 
 // Guarantee 6: backoffs are bounded and never overflow.
-// Checked for a pause that no server means.
 func TestMaximumRetryAfterDoesNotOverflow(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
-		r.ail("ns/a", math.MaxInt64)
+		r.failWithServerError("ns/a", math.MaxInt64)
 		r.Add("ns/b", because("create"))
-		r.ail("ns/b", 0)
+		r.failWithServerError("ns/b", 0)
 		if got := r.Release(2, math.MaxInt64); got != 1 {
 			t.Errorf("released %d", got)
 		}
 		r.get("ns/b")
 		r.is("ns/a", workqueue.BackingOff)
 		r.Add("ns/c", because("create"))
-		r.ail("ns/c", 0)
+		r.failWithServerError("ns/c", 0)
 		if got := r.Release(2, gap); got != 0 || r.due("ns/c") > time.Minute {
-			t.Errorf("released %d: the gap before has no end", got)
+			t.Errorf("released %d, want 0: the previous gap never ends", got)
 		}
 	})
 }

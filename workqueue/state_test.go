@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// The table of states in doc.go is what the code does: the test fills in a
-// table by asking merge, and looks for each of its lines in the documentation.
-func TestTableOfStatesInTheDocumentation(t *testing.T) {
+// The test computes each state transition with merge and looks for a matching row in the table in doc.go.
+func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
 	const early, late = 5, 9
 	type row struct {
 		held bool

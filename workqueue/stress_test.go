@@ -17,10 +17,8 @@ import (
 // Guarantee 1: one worker holds a key at a time.
 // Guarantee 2: no add is lost.
 // Guarantee 10: shutdown keeps ready keys and drops delayed keys.
-// Under real goroutines: many adders, many workers that
-// fail, delay, forget and call Done twice, and a drain at the end. No key is
-// ever with two workers, and the last version of every key is seen by a run
-// that began after it was added.
+// Producers add keys concurrently while workers randomly fail, delay or complete them. After a final drain, a
+// worker must have seen the last version of every key.
 func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 	const keys, adders, workers, adds = 50, 4, 16, 5000
 	q := workqueue.New(workqueue.Config[int]{
@@ -41,7 +39,7 @@ func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 				if inWork[k].Add(1) != 1 {
 					t.Errorf("key %d is with two workers", k)
 				}
-				_ = fmt.Sprint(causes) // read all of them, for the race detector
+				_ = fmt.Sprint(causes) // read the causes so that the race detector checks them
 				seen[k].Store(version[k].Load())
 				if r.IntN(10) == 0 {
 					runtime.Gosched()
@@ -100,8 +98,8 @@ func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 	}
 }
 
-// Workers that come and go, each with a context of its own, strand no key.
-func TestCancelledWorkersStrandNoKey(t *testing.T) {
+// Some workers call Get with contexts that expire almost immediately. Every key must still be processed.
+func TestCancelledGetCallsLoseNoKeys(t *testing.T) {
 	q := workqueue.New(workqueue.Config[int]{})
 	const adds = 2000
 	var runs atomic.Int64
@@ -151,10 +149,8 @@ func TestCancelledWorkersStrandNoKey(t *testing.T) {
 	}
 }
 
-// Guarantee 13: no goroutine and one timer.
-// New queues and used queues run no goroutine, where client-go has two for
-// each, and leaks them (kubernetes issue 134323; controller-runtime issue 649). They
-// are not shut down here: a bubble fails if it is left with a goroutine.
+// Guarantee 13: a queue starts no goroutines and uses at most one timer.
+// The queues are deliberately not shut down, so synctest fails the test if any of them started a goroutine.
 func TestQueuesHaveNoGoroutines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for range 1000 {
@@ -163,18 +159,18 @@ func TestQueuesHaveNoGoroutines(t *testing.T) {
 			q.AddRateLimited(2, because("retry"))
 			q.Add(3, because("create"))
 		}
-		time.Sleep(50 * time.Millisecond) // the retries of 5 ms ring their alarms
+		time.Sleep(50 * time.Millisecond) // let the 5 ms retry timers fire
 	})
 }
 
-// Guarantee 14: a known key does not allocate.
+// Guarantee 14: enqueueing a previously seen key does not allocate.
 func TestKnownKeyDoesNotAllocate(t *testing.T) {
 	q := workqueue.New(workqueue.Config[key]{Namespace: namespace})
 	keys := someKeys(100)
 	timeout := workqueue.Cause{Source: "reconcile", Event: "requeue-after"}
 	ctx := t.Context()
 	i := 0
-	life := func() {
+	cycle := func() {
 		k := keys[i%len(keys)]
 		i++
 		q.Add(k, change)
@@ -183,7 +179,7 @@ func TestKnownKeyDoesNotAllocate(t *testing.T) {
 			t.Fatalf("Get = %v, %v", got, err)
 		}
 		q.AddAfter(k, time.Hour, timeout)
-		q.Add(k, change) // dirty: the delay is superseded
+		q.Add(k, change) // marks the key dirty, which cancels the delay
 		q.Done(k)
 		if got, _, err = q.Get(ctx); err != nil || got != k {
 			t.Fatalf("Get = %v, %v", got, err)
@@ -192,9 +188,9 @@ func TestKnownKeyDoesNotAllocate(t *testing.T) {
 		q.Done(k)
 	}
 	for range 2 * len(keys) {
-		life()
+		cycle()
 	}
-	if n := testing.AllocsPerRun(1000, life); n != 0 {
+	if n := testing.AllocsPerRun(1000, cycle); n != 0 {
 		t.Errorf("%v allocations", n)
 	}
 }

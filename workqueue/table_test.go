@@ -5,15 +5,15 @@ import (
 	"testing"
 )
 
-// The table is a map, whatever is put in and taken out; and it gets smaller.
-func TestTableMatchesMap(t *testing.T) {
+// The hash table must behave like a Go map under random inserts and removals, and shrink when it empties.
+func TestHashTableBehavesLikeMapAndShrinks(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	table, model := newEntryTable[int](), map[int]*keyEntry[int]{}
 	largest := 0
 	for step := range 200_000 {
 		key := r.IntN(3000)
 		if step%50_000 > 25_000 {
-			key = r.IntN(30) // a time in which it empties
+			key = r.IntN(30) // in this phase the table drains
 		}
 		hash := table.hash(key)
 		got, want := table.find(key, hash), model[key]
@@ -49,12 +49,11 @@ func TestTableMatchesMap(t *testing.T) {
 	}
 }
 
-// Keys whose hashes are all alike lie in one row, and are found.
 func TestTableHandlesCollisions(t *testing.T) {
 	table := newEntryTable[int]()
 	var entries []*keyEntry[int]
 	for key := range 200 {
-		e := &keyEntry[int]{key: key, keyHash: uint32(key%3) - 2} // around the end of the table
+		e := &keyEntry[int]{key: key, keyHash: uint32(key%3) - 2} // probing wraps around the end of the table
 		entries = append(entries, e)
 		table.insert(e)
 	}

@@ -7,10 +7,9 @@ import (
 	"time"
 )
 
-// Whoever asks, in whatever form, is told of with what came of it.
-func TestOnAskReportsStateTransition(t *testing.T) {
+func TestEnqueueHookReportsStateTransition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var told []string
+		var traced []string
 		begun := time.Now()
 		q := New(Config[string]{Trace: Trace[string]{OnAsk: func(key string, a Asked) {
 			line := fmt.Sprintf("%s %s: %s → %s", key, a.Cause, a.From, a.To)
@@ -23,7 +22,7 @@ func TestOnAskReportsStateTransition(t *testing.T) {
 			if a.Low {
 				line += ", low"
 			}
-			told = append(told, line)
+			traced = append(traced, line)
 		}}})
 		cause := func(event string) Cause { return Cause{Source: "s", Event: event} }
 		q.AddLow("a", cause("initial"))
@@ -47,8 +46,8 @@ func TestOnAskReportsStateTransition(t *testing.T) {
 			"a s delete: backing off → ready, urgent",
 			"b s requeue-after: idle → waiting until 1m0s",
 		}
-		if fmt.Sprint(told) != fmt.Sprint(want) {
-			t.Errorf("told:\n%q\nwant:\n%q", told, want)
+		if fmt.Sprint(traced) != fmt.Sprint(want) {
+			t.Errorf("got:\n%q\nwant:\n%q", traced, want)
 		}
 	})
 }

@@ -14,34 +14,33 @@ import (
 	"millrace/workqueue"
 )
 
-// A rig is a queue of strings with the moves that the stories need. Keys are
-// written as namespace/name.
-type rig struct {
+// A fixture wraps a queue of "namespace/name" keys with test helpers.
+type fixture struct {
 	*workqueue.Queue[string]
 	t *testing.T
 }
 
-func newRig(t *testing.T, cfg workqueue.Config[string]) *rig {
+func newFixture(t *testing.T, cfg workqueue.Config[string]) *fixture {
 	t.Helper()
 	if cfg.Limiter == nil {
 		cfg.Limiter = workqueue.Exponential(time.Second, 1000*time.Second)
 	}
-	return &rig{workqueue.New(cfg), t}
+	return &fixture{workqueue.New(cfg), t}
 }
 
 // Explain, Len and Stats first let a timer that is due now fire. Otherwise their result
 // would depend on which goroutine runs first.
-func (r *rig) Explain(key string) workqueue.Explanation {
+func (r *fixture) Explain(key string) workqueue.Explanation {
 	synctest.Wait()
 	return r.Queue.Explain(key)
 }
 
-func (r *rig) Len() int {
+func (r *fixture) Len() int {
 	synctest.Wait()
 	return r.Queue.Len()
 }
 
-func (r *rig) Stats() workqueue.Stats {
+func (r *fixture) Stats() workqueue.Stats {
 	synctest.Wait()
 	return r.Queue.Stats()
 }
@@ -51,7 +50,7 @@ func because(event string) workqueue.Cause {
 }
 
 // get takes the next key, which must be ready by now.
-func (r *rig) get(want string) []workqueue.Cause {
+func (r *fixture) get(want string) []workqueue.Cause {
 	r.t.Helper()
 	synctest.Wait()
 	if r.Len() == 0 {
@@ -64,23 +63,23 @@ func (r *rig) get(want string) []workqueue.Cause {
 	return causes
 }
 
-// run takes the next key and gives it back, well.
-func (r *rig) run(want string) {
+// run gets the next key and completes it successfully.
+func (r *fixture) run(want string) {
 	r.t.Helper()
 	r.get(want)
 	r.Forget(want)
 	r.Done(want)
 }
 
-// fail takes the next key and gives it back, failed.
-func (r *rig) fail(want string) {
+// fail gets the next key and requeues it with backoff.
+func (r *fixture) fail(want string) {
 	r.t.Helper()
 	r.get(want)
 	r.AddRateLimited(want, because("retry"))
 	r.Done(want)
 }
 
-func (r *rig) is(key string, want workqueue.State) {
+func (r *fixture) is(key string, want workqueue.State) {
 	r.t.Helper()
 	synctest.Wait()
 	if got := r.Explain(key).State; got != want {
@@ -90,7 +89,7 @@ func (r *rig) is(key string, want workqueue.State) {
 
 // readyAfter advances time to just before d, when key must not be ready, and
 // then to d, when it must be.
-func (r *rig) readyAfter(key string, d time.Duration) {
+func (r *fixture) readyAfter(key string, d time.Duration) {
 	r.t.Helper()
 	time.Sleep(d - time.Nanosecond)
 	synctest.Wait()
@@ -101,8 +100,8 @@ func (r *rig) readyAfter(key string, d time.Duration) {
 	r.is(key, workqueue.Ready)
 }
 
-// empty asserts that the queue has no key that will ever be ready by itself.
-func (r *rig) empty() {
+// empty asserts that no key is ready, delayed or being processed.
+func (r *fixture) empty() {
 	r.t.Helper()
 	synctest.Wait()
 	s := r.Stats()
@@ -111,7 +110,7 @@ func (r *rig) empty() {
 	}
 }
 
-// lines writes causes as a log would.
+// lines formats causes as they appear in the log.
 func lines(causes []workqueue.Cause) string {
 	var out []string
 	for _, c := range causes {
@@ -120,14 +119,14 @@ func lines(causes []workqueue.Cause) string {
 	return strings.Join(out, "; ")
 }
 
-func story(t *testing.T, cfg workqueue.Config[string], tell func(*rig)) {
+func withQueue(t *testing.T, cfg workqueue.Config[string], test func(*fixture)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { tell(newRig(t, cfg)) })
+	synctest.Test(t, func(t *testing.T) { test(newFixture(t, cfg)) })
 }
 
-// Guarantee 3: adds share one reconcile.
+// Guarantee 3: repeated adds of a queued key result in one reconcile.
 func TestAddsAreDeduplicated(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "create", Name: "a-pod", NewRV: "5"})
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "5", NewRV: "7"})
 		r.Add("ns/b", because("update"))
@@ -148,7 +147,7 @@ func TestAddsAreDeduplicated(t *testing.T) {
 // Guarantee 1: one worker holds a key at a time.
 // Guarantee 2: no add is lost.
 func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		running := r.get("ns/a")
 		r.Add("ns/a", because("update"))
@@ -158,7 +157,7 @@ func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
 			t.Fatal("a key that a worker has is ready for another")
 		}
 		if got := lines(running); got != "test create" {
-			t.Errorf("the causes of the run at work became %q", got)
+			t.Errorf("the causes of the in-flight reconcile changed to %q", got)
 		}
 		r.Done("ns/a")
 		if got := lines(r.get("ns/a")); got != "test update ×2" {
@@ -169,10 +168,10 @@ func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
 	})
 }
 
-// Guarantee 4: the earliest request wins.
-// client-go runs twice: kubernetes issue 126027.
-func TestAddAfterAndAddAreOneRun(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+// Guarantee 4: a key that is enqueued several times runs at the earliest requested time.
+// client-go would process the key twice.
+func TestAddCancelsPendingAddAfter(t *testing.T) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		r.is("ns/a", workqueue.Waiting)
 		r.Add("ns/a", because("update"))
@@ -185,9 +184,9 @@ func TestAddAfterAndAddAreOneRun(t *testing.T) {
 	})
 }
 
-// Guarantee 4: the earliest request wins.
+// Guarantee 4: a key that is enqueued several times runs at the earliest requested time.
 func TestEarliestDelayWins(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
@@ -198,10 +197,9 @@ func TestEarliestDelayWins(t *testing.T) {
 	})
 }
 
-// What client-go cannot do (kubernetes issue 133560): a run replaces the delay
-// that an earlier run asked for, with a later one too.
+// Unlike in client-go, a reconcile can replace an earlier requeue delay with a later one.
 func TestReconcileReplacesPreviousDelay(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		time.Sleep(30 * time.Second)
 		r.Add("ns/a", because("update"))
@@ -213,7 +211,7 @@ func TestReconcileReplacesPreviousDelay(t *testing.T) {
 }
 
 func TestAddAfterZeroIsAdd(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", 0, because("requeue-after"))
 		r.run("ns/a")
 		r.AddAfter("ns/a", -time.Second, because("requeue-after"))
@@ -227,9 +225,9 @@ func TestAddAfterZeroIsAdd(t *testing.T) {
 	})
 }
 
-// A delay asked for by a worker begins when it asks, not at Done.
+// A delay starts when AddAfter is called, not at Done.
 func TestDelayExpiringWhileProcessingMakesKeyReadyAtDone(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
 		r.AddAfter("ns/a", time.Second, because("requeue-after"))
@@ -242,7 +240,7 @@ func TestDelayExpiringWhileProcessingMakesKeyReadyAtDone(t *testing.T) {
 }
 
 func TestKeysDueTogetherKeepEnqueueOrder(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/c", "ns/a", "ns/d", "ns/b"} {
 			r.AddAfter(k, time.Second, because("requeue-after"))
 		}
@@ -253,9 +251,9 @@ func TestKeysDueTogetherKeepEnqueueOrder(t *testing.T) {
 	})
 }
 
-// More keys than one ring of the alarm takes.
+// The test uses more keys than the timer promotes in one batch.
 func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		const n = 5000
 		for i := range n {
 			r.AddAfter(fmt.Sprintf("ns/%04d", i), time.Second, because("requeue-after"))
@@ -274,7 +272,7 @@ func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 
 // Guarantee 5: only AddUrgent and Release end a backoff.
 func TestAddDoesNotEndABackoff(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		r.is("ns/a", workqueue.BackingOff)
@@ -290,7 +288,7 @@ func TestAddDoesNotEndABackoff(t *testing.T) {
 
 // Guarantee 5: only AddUrgent and Release end a backoff.
 func TestAddUrgentEndsABackoff(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		r.AddUrgent("ns/a", because("spec"))
@@ -306,13 +304,12 @@ func TestAddUrgentEndsABackoff(t *testing.T) {
 }
 
 // Guarantee 5: only AddUrgent and Release end a backoff.
-// Checked for the key that hears of itself: each failing run changes the
-// object, and so brings an event for its own key. client-go runs 235,000 times
-// in 300 ms here; with a backoff of 1, 2, 4 … seconds it should be 6 in 40 s.
+// Each failing reconcile updates its object, which enqueues the key again. In client-go that bypasses the backoff
+// and causes a hot loop.
 func TestFailingKeyDoesNotSpinOnItsOwnEvents(t *testing.T) {
 	for _, when := range []string{"before", "after", "both"} {
 		t.Run(when, func(t *testing.T) {
-			story(t, workqueue.Config[string]{}, func(r *rig) {
+			withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 				ctx, cancel := context.WithTimeout(context.Background(), 40*time.Second)
 				defer cancel()
 				runs := 0
@@ -340,13 +337,13 @@ func TestFailingKeyDoesNotSpinOnItsOwnEvents(t *testing.T) {
 	}
 }
 
-// A spec that was changed while the old one was failing is tried at once.
+// If the spec changes while a reconcile of the old spec fails, the new spec is reconciled immediately.
 func TestUrgentAddDuringFailingReconcileSkipsBackoff(t *testing.T) {
-	for _, first := range []string{"news", "failure"} {
-		story(t, workqueue.Config[string]{}, func(r *rig) {
+	for _, first := range []string{"event", "failure"} {
+		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			r.Add("ns/a", because("create"))
 			r.get("ns/a")
-			if first == "news" {
+			if first == "event" {
 				r.AddUrgent("ns/a", because("spec"))
 				r.AddRateLimited("ns/a", because("retry"))
 			} else {
@@ -363,7 +360,7 @@ func TestUrgentAddDuringFailingReconcileSkipsBackoff(t *testing.T) {
 
 // Guarantee 6: backoffs are bounded and never overflow.
 func TestForgetRestartsBackoffAtBaseDelay(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		for _, seconds := range []int{1, 2, 4, 8} {
 			r.fail("ns/a")
@@ -378,7 +375,7 @@ func TestForgetRestartsBackoffAtBaseDelay(t *testing.T) {
 }
 
 func TestForgetDoesNotShortenABackoff(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		r.Forget("ns/a")
@@ -386,9 +383,9 @@ func TestForgetDoesNotShortenABackoff(t *testing.T) {
 	})
 }
 
-// A server in trouble says when to come back, and is asked at least every 30 s.
+// The minimum delay comes from the server's Retry-After, and takes precedence over the 30 s maximum.
 func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		fail := func() {
 			r.get("ns/a")
 			r.AddRateLimitedWithin("ns/a", 3*time.Second, 30*time.Second, because("retry"))
@@ -403,17 +400,16 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 		r.AddRateLimitedWithin("ns/a", time.Minute, 30*time.Second, because("retry"))
 		r.Done("ns/a")
 		r.readyAfter("ns/a", time.Minute)
-		// The outage is over, and the key fails for a reason of its own.
+		// After the outage, an ordinary failure is no longer capped at 30 s.
 		r.fail("ns/a")
 		r.readyAfter("ns/a", 32*time.Second)
 	})
 }
 
-// Guarantee 15: only an expired delay is a cause.
-// Checked as a real cluster showed its lack: a run asks to be called again
-// at its timeout, in 59 minutes, and its pod has news every minute.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here each reconcile requeues
+// for a 59-minute timeout, while pod events arrive every minute.
 func TestDelayCauseIsReportedOnlyIfDelayExpires(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {
 			t.Helper()
 			if got := lines(r.get("ns/a")); got != want {
@@ -435,14 +431,14 @@ func TestDelayCauseIsReportedOnlyIfDelayExpires(t *testing.T) {
 	})
 }
 
-// Guarantee 15: only an expired delay is a cause.
-// The news came while the run was at work that asked for the delay.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here an event arrives during
+// the reconcile that requests the delay.
 func TestDelayCauseOfDirtyKeyIsDropped(t *testing.T) {
-	for _, first := range []string{"news", "delay"} {
-		story(t, workqueue.Config[string]{}, func(r *rig) {
+	for _, first := range []string{"event", "delay"} {
+		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			r.Add("ns/a", because("create"))
 			r.get("ns/a")
-			if first == "news" {
+			if first == "event" {
 				r.Add("ns/a", because("update"))
 			}
 			r.AddAfter("ns/a", time.Hour, because("requeue-after"))
@@ -457,11 +453,10 @@ func TestDelayCauseOfDirtyKeyIsDropped(t *testing.T) {
 	}
 }
 
-// Guarantee 15: only an expired delay is a cause.
-// Checked for the time that came before the news, though the key was not
-// ready yet: a worker had it.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here the delay expires while a
+// worker holds the key, before the next event arrives.
 func TestExpiredDelayIsReportedWithLaterEvents(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
 		r.AddAfter("ns/a", time.Second, because("requeue-after"))
@@ -475,9 +470,9 @@ func TestExpiredDelayIsReportedWithLaterEvents(t *testing.T) {
 	})
 }
 
-// Guarantee 15: only an expired delay is a cause.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired.
 func TestRetryCauseIsReportedUnlessUrgentAddCameFirst(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		r.Add("ns/a", because("update"))
@@ -496,9 +491,9 @@ func TestRetryCauseIsReportedUnlessUrgentAddCameFirst(t *testing.T) {
 	})
 }
 
-// Guarantee 15: only an expired delay is a cause.
+// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired.
 func TestOnlyEffectiveDelayIsReported(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("timeout"))
 		r.AddAfter("ns/a", time.Minute, because("poll"))
 		r.AddAfter("ns/a", 2*time.Minute, because("check"))
@@ -512,7 +507,7 @@ func TestOnlyEffectiveDelayIsReported(t *testing.T) {
 			t.Errorf("causes = %q", got)
 		}
 		if got := causes[0].First.Sub(start); got != time.Minute {
-			t.Errorf("its time is said to have come after %v", got)
+			t.Errorf("the delay is reported as expiring after %v, want 1m", got)
 		}
 		r.AddAfter("ns/a", time.Second, because("poll"))
 		r.AddRateLimited("ns/a", because("retry"))
@@ -526,7 +521,7 @@ func TestOnlyEffectiveDelayIsReported(t *testing.T) {
 
 // Guarantee 7: Reset clears failures and delays.
 func TestResetClearsFailuresAndDelays(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		r.Add("ns/a", because("old"))
@@ -545,9 +540,9 @@ func TestResetClearsFailuresAndDelays(t *testing.T) {
 	})
 }
 
-// The object was replaced while a run for the old one was at work.
-func TestResetWhileProcessing(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+// The object is recreated while the old object is still being reconciled.
+func TestResetWhileProcessingSkipsBackoffOfOldReconcile(t *testing.T) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
 		time.Sleep(time.Second)
@@ -555,7 +550,7 @@ func TestResetWhileProcessing(t *testing.T) {
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
 		r.Reset("ns/a")
 		r.Add("ns/a", because("new"))
-		r.AddRateLimited("ns/a", because("retry")) // the old run fails, late
+		r.AddRateLimited("ns/a", because("retry")) // the old object's reconcile fails after the Reset
 		r.Done("ns/a")
 		r.is("ns/a", workqueue.Ready)
 		if got := r.NumRequeues("ns/a"); got != 1 {
@@ -567,7 +562,7 @@ func TestResetWhileProcessing(t *testing.T) {
 }
 
 func TestResetOfAReadyKeyKeepsItReady(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Reset("ns/unknown")
 		r.Add("ns/a", because("delete"))
 		r.Reset("ns/a")
@@ -578,7 +573,7 @@ func TestResetOfAReadyKeyKeepsItReady(t *testing.T) {
 
 // Guarantee 8: low-priority keys go last without starving.
 func TestEventsGoBeforeInitialList(t *testing.T) {
-	story(t, workqueue.Config[string]{LowEvery: 4}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{LowEvery: 4}, func(r *fixture) {
 		for i := range 3 {
 			r.AddLow(fmt.Sprintf("ns/low-%d", i), because("initial"))
 		}
@@ -592,10 +587,8 @@ func TestEventsGoBeforeInitialList(t *testing.T) {
 }
 
 // Guarantee 8: low-priority keys go last without starving.
-// controller-runtime's priority queue never serves it: 20,000 Gets
-// were tried.
 func TestLowPriorityKeyIsNotStarved(t *testing.T) {
-	story(t, workqueue.Config[string]{LowEvery: 4}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{LowEvery: 4}, func(r *fixture) {
 		r.AddLow("ns/low-0", because("resync"))
 		r.AddLow("ns/low-1", because("resync"))
 		r.Add("ns/x", because("update"))
@@ -619,7 +612,7 @@ func TestLowPriorityKeyIsNotStarved(t *testing.T) {
 }
 
 func TestAddPromotesLowPriorityKey(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.AddLow(k, because("initial"))
 		}
@@ -634,9 +627,8 @@ func TestAddPromotesLowPriorityKey(t *testing.T) {
 	})
 }
 
-// The model found that an urgent ask sent a ready key to the end of the line.
 func TestReadyKeyKeepsPositionWhenAddedAgain(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.Add("ns/b", because("create"))
 		r.Add("ns/a", because("update"))
@@ -647,10 +639,9 @@ func TestReadyKeyKeepsPositionWhenAddedAgain(t *testing.T) {
 	})
 }
 
-// A retry keeps the lane of the run that failed, or a bad start would turn the
-// whole initial list into news.
+// If retries lost their low priority, errors at startup would promote the whole initial list to normal priority.
 func TestRetryKeepsPriority(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddLow("ns/low", because("initial"))
 		r.fail("ns/low")
 		r.Add("ns/news", because("create"))
@@ -666,10 +657,10 @@ func TestRetryKeepsPriority(t *testing.T) {
 }
 
 // Guarantee 9: namespaces are served round-robin.
-// Checked and invariant I14: one run behind another namespace's flood.
+// A backlog of 10,000 keys in one namespace must not delay other namespaces (invariant I14).
 func TestNamespacesTakeTurns(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
-	story(t, cfg, func(r *rig) {
+	withQueue(t, cfg, func(r *fixture) {
 		for i := range 10_000 {
 			r.Add(fmt.Sprintf("flood/%d", i), because("create"))
 		}
@@ -683,14 +674,14 @@ func TestNamespacesTakeTurns(t *testing.T) {
 }
 
 // Guarantee 17: urgent keys go first in their namespace.
-// What has ended is written down before more is begun.
+// This lets a controller record completed runs before it starts new ones.
 func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
 		}
 		r.AddUrgent("ns/d", because("ended"))
-		r.AddUrgent("ns/b", because("ended")) // which was there already
+		r.AddUrgent("ns/b", because("ended")) // promotes a key that is already queued
 		for _, k := range []string{"ns/d", "ns/b", "ns/a", "ns/c"} {
 			r.run(k)
 		}
@@ -699,10 +690,9 @@ func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 }
 
 // Guarantee 17: urgent keys go first in their namespace.
-// The wait begins anew with each plain key, and an urgent one that comes while
-// its key is at work goes first as well.
+// Every third Get returns a non-urgent key, even though the urgent keys are re-added while being processed.
 func TestNonUrgentKeyIsNotStarved(t *testing.T) {
-	story(t, workqueue.Config[string]{PlainEvery: 3}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{PlainEvery: 3}, func(r *fixture) {
 		for i := range 3 {
 			r.Add(fmt.Sprint("ns/plain-", i), because("create"))
 		}
@@ -719,10 +709,10 @@ func TestNonUrgentKeyIsNotStarved(t *testing.T) {
 }
 
 // Guarantee 17: urgent keys go first in their namespace.
-// A server that had no time for what a run came to is asked again before it is
-// asked for more; and who comes after its end has no part in that.
+// A failed urgent reconcile is retried before other keys. Once it succeeds, later adds of the key have normal
+// priority.
 func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddUrgent("ns/a", because("ended"))
 		r.fail("ns/a")
 		r.Add("ns/b", because("create"))
@@ -739,10 +729,9 @@ func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
 
 // Guarantee 9: namespaces are served round-robin.
 // Guarantee 17: urgent keys go first in their namespace.
-// In one namespace everything is urgent, and the others do not notice.
 func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
-	story(t, cfg, func(r *rig) {
+	withQueue(t, cfg, func(r *fixture) {
 		for i := range 1000 {
 			r.AddUrgent(fmt.Sprint("busy/", i), because("ended"))
 		}
@@ -754,35 +743,35 @@ func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
 	})
 }
 
-// The namespace's only key left the low lane before its turn.
-func TestEmptiedNamespaceLosesItsTurn(t *testing.T) {
+// Namespace a's only low-priority key is promoted before its round-robin turn.
+func TestRoundRobinContinuesAfterNamespaceIsEmptied(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { return k[:1] }}
-	story(t, cfg, func(r *rig) {
+	withQueue(t, cfg, func(r *fixture) {
 		r.AddLow("a/1", because("initial"))
 		r.AddLow("b/1", because("initial"))
 		r.Add("a/1", because("update"))
 		r.run("a/1")
 		r.AddLow("a/2", because("initial"))
-		r.run("a/2") // in the turn that a/1 left
+		r.run("a/2") // uses the round-robin position that a/1 left
 		r.run("b/1")
 		r.empty()
 	})
 }
 
 // Guarantee 11: an unpaired Done is ignored.
-// client-go queues the key twice (kubernetes issue 79934).
+// client-go would queue the key twice.
 func TestDoneWithoutGetIsIgnored(t *testing.T) {
 	var unpaired []string
 	cfg := workqueue.Config[string]{}
 	cfg.Trace.OnUnpairedDone = func(k string) { unpaired = append(unpaired, k) }
-	story(t, cfg, func(r *rig) {
+	withQueue(t, cfg, func(r *fixture) {
 		r.Done("ns/never-seen")
 		r.Add("ns/a", because("create"))
-		r.Done("ns/a") // ready, and no worker has it
+		r.Done("ns/a") // the key is ready, but no worker holds it
 		r.get("ns/a")
 		r.Add("ns/a", because("update"))
 		r.Done("ns/a")
-		r.Done("ns/a") // once too often
+		r.Done("ns/a") // one Done too many
 		if got := r.Len(); got != 1 {
 			t.Fatalf("Len = %d, want 1", got)
 		}
@@ -795,10 +784,9 @@ func TestDoneWithoutGetIsIgnored(t *testing.T) {
 }
 
 // Guarantee 10: shutdown keeps ready keys and drops delayed keys.
-// controller-runtime's priority queue panics at the second ShutDown, and
-// keeps what is queued to itself.
+// ShutDown must also be safe to call twice.
 func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/fails", because("create"))
 		r.fail("ns/fails")
 		r.AddAfter("ns/later", time.Minute, because("requeue-after"))
@@ -825,7 +813,7 @@ func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
 }
 
 func TestBackoffRequestedBeforeShutDownIsDroppedAtDone(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
 		r.AddRateLimited("ns/a", because("retry"))
@@ -842,7 +830,7 @@ func TestBackoffRequestedBeforeShutDownIsDroppedAtDone(t *testing.T) {
 // Guarantee 10: shutdown keeps ready keys and drops delayed keys.
 // client-go's ShutDownWithDrain returns with the dirty key queued.
 func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var done []string
 		worker := func() {
 			for {
@@ -858,7 +846,7 @@ func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 		r.Add("ns/a", because("create"))
 		r.Add("ns/b", because("create"))
 		go worker()
-		synctest.Wait() // the worker has a
+		synctest.Wait() // the worker now holds ns/a
 		r.Add("ns/a", because("update"))
 		start := time.Now()
 		if err := r.Drain(context.Background()); err != nil {
@@ -872,7 +860,7 @@ func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 }
 
 func TestDrainReportsRemainingKeysOnTimeout(t *testing.T) {
-	story(t, workqueue.Config[string]{Name: "taskrun"}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{Name: "taskrun"}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
 		}
@@ -888,7 +876,7 @@ func TestDrainReportsRemainingKeysOnTimeout(t *testing.T) {
 }
 
 func TestGetReturnsWhenItsContextEnds(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		ctx, cancel := context.WithCancel(context.Background())
 		result := make(chan error, 1)
 		go func() { _, _, err := r.Get(ctx); result <- err }()
@@ -905,11 +893,10 @@ func TestGetReturnsWhenItsContextEnds(t *testing.T) {
 	})
 }
 
-// A worker that is woken for a key and told to stop in the same moment leaves
-// the key to another one that sleeps.
+// If a worker is woken for a key just as its context is cancelled, another waiting worker must get the key.
 func TestCancelledGetWakesNextWaiter(t *testing.T) {
 	for range 200 {
-		story(t, workqueue.Config[string]{}, func(r *rig) {
+		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			ctx, cancel := context.WithCancel(context.Background())
 			got := make(chan string, 2)
 			take := func(ctx context.Context) {
@@ -925,7 +912,7 @@ func TestCancelledGetWakesNextWaiter(t *testing.T) {
 			cancel()
 			synctest.Wait()
 			if len(got) != 1 {
-				t.Fatal("the key is ready, a worker sleeps, and nobody takes it")
+				t.Fatal("the key is ready, but the waiting worker did not get it")
 			}
 			r.ShutDown()
 		})
@@ -933,7 +920,7 @@ func TestCancelledGetWakesNextWaiter(t *testing.T) {
 }
 
 func TestShutDownWakesEveryWorker(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		const n = 5
 		ended := make(chan error, n)
 		for range n {
@@ -951,7 +938,7 @@ func TestShutDownWakesEveryWorker(t *testing.T) {
 
 // Guarantee 12: memory is bounded.
 func TestCausesAreBounded(t *testing.T) {
-	story(t, workqueue.Config[string]{MaxCauses: 3}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{MaxCauses: 3}, func(r *fixture) {
 		for i := range 10 {
 			r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: fmt.Sprint("pod-", i)})
 			time.Sleep(time.Second)
@@ -969,9 +956,9 @@ func TestCausesAreBounded(t *testing.T) {
 }
 
 // Guarantee 12: memory is bounded.
-// Kubernetes PR 138743: a million keys that fail once and vanish.
+// Keys that fail once and are never passed to Forget must not leak memory.
 func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
-	story(t, workqueue.Config[string]{MaxRemembered: 100}, func(r *rig) {
+	withQueue(t, workqueue.Config[string]{MaxRemembered: 100}, func(r *fixture) {
 		for i := range 1000 {
 			k := fmt.Sprintf("ns/%d", i)
 			r.Add(k, because("create"))
@@ -995,7 +982,7 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 }
 
 // Guarantee 12: memory is bounded.
-// More keys than any spare list, through every state, and then none.
+// The test uses far more keys than the queue's free lists can hold.
 func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
@@ -1018,17 +1005,17 @@ func TestQueueReleasesMemory(t *testing.T) {
 	}
 }
 
-// The names that dashboards know can be told from Stats and Trace.
-func TestStatsAndTrace(t *testing.T) {
-	var told []string
-	say := func(format string, args ...any) { told = append(told, fmt.Sprintf(format, args...)) }
+// Stats and Trace must provide the data for client-go's standard workqueue metrics.
+func TestStatsAndTraceReportQueueActivity(t *testing.T) {
+	var traced []string
+	say := func(format string, args ...any) { traced = append(traced, fmt.Sprintf(format, args...)) }
 	cfg := workqueue.Config[string]{Trace: workqueue.Trace[string]{
 		OnReady: func(k string) { say("ready %s", k) },
 		OnGet:   func(k string, waited time.Duration) { say("get %s after %v", k, waited) },
 		OnDone:  func(k string, worked time.Duration) { say("done %s after %v", k, worked) },
 		OnRetry: func(k string, n int, d time.Duration) { say("retry %s, failure %d, in %v", k, n, d) },
 	}}
-	story(t, cfg, func(r *rig) {
+	withQueue(t, cfg, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.Add("ns/a", because("update"))
 		time.Sleep(2 * time.Second)
@@ -1056,21 +1043,21 @@ func TestStatsAndTrace(t *testing.T) {
 		if got := r.Stats(); got != want {
 			t.Errorf("Stats = %+v\nwant    %+v", got, want)
 		}
-		wantTold := []string{
+		wantTraced := []string{
 			"ready ns/a", "get ns/a after 2s",
 			"ready ns/a", "ready ns/b", "get ns/b after 1s",
 			"done ns/a after 5s",
 			"retry ns/b, failure 1, in 1s", "done ns/b after 1s", "ready ns/b",
 			"get ns/a after 3s", "done ns/a after 0s",
 		}
-		if !slices.Equal(told, wantTold) {
-			t.Errorf("told\n%s\nwant\n%s", strings.Join(told, "\n"), strings.Join(wantTold, "\n"))
+		if !slices.Equal(traced, wantTraced) {
+			t.Errorf("traced\n%s\nwant\n%s", strings.Join(traced, "\n"), strings.Join(wantTraced, "\n"))
 		}
 	})
 }
 
-func TestExplain(t *testing.T) {
-	story(t, workqueue.Config[string]{}, func(r *rig) {
+func TestExplainReportsKeyStateAndTimes(t *testing.T) {
+	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		start := time.Now()
 		if x := r.Explain("ns/a"); x.State != workqueue.Idle || x.Causes != nil {
 			t.Errorf("an unknown key is %+v", x)
@@ -1094,14 +1081,13 @@ func TestExplain(t *testing.T) {
 	})
 }
 
-// A key that is held back runs at that time, or for urgent news, and has failed no
-// more often than before.
+// HoldBack delays a key like a backoff, but does not increase its failure count.
 func TestHoldBackIsEndedOnlyByAddUrgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := workqueue.New(workqueue.Config[string]{})
 		for _, c := range []struct {
-			news func()
-			want time.Duration
+			enqueue func()
+			want    time.Duration
 		}{
 			{func() { q.Add("a", workqueue.Cause{Source: "pods", Event: "update"}) }, time.Minute},
 			{func() { q.AddUrgent("a", workqueue.Cause{Source: "pods", Event: "delete"}) }, time.Second},
@@ -1109,7 +1095,7 @@ func TestHoldBackIsEndedOnlyByAddUrgent(t *testing.T) {
 			begun := time.Now()
 			q.HoldBack("a", time.Minute, workqueue.Cause{Source: "pool", Event: "held-back"})
 			time.Sleep(time.Second)
-			c.news()
+			c.enqueue()
 			key, _, err := q.Get(t.Context())
 			if err != nil {
 				t.Fatal(err)

@@ -9,14 +9,14 @@ func TestIndexSpecialFindsFirstSpecialByte(t *testing.T) {
 			for c := range 256 {
 				data := make([]byte, length)
 				for i := range data {
-					data[i] = byte(' ' + 1 + i) // '!' comes first: next to a quote
+					data[i] = byte(' ' + 1 + i) // starts at '!', whose byte value is one below the quote
 					if !plain(data[i]) {
 						data[i] = 'x'
 					}
 				}
 				data[at] = byte(c)
 				if at+1 < length {
-					data[at+1] = '"' // a borrow must not reach down
+					data[at+1] = '"' // a later match must not affect earlier bytes in the word-at-a-time search
 				}
 				want := at
 				if plain(byte(c)) {
