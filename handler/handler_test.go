@@ -16,20 +16,20 @@ import (
 	"millrace/workqueue"
 )
 
-// book is a queue that writes down what it is told.
-type book []string
+// recordingQueue is a fake Queue that records its calls.
+type recordingQueue []string
 
-func (b *book) Add(k types.NamespacedName, c workqueue.Cause)       { b.note("add", k, c) }
-func (b *book) AddUrgent(k types.NamespacedName, c workqueue.Cause) { b.note("urgent", k, c) }
-func (b *book) AddLow(k types.NamespacedName, c workqueue.Cause)    { b.note("low", k, c) }
-func (b *book) Reset(k types.NamespacedName)                        { *b = append(*b, "reset "+k.String()) }
+func (b *recordingQueue) Add(k types.NamespacedName, c workqueue.Cause)       { b.note("add", k, c) }
+func (b *recordingQueue) AddUrgent(k types.NamespacedName, c workqueue.Cause) { b.note("urgent", k, c) }
+func (b *recordingQueue) AddLow(k types.NamespacedName, c workqueue.Cause)    { b.note("low", k, c) }
+func (b *recordingQueue) Reset(k types.NamespacedName)                        { *b = append(*b, "reset "+k.String()) }
 
-func (b *book) note(lane string, k types.NamespacedName, c workqueue.Cause) {
+func (b *recordingQueue) note(lane string, k types.NamespacedName, c workqueue.Cause) {
 	*b = append(*b, fmt.Sprintf("%s %s: %s", lane, k, c))
 }
 
-// expect compares what was written down, and turns the page.
-func (b *book) expect(t *testing.T, want ...string) {
+// expect checks the recorded calls and then clears them.
+func (b *recordingQueue) expect(t *testing.T, want ...string) {
 	t.Helper()
 	if diff := cmp.Diff(want, append([]string(nil), *b...)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -39,7 +39,7 @@ func (b *book) expect(t *testing.T, want ...string) {
 
 var key = types.NamespacedName{Namespace: "default", Name: "a"}
 
-// object has a generation and owners, each as apiVersion/kind/name.
+// object returns an object with the given generation and owners. Each owner is written as apiVersion/kind/name.
 func object(tb testing.TB, version string, generation int, owners ...string) *wire.Object {
 	tb.Helper()
 	var refs []string
@@ -87,7 +87,7 @@ func merged(n int, c indexer.Change) indexer.Change {
 // Guarantee 2: initial and resync changes get low priority.
 // Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
 func TestEnqueueSetsPriorityAndCause(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := Enqueue("taskruns", b)
 	one, status, spec := object(t, "1", 1), object(t, "2", 1), object(t, "3", 2)
 
@@ -111,7 +111,7 @@ func TestEnqueueSetsPriorityAndCause(t *testing.T) {
 
 // Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
 func TestRecreatedObjectResetsFailures(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := Enqueue("taskruns", b)
 	h(deleted(object(t, "1", 1)))
 	h(created(object(t, "5", 1)))
@@ -133,7 +133,7 @@ var taskRun = schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}
 
 // Guarantee 5: every matching owner is enqueued.
 func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := EnqueueOwner("pods", taskRun, b)
 	h(created(object(t, "1", 1, other+"p", ours+"x", foreign+"f", core+"c", older+"y", ours+"x")))
 	b.expect(t,
@@ -151,7 +151,7 @@ func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
 
 // Guarantee 5: every matching owner is enqueued.
 func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := EnqueueOwner("pods", taskRun, b)
 	h(updated(object(t, "1", 1, ours+"x", ours+"y", ours+"x"), object(t, "2", 1, older+"y", ours+"z")))
 	b.expect(t,
@@ -162,7 +162,7 @@ func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 
 // Guarantee 5: every matching owner is enqueued.
 func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := EnqueueClusterOwner("pods", schema.GroupKind{Kind: "Node"}, b)
 	h(updated(object(t, "1", 1, "v1/Node/x"), object(t, "2", 1, "v1/Node/y", ours+"z")))
 	b.expect(t,
@@ -170,9 +170,9 @@ func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
 		"add /x: pods update a 1→2")
 }
 
-// Guarantee 4: a child's change is not urgent by default.
+// Guarantee 4: by default, a change to a child object does not end its owner's backoff.
 func TestChildChangeIsUrgentOnlyByPredicate(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	ended := func(c indexer.Change) bool { return c.New != nil && c.New.ResourceVersion() == "9" }
 	h := EnqueueOwner("pods", taskRun, b, ended)
 	running, done := object(t, "8", 1, ours+"x"), object(t, "9", 2, ours+"x")
@@ -188,27 +188,27 @@ func TestChildChangeIsUrgentOnlyByPredicate(t *testing.T) {
 	b.expect(t, "add default/x: pods delete a 9→")
 }
 
-// Guarantee 6: nil objects are safe.
+// Guarantee 6: handlers accept changes whose old or new object is nil.
 func TestNilObjectStillEnqueuesKey(t *testing.T) {
 	full := object(t, "1", 1, ours+"x")
 	for _, typ := range []indexer.ChangeType{indexer.Created, indexer.Updated, indexer.Deleted, indexer.Generic} {
 		for _, c := range []indexer.Change{{}, {Old: full}, {New: full}, {FinalStateUnknown: true}, {Resync: true}, {Initial: true}} {
 			c.Type, c.Key = typ, key
-			b := &book{}
+			b := &recordingQueue{}
 			urgent := []predicate.Func{predicate.And(predicate.GenerationChanged, predicate.NoGeneration, predicate.Dependent, predicate.LabelChanged)}
 			Enqueue("taskruns", b, urgent...)(c)
 			if !strings.Contains(fmt.Sprint(*b), "default/a") {
-				t.Errorf("%v %+v: Enqueue told %v", typ, c, *b)
+				t.Errorf("%v %+v: Enqueue called %v", typ, c, *b)
 			}
 			*b = nil
 			EnqueueOwner("pods", taskRun, b, urgent...)(c)
-			if told, owned := len(*b), c.Old != nil || c.New != nil; told > 1 || (told == 1) != owned {
-				t.Errorf("%v %+v: EnqueueOwner told %v", typ, c, *b)
+			if calls, owned := len(*b), c.Old != nil || c.New != nil; calls > 1 || (calls == 1) != owned {
+				t.Errorf("%v %+v: EnqueueOwner called %v", typ, c, *b)
 			}
 			*b = nil
 			EnqueueMapped("tasks", b, func(c indexer.Change) []types.NamespacedName { return []types.NamespacedName{c.Key} }, urgent...)(c)
 			if len(*b) != 1 {
-				t.Errorf("%v %+v: EnqueueMapped told %v", typ, c, *b)
+				t.Errorf("%v %+v: EnqueueMapped called %v", typ, c, *b)
 			}
 		}
 	}
@@ -216,15 +216,15 @@ func TestNilObjectStillEnqueuesKey(t *testing.T) {
 
 // Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
 func TestEnqueueAcceptsUrgentPredicates(t *testing.T) {
-	b := &book{}
+	b := &recordingQueue{}
 	h := Enqueue("taskruns", b, func(c indexer.Change) bool { return true })
 	h(updated(object(t, "1", 1), object(t, "2", 1)))
 	b.expect(t, "urgent default/a: taskruns update 1→2")
 }
 
-// Guarantee 4: a child's change is not urgent by default.
-func TestEnqueueMapped(t *testing.T) {
-	b := &book{}
+// Guarantee 4: by default, a change to a child object does not end its owner's backoff.
+func TestEnqueueMappedEnqueuesEveryMappedKey(t *testing.T) {
+	b := &recordingQueue{}
 	h := EnqueueMapped("tasks", b, func(c indexer.Change) []types.NamespacedName {
 		return []types.NamespacedName{{Namespace: "n", Name: c.Old.ResourceVersion()}, {Namespace: "m", Name: c.New.ResourceVersion()}}
 	}, func(c indexer.Change) bool { return c.Merged > 0 })
@@ -235,8 +235,8 @@ func TestEnqueueMapped(t *testing.T) {
 	b.expect(t, "urgent n/1: tasks update a 1→2 ×2", "urgent m/2: tasks update a 1→2 ×2")
 }
 
-func TestWhen(t *testing.T) {
-	b := &book{}
+func TestWhenFiltersChangesByPredicate(t *testing.T) {
+	b := &recordingQueue{}
 	h := When(predicate.Not(predicate.Dependent), Enqueue("pods", b))
 	h(deleted(object(t, "1", 1)))
 	b.expect(t)
@@ -244,22 +244,22 @@ func TestWhen(t *testing.T) {
 	b.expect(t, "low default/a: pods initial →1")
 }
 
-// nobody is a queue that costs nothing.
-type nobody struct{}
+// noopQueue is a Queue that discards every call.
+type noopQueue struct{}
 
-func (nobody) Add(types.NamespacedName, workqueue.Cause)       {}
-func (nobody) AddUrgent(types.NamespacedName, workqueue.Cause) {}
-func (nobody) AddLow(types.NamespacedName, workqueue.Cause)    {}
-func (nobody) Reset(types.NamespacedName)                      {}
+func (noopQueue) Add(types.NamespacedName, workqueue.Cause)       {}
+func (noopQueue) AddUrgent(types.NamespacedName, workqueue.Cause) {}
+func (noopQueue) AddLow(types.NamespacedName, workqueue.Cause)    {}
+func (noopQueue) Reset(types.NamespacedName)                      {}
 
 // Guarantee 1: handlers do not allocate.
 func TestHandlersDoNotAllocate(t *testing.T) {
 	urgent := func(c indexer.Change) bool { return c.Type == indexer.Deleted }
 	change := updated(object(t, "1", 1, ours+"x"), object(t, "2", 1, ours+"y"))
 	for name, h := range map[string]func(indexer.Change){
-		"Enqueue":             Enqueue("taskruns", nobody{}, urgent),
-		"EnqueueClusterOwner": EnqueueClusterOwner("pods", taskRun, nobody{}, urgent),
-		"EnqueueOwner":        EnqueueOwner("pods", taskRun, nobody{}, urgent),
+		"Enqueue":             Enqueue("taskruns", noopQueue{}, urgent),
+		"EnqueueClusterOwner": EnqueueClusterOwner("pods", taskRun, noopQueue{}, urgent),
+		"EnqueueOwner":        EnqueueOwner("pods", taskRun, noopQueue{}, urgent),
 	} {
 		if n := testing.AllocsPerRun(100, func() { h(change) }); n != 0 {
 			t.Errorf("%s: %v allocations", name, n)
@@ -268,7 +268,7 @@ func TestHandlersDoNotAllocate(t *testing.T) {
 }
 
 func BenchmarkEnqueue(b *testing.B) {
-	h := Enqueue("taskruns", nobody{})
+	h := Enqueue("taskruns", noopQueue{})
 	change := updated(object(b, "1", 1), object(b, "2", 1))
 	b.ReportAllocs()
 	for b.Loop() {
@@ -277,7 +277,7 @@ func BenchmarkEnqueue(b *testing.B) {
 }
 
 func BenchmarkEnqueueOwner(b *testing.B) {
-	h := EnqueueOwner("pods", taskRun, nobody{})
+	h := EnqueueOwner("pods", taskRun, noopQueue{})
 	change := updated(object(b, "1", 1, ours+"x"), object(b, "2", 1, ours+"x"))
 	b.ReportAllocs()
 	for b.Loop() {
@@ -285,9 +285,9 @@ func BenchmarkEnqueueOwner(b *testing.B) {
 	}
 }
 
-// Guarantee 7: WhenElse reports dropped keys.
+// Guarantee 7: WhenElse passes the changes that its predicate rejects to a second handler.
 func TestWhenElseReportsDroppedKeys(t *testing.T) {
-	var queue, dropped book
+	var queue, dropped recordingQueue
 	to := func(q Queue) func(indexer.Change) {
 		return EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, q)
 	}
@@ -301,15 +301,15 @@ func TestWhenElseReportsDroppedKeys(t *testing.T) {
 	dropped.expect(t)
 }
 
-// Guarantee 8: a Cause has the receive time.
+// Guarantee 8: an enqueue records when its watch event was received.
 func TestCauseRecordsReceiveTime(t *testing.T) {
 	received := time.Now().Add(-time.Second)
+	var got time.Time
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: workqueue.Trace[types.NamespacedName]{
-		OnAsk: func(_ types.NamespacedName, a workqueue.Asked) {
-			if !a.Cause.First.Equal(received) {
-				t.Errorf("first: %v, want %v", a.Cause.First, received)
-			}
-		},
+		OnAsk: func(_ types.NamespacedName, a workqueue.Asked) { got = a.Cause.First },
 	}})
 	Enqueue("taskruns", q)(indexer.Change{Type: indexer.Updated, Key: key, New: object(t, "8", 1), Received: received})
+	if !got.Equal(received) {
+		t.Errorf("Cause.First = %v, want %v", got, received)
+	}
 }

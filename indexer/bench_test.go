@@ -17,8 +17,7 @@ import (
 	"millrace/wire"
 )
 
-// BenchmarkApply is one new state of an object among ten thousand, whose index
-// values stay the same.
+// BenchmarkApply measures one update in a cache of 10,000 objects. The update changes no index values.
 func BenchmarkApply(b *testing.B) {
 	x := indexer.New("pods")
 	indexer.AddIndex(x, "owner", indexer.OwnerUID)
@@ -36,9 +35,9 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkGet is one decoded read.
+// BenchmarkGet measures reading and decoding one object.
 func BenchmarkGet(b *testing.B) {
-	x := with(b, obj(b, "a", "u1", "1", "app=web", "^o1"))
+	x := indexerWith(b, obj(b, "a", "u1", "1", "app=web", "^o1"))
 	pods := indexer.Read[corev1.Pod](x)
 	b.ReportAllocs()
 	for b.Loop() {
@@ -48,14 +47,14 @@ func BenchmarkGet(b *testing.B) {
 	}
 }
 
-// BenchmarkOverhead reports what the store and its indices cost for each object
-// beside the object itself, in bytes: fifty thousand pods in ten namespaces, with
-// an owner each, and a label that all share.
+// BenchmarkOverhead reports the bytes per object that the cache and its indexes use, excluding the objects. It
+// stores 50,000 pods in ten namespaces, each with its own owner and one shared label.
 func BenchmarkOverhead(b *testing.B) {
 	const n = 50000
 	objects := make([]*wire.Object, n)
 	for i := range objects {
-		objects[i] = scan(b, fmt.Sprintf(`{"metadata":{"namespace":"n%d","name":"p%05d","uid":"u%d","resourceVersion":"1","labels":{"app":"web"},"ownerReferences":[{"uid":"o%d"}]}}`, i%10, i, i, i))
+		objects[i] = scan(b, fmt.Sprintf(`{"metadata":{"namespace":"n%d","name":"p%05d","uid":"u%d",`+
+			`"resourceVersion":"1","labels":{"app":"web"},"ownerReferences":[{"uid":"o%d"}]}}`, i%10, i, i, i))
 	}
 	var total int64
 	for b.Loop() {
@@ -70,9 +69,8 @@ func BenchmarkOverhead(b *testing.B) {
 	b.ReportMetric(float64(total)/float64(b.N)/n, "B/object")
 }
 
-// BenchmarkApplyBesideReaders is new states of objects among fifty thousand,
-// while so many readers list all of them, over and over. It reports how long one
-// takes; the average says little here, with sixty-six goroutines on few cores.
+// BenchmarkApplyBesideReaders measures updates to a cache of 50,000 objects while readers list it continuously. It
+// reports percentiles, because goroutine scheduling dominates the mean.
 func BenchmarkApplyBesideReaders(b *testing.B) {
 	const n = 50000
 	for _, readers := range []int{0, 1, 64} {
@@ -84,7 +82,8 @@ func BenchmarkApplyBesideReaders(b *testing.B) {
 			for i := range n {
 				for v := range entries {
 					name := fmt.Sprintf("p%05d", i)
-					entries[v] = append(entries[v], entry(name, fmt.Sprint(i+v*n+1), updated(obj(b, name, fmt.Sprint("u", i), fmt.Sprint(v+1), "app=web", fmt.Sprint("^o", i)))))
+					entries[v] = append(entries[v],
+						entry(name, fmt.Sprint(i+v*n+1), updated(obj(b, name, fmt.Sprint("u", i), fmt.Sprint(v+1), "app=web", fmt.Sprint("^o", i)))))
 				}
 				x.Apply(entries[0][i])
 			}
@@ -119,8 +118,7 @@ func BenchmarkApplyBesideReaders(b *testing.B) {
 	}
 }
 
-// BenchmarkWaiters is one bookmark, while so many wait for something that is far
-// off.
+// BenchmarkWaiters measures applying one bookmark while goroutines wait for a much later resourceVersion.
 func BenchmarkWaiters(b *testing.B) {
 	for _, n := range []int{0, 1000} {
 		b.Run(strconv.Itoa(n), func(b *testing.B) {

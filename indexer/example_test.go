@@ -16,7 +16,8 @@ import (
 // podJSON returns a pod of a run, as a watch would deliver it.
 func podJSON(name, owner, version, phase string) *wire.Object {
 	o, _ := wire.Scan(wire.JSON, fmt.Appendf(nil,
-		`{"metadata":{"name":%q,"namespace":"ci","uid":%q,"resourceVersion":%q,"ownerReferences":[{"kind":"TaskRun","name":"run","uid":%q}]},"status":{"phase":%q}}`,
+		`{"metadata":{"name":%q,"namespace":"ci","uid":%q,"resourceVersion":%q,`+
+			`"ownerReferences":[{"kind":"TaskRun","name":"run","uid":%q}]},"status":{"phase":%q}}`,
 		name, "uid of "+name, version, owner, phase))
 	return o
 }
@@ -88,8 +89,7 @@ func ExampleIndexer_WaitFor() {
 	// <nil>
 }
 
-// This index uses a facet, which is extracted when the object arrives, so
-// maintaining the index decodes nothing.
+// This index uses a facet (a field extracted when the object arrives), so maintaining the index decodes nothing.
 func ExampleAddIndex() {
 	phase := wire.NewFacet("status.phase")
 	scanner := wire.NewScanner(phase)
@@ -118,8 +118,8 @@ func ExampleAddIndex() {
 	// 0 decoded
 }
 
-// Of 100 pods, only one is in use, so the other 99 are packed. A real program calls
-// Run, which sweeps once a minute. This example calls Sweep directly.
+// Of 100 pods, only one is in use, so the other 99 are compressed. A real program calls Run, which sweeps once a
+// minute. This example calls Sweep directly.
 func ExamplePacker() {
 	pods := indexer.New("pods")
 	for i := range 100 {

@@ -7,18 +7,18 @@ import (
 	"millrace/wire"
 )
 
-// Learn gives a packer its dictionary, where a test has not enough objects.
+// Learn sets the compression dictionary, for tests with too few objects to train one automatically.
 func (p *Packer) Learn(objects ...*wire.Object) error {
 	d, err := wire.NewDictionary(objects)
 	p.dictionary = d
 	return err
 }
 
-// Cells is how many cells there are, free ones too.
+// Cells returns the capacity of the object table, including free slots.
 func (x *Indexer) Cells() int { return x.table.capacity() }
 
-// Moment is all objects as of now, to be gone through later.
-func (x *Indexer) Moment() iter.Seq[*wire.Object] {
+// Snapshot returns an iterator over the objects that are cached at the time of the call.
+func (x *Indexer) Snapshot() iter.Seq[*wire.Object] {
 	m := x.snapshotNamespace("")
 	return func(yield func(*wire.Object) bool) {
 		for f := range m.iterate {
@@ -29,8 +29,8 @@ func (x *Indexer) Moment() iter.Seq[*wire.Object] {
 	}
 }
 
-// Moment is all objects with a value, as of now.
-func (i *Index[V]) Moment(v V) iter.Seq[*wire.Object] {
+// Snapshot returns an iterator over the objects that have index value v at the time of the call.
+func (i *Index[V]) Snapshot(v V) iter.Seq[*wire.Object] {
 	m := i.snapshotBucket(v)
 	return func(yield func(*wire.Object) bool) {
 		for f := range m.iterate {
@@ -41,14 +41,14 @@ func (i *Index[V]) Moment(v V) iter.Seq[*wire.Object] {
 	}
 }
 
-// Waiters is how many wait for the store to come further.
+// Waiters returns the number of blocked WaitFor calls.
 func (x *Indexer) Waiters() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return len(x.versionWaiters)
 }
 
-// Check finds what is wrong with the store's inside.
+// Check verifies the invariants of the cache's internal data structures.
 func (x *Indexer) Check() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -70,7 +70,8 @@ func (x *Indexer) Check() error {
 		}
 	}
 	if t != x.sizeStats || x.idsByKey.count != x.sortedIDs.count || x.sortedIDs.count+len(x.table.unusedIDs) != x.table.capacity() {
-		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d", x.sizeStats, t, x.idsByKey.count, x.sortedIDs.count, len(x.table.unusedIDs), x.table.capacity())
+		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d",
+			x.sizeStats, t, x.idsByKey.count, x.sortedIDs.count, len(x.table.unusedIDs), x.table.capacity())
 	}
 	for _, i := range x.indexes {
 		if err := i.(interface{ check() error }).check(); err != nil {
@@ -100,7 +101,7 @@ func checkOrder(o *sortedSet, s *objectTable) error {
 	var last objectID
 	for _, r := range o.segments {
 		if len(r.ids) == 0 || len(r.ids) > segmentSize {
-			return fmt.Errorf("a run of %d", len(r.ids))
+			return fmt.Errorf("segment has invalid length %d", len(r.ids))
 		}
 		for _, p := range r.ids {
 			if s.objectAt(p).isEmpty() {

@@ -12,8 +12,7 @@ import (
 	"millrace/wire"
 )
 
-// obj is an object n/name. The rest is labels ("app=web") and owners ("^u7" by
-// UID).
+// obj returns an object in namespace "n". Each extra argument is a label ("app=web") or an owner UID ("^u7").
 func obj(tb testing.TB, name, uid, version string, rest ...string) *wire.Object {
 	tb.Helper()
 	var labels, owners []string
@@ -54,13 +53,13 @@ func deleted(o *wire.Object) fifo.Delta {
 	return fifo.Delta{Type: fifo.Deleted, Object: o, UID: o.UID()}
 }
 
-// entry is what the FIFO would hand over for one object.
+// entry builds a FIFO entry for one object.
 func entry(name, version string, deltas ...fifo.Delta) fifo.Entry {
 	return fifo.Entry{Key: key(name), Deltas: deltas, ResourceVersion: version}
 }
 
-// with is an indexer that holds these objects.
-func with(tb testing.TB, objects ...*wire.Object) *indexer.Indexer {
+// indexerWith returns an indexer that contains the given objects.
+func indexerWith(tb testing.TB, objects ...*wire.Object) *indexer.Indexer {
 	tb.Helper()
 	x := indexer.New("things")
 	put(x, objects...)
@@ -73,7 +72,7 @@ func put(x *indexer.Indexer, objects ...*wire.Object) {
 	}
 }
 
-// show is a change in one line.
+// show formats a change on one line.
 func show(c indexer.Change) string {
 	version := func(o *wire.Object) string {
 		if o == nil {

@@ -43,7 +43,7 @@ func TestIndexTracksObjectChanges(t *testing.T) {
 }
 
 // Guarantee 12: a panic in an index function is contained.
-// An index function that panics over an object is that index's loss alone.
+// The object is left out of that index only, and stays in the cache.
 func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	picky := func(o *wire.Object, add func(string)) {
 		add("some")
@@ -52,7 +52,7 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 		}
 		add("fine")
 	}
-	x := with(t, obj(t, "a", "u1", "1"), obj(t, "late", "u2", "2", "bad=early"))
+	x := indexerWith(t, obj(t, "a", "u1", "1"), obj(t, "late", "u2", "2", "bad=early"))
 	index := indexer.AddIndex(x, "picky", picky)
 	uids := indexer.AddIndex(x, "uid", func(o *wire.Object, add func(types.UID)) { add(o.UID()) })
 	expect := func(fine, failures string, count int64) {
@@ -61,7 +61,7 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 			t.Errorf("found %q, want %q", got, fine)
 		}
 		if got := names(index.Keys("some")); got != fine {
-			t.Errorf("by half of what it had said before the panic %q, want %q", got, fine)
+			t.Errorf("keys for the value added before the panic: %q, want %q", got, fine)
 		}
 		var failed []string
 		for _, f := range x.Failures() {
@@ -77,15 +77,15 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	expect("a", "picky late panic: boom: early", 1)
 	got := showAll(x.Apply(entry("b", "", added(obj(t, "b", "u3", "3", "bad=yes")))))
 	if o, ok := x.Object(key("b")); got != "create b - u3@3" || !ok || o.UID() != "u3" {
-		t.Errorf("the store does not hold it, told %s", got)
+		t.Errorf("the object is not cached correctly; changes: %s", got)
 	}
 	if got := names(uids.Keys("u3")); got != "b" {
 		t.Errorf("the other index finds %q", got)
 	}
 	expect("a", "picky b panic: boom: yes, picky late panic: boom: early", 2)
-	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "4", "bad=now")))) // and is not found by what it was
+	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "4", "bad=now")))) // must also remove the old index entries
 	expect("", "picky a panic: boom: now, picky b panic: boom: yes, picky late panic: boom: early", 3)
-	x.Apply(entry("b", "", updated(obj(t, "b", "u3", "5")))) // and is mended
+	x.Apply(entry("b", "", updated(obj(t, "b", "u3", "5")))) // b can be indexed again
 	x.Apply(entry("late", "", deleted(obj(t, "late", "u2", "6"))))
 	expect("b", "picky a panic: boom: now", 3)
 	x.Apply(entry("a", "", deleted(obj(t, "a", "u1", "7")), added(obj(t, "a", "u9", "8"))))
@@ -93,8 +93,8 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 }
 
 // Guarantee 12: a panic in an index function is contained.
-// A function that depends on more than the object may panic over what it took
-// before. Then its answer cannot say where the object stands.
+// An impure index function may panic on an object that it indexed earlier. The indexer must then remove the
+// object's entries without knowing its index values.
 func TestImpureIndexFunctionLeavesNoStaleEntries(t *testing.T) {
 	broken := false
 	x := indexer.New("things")
@@ -108,14 +108,13 @@ func TestImpureIndexFunctionLeavesNoStaleEntries(t *testing.T) {
 	put(x, obj(t, "a", "u1", "1", "app=web"), obj(t, "b", "u2", "1", "app=web"))
 	broken = true
 	x.Apply(entry("a", "", deleted(obj(t, "a", "u1", "2"))))
-	x.Apply(entry("c", "", added(obj(t, "c", "u3", "2", "app=web")))) // in the room of a, most likely
+	x.Apply(entry("c", "", added(obj(t, "c", "u3", "2", "app=web")))) // probably reuses the table slot of the deleted object
 	if got := names(index.Keys("web")); got != "b" {
 		t.Errorf("found %q", got)
 	}
 }
 
-// A new state with the same values must be what the index shows, without the
-// index being told.
+// An update with unchanged index values does not touch the index, but lookups must still return the new version.
 func TestIndexReturnsLatestVersion(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -126,7 +125,6 @@ func TestIndexReturnsLatestVersion(t *testing.T) {
 	}
 }
 
-// Upstream: Indexing functions with multiple values.
 func TestOwnerUIDIndexesEveryOwner(t *testing.T) {
 	x := indexer.New("pods")
 	owners := indexer.AddIndex(x, "owner", indexer.OwnerUID)
@@ -146,7 +144,7 @@ func TestOwnerUIDIndexesEveryOwner(t *testing.T) {
 }
 
 func TestAddIndexIndexesExistingObjects(t *testing.T) {
-	x := with(t, obj(t, "b", "u2", "1", "app=web"), obj(t, "a", "u1", "1", "app=web"))
+	x := indexerWith(t, obj(t, "b", "u2", "1", "app=web"), obj(t, "a", "u1", "1", "app=web"))
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	if got := names(apps.Keys("web")); got != "a b" {
 		t.Errorf("%q", got)
@@ -165,9 +163,7 @@ func TestDuplicateIndexNamePanics(t *testing.T) {
 }
 
 // Guarantee 7: unused memory is freed.
-// Issue 84959 of kubernetes. Upstream: DeleteRemovesEmptySetsFromIndex,
-// AddKeepsNonEmptySetPostDeleteFromIndex.
-func TestEmptyBucketIsRemoved(t *testing.T) {
+func TestIndexValueWithoutObjectsIsRemoved(t *testing.T) {
 	x := indexer.New("pods")
 	runs := indexer.AddIndex(x, "run", indexer.Label("run"))
 	const n = 20000
@@ -190,14 +186,16 @@ func TestEmptyBucketIsRemoved(t *testing.T) {
 	if runs.Values() != 0 {
 		t.Errorf("%d values left", runs.Values())
 	}
-	// What remains is the tables of two maps, not twenty thousand sets.
+	// Allow for the capacity of the maps, but not for 20,000 empty sets.
 	if grown := heapInUse() - heap; grown > n*200 {
 		t.Errorf("%d bytes more than before", grown)
 	}
 	runtime.KeepAlive(objects)
+	runtime.KeepAlive(x)
 }
 
-// heapInUse is what is in use. What a sync.Pool keeps goes with the second collection.
+// heapInUse returns the size of the live heap. It collects twice, because sync.Pool contents survive one
+// collection.
 func heapInUse() int64 {
 	runtime.GC()
 	runtime.GC()
@@ -229,8 +227,7 @@ func TestShrinkingBucketStaysSorted(t *testing.T) {
 }
 
 // Guarantee 3: objects and indexes change atomically.
-// Issues 124337 and 133788 of kubernetes: readers and a late index beside a
-// writer. The race detector watches.
+// Readers also add indexes while the writer runs. This test is most useful with the race detector.
 func TestReadsAreConsistentDuringWrites(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))

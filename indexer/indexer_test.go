@@ -15,24 +15,24 @@ func TestApplyReturnsChanges(t *testing.T) {
 	unseen := fifo.Delta{Type: fifo.Deleted, UID: "u1", FinalStateUnknown: true}
 	tests := []struct {
 		name   string
-		has    bool // old
+		has    bool // the cache starts with the old object
 		deltas []fifo.Delta
 		want   string
 		holds  string
 	}{
-		{"an object", false, []fifo.Delta{added(old)}, "create a - u1@1", "u1@1"},
-		{"a new state", true, []fifo.Delta{updated(now)}, "update a u1@1 u1@2", "u1@2"},
-		{"an object and its new state", false, []fifo.Delta{added(old), updated(now)}, "create a - u1@1\nupdate a u1@1 u1@2", "u1@2"},
-		{"an end that was seen", true, []fifo.Delta{deleted(now)}, "delete a u1@2 -", ""},
-		{"an end that was not", true, []fifo.Delta{unseen}, "delete a u1@1 - unseen", ""},
-		{"another life", true, []fifo.Delta{deleted(now), added(next)}, "delete a u1@2 -\ncreate a - u2@3", "u2@3"},
-		{"another life, its beginning unseen", true, []fifo.Delta{unseen, added(next)}, "delete a u1@1 - unseen\ncreate a - u2@3", "u2@3"},
-		{"a reminder", true, []fifo.Delta{{Type: fifo.Sync, UID: "u1"}}, "update a u1@1 u1@1 resync", "u1@1"},
-		{"the end of what was never held", false, []fifo.Delta{deleted(now)}, "delete a u1@2 -", ""},
-		{"the end of what nobody knows anything of", false, []fifo.Delta{unseen}, "", ""},
-		{"a reminder of what is gone", false, []fifo.Delta{{Type: fifo.Sync, UID: "u1"}}, "", ""},
+		{"add", false, []fifo.Delta{added(old)}, "create a - u1@1", "u1@1"},
+		{"update", true, []fifo.Delta{updated(now)}, "update a u1@1 u1@2", "u1@2"},
+		{"add then update", false, []fifo.Delta{added(old), updated(now)}, "create a - u1@1\nupdate a u1@1 u1@2", "u1@2"},
+		{"delete", true, []fifo.Delta{deleted(now)}, "delete a u1@2 -", ""},
+		{"delete with unknown final state", true, []fifo.Delta{unseen}, "delete a u1@1 - unseen", ""},
+		{"recreate", true, []fifo.Delta{deleted(now), added(next)}, "delete a u1@2 -\ncreate a - u2@3", "u2@3"},
+		{"recreate with unknown final state", true, []fifo.Delta{unseen, added(next)}, "delete a u1@1 - unseen\ncreate a - u2@3", "u2@3"},
+		{"resync", true, []fifo.Delta{{Type: fifo.Sync, UID: "u1"}}, "update a u1@1 u1@1 resync", "u1@1"},
+		{"delete of an uncached object", false, []fifo.Delta{deleted(now)}, "delete a u1@2 -", ""},
+		{"delete of an uncached object with unknown final state", false, []fifo.Delta{unseen}, "", ""},
+		{"resync of an uncached object", false, []fifo.Delta{{Type: fifo.Sync, UID: "u1"}}, "", ""},
 		{"a bookmark", true, []fifo.Delta{{Type: fifo.Bookmark}}, "", "u1@1"},
-		{"another UID without an end", true, []fifo.Delta{updated(next)}, "delete a u1@1 - unseen\ncreate a - u2@3", "u2@3"},
+		{"update with a new UID", true, []fifo.Delta{updated(next)}, "delete a u1@1 - unseen\ncreate a - u2@3", "u2@3"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestApplyReturnsChanges(t *testing.T) {
 				put(x, old)
 			}
 			if got := showAll(x.Apply(entry("a", "", test.deltas...))); got != test.want {
-				t.Errorf("told:\n%s\nwant:\n%s", got, test.want)
+				t.Errorf("changes:\n%s\nwant:\n%s", got, test.want)
 			}
 			holds := ""
 			if o, ok := x.Object(key("a")); ok {
@@ -65,7 +65,7 @@ func TestChangeCopiesDeltaFlags(t *testing.T) {
 func TestChangeObjectReturnsNewOrOld(t *testing.T) {
 	old, now := obj(t, "a", "u1", "1"), obj(t, "a", "u1", "2")
 	if (indexer.Change{Old: old, New: now}).Object() != now || (indexer.Change{Old: old}).Object() != old {
-		t.Error("another one")
+		t.Error("Object must return New if it is set, and Old otherwise")
 	}
 }
 
@@ -77,7 +77,7 @@ func TestStatsTrackCacheContents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x := with(t, a, b)
+	x := indexerWith(t, a, b)
 	expect := func(objects int, bytes, saved int) {
 		t.Helper()
 		if s := x.Stats(); s.Objects != objects || s.Bytes != int64(bytes) || s.SavedBytes != int64(saved) {
@@ -96,7 +96,7 @@ func TestStatsTrackCacheContents(t *testing.T) {
 
 // Guarantee 6: lists are sorted snapshots.
 func TestObjectsAreSortedByKey(t *testing.T) {
-	x := with(t, obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"),
+	x := indexerWith(t, obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"),
 		scan(t, `{"metadata":{"namespace":"m","name":"z"}}`), scan(t, `{"metadata":{"namespace":"o","name":"a"}}`))
 	list := func(namespace string) string {
 		s := ""

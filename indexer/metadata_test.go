@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-// finished is n runs of one pipeline, as a list brings them.
+// finished returns n completed TaskRuns of one PipelineRun, scanned from a list response.
 func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) {
 	t.Helper()
 	var items []string
@@ -23,7 +23,8 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 			"spec":{"taskSpec":{"steps":[{"name":"build","image":"registry.example.com/ci/go:1","script":"go build ./..."}]}},
 			"status":{"conditions":[{"type":"Succeeded","status":"True","message":"All Steps have completed executing"}]}}`, 100+i, i, i+1))
 	}
-	list := strings.NewReader(`{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"1000"},"items":[` + strings.Join(items, ",") + `]}`)
+	list := strings.NewReader(`{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"1000"},"items":[` +
+		strings.Join(items, ",") + `]}`)
 	_, err := scanner.List(wire.JSON, list, func(o *wire.Object, err error) error {
 		runs = append(runs, o.Own())
 		return err
@@ -34,8 +35,8 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 	return runs
 }
 
-// A glance sees the same in both tiers, and leaves a packed object packed.
-func TestGlanceDoesNotUnpack(t *testing.T) {
+// Glance must return the same metadata for compressed and uncompressed objects.
+func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	scanner := wire.NewScanner(succeeded)
 	runs := indexer.New("taskruns")
@@ -65,7 +66,7 @@ func TestGlanceDoesNotUnpack(t *testing.T) {
 	}
 	for i := range plain {
 		if packed[i] != plain[i] {
-			t.Errorf("packed, %s looks like %s", plain[i], packed[i])
+			t.Errorf("%s became %s after compression", plain[i], packed[i])
 		}
 	}
 	one, ok := runs.Glance(types.NamespacedName{Namespace: "ci", Name: "run-107"})

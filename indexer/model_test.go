@@ -17,7 +17,7 @@ import (
 	"millrace/wire"
 )
 
-// model is a server, and what somebody knows of it who hears of changes only.
+// model holds a simulated server's objects and a mirror built only from the indexer's change notifications.
 type model struct {
 	*rand.Rand
 	t       *testing.T
@@ -29,7 +29,7 @@ type model struct {
 
 	version int
 	now     map[types.NamespacedName]*wire.Object
-	heard   map[types.NamespacedName]*wire.Object
+	mirror  map[types.NamespacedName]*wire.Object
 }
 
 func newModel(t *testing.T, seed uint64) *model {
@@ -48,13 +48,13 @@ func newModel(t *testing.T, seed uint64) *model {
 		byApp:   indexer.AddIndex(x, "app", indexer.Label("app")),
 		byOwner: indexer.AddIndex(x, "owner", indexer.OwnerUID),
 		now:     map[types.NamespacedName]*wire.Object{},
-		heard:   map[types.NamespacedName]*wire.Object{},
+		mirror:  map[types.NamespacedName]*wire.Object{},
 	}
 }
 
-// write changes the server and tells the FIFO, or not: then a list will have to
-// find it.
-func (m *model) write(told bool) {
+// write makes a random change on the server. If deliver is false, the FIFO gets no event and only a relist can
+// find the change.
+func (m *model) write(deliver bool) {
 	m.version++
 	name := string(rune('a' + m.IntN(8)))
 	was, exists := m.now[key(name)]
@@ -63,19 +63,19 @@ func (m *model) write(told bool) {
 		uid = string(was.UID())
 	}
 	o := obj(m.t, name, uid, strconv.Itoa(m.version), fmt.Sprint("app=", m.IntN(3)), fmt.Sprint("^o", m.IntN(3)), fmt.Sprint("^o", m.IntN(3)))
-	tell := m.f.Add
+	send := m.f.Add
 	switch {
 	case exists && m.IntN(3) == 0:
 		delete(m.now, o.Key())
-		tell = m.f.Delete
+		send = m.f.Delete
 	case exists:
 		m.now[o.Key()] = o
-		tell = m.f.Update
+		send = m.f.Update
 	default:
 		m.now[o.Key()] = o
 	}
-	if told {
-		m.must(tell(o))
+	if deliver {
+		m.must(send(o))
 	}
 }
 
@@ -85,8 +85,8 @@ func (m *model) must(err error) {
 	}
 }
 
-// blind is a time without a connection, and the list that ends it.
-func (m *model) blind() {
+// disconnectAndRelist makes changes without delivering their events, and then relists.
+func (m *model) disconnectAndRelist() {
 	for range m.IntN(6) {
 		m.write(false)
 	}
@@ -107,46 +107,44 @@ func (m *model) sorted(objects map[types.NamespacedName]*wire.Object) []*wire.Ob
 	})
 }
 
-// hear keeps up with the changes, and finds fault with those that make no sense
-// to somebody who has heard the others.
-func (m *model) hear(c indexer.Change) {
-	has := m.heard[c.Key]
+// applyToMirror applies a change to the mirror, and fails the test if the change contradicts earlier ones.
+func (m *model) applyToMirror(c indexer.Change) {
+	has := m.mirror[c.Key]
 	switch c.Type {
 	case indexer.Created:
 		if has != nil || c.Old != nil {
-			m.t.Errorf("%s, and it is there", show(c))
+			m.t.Errorf("%s: the object already exists", show(c))
 		}
-		m.heard[c.Key] = c.New
+		m.mirror[c.Key] = c.New
 	case indexer.Updated:
 		if has == nil || !same(has, c.Old) {
-			m.t.Errorf("%s, and it was another", show(c))
+			m.t.Errorf("%s: Old differs from the previous state", show(c))
 		}
 		if c.Resync != (c.Old == c.New) {
-			m.t.Errorf("%s: resync or not?", show(c))
+			m.t.Errorf("%s: Resync must be set exactly when Old == New", show(c))
 		}
-		m.heard[c.Key] = c.New
+		m.mirror[c.Key] = c.New
 	case indexer.Deleted:
 		if has != nil && has.UID() != c.Old.UID() || c.New != nil {
-			m.t.Errorf("%s, and another one was there", show(c))
+			m.t.Errorf("%s: wrong UID, or New is set", show(c))
 		}
-		delete(m.heard, c.Key)
+		delete(m.mirror, c.Key)
 	default:
 		m.t.Errorf("%s", show(c))
 	}
 }
 
-// pop applies one entry and compares the store with what was heard, and the
-// indices with the store.
+// pop applies one FIFO entry, then checks the cache and its indexes against the mirror.
 func (m *model) pop() {
 	m.must(m.f.Pop(context.Background(), func(e fifo.Entry) error {
 		for _, c := range m.x.Apply(e) {
-			m.hear(c)
+			m.applyToMirror(c)
 		}
 		return nil
 	}))
 	apps, owners := map[string][]types.NamespacedName{}, map[types.UID][]types.NamespacedName{}
 	var size int64
-	for _, o := range m.sorted(m.heard) {
+	for _, o := range m.sorted(m.mirror) {
 		app, _ := o.Label("app")
 		apps[app] = append(apps[app], o.Key())
 		uids := map[types.UID]bool{}
@@ -161,35 +159,33 @@ func (m *model) pop() {
 		m.same("app "+app, m.byApp.Keys(app), apps[app])
 		m.same("owner "+string(owner), m.byOwner.Keys(owner), owners[owner])
 	}
-	if m.IntN(2) == 0 && !slices.EqualFunc(m.x.Objects(""), m.sorted(m.heard), same) {
-		m.t.Errorf("the store holds another set than was heard of")
+	if m.IntN(2) == 0 && !slices.EqualFunc(m.x.Objects(""), m.sorted(m.mirror), same) {
+		m.t.Errorf("the cache differs from the mirror")
 	}
 	s := m.x.Stats()
-	if s.Objects != len(m.heard) || s.Bytes > size || s.Packed.Objects == 0 && s.Bytes != size {
-		m.t.Errorf("%+v, want %d objects of %d bytes", s, len(m.heard), size)
+	if s.Objects != len(m.mirror) || s.Bytes > size || s.Packed.Objects == 0 && s.Bytes != size {
+		m.t.Errorf("%+v, want %d objects of %d bytes", s, len(m.mirror), size)
 	}
 	if err := m.x.Check(); err != nil {
 		m.t.Error(err)
 	}
 	if m.byApp.Values() != len(apps) || m.byOwner.Values() != len(owners) {
-		m.t.Errorf("an index holds values that nobody has")
+		m.t.Errorf("an index holds values that no object has")
 	}
 }
 
-// same says whether two objects are one state: packed and unpacked, it is
-// another pointer to the same bytes.
+// same compares two objects by content, because decompression returns a new pointer.
 func same(a, b *wire.Object) bool {
 	return a == b || a.Key() == b.Key() && a.UID() == b.UID() && a.ResourceVersion() == b.ResourceVersion() && bytes.Equal(a.Bytes(), b.Bytes())
 }
 
-// tier lets time go by, so that some objects are packed, or reads one, which may
-// make it plain.
-func (m *model) tier() {
+// sweepAndRead randomly compresses idle objects and reads one, which may decompress it.
+func (m *model) sweepAndRead() {
 	for range 3 * max(0, m.IntN(3)-1) {
 		m.must(m.packer.Sweep(context.Background()))
 	}
 	k := key(string(rune('a' + m.IntN(8))))
-	has := m.heard[k]
+	has := m.mirror[k]
 	for range m.IntN(3) {
 		if o, ok := m.x.Object(k); ok != (has != nil) || ok && !same(o, has) {
 			m.t.Errorf("%s: %v, want %v", k, o, has)
@@ -203,18 +199,18 @@ func (m *model) same(what string, got, want []types.NamespacedName) {
 	}
 }
 
-// Guarantee 2: the changes reproduce the cache.
+// Guarantee 2: replaying the change notifications reproduces the cache contents.
 func TestCacheIndexesAndChangesAgreeUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(60) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			m := newModel(t, seed)
-			m.blind()
+			m.disconnectAndRelist()
 			for range 250 {
 				switch m.IntN(15) {
 				case 12, 13, 14:
-					m.tier()
+					m.sweepAndRead()
 				case 0:
-					m.blind()
+					m.disconnectAndRelist()
 				case 1:
 					m.f.Resync()
 				case 2, 3, 4:
@@ -225,17 +221,17 @@ func TestCacheIndexesAndChangesAgreeUnderRandomOperations(t *testing.T) {
 					m.write(true)
 				}
 			}
-			m.blind()
+			m.disconnectAndRelist()
 			for m.f.Len() > 0 {
 				m.pop()
 			}
 			for k, o := range m.now {
-				if got := m.heard[k]; got == nil || got.ResourceVersion() != o.ResourceVersion() || got.UID() != o.UID() {
+				if got := m.mirror[k]; got == nil || got.ResourceVersion() != o.ResourceVersion() || got.UID() != o.UID() {
 					t.Errorf("%s: %v, the server has %s", k, got, o.ResourceVersion())
 				}
 			}
-			if len(m.heard) != len(m.now) {
-				t.Errorf("%d objects, the server has %d", len(m.heard), len(m.now))
+			if len(m.mirror) != len(m.now) {
+				t.Errorf("%d objects, the server has %d", len(m.mirror), len(m.now))
 			}
 			if s := m.x.Stats(); s.Packs == 0 || s.Unpacks == 0 {
 				t.Errorf("nothing was packed: %+v", s)

@@ -19,19 +19,21 @@ import (
 	"millrace/wire"
 )
 
-// pod is one of which there is something to pack.
+// pod returns a pod that is large enough to be worth compressing.
 func pod(tb testing.TB, name, version, phase string, labels ...string) *wire.Object {
 	tb.Helper()
 	head := string(obj(tb, name, "uid-of-"+name, version, append(labels, "app=web", "^run-of-"+name)...).Bytes())
 	var containers []string
 	for i := range 3 {
-		containers = append(containers, fmt.Sprintf(`{"name":"step-%d","image":"registry.example.com/ci/go@sha256:2c1f0d3a90bd4d5c9d55","args":["-post_file","/tekton/run/%d/out","--","%s"]}`, i, i, name))
+		containers = append(containers, fmt.Sprintf(`{"name":"step-%d",`+
+			`"image":"registry.example.com/ci/go@sha256:2c1f0d3a90bd4d5c9d55","args":["-post_file","/tekton/run/%d/out","--","%s"]}`, i, i, name))
 	}
-	return scan(tb, strings.TrimSuffix(head, "}")+fmt.Sprintf(`,"spec":{"containers":[%s],"restartPolicy":"Never"},"status":{"phase":%q,"podIP":"10.0.0.7"}}`, strings.Join(containers, ","), phase))
+	return scan(tb, strings.TrimSuffix(head, "}")+fmt.Sprintf(`,"spec":{"containers":[%s],`+
+		`"restartPolicy":"Never"},"status":{"phase":%q,"podIP":"10.0.0.7"}}`, strings.Join(containers, ","), phase))
 }
 
-// crowd is so many pods, and enough of them for a dictionary.
-func crowd(tb testing.TB, n int) []*wire.Object {
+// makePods returns n similar, completed pods.
+func makePods(tb testing.TB, n int) []*wire.Object {
 	tb.Helper()
 	pods := make([]*wire.Object, n)
 	for i := range pods {
@@ -40,9 +42,8 @@ func crowd(tb testing.TB, n int) []*wire.Object {
 	return pods
 }
 
-// packing runs a packer over x in the bubble of the test, and ends it with the
-// test.
-func packing(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig) {
+// startPacker runs a Packer, which compresses idle objects in x, until the test ends.
+func startPacker(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -67,18 +68,18 @@ func expectPacked(t *testing.T, x *indexer.Indexer, plain, packed int) {
 	}
 }
 
-// after passes the time, and a second more, in which the sweep is done.
+// after advances the clock by d, plus one second for a due sweep to finish.
 func after(d time.Duration) {
 	time.Sleep(d + time.Second)
 	synctest.Wait()
 }
 
-// Guarantee 11: packing affects only speed and memory.
-func TestIdleObjectIsPackedAndUnpackedAfterTwoReads(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+func TestIdleObjectIsCompressedUntilReadTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pods := crowd(t, 100)
-		x := with(t, pods...)
-		packing(t, x, indexer.PackConfig{After: 10 * time.Minute})
+		pods := makePods(t, 100)
+		x := indexerWith(t, pods...)
+		startPacker(t, x, indexer.PackConfig{After: 10 * time.Minute})
 		before := x.Stats().Bytes
 		after(9 * time.Minute)
 		x.Object(key("p000"))
@@ -100,7 +101,7 @@ func TestIdleObjectIsPackedAndUnpackedAfterTwoReads(t *testing.T) {
 		}
 		read("p001")
 		expectPacked(t, x, 0, 100)
-		after(11 * time.Minute) // too long ago
+		after(11 * time.Minute) // the previous read no longer counts as recent
 		read("p001")
 		expectPacked(t, x, 0, 100)
 		after(5 * time.Minute)
@@ -120,7 +121,7 @@ func num(name string) (n int) {
 	return n
 }
 
-// listed puts objects into the store as the first list does.
+// listed adds objects to the cache as part of the initial list.
 func listed(x *indexer.Indexer, objects ...*wire.Object) {
 	for _, o := range objects {
 		d := added(o)
@@ -129,14 +130,14 @@ func listed(x *indexer.Indexer, objects ...*wire.Object) {
 	}
 }
 
-// Guarantee 11: packing affects only speed and memory.
-// Nobody knows how long the objects of a first list have rested. They do not wait for
-// After, and one look at each, of whoever takes over, is not a reason to keep them.
-func TestFirstSweepPacksInitialList(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+// The idle time of initially listed objects is unknown, so they are compressed without waiting for
+// PackConfig.After. One read, such as a new leader's first reconcile, does not prevent that.
+func TestFirstSweepCompressesInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
-		listed(x, crowd(t, 100)...)
-		packing(t, x, indexer.PackConfig{After: 10 * time.Minute, Live: func(o *wire.Object) bool { return o.Key().Name == "p042" }})
+		listed(x, makePods(t, 100)...)
+		startPacker(t, x, indexer.PackConfig{After: 10 * time.Minute, Live: func(o *wire.Object) bool { return o.Key().Name == "p042" }})
 		after(50 * time.Second)
 		expectPacked(t, x, 100, 0)
 		x.Object(key("p001"))
@@ -145,7 +146,7 @@ func TestFirstSweepPacksInitialList(t *testing.T) {
 		put(x, pod(t, "new", "900", "Running"))
 		x.Apply(entry("p003", "", updated(pod(t, "p003", "901", "Succeeded"))))
 		after(20 * time.Second)
-		expectPacked(t, x, 4, 97) // p042, p002, new and p003
+		expectPacked(t, x, 4, 97) // p042, p002, new and p003 stay uncompressed
 		x.Object(key("p004"))
 		x.Object(key("p004"))
 		expectPacked(t, x, 4, 97)
@@ -156,9 +157,9 @@ func TestFirstSweepPacksInitialList(t *testing.T) {
 	})
 }
 
-// filling runs a store that a queue fills, with a packer behind its handlers, and gives
-// what a first list brings.
-func filling(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
+// startPipeline runs a FIFO, the indexer and a Packer. The returned item function delivers objects of the initial
+// list.
+func startPipeline(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers ...func(indexer.Change)) (q *fifo.FIFO, item func(...*wire.Object)) {
 	t.Helper()
 	packer := indexer.NewPacker(x, cfg)
 	q = fifo.New(x, fifo.Config{})
@@ -184,15 +185,15 @@ func filling(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers 
 	}
 }
 
-// Guarantee 11: packing affects only speed and memory.
-// A large list is packed while it comes, by whoever takes it in: so a start needs no
-// memory for all of it, and no core to spare.
-func TestLargeInitialListIsPackedOnArrival(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+// The indexer's goroutine compresses a large list as it arrives, so startup needs neither memory for the whole
+// uncompressed list nor a spare CPU.
+func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
-		pods := crowd(t, 2000)
+		pods := makePods(t, 2000)
 		sweeps := make(chan indexer.Sweep, 10)
-		q, item := filling(t, x, indexer.PackConfig{
+		q, item := startPipeline(t, x, indexer.PackConfig{
 			Live:  func(o *wire.Object) bool { return o.Key().Name == "p042" },
 			Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) { sweeps <- s }},
 		})
@@ -215,22 +216,21 @@ func TestLargeInitialListIsPackedOnArrival(t *testing.T) {
 		after(time.Minute)
 		expectPacked(t, x, 2, 1999)
 		if s := <-sweeps; s.Idle != 1999 || s.Packed != 1999 || !s.Dictionary || s.Ratio <= 0 || s.Ratio > 0.5 || s.Freed < 100*1999 {
-			t.Errorf("the first sweep tells of %+v", s)
+			t.Errorf("the first sweep reported %+v", s)
 		}
 		after(time.Minute)
 		if s := <-sweeps; s.Packed != 0 || s.Freed != 0 {
-			t.Errorf("the second sweep tells of %+v", s)
+			t.Errorf("the second sweep reported %+v", s)
 		}
 	})
 }
 
-// Whoever reads meets Handle and a sweep that falls into the list; nobody sees more of it
-// than time.
-func TestReadsAndSweepsDuringInitialList(t *testing.T) {
+// Reads must return correct objects while Packer.Handle and Packer.Sweep compress them concurrently.
+func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	x := indexer.New("things")
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, Crowd: 64})
 	q := fifo.New(x, fifo.Config{Crowd: 8})
-	pods := crowd(t, 600)
+	pods := makePods(t, 600)
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
 	all.Go(func() {
@@ -249,8 +249,8 @@ func TestReadsAndSweepsDuringInitialList(t *testing.T) {
 		})
 	}
 	all.Go(func() {
-		// The list waits for each sweep, and goes on between two: else there would be as
-		// many as it has objects, and on one processor they took minutes.
+		// Each sweep blocks the list, so sweep only once per 50 objects. A sweep per object would take minutes on
+		// one CPU.
 		for next := 0; ctx.Err() == nil; time.Sleep(50 * time.Microsecond) {
 			if n := x.Stats().Objects; n >= min(next, len(pods)) {
 				next = n + 50
@@ -269,7 +269,7 @@ func TestReadsAndSweepsDuringInitialList(t *testing.T) {
 	}
 	q.Commit("600")
 	<-x.Synced()
-	for i := 0; i < 60_000 && x.Stats().Packs == 0; i++ { // which is up to the scheduler
+	for i := 0; i < 60_000 && x.Stats().Packs == 0; i++ { // the time of the first compression depends on scheduling
 		time.Sleep(time.Millisecond)
 	}
 	stop()
@@ -282,22 +282,22 @@ func TestReadsAndSweepsDuringInitialList(t *testing.T) {
 	}
 }
 
-// What is read while it is packed stays plain, and nothing is freed by it.
-func TestSweepCountsOnlyStoredObjects(t *testing.T) {
+// An object that is read during a sweep stays uncompressed, and must not count towards the bytes freed.
+func TestCompressionStatsExcludeObjectsReadDuringSweep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
-		listed(x, crowd(t, 100)...)
-		var told indexer.Sweep
+		listed(x, makePods(t, 100)...)
+		var reported indexer.Sweep
 		packer := indexer.NewPacker(x, indexer.PackConfig{
 			Live: func(o *wire.Object) bool {
-				if o.Key().Name == "p099" { // when all others have been looked at
+				if o.Key().Name == "p099" { // the last object that the sweep examines
 					for range 3 {
 						x.Object(key("p007"))
 					}
 				}
 				return false
 			},
-			Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) { told = s }},
+			Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) { reported = s }},
 		})
 		if err := packer.Sweep(t.Context()); err != nil {
 			t.Fatal(err)
@@ -310,22 +310,21 @@ func TestSweepCountsOnlyStoredObjects(t *testing.T) {
 				before, after = before+g.PlainSize(), after+size
 			}
 		}
-		if told.Idle != 100 || told.Packed != 99 || told.Freed != int64(before-after) || told.Ratio != float64(after)/float64(before) {
-			t.Errorf("%+v, and %d bytes are %d", told, before, after)
+		if reported.Idle != 100 || reported.Packed != 99 || reported.Freed != int64(before-after) || reported.Ratio != float64(after)/float64(before) {
+			t.Errorf("sweep reported %+v, but %d bytes were compressed to %d", reported, before, after)
 		}
 	})
 }
 
-// A hook may take its time: a first list goes on meanwhile.
-func TestSlowSweptHookDoesNotBlockInitialList(t *testing.T) {
+func TestSlowSweepTraceHookDoesNotBlockInitialList(t *testing.T) {
 	x := indexer.New("things")
-	pods := crowd(t, 100)
+	pods := makePods(t, 100)
 	listed(x, pods...)
-	told, goOn := make(chan struct{}), make(chan struct{})
-	packer := indexer.NewPacker(x, indexer.PackConfig{Crowd: 64, Trace: indexer.PackTrace{Swept: func(indexer.Sweep) { close(told); <-goOn }}})
+	reported, goOn := make(chan struct{}), make(chan struct{})
+	packer := indexer.NewPacker(x, indexer.PackConfig{Crowd: 64, Trace: indexer.PackTrace{Swept: func(indexer.Sweep) { close(reported); <-goOn }}})
 	swept, handled := make(chan error, 1), make(chan struct{})
 	go func() { swept <- packer.Sweep(t.Context()) }()
-	<-told
+	<-reported
 	go func() {
 		defer close(handled)
 		for _, o := range pods {
@@ -335,7 +334,7 @@ func TestSlowSweptHookDoesNotBlockInitialList(t *testing.T) {
 	select {
 	case <-handled:
 	case <-time.After(time.Minute):
-		t.Error("it waits for who is told of the sweep")
+		t.Error("Handle is blocked by the Swept hook")
 	}
 	close(goOn)
 	if err := <-swept; err != nil {
@@ -344,19 +343,18 @@ func TestSlowSweptHookDoesNotBlockInitialList(t *testing.T) {
 	<-handled
 }
 
-// A list that is read by its handlers, or changes while it comes, is left to the sweeps.
-func TestHandleSkipsObjectsInUseDuringInitialList(t *testing.T) {
+func TestObjectsInUseAreNotCompressedDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
-		q, item := filling(t, x, indexer.PackConfig{}, func(c indexer.Change) {
-			if c.Key.Name == "p007" { // three times: one is a glance, two may be
+		q, item := startPipeline(t, x, indexer.PackConfig{}, func(c indexer.Change) {
+			if c.Key.Name == "p007" { // three reads mark an initially listed object as in use
 				for range 3 {
 					x.Object(c.Key)
 				}
 			}
 		})
 		q.Begin()
-		pods := crowd(t, 1100)
+		pods := makePods(t, 1100)
 		item(pods[:8]...)
 		if err := q.Update(pod(t, "p003", "5000", "Running")); err != nil {
 			t.Error(err)
@@ -374,7 +372,7 @@ func TestHandleSkipsObjectsInUseDuringInitialList(t *testing.T) {
 			}
 		}
 		if _, ok := x.Object(key("p004")); ok {
-			t.Error("p004 is there")
+			t.Error("deleted pod p004 is still cached")
 		}
 		if err := x.Check(); err != nil {
 			t.Error(err)
@@ -382,12 +380,12 @@ func TestHandleSkipsObjectsInUseDuringInitialList(t *testing.T) {
 	})
 }
 
-// Guarantee 11: packing affects only speed and memory.
-func TestLiveObjectIsNotPacked(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+func TestLiveObjectIsNotCompressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := with(t, crowd(t, 80)...)
+		x := indexerWith(t, makePods(t, 80)...)
 		var done atomic.Bool
-		packing(t, x, indexer.PackConfig{After: time.Minute, Live: func(o *wire.Object) bool {
+		startPacker(t, x, indexer.PackConfig{After: time.Minute, Live: func(o *wire.Object) bool {
 			return !done.Load() && strings.HasSuffix(o.Key().Name, "7")
 		}})
 		after(5 * time.Minute)
@@ -398,15 +396,14 @@ func TestLiveObjectIsNotPacked(t *testing.T) {
 	})
 }
 
-// Guarantee 11: packing affects only speed and memory.
-// Whoever follows a packed object sees no difference: not the changes, not an
-// index, not a reader, not a resync.
-func TestPackingIsTransparent(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+// Change notifications, indexes, reads and resyncs must behave the same for compressed objects.
+func TestCompressionIsTransparentToReaders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pods := crowd(t, 70)
-		x := with(t, pods...)
+		pods := makePods(t, 70)
+		x := indexerWith(t, pods...)
 		runs := indexer.AddIndex(x, "run", indexer.OwnerUID)
-		packing(t, x, indexer.PackConfig{After: time.Minute})
+		startPacker(t, x, indexer.PackConfig{After: time.Minute})
 		after(5 * time.Minute)
 		expectPacked(t, x, 0, 70)
 
@@ -422,28 +419,28 @@ func TestPackingIsTransparent(t *testing.T) {
 			t.Errorf("index: %q", got)
 		}
 		if s := x.Stats(); s.Unpacks != 0 {
-			t.Errorf("%d objects were unpacked for what needs none", s.Unpacks)
+			t.Errorf("metadata lookups decompressed %d objects, want 0", s.Unpacks)
 		}
 		p, ok, err := indexer.Read[corev1.Pod](x).Get(key("p003"))
 		if err != nil || !ok || p.Status.Phase != "Succeeded" || len(p.Spec.Containers) != 3 {
 			t.Errorf("read %v, %v, %v", p, ok, err)
 		}
-		told := showAll(x.Apply(entry("p004", "", fifo.Delta{Type: fifo.Sync})))
-		if told != "update p004 uid-of-p004@5 uid-of-p004@5 resync" {
-			t.Errorf("resync: %s", told)
+		reported := showAll(x.Apply(entry("p004", "", fifo.Delta{Type: fifo.Sync})))
+		if reported != "update p004 uid-of-p004@5 uid-of-p004@5 resync" {
+			t.Errorf("resync: %s", reported)
 		}
-		expectPacked(t, x, 0, 70) // a replay is no reason to make everything plain
+		expectPacked(t, x, 0, 70) // a resync leaves objects compressed
 
 		c := x.Apply(entry("p005", "", updated(pod(t, "p005", "900", "Failed"))))
-		if told := showAll(c); told != "update p005 uid-of-p005@6 uid-of-p005@900" || string(c[0].Old.Bytes()) != string(pods[5].Bytes()) {
-			t.Errorf("update: %s", told)
+		if reported := showAll(c); reported != "update p005 uid-of-p005@6 uid-of-p005@900" || string(c[0].Old.Bytes()) != string(pods[5].Bytes()) {
+			t.Errorf("update: %s", reported)
 		}
 		c = x.Apply(entry("p006", "", fifo.Delta{Type: fifo.Deleted, UID: "uid-of-p006", FinalStateUnknown: true}))
-		if told := showAll(c); told != "delete p006 uid-of-p006@7 - unseen" || string(c[0].Old.Bytes()) != string(pods[6].Bytes()) {
-			t.Errorf("delete: %s", told)
+		if reported := showAll(c); reported != "delete p006 uid-of-p006@7 - unseen" || string(c[0].Old.Bytes()) != string(pods[6].Bytes()) {
+			t.Errorf("delete: %s", reported)
 		}
 		if len(runs.Keys("run-of-p006")) != 0 || runs.Values() != 69 {
-			t.Error("the index has what is gone")
+			t.Error("the index still contains the deleted pod")
 		}
 		expectPacked(t, x, 1, 68)
 		late := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -456,24 +453,24 @@ func TestPackingIsTransparent(t *testing.T) {
 	})
 }
 
-// Fewer than a dictionary's worth are not packed, and cost little.
-func TestNothingIsPackedUntilThereIsADictionary(t *testing.T) {
+// Training a compression dictionary needs more than 60 objects.
+func TestNothingIsCompressedUntilDictionaryIsTrained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pods := crowd(t, 70)
-		x := with(t, pods[:60]...)
-		packing(t, x, indexer.PackConfig{After: time.Minute})
+		pods := makePods(t, 70)
+		x := indexerWith(t, pods[:60]...)
+		startPacker(t, x, indexer.PackConfig{After: time.Minute})
 		after(10 * time.Minute)
 		expectPacked(t, x, 60, 0)
 		put(x, pods[60:]...)
 		after(5 * time.Minute)
 		expectPacked(t, x, 0, 70)
 		put(x, pod(t, "one-more", "99", "Succeeded"))
-		after(5 * time.Minute) // there is one now
+		after(5 * time.Minute) // the dictionary exists now, so a single object is compressed
 		expectPacked(t, x, 0, 71)
 	})
 }
 
-// noise is a text that cannot be packed, if nobody has seen it before.
+// noise returns a pseudo-random string, which compresses poorly unless the dictionary contains it.
 func noise(seed uint64, n int) string {
 	r := rand.New(rand.NewPCG(seed, 11))
 	b := make([]byte, n)
@@ -483,11 +480,11 @@ func noise(seed uint64, n int) string {
 	return string(b)
 }
 
-// sweeping packs in sweeps, into one list of those that had something to do.
-func sweeping(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
+// recordSweeps starts a Packer and records every sweep that finds idle objects.
+func recordSweeps(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 	t.Helper()
 	var sweeps []indexer.Sweep
-	packing(t, x, indexer.PackConfig{After: time.Minute, Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) {
+	startPacker(t, x, indexer.PackConfig{After: time.Minute, Trace: indexer.PackTrace{Swept: func(s indexer.Sweep) {
 		if s.Idle > 0 {
 			sweeps = append(sweeps, s)
 		}
@@ -495,19 +492,19 @@ func sweeping(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 	return &sweeps
 }
 
-// Guarantee 11: packing affects only speed and memory.
-// Objects change. When what the dictionary has packed worse than when it was
-// fresh adds up to more than another one takes, the next sweep takes another; the
-// old one goes with its last object.
-func TestStaleDictionaryIsReplaced(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+// The Packer trains a new dictionary once the bytes lost to a worse compression ratio exceed a dictionary's size.
+// The old dictionary is freed with the last object that uses it.
+func TestStaleCompressionDictionaryIsReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := with(t, crowd(t, 100)...)
-		list := sweeping(t, x)
+		x := indexerWith(t, makePods(t, 100)...)
+		list := recordSweeps(t, x)
 		after(5 * time.Minute)
 		theirs := noise(0, 4000)
 		stranger := func(from, to int) {
 			for i := from; i < to; i++ {
-				put(x, scan(t, fmt.Sprintf(`{"metadata":{"namespace":"n","name":"s%03d","uid":"s%d","resourceVersion":"1"},"data":{"ca.crt":%q,"key":%q}}`, i, i, theirs, noise(uint64(1+i), 50))))
+				put(x, scan(t, fmt.Sprintf(`{"metadata":{"namespace":"n","name":"s%03d","uid":"s%d",`+
+					`"resourceVersion":"1"},"data":{"ca.crt":%q,"key":%q}}`, i, i, theirs, noise(uint64(1+i), 50))))
 			}
 		}
 		stranger(0, 100)
@@ -525,7 +522,7 @@ func TestStaleDictionaryIsReplaced(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 		all := x.Objects("")
-		for _, o := range all { // of both
+		for _, o := range all { // covers objects compressed with either dictionary
 			if !strings.Contains(string(o.Bytes()), o.Key().Name) {
 				t.Errorf("%s is %s", o, o.Bytes())
 			}
@@ -541,17 +538,17 @@ func TestStaleDictionaryIsReplaced(t *testing.T) {
 	})
 }
 
-// Guarantee 11: packing affects only speed and memory.
-// What a dictionary was taken from it packs better than all that comes after it.
-// That is no reason for another one, which would be no better: a cluster where a
-// hundred runs end in each minute would have hundreds of them by the evening.
-func TestEffectiveDictionaryIsKept(t *testing.T) {
+// Guarantee 11: compressing cached objects affects only speed and memory.
+// A dictionary always compresses its training samples better than later objects. That alone must not trigger
+// retraining, or a busy cluster would accumulate hundreds of dictionaries a day.
+func TestEffectiveCompressionDictionaryIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := with(t)
-		list := sweeping(t, x)
+		x := indexerWith(t)
+		list := recordSweeps(t, x)
 		for i := range 8 * 70 {
-			put(x, scan(t, fmt.Sprintf(`{"metadata":{"namespace":"n","name":"p%04d","uid":"p%d","resourceVersion":"1"},"spec":{"script":%q},"status":{"log":%q}}`,
-				i, i, noise(0, 1000), noise(uint64(1+i), 1000))))
+			put(x, scan(t,
+				fmt.Sprintf(`{"metadata":{"namespace":"n","name":"p%04d","uid":"p%d","resourceVersion":"1"},"spec":{"script":%q},"status":{"log":%q}}`,
+					i, i, noise(0, 1000), noise(uint64(1+i), 1000))))
 			if i%70 == 69 {
 				after(time.Minute)
 			}
@@ -571,14 +568,14 @@ func TestEffectiveDictionaryIsKept(t *testing.T) {
 
 func TestPackerStopsPromptly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := with(t, crowd(t, 70)...)
+		x := indexerWith(t, makePods(t, 70)...)
 		packer := indexer.NewPacker(x, indexer.PackConfig{})
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- packer.Run(ctx) }()
 		synctest.Wait()
 		if err := packer.Run(ctx); err == nil {
-			t.Error("a second Run is no error")
+			t.Error("a second Run succeeded, want an error")
 		}
 		after(10*time.Minute + 30*time.Second)
 		begin := time.Now()
@@ -592,10 +589,10 @@ func TestPackerStopsPromptly(t *testing.T) {
 	})
 }
 
-// Readers, the writer and the packer at once, for the race detector.
-func TestConcurrentReadsWritesAndPacking(t *testing.T) {
-	pods := crowd(t, 100)
-	x := with(t, pods...)
+// This test runs readers, a writer and compression concurrently so that the race detector can check them.
+func TestConcurrentReadsWritesAndCompression(t *testing.T) {
+	pods := makePods(t, 100)
+	x := indexerWith(t, pods...)
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1})
 	ctx, stop := context.WithCancel(t.Context())
@@ -610,7 +607,7 @@ func TestConcurrentReadsWritesAndPacking(t *testing.T) {
 					t.Errorf("%s is %v", name, o)
 				}
 				if i%50 == 0 && (len(apps.Objects("web")) != 100 || len(x.Objects("n")) != 100) {
-					t.Error("a list lacks some")
+					t.Error("a list is missing objects")
 				}
 				reading.RUnlock()
 				time.Sleep(50 * time.Microsecond)
@@ -618,10 +615,11 @@ func TestConcurrentReadsWritesAndPacking(t *testing.T) {
 			done <- struct{}{}
 		}()
 	}
-	// Whether a reader comes by between two sweeps is up to the scheduler.
+	// Scheduling decides whether a read falls between two sweeps, so loop until objects were both compressed and
+	// decompressed.
 	met := func() bool { s := x.Stats(); return s.Packs > 0 && s.Unpacks > 0 }
 	for i := 0; i < 25 || i < 5000 && !met(); i++ {
-		if i%5 == 4 { // fast readers could otherwise keep every object from being packed
+		if i%5 == 4 { // pause the readers, which could otherwise keep every object from being compressed
 			reading.Lock()
 			err := errors.Join(packer.Sweep(ctx), packer.Sweep(ctx), packer.Sweep(ctx))
 			reading.Unlock()

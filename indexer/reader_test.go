@@ -12,7 +12,7 @@ import (
 )
 
 func TestReaderReturnsPrivateCopies(t *testing.T) {
-	x := with(t, obj(t, "a", "u1", "1", "app=web"))
+	x := indexerWith(t, obj(t, "a", "u1", "1", "app=web"))
 	pods := indexer.Read[*corev1.Pod](x)
 	p, ok, err := pods.Get(key("a"))
 	if err != nil || !ok || p.Labels["app"] != "web" {
@@ -21,7 +21,7 @@ func TestReaderReturnsPrivateCopies(t *testing.T) {
 	p.Labels["app"] = "changed"
 	again, _, _ := pods.Get(key("a"))
 	if again.Labels["app"] != "web" {
-		t.Error("a change to what was read has reached the store")
+		t.Error("modifying a returned object changed the cache")
 	}
 	if n := x.Stats().Decodes; n != 2 {
 		t.Errorf("%d decodes", n)
@@ -29,7 +29,7 @@ func TestReaderReturnsPrivateCopies(t *testing.T) {
 }
 
 func TestGetOfMissingObjectDoesNotDecode(t *testing.T) {
-	x := with(t)
+	x := indexerWith(t)
 	p, ok, err := indexer.Read[*corev1.Pod](x).Get(key("a"))
 	if p != nil || ok || err != nil || x.Stats().Decodes != 0 {
 		t.Errorf("%v, %v, %v", p, ok, err)
@@ -37,7 +37,7 @@ func TestGetOfMissingObjectDoesNotDecode(t *testing.T) {
 }
 
 func TestReaderListsInKeyOrder(t *testing.T) {
-	x := with(t, obj(t, "b", "u2", "1", "app=web", "^o1"), obj(t, "a", "u1", "1", "app=web"), scan(t, `{"metadata":{"namespace":"m","name":"c"}}`))
+	x := indexerWith(t, obj(t, "b", "u2", "1", "app=web", "^o1"), obj(t, "a", "u1", "1", "app=web"), scan(t, `{"metadata":{"namespace":"m","name":"c"}}`))
 	list, err := indexer.Read[metav1.PartialObjectMetadata](x).List("n")
 	if err != nil || len(list) != 2 || list[0].Name != "a" || list[1].Name != "b" {
 		t.Errorf("%v, %v", list, err)
@@ -56,7 +56,7 @@ func TestReaderListsInKeyOrder(t *testing.T) {
 // Guarantee 9: a decode error affects one object.
 func TestDecodeErrorAffectsOnlyOneObject(t *testing.T) {
 	bad := scan(t, `{"metadata":{"namespace":"n","name":"bad"},"spec":{"nodeName":7}}`)
-	x := with(t, obj(t, "a", "u1", "1"), bad, obj(t, "c", "u3", "1"))
+	x := indexerWith(t, obj(t, "a", "u1", "1"), bad, obj(t, "c", "u3", "1"))
 	pods := indexer.Read[corev1.Pod](x)
 	var decode *wire.DecodeError
 	if _, ok, err := pods.Get(bad.Key()); !ok || !errors.As(err, &decode) || decode.Key != bad.Key() {

@@ -15,24 +15,24 @@ import (
 	"millrace/wire"
 )
 
-// chain is a FIFO and an indexer that runs behind it.
-type chain struct {
+// pipeline is a FIFO and the indexer that consumes it.
+type pipeline struct {
 	f    *fifo.FIFO
 	x    *indexer.Indexer
 	done chan error
 	stop context.CancelFunc
 }
 
-func start(t *testing.T, handlers ...func(indexer.Change)) *chain {
+func start(t *testing.T, handlers ...func(indexer.Change)) *pipeline {
 	t.Helper()
 	x := indexer.New("things")
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &chain{f: fifo.New(x, fifo.Config{}), x: x, done: make(chan error, 1), stop: cancel}
+	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x, done: make(chan error, 1), stop: cancel}
 	go func() { c.done <- x.Run(ctx, c.f, handlers...) }()
 	return c
 }
 
-func (c *chain) list(t *testing.T, version string, objects ...*wire.Object) {
+func (c *pipeline) list(t *testing.T, version string, objects ...*wire.Object) {
 	t.Helper()
 	c.f.Begin()
 	for _, o := range objects {
@@ -41,6 +41,14 @@ func (c *chain) list(t *testing.T, version string, objects ...*wire.Object) {
 		}
 	}
 	c.f.Commit(version)
+}
+
+func (c *pipeline) stopCleanly(t *testing.T) {
+	t.Helper()
+	c.stop()
+	if err := <-c.done; err != nil {
+		t.Error(err)
+	}
 }
 
 func synced(x *indexer.Indexer) bool {
@@ -55,15 +63,15 @@ func synced(x *indexer.Indexer) bool {
 // Guarantee 4: handlers run in order after the update.
 func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var told []string
-		var c *chain
+		var reported []string
+		var c *pipeline
 		see := func(who string) func(indexer.Change) {
 			return func(change indexer.Change) {
 				held := "gone"
 				if o, ok := c.x.Object(change.Key); ok {
 					held = o.ResourceVersion()
 				}
-				told = append(told, who+" "+show(change)+", store: "+held)
+				reported = append(reported, who+" "+show(change)+", store: "+held)
 			}
 		}
 		ready := make(chan struct{})
@@ -88,17 +96,14 @@ func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 			"first delete a u1@4 -, store: gone",
 			"second delete a u1@4 -, store: gone",
 		}
-		if got := strings.Join(told, "\n"); got != strings.Join(want, "\n") {
-			t.Errorf("told:\n%s\nwant:\n%s", got, strings.Join(want, "\n"))
+		if got := strings.Join(reported, "\n"); got != strings.Join(want, "\n") {
+			t.Errorf("handler calls:\n%s\nwant:\n%s", got, strings.Join(want, "\n"))
 		}
-		c.stop()
-		if err := <-c.done; err != nil {
-			t.Error(err)
-		}
+		c.stopCleanly(t)
 	})
 }
 
-// Guarantee 5: Synced waits for the handlers.
+// Guarantee 5: the cache is synced only after handlers have received the initial list.
 func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		seen := 0
@@ -116,10 +121,7 @@ func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 		if seen != 5 || c.x.Stats().Objects != 5 {
 			t.Errorf("synced after %d objects", seen)
 		}
-		c.stop()
-		if err := <-c.done; err != nil {
-			t.Error(err)
-		}
+		c.stopCleanly(t)
 	})
 }
 
@@ -128,17 +130,14 @@ func TestEmptyListSyncs(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
 		if synced(c.x) {
-			t.Error("synced with nothing")
+			t.Error("synced before the initial list")
 		}
 		c.list(t, "7")
 		<-c.x.Synced()
 		if err := c.x.WaitFor(t.Context(), "7"); err != nil {
 			t.Error(err)
 		}
-		c.stop()
-		if err := <-c.done; err != nil {
-			t.Error(err)
-		}
+		c.stopCleanly(t)
 	})
 }
 
@@ -157,7 +156,7 @@ func TestRunReturnsPromptlyOnCancel(t *testing.T) {
 func TestRunDrainsClosedFIFO(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
-		c := &chain{f: fifo.New(x, fifo.Config{}), x: x}
+		c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
 		c.list(t, "3", obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 		c.f.Close()
 		if err := x.Run(t.Context(), c.f); err != nil {
@@ -176,16 +175,13 @@ func TestConcurrentRunFails(t *testing.T) {
 		if err := c.x.Run(t.Context(), c.f); err == nil {
 			t.Error("no error")
 		}
-		c.stop()
-		if err := <-c.done; err != nil {
-			t.Error(err)
-		}
+		c.stopCleanly(t)
 	})
 }
 
 func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
 	x := indexer.New("things")
-	c := &chain{f: fifo.New(x, fifo.Config{}), x: x}
+	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
 	c.list(t, "3", obj(t, "a", "u1", "1"))
 	func() {
 		defer func() {
@@ -196,7 +192,7 @@ func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
 		_ = x.Run(t.Context(), c.f, func(indexer.Change) { panic("boom") })
 	}()
 	if o, ok := x.Object(key("a")); !ok || o.ResourceVersion() != "1" || x.ResourceVersion() != "3" {
-		t.Error("the store does not hold what the handler was told")
+		t.Error("the cache lacks the change that the handler received")
 	}
 	c.f.Close()
 	if err := x.Run(t.Context(), c.f); err != nil || !synced(x) {
@@ -206,20 +202,17 @@ func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
 
 func TestResyncReplaysCacheToHandlers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var told []string
-		c := start(t, func(change indexer.Change) { told = append(told, show(change)) })
+		var reported []string
+		c := start(t, func(change indexer.Change) { reported = append(reported, show(change)) })
 		c.list(t, "3", obj(t, "b", "u2", "2"), obj(t, "a", "u1", "1"))
 		<-c.x.Synced()
-		told = nil
+		reported = nil
 		c.f.Resync()
 		synctest.Wait()
-		if got := strings.Join(told, "\n"); got != "update a u1@1 u1@1 resync\nupdate b u2@2 u2@2 resync" {
-			t.Errorf("told:\n%s", got)
+		if got := strings.Join(reported, "\n"); got != "update a u1@1 u1@1 resync\nupdate b u2@2 u2@2 resync" {
+			t.Errorf("handler calls:\n%s", got)
 		}
-		c.stop()
-		if err := <-c.done; err != nil {
-			t.Error(err)
-		}
+		c.stopCleanly(t)
 	})
 }
 
@@ -227,7 +220,7 @@ func TestResyncReplaysCacheToHandlers(t *testing.T) {
 func TestRunLogsFirstFailureOfEachIndex(t *testing.T) {
 	x := indexer.New("things")
 	indexer.AddIndex(x, "picky", func(*wire.Object, func(string)) { panic("boom") })
-	c := &chain{f: fifo.New(x, fifo.Config{}), x: x}
+	c := &pipeline{f: fifo.New(x, fifo.Config{}), x: x}
 	c.list(t, "3", obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	c.f.Close()
 	logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true)))

@@ -14,8 +14,7 @@ import (
 	"millrace/wire"
 )
 
-// The inside of the store against a map: many objects that come and go in any
-// order, in sets of any size.
+// The test applies random updates and deletions to both the indexer and a plain map, and compares the two.
 func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(6) {
 		r := rand.New(rand.NewPCG(seed, 3))
@@ -26,7 +25,7 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 		for i := range 6000 {
 			name := fmt.Sprintf("p%04d", r.IntN(2000))
 			o := obj(t, name, "u"+name, fmt.Sprint(i+1), fmt.Sprint("app=", r.IntN(1+i/1500)))
-			if now[name] != nil && r.IntN(3-i/4000) == 0 { // fewer in the end
+			if now[name] != nil && r.IntN(3-i/4000) == 0 { // deletions become more frequent towards the end
 				x.Apply(entry(name, "", deleted(o)))
 				delete(now, name)
 			} else {
@@ -34,7 +33,7 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 				now[name] = o
 			}
 			if i%500 == 0 {
-				x.Objects("") // a moment, so that the writer has to copy
+				x.Objects("") // take a snapshot to force copy-on-write
 				if err := x.Check(); err != nil {
 					t.Fatal(err)
 				}
@@ -59,8 +58,6 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 }
 
 // Guarantee 6: lists are sorted snapshots.
-// What a reader has taken does not change under him, whatever is written while
-// he goes through it.
 func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 	x := indexer.New("things")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -72,14 +69,14 @@ func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 		}
 	}
 	state("1", "app=web")
-	snapshotCount := []iter.Seq[*wire.Object]{x.Moment(), apps.Moment("web")}
+	snapshots := []iter.Seq[*wire.Object]{x.Snapshot(), apps.Snapshot("web")}
 	keys := x.Keys()
 	state("2", "app=web")
-	snapshotCount = append(snapshotCount, x.Moment())
+	snapshots = append(snapshots, x.Snapshot())
 	for i := range n / 2 {
 		x.Apply(entry(name(2*i), "", deleted(obj(t, name(2*i), fmt.Sprint("u", 2*i), "3"))))
 	}
-	put(x, obj(t, "a", "u", "4", "app=web"), obj(t, "p0005", "u", "4", "app=web")) // in the room of others
+	put(x, obj(t, "a", "u", "4", "app=web"), obj(t, "p0005", "u", "4", "app=web")) // reuses the slots of deleted objects
 	state("5", "app=db")
 
 	i := 0
@@ -91,14 +88,14 @@ func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 	}
 	for j, version := range []string{"1", "1", "2"} {
 		i := 0
-		for o := range snapshotCount[j] {
+		for o := range snapshots[j] {
 			if want := "n/" + name(i) + "@" + version; o.String() != want {
-				t.Errorf("moment %d: %s, want %s", j, o, want)
+				t.Errorf("snapshot %d: %s, want %s", j, o, want)
 			}
 			i++
 		}
 		if i != n {
-			t.Errorf("moment %d: %d objects", j, i)
+			t.Errorf("snapshot %d: %d objects", j, i)
 		}
 	}
 	if got := len(x.Objects("")); got != n+2 || len(apps.Keys("web")) != 2 || len(apps.Keys("db")) != n {
@@ -107,9 +104,9 @@ func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 }
 
 // Guarantee 6: lists are sorted snapshots.
-// Every namespace that could stand next to another, and what is in none.
+// The namespaces sort next to each other, and include the empty one of cluster-scoped objects.
 func TestListReturnsOnlyOneNamespace(t *testing.T) {
-	for _, each := range []int{1, 30} { // few enough to be copied, and not
+	for _, each := range []int{1, 30} { // small results are copied, large ones use a snapshot
 		x := indexer.New("things")
 		namespaces := []string{"", "a", "a-b", "a.", "aa", "b"}
 		for _, ns := range namespaces {
@@ -130,8 +127,7 @@ func TestListReturnsOnlyOneNamespace(t *testing.T) {
 }
 
 // Guarantee 7: unused memory is freed.
-// Issue 84959 of kubernetes, and what is behind it: a table keeps the size of
-// its best day.
+// Go maps and slices keep their peak capacity, so the indexer has to shrink them itself.
 func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	const n = 40000
 	x := indexer.New("pods")
@@ -145,7 +141,7 @@ func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	put(x, objects...)
 	full := heapInUse() - before
 	for i, o := range objects {
-		if i%1000 != 7 { // the survivors are strewn over all
+		if i%1000 != 7 { // keep objects spread across the whole table
 			x.Apply(entry(o.Key().Name, "", deleted(o)))
 		}
 	}
@@ -163,7 +159,7 @@ func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 }
 
 // Guarantee 7: unused memory is freed.
-// As above where the objects stay: their values were all different once.
+// The objects stay cached, but their 20,000 distinct index values collapse into one.
 func TestIndexShrinksWhenValuesDisappear(t *testing.T) {
 	const n = 20000
 	x := indexer.New("pods")
@@ -187,22 +183,22 @@ func TestIndexShrinksWhenValuesDisappear(t *testing.T) {
 	runtime.KeepAlive(many)
 }
 
-// Guarantee 13: unchanged index values do not allocate.
+// Guarantee 13: an update that changes no index value allocates nothing in the indexes.
 func TestUpdateWithSameIndexValuesDoesNotAllocate(t *testing.T) {
 	x := indexer.New("pods")
 	indexer.AddIndex(x, "owner", indexer.OwnerUID)
 	indexer.AddIndex(x, "app", indexer.Label("app"))
 	put(x, obj(t, "a", "u1", "1", "app=web", "^o1", "^o2"))
 	e := entry("a", "2", updated(obj(t, "a", "u1", "2", "app=web", "^o1", "^o2")))
-	if n := testing.AllocsPerRun(100, func() { x.Apply(e) }); n > 1 { // the list of changes, which Run uses again
+	if n := testing.AllocsPerRun(100, func() { x.Apply(e) }); n > 1 { // Apply allocates the returned slice; Run reuses its own
 		t.Errorf("%v allocations", n)
 	}
 }
 
 // Guarantee 14: listing does not block the writer.
-// Whoever goes through a list may take as long as he wants: here he even writes.
+// The test writes to the cache while iterating over it, which would deadlock if iteration held the lock.
 func TestListingDoesNotBlockWriter(t *testing.T) {
-	x := with(t, crowd(t, 300)...)
+	x := indexerWith(t, makePods(t, 300)...)
 	n := 0
 	for k := range x.Keys() {
 		x.Apply(entry(k.Name, "", updated(pod(t, k.Name, fmt.Sprint(1000+n), "Failed"))))

@@ -17,9 +17,8 @@ import (
 	"millrace/wire"
 )
 
-// Upstream: TestHammerController, TestTransformingInformerRace. Everything at
-// once, for the race detector: a producer with its transform, a resync timer,
-// the consumer with a handler that reads the store, readers, and waiters.
+// This test runs a producer, resyncs, the indexer, a handler and readers concurrently so that the race detector
+// can check them.
 func TestConcurrentProducerIndexerAndReaders(t *testing.T) {
 	x := indexer.New("things")
 	byApp := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -34,11 +33,11 @@ func TestConcurrentProducerIndexerAndReaders(t *testing.T) {
 	ran := make(chan error)
 	go func() {
 		ran <- x.Run(ctx, f, func(c indexer.Change) {
-			// Of an entry the store holds the end, when handlers are told of its
-			// beginning: never something older.
+			// All deltas of an entry are applied before handlers run, so the cache may be newer than the change
+			// but never older.
 			o, ok := x.Object(c.Key)
 			if c.New != nil && (!ok || older(o, c.New)) || c.New == nil && ok && older(o, c.Old) {
-				t.Errorf("%s, and the store holds another", show(c))
+				t.Errorf("%s: the cache is older than the change", show(c))
 			}
 		})
 	}()
@@ -64,7 +63,7 @@ func TestConcurrentProducerIndexerAndReaders(t *testing.T) {
 	if err := x.WaitFor(ctx, version); err != nil {
 		t.Error(err)
 	}
-	delete(now, key("h")) // which was never taken in
+	delete(now, key("h")) // the transform always rejects this object
 	if got := x.Stats().Objects; got != len(now) {
 		t.Errorf("%d objects, want %d", got, len(now))
 	}
@@ -85,7 +84,7 @@ func older(a, b *wire.Object) bool {
 	return err != nil || order < 0
 }
 
-// hammer makes changes and lists, and returns what there is in the end.
+// hammer sends random changes and relists to f, and returns the final resourceVersion of each object.
 func hammer(t *testing.T, f *fifo.FIFO) (now map[types.NamespacedName]string, version string) {
 	t.Helper()
 	r := rand.New(rand.NewPCG(7, 7))

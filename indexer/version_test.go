@@ -59,10 +59,10 @@ func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 				}
 			}
 		}
-		expect() // nothing has come yet: as old as can be
+		expect() // the cache has no resourceVersion yet
 		at(x, "8")
 		expect()
-		x.Apply(entry("a", "", added(obj(t, "a", "u1", "12")))) // ahead, and not published
+		x.Apply(entry("a", "", added(obj(t, "a", "u1", "12")))) // an object's own version does not advance the cache's version
 		expect()
 		x.Apply(entry("a", "10", updated(obj(t, "a", "u1", "13"))))
 		expect("9", "10")
@@ -81,7 +81,7 @@ func TestWaitForIsBoundedByItsContext(t *testing.T) {
 		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Minute, slow)
 		defer cancel()
 		begin := time.Now()
-		err := x.WaitFor(ctx, "11") // which never comes
+		err := x.WaitFor(ctx, "11") // the cache never reaches 11
 		if !errors.Is(err, slow) || time.Since(begin) != time.Minute {
 			t.Errorf("%v after %v", err, time.Since(begin))
 		}
@@ -99,8 +99,7 @@ func TestWaitForRejectsIncomparableVersion(t *testing.T) {
 	}
 }
 
-// A server that has changed to versions that nobody can compare, as an aggregated
-// API may: who waits would wait in vain.
+// An aggregated API may return non-numeric resourceVersions. Waiters must then fail instead of blocking forever.
 func TestWaitersFailWhenVersionsBecomeIncomparable(t *testing.T) {
 	for _, before := range []string{"", "10"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -114,10 +113,10 @@ func TestWaitersFailWhenVersionsBecomeIncomparable(t *testing.T) {
 			select {
 			case err := <-result:
 				if err == nil {
-					t.Error("it has come")
+					t.Error("WaitFor succeeded, want an error")
 				}
 			default:
-				t.Fatalf("it waits still, at %q", x.ResourceVersion())
+				t.Fatalf("WaitFor is still blocked at %q", x.ResourceVersion())
 			}
 			if err := x.WaitFor(t.Context(), "11"); err == nil || x.Waiters() != 0 {
 				t.Errorf("%v, %d wait", err, x.Waiters())
@@ -126,16 +125,15 @@ func TestWaitersFailWhenVersionsBecomeIncomparable(t *testing.T) {
 	}
 }
 
-// Who waits for a version from before is told at once, since the server may
-// count for days until it comes there again.
-func TestRewindFailsWaiters(t *testing.T) {
+// After an etcd restore, the server may take days to reach the awaited version again, so waiters fail immediately.
+func TestWaitersFailWhenResourceVersionGoesBackward(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
 		at(x, "10")
 		result := make(chan error)
 		go func() { result <- x.WaitFor(t.Context(), "11") }()
 		synctest.Wait()
-		at(x, "7") // restored
+		at(x, "7") // simulates a restore from backup
 		err := <-result
 		var rewound *indexer.RewoundError
 		if !errors.As(err, &rewound) || rewound.Before != "10" || rewound.After != "7" {
@@ -149,14 +147,14 @@ func TestRewindFailsWaiters(t *testing.T) {
 		}
 		go func() { result <- x.WaitFor(t.Context(), "8") }()
 		synctest.Wait()
-		at(x, "8") // what is written from then on is waited for as ever
+		at(x, "8") // waits that start after the restore work normally
 		if err := <-result; err != nil || x.Rewinds() != 1 {
 			t.Errorf("WaitFor = %v, Rewinds = %d", err, x.Rewinds())
 		}
 	})
 }
 
-func TestRewindLowersCacheResourceVersion(t *testing.T) {
+func TestCacheResourceVersionCanGoBackward(t *testing.T) {
 	x := indexer.New("pods")
 	at(x, "10")
 	at(x, "7")
@@ -180,9 +178,9 @@ func TestCanceledWaiterIsRemoved(t *testing.T) {
 		}
 		synctest.Wait()
 		if got := x.Waiters(); got != 30 {
-			t.Errorf("%d wait", got)
+			t.Errorf("%d waiters, want 30", got)
 		}
-		at(x, "13") // for those who want 11, 12 and 13
+		at(x, "13") // releases the waiters for 11, 12 and 13
 		synctest.Wait()
 		if got := x.Waiters(); got != 21 {
 			t.Errorf("%d wait for more than 13", got)

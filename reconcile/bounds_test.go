@@ -14,7 +14,6 @@ type currentCache struct{}
 func (*currentCache) WaitFor(context.Context, string) error { return nil }
 func (*currentCache) Rewinds() int                          { return 0 }
 
-// What only the inside can see: a gate does not remember keys for ever.
 func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
 	g, cache := NewGate(), &currentCache{}
 	for _, name := range []string{"a", "b", "c"} {
@@ -33,8 +32,6 @@ func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
 	}
 }
 
-// What only the inside can see: what is remembered of keys that run by themselves,
-// and of what they wrote, is bounded, whatever becomes of their objects.
 func TestHotLoopStateIsBounded(t *testing.T) {
 	var l hotLoopDetector
 	var e recentWrites
@@ -45,7 +42,7 @@ func TestHotLoopStateIsBounded(t *testing.T) {
 		l.recordReconcile(key, true, now)
 		e.record(key, strconv.Itoa(i))
 	}
-	if len(l.streaks) > 2*minStreakPruneThreshold { // a thousand of them are of the last ten seconds
+	if len(l.streaks) > 2*minStreakPruneThreshold { // only 1,000 keys were reconciled in the last ten seconds
 		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minStreakPruneThreshold)
 	}
 	if len(e.versionsByKey) > maxRecentKeys || len(e.insertionOrder) > maxRecentKeys {

@@ -42,7 +42,7 @@ func Example() {
 	})
 
 	q.AddLow(types.NamespacedName{Namespace: "ci", Name: "bar"}, workqueue.Cause{Source: "foos", Event: "initial"})
-	close(synced) // as an indexer does when its first list is in
+	close(synced) // an indexer does this after processing its initial list
 	fmt.Println("stopped:", pool.Run(ctx))
 	// Output:
 	// reconcile ci/bar because of [foos initial]
@@ -54,14 +54,13 @@ func Example() {
 	// stopped: <nil>
 }
 
-// A pool that is told to stop while a reconcile is at work, as a signal would:
-// no more keys are taken, the reconcile goes on until the drain timeout, then
-// its ctx ends, and Run returns when it has returned.
+// This example stops a pool during a reconcile, as SIGTERM would. Workers take no new keys. After the drain
+// timeout the reconcile's context is cancelled, and Run waits for the reconcile to return.
 func Example_shuttingDown() {
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{
 		Name: "foo",
-		// What is interrupted has failed. It is dropped as a key that backs off, unless it is
-		// ready again by then, as after 5 ms it may be.
+		// An interrupted reconcile counts as failed, and shutdown drops keys in backoff. Use a long backoff so
+		// that the key cannot become ready first and change the output.
 		Limiter: workqueue.Exponential(time.Minute, time.Hour),
 	})
 	signalled, signal := context.WithCancel(context.Background())
@@ -96,16 +95,16 @@ func Example_shuttingDown() {
 	// left for the next process: 1
 }
 
-// A lagging cache knows what the watch has brought it.
+// laggingCache is a fake cache that advances only when it receives a resourceVersion.
 type laggingCache struct {
-	heard chan string
-	at    string
+	versions chan string
+	at       string
 }
 
 func (c *laggingCache) WaitFor(ctx context.Context, resourceVersion string) error {
 	fmt.Println("   the gate waits for", resourceVersion)
 	select {
-	case c.at = <-c.heard:
+	case c.at = <-c.versions:
 		fmt.Println("   the cache is at", c.at)
 		return nil
 	case <-ctx.Done():
@@ -115,11 +114,11 @@ func (c *laggingCache) WaitFor(ctx context.Context, resourceVersion string) erro
 
 func (*laggingCache) Rewinds() int { return 0 }
 
-// A reconcile makes a pod, and is called again before the watch has brought that
-// pod to the cache. Were it to run then, it would see none, and make another.
+// A reconcile creates a pod and is requeued before the pod reaches the cache. The Gate delays the second
+// reconcile, which would otherwise create a duplicate pod.
 func Example_readYourWrites() {
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "foo"})
-	pods, gate := &laggingCache{heard: make(chan string, 1)}, reconcile.NewGate()
+	pods, gate := &laggingCache{versions: make(chan string, 1)}, reconcile.NewGate()
 	ctx, stop := context.WithCancel(context.Background())
 
 	reconcileFoo := func(_ context.Context, key types.NamespacedName) (reconcile.Result, error) {
@@ -129,8 +128,8 @@ func Example_readYourWrites() {
 			return reconcile.Result{}, nil
 		}
 		fmt.Println("reconcile", key, "sees no pod, and makes one")
-		gate.Wrote(key, pods, "12")                                        // the resourceVersion of the server's answer
-		time.AfterFunc(20*time.Millisecond, func() { pods.heard <- "12" }) // the watch
+		gate.Wrote(key, pods, "12")                                           // the resourceVersion from the create response
+		time.AfterFunc(20*time.Millisecond, func() { pods.versions <- "12" }) // the watch event arrives later
 		return reconcile.Result{RequeueAfter: time.Nanosecond}, nil
 	}
 	pool := reconcile.NewPool("foo", q, reconcileFoo, reconcile.PoolConfig{Gate: gate})
@@ -144,7 +143,7 @@ func Example_readYourWrites() {
 	// stopped: <nil>
 }
 
-// What a spec has wrong does not get better by trying again.
+// Retrying cannot fix an invalid spec, so the error is marked terminal.
 func ExampleTerminal() {
 	err := fmt.Errorf("read spec of ci/bar: %w", reconcile.Terminal(errors.New("replicas is negative")))
 	fmt.Println(err)

@@ -13,13 +13,13 @@ import (
 	"millrace/reconcile"
 )
 
-// A cache that has come as far as its number.
+// cache is a fake cache whose resourceVersion the test controls.
 type cache struct {
 	mu      sync.Mutex
 	at      int
 	rewinds int
 	moved   chan struct{}
-	err     error // of every wait
+	err     error // if set, WaitFor always returns it
 }
 
 func newCache(at int) *cache { return &cache{at: at, moved: make(chan struct{})} }
@@ -41,7 +41,7 @@ func (c *cache) Rewinds() int {
 	return c.rewinds
 }
 
-func (c *cache) look() (int, <-chan struct{}) {
+func (c *cache) state() (int, <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.at, c.moved
@@ -56,7 +56,7 @@ func (c *cache) WaitFor(ctx context.Context, resourceVersion string) error {
 		return err
 	}
 	for {
-		at, moved := c.look()
+		at, moved := c.state()
 		if at >= want {
 			return nil
 		}
@@ -64,7 +64,7 @@ func (c *cache) WaitFor(ctx context.Context, resourceVersion string) error {
 		select {
 		case <-moved:
 			if c.Rewinds() != rewinds {
-				return errors.New("the server has gone back")
+				return errors.New("resourceVersion went backward")
 			}
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -72,19 +72,19 @@ func (c *cache) WaitFor(ctx context.Context, resourceVersion string) error {
 	}
 }
 
-// notes are what workers write down while the test reads along.
-type notes struct {
+// durationLog is a list of durations that is safe for concurrent use.
+type durationLog struct {
 	mu  sync.Mutex
 	all []time.Duration
 }
 
-func (n *notes) add(d time.Duration) {
+func (n *durationLog) add(d time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.all = append(n.all, d)
 }
 
-func (n *notes) list() []time.Duration {
+func (n *durationLog) list() []time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.all)
@@ -98,13 +98,12 @@ func within(t *testing.T, d time.Duration) context.Context {
 }
 
 // Guarantee 8: a reconcile sees its own writes.
-// The worker that is quicker than the watch.
 func TestReconcileWaitsForOwnWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		var seen []int
 		fn := func(_ context.Context, k key) (reconcile.Result, error) {
-			at, _ := pods.look()
+			at, _ := pods.state()
 			seen = append(seen, at)
 			if len(seen) == 1 {
 				gate.Wrote(k, pods, "12") // the pod was created
@@ -115,7 +114,7 @@ func TestReconcileWaitsForOwnWrites(t *testing.T) {
 		r := start(t, fn, reconcile.PoolConfig{Gate: gate})
 		r.q.AddUrgent(keyA, because("create"))
 		synctest.Wait()
-		r.q.AddUrgent(keyA, because("update")) // news come before the cache has the pod
+		r.q.AddUrgent(keyA, because("update")) // another event arrives before the cache has the pod
 		time.Sleep(time.Second)
 		pods.moveTo(11)
 		synctest.Wait()
@@ -127,25 +126,22 @@ func TestReconcileWaitsForOwnWrites(t *testing.T) {
 		if len(seen) != 2 || seen[1] != 12 {
 			t.Errorf("the caches were at %v, want 10 and 12", seen)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
 // Guarantee 8: a reconcile sees its own writes.
-// A cache that does not come along does not hold the worker for ever,
-// nor the key: after three waits in vain it is to ask the server.
+// After three timed-out waits for the cache, the key is reconciled anyway and must read from the API server.
 func TestStalledCacheBecomesUntrusted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
-		var runs, waits notes
+		var runs, waits durationLog
 		begun := time.Now()
 		fn := func(_ context.Context, k key) (reconcile.Result, error) {
 			runs.add(time.Since(begun))
 			if k == keyA && !gate.InDoubt(k) {
-				t.Error("reconciled on a stale cache, and not told so")
+				t.Error("reconciled on a stale cache, but InDoubt is false")
 			}
 			return reconcile.Result{}, nil
 		}
@@ -160,27 +156,24 @@ func TestStalledCacheBecomesUntrusted(t *testing.T) {
 		}})
 		r.q.Add(keyA, because("update"))
 		time.Sleep(10*time.Second + time.Millisecond)
-		r.q.Add(keyB, because("create")) // the worker is free for others
+		r.q.Add(keyB, because("create")) // the worker must be free while keyA backs off
 		synctest.Wait()
 		if len(runs.list()) != 1 {
 			t.Error("another key has to wait for the one that backs off")
 		}
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		// 10 s of wait, 1 s of backoff, 10, 2, 10, 4: then without a wait.
+		// Three 10 s waits with backoffs of 1, 2 and 4 s add up to 37 s.
 		if got := runs.list(); len(waits.list()) != 3 || len(got) != 2 || got[1] != 37*time.Second {
 			t.Errorf("waits %v, runs after %v; want three waits and a run after 37s", waits.list(), got)
 		}
 		line := "Reconcile postponed until the cache shows the key's own writes"
 		r.wantLog(line, line, line)
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// A stop does not wait for a cache.
-func TestShutdownEndsGateWait(t *testing.T) {
+func TestShutdownInterruptsWaitForCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate := reconcile.NewGate()
 		gate.Wrote(keyA, newCache(10), "12")
@@ -204,9 +197,9 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 		pods, runs, gate := newCache(1), newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "9")
 		gate.Wrote(keyA, runs, "20")
-		gate.Wrote(keyA, pods, "10") // by length first: not a string's order
-		gate.Wrote(keyA, pods, "9")  // by another goroutine, late
-		gate.Wrote(keyA, pods, "")   // of an answer without an object
+		gate.Wrote(keyA, pods, "10") // versions compare as numbers, so "10" is newer than "9"
+		gate.Wrote(keyA, pods, "9")  // an older write reported late is ignored
+		gate.Wrote(keyA, pods, "")   // a response without an object has no resourceVersion
 		wait := func() error { return gate.Wait(within(t, time.Second), keyA) }
 		if wait() == nil {
 			t.Error("did not wait at all")
@@ -220,7 +213,7 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 		if err := wait(); err != nil {
 			t.Error(err)
 		}
-		pods.moveTo(1) // what was seen need not be waited for again, nor doubted
+		pods.moveTo(1) // a rollback does not affect writes that the cache already observed
 		if err := wait(); err != nil {
 			t.Error(err)
 		}
@@ -230,7 +223,7 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 	})
 }
 
-// A write that comes while a wait for the one before ends is not taken as seen.
+// Completing the wait for one write must not clear a newer write recorded during that wait.
 func TestWriteDuringWaitStaysPending(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
@@ -249,9 +242,8 @@ func TestWriteDuringWaitStaysPending(t *testing.T) {
 	})
 }
 
-// A server that was restored from a backup counts from an older resourceVersion.
-// The cache may need days to come where it was, and it may be another write that
-// has the number then: only the server can tell, and it is asked at once.
+// After an etcd restore, resourceVersions go backward. The cache may take days to reach the old version, which by
+// then belongs to a different write. The reconciler must read from the API server instead of waiting.
 func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 	for _, when := range []string{"before the wait", "during the wait"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -261,7 +253,7 @@ func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 			var doubted time.Duration
 			fn := func(_ context.Context, k key) (reconcile.Result, error) {
 				if !gate.InDoubt(k) {
-					t.Errorf("%s: reconciled without a doubt", when)
+					t.Errorf("%s: InDoubt = false, want true", when)
 				}
 				doubted = time.Since(begun)
 				gate.Clear(k)
@@ -270,7 +262,7 @@ func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 			}
 			if when == "before the wait" {
 				pods.moveTo(7)
-				pods.moveTo(13) // it has that number again
+				pods.moveTo(13) // the restored server passes version 12 again
 			}
 			r := start(t, fn, reconcile.PoolConfig{Gate: gate})
 			r.q.Add(keyA, because("update"))
@@ -280,15 +272,13 @@ func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 			if want := map[string]time.Duration{"before the wait": 0, "during the wait": time.Second}[when]; doubted != want {
 				t.Errorf("%s: reconciled after %v, want %v", when, doubted, want)
 			}
-			if err := r.end(); err != nil {
-				t.Error(err)
-			}
+			r.stopCleanly()
 		})
 	}
 }
 
-// What is written after a server has gone back takes the place of what was
-// written before, though its number is smaller; the write before is in doubt.
+// After resourceVersions go backward, the Gate waits for the new write although its version is lower. The outcome
+// of the earlier write becomes unknown.
 func TestWriteAfterRollbackReplacesEarlierWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
@@ -309,7 +299,6 @@ func TestWriteAfterRollbackReplacesEarlierWrite(t *testing.T) {
 	})
 }
 
-// A resourceVersion that cannot be compared.
 func TestIncomparableVersionMakesCacheUntrusted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
@@ -324,7 +313,7 @@ func TestIncomparableVersionMakesCacheUntrusted(t *testing.T) {
 	})
 }
 
-// The waits in vain have to be in a row.
+// Only consecutive timeouts mark the cache untrusted.
 func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
@@ -346,9 +335,9 @@ func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	})
 }
 
-// So do those of a key that another write has left in doubt: its account stays
-// open, and what it has been late with before is settled all the same.
-func TestTimeoutCountResetsWhileKeyIsInDoubt(t *testing.T) {
+// A key with an unknown write outcome keeps its Gate entry, so a successful wait must reset the timeout count
+// explicitly.
+func TestTimeoutCountResetsWhileCacheIsUntrusted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -363,14 +352,14 @@ func TestTimeoutCountResetsWhileKeyIsInDoubt(t *testing.T) {
 			if err := gate.Wait(within(t, time.Second), keyA); err != nil {
 				t.Fatal(err)
 			}
-			gate.Wrote(keyA, pods, fmt.Sprint(i+1)) // by the reconcile, before it has asked the server
+			gate.Wrote(keyA, pods, fmt.Sprint(i+1)) // the reconcile writes again before it calls Clear
 			gate.Clear(keyA)
 			pods.moveTo(i + 1)
 		}
 	})
 }
 
-func TestKeyStaysInDoubtUntilCleared(t *testing.T) {
+func TestCacheStaysUntrustedForKeyUntilCleared(t *testing.T) {
 	pods, gate := newCache(5), reconcile.NewGate()
 	gate.Doubt(keyA)
 	gate.Wrote(keyA, pods, "4")
@@ -378,20 +367,20 @@ func TestKeyStaysInDoubtUntilCleared(t *testing.T) {
 		t.Error(err)
 	}
 	if !gate.InDoubt(keyA) || gate.InDoubt(keyB) {
-		t.Error("doubt does not outlast a wait, or it spreads")
+		t.Error("after Wait, want InDoubt for keyA only")
 	}
 	gate.Wrote(keyA, newCache(1), "4")
 	gate.Clear(keyA)
 	gate.Clear(keyB)
 	if gate.InDoubt(keyA) {
-		t.Error("doubt outlasts Clear")
+		t.Error("InDoubt = true after Clear")
 	}
 	if gate.Wait(within(t, 0), keyA) == nil {
-		t.Error("Clear ends the wait, too")
+		t.Error("Clear dropped a pending write")
 	}
 	gate.Doubt(keyA)
 	gate.Drop(keyA)
 	if err := gate.Wait(within(t, 0), keyA); err != nil || gate.InDoubt(keyA) {
-		t.Error("Drop does not forget")
+		t.Error("Drop did not remove the key's state")
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"millrace/workqueue"
 )
 
-// gaps are the times between what was noted.
+// gaps returns the intervals between consecutive times.
 func gaps(times []time.Time) (all []time.Duration) {
 	for i := range times[1:] {
 		all = append(all, times[i+1].Sub(times[i]))
@@ -22,7 +22,7 @@ func gaps(times []time.Time) (all []time.Duration) {
 }
 
 // Guarantee 9: hot loops and repeated panics are throttled.
-// It asks for itself each millisecond, and is given less and less.
+// A key that requeues itself every millisecond gets exponentially longer delays.
 func TestRequeueAfterHotLoopIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Time
@@ -36,44 +36,43 @@ func TestRequeueAfterHotLoopIsThrottled(t *testing.T) {
 			return reconcile.Result{RequeueAfter: time.Millisecond}, nil
 		}, reconcile.PoolConfig{})
 		r.q.Add(keyA, because("create"))
-		r.hearNews(keyB, time.Second, 5*time.Minute)
+		r.enqueueRepeatedly(keyB, time.Second, 5*time.Minute)
 		if others != 300 {
-			t.Errorf("the other key ran %d times, want once for each of 300 pieces of news", others)
+			t.Errorf("the other key ran %d times, want 300", others)
 		}
 		got := gaps(runs)
-		want := slices.Repeat([]time.Duration{time.Millisecond}, 10) // the first was asked for
+		want := slices.Repeat([]time.Duration{time.Millisecond}, 10) // throttling starts after ten self-triggered reconciles
 		for d := 100 * time.Millisecond; d < 30*time.Second; d *= 2 {
 			want = append(want, d)
 		}
 		want = append(want, 30*time.Second, 30*time.Second)
 		if len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
-			t.Errorf("it came again after\n%v, want\n%v", got, want)
+			t.Errorf("intervals between reconciles:\n%v, want\n%v", got, want)
 		}
 		alarms := r.pool.Alarms()
-		if len(alarms) != 1 || alarms[0].Key != keyA || alarms[0].Kind != reconcile.HotLoop || alarms[0].Delay != 30*time.Second || alarms[0].Runs != len(runs)-1 {
+		if len(alarms) != 1 || alarms[0].Key != keyA || alarms[0].Kind != reconcile.HotLoop ||
+			alarms[0].Delay != 30*time.Second || alarms[0].Runs != len(runs)-1 {
 			t.Errorf("alarms: %+v after %d runs", alarms, len(runs))
 		}
 		if damped := r.pool.Damped(); damped != uint64(len(runs)-10) {
-			t.Errorf("held back %d times in %d runs", damped, len(runs))
+			t.Errorf("throttled %d times in %d reconciles", damped, len(runs))
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// stubCache has everything that is ever waited for.
+// stubCache is a cache that is always up to date.
 type stubCache struct{}
 
 func (stubCache) WaitFor(context.Context, string) error { return nil }
 func (stubCache) Rewinds() int                          { return 0 }
 
 // Guarantee 9: hot loops and repeated panics are throttled.
-// Each run writes its own object, and hears of that.
+// Each reconcile updates its own object, and the resulting watch event triggers the next reconcile.
 func TestOwnWriteHotLoopIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate, runs := reconcile.NewGate(), 0
-		var r *rig
+		var r *fixture
 		r = start(t, func(_ context.Context, k key) (reconcile.Result, error) {
 			runs++
 			was, is := fmt.Sprint(1000+runs), fmt.Sprint(1001+runs)
@@ -86,27 +85,24 @@ func TestOwnWriteHotLoopIsThrottled(t *testing.T) {
 		r.q.Add(keyA, because("create"))
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()
-		if runs < 20 || runs > 45 { // 10 at once, 9 in a minute, and then two each minute
+		if runs < 20 || runs > 45 { // 10 unthrottled, 9 in the first minute, then 2 per minute
 			t.Errorf("%d runs in ten minutes", runs)
 		}
 		if alarms := r.pool.Alarms(); len(alarms) != 1 || alarms[0].Kind != reconcile.HotLoop {
 			t.Errorf("alarms: %+v", alarms)
 		}
-		// Somebody else has changed it: that is news, and the row is over.
+		// An update from another writer ends the throttling.
 		before := runs
 		r.q.AddUrgent(keyA, workqueue.Cause{Source: "taskruns", Event: "update", NewRV: "9000"})
 		time.Sleep(5 * time.Millisecond)
 		synctest.Wait()
 		if runs < before+5 || len(r.pool.Alarms()) != 0 {
-			t.Errorf("after news of others it ran %d times, and there is still an alarm: %v", runs-before, r.pool.Alarms())
+			t.Errorf("after an external update: %d reconciles and alarms %v, want at least 5 and none", runs-before, r.pool.Alarms())
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// Who is told of others, or waits a while, is in no loop, however often he runs.
 func TestExternalEventsAndSlowRequeuesAreNotThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := map[key]int{}
@@ -120,16 +116,14 @@ func TestExternalEventsAndSlowRequeuesAreNotThrottled(t *testing.T) {
 			return reconcile.Result{}, nil
 		}, reconcile.PoolConfig{Gate: gate})
 		r.q.Add(keyB, because("create"))
-		r.hearNews(keyA, 10*time.Millisecond, time.Minute)
+		r.enqueueRepeatedly(keyA, 10*time.Millisecond, time.Minute)
 		if runs[keyA] != 6000 || runs[keyB] < 59 {
 			t.Errorf("runs: %v", runs)
 		}
 		if alarms := r.pool.Alarms(); len(alarms) != 0 || r.pool.Damped() != 0 {
 			t.Errorf("alarms: %+v", alarms)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -151,9 +145,9 @@ func TestRepeatedPanicsGetLongBackoff(t *testing.T) {
 			return reconcile.Result{}, nil
 		}, reconcile.PoolConfig{})
 		r.q.Add(keyA, because("create"))
-		for range 300 { // news that are not urgent bring it back no sooner
+		for range 300 { // ordinary events must not shorten the backoff
 			r.q.Add(keyA, because("update"))
-			r.hearNews(keyB, time.Second, time.Second)
+			r.enqueueRepeatedly(keyB, time.Second, time.Second)
 		}
 		want := []time.Duration{time.Second, 2 * time.Second, time.Minute, 2 * time.Minute}
 		if got := gaps(runs); !slices.Equal(got, want) {
@@ -171,10 +165,8 @@ func TestRepeatedPanicsGetLongBackoff(t *testing.T) {
 		r.q.AddUrgent(keyA, because("update"))
 		synctest.Wait()
 		if len(runs) != 6 || len(r.pool.Alarms()) != 0 {
-			t.Errorf("after it was mended: %d runs, alarms %v", len(runs), r.pool.Alarms())
+			t.Errorf("after the panics stopped: %d reconciles, alarms %v", len(runs), r.pool.Alarms())
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }

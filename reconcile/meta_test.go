@@ -71,7 +71,7 @@ func TestMissingTransitionTimeIsFilledIn(t *testing.T) {
 }
 
 // Guarantee 13: SetCondition validates and keeps transition times.
-// Tools match on reasons.
+// Reasons must be CamelCase, because tools match on them.
 func TestInvalidConditionIsRejected(t *testing.T) {
 	for _, c := range []metav1.Condition{
 		{Type: "", Status: "True", Reason: "Done"},
@@ -85,7 +85,7 @@ func TestInvalidConditionIsRejected(t *testing.T) {
 	} {
 		var conditions []metav1.Condition
 		if changed, err := reconcile.SetCondition(&conditions, c); err == nil || changed || conditions != nil {
-			t.Errorf("%+v is taken: %v, %v", c, changed, err)
+			t.Errorf("invalid condition %+v was accepted: %v, %v", c, changed, err)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func TestInvalidConditionIsRejected(t *testing.T) {
 var fooKind = schema.GroupVersionKind{Group: "examples.millrace.dev", Version: "v1", Kind: "Foo"}
 
 // Guarantee 14: a child has one controller.
-func TestSetControllerReference(t *testing.T) {
+func TestSetControllerReferenceReplacesStaleReferenceAndKeepsOthers(t *testing.T) {
 	foo := &metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}
 	yes := true
 	want := metav1.OwnerReference{
@@ -105,7 +105,7 @@ func TestSetControllerReference(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "ci", Name: "p", OwnerReferences: []metav1.OwnerReference{stale, stranger},
 	}}
-	for range 2 { // again makes no second one
+	for range 2 { // the second call must not add a duplicate
 		if err := reconcile.SetControllerReference(foo, fooKind, pod); err != nil {
 			t.Fatal(err)
 		}
@@ -129,11 +129,12 @@ func TestSetControllerReferenceRejectsInvalidOwner(t *testing.T) {
 		"an owner in another namespace": {
 			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}, metav1.ObjectMeta{Namespace: "cd", Name: "p"}, "cannot own",
 		},
-		"an owner in a namespace of a child that has none": {
+		"a namespaced owner of a cluster-scoped child": {
 			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}, metav1.ObjectMeta{Name: "p"}, "cannot own",
 		},
 		"a child of another controller": {
-			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}, metav1.ObjectMeta{Namespace: "ci", Name: "p", OwnerReferences: taken}, `controlled by ReplicaSet "rs"`,
+			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"},
+			metav1.ObjectMeta{Namespace: "ci", Name: "p", OwnerReferences: taken}, `controlled by ReplicaSet "rs"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -149,7 +150,6 @@ func TestSetControllerReferenceRejectsInvalidOwner(t *testing.T) {
 	}
 }
 
-// An owner without a namespace may own in any.
 func TestClusterScopedOwnerIsAccepted(t *testing.T) {
 	pod := &metav1.ObjectMeta{Namespace: "ci", Name: "p"}
 	if err := reconcile.SetControllerReference(&metav1.ObjectMeta{Name: "foo", UID: "1"}, fooKind, pod); err != nil {
@@ -158,7 +158,7 @@ func TestClusterScopedOwnerIsAccepted(t *testing.T) {
 }
 
 // Guarantee 15: other finalizers are preserved.
-func TestFinalizers(t *testing.T) {
+func TestAddAndRemoveFinalizerPreserveOtherFinalizers(t *testing.T) {
 	const ours = "examples.millrace.dev/cleanup"
 	shared := []string{"a", "b"}
 	foo := &metav1.ObjectMeta{Finalizers: shared[:1]}

@@ -7,9 +7,9 @@ import (
 	"millrace/reconcile"
 )
 
-// The middle of a shortened name is the MD5 sum of the parent, here of sixty letters;
-// of both, where the suffix leaves no room for a part of the parent.
-func TestChildName(t *testing.T) {
+// A shortened name contains the MD5 hash of the parent name. If the suffix is also too long, the hash covers
+// parent and suffix.
+func TestLongChildNameIsShortenedWithHash(t *testing.T) {
 	for _, c := range []struct{ parent, suffix, want string }{
 		{"short", "-pod", "short-pod"},
 		{strings.Repeat("a", 59), "-pod", strings.Repeat("a", 59) + "-pod"},
@@ -23,14 +23,14 @@ func TestChildName(t *testing.T) {
 	}
 }
 
-func TestChildrenOfLongParentsDiffer(t *testing.T) {
+func TestShortenedChildNamesDoNotCollide(t *testing.T) {
 	for _, suffix := range []string{"-pod", "-" + strings.Repeat("x", 40)} {
 		a, b := strings.Repeat("a", 70)+"1", strings.Repeat("a", 70)+"2"
 		if reconcile.ChildName(a, suffix) == reconcile.ChildName(b, suffix) {
-			t.Error("two parents have one child")
+			t.Error("different parents produce the same child name")
 		}
 	}
 	if reconcile.ChildName("run", "-"+strings.Repeat("x", 62)+"1") == reconcile.ChildName("run", "-"+strings.Repeat("x", 62)+"2") {
-		t.Error("two children have one name")
+		t.Error("different suffixes produce the same child name")
 	}
 }

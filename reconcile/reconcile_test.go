@@ -37,24 +37,23 @@ func because(event string) workqueue.Cause {
 	return workqueue.Cause{Source: "test", Event: event}
 }
 
-// A rig is a pool at work in a bubble.
-type rig struct {
+// A fixture is a worker pool running inside a synctest bubble.
+type fixture struct {
 	t    *testing.T
 	q    *workqueue.Queue[key]
 	pool *reconcile.Pool
 	stop context.CancelFunc
-	done chan error // Run's answer
+	done chan error // receives the result of Run
 	logs ktesting.Underlier
 }
 
-// start runs a pool with one worker, if cfg says nothing else, and a queue with
-// backoffs of 1, 2, 4 … 1000 seconds.
-func start(t *testing.T, fn reconcile.Func, cfg reconcile.PoolConfig) *rig {
+// start runs a pool, by default with one worker. Its queue backs off exponentially from 1 s to 1000 s.
+func start(t *testing.T, fn reconcile.Func, cfg reconcile.PoolConfig) *fixture {
 	t.Helper()
 	return startWith(t, workqueue.Exponential(time.Second, 1000*time.Second), fn, cfg)
 }
 
-func startWith(t *testing.T, limiter workqueue.Limiter, fn reconcile.Func, cfg reconcile.PoolConfig) *rig {
+func startWith(t *testing.T, limiter workqueue.Limiter, fn reconcile.Func, cfg reconcile.PoolConfig) *fixture {
 	t.Helper()
 	if cfg.Workers == 0 {
 		cfg.Workers = 1
@@ -65,7 +64,7 @@ func startWith(t *testing.T, limiter workqueue.Limiter, fn reconcile.Func, cfg r
 		t.Fatal("the logger does not keep its lines")
 	}
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logger))
-	r := &rig{
+	r := &fixture{
 		t:    t,
 		q:    workqueue.New(workqueue.Config[key]{Limiter: limiter}),
 		stop: cancel,
@@ -78,14 +77,21 @@ func startWith(t *testing.T, limiter workqueue.Limiter, fn reconcile.Func, cfg r
 	return r
 }
 
-// end stops the pool and returns Run's answer.
-func (r *rig) end() error {
+// end stops the pool and returns the result of Run.
+func (r *fixture) end() error {
 	r.stop()
 	return <-r.done
 }
 
-// log is the lines that were logged so far, at the levels that are on.
-func (r *rig) log() []string {
+func (r *fixture) stopCleanly() {
+	r.t.Helper()
+	if err := r.end(); err != nil {
+		r.t.Error(err)
+	}
+}
+
+// log returns the messages logged so far.
+func (r *fixture) log() []string {
 	var lines []string
 	for _, e := range r.logs.GetBuffer().Data() {
 		line := e.Message
@@ -97,7 +103,7 @@ func (r *rig) log() []string {
 	return lines
 }
 
-func (r *rig) wantLog(want ...string) {
+func (r *fixture) wantLog(want ...string) {
 	r.t.Helper()
 	if got := r.log(); !slices.Equal(got, want) {
 		r.t.Errorf("logged\n\t%s\nwant\n\t%s", strings.Join(got, "\n\t"), strings.Join(want, "\n\t"))
@@ -105,9 +111,8 @@ func (r *rig) wantLog(want ...string) {
 }
 
 // Guarantee 3: results are handled as documented.
-// The table in doc.go is what a pool does. Each row is made by a pool
-// and looked for in the documentation.
-func TestTableOfResultsInTheDocumentation(t *testing.T) {
+// The test observes how the pool handles each return value and looks for a matching row in the table in doc.go.
+func TestPoolHandlesResultsAsDocumented(t *testing.T) {
 	doc, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)
@@ -135,7 +140,7 @@ func TestTableOfResultsInTheDocumentation(t *testing.T) {
 			var outcome reconcile.Outcome
 			fn := func(context.Context, key) (reconcile.Result, error) {
 				runs = append(runs, time.Now())
-				if len(runs) <= 2 { // two failures before, so that there is something to forget
+				if len(runs) <= 2 { // fail twice first, to observe whether the failure count is reset
 					return reconcile.Result{}, errors.New("before")
 				}
 				if len(runs) > 3 {
@@ -168,9 +173,7 @@ func TestTableOfResultsInTheDocumentation(t *testing.T) {
 			if !documented[got] {
 				t.Errorf("doc.go has no such line:\n%s", got)
 			}
-			if err := r.end(); err != nil {
-				t.Error(err)
-			}
+			r.stopCleanly()
 		})
 	}
 }
@@ -213,14 +216,11 @@ func TestNoReconcileBeforeEverySourceIsSynced(t *testing.T) {
 		if reconciled.Load() != 1 {
 			t.Error("not reconciled after the pods were there")
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
 // Guarantee 1: sources sync before the first reconcile.
-// controller-runtime's sync wait hangs without a word (issue 1653).
 func TestSyncErrorNamesSourceAndLastError(t *testing.T) {
 	forbidden := apierrors.NewForbidden(podA, "", errors.New("no RBAC rule"))
 	for _, c := range []struct {
@@ -239,7 +239,7 @@ func TestSyncErrorNamesSourceAndLastError(t *testing.T) {
 				t.Errorf("Run = %v, want %s", err, c.want)
 			}
 			if c.last != nil && c.last() != nil && !apierrors.IsForbidden(err) {
-				t.Error("the last error cannot be told from Run's")
+				t.Error("Run's error does not wrap the source's last error")
 			}
 		})
 	}
@@ -267,9 +267,7 @@ func TestConcurrencyMatchesWorkerCount(t *testing.T) {
 		if got := time.Since(begun); most.Load() != 3 || got != 3*time.Second {
 			t.Errorf("9 keys of 1 s took 3 workers %v, at most %d at once", got, most.Load())
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -312,13 +310,11 @@ func TestPanicFailsOnlyItsKey(t *testing.T) {
 				t.Errorf("the stack is in the line %d times", n)
 			}
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// A panic with a Terminal error is a panic: whoever threw it did not choose.
+// A panic is unintended, so the key is retried even if the panic value is a Terminal error.
 func TestPanicIsNeverTerminal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
@@ -335,9 +331,7 @@ func TestPanicIsNeverTerminal(t *testing.T) {
 		if runs != 2 {
 			t.Errorf("%d runs, want 2", runs)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -363,9 +357,7 @@ func TestHungReconcileTimesOutAndIsRetried(t *testing.T) {
 			t.Errorf("errors = %v, want a timeout and then none", errs)
 		}
 		r.wantLog("Reconcile failed; retrying: reconcile timed out: get pod: context deadline exceeded")
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -377,9 +369,9 @@ func TestServerErrorBackoffIsCappedAndRespectsRetryAfter(t *testing.T) {
 		err  error
 		want []int // seconds between runs
 	}{
-		"the server's": {fmt.Errorf("get: %w", unavailable), []int{1, 2, 4, 8, 16, 30, 30, 30}},
-		"too many":     {busy, []int{7, 7, 7, 8, 16, 30, 30, 30}},
-		"the key's":    {errors.New("no"), []int{1, 2, 4, 8, 16, 32, 64, 128}},
+		"server unavailable": {fmt.Errorf("get: %w", unavailable), []int{1, 2, 4, 8, 16, 30, 30, 30}},
+		"too many requests":  {busy, []int{7, 7, 7, 8, 16, 30, 30, 30}},
+		"reconciler error":   {errors.New("no"), []int{1, 2, 4, 8, 16, 32, 64, 128}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -397,15 +389,13 @@ func TestServerErrorBackoffIsCappedAndRespectsRetryAfter(t *testing.T) {
 						t.Errorf("pause %d is %v, want %ds", i, got, want)
 					}
 				}
-				if err := r.end(); err != nil {
-					t.Error(err)
-				}
+				r.stopCleanly()
 			})
 		})
 	}
 }
 
-func TestServerTroubleClassifiesErrors(t *testing.T) {
+func TestErrorsAreClassifiedAsServerOutages(t *testing.T) {
 	refused := &url.Error{Op: "Get", URL: "https://10.0.0.1", Err: &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}}
 	for _, c := range []struct {
 		err     error
@@ -439,15 +429,15 @@ func TestServerTroubleClassifiesErrors(t *testing.T) {
 func TestConflictBackoffIsCapped(t *testing.T) {
 	conflict := fmt.Errorf("patch status: %w", apierrors.NewConflict(podA, "a", errors.New("changed")))
 	for name, met := range map[string]func() (reconcile.Result, error){
-		"as an error":             func() (reconcile.Result, error) { return reconcile.Result{}, conflict },
-		"as a wish to look again": func() (reconcile.Result, error) { return reconcile.Result{Requeue: true}, nil },
+		"as an error":  func() (reconcile.Result, error) { return reconcile.Result{}, conflict },
+		"as a requeue": func() (reconcile.Result, error) { return reconcile.Result{Requeue: true}, nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				storm := time.Now().Add(10 * time.Minute)
+				conflictsEnd := time.Now().Add(10 * time.Minute)
 				runs, ended := 0, time.Time{}
 				fn := func(context.Context, key) (reconcile.Result, error) {
-					if runs++; time.Now().Before(storm) {
+					if runs++; time.Now().Before(conflictsEnd) {
 						return met()
 					}
 					ended = time.Now()
@@ -456,16 +446,14 @@ func TestConflictBackoffIsCapped(t *testing.T) {
 				r := start(t, fn, reconcile.PoolConfig{})
 				r.q.Add(keyA, because("create"))
 				time.Sleep(11 * time.Minute)
-				synctest.Wait() // else the race detector sees nothing between the worker and here
-				if late := ended.Sub(storm); ended.IsZero() || late > 5*time.Second {
-					t.Errorf("run %s after the storm", late)
+				synctest.Wait() // synchronizes with the worker for the race detector
+				if late := ended.Sub(conflictsEnd); ended.IsZero() || late > 5*time.Second {
+					t.Errorf("reconciled %s after the conflicts ended, want at most 5s", late)
 				}
 				if runs > 150 {
 					t.Errorf("%d runs in ten minutes of conflicts", runs)
 				}
-				if err := r.end(); err != nil {
-					t.Error(err)
-				}
+				r.stopCleanly()
 			})
 		})
 	}
@@ -483,7 +471,7 @@ func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
 			}
 			return reconcile.Result{}, nil
 		}
-		r := start(t, fn, reconcile.PoolConfig{})
+		r := startWith(t, workqueue.Exponential(5*time.Millisecond, 1000*time.Second), fn, reconcile.PoolConfig{})
 		r.q.Add(keyA, because("create"))
 		time.Sleep(11 * time.Minute)
 		synctest.Wait()
@@ -492,11 +480,9 @@ func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
 			t.Errorf("%d runs in the first half minute", first)
 		}
 		if late := runs[len(runs)-1].Sub(given); late < 0 || late > 30*time.Second {
-			t.Errorf("run %s after the right was given", late)
+			t.Errorf("reconciled %s after the permission was granted, want at most 30s", late)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -506,7 +492,7 @@ func TestShutdownFinishesOnlyReconcilesInFlight(t *testing.T) {
 		var finished []string
 		fn := func(ctx context.Context, k key) (reconcile.Result, error) {
 			select {
-			case <-time.After(10 * time.Second): // what was begun
+			case <-time.After(10 * time.Second): // simulates a slow reconcile
 			case <-ctx.Done():
 				t.Error("the running reconcile was interrupted:", context.Cause(ctx))
 			}
@@ -539,7 +525,7 @@ func TestDrainTimeoutInterruptsReconciles(t *testing.T) {
 		fn := func(ctx context.Context, _ key) (reconcile.Result, error) {
 			<-ctx.Done()
 			cause = context.Cause(ctx)
-			time.Sleep(time.Second) // it needs a moment to come to an end
+			time.Sleep(time.Second) // simulates cleanup after cancellation
 			return reconcile.Result{}, ctx.Err()
 		}
 		r := start(t, fn, reconcile.PoolConfig{
@@ -564,7 +550,7 @@ func TestDrainTimeoutInterruptsReconciles(t *testing.T) {
 }
 
 // Guarantee 10: shutdown drains reconciles in flight.
-// Somebody else may shut the queue down; then it is worked off.
+// If the caller shuts the queue down directly, the pool processes the remaining keys before Run returns.
 func TestRunEndsWhenTheQueueIsShutDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
@@ -600,15 +586,12 @@ func TestSuccessIsNotLoggedByDefault(t *testing.T) {
 		if runs != 2 {
 			t.Errorf("%d runs, want 2: a conflict is tried again", runs)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 		r.wantLog()
 	})
 }
 
 // Guarantee 11: one log line per failure.
-// The line has what one needs to know.
 func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -618,25 +601,24 @@ func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 		r.q.Add(keyA, workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "7", NewRV: "9"})
 		synctest.Wait()
 		line := r.logs.GetBuffer().String()
-		for _, want := range []string{`ERROR Reconcile failed; retrying`, `err="no"`, `controller="test"`, `key="ci/a"`, `causes=["pods update a-pod 7→9"]`, "failures=1"} {
+		for _, want := range []string{`ERROR Reconcile failed; retrying`, `err="no"`,
+			`controller="test"`, `key="ci/a"`, `causes=["pods update a-pod 7→9"]`, "failures=1"} {
 			if !strings.Contains(line, want) {
 				t.Errorf("%s is not in\n%s", want, line)
 			}
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// Guarantee 12: hooks receive the causes.
+// Guarantee 12: trace hooks receive the events that triggered each reconcile.
 func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var told, traced []string
+		var received, traced []string
 		starts := 0
 		fn := func(ctx context.Context, _ key) (reconcile.Result, error) {
-			told = append(told, fmt.Sprint(reconcile.Causes(ctx)))
-			switch len(told) {
+			received = append(received, fmt.Sprint(reconcile.Causes(ctx)))
+			switch len(received) {
 			case 1:
 				return reconcile.Result{}, errors.New("no")
 			case 2:
@@ -654,12 +636,10 @@ func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		want := []string{"[test create]", "[test retry]", "[test requeue]", "[test requeue-after]"}
-		if !slices.Equal(told, want) || !slices.Equal(traced, want) || starts != len(want) {
-			t.Errorf("told %v, traced %v, %d starts; want %v", told, traced, starts, want)
+		if !slices.Equal(received, want) || !slices.Equal(traced, want) || starts != len(want) {
+			t.Errorf("Causes returned %v, traced %v, %d starts; want %v", received, traced, starts, want)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
@@ -669,19 +649,19 @@ func TestCausesIsEmptyOutsideReconcile(t *testing.T) {
 	}
 }
 
-func TestTerminal(t *testing.T) {
+func TestTerminalErrorSurvivesWrapping(t *testing.T) {
 	cause := errors.New("no such field")
 	err := fmt.Errorf("read spec: %w", reconcile.Terminal(cause))
 	if !reconcile.IsTerminal(err) || !errors.Is(err, cause) || err.Error() != "read spec: no such field" {
 		t.Errorf("a wrapped Terminal is %v", err)
 	}
 	if reconcile.IsTerminal(cause) || reconcile.IsTerminal(nil) || reconcile.Terminal(nil) != nil {
-		t.Error("what is not Terminal is taken for it")
+		t.Error("a plain or nil error is treated as terminal")
 	}
 }
 
 // Guarantee 11: one log line per failure.
-// At verbosity 2 the log answers why each key was reconciled.
+// At verbosity 2 the log shows which events triggered each reconcile.
 func TestVerbosity2LogsCauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true), ktesting.Verbosity(2)))

@@ -16,17 +16,16 @@ import (
 	"millrace/workqueue"
 )
 
-// An outage is a server that answers with an error, or nil if it is well, and
-// what it was asked.
+// An outage simulates an API server that fails every request with err, or succeeds if err is nil.
 type outage struct {
 	mu     sync.Mutex
 	err    error
 	begun  time.Time
-	asked  []time.Duration // when a reconcile asked it, since the last becomes
+	asked  []time.Duration // time of each request since the last setError
 	served map[key]bool
 }
 
-func (o *outage) becomes(err error) {
+func (o *outage) setError(err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.err, o.begun, o.asked, o.served = err, time.Now(), nil, map[key]bool{}
@@ -41,7 +40,7 @@ func (o *outage) reconcile(_ context.Context, k key) (reconcile.Result, error) {
 	return reconcile.Result{}, o.err
 }
 
-func (o *outage) look() (asked []time.Duration, served int) {
+func (o *outage) state() (asked []time.Duration, served int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, ok := range o.served {
@@ -52,7 +51,7 @@ func (o *outage) look() (asked []time.Duration, served int) {
 	return slices.Clone(o.asked), served
 }
 
-// most is the largest number of times within one window.
+// most returns the largest number of timestamps that fall within any one window.
 func most(times []time.Duration, window time.Duration) int {
 	most, first := 0, 0
 	for i, t := range times {
@@ -65,44 +64,41 @@ func most(times []time.Duration, window time.Duration) int {
 }
 
 // Guarantee 7: backoffs end early after an outage.
-// Five hundred keys fail for ten minutes, and each waits up to half a
-// minute. When the server is back, the first of them to find out tells the
-// others.
+// 500 keys fail for ten minutes, with backoffs of up to 30 s. After the server recovers, the first successful
+// reconcile ends the backoff of the other keys.
 func TestBackoffsEndEarlyAfterOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const keys = 500
 		server := &outage{}
-		server.becomes(apierrors.NewServiceUnavailable("etcd has no leader"))
+		server.setError(apierrors.NewServiceUnavailable("etcd has no leader"))
 		r := startWith(t, workqueue.DefaultLimiter(), server.reconcile, reconcile.PoolConfig{Workers: 8})
 		for i := range keys {
 			r.q.Add(key{Namespace: "ci", Name: fmt.Sprint(i)}, because("create"))
 		}
 		time.Sleep(10 * time.Minute)
-		if asked, _ := server.look(); len(asked) > keys*25 {
-			t.Errorf("%d keys asked %d times in ten minutes, which is a run in less than 24 s for each", keys, len(asked))
+		if asked, _ := server.state(); len(asked) > keys*25 {
+			t.Errorf("%d keys made %d requests in ten minutes, want at most 25 each", keys, len(asked))
 		}
-		server.becomes(nil)
+		server.setError(nil)
 		time.Sleep(2500 * time.Millisecond)
-		asked, served := server.look()
+		asked, served := server.state()
 		if served != keys {
-			t.Errorf("%d of %d keys are served 2.5 s after the outage", served, keys)
+			t.Errorf("only %d of %d keys succeeded within 2.5 s of recovery", served, keys)
 		}
-		// One in 4 ms is released; by themselves there come 10 a second, and in
-		// one moment the 100 of the limiter's burst.
+		// Per second, allow 250 early retries (one every 4 ms), the rate limiter's 10 plus its burst of 100, and
+		// one reconcile per worker.
 		if got := most(asked, time.Second); got > 250+10+100+8 || len(asked) > keys+8 {
 			t.Errorf("%d reconciles within a second, %d in all", got, len(asked))
 		}
 		if s := r.q.Stats(); s.Troubled != 0 || s.Releases < keys/2 {
-			t.Errorf("%d keys were released, %d are left to be", s.Releases, s.Troubled)
+			t.Errorf("%d keys left backoff early, %d are still backing off", s.Releases, s.Troubled)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// hearNews brings news of a key at a pace, for so long.
-func (r *rig) hearNews(k key, each, during time.Duration) {
+// enqueueRepeatedly enqueues k at a fixed interval for the given duration.
+func (r *fixture) enqueueRepeatedly(k key, each, during time.Duration) {
 	for range during / each {
 		r.q.Add(k, because("update"))
 		time.Sleep(each)
@@ -111,8 +107,8 @@ func (r *rig) hearNews(k key, each, during time.Duration) {
 }
 
 // Guarantee 7: backoffs end early after an outage.
-// A pause that the server asked for is kept, whoever else is served.
-func TestReleaseRespectsRetryAfter(t *testing.T) {
+// A Retry-After delay is never shortened, even if other keys succeed.
+func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Duration
 		begun := time.Now()
@@ -128,7 +124,7 @@ func TestReleaseRespectsRetryAfter(t *testing.T) {
 		}
 		r := start(t, fn, reconcile.PoolConfig{})
 		r.q.Add(keyA, because("create"))
-		r.hearNews(keyB, 100*time.Millisecond, 10*time.Minute)
+		r.enqueueRepeatedly(keyB, 100*time.Millisecond, 10*time.Minute)
 		synctest.Wait()
 		if len(runs) != 6 {
 			t.Errorf("%d runs: %v", len(runs), runs)
@@ -138,15 +134,12 @@ func TestReleaseRespectsRetryAfter(t *testing.T) {
 				t.Errorf("run %d came %v after the one before", i+2, got)
 			}
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
 // Guarantee 7: backoffs end early after an outage.
-// Trouble that only one key has. The others' successes do not make it
-// spin: between two of them it sits out a backoff.
+// Only one key gets server errors. Successes of other keys may end its backoff early, but not twice in a row.
 func TestPersistentServerErrorDoesNotHotLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs, others := 0, 0
@@ -160,20 +153,18 @@ func TestPersistentServerErrorDoesNotHotLoop(t *testing.T) {
 		}
 		r := start(t, fn, reconcile.PoolConfig{})
 		r.q.Add(keyA, because("create"))
-		r.hearNews(keyB, 100*time.Millisecond, 10*time.Minute)
+		r.enqueueRepeatedly(keyB, 100*time.Millisecond, 10*time.Minute)
 		synctest.Wait()
-		// By itself it would run 24 times: after 1, 2, 4, 8, 16, and then each 30 s.
+		// With backoff alone the key would be reconciled 24 times: after 1, 2, 4, 8 and 16 s, then every 30 s.
 		if runs > 48 || others < 5_000 {
-			t.Errorf("%d runs beside %d successes", runs, others)
+			t.Errorf("the failing key ran %d times and the other %d times, want at most 48 and at least 5000", runs, others)
 		}
-		if err := r.end(); err != nil {
-			t.Error(err)
-		}
+		r.stopCleanly()
 	})
 }
 
-// An answer that says no is an answer, and one that says nothing is none.
-func TestOnlyServerResponsesReleaseKeys(t *testing.T) {
+// A 4xx response shows that the API server has recovered. A 503 or a local error does not.
+func TestBackoffEndsEarlyOnlyWhenServerResponds(t *testing.T) {
 	for _, c := range []struct {
 		err      error
 		released bool
@@ -200,14 +191,12 @@ func TestOnlyServerResponsesReleaseKeys(t *testing.T) {
 			r.q.Add(keyA, because("create"))
 			synctest.Wait()
 			r.q.Add(keyB, because("create"))
-			time.Sleep(100 * time.Millisecond) // of the second that it would wait
+			time.Sleep(100 * time.Millisecond) // less than the one-second backoff
 			synctest.Wait()
 			if got := runs == 2; got != c.released {
 				t.Errorf("after %v the other key was released: %v", c.err, got)
 			}
-			if err := r.end(); err != nil {
-				t.Error(err)
-			}
+			r.stopCleanly()
 		})
 	}
 }

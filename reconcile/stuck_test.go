@@ -9,16 +9,16 @@ import (
 	"millrace/reconcile"
 )
 
-// A reconcile that ends with its ctx is slow; one that does not look at it is stuck.
+// A reconcile that returns when its context expires is only slow, and must not be reported as stuck.
 func TestWorkerIgnoringContextIsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		mended := make(chan struct{})
+		unblock := make(chan struct{})
 		r := start(t, func(ctx context.Context, k key) (reconcile.Result, error) {
 			if k == keyA {
 				<-ctx.Done()
 				return reconcile.Result{}, ctx.Err()
 			}
-			<-mended
+			<-unblock
 			return reconcile.Result{}, nil
 		}, reconcile.PoolConfig{Workers: 2})
 		r.q.Add(keyA, because("create"))
@@ -35,13 +35,13 @@ func TestWorkerIgnoringContextIsStuck(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if err := r.pool.Stuck(); err == nil {
-			t.Error("after five minutes it is called well")
+			t.Error("Stuck = nil after five minutes, want an error")
 		}
-		close(mended)
+		close(unblock)
 		synctest.Wait()
 		if err := r.pool.Stuck(); err != nil {
-			t.Errorf("after it came back: %v", err)
+			t.Errorf("after the reconcile returned: %v", err)
 		}
-		r.end() //nolint:errcheck // the other key is interrupted, and that is an error
+		r.end() //nolint:errcheck // Run reports an error because it interrupts keyA's reconcile.
 	})
 }

@@ -11,11 +11,11 @@ func TestStartTimeUsesLocalClock(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for ahead, want := range map[time.Duration]time.Duration{
 		-time.Hour:                     -700 * time.Millisecond,
-		0:                              0, // in this second
+		0:                              0, // created within the current second
 		time.Second:                    time.Second,
 		MaxSkew - time.Second:          MaxSkew - time.Second,
 		MaxSkew + time.Second:          -700 * time.Millisecond,
-		time.Hour:                      -700 * time.Millisecond, // else it would be timed out an hour late
+		time.Hour:                      -700 * time.Millisecond, // using the server's time would delay the timeout by an hour
 		-1 * 24 * 365 * time.Hour:      -700 * time.Millisecond,
 		200 * time.Millisecond:         200 * time.Millisecond,
 		-300 * time.Millisecond:        -300 * time.Millisecond,
@@ -24,12 +24,12 @@ func TestStartTimeUsesLocalClock(t *testing.T) {
 		MaxSkew - 700*time.Millisecond: MaxSkew - 700*time.Millisecond,
 	} {
 		if got := StartTime(now, metav1.NewTime(now.Add(ahead))).Sub(now); got != want {
-			t.Errorf("made by a server that is %s ahead, a run starts in %s, want %s", ahead, got, want)
+			t.Errorf("with the server's clock %s ahead, the start time offset is %s, want %s", ahead, got, want)
 		}
 	}
 }
 
-// A run whose start is that of a server that is ahead ends then, and not before.
+// The start time can come from an API server whose clock is ahead of the controller's.
 func TestCompletionTimeIsNotBeforeStartTime(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for started, want := range map[time.Duration]time.Duration{
@@ -39,7 +39,7 @@ func TestCompletionTimeIsNotBeforeStartTime(t *testing.T) {
 		30 * time.Second:        30 * time.Second,
 	} {
 		if got := CompletionTime(now, metav1.NewTime(now.Add(started))).Sub(now); got != want {
-			t.Errorf("started in %s, a run ends in %s, want %s", started, got, want)
+			t.Errorf("with start offset %s, the completion offset is %s, want %s", started, got, want)
 		}
 	}
 }
