@@ -10,10 +10,11 @@ import (
 	"millrace/crds"
 )
 
-// Guarantee 3: the patch holds the appended elements, not the whole list.
+// Guarantee 3: a status patch contains only the appended list elements, not the whole list.
 func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}, {Name: "c"}}
-	before := crds.PipelineRunStatus{ChildReferences: refs[:1], SkippedTasks: []crds.SkippedTask{{Name: "s"}}, Conditions: crds.Conditions{{Type: "Succeeded", Reason: "Started"}}}
+	before := crds.PipelineRunStatus{ChildReferences: refs[:1], SkippedTasks: []crds.SkippedTask{{Name: "s"}},
+		Conditions: crds.Conditions{{Type: "Succeeded", Reason: "Started"}}}
 	after := before
 	after.ChildReferences, after.SkippedTasks, after.Conditions = refs, nil, crds.Conditions{{Type: "Succeeded", Reason: "Running"}}
 	patch, err := StatusAppend(before, after, "7")
@@ -49,7 +50,6 @@ func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	}
 }
 
-// The hundredth element costs what the second did.
 func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
 	refs := make([]crds.ChildStatusReference, 200)
 	for i := range refs {
@@ -58,7 +58,7 @@ func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
 	size := func(n int) int {
 		patch, err := StatusAppend(crds.PipelineRunStatus{ChildReferences: refs[:n]}, crds.PipelineRunStatus{ChildReferences: refs[:n+1]}, "7")
 		if err != nil || patch == nil {
-			t.Fatalf("behind %d: %s %v", n, patch, err)
+			t.Fatalf("append after %d elements: got %s, %v", n, patch, err)
 		}
 		return len(patch)
 	}
@@ -67,7 +67,7 @@ func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
 	}
 }
 
-// A patch that would have to guess what the server has is not made.
+// StatusAppend returns nil when it cannot express the change as an append, and the caller then sends a merge patch.
 func TestStatusAppendReturnsNilForOtherChanges(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}}
 	one := crds.PipelineRunStatus{ChildReferences: refs[:1], ObservedGeneration: 1, Annotations: map[string]string{"a": "1"}}

@@ -16,8 +16,7 @@ func statusError(code int32, reason metav1.StatusReason, message string) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
-// Errors are sorted by whether the write may have been done.
-func TestErrorClassification(t *testing.T) {
+func TestErrorsAreClassifiedByWhetherTheWriteOutcomeIsKnown(t *testing.T) {
 	for name, c := range map[string]struct {
 		err             error
 		doubted, answer bool
@@ -35,12 +34,12 @@ func TestErrorClassification(t *testing.T) {
 		"wrapped conflict": {fmt.Errorf("x: %w", statusError(409, metav1.StatusReasonConflict, "")), false, true},
 	} {
 		if InDoubt(c.err) != c.doubted || IsAnswer(c.err) != c.answer {
-			t.Errorf("%s: doubt %v, answer %v", name, InDoubt(c.err), IsAnswer(c.err))
+			t.Errorf("%s: InDoubt = %v, IsAnswer = %v", name, InDoubt(c.err), IsAnswer(c.err))
 		}
 	}
 }
 
-// What a server says of a UID that is no more depends on what it was asked.
+// If the object was recreated with a new UID, the API server returns Conflict for a delete and Invalid for a patch.
 func TestUnlessGoneIgnoresDeletedObjects(t *testing.T) {
 	pod := schema.GroupKind{Kind: "Pod"}
 	immutable := func(name string) error {
@@ -50,15 +49,15 @@ func TestUnlessGoneIgnoresDeletedObjects(t *testing.T) {
 		err  error
 		gone bool
 	}{
-		"not found":           {statusError(404, metav1.StatusReasonNotFound, ""), true},
-		"deletion of another": {statusError(409, metav1.StatusReasonConflict, ""), true},
-		"patch of another":    {fmt.Errorf("stop pod: %w", immutable("uid")), true},
-		"invalid otherwise":   {immutable("name"), false},
-		"invalid, no details": {statusError(422, metav1.StatusReasonInvalid, ""), false},
-		"forbidden":           {statusError(403, metav1.StatusReasonForbidden, ""), false},
+		"not found":              {statusError(404, metav1.StatusReasonNotFound, ""), true},
+		"delete with an old UID": {statusError(409, metav1.StatusReasonConflict, ""), true},
+		"patch with an old UID":  {fmt.Errorf("stop pod: %w", immutable("uid")), true},
+		"invalid otherwise":      {immutable("name"), false},
+		"invalid, no details":    {statusError(422, metav1.StatusReasonInvalid, ""), false},
+		"forbidden":              {statusError(403, metav1.StatusReasonForbidden, ""), false},
 	} {
 		if got := UnlessGone(c.err) == nil; got != c.gone {
-			t.Errorf("%s: passed over %v", name, got)
+			t.Errorf("%s: error ignored = %v", name, got)
 		}
 	}
 }

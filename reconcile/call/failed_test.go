@@ -12,22 +12,22 @@ import (
 	"millrace/reconcile"
 )
 
-// Guarantee 5: both reconcilers share these rules.
+// Guarantee 5: the TaskRun and PipelineRun reconcilers handle a failed write in the same way.
 func TestReconcileResultAfterFailedWrite(t *testing.T) {
 	runs := schema.GroupResource{Group: "tekton.dev", Resource: "taskruns"}
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	for what, c := range map[string]struct {
 		err    error
 		result reconcile.Result
-		ends   string // which error it ends with: none, "terminal" or "other"
+		ends   string // expected kind of error: "" (none), "terminal" or "other"
 		doubt  bool
 		absent bool
 	}{
-		"somebody was quicker": {err: apierrors.NewConflict(runs, "build", errors.New("changed")), result: reconcile.Result{Requeue: true}},
-		"the run is gone":      {err: apierrors.NewNotFound(runs, "build"), result: reconcile.Result{RequeueAfter: AbsentFor}, absent: true},
-		"no answer came":       {err: errors.New("connection reset"), ends: "other", doubt: true},
-		"it is refused":        {err: apierrors.NewBadRequest("no"), ends: "terminal"},
-		"the right is missing": {err: apierrors.NewForbidden(runs, "build", errors.New("no")), ends: "other"},
+		"conflict":                {err: apierrors.NewConflict(runs, "build", errors.New("changed")), result: reconcile.Result{Requeue: true}},
+		"the run is gone":         {err: apierrors.NewNotFound(runs, "build"), result: reconcile.Result{RequeueAfter: AbsentFor}, absent: true},
+		"no response":             {err: errors.New("connection reset"), ends: "other", doubt: true},
+		"bad request":             {err: apierrors.NewBadRequest("no"), ends: "terminal"},
+		"missing RBAC permission": {err: apierrors.NewForbidden(runs, "build", errors.New("no")), ends: "other"},
 	} {
 		var absent Absent
 		gate := reconcile.NewGate()
@@ -46,14 +46,14 @@ func TestReconcileResultAfterFailedWrite(t *testing.T) {
 	}
 }
 
-// What no other try would change is for another plan to judge, once.
+// A permanent rejection of a status write makes the reconciler plan again, so that it can fail the run. It does so only once.
 func TestOnlyFirstRejectionTriggersReplan(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
 	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {
-		t.Errorf("trouble: %t %v %v", again, err, known)
+		t.Errorf("transient error: got %t, %v, %v", again, err, known)
 	}
-	if again, err := Judged(&known, tooLarge); !again || err != nil || known != tooLarge { //nolint:errorlint // it is the very one
+	if again, err := Judged(&known, tooLarge); !again || err != nil || known != tooLarge { //nolint:errorlint // the test checks the error's identity
 		t.Errorf("the first: %t %v %v", again, err, known)
 	}
 	if again, err := Judged(&known, tooLarge); again || err == nil {

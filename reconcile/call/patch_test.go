@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// Guarantee 3: the patch holds only changes, and null for removed fields.
+// Guarantee 3: a status patch contains only the changed fields, with null for removed fields.
 func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 	before := crds.TaskRunStatus{PodName: "a", Annotations: map[string]string{"kept": "1", "gone": "2"}}
 	after := crds.TaskRunStatus{PodName: "b", Annotations: map[string]string{"kept": "1"}}
@@ -21,13 +21,11 @@ func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 		t.Errorf("patch %s, want %s", patch, want)
 	}
 	if Same(before, after) || !Same(before, before) {
-		t.Error("what is the same is told wrongly")
+		t.Error("Same does not distinguish equal from different statuses")
 	}
 }
 
-// Whatever two statuses are, the patch makes one of the other: fields that come and go,
-// lists that grow, objects of which one key changes, and what this program does not
-// know is left alone.
+// Applying the patch to the old status must produce the new status, and must preserve unknown fields.
 func TestStatusPatchRoundTrips(t *testing.T) {
 	condition := func(reason string) crds.Conditions {
 		return crds.Conditions{{Type: "Succeeded", Status: "Unknown", Reason: reason}}
@@ -38,7 +36,8 @@ func TestStatusPatchRoundTrips(t *testing.T) {
 		{PodName: "p", Conditions: condition("Started"), TaskSpec: spec},
 		{PodName: "p", Conditions: condition("Running"), TaskSpec: spec, Steps: []crds.StepState{{Name: "a"}}},
 		{PodName: "q", Conditions: condition("Running"), TaskSpec: &crds.TaskSpec{Description: "other"}, Annotations: map[string]string{"a": "1", "b": "2"}},
-		{Conditions: condition("Failed"), TaskSpec: &crds.TaskSpec{Steps: []crds.Step{{Name: "b"}}}, Annotations: map[string]string{"b": "3"}, RetriesStatus: []crds.TaskRunStatus{{PodName: "p"}}},
+		{Conditions: condition("Failed"), TaskSpec: &crds.TaskSpec{Steps: []crds.Step{{Name: "b"}}},
+			Annotations: map[string]string{"b": "3"}, RetriesStatus: []crds.TaskRunStatus{{PodName: "p"}}},
 	}
 	for i, before := range statuses {
 		for k, after := range statuses {
@@ -81,8 +80,7 @@ func TestMetadataPatchOmitsEmptyMaps(t *testing.T) {
 	}
 }
 
-// A patch says null for what is empty, so that every field of a status must be one that
-// is left out then.
+// StatusPatch sends null for an empty field, so every status field must be omitted from the JSON when it is empty.
 func TestEmptyStatusEncodesNoFields(t *testing.T) {
 	for _, status := range []any{crds.TaskRunStatus{}, crds.PipelineRunStatus{}} {
 		raw, err := json.Marshal(status)

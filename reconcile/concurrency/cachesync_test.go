@@ -13,8 +13,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// joinAll creates three runs that each have a free slot, and joins them without admitting them.
-func (r *rig) joinAll() {
+// joinAll creates three runs and adds them to a concurrency group with limit 3, without calling Admit.
+func (r *fixture) joinAll() {
 	r.create("abc", "3", crds.ConcurrencyQueue)
 	for _, name := range []string{"a", "b", "c"} {
 		run := r.runs[name]
@@ -24,8 +24,8 @@ func (r *rig) joinAll() {
 	}
 }
 
-func TestRunsShareTheBackoffOfAFailedList(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestRunsInAGroupShareOneBackoffAfterAFailedList(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.joinAll()
 		start, failure := time.Now(), errors.New("unavailable")
 		var lists []time.Duration
@@ -49,8 +49,8 @@ func TestRunsShareTheBackoffOfAFailedList(t *testing.T) {
 	})
 }
 
-func TestRunsShareAListInFlight(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestConcurrentAdmitsShareOneListRequest(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.joinAll()
 		var requests atomic.Int32
 		r.beforeRequest = func() error {

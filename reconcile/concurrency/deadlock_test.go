@@ -10,7 +10,7 @@ import (
 )
 
 func TestCycleOfGroupsIsReported(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.createIn("x", "p")
 		r.createIn("y", "q")
 		r.createIn("z", "r")
@@ -40,8 +40,8 @@ func TestCycleOfGroupsIsReported(t *testing.T) {
 	})
 }
 
-func TestCycleWithAFreeHolderIsNoDeadlock(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestCycleIsNoDeadlockIfASlotHolderCanFinish(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.create("ps", "2", crds.ConcurrencyQueue)
 		r.createIn("y", "q")
 		r.admit("psq", "psq")

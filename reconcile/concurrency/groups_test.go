@@ -27,8 +27,8 @@ import (
 	"millrace/wire"
 )
 
-// A rig is one group of TaskRuns, with a real cache and a fake API server.
-type rig struct {
+// A fixture wires Groups to real TaskRun and pod caches and a fake API server.
+type fixture struct {
 	Groups
 	t                   *testing.T
 	cache               *indexer.Indexer
@@ -53,10 +53,10 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func withRig(t *testing.T, test func(*rig)) {
+func withFixture(t *testing.T, test func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{t: t, cache: indexer.New(crds.ResourceTaskRuns), runs: map[string]*crds.TaskRun{}}
+		r := &fixture{t: t, cache: indexer.New(crds.ResourceTaskRuns), runs: map[string]*crds.TaskRun{}}
 		api := &fake.RESTClient{NegotiatedSerializer: scheme.Codecs, Client: fake.CreateHTTPClient(func(request *http.Request) (*http.Response, error) {
 			if r.beforeRequest != nil {
 				if err := r.beforeRequest(); err != nil {
@@ -86,7 +86,7 @@ func withRig(t *testing.T, test func(*rig)) {
 	})
 }
 
-func (r *rig) store(run *crds.TaskRun) {
+func (r *fixture) store(run *crds.TaskRun) {
 	r.version++
 	run.ResourceVersion, r.runs[run.Name] = strconv.Itoa(r.version), run
 	o := must(wire.NewScanner(r.runKinds[0].statusField, r.runKinds[0].reasonField).Scan(wire.JSON, must(json.Marshal(run)))).Own()
@@ -95,19 +95,20 @@ func (r *rig) store(run *crds.TaskRun) {
 	}
 }
 
-// create creates a run for each letter, all in the same second.
-func (r *rig) create(names, limit, policy string) {
+// create creates one run in group "g" for each letter of names, all with the same creationTimestamp.
+func (r *fixture) create(names, limit, policy string) {
 	for name := range strings.SplitSeq(names, "") {
 		run := &crds.TaskRun{}
 		run.Namespace, run.Name, run.UID = "ns", name, types.UID(name)
 		run.CreationTimestamp.Time = time.Now()
-		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: "g", crds.AnnotationConcurrencyLimit: limit, crds.AnnotationConcurrencyPolicy: policy}
+		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: "g",
+			crds.AnnotationConcurrencyLimit: limit, crds.AnnotationConcurrencyPolicy: policy}
 		r.store(run)
 	}
 }
 
-// createIn creates a run with an embedded spec, in a group unless that is empty.
-func (r *rig) createIn(group, name string) {
+// createIn creates a run in the given concurrency group, or in no group if group is empty.
+func (r *fixture) createIn(group, name string) {
 	run := &crds.TaskRun{}
 	run.Namespace, run.Name, run.UID = "ns", name, types.UID(name)
 	run.CreationTimestamp.Time = time.Now()
@@ -117,8 +118,8 @@ func (r *rig) createIn(group, name string) {
 	r.store(run)
 }
 
-// task creates a child in a group.
-func (r *rig) task(parent, name, group, policy string) {
+// task creates a child run of parent that has its own concurrency group.
+func (r *fixture) task(parent, name, group, policy string) {
 	r.child(parent, name)
 	run := r.runs[name]
 	run.CreationTimestamp.Time = time.Now()
@@ -126,8 +127,8 @@ func (r *rig) task(parent, name, group, policy string) {
 	r.store(run)
 }
 
-// admit joins and admits runs in that order, and checks which may start.
-func (r *rig) admit(names, want string) {
+// admit calls Join and Admit for each one-letter run name, and checks that exactly the runs in want may start.
+func (r *fixture) admit(names, want string) {
 	r.t.Helper()
 	var got []string
 	for name := range strings.SplitSeq(names, "") {
@@ -139,7 +140,8 @@ func (r *rig) admit(names, want string) {
 		if wait := must(r.Admit(r.t.Context(), run)); wait == nil {
 			got = append(got, name)
 		} else if wait.Message != "" {
-			run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: crds.ReasonQueued, Message: wait.Message}}
+			run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown,
+				Reason: crds.ReasonQueued, Message: wait.Message}}
 			r.store(run)
 		}
 	}
@@ -148,13 +150,13 @@ func (r *rig) admit(names, want string) {
 	}
 }
 
-func (r *rig) set(name string, status corev1.ConditionStatus, reason string) {
+func (r *fixture) set(name string, status corev1.ConditionStatus, reason string) {
 	r.runs[name].Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason}}
 	r.store(r.runs[name])
 }
 
-func TestOldestFirstInAnyOrderOfReconciles(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestOldestRunIsAdmittedFirstInAnyReconcileOrder(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.create("dcba", "2", crds.ConcurrencyQueue)
 		r.admit("abcd", "d")
 		r.admit("abc", "c")
@@ -171,15 +173,15 @@ func TestOldestFirstInAnyOrderOfReconciles(t *testing.T) {
 	})
 }
 
-func (r *rig) wantMessage(name, want string) {
+func (r *fixture) wantMessage(name, want string) {
 	r.t.Helper()
 	if got := r.runs[name].Succeeded().Message; !strings.Contains(got, want) {
 		r.t.Errorf("message of %s:\n got %s\nwant %s", name, got, want)
 	}
 }
 
-func TestQueuedRunNamesTheHolder(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestQueuedRunNamesTheSlotHolder(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.create("abcd", "1", crds.ConcurrencyQueue)
 		r.admit("abcd", "a")
 		r.wantMessage("b", `Waiting for a slot in concurrency group "g" (limit 1), held by TaskRun "a"; `)
@@ -194,12 +196,12 @@ func TestQueuedRunNamesTheHolder(t *testing.T) {
 		r.store(r.runs["a"])
 		r.admit("bcd", "b")
 		r.wantMessage("c", `held by TaskRun "b"; `)
-		r.wantMessage("d", `held by TaskRun "a" when this run was queued; `) // which costs no write
+		r.wantMessage("d", `held by TaskRun "a" when this run was queued; `) // runs further back in the queue keep their message, which saves status writes
 	})
 }
 
 func TestTasksOfOneRunDoNotSupersedeEachOther(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.createIn("", "old")
 		r.createIn("", "new")
 		r.child("new", "nested")
@@ -217,19 +219,19 @@ func TestTasksOfOneRunDoNotSupersedeEachOther(t *testing.T) {
 	})
 }
 
-func TestLowestLimitApplies(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestLowestConcurrencyLimitInAGroupApplies(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.create("bc", "5", crds.ConcurrencyQueue)
 		r.admit("abc", "a")
-		r.runs["a"].Spec.Status = "TaskRunPending" // releases a slot that it has not used
+		r.runs["a"].Spec.Status = "TaskRunPending" // a run that becomes pending before it starts releases its slot
 		r.store(r.runs["a"])
 		r.admit("bc", "bc")
 	})
 }
 
 func TestCancelInProgressKeepsTheNewest(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("zabc", "2", crds.ConcurrencyCancel)
 		r.runs["z"].CreationTimestamp.Time = time.Now().Add(-time.Minute)
 		r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
@@ -241,7 +243,7 @@ func TestCancelInProgressKeepsTheNewest(t *testing.T) {
 }
 
 func TestNothingIsAdmittedFromAStaleCache(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.listed = []*crds.TaskRun{{}}
 		r.listed[0].Name, r.listed[0].ResourceVersion = "uncached", "99"
@@ -254,13 +256,14 @@ func TestNothingIsAdmittedFromAStaleCache(t *testing.T) {
 func FuzzJoin(f *testing.F) {
 	vars := variables.New()
 	vars.SetParams(map[string]crds.ParamValue{"p": crds.NewString("$(x)"), "empty": crds.NewString(""), "list": crds.NewArray("a")})
-	known := map[string]string{"a/b c": "a/b c", "a-$(params.p)\n": "a-$(x)", "$(params.empty)": "", "$(params.none)": "", "$(params.list[*])": "", "$(params.p": ""}
+	known := map[string]string{"a/b c": "a/b c", "a-$(params.p)\n": "a-$(x)", "$(params.empty)": "",
+		"$(params.none)": "", "$(params.list[*])": "", "$(params.p": ""}
 	for group := range known {
 		f.Add(group)
 	}
 	f.Fuzz(func(t *testing.T, group string) {
 		run := &crds.TaskRun{}
-		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: strings.ToValidUTF8(group, "")} // as in any JSON
+		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: strings.ToValidUTF8(group, "")} // strings decoded from JSON are always valid UTF-8
 		vars.Budget = variables.NewBudget()
 		var err error
 		run.Labels, run.Annotations, err = Join(crds.KindTaskRun, run, "", func() variables.Set { return vars }, time.Unix(0, 0))

@@ -17,7 +17,8 @@ func TestInvalidAnnotationsFailOnlyANewRun(t *testing.T) {
 	run.Annotations = map[string]string{
 		crds.AnnotationConcurrencyGroup: "deploy", crds.AnnotationConcurrencyLimit: "two", crds.AnnotationRetryOn: "always", "millrace.dev/retry": "3",
 	}
-	if _, _, err := concurrency.Join(crds.KindTaskRun, run, "", variables.New, time.Time{}); err == nil || !strings.Contains(err.Error(), crds.AnnotationRetryOn) {
+	if _, _, err := concurrency.Join(crds.KindTaskRun, run, "", variables.New, time.Time{}); err == nil ||
+		!strings.Contains(err.Error(), crds.AnnotationRetryOn) {
 		t.Errorf("a new run: got %v", err)
 	}
 	run.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}

@@ -24,15 +24,15 @@ func ownedBy(run *crds.TaskRun, kind, name string) metav1.ObjectMeta {
 	}
 }
 
-// child creates a child as a PipelineRun would. The package treats both kinds alike.
-func (r *rig) child(parent, name string) {
+// child creates a child of parent. The parent is a TaskRun standing in for a PipelineRun, which this package treats the same.
+func (r *fixture) child(parent, name string) {
 	run := &crds.TaskRun{ObjectMeta: ownedBy(r.runs[parent], crds.KindPipelineRun, name)}
 	Inherit(run.Labels, run.Annotations, r.runs[parent])
 	r.store(run)
 }
 
 // pod creates a running pod with one step and a sidecar.
-func (r *rig) pod(run string) *corev1.Pod {
+func (r *fixture) pod(run string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: ownedBy(r.runs[run], crds.KindTaskRun, run+"-pod")}
 	pod.Labels = maps.Clone(r.runs[run].Labels)
 	pod.Spec.Containers = []corev1.Container{{Name: "step-s"}, {Name: "sidecar-s"}}
@@ -41,7 +41,7 @@ func (r *rig) pod(run string) *corev1.Pod {
 	return pod
 }
 
-func (r *rig) apply(cache *indexer.Indexer, handler func(indexer.Change), event fifo.DeltaType, object metav1.Object) {
+func (r *fixture) apply(cache *indexer.Indexer, handler func(indexer.Change), event fifo.DeltaType, object metav1.Object) {
 	r.version++
 	object.SetResourceVersion(strconv.Itoa(r.version))
 	o := must(wire.Scan(wire.JSON, must(json.Marshal(object)))).Own()
@@ -51,7 +51,7 @@ func (r *rig) apply(cache *indexer.Indexer, handler func(indexer.Change), event 
 }
 
 // admitsAfter checks that a run waits until free is called, and is then enqueued and admitted.
-func (r *rig) admitsAfter(name string, free func()) {
+func (r *fixture) admitsAfter(name string, free func()) {
 	r.t.Helper()
 	r.admit(name, "")
 	r.enqueued = nil
@@ -63,31 +63,32 @@ func (r *rig) admitsAfter(name string, free func()) {
 }
 
 func TestSlotIsTakenUntilThePodStops(t *testing.T) {
-	for name, stop := range map[string]func(*rig, *corev1.Pod){
-		"pod is gone": func(r *rig, pod *corev1.Pod) { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) },
-		"pod has failed": func(r *rig, pod *corev1.Pod) {
+	for name, stop := range map[string]func(*fixture, *corev1.Pod){
+		"pod is gone": func(r *fixture, pod *corev1.Pod) { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) },
+		"pod has failed": func(r *fixture, pod *corev1.Pod) {
 			pod.Status.Phase = corev1.PodFailed
 			r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
 		},
-		"only a sidecar runs": func(r *rig, pod *corev1.Pod) {
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-s", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}}
+		"only a sidecar runs": func(r *fixture, pod *corev1.Pod) {
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-s",
+				State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}}
 			r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
 		},
-		"run loses its label": func(r *rig, _ *corev1.Pod) {
+		"run loses its label": func(r *fixture, _ *corev1.Pod) {
 			delete(r.runs["a"].Labels, Label)
 			r.store(r.runs["a"])
 		},
 	} {
 		for _, policy := range []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel} {
 			t.Run(name+"/"+policy, func(t *testing.T) {
-				withRig(t, func(r *rig) {
+				withFixture(t, func(r *fixture) {
 					r.create("a", "1", policy)
 					r.admit("a", "a")
 					pod := r.pod("a")
 					pod.DeletionTimestamp = new(metav1.Now())
 					r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
 					r.set("a", corev1.ConditionFalse, "TaskRunCancelled")
-					r.create("b", "5", policy) // the limit of a still applies
+					r.create("b", "5", policy) // run a's lower limit still applies
 					r.admitsAfter("b", func() { stop(r, pod) })
 				})
 			})
@@ -96,7 +97,7 @@ func TestSlotIsTakenUntilThePodStops(t *testing.T) {
 }
 
 func TestWaitingPodOccupiesNoSlot(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
 		r.child("a", "next")
@@ -109,7 +110,7 @@ func TestWaitingPodOccupiesNoSlot(t *testing.T) {
 }
 
 func TestDescendantsOccupyOneSlot(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("abc", "2", crds.ConcurrencyQueue)
 		r.admit("a", "a")
 		r.child("a", "nested")
@@ -121,13 +122,14 @@ func TestDescendantsOccupyOneSlot(t *testing.T) {
 		}
 		r.admit("bc", "b")
 		r.apply(r.podCache, r.podHandler, fifo.Deleted, pod)
-		r.admitsAfter("c", func() { r.set("y", corev1.ConditionFalse, "Cancelled") }) // y could create a pod
+		r.admitsAfter("c",
+			func() { r.set("y", corev1.ConditionFalse, "Cancelled") }) // child y holds the slot until it completes, because it could still create a pod
 	})
 }
 
 func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
-	for _, event := range []fifo.DeltaType{fifo.Deleted, fifo.Updated} { // without and with a finalizer
-		withRig(t, func(r *rig) {
+	for _, event := range []fifo.DeltaType{fifo.Deleted, fifo.Updated} { // deleting a run that has a finalizer produces an Updated event
+		withFixture(t, func(r *fixture) {
 			r.create("ab", "1", crds.ConcurrencyQueue)
 			r.admit("ab", "a")
 			pod := r.pod("a")
@@ -139,7 +141,7 @@ func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
 }
 
 func TestCopyOfAChildOccupiesNoSlot(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
 		r.child("a", "copy")
@@ -151,7 +153,7 @@ func TestCopyOfAChildOccupiesNoSlot(t *testing.T) {
 }
 
 func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "uncached", ResourceVersion: "99"}}}
 		r.admit("a", "")
@@ -161,7 +163,7 @@ func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
 }
 
 func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
 		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
@@ -175,9 +177,9 @@ func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
 	})
 }
 
-// No other run reads the group between the holder's admission and its deletion.
+// The run that holds the slot is deleted before any other run joins the group. Its uncached pod must still block the next run.
 func TestUncachedPodOfAHolderWithoutWaitersKeepsItsSlot(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.admit("a", "a")
 		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
@@ -191,8 +193,8 @@ func TestUncachedPodOfAHolderWithoutWaitersKeepsItsSlot(t *testing.T) {
 	})
 }
 
-func TestListThatPrecedesAHoldersDeletionAdmitsNothing(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestPodListOlderThanTheSlotHoldersDeletionIsNotTrusted(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
 		r.afterPodList = func() { r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"]) }

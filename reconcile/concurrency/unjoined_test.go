@@ -14,8 +14,8 @@ import (
 
 func TestOlderRunStartsFirstHoweverLongItResolves(t *testing.T) {
 	for _, restart := range []bool{false, true} {
-		withRig(t, func(r *rig) {
-			r.create("za", "1", crds.ConcurrencyQueue) // in the same second
+		withFixture(t, func(r *fixture) {
+			r.create("za", "1", crds.ConcurrencyQueue) // both runs have the same creationTimestamp
 			z := r.runs["z"]
 			if restart {
 				z.Status.Annotations = WithArrival(nil, r.Arrival(z, nil))
@@ -30,14 +30,14 @@ func TestOlderRunStartsFirstHoweverLongItResolves(t *testing.T) {
 			r.wantMessage("a", `Waiting in concurrency group "g" for the older TaskRun "z"`)
 			r.admit("za", "z")
 			if n := len(r.unjoinedRuns.byUID); n > 0 {
-				r.t.Errorf("%d newcomers are left", n)
+				r.t.Errorf("%d unjoined runs are still tracked", n)
 			}
 		})
 	}
 }
 
 func TestNewerRunCancelsAnOlderOneThatResolvedSlowly(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.create("za", "1", crds.ConcurrencyCancel)
 		r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
 		r.admit("a", "")
@@ -49,17 +49,17 @@ func TestNewerRunCancelsAnOlderOneThatResolvedSlowly(t *testing.T) {
 	})
 }
 
-func TestRunIsEnqueuedWhenTheOlderOneStaysOut(t *testing.T) {
-	for name, leave := range map[string]func(*rig, *crds.TaskRun){
-		"fails":   func(r *rig, _ *crds.TaskRun) { r.set("z", corev1.ConditionFalse, "TaskRunResolutionFailed") },
-		"deleted": func(r *rig, z *crds.TaskRun) { r.apply(r.cache, r.handler, fifo.Deleted, z) },
-		"starts without a group": func(r *rig, z *crds.TaskRun) {
+func TestRunIsEnqueuedWhenAnOlderRunDoesNotJoinItsGroup(t *testing.T) {
+	for name, leave := range map[string]func(*fixture, *crds.TaskRun){
+		"fails":   func(r *fixture, _ *crds.TaskRun) { r.set("z", corev1.ConditionFalse, "TaskRunResolutionFailed") },
+		"deleted": func(r *fixture, z *crds.TaskRun) { r.apply(r.cache, r.handler, fifo.Deleted, z) },
+		"starts without a group": func(r *fixture, z *crds.TaskRun) {
 			z.Status.TaskSpec = &crds.TaskSpec{}
 			r.set("z", corev1.ConditionUnknown, "Pending")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withRig(t, func(r *rig) {
+			withFixture(t, func(r *fixture) {
 				r.createIn("", "z")
 				z := r.runs["z"]
 				z.Spec.TaskRef = &crds.TaskRef{Name: "t"}
@@ -92,7 +92,7 @@ func TestOnlyARunThatMayJoinDelaysAGroup(t *testing.T) {
 		"being deleted":            {group: "to-prod", deleting: true, admitted: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withRig(t, func(r *rig) {
+			withFixture(t, func(r *fixture) {
 				r.createIn(c.group, "z")
 				z := r.runs["z"]
 				if z.Spec = c.spec; c.deleting {

@@ -13,7 +13,8 @@ func TestNonRootOverridesARootPodTemplate(t *testing.T) {
 	if got := (Config{Template: root}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; *got.RunAsNonRoot || got.RunAsUser != nil {
 		t.Errorf("by default: %v", got)
 	}
-	if got := (Config{Template: root, NonRoot: true}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; !*got.RunAsNonRoot || *got.RunAsUser != 65532 {
+	if got := (Config{Template: root, NonRoot: true}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; !*got.RunAsNonRoot ||
+		*got.RunAsUser != 65532 {
 		t.Errorf("with NonRoot: %v", got)
 	}
 }

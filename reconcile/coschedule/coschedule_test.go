@@ -13,9 +13,11 @@ import (
 	"millrace/wire"
 )
 
-func TestApply(t *testing.T) {
+func TestApplyAddsPodAffinityForTheGroupOrAssistant(t *testing.T) {
 	own := &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{sameNodeTerm(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}})},
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
+			sameNodeTerm(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}),
+		},
 	}}
 	for _, tc := range []struct {
 		group, assistant string
@@ -45,7 +47,8 @@ func TestApply(t *testing.T) {
 func TestAssistantPrefersTheRunsPodTemplate(t *testing.T) {
 	c := Config{Mode: Isolate, Template: &Template{NodeSelector: map[string]string{"pool": "default"}, PriorityClassName: new("low")}}
 	run := &crds.PipelineRun{}
-	run.Spec.TaskRunTemplate = crds.PipelineTaskRunTemplate{ServiceAccountName: "ci", PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"pool": "gpu"}}}
+	run.Spec.TaskRunTemplate = crds.PipelineTaskRunTemplate{ServiceAccountName: "ci",
+		PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"pool": "gpu"}}}
 	pod := c.Assistant(run, metav1.OwnerReference{}, []string{"disk"}).Spec.Template.Spec
 	got := fmt.Sprintln(pod.NodeSelector, pod.PriorityClassName, pod.ServiceAccountName, pod.Volumes[0].PersistentVolumeClaim.ClaimName,
 		len(pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution))
@@ -58,7 +61,8 @@ func TestPreviousNodeIgnoresWaitingPods(t *testing.T) {
 	pods := indexer.New("pods")
 	previous := PreviousNodes(pods)
 	for i, owner := range []string{crds.KindTaskRun, crds.KindPipelineRun} {
-		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"p%[1]d","uid":"p%[1]d","resourceVersion":"%[1]d","labels":{%[2]q:"g"},
+		o, err := wire.Scan(wire.JSON,
+			fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"p%[1]d","uid":"p%[1]d","resourceVersion":"%[1]d","labels":{%[2]q:"g"},
 			"ownerReferences":[{"kind":%[3]q,"name":"run","uid":"run","controller":true}]},"spec":{"nodeName":"n%[1]d"}}`, i+1, LabelGroup, owner))
 		if err != nil {
 			t.Fatal(err)

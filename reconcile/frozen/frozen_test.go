@@ -42,8 +42,7 @@ func TestMalformedAnnotationIsIgnored(t *testing.T) {
 	}
 }
 
-// A run that began with five minutes has five minutes, though the default is ten by
-// now.
+// A run that started with a default timeout of five minutes keeps it after the default changes to ten.
 func Example() {
 	status := frozen.Keep(nil, 5*time.Minute)
 	fmt.Println(status)

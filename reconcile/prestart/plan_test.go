@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Guarantees 1, 2 and 4: which pods a plan creates and deletes.
-func TestPlan(t *testing.T) {
+// Guarantees 1, 2 and 4: a pod is prestarted once its predecessors have a node, is deleted when unusable, and has limited retries.
+func TestPlanCreatesAndDeletesPrestartedPods(t *testing.T) {
 	now := time.Unix(1000, 0)
 	b := []Upcoming{upcoming("b", "a")}
 	for name, tc := range map[string]struct {
@@ -52,8 +52,8 @@ func TestPlan(t *testing.T) {
 
 func pods(list ...*corev1.Pod) []*corev1.Pod { return list }
 
-// Guarantee 7: a waiting pod holds only what a predecessor holds.
-func TestFollowsPredecessors(t *testing.T) {
+// Guarantee 7: a prestarted pod may mount a ReadWriteOnce PVC only if a preceding task's pod mounts it on the same node.
+func TestPrestartedPodMustShareItsPredecessorsNodeAndPVCs(t *testing.T) {
 	claims := map[string]claimUse{"rwo": onItsNode, "other": onItsNode, "rwx": onAnyNode, "rwop": notAtAll}
 	for name, tc := range map[string]struct {
 		pod, predecessor []option
@@ -77,7 +77,7 @@ func TestFollowsPredecessors(t *testing.T) {
 	}
 }
 
-func TestClaimUse(t *testing.T) {
+func TestPVCAccessModeDeterminesWhereAPodMayPrestart(t *testing.T) {
 	for _, tc := range []struct {
 		mode  corev1.PersistentVolumeAccessMode
 		phase corev1.PersistentVolumeClaimPhase
@@ -112,7 +112,7 @@ const (
 	noPodQuota = overQuota + "requested: pods=1, used: pods=2, limited: pods=2"
 )
 
-func TestLackingResources(t *testing.T) {
+func TestLackingResourcesAreParsedFromSchedulerAndQuotaMessages(t *testing.T) {
 	for _, tc := range []struct {
 		parse         func(string) []corev1.ResourceName
 		message, want string
@@ -124,7 +124,8 @@ func TestLackingResources(t *testing.T) {
 		{schedulerLacks, tooBig, "[]"},
 		{schedulerLacks, noSuchNode, "[]"},
 		{quotaLacks, noPodQuota, "[pods]"},
-		{quotaLacks, overQuota + "requested: count/pods=1,limits.memory=1Gi,requests.cpu=500m, used: count/pods=9,limits.memory=2Gi,requests.cpu=1, limited: count/pods=9,limits.memory=2Gi,requests.cpu=1", "[cpu memory pods]"},
+		{quotaLacks, overQuota + "requested: count/pods=1,limits.memory=1Gi,requests.cpu=500m, used: count/pods=9,limits.memory=2Gi,requests.cpu=1, " +
+			"limited: count/pods=9,limits.memory=2Gi,requests.cpu=1", "[cpu memory pods]"},
 		{quotaLacks, overQuota + "requested: requests.cpu=2, used: requests.cpu=500m, limited: requests.cpu=1500m", "[]"},
 		{quotaLacks, overQuota + "requested: cpu=1e999999999, used: cpu=1, limited: cpu=1", "[pods]"},
 		{quotaLacks, "exceeded quota", "[pods]"},
@@ -147,8 +148,8 @@ func FuzzLackingResources(f *testing.F) {
 	})
 }
 
-// Guarantees 5 and 6: which waiting pods give way, and when.
-func TestMustGiveWay(t *testing.T) {
+// Guarantees 5 and 6: a prestarted pod is deleted only if that could free resources that a blocked pod needs.
+func TestPrestartedPodIsDeletedIfItMayBlockAnotherPod(t *testing.T) {
 	start := time.Unix(0, 0).Truncate(windowPeriod)
 	blocked := func(options ...option) shortage {
 		pod := realPod("x", append([]option{ofOtherRun}, options...)...)

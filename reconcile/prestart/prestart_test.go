@@ -22,9 +22,9 @@ import (
 	"millrace/indexer"
 )
 
-// Guarantee 1: from a predecessor's start to the adoption.
+// Guarantee 1: a task's pod is prestarted once the preceding task's pod is bound to a node, and is later adopted by its TaskRun.
 func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		b := upcoming("b", "a")
 		r.sync(b)
 		r.apply(fifo.Updated, taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, ""))
@@ -33,10 +33,10 @@ func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
 		r.expect("enqueue run")
 		r.apply(fifo.Updated, realPod("a", boundTo("n1")))
 		r.sync(b)
-		r.sync(b) // the cache lags
+		r.sync(b) // the new pod is not cached yet, and must not be created twice
 		r.expect("enqueue run, create b-pod, created")
 		r.apply(fifo.Updated, waitingPod("b", boundTo("n1")))
-		r.apply(fifo.Updated, waitingPod("b", boundTo("n1"))) // a kubelet's update
+		r.apply(fifo.Updated, waitingPod("b", boundTo("n1"))) // a status update from the kubelet
 		r.sync(b)
 		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
 		r.sync() // the TaskRun is not cached yet
@@ -50,7 +50,7 @@ func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
 }
 
 func TestRetryPodOfAPredecessorMustBeBound(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		a := taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
 		a.Status.PodName = "a-pod-retry1"
 		r.cache(fifo.Updated, a)
@@ -63,9 +63,9 @@ func TestRetryPodOfAPredecessorMustBeBound(t *testing.T) {
 	})
 }
 
-// Guarantee 1: the limit includes pods that are not cached yet.
+// Guarantee 1: the limit on prestarted pods per run includes pods that are not cached yet.
 func TestPodsPerRunAreLimited(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		var all []Upcoming
 		for i := range 30 {
@@ -80,9 +80,9 @@ func TestPodsPerRunAreLimited(t *testing.T) {
 	})
 }
 
-// Guarantee 2: a new leader deletes a pod that has outlived its purpose.
+// Guarantee 2: after a failover, the new leader deletes the prestarted pods of a completed run.
 func TestLeftoverPodIsDeleted(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse}}
 		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
 		r.cache(fifo.Updated, taskRun("b", corev1.ConditionFalse, crds.TaskRunReasonCancelled, ""))
@@ -98,7 +98,7 @@ func TestLeftoverPodIsDeleted(t *testing.T) {
 		r.apiErr = nil
 		time.Sleep(conflictRetry)
 		r.sync()
-		r.sync() // the cache lags
+		r.sync() // the deleted pod is still cached, and must not be deleted twice
 		r.apply(fifo.Deleted, waitingPod("b"))
 		r.expect("delete b-pod, unneeded, enqueue run, enqueue b")
 		if r.HasPods(r.run.UID) || len(r.runs)+len(r.deleting)+len(r.backoffs) > 0 {
@@ -107,9 +107,9 @@ func TestLeftoverPodIsDeleted(t *testing.T) {
 	})
 }
 
-// Guarantee 2: the garbage collector does not delete an orphaned pod.
+// Guarantee 2: the controller deletes a prestarted pod that has no owner, because the garbage collector will not.
 func TestOrphanedPodIsDeleted(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.sync()
 		r.cache(fifo.Updated, waitingPod("b"))
 		r.cache(fifo.Deleted, r.run)
@@ -122,7 +122,7 @@ func TestOrphanedPodIsDeleted(t *testing.T) {
 	})
 }
 
-// Guarantee 3: further reconciles do not repeat a failed delete, but the pod's next event does.
+// Guarantee 3: a failed pod delete is retried with exponential backoff, or immediately after the pod's next watch event.
 func TestFailedDeleteBacksOff(t *testing.T) {
 	const stale = "[200ms 400ms 800ms 1.6s 3.2s 6.4s 10s 10s]"
 	for err, want := range map[error]string{
@@ -130,7 +130,7 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 		apierrors.NewNotFound(corev1.Resource("pods"), "b-pod"):      stale,
 		io.ErrUnexpectedEOF: "[1s 2s 4s 8s 10s 10s 10s 10s]",
 	} {
-		withRig(t, func(r *rig) {
+		withFixture(t, func(r *fixture) {
 			orphan := waitingPod("b", func(p *corev1.Pod) { p.OwnerReferences = nil })
 			r.cache(fifo.Updated, orphan)
 			r.apiErr = err
@@ -150,7 +150,7 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 			r.sync()
 			r.expect("delete b-pod, enqueue run, delete b-pod")
 			r.apply(fifo.Deleted, orphan)
-			r.failDeletion(orphan, conflictRetry) // a response that follows the event
+			r.failDeletion(orphan, conflictRetry) // the error response arrives after the delete event
 			if len(r.deleting)+len(r.backoffs) > 0 {
 				t.Errorf("state is left: %v, %v", r.deleting, r.backoffs)
 			}
@@ -158,14 +158,14 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 	}
 }
 
-// Guarantee 4: creates end, however they fail.
-func TestCreatesAreBounded(t *testing.T) {
+// Guarantee 4: a rejected pod create is not retried, and a create with a network error is tried at most five times.
+func TestPodCreateRetriesAreBounded(t *testing.T) {
 	for want, err := range map[string]error{
 		"create b-pod, rejected": apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
 		"create b-pod":           apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
 		strings.Repeat("create b-pod, ", 4) + "create b-pod": io.ErrUnexpectedEOF,
 	} {
-		withRig(t, func(r *rig) {
+		withFixture(t, func(r *fixture) {
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 			r.apiErr = err
 			for range 20 {
@@ -178,7 +178,7 @@ func TestCreatesAreBounded(t *testing.T) {
 
 // Guarantee 4: a pod that another client deleted is not replaced.
 func TestDiscardedPodIsNotRecreated(t *testing.T) {
-	withRig(t, func(r *rig) {
+	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b"))
 		r.sync(upcoming("b", "a"))
@@ -189,9 +189,9 @@ func TestDiscardedPodIsNotRecreated(t *testing.T) {
 	})
 }
 
-// Guarantee 5: the pod is deleted, stays away during the shortage, and returns after it.
-func TestPodGivesWayToAQuota(t *testing.T) {
-	withRig(t, func(r *rig) {
+// Guarantee 5: a prestarted pod is deleted when a ResourceQuota blocks another TaskRun, and is recreated later.
+func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		b := upcoming("b", "a")
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b"))
@@ -212,10 +212,10 @@ func TestPodGivesWayToAQuota(t *testing.T) {
 	})
 }
 
-// Guarantee 5: a new leader saw no event of the shortage, and the run's own reconcile fails.
-func TestGivingWayNeedsOnlyTheCaches(t *testing.T) {
+// Guarantee 5: a prestarted pod that blocks another pod is deleted even if no watch event was handled and the run's reconcile fails.
+func TestBlockingPodIsDetectedFromTheCachesAlone(t *testing.T) {
 	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
-		withRig(t, func(r *rig) {
+		withFixture(t, func(r *fixture) {
 			r.run.Spec.ManagedBy = &managedBy
 			r.cache(fifo.Updated, r.run)
 			r.cache(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU)))
@@ -227,21 +227,21 @@ func TestGivingWayNeedsOnlyTheCaches(t *testing.T) {
 	}
 }
 
-func TestShortageEnqueuesOnlyRunsInTheWay(t *testing.T) {
-	withRig(t, func(r *rig) {
+func TestResourceShortageEnqueuesOnlyRunsWithBlockingPods(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, waitingPod("b", usesCPU))
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))
 		r.apply(fifo.Updated, realPod("y", ofOtherRun, rejectedBy("n1", "OutOfmemory")))
 		r.expect("")
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU)))
 		r.expect("urgent run")
-		r.apply(fifo.Updated, waitingPod("b", usesCPU)) // this update made the delete fail
+		r.apply(fifo.Updated, waitingPod("b", usesCPU)) // an update can make the delete conflict, so it enqueues the run again
 		r.expect("urgent run")
 	})
 }
 
-// Guarantee 7: admission decides the priority and the scheduling gates.
-func TestWaitingPodDisturbsNoOtherPod(t *testing.T) {
+// Guarantee 7: a pod is not prestarted if a dry run shows that it could preempt other pods or has scheduling gates.
+func TestPreemptingOrGatedPodIsNotPrestarted(t *testing.T) {
 	priority := func(value int32) option { return func(p *corev1.Pod) { p.Spec.Priority = &value } }
 	never := func(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }
 	gated := func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/queue"}} }
@@ -257,7 +257,7 @@ func TestWaitingPodDisturbsNoOtherPod(t *testing.T) {
 		"never preempts":          {[]option{priority(5), never}, -1, true},
 		"gated":                   {[]option{gated}, 1000, false},
 	} {
-		withRig(t, func(r *rig) {
+		withFixture(t, func(r *fixture) {
 			r.admission = tc.admission
 			r.parts.PriorityClasses = func(context.Context) ([]schedulingv1.PriorityClass, error) {
 				return []schedulingv1.PriorityClass{{Value: tc.lowestClass}}, nil
@@ -268,7 +268,7 @@ func TestWaitingPodDisturbsNoOtherPod(t *testing.T) {
 			}
 		})
 	}
-	withRig(t, func(r *rig) { // an earlier release created this pod
+	withFixture(t, func(r *fixture) { // a gated pod left by an earlier release is deleted
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b", gated))
 		r.sync(upcoming("b", "a"))
@@ -276,8 +276,8 @@ func TestWaitingPodDisturbsNoOtherPod(t *testing.T) {
 	})
 }
 
-// Guarantee 7: the checks that need the API server.
-func TestPodsThatMustNotWait(t *testing.T) {
+// Guarantee 7: the PVC's access mode is read from the API server once, before the pod is prestarted.
+func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 	for _, tc := range []struct {
 		shape  []option
 		access corev1.PersistentVolumeAccessMode
@@ -286,7 +286,7 @@ func TestPodsThatMustNotWait(t *testing.T) {
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOnce, "get disk, create b-pod, created"},
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk"},
 	} {
-		withRig(t, func(r *rig) {
+		withFixture(t, func(r *fixture) {
 			r.shape, r.access = tc.shape, tc.access
 			r.cache(fifo.Updated, realPod("a", boundTo("n1"), inGroup, mounts("disk")))
 			r.sync(upcoming("b", "a"))
@@ -296,9 +296,9 @@ func TestPodsThatMustNotWait(t *testing.T) {
 	}
 }
 
-// Guarantee 8: a decode would allocate.
-func TestEventsOfOtherRunsCostNothing(t *testing.T) {
-	withRig(t, func(r *rig) {
+// Guarantee 8: events of runs without prestart are not decoded. Decoding allocates, so the test requires zero allocations.
+func TestEventsOfUnrelatedRunsCauseNoAllocations(t *testing.T) {
+	withFixture(t, func(r *fixture) {
 		r.sync()
 		started := taskRun("x", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
 		started.Labels[labelPipelineRun] = "other"
@@ -325,7 +325,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// Guarantee 3: the request that DeletePod sends.
+// Guarantee 3: the UID and resourceVersion preconditions prevent deleting a pod that a TaskRun has just adopted.
 func TestDeleteHasPreconditionsAndNoGracePeriod(t *testing.T) {
 	var got string
 	core := must(typedcorev1.NewForConfig(&rest.Config{
@@ -336,7 +336,8 @@ func TestDeleteHasPreconditionsAndNoGracePeriod(t *testing.T) {
 		}),
 	}))
 	err := APIClient{core.RESTClient()}.DeletePod(t.Context(), waitingPod("b", func(p *corev1.Pod) { p.ResourceVersion = "7" }))
-	want := `DELETE /api/v1/namespaces/ci/pods/b-pod {"kind":"DeleteOptions","apiVersion":"v1","gracePeriodSeconds":0,"preconditions":{"uid":"b-pod","resourceVersion":"7"}}` + "\n"
+	want := `DELETE /api/v1/namespaces/ci/pods/b-pod {"kind":"DeleteOptions","apiVersion":"v1",` +
+		`"gracePeriodSeconds":0,"preconditions":{"uid":"b-pod","resourceVersion":"7"}}` + "\n"
 	if got != want || !apierrors.IsConflict(err) {
 		t.Errorf("got %q and %v, want %q and a Conflict", got, err, want)
 	}

@@ -14,8 +14,8 @@ import (
 	"millrace/crds"
 )
 
-// completed returns a failed run. Each word of children is TASK=OUTCOME; the word
-// TASK/INNER=OUTCOME follows that of the nested pipeline TASK.
+// completed returns a failed run. children is a space-separated list of TASK=OUTCOME entries.
+// A task in a nested pipeline is written TASK/INNER=OUTCOME, after the entry for TASK.
 func completed(t *testing.T, status, children string) (*crds.PipelineRun, Getter) {
 	t.Helper()
 	source := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Name: "src", UID: "src"}}
@@ -52,7 +52,7 @@ func completed(t *testing.T, status, children string) (*crds.PipelineRun, Getter
 	return source, func(_, name string) (*Record, error) { return records[name], nil }
 }
 
-func TestDecide(t *testing.T) {
+func TestDecideChoosesWhichTasksToReuseOrRunAgain(t *testing.T) {
 	const (
 		chain  = `pipelineSpec: {tasks: [{name: a}, {name: b, runAfter: [a]}, {name: c, runAfter: [b]}]}`
 		matrix = `pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [p, q, r]}]}}, {name: b, runAfter: [a]}]}`
@@ -70,15 +70,18 @@ func TestDecide(t *testing.T) {
 		bRuns = "b run: it failed|c run: it did not start"
 	)
 	for name, test := range map[string]struct{ status, children, want string }{
-		"failure":                 {chain, "a=ok b=Failed", okA + "b run: it failed|c run: it did not start"},
-		"cancelled":               {chain, "a=ok b=stopping", okA + "b run: it was cancelled|c run: it did not start"},
-		"still running":           {chain, "a=ok b=running", `TaskRun "b-1" of task "b" has not completed; wait for it or cancel it`},
-		"ignored, then success":   {chain, "a=Failed b=ok c=Failed", kept + "|c run: it failed"},
-		"ignored, then failure":   {chain, "a=Failed b=Failed", "a run: it failed|b run: it failed|c run: it did not start"},
-		"ignored cancellation":    {chain, "a=TaskRunCancelled b=ok", "a run: it was cancelled|b reuse: it succeeded in PipelineRun src|c run: it did not start"},
-		"ignored in a matrix":     {matrix, "a=ok a=Failed a=ok b=ok", kept},
-		"matrix":                  {matrix, "a=ok a=Failed a=ok", "a run: 1 of its combinations failed; the 2 that succeeded will be reused|b run: it did not start"},
-		"matrix cut short":        {matrix, "a=ok", "a run: some of its combinations did not start; the 1 that succeeded will be reused|b run: it did not start"},
+		"failure":               {chain, "a=ok b=Failed", okA + "b run: it failed|c run: it did not start"},
+		"cancelled":             {chain, "a=ok b=stopping", okA + "b run: it was cancelled|c run: it did not start"},
+		"still running":         {chain, "a=ok b=running", `TaskRun "b-1" of task "b" has not completed; wait for it or cancel it`},
+		"ignored, then success": {chain, "a=Failed b=ok c=Failed", kept + "|c run: it failed"},
+		"ignored, then failure": {chain, "a=Failed b=Failed", "a run: it failed|b run: it failed|c run: it did not start"},
+		"ignored cancellation": {chain, "a=TaskRunCancelled b=ok",
+			"a run: it was cancelled|b reuse: it succeeded in PipelineRun src|c run: it did not start"},
+		"ignored in a matrix": {matrix, "a=ok a=Failed a=ok b=ok", kept},
+		"matrix": {matrix, "a=ok a=Failed a=ok",
+			"a run: 1 of its combinations failed; the 2 that succeeded will be reused|b run: it did not start"},
+		"matrix cut short": {matrix, "a=ok",
+			"a run: some of its combinations did not start; the 1 that succeeded will be reused|b run: it did not start"},
 		"success deleted":         {chain + message(""), "a=gone b=Failed", aGone + bRuns},
 		"input deleted":           {chain, "a=gone b=ok c=Failed", aGone + "b repeat: it succeeded, but it follows a, which runs again|c run: it failed"},
 		"name taken":              {chain + message(""), "a=foreign b=Failed", aGone + bRuns},
@@ -87,16 +90,19 @@ func TestDecide(t *testing.T) {
 		"deleted during the run":  {chain + message(`; TaskRun "b-1" was deleted before the PipelineRun completed`), "a=ok b=gone", okA + bGone},
 		"deleted without a count": {chain, "a=ok b=gone", okA + bGone},
 		"result of an ignored failure": {
-			`pipelineSpec: {tasks: [{name: a}, {name: b, ` + usesA + `}, {name: c, runAfter: [b], ` + usesA + `}]}`, "a=wrote b=ok", kept + "|c run: it did not start",
+			`pipelineSpec: {tasks: [{name: a}, {name: b, ` + usesA + `}, {name: c, runAfter: [b], ` + usesA + `}]}`,
+			"a=wrote b=ok", kept + "|c run: it did not start",
 		},
 		"missing result of an ignored failure": {
-			`pipelineSpec: {tasks: [{name: a}, {name: b, ` + whenA + `}, {name: c, runAfter: [b]}, {name: d, runAfter: [c], ` + usesA + `}]}, skippedTasks: [{name: b, reason: PipelineRun was stopping}]`,
+			`pipelineSpec: {tasks: [{name: a}, {name: b, ` + whenA + `}, {name: c, runAfter: [b]}, {name: d, runAfter: [c], ` +
+				usesA + `}]}, skippedTasks: [{name: b, reason: PipelineRun was stopping}]`,
 			"a=Failed c=ok",
 			"a run: it failed, and d needs its result r|b run: it did not start; its when expressions are evaluated again|" +
 				"c repeat: it succeeded, but it follows b, which runs again|d run: it did not start",
 		},
 		"skipped": {
-			chain + `, skippedTasks: [{name: b, reason: PipelineRun was stopping}]`, "a=ok c=Failed", okA + "b skip: its when expressions were false|c run: it failed",
+			chain + `, skippedTasks: [{name: b, reason: PipelineRun was stopping}]`, "a=ok c=Failed",
+			okA + "b skip: its when expressions were false|c run: it failed",
 		},
 		"finally": {
 			`pipelineSpec: {tasks: [{name: a}], finally: [{name: b}, {name: c}, {name: d}]}`, "a=ok b=ok c=Failed d=gone",

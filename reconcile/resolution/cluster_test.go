@@ -18,7 +18,7 @@ func params(pairs ...string) crds.ResolverRef {
 	return ref
 }
 
-func TestClusterReferences(t *testing.T) {
+func TestClusterResolverParamsAreParsedAndValidated(t *testing.T) {
 	array := params()
 	array.Params = crds.Params{{Name: "name", Value: crds.NewArray("x")}}
 	for _, c := range []struct {
@@ -53,7 +53,7 @@ func TestWithinRejectsUnwatchedNamespace(t *testing.T) {
 	}
 }
 
-func TestSourceNamesOneVersion(t *testing.T) {
+func TestSourceDigestChangesWithTheSpec(t *testing.T) {
 	task := &crds.Task{Spec: crds.TaskSpec{Description: "one"}}
 	task.Namespace, task.Name, task.UID = "shared", "build", "uid"
 	one, err := resolution.Source(crds.KindTask, task, task.Spec)

@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-func TestRemoteDocumentsWithTyposOrLostGuardsAreRejected(t *testing.T) {
+func TestRemoteDocumentsWithTyposOrDroppedConditionsAreRejected(t *testing.T) {
 	const task = "taskSpec: {steps: [{image: x}]}"
 	for _, test := range []struct{ version, tasks, want string }{
 		{"v1", "{name: a, " + task + "}, {name: b, runafter: [a], " + task + "}", "spec.tasks[1].runafter"},
@@ -38,12 +38,14 @@ func TestRemoteDocumentsWithTyposOrLostGuardsAreRejected(t *testing.T) {
 		{"v1", "{name: a, taskSpec: {steps: [{name: s}]}}", "validation failed for referenced object p: spec.tasks[0].taskSpec.steps[0].image"},
 		{"v1", "{name: a, taskSpec: {steps: [{image: x, env: [{name: PORT, value: 80}]}]}}", "steps[0].env[0].value"},
 		{"v1", "{name: a, taskSpec: {params: [{name: p, default: 5}], results: null, steps: [{image: x}]}}", "<nil>"},
-		// What Go clients and tkn's sign commands write.
-		{"v1", `{name: a, taskSpec: {spec: null, metadata: {}, stepTemplate: {name: "", resources: {}}, sidecars: [{name: s, image: x, resources: {}}], steps: [{name: "", image: x, resources: {}}]}}`, "<nil>"},
+		// Go clients and tkn's sign commands emit these empty fields, so they must be accepted.
+		{"v1", `{name: a, taskSpec: {spec: null, metadata: {}, stepTemplate: {name: "", resources: {}}, ` +
+			`sidecars: [{name: s, image: x, resources: {}}], steps: [{name: "", image: x, resources: {}}]}}`, "<nil>"},
 		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, tty: true, resources: {limits: {cpu: 0.5}}}]}}", "<nil>"},
 	} {
 		for _, resolver := range []string{"git", "hub"} {
-			s := scopeWith(fmt.Sprintf("{apiVersion: tekton.dev/%s, kind: Pipeline, metadata: {name: p, creationTimestamp: null}, spec: {tasks: [%s]}}", test.version, test.tasks))
+			s := scopeWith(fmt.Sprintf("{apiVersion: tekton.dev/%s, kind: Pipeline, metadata: {name: p, creationTimestamp: null}, spec: {tasks: [%s]}}",
+				test.version, test.tasks))
 			s.Rules = &validation.Options{}
 			pipeline, out, err := resolution.Lookup[crds.Pipeline](t.Context(), s, crds.KindPipeline, crds.ResolverRef{Resolver: resolver}, nil)
 			if err != nil || !strings.Contains(fmt.Sprint(out.Err), test.want) || (pipeline == nil) == (out.Err == nil) {
@@ -77,7 +79,8 @@ func TestUsableRemoteDocumentsLoadWithAWarning(t *testing.T) {
 		"Task": loadRemote[crds.Task], "Pipeline": loadRemote[crds.Pipeline], "StepAction": loadRemote[crds.StepAction],
 	}
 	for _, c := range []struct{ version, kind, body, want, warning string }{
-		{"v1", "Task", "spec: {steps: [{image: x, description: d}]}", `"steps":[{"image":"x"}]`, `Task "": spec.steps[0].description: unknown field "description" is dropped`},
+		{"v1", "Task", "spec: {steps: [{image: x, description: d}]}", `"steps":[{"image":"x"}]`,
+			`Task "": spec.steps[0].description: unknown field "description" is dropped`},
 		{"v1", "Task", "x-image: &i x\nspec: {steps: [{image: *i}]}", `"steps":[{"image":"x"}]`, `unknown field "x-image"`},
 		{"v1", "Task", "spec: {steps: [{image: first, image: last}]}", `"steps":[{"image":"last"}]`, `the key "image" replaces`},
 		{"v1", "Task", "spec: {steps: [{image: x}]}\n---\nkind: TaskRun", `"steps":[{"image":"x"}]`, "a second YAML document"},
@@ -85,12 +88,16 @@ func TestUsableRemoteDocumentsLoadWithAWarning(t *testing.T) {
 		{"v1", "Task", "metadata: {annotations: {millrace.dev/retry: a}}\nspec: {steps: [{image: x}]}", `"image":"x"`, "did you mean millrace.dev/retry-on?"},
 		{"v1", "Task", "spec: {steps: [{image: $(params.passed)}]}", `"image":"$(params.passed)"`, "non-existent variable"},
 		{"v1", "Task", "spec: {params: [{name: a.b}], steps: [{image: $(params.a.b)}]}", `"image":"$(params.a.b)"`, "needs brackets"},
-		{"v1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t}, params: [{name: p, value: $(params.passed)}], workspaces: [{name: bound}]}]}", `"workspaces":[{"name":"bound"}]`, "undeclared workspace"},
+		{"v1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t}, params: [{name: p, value: $(params.passed)}], workspaces: [{name: bound}]}]}",
+			`"workspaces":[{"name":"bound"}]`, "undeclared workspace"},
 		{"v1beta1", "Task", "spec: {steps: [{image: x, computeResources: {limits: {cpu: 2}}}]}", `"computeResources":{"limits":{"cpu":"2"}}`, ""},
-		{"v1beta1", "Task", "spec: {resources: {inputs: [{name: src}]}, steps: [{image: x}]}", `"spec":{"steps":[{"image":"x"}]}`, "spec.resources: this field does not exist in v1"},
-		{"v1beta1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t, bundle: b}}]}", `"resolver":"bundles","params":[{"name":"bundle","value":"b"},{"name":"name","value":"t"}`, ""},
+		{"v1beta1", "Task", "spec: {resources: {inputs: [{name: src}]}, steps: [{image: x}]}",
+			`"spec":{"steps":[{"image":"x"}]}`, "spec.resources: this field does not exist in v1"},
+		{"v1beta1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t, bundle: b}}]}",
+			`"resolver":"bundles","params":[{"name":"bundle","value":"b"},{"name":"name","value":"t"}`, ""},
 		{"v1beta1", "StepAction", "spec: {image: x, hue: 1}", `"spec":{"image":"x"}`, `unknown field "hue"`},
-		{"v1beta1", "StepAction", "spec: {image: $(params.passed), volumeMounts: [{name: cache, mountPath: /c}]}", `{"name":"cache","mountPath":"/c"}`, "volume names from params"},
+		{"v1beta1", "StepAction", "spec: {image: $(params.passed), volumeMounts: [{name: cache, mountPath: /c}]}",
+			`{"name":"cache","mountPath":"/c"}`, "volume names from params"},
 	} {
 		got, warnings := loaders[c.kind](t, scopeWith(fmt.Sprintf("apiVersion: tekton.dev/%s\nkind: %s\n%s", c.version, c.kind, c.body)), c.kind)
 		if !strings.Contains(got, c.want) || !strings.Contains(warnings, c.warning) || (warnings == "") != (c.warning == "") {
@@ -150,8 +157,9 @@ func TestOnlyANewRunWaitsForAMissingDefinition(t *testing.T) {
 }
 
 func TestModifiedPinFailsTheLookup(t *testing.T) {
-	s := scopeWith(betaTask) // its ResolutionRequests hold uncompressed data
-	task, out, err := resolution.Load(t.Context(), s, crds.KindTask, resolution.Reference[crds.Task]{Remote: crds.ResolverRef{Resolver: "git"}, PinnedBy: "parent"}, nil)
+	s := scopeWith(betaTask) // this scope returns uncompressed data, but a stored definition (pin) must be compressed
+	task, out, err := resolution.Load(t.Context(), s, crds.KindTask,
+		resolution.Reference[crds.Task]{Remote: crds.ResolverRef{Resolver: "git"}, PinnedBy: "parent"}, nil)
 	if task != nil || err != nil || !strings.Contains(fmt.Sprint(out.Err), "was modified") {
 		t.Errorf("got %v, %v, %v", task, out.Err, err)
 	}

@@ -67,7 +67,7 @@ func TestEveryResolverIsVerified(t *testing.T) {
 	}
 }
 
-func TestClusterPolicy(t *testing.T) {
+func TestClusterResolverEnforcesAllowedAndBlockedNamespaces(t *testing.T) {
 	for _, c := range []struct {
 		allowed, blocked, want string
 		disabled               error
@@ -82,7 +82,8 @@ func TestClusterPolicy(t *testing.T) {
 	} {
 		s := scopeWith("")
 		s.ClusterPolicy = func(context.Context) (resolution.ClusterPolicy, error) {
-			return resolution.ClusterPolicy{Disabled: c.disabled, DefaultNamespace: "shared", Allowed: strings.Fields(c.allowed), Blocked: strings.Fields(c.blocked)}, nil
+			return resolution.ClusterPolicy{Disabled: c.disabled, DefaultNamespace: "shared",
+				Allowed: strings.Fields(c.allowed), Blocked: strings.Fields(c.blocked)}, nil
 		}
 		if task, out := lookup(t, s, "cluster"); !strings.Contains(fmt.Sprint(out.Err), c.want) || (task == nil) == (out.Err == nil) {
 			t.Errorf("%+v: got %v, %v", c, task, out.Err)
@@ -90,7 +91,7 @@ func TestClusterPolicy(t *testing.T) {
 	}
 }
 
-func TestClusterDefaults(t *testing.T) {
+func TestClusterResolverAppliesDefaultKindAndNamespace(t *testing.T) {
 	const missing = "missing required cluster resolver params"
 	tekton := resolution.ClusterPolicy{DefaultKind: "task", RequireNamespace: true}
 	for _, c := range []struct {
@@ -103,13 +104,15 @@ func TestClusterDefaults(t *testing.T) {
 		{tekton, params("name", "p", "kind", "pipeline", "namespace", "shared"), "shared/p"},
 		{tekton, params("name", "p", "kind", "pipeline"), missing},
 		{tekton, params("name", "p", "namespace", "shared"), `default-kind in cluster-resolver-config is "task": set kind to pipeline`},
-		{resolution.ClusterPolicy{DefaultKind: "pipeline", DefaultNamespace: "shared", RequireNamespace: true}, params("name", "p", "kind", "", "namespace", ""), "shared/p"},
+		{resolution.ClusterPolicy{DefaultKind: "pipeline", DefaultNamespace: "shared", RequireNamespace: true},
+			params("name", "p", "kind", "", "namespace", ""), "shared/p"},
 	} {
 		s := scopeWith("")
 		s.ClusterPolicy = func(context.Context) (resolution.ClusterPolicy, error) { return c.policy, nil }
-		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, c.ref, func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
-			return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
-		})
+		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, c.ref,
+			func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
+				return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+			})
 		got := fmt.Sprint(out.Err, err)
 		if found != nil {
 			got = found.Namespace + "/" + found.Name
@@ -126,7 +129,8 @@ func TestUnansweredRequestFailsAtTheResolutionTimeout(t *testing.T) {
 	s := scopeWith("")
 	s.External = resolution.IsCustom
 	s.GetRequest = func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) { return request, nil }
-	for configured, limit := range map[time.Duration]time.Duration{0: 2 * time.Minute, time.Minute: time.Minute, 10 * time.Second: 10 * time.Second, time.Hour: time.Hour} {
+	for configured, limit := range map[time.Duration]time.Duration{0: 2 * time.Minute, time.Minute: time.Minute,
+		10 * time.Second: 10 * time.Second, time.Hour: time.Hour} {
 		s.Timeout, s.Now = configured, request.CreationTimestamp.Add(limit-time.Second)
 		if _, out := lookup(t, s, "vault"); !out.Pending {
 			t.Errorf("before %s: got %+v, want a pending outcome", limit, out)
@@ -138,7 +142,7 @@ func TestUnansweredRequestFailsAtTheResolutionTimeout(t *testing.T) {
 	}
 }
 
-func TestBadDocumentsAreRejectedWithoutQuotes(t *testing.T) {
+func TestErrorsDoNotQuoteAnInvalidDocument(t *testing.T) {
 	for document, want := range map[string]string{
 		"canary":                         "not return a Kubernetes object",
 		"a: *canary":                     "invalid YAML",
@@ -163,8 +167,8 @@ func TestInvalidResolverNameFailsAtOnce(t *testing.T) {
 	}
 }
 
-// GHSA-cv4x-93xx-wgfj.
-func TestLongResolverName(t *testing.T) {
+// Regression test for advisory GHSA-cv4x-93xx-wgfj: a long resolver name must not crash the controller.
+func TestLongResolverNameDoesNotPanic(t *testing.T) {
 	for _, length := range []int{31, 63, 1000} {
 		s, name := scopeWith(betaTask), strings.Repeat("r", length)
 		if _, out := lookup(t, s, name); !strings.Contains(fmt.Sprint(out.Err), "is not enabled") {

@@ -15,7 +15,8 @@ import (
 )
 
 func answered(status corev1.ConditionStatus, data, message string) *crds.ResolutionRequest {
-	request := resolution.Request("default", "run", metav1.OwnerReference{UID: "uid"}, crds.ResolverRef{Resolver: "git", Params: crds.Params{{Name: "url", Value: crds.NewString("u")}}})
+	request := resolution.Request("default", "run", metav1.OwnerReference{UID: "uid"},
+		crds.ResolverRef{Resolver: "git", Params: crds.Params{{Name: "url", Value: crds.NewString("u")}}})
 	request.CreationTimestamp = metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	request.Status.Data = data
 	if status != "" {
@@ -24,8 +25,7 @@ func answered(status corev1.ConditionStatus, data, message string) *crds.Resolut
 	return request
 }
 
-// What a resolver has answered is an object of the kind that was asked for, or an
-// error; it never panics.
+// Read returns either an object of the requested kind or an error, even for a malformed response.
 func TestReadHandlesEveryResolverResponse(t *testing.T) {
 	encoded := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	for _, c := range []struct {
@@ -35,7 +35,8 @@ func TestReadHandlesEveryResolverResponse(t *testing.T) {
 	}{
 		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: found}\n"), ""), 0, "found"},
 		{answered("True", encoded(`{"apiVersion": "tekton.dev/v1beta1", "kind": "Task", "metadata": {"name": "older"}}`), ""), 0, "older"},
-		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Pipeline\n"), ""), 0, `expected a Task but the resolver returned kind "Pipeline" of "tekton.dev/v1"`},
+		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Pipeline\n"), ""), 0,
+			`expected a Task but the resolver returned kind "Pipeline" of "tekton.dev/v1"`},
 		{answered("True", encoded("apiVersion: v1\nkind: Task\n"), ""), 0, `expected a Task`},
 		{answered("True", encoded("- a\n- b\n"), ""), 0, "not return a Kubernetes object"},
 		{answered("True", encoded("kind: [\n"), ""), 0, "invalid YAML"},
@@ -63,19 +64,19 @@ func TestReadHandlesEveryResolverResponse(t *testing.T) {
 	}
 }
 
-// The name is that of one question of one run, in whatever order it is asked.
+// The ResolutionRequest name depends on the run and the params, but not on the order of the params.
 func TestRequestNameIsDeterministic(t *testing.T) {
 	a, b := crds.Param{Name: "a", Value: crds.NewString("1")}, crds.Param{Name: "b", Value: crds.NewArray("x", "y")}
 	name := func(run string, params ...crds.Param) string {
 		return resolution.RequestName("default", run, crds.ResolverRef{Resolver: "git", Params: params})
 	}
 	if name("run", a, b) != name("run", b, a) {
-		t.Error("the order counts")
+		t.Error("the name depends on the order of the params")
 	}
 	if len(name("run", a, b)) != len("git-")+32 || !strings.HasPrefix(name("run"), "git-") {
 		t.Error(name("run", a, b))
 	}
 	if name("run", a) == name("run", b) || name("run", a) == name("other", a) {
-		t.Error("two questions have one name")
+		t.Error("different requests have the same name")
 	}
 }

@@ -22,7 +22,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// gate remembers doubt, as *reconcile.Gate does.
+// gate is a fake reconcile.Gate that records whether the caches are untrusted.
 type gate struct {
 	openGate
 	doubt bool
@@ -32,8 +32,7 @@ func (g *gate) Doubt(types.NamespacedName)        { g.doubt = true }
 func (g *gate) InDoubt(types.NamespacedName) bool { return g.doubt }
 func (g *gate) Clear(types.NamespacedName)        { g.doubt = false }
 
-// A cluster is a server, a controller that may be killed, and a kubelet whose
-// news a scenario tells.
+// A cluster is a fake API server and a restartable Reconciler. The test acts as the kubelet by setting the pod's status.
 type cluster struct {
 	t      *testing.T
 	server *server
@@ -68,16 +67,15 @@ func (c *cluster) key() types.NamespacedName {
 	return types.NamespacedName{Namespace: "default", Name: "run"}
 }
 
-// settle reconciles until there is nothing left to do, as a pool would: an error
-// or a requeue brings the key back. crash, if not nil, is called after each error.
+// settle reconciles the run until a reconcile makes no API calls. It retries errors, and calls crash (if not nil) after each.
 func (c *cluster) settle(crash func()) {
 	for range 50 {
 		before := len(c.server.Calls)
 		result, err := c.rec.Reconcile(context.Background(), c.key())
-		c.server.frozen = nil // the caches catch up in time
+		c.server.frozen = nil // the caches catch up
 		if err != nil {
 			if reconcile.IsTerminal(err) {
-				c.t.Fatalf("gave up: %v", err)
+				c.t.Fatalf("terminal error: %v", err)
 			}
 			if crash != nil {
 				crash()
@@ -86,13 +84,13 @@ func (c *cluster) settle(crash func()) {
 		}
 		if len(c.server.Calls) == before && !result.Requeue {
 			if c.rec.runStates.getActiveState(c.key()).retryCreateAt.After(time.Now()) {
-				time.Sleep(result.RequeueAfter) // nothing but time helps
+				time.Sleep(result.RequeueAfter) // wait out the backoff of a rejected create
 				continue
 			}
 			return
 		}
 	}
-	c.t.Fatal("does not settle")
+	c.t.Fatal("the reconciler is still making API calls after 50 reconciles")
 }
 
 func (c *cluster) pod() *corev1.Pod { return c.server.pods[layout.PodName(c.server.run)] }
@@ -144,7 +142,7 @@ spec:
     - {name: a, image: busybox, script: %q}
 `
 
-// A scenario is what users and the kubelet do; settle is called between.
+// A scenario is a sequence of user and kubelet actions, with the expected outcome of the run.
 type scenario struct {
 	name     string
 	play     func(c *cluster, settle func())
@@ -180,7 +178,7 @@ func scenarios() []scenario {
 			settle()
 			c.kubelet(running())
 			settle()
-			c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
+			c.server.userPatch([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
 			settle()
 		},
 		status: corev1.ConditionFalse, reason: crds.TaskRunReasonCancelled,
@@ -231,10 +229,10 @@ func (s scenario) cluster(t *testing.T) *cluster {
 	return newCluster(t, s.spec)
 }
 
-// Whatever becomes of any one call, the run ends as it would have, with one pod
-// for each attempt, and the pod gone or kept as it would have been.
+// Failing any single API call must not change the run's outcome, the number of pods created, or whether the pod is kept.
 func TestRunSurvivesFailureOfAnyCall(t *testing.T) {
-	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply, "conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded}
+	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply,
+		"conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded}
 	for _, s := range scenarios() {
 		calls := callsOf(t, s)
 		for name, kind := range faults {
@@ -263,7 +261,7 @@ func playWithFault(t *testing.T, s scenario, n int, kind fakeapi.Fault, crash bo
 	t.Helper()
 	c := s.cluster(t)
 	c.server.Faults[n] = kind
-	c.server.OnFault = c.server.freeze // the caches learn of it only later
+	c.server.OnFault = c.server.freeze // the caches become stale when the fault occurs
 	settle := func() {
 		var onError func()
 		if crash {
@@ -277,18 +275,17 @@ func playWithFault(t *testing.T, s scenario, n int, kind fakeapi.Fault, crash bo
 		t.Errorf("Succeeded is %s %s, want %s %s", condition.Status, condition.Reason, s.status, s.reason)
 	}
 	if pods := max(s.pods, 1); c.server.uids != pods || len(c.server.run.Status.RetriesStatus) != pods-1 {
-		t.Errorf("%d pods were made and %d attempts filed away, want %d pods", c.server.uids, len(c.server.run.Status.RetriesStatus), pods)
+		t.Errorf("got %d pods and %d entries in retriesStatus, want %d pods", c.server.uids, len(c.server.run.Status.RetriesStatus), pods)
 	}
 	if stays := c.pod() != nil; stays != s.podStays {
 		t.Errorf("the pod stays: %v, want %v", stays, s.podStays)
 	}
 	if c.server.run.Status.CompletionTime == nil || c.server.run.Status.CompletionTime.Before(c.server.run.Status.StartTime) {
-		t.Errorf("from %v to %v", c.server.run.Status.StartTime, c.server.run.Status.CompletionTime)
+		t.Errorf("got startTime %v and completionTime %v, want them in order", c.server.run.Status.StartTime, c.server.run.Status.CompletionTime)
 	}
 }
 
-// A one-step run costs one pod, its ready mark and three writes of its status, and not one call
-// for anything that it need not know.
+// A one-step run needs one pod create, one patch that marks the pod ready, three status writes and no reads.
 func TestOneStepCostsFiveCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -299,7 +296,6 @@ func TestOneStepCostsFiveCalls(t *testing.T) {
 	})
 }
 
-// After its end a run is not written, whatever happens to its pod or its spec.
 func TestCompletedRunIsNotWrittenAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -320,8 +316,7 @@ func TestCompletedRunIsNotWrittenAgain(t *testing.T) {
 	})
 }
 
-// A patch names what has changed and nothing else, and fields that this program
-// does not know survive it.
+// Status patches contain only changed fields, so fields written by a newer release are preserved.
 func TestUnknownStatusFieldsSurvive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -337,9 +332,8 @@ func TestUnknownStatusFieldsSurvive(t *testing.T) {
 	})
 }
 
-// A task may be small enough for its run and too large to be there twice, in the
-// spec and in the status. Such a run ends with a word about it; where not even that
-// fits, nothing is tried again and again.
+// Copying an embedded task into the status can exceed the object size limit. The run then fails with a message.
+// If even the failed condition does not fit, the error is terminal and is not retried.
 func TestRunTooLargeForItsStatusFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, fmt.Sprintf(oneStepThat, strings.Repeat("x", 4000)))
@@ -356,20 +350,17 @@ func TestRunTooLargeForItsStatusFails(t *testing.T) {
 		c = newCluster(t, oneStep)
 		c.server.MaxBytes = len(c.server.raw)
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); !reconcile.IsTerminal(err) || c.gate.doubt {
-			t.Errorf("%v, in doubt %v", err, c.gate.doubt)
+			t.Errorf("got %v and untrusted caches = %v, want a terminal error and false", err, c.gate.doubt)
 		}
 	})
 }
 
-// A run that cannot be decoded ends with a condition that says what is wrong, and
-// is written once.
+// A run that cannot be decoded fails validation with a single status write.
 func TestUnreadableRunFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.put([]byte(`{"metadata":{"name":"run","namespace":"default","uid":"u"},"spec":{"taskSpec":{"steps":"none"}}}`))
-		if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcile()
 		body := must(json.Marshal(c.server.Bodies[0]))
 		var got struct {
 			Status struct{ Conditions []crds.Condition }
@@ -385,7 +376,6 @@ func TestUnreadableRunFails(t *testing.T) {
 	})
 }
 
-// A missing run, a deleted run and somebody else's run are left alone.
 func TestMissingDeletedAndForeignRunsAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, change := range map[string]func(c *cluster){
@@ -395,7 +385,7 @@ func TestMissingDeletedAndForeignRunsAreIgnored(t *testing.T) {
 				c.server.run.DeletionTimestamp = &now
 				c.server.store(c.server.run)
 			},
-			"theirs": func(c *cluster) {
+			"managed by another controller": func(c *cluster) {
 				other := "kueue"
 				c.server.run.Spec.ManagedBy = &other
 				c.server.store(c.server.run)
@@ -415,16 +405,15 @@ func TestDoneHookIsCalled(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
 		time.Sleep(5 * time.Second)
-		c.kubelet(ended(1))
-		c.settle(nil)
+		c.report(ended(1))
 		want := Done{Key: c.key(), Status: corev1.ConditionFalse, Reason: "StepFailed", Duration: 5 * time.Second}
 		if len(c.done) != 1 || c.done[0] != want {
-			t.Errorf("told %+v, want %+v", c.done, want)
+			t.Errorf("got %+v, want %+v", c.done, want)
 		}
 	})
 }
 
-// An error of the API server that comes before a decision is handed to the queue.
+// Reconcile returns the error of a failed read, so the workqueue retries the key.
 func TestReadErrorsAreRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -432,12 +421,12 @@ func TestReadErrorsAreRetried(t *testing.T) {
 		c.server.Faults[0] = fakeapi.LostRequest
 		_, err := c.rec.Reconcile(context.Background(), c.key())
 		if !errors.Is(err, fakeapi.ErrLost) || !c.gate.doubt {
-			t.Errorf("err %v, in doubt %v", err, c.gate.doubt)
+			t.Errorf("got %v and untrusted caches = %v, want ErrLost and true", err, c.gate.doubt)
 		}
 	})
 }
 
-// After a write without an answer the caches are not believed.
+// When the outcome of a write is unknown, the next reconcile reads the run and the pod from the API server.
 func TestLostResponseBypassesCaches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -446,30 +435,26 @@ func TestLostResponseBypassesCaches(t *testing.T) {
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); !errors.Is(err, fakeapi.ErrLost) {
 			t.Fatal(err)
 		}
-		if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcile()
 		verbs := c.server.Calls
 		want := []string{"patch taskrun/status", "get taskrun", "get pod", "create pod", "mark pod ready"}
 		if !slices.Equal(verbs, want) || c.gate.doubt {
-			t.Errorf("calls %v, want %v; still in doubt: %v", verbs, want, c.gate.doubt)
+			t.Errorf("got calls %v, want %v; caches still untrusted: %v", verbs, want, c.gate.doubt)
 		}
 	})
 }
 
-// Results may be larger than what a run can hold. The run ends with a word about
-// that, and without them; it is not tried again and again.
+// If the results make the status too large to store, the reconciler drops them and fails the run instead of retrying the write.
 func TestOversizedResultsFailTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}]}}\n")
 		c.settle(nil)
-		c.kubelet(running())
-		c.settle(nil)
+		c.report(running())
 		c.server.MaxBytes = len(c.server.raw) + 2000
 		status := ended(0)
-		status.ContainerStatuses[0].State.Terminated.Message = `[{"key":"r","value":"` + strings.Repeat("x", 3000) + `","type":1},{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3}]`
-		c.kubelet(status)
-		c.settle(nil)
+		status.ContainerStatuses[0].State.Terminated.Message = `[{"key":"r","value":"` + strings.Repeat("x",
+			3000) + `","type":1},{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3}]`
+		c.report(status)
 		condition := c.server.run.Succeeded()
 		if condition.Reason != string(crds.TaskRunReasonResultLargerThanAllowedLimit) || len(c.server.run.Status.Results) != 0 {
 			t.Errorf("ends with %+v", condition)
@@ -477,8 +462,7 @@ func TestOversizedResultsFailTheRun(t *testing.T) {
 	})
 }
 
-// After a restart the cache of runs may be older than the cache of pods. A run whose
-// pod has begun and is gone is not run again for that.
+// After a restart, the cached run may not show that its deleted pod had started. A new pod would run the steps twice.
 func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 	for name, gone := range map[string]bool{"its pod was deleted": false, "the run was deleted": true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -487,8 +471,7 @@ func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 			c.server.freeze()
 			old := c.server.frozen
 			c.server.frozen = nil
-			c.kubelet(running())
-			c.settle(nil)
+			c.report(running())
 			clear(c.server.pods)
 			clear(old.pods)
 			if gone {
@@ -507,8 +490,7 @@ func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 	}
 }
 
-// The step is seen to begin, the write that says so is lost, and the pod is deleted
-// before it is tried again.
+// The status write that records the running step is lost, and then the pod is deleted. The pod must not be recreated.
 func TestObservedStartSurvivesLostStatusWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -525,13 +507,12 @@ func TestObservedStartSurvivesLostStatusWrite(t *testing.T) {
 		}
 		c.settle(nil)
 		if n := c.rec.runStates.count(isActive); n != 0 {
-			t.Errorf("%d runs are remembered that are done", n)
+			t.Errorf("%d completed runs are still tracked, want 0", n)
 		}
 	})
 }
 
-// The pod comes, begins and goes while its run waits its turn: the reconcile never
-// sees it.
+// The pod starts and is deleted while the run is in the workqueue, so only the delete event shows that its step started.
 func TestPodDeletedBetweenReconcilesIsNotRecreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -544,23 +525,20 @@ func TestPodDeletedBetweenReconcilesIsNotRecreated(t *testing.T) {
 		if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonPodDeleted) || len(c.server.pods) != 0 {
 			t.Errorf("%s, with %d pods", reason, len(c.server.pods))
 		}
-		c.rec.PodGone(last, true) // a pod of a run that is done
+		c.rec.PodGone(last, true) // a late delete event for a completed run must not leak state
 		c.settle(nil)
 		if n := c.rec.runStates.count(isActive); n != 0 {
-			t.Errorf("%d runs are remembered that are done", n)
+			t.Errorf("%d completed runs are still tracked, want 0", n)
 		}
 	})
 }
 
-// The question of a run of the name that was here before may stay behind, when its run was
-// deleted and nothing else: the new run says what it waits for, and then asks its own.
+// A deleted run with the same name left an orphaned ResolutionRequest. The new run reports it, and creates its own once it is gone.
 func TestRunWaitsForResolutionRequestOfEarlierRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run, namespace: default, uid: uid-1}\nspec: {taskRef: {resolver: git, params: [{name: url, value: x}]}}")
 		c.rec.config.Resolver = func(string) bool { return true }
-		if _, err := c.rec.Reconcile(t.Context(), c.key()); err != nil {
-			t.Fatal(err)
-		}
+		c.reconcile()
 		c.server.request.OwnerReferences = nil
 		time.Sleep(time.Minute)
 		result, err := c.rec.Reconcile(t.Context(), c.key())
@@ -568,7 +546,7 @@ func TestRunWaitsForResolutionRequestOfEarlierRun(t *testing.T) {
 			t.Errorf("after a minute: %+v, %v", result, err)
 		}
 		if message := c.server.run.Succeeded().Message; !strings.Contains(message, "still being deleted") {
-			t.Errorf("the run says %q", message)
+			t.Errorf("the run reports %q", message)
 		}
 		c.server.request = nil
 		if _, err := c.rec.Reconcile(t.Context(), c.key()); err != nil || c.server.request == nil {
@@ -581,7 +559,7 @@ func TestRejectedResolutionRequestIsRetriedWithoutStatusWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run, namespace: default, uid: uid-1}\nspec: {taskRef: {resolver: git, params: [{name: url, value: x}]}}")
 		c.rec.config.Resolver = func(string) bool { return true }
-		c.server.refuse = statusError(403, "Forbidden", "unable to create new content in namespace default because it is being terminated")
+		c.server.createErr = statusError(403, "Forbidden", "unable to create new content in namespace default because it is being terminated")
 		reconcileLater := func() string {
 			time.Sleep(10 * time.Second)
 			c.server.Calls = nil
@@ -593,7 +571,7 @@ func TestRejectedResolutionRequestIsRetriedWithoutStatusWrites(t *testing.T) {
 		if got, want := reconcileLater(), "get resolutionrequest, create resolutionrequest"; got != want {
 			t.Errorf("calls of a retry: %s, want %s", got, want)
 		}
-		c.server.refuse = nil
+		c.server.createErr = nil
 		reconcileLater()
 		reconcileLater()
 		if got := c.server.run.Succeeded().Reason; got != "ResolvingTaskRef" {
@@ -602,20 +580,18 @@ func TestRejectedResolutionRequestIsRetriedWithoutStatusWrites(t *testing.T) {
 	})
 }
 
-// A run that is out of time has changed on the server, and the watch of runs stands still.
-// That its pod is not deleted for what was observed is no reason to observe the same again:
-// the server is asked, and the run ends.
+// A run times out while the TaskRun cache is stale. The first reconcile detects the newer version and keeps the pod.
+// The second reconcile bypasses the cache, deletes the pod and fails the run.
 func TestRunIsRereadBeforeItsPodIsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep+"  timeout: 10s\n")
 		c.settle(nil)
-		c.kubelet(running())
-		c.settle(nil)
+		c.report(running())
 		c.server.freeze()
 		c.server.put(fakeapi.Merge(c.server.raw, []byte(`{"metadata":{"annotations":{"a":"b"}}}`)))
 		time.Sleep(11 * time.Second)
 		if result := c.reconcile(); !result.Requeue || c.pod() == nil || !c.gate.doubt {
-			t.Fatalf("%+v, in doubt: %t, the pod is there: %t", result, c.gate.doubt, c.pod() != nil)
+			t.Fatalf("%+v, caches untrusted: %t, the pod is there: %t", result, c.gate.doubt, c.pod() != nil)
 		}
 		c.reconcile()
 		if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonTimedOut) || c.pod() != nil {
@@ -624,21 +600,21 @@ func TestRunIsRereadBeforeItsPodIsDeleted(t *testing.T) {
 	})
 }
 
-// The cache shows a pod that could not mount the entrypoint's image, and had trouble for a
-// moment only, or has gone since: new pods of other runs are made as before for that.
+// The cached pod failed to mount the entrypoint's image volume. The fallback to an init container affects
+// other runs too, so it happens only if the API server still shows the failure.
 func TestImageVolumeFallbackIsConfirmedWithServer(t *testing.T) {
 	trouble := corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
 		Name: "step-a", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "no such device"}},
 	}}}
-	for name, story := range map[string]struct {
+	for name, tc := range map[string]struct {
 		happens func(c *cluster)
 		mode    Mode
 		stays   bool
 	}{
-		"it has begun":     {func(c *cluster) { c.kubelet(running()) }, ModeImageVolume, true},
-		"it has gone":      {func(c *cluster) { clear(c.server.pods) }, ModeImageVolume, false},
-		"it is as it was":  {func(*cluster) {}, ModeInitContainer, false},
-		"it still does so": {func(c *cluster) { c.kubelet(trouble) }, ModeInitContainer, false},
+		"pod has started":  {func(c *cluster) { c.kubelet(running()) }, ModeImageVolume, true},
+		"pod was deleted":  {func(c *cluster) { clear(c.server.pods) }, ModeImageVolume, false},
+		"pod is unchanged": {func(*cluster) {}, ModeInitContainer, false},
+		"pod failed again": {func(c *cluster) { c.kubelet(trouble) }, ModeInitContainer, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -646,9 +622,9 @@ func TestImageVolumeFallbackIsConfirmedWithServer(t *testing.T) {
 				c.settle(nil)
 				c.kubelet(trouble)
 				c.server.freeze()
-				story.happens(c)
+				tc.happens(c)
 				c.reconcile()
-				if mode, _ := c.rec.modeSelector.selectMode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
+				if mode, _ := c.rec.modeSelector.selectMode(ModeAuto, "default", time.Now()); mode != tc.mode || (c.pod() != nil) != tc.stays {
 					t.Errorf("new pods get the entrypoint by %s, the pod stays: %t", mode, c.pod() != nil)
 				}
 			})

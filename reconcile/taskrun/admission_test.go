@@ -13,15 +13,14 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// What admission refuses ends when it comes here all the same; what it warns of, that the
-// run will fail, comes true; and what it accepts begins. The objects, and what is said of
-// them, are admission's own tables.
+// This test runs the admission test cases through the reconciler's validation. A run that admission rejects,
+// or warns will fail, must fail. Every other run must be valid.
 func TestAdmissionAgreesWithReconciler(t *testing.T) {
 	verdicts.Play(t, []string{"task", "variables", "taskrun"}, map[string]string{
-		"# In the dotted way a name ends at the dot.": "a run can do it",
+		"# In the dotted way a name ends at the dot.": "the reconciler supports it",
 		"# A word about that comes with it.":          "it does no harm",
 		"# Some variables an administrator keeps.":    "the pod goes without them",
-		"# What is given beside a task is named":      "a run can do it",
+		"# What is given beside a task is named":      "the reconciler supports it",
 	}, playVerdict)
 }
 
@@ -34,11 +33,11 @@ func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 		_, refused = taskspec.Resolve(run, task, someActions(), config.taskConfig(run))
 	}
 	if (refused != nil) != (verdict != verdicts.Begins) {
-		t.Errorf("admission says that it is to be %s, and the run says %v\n%s", verdict, refused, text)
+		t.Errorf("admission verdict %s, but the reconciler returned %v\n%s", verdict, refused, text)
 	}
 }
 
-// runOf is the run of a table, or one of its Task that gives all that this wants.
+// runOf parses an admission test case. For a Task, it builds a run that supplies all params and workspaces.
 func runOf(t *testing.T, text string) (*crds.TaskRun, *crds.Task, Config) {
 	t.Helper()
 	var in struct{ Options struct{ ParamEnum, CEL bool } }

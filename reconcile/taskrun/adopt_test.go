@@ -67,7 +67,7 @@ const waitingPodUID = "pod-uid-1"
 
 var resultInArgsAndEnv = oneStepSpec(`args: ["$(params.r)"], env: [{name: A, value: "a=$(params.r)"}]`, "", "timeout: 100s")
 
-// prestartedCluster returns a cluster with a new TaskRun, whose waiting pod has run for a minute.
+// prestartedCluster returns a cluster with a new TaskRun and a pod that was prestarted for it a minute ago.
 func prestartedCluster(t *testing.T, spec, result string, configure ...func(*Config)) *cluster {
 	t.Helper()
 	c := &cluster{t: t, server: newServer(childRun(t, spec, result))}
@@ -129,7 +129,7 @@ func releasedStep(pod *corev1.Pod, step int) (args []string, env map[string]stri
 	return final, env
 }
 
-// ordinaryStep expands a step that has no reference to one of its own variables.
+// ordinaryStep returns a step's args and env with $$ unescaped. It does not expand $(VAR) references.
 func ordinaryStep(pod *corev1.Pod, step int) (args []string, env map[string]string) {
 	env = map[string]string{}
 	for _, argument := range pod.Spec.Containers[step].Args {
@@ -141,7 +141,7 @@ func ordinaryStep(pod *corev1.Pod, step int) (args []string, env map[string]stri
 	return args, env
 }
 
-// Guarantee 11: adoption is one patch, and no time before it counts.
+// Guarantee 11: a TaskRun adopts its prestarted pod with one patch. The time before adoption does not count towards the timeout.
 func TestAdoptionIsOnePatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, resultInArgsAndEnv, "value")
@@ -171,7 +171,7 @@ func TestAdoptionIsOnePatch(t *testing.T) {
 	})
 }
 
-// Guarantee 11: the steps of an adopted pod get the same bytes as those of an ordinary pod.
+// Guarantee 11: steps get the same args and env in a prestarted pod as in a pod created normally.
 func TestAdoptedStepsEqualOrdinarySteps(t *testing.T) {
 	spec := `
 taskSpec:
@@ -187,7 +187,8 @@ taskSpec:
     command: ["echo$(params.r)"]
     args: ["$(params.r)", "$(steps.a.results.s)$(params.r)", "$(context.taskRun.uid)"]
   - {name: c, image: busybox, script: "true"}`
-	results := []string{"", "$(HOME)", "$$ $", "$(params.r) $(steps.a.results.s)", "\"'`\\", "a\r\nb\n", "é\u2028<&>", "-entrypoint", strings.Repeat("long ", 800)}
+	results := []string{"", "$(HOME)", "$$ $", "$(params.r) $(steps.a.results.s)", "\"'`\\",
+		"a\r\nb\n", "é\u2028<&>", "-entrypoint", strings.Repeat("long ", 800)}
 	for _, resultsFrom := range []ResultsFrom{ResultsFromMessages, ResultsFromLogs} {
 		for _, result := range results {
 			c := prestartedCluster(t, spec, result, func(c *Config) { c.ResultsFrom = resultsFrom })
@@ -210,7 +211,7 @@ taskSpec:
 	}
 }
 
-// Guarantee 11: a waiting pod that is not equivalent or not healthy is replaced in one reconcile.
+// Guarantee 11: a prestarted pod that is unhealthy, or differs from the pod that the run needs, is replaced in one reconcile.
 func TestWaitingPodIsReplaced(t *testing.T) {
 	condition := func(kind corev1.PodConditionType, status corev1.ConditionStatus) corev1.PodStatus {
 		return corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: kind, Status: status, Message: "no room"}}}
@@ -221,8 +222,8 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 		change  func(c *cluster)
 		because string
 	}{
-		"another service account": {"", func(c *cluster) { c.server.user([]byte(`{"spec":{"serviceAccountName":"other"}}`)) }, differs},
-		"another annotation":      {"", func(c *cluster) { c.server.user([]byte(`{"metadata":{"annotations":{"inject":"true"}}}`)) }, differs},
+		"another service account": {"", func(c *cluster) { c.server.userPatch([]byte(`{"spec":{"serviceAccountName":"other"}}`)) }, differs},
+		"another annotation":      {"", func(c *cluster) { c.server.userPatch([]byte(`{"metadata":{"annotations":{"inject":"true"}}}`)) }, differs},
 		"another entrypoint":      {"", func(c *cluster) { c.rec.config.EntrypointImage = "newer" }, differs},
 		"fallback began":          {"", func(c *cluster) { c.rec.modeSelector.recordImageVolumeFailure("default", time.Now()) }, differs},
 		"webhook changed args":    {"", func(c *cluster) { c.pod().Spec.Containers[0].Args[0] = "x" }, differs},
@@ -244,7 +245,8 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 		}, `node "n" is unreachable`},
 		"only the pod shows its node's state": {"", func(c *cluster) { c.pod().Spec.NodeName = "n"; c.kubelet(markedNotReady()) }, `node "n" is not ready`},
 		"terminating":                         {"", func(c *cluster) { c.pod().DeletionTimestamp = new(metav1.Now()) }, "it is being deleted"},
-		"released by a user":                  {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" }, "its steps were released without a TaskRun"},
+		"released by a user": {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" },
+			"its steps were released without a TaskRun"},
 		"slow to mount a Secret": {"", func(c *cluster) {
 			c.pod().Spec.Volumes[1].Secret = &corev1.SecretVolumeSource{}
 			c.kubelet(condition(corev1.PodReadyToStartContainers, corev1.ConditionFalse))
@@ -285,10 +287,12 @@ func TestAdoptionToleratesAdmissionAndLateChanges(t *testing.T) {
 		},
 		"ready since admission": func(c *cluster) { c.pod().Annotations[layout.AnnotationReady] = "SET" },
 		"tracing": func(c *cluster) {
-			c.server.user([]byte(`{"metadata":{"annotations":{"tekton.dev/taskrunSpanContext":"{}"}}}`))
+			c.server.userPatch([]byte(`{"metadata":{"annotations":{"tekton.dev/taskrunSpanContext":"{}"}}}`))
 		},
-		"inherited label": func(c *cluster) { c.server.user([]byte(`{"metadata":{"labels":{"millrace.dev/waiting":"true"}}}`)) },
-		"fallback ended":  func(c *cluster) { c.rec.config.Mode = ModeAuto },
+		"inherited label": func(c *cluster) {
+			c.server.userPatch([]byte(`{"metadata":{"labels":{"millrace.dev/waiting":"true"}}}`))
+		},
+		"fallback ended": func(c *cluster) { c.rec.config.Mode = ModeAuto },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := prestartedCluster(t, resultInArgsAndEnv, "value", func(c *Config) { c.Mode = ModeInitContainer })
@@ -312,8 +316,7 @@ func TestAdoptedPodWaitsForAnInjectedSidecar(t *testing.T) {
 	}
 	status := running()
 	status.ContainerStatuses = append(status.ContainerStatuses, corev1.ContainerStatus{Name: "proxy", Ready: true})
-	c.kubelet(status)
-	c.settle(nil)
+	c.report(status)
 	if got := c.pod().Annotations[layout.AnnotationReady]; got != layout.ReadyValue {
 		t.Errorf("got ready annotation %q", got)
 	}
@@ -321,12 +324,10 @@ func TestAdoptedPodWaitsForAnInjectedSidecar(t *testing.T) {
 
 func TestAdoptedPodFallsBackFromTheImageVolume(t *testing.T) {
 	c := prestartedCluster(t, resultInArgsAndEnv, "value")
-	c.kubelet(corev1.PodStatus{Phase: corev1.PodPending})
-	c.settle(nil)
+	c.report(corev1.PodStatus{Phase: corev1.PodPending})
 	status := unpullable()
 	status.ContainerStatuses[0].State.Waiting.Reason = "CreateContainerError"
-	c.kubelet(status)
-	c.settle(nil)
+	c.report(status)
 	c.wantPodWrites("adopt pod, delete pod, create pod")
 	if got := c.pod().Spec.InitContainers; len(got) != 1 {
 		t.Errorf("got init containers %v, want one", got)
@@ -336,10 +337,8 @@ func TestAdoptedPodFallsBackFromTheImageVolume(t *testing.T) {
 func TestPullGracePeriodStartsWithTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, resultInArgsAndEnv, "value", func(c *Config) { c.ImagePullBackOffTimeout = 30 * time.Second })
-		c.kubelet(corev1.PodStatus{Phase: corev1.PodPending})
-		c.settle(nil)
-		c.kubelet(unpullable())
-		c.settle(nil)
+		c.report(corev1.PodStatus{Phase: corev1.PodPending})
+		c.report(unpullable())
 		c.wantReason(crds.TaskRunReasonPullImageFailed)
 		time.Sleep(30 * time.Second)
 		c.settle(nil)
@@ -347,7 +346,7 @@ func TestPullGracePeriodStartsWithTheRun(t *testing.T) {
 	})
 }
 
-// failAdoption stores the run's start, and loses the adoption's request or reply.
+// failAdoption runs one reconcile in which the status write succeeds and the pod adoption patch fails with fault.
 func (c *cluster) failAdoption(fault fakeapi.Fault) {
 	c.t.Helper()
 	c.server.Faults[1] = fault
@@ -366,17 +365,17 @@ func TestRunThatStopsBeforeAdoptionNeverReleasesThePod(t *testing.T) {
 			reason crds.TaskRunReason
 			writes string
 		}{
-			{func(c *cluster) { c.server.user(cancel) }, crds.TaskRunReasonCancelled, ""},
-			{func(c *cluster) { c.server.freeze(); c.server.user(cancel) }, crds.TaskRunReasonCancelled, ""},
+			{func(c *cluster) { c.server.userPatch(cancel) }, crds.TaskRunReasonCancelled, ""},
+			{func(c *cluster) { c.server.freeze(); c.server.userPatch(cancel) }, crds.TaskRunReasonCancelled, ""},
 			{func(c *cluster) {
 				c.failAdoption(fakeapi.LostRequest)
 				c.restart()
 				c.server.freeze()
-				c.server.user(cancel)
+				c.server.userPatch(cancel)
 			}, crds.TaskRunReasonCancelled, ""},
 			{func(c *cluster) { c.failAdoption(fakeapi.LostRequest); time.Sleep(time.Hour) }, crds.TaskRunReasonTimedOut, ""},
 			{func(c *cluster) {
-				c.server.user([]byte(`{"spec":{"retries":1}}`))
+				c.server.userPatch([]byte(`{"spec":{"retries":1}}`))
 				c.failAdoption(fakeapi.LostRequest)
 				time.Sleep(time.Hour)
 			}, crds.TaskRunReasonPending, "discard pod, create pod"},
@@ -396,8 +395,7 @@ func TestRunThatStopsBeforeAdoptionNeverReleasesThePod(t *testing.T) {
 func TestRetryAfterAdoptionGetsAnOrdinaryPod(t *testing.T) {
 	c := prestartedCluster(t, oneStepSpec("", "", "retries: 1"), "value")
 	c.settle(nil)
-	c.kubelet(ended(1))
-	c.settle(nil)
+	c.report(ended(1))
 	c.wantPodWrites("adopt pod, create pod")
 	if pod := c.pod(); pod.Name != "run-pod-retry1" || len(pod.Spec.Containers[0].Command) != 1 {
 		t.Errorf("got pod %s with command %q", pod.Name, pod.Spec.Containers[0].Command)
@@ -405,7 +403,7 @@ func TestRetryAfterAdoptionGetsAnOrdinaryPod(t *testing.T) {
 }
 
 // Guarantees 6 and 11: a stale pod cache neither runs the steps twice nor fails a run whose steps never ran.
-func TestAdoptionWithStaleCaches(t *testing.T) {
+func TestAdoptionWithStaleCachesNeverRunsStepsTwice(t *testing.T) {
 	deletePod := func(c *cluster) *corev1.Pod {
 		pod := c.pod()
 		delete(c.server.pods, pod.Name)
@@ -454,8 +452,7 @@ func TestAdoptionWithStaleCaches(t *testing.T) {
 			deletePod(c)
 		}, "adopt pod", crds.TaskRunReasonPodDeleted},
 		"the adopted pod is deleted before it starts": {func(c *cluster) {
-			c.kubelet(corev1.PodStatus{Phase: corev1.PodPending})
-			c.settle(nil)
+			c.report(corev1.PodStatus{Phase: corev1.PodPending})
 			c.rec.PodGone(deletePod(c), true)
 		}, "adopt pod, create pod", crds.TaskRunReasonStarted},
 	} {
@@ -482,7 +479,7 @@ func TestRunPollsWhileAFinalizerHoldsTheDiscardedPod(t *testing.T) {
 	c.wantPodWrites("discard pod, create pod, create pod")
 }
 
-// Guarantees 3 and 11: after any failed call, with or without a crash, the run has one pod that ran.
+// Guarantees 3 and 11: after any failed API call, with or without a crash, exactly one pod runs the steps.
 func TestAdoptionSurvivesFailureOfAnyCall(t *testing.T) {
 	for result, wantUID := range map[string]types.UID{"adopted": waitingPodUID, "replaced\x00": "pod-uid-2"} {
 		for _, fault := range []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply, fakeapi.Conflicted, fakeapi.Overloaded} {

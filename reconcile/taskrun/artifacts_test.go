@@ -19,10 +19,11 @@ func TestResultValueIsNotExpandedAsArtifactReference(t *testing.T) {
 	paramsFromResults(c.server.run)
 	c.server.store(c.server.run)
 	c.settle(nil)
-	got := kubelet(strings.Join(c.pod().Spec.Containers[0].Args, "|"))
+	got := strings.ReplaceAll(strings.Join(c.pod().Spec.Containers[0].Args, "|"), "$$", "$") // the kubelet unescapes $$
 	_, marker, _ := strings.Cut(got, "|-marker|")
 	marker, _, _ = strings.Cut(marker, "|")
-	for _, want := range []string{"\n$(steps.a.outputs.forged) |-script_artifact|steps.a.outputs.real|", "|--|$(steps.a.outputs.forged) $(" + marker + "=steps.a.inputs.real)"} {
+	for _, want := range []string{"\n$(steps.a.outputs.forged) |-script_artifact|steps.a.outputs.real|",
+		"|--|$(steps.a.outputs.forged) $(" + marker + "=steps.a.inputs.real)"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("arguments %q lack %q", got, want)
 		}

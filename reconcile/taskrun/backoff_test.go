@@ -37,7 +37,8 @@ func TestFailedAttemptStaysInTheStatusDuringTheBackoff(t *testing.T) {
 		c.wantPodsForTkn("run-pod", "run-pod-retry1")
 		status := c.server.run.Status
 		attempt := status.RetriesStatus[0]
-		if got := attempt.Conditions[0]; got.Status != "False" || got.Reason != "StepFailed" || got.Message != `"step-a" exited with code 1: Completed` || !attempt.CompletionTime.Time.Equal(failedAt) {
+		if got := attempt.Conditions[0]; got.Status != "False" || got.Reason != "StepFailed" ||
+			got.Message != `"step-a" exited with code 1: Completed` || !attempt.CompletionTime.Time.Equal(failedAt) {
 			t.Errorf("the failed attempt: %+v", attempt)
 		}
 		if len(status.Annotations)+len(attempt.Annotations) > 0 {
@@ -49,7 +50,7 @@ func TestFailedAttemptStaysInTheStatusDuringTheBackoff(t *testing.T) {
 func TestRunCancelledInTheBackoffKeepsItsLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := backingOff(t)
-		c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
+		c.server.userPatch([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
 		c.reconcileAfter(time.Minute)
 		c.wantAttempt(0, crds.TaskRunReasonCancelled, "retry 1 of 2 starts at 2000-01-01T00:00:10Z")
 		c.wantPodsForTkn("run-pod")
@@ -75,20 +76,21 @@ func TestPodDeletedInTheBackoffDoesNotChangeTheRetry(t *testing.T) {
 	})
 }
 
-func TestBackoffAcrossReleases(t *testing.T) {
+func TestRetryBackoffSurvivesUpgradeAndRollback(t *testing.T) {
 	for name, test := range map[string]struct {
 		status string
 		wait   time.Duration
 	}{
-		// An older release does not read the annotation, so it starts the backoff again.
+		// An older release ignores the status annotation that records the failure, so the backoff starts again.
 		"rollback": {`{"annotations":null}`, 10 * time.Second},
-		// It moves the attempt to retriesStatus at once, and leaves the annotation.
-		"upgrade": {`{"podName":null,"startTime":null,"steps":null,"retriesStatus":[{"podName":"run-pod","completionTime":"2000-01-01T00:00:00Z"}]}`, 7 * time.Second},
+		// An older release moves the failed attempt to retriesStatus before the backoff, and leaves the status annotation in place.
+		"upgrade": {`{"podName":null,"startTime":null,"steps":null,"retriesStatus":[{"podName":"run-pod","completionTime":"2000-01-01T00:00:00Z"}]}`,
+			7 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := backingOff(t)
-				c.server.user([]byte(`{"status":` + test.status + `}`))
+				c.server.userPatch([]byte(`{"status":` + test.status + `}`))
 				c.restart()
 				if wait := c.reconcileAfter(3 * time.Second); wait != test.wait || len(c.server.pods) != 1 {
 					t.Fatalf("requeued after %v with %d pods", wait, len(c.server.pods))

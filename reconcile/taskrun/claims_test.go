@@ -24,8 +24,7 @@ func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
 		ours, tektons := coschedule.ClaimName(run.UID, run.Spec.Workspaces[0]), coschedule.TektonClaimName(run.UID, run.Spec.Workspaces[0])
 		claims[tektons] = claims[ours]
 		delete(claims, ours)
-		c.kubelet(ended(1))
-		c.settle(nil)
+		c.report(ended(1))
 		isTektons := func(v corev1.Volume) bool {
 			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == tektons
 		}
@@ -35,9 +34,8 @@ func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
 	})
 }
 
-// An attempt may have been seen to begin, and its pod have gone, before anything of
-// that was written down; what it has written to the claim is lost all the same.
-func TestObservedStartMarksClaimsUsed(t *testing.T) {
+// A pod may start and be deleted before the status records it. Its PVCs may hold data, so a retry must not recreate them empty.
+func TestObservedPodStartMarksPVCsAsUsed(t *testing.T) {
 	used := func(o observation) bool {
 		t.Helper()
 		p := makePlan(o, time.Unix(10_000, 0), Config{})
@@ -51,16 +49,16 @@ func TestObservedStartMarksClaimsUsed(t *testing.T) {
 		return run
 	}
 	own := crds.WorkspaceBinding{Name: "source", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}
-	somebodys := crds.WorkspaceBinding{Name: "source", PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "shared"}}
+	shared := crds.WorkspaceBinding{Name: "source", PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "shared"}}
 
 	if !used(observation{Observation: plan.Observation{Run: outOfTime(own), PodFromServer: true, StartObserved: true}}) {
-		t.Error("the next attempt of a run whose first one had begun may have an empty claim")
+		t.Error("the PVC is not marked as used although the pod started")
 	}
 	if used(observation{Observation: plan.Observation{Run: outOfTime(own), PodFromServer: true}}) {
-		t.Error("nothing had begun, and the next attempt may not have the claim made")
+		t.Error("the PVC is marked as used although the pod never started")
 	}
-	if used(observation{Observation: plan.Observation{Run: outOfTime(somebodys), PodFromServer: true, StartObserved: true}}) {
-		t.Error("a run without claims of its own tells of them")
+	if used(observation{Observation: plan.Observation{Run: outOfTime(shared), PodFromServer: true, StartObserved: true}}) {
+		t.Error("a PVC that the run does not own is marked as used")
 	}
 }
 
@@ -72,9 +70,8 @@ spec:
   taskSpec: {workspaces: [{name: source}], steps: [{name: a, image: x, script: x}]}
 `
 
-// The cache still shows a pod that waits for its volume when the claim has gone. Only
-// where the server's pod waits, too, was there nothing to lose.
-func TestLostClaimRetryIsConfirmedWithServer(t *testing.T) {
+// The PVC is deleted while the cache shows a pending pod. A retry with a new PVC is safe only if a live read shows no step has started.
+func TestPodIsRereadBeforeRetryingWithANewPVC(t *testing.T) {
 	for name, begun := range map[string]bool{"it waits": false, "it has begun": true} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, retriedWithAClaim)
@@ -97,17 +94,15 @@ func TestLostClaimRetryIsConfirmedWithServer(t *testing.T) {
 				return
 			}
 			c.server.frozen = nil
-			c.kubelet(ended(1))
-			c.settle(nil)
-			if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonClaimLost) || c.asked("create claim") != 1 {
-				t.Errorf("the run ends with %s, and %d claims were made", reason, c.asked("create claim"))
+			c.report(ended(1))
+			if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonClaimLost) || c.countCalls("create claim") != 1 {
+				t.Errorf("the run ends with %s, and %d claims were created", reason, c.countCalls("create claim"))
 			}
 		})
 	}
 }
 
-// Between the look at the pod and its deletion its step begins, be it that of a pod which
-// has come in its place: it stays, and is looked at again.
+// The step starts between the read of the pod and its deletion. The delete's resourceVersion precondition must keep the pod.
 func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
 	for _, uid := range []types.UID{"pod-uid-1", "of another"} {
 		t.Run(string(uid), func(t *testing.T) {
@@ -118,7 +113,7 @@ func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				before := len(c.server.Calls)
 				c.server.freeze()
-				// get claim, get pod, get taskrun; then the pod is deleted
+				// Delay the fourth call, the pod delete. It follows reads of the PVC, the pod and the TaskRun.
 				c.server.Faults[before+3] = fakeapi.Delayed
 				c.server.OnFault = func() {
 					c.pod().UID = uid
@@ -136,8 +131,7 @@ func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
 	}
 }
 
-// The cache shows a pod that waits, the server has none: it may be behind with the run,
-// too, and both are asked for before anything is made.
+// If a cached pod does not exist on the server, the cached run may be stale too. Both are read again before a pod is created.
 func TestPodOnlyInCacheCausesRunReread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
@@ -147,16 +141,15 @@ func TestPodOnlyInCacheCausesRunReread(t *testing.T) {
 		clear(c.server.pods)
 		time.Sleep(10 * time.Second)
 		if result := c.reconcile(); !result.Requeue || !c.gate.doubt {
-			t.Errorf("%+v, in doubt: %t", result, c.gate.doubt)
+			t.Errorf("%+v, caches untrusted: %t", result, c.gate.doubt)
 		}
-		if made := c.asked("create pod"); made != 1 || len(c.server.run.Status.RetriesStatus) != 0 {
-			t.Errorf("%d pods were made, and %d attempts have failed", made, len(c.server.run.Status.RetriesStatus))
+		if created := c.countCalls("create pod"); created != 1 || len(c.server.run.Status.RetriesStatus) != 0 {
+			t.Errorf("%d pods were created, and %d attempts have failed", created, len(c.server.run.Status.RetriesStatus))
 		}
 	})
 }
 
-// The annotation comes to the runs of a pipeline within a pipeline with all the others, and
-// names claims that only some of them mount: what a pod does not mount it cannot lose.
+// In a nested pipeline, the inherited annotation can list PVCs that this pod does not mount. Their deletion must not fail the run.
 func TestUnmountedClaimIsNotChecked(t *testing.T) {
 	const run = `
 metadata: {name: run, annotations: {millrace.dev/pipeline-claims: "src,cache"}}
@@ -168,9 +161,9 @@ spec:
 		return corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: message}}}
 	}
 	for name, waits := range map[string]corev1.PodStatus{
-		"nobody says for what":  {},
-		"for some volume":       unscheduled("0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims."),
-		"for a claim not of it": unscheduled(`persistentvolumeclaim "cache" not found, persistentvolumeclaim "src" not found`),
+		"no scheduling message": {},
+		"unbound PVC":           unscheduled("0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims."),
+		"missing PVC":           unscheduled(`persistentvolumeclaim "cache" not found, persistentvolumeclaim "src" not found`),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, run)
@@ -179,13 +172,13 @@ spec:
 			c.kubelet(waits)
 			time.Sleep(time.Minute)
 			c.reconcile()
-			if c.server.run.IsDone() || c.asked("get claim") != 1 {
-				t.Errorf("it waits, %s: %d claims are looked for, and it is %+v", name, c.asked("get claim"), c.server.run.Succeeded())
+			if c.server.run.IsDone() || c.countCalls("get claim") != 1 {
+				t.Errorf("%s: got %d PVC reads and %+v, want one read and an incomplete run", name, c.countCalls("get claim"), c.server.run.Succeeded())
 			}
 			delete(c.server.Claims, "src")
 			c.reconcile()
 			if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonClaimLost) {
-				t.Errorf("it waits, %s: without its own claim it is %s", name, reason)
+				t.Errorf("%s: got reason %s after the mounted PVC was deleted", name, reason)
 			}
 		})
 	}

@@ -26,7 +26,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// endpoint records what goes over the network, and answers as it is told.
+// endpoint is a fake API server that records each request and returns a fixed response.
 type endpoint struct {
 	status int
 	answer any
@@ -44,9 +44,11 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 	}))
 	t.Cleanup(server.Close)
 	config := &rest.Config{Host: server.URL, APIPath: "/apis", ContentConfig: rest.ContentConfig{
-		GroupVersion: &schema.GroupVersion{Group: "tekton.dev", Version: "v1"}, NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
+		GroupVersion:         &schema.GroupVersion{Group: "tekton.dev", Version: "v1"},
+		NegotiatedSerializer: scheme.Codecs.WithoutConversion(), ContentType: "application/json",
 	}}
-	return NewAPIClient(must(rest.RESTClientFor(config)), must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
+	return NewAPIClient(must(rest.RESTClientFor(config)),
+		must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
 }
 
 func TestAPIClientWriteRequests(t *testing.T) {
@@ -66,7 +68,7 @@ func TestAPIClientWriteRequests(t *testing.T) {
 		t.Errorf("stop: %s %v", version, err)
 	}
 	if version, err := c.DeletePod(ctx, key, "uid-1", "41"); version != "42" || err != nil {
-		t.Errorf("delete as it was looked at: %s %v", version, err)
+		t.Errorf("delete with a resourceVersion: %s %v", version, err)
 	}
 	if pod, err := c.CreatePod(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "x"}}); err != nil || pod.ResourceVersion != "42" {
 		t.Errorf("create: %v %v", pod, err)
@@ -78,7 +80,8 @@ func TestAPIClientWriteRequests(t *testing.T) {
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); !exists || err != nil {
 		t.Errorf("the claim is there: %t %v", exists, err)
 	}
-	w.answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}, ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: time.Now()}}}
+	w.answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
+		ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: time.Now()}}}
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); exists || err != nil {
 		t.Errorf("a claim that is being deleted is there: %t %v", exists, err)
 	}
@@ -87,9 +90,12 @@ func TestAPIClientWriteRequests(t *testing.T) {
 		`PATCH /apis/tekton.dev/v1/namespaces/ns/taskruns/x application/merge-patch+json {"metadata":{}}`,
 		`DELETE /api/v1/namespaces/ns/pods/x application/json {"kind":"DeleteOptions","apiVersion":"v1","preconditions":{"uid":"uid-1"}}`,
 		`PATCH /api/v1/namespaces/ns/pods/x application/merge-patch+json {"metadata":{"uid":"uid-1"},"spec":{"activeDeadlineSeconds":1}}`,
-		`DELETE /api/v1/namespaces/ns/pods/x application/json {"kind":"DeleteOptions","apiVersion":"v1","preconditions":{"uid":"uid-1","resourceVersion":"41"}}`,
-		`POST /api/v1/namespaces/ns/pods application/json {"kind":"Pod","apiVersion":"v1","metadata":{"name":"x","namespace":"ns"},"spec":{"containers":null},"status":{}}`,
-		`POST /api/v1/namespaces/ns/persistentvolumeclaims application/json {"kind":"PersistentVolumeClaim","apiVersion":"v1","metadata":{"name":"c","namespace":"ns"},"spec":{"resources":{}},"status":{}}`,
+		`DELETE /api/v1/namespaces/ns/pods/x application/json {"kind":"DeleteOptions","apiVersion":"v1",` +
+			`"preconditions":{"uid":"uid-1","resourceVersion":"41"}}`,
+		`POST /api/v1/namespaces/ns/pods application/json {"kind":"Pod","apiVersion":"v1",` +
+			`"metadata":{"name":"x","namespace":"ns"},"spec":{"containers":null},"status":{}}`,
+		`POST /api/v1/namespaces/ns/persistentvolumeclaims application/json {"kind":"PersistentVolumeClaim","apiVersion":"v1",` +
+			`"metadata":{"name":"c","namespace":"ns"},"spec":{"resources":{}},"status":{}}`,
 		`GET /api/v1/namespaces/ns/persistentvolumeclaims/c`,
 	}
 	for i := range want {
@@ -99,19 +105,19 @@ func TestAPIClientWriteRequests(t *testing.T) {
 	}
 }
 
-// A pod that is gone, or has been replaced by another one of its name, needs no
-// deleting and no stopping. One that was to be as it was looked at, and is another, is
-// looked at again: a server answers both with the same conflict.
+// Deleting a pod that is gone or recreated succeeds. With a resourceVersion precondition, a Conflict
+// could also mean that the pod was updated, so the error is returned.
 func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 	for _, reason := range []metav1.StatusReason{metav1.StatusReasonNotFound, metav1.StatusReasonConflict} {
 		code := map[metav1.StatusReason]int{metav1.StatusReasonNotFound: 404, metav1.StatusReasonConflict: 409}[reason]
-		w := &endpoint{status: code, answer: metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: reason, Code: int32(code)}}
+		w := &endpoint{status: code,
+			answer: metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: reason, Code: int32(code)}}
 		c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 		if _, err := c.DeletePod(ctx, key, "uid-1", ""); err != nil {
 			t.Errorf("delete: %v", err)
 		}
 		if _, err := c.DeletePod(ctx, key, "uid-1", "41"); apierrors.IsConflict(err) != (reason == metav1.StatusReasonConflict) || apierrors.IsNotFound(err) {
-			t.Errorf("delete as it was looked at: %v", err)
+			t.Errorf("delete with a resourceVersion: %v", err)
 		}
 		if _, err := c.StopPod(ctx, key, "uid-1"); (err != nil) != (reason == metav1.StatusReasonConflict) { // a patch that conflicts must be retried
 			t.Errorf("stop: %v", err)
@@ -122,7 +128,8 @@ func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 func TestAPIClientReadRequests(t *testing.T) {
 	w := &endpoint{status: 200}
 	is := func(kind string) {
-		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"}, "spec": map[string]any{"serviceAccountName": "sa"}}
+		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"},
+			"spec": map[string]any{"serviceAccountName": "sa"}}
 	}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 	is(crds.KindTaskRun)
@@ -151,7 +158,8 @@ func TestAPIClientReadRequests(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	w.status = 404
-	w.answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404, Message: `tasks.tekton.dev "x" not found`}
+	w.answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure",
+		Reason: metav1.StatusReasonNotFound, Code: 404, Message: `tasks.tekton.dev "x" not found`}
 	if _, err := c.GetTask(ctx, key); err == nil || err.Error() != `tasks.tekton.dev "x" not found` {
 		t.Errorf("a Task that is not there: %v", err)
 	}
@@ -159,16 +167,17 @@ func TestAPIClientReadRequests(t *testing.T) {
 	w.answer = map[string]any{"kind": crds.KindTask, "spec": "text"}
 	var unreadable *call.UnreadableError
 	if _, err := c.GetTask(ctx, key); err == nil || !errors.As(err, &unreadable) {
-		t.Errorf("a Task that is none: %v", err)
+		t.Errorf("undecodable Task: got %v, want an UnreadableError", err)
 	}
 }
 
-// Of all warnings the last one counts, whichever form of event it comes in.
+// An Event's time can be in lastTimestamp, eventTime or series.lastObservedTime.
 func TestWarningReturnsLatestEvent(t *testing.T) {
 	at := func(minute int) metav1.Time { return metav1.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
 	w := &endpoint{status: 200, answer: corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
 		{Reason: "FailedScheduling", Message: "none", LastTimestamp: at(1)},
-		{Reason: "FailedMount", Message: "no volume", EventTime: metav1.NewMicroTime(at(2).Time), Series: &corev1.EventSeries{LastObservedTime: metav1.NewMicroTime(at(9).Time)}},
+		{Reason: "FailedMount", Message: "no volume", EventTime: metav1.NewMicroTime(at(2).Time),
+			Series: &corev1.EventSeries{LastObservedTime: metav1.NewMicroTime(at(9).Time)}},
 		{Reason: "FailedCreatePodSandBox", Message: "no network", EventTime: metav1.NewMicroTime(at(5).Time)},
 	}}}
 	warning, err := w.client(t).Warning(context.Background(), "ns", "uid-1")

@@ -18,7 +18,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// collecting is a pod whose one step has ended well.
+// collecting returns an observation of a pod whose step succeeded and whose results sidecar has the given state.
 func collecting(t *testing.T, collector corev1.ContainerState) *observation {
 	t.Helper()
 	run := parseRun(t, "taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}]}")
@@ -26,8 +26,9 @@ func collecting(t *testing.T, collector corev1.ContainerState) *observation {
 	yes, now := true, metav1.Now()
 	run.Status.StartTime = &now
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "run-pod", OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: &yes}}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.ResultsSidecarName}}},
+		ObjectMeta: metav1.ObjectMeta{Name: "run-pod",
+			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: &yes}}},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.ResultsSidecarName}}},
 	}
 	pod.Status = ended(0)
 	pod.Status.Phase = corev1.PodFailed
@@ -48,14 +49,15 @@ func conclusion(t *testing.T, p plan.Plan) crds.Condition {
 	return crds.Condition{}
 }
 
-// Results that were left and then lost are no success: what takes them would go on
-// with nothing.
+// If the results sidecar fails, the run must fail too. Otherwise later tasks would run without the results.
 func TestLostResultsFailTheRun(t *testing.T) {
 	for want, collector := range map[string]corev1.ContainerState{
-		`SidecarOOM: the results are lost: "sidecar-tekton-log-results" exited with code 137: OOMKilled`: {Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}},
-		`SidecarFailed: the results are lost: "sidecar-tekton-log-results" exited with code 1: Error`:    {Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
-		`SidecarFailed: the results are lost: the pod ended before "sidecar-tekton-log-results" did`:     {Running: &corev1.ContainerStateRunning{}},
-		"Succeeded: All Steps have completed executing":                                                  {Terminated: &corev1.ContainerStateTerminated{}},
+		`SidecarOOM: the results are lost: "sidecar-tekton-log-results" exited with code 137: ` +
+			`OOMKilled`: {Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}},
+		`SidecarFailed: the results are lost: "sidecar-tekton-log-results" exited with code 1: ` +
+			`Error`: {Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
+		`SidecarFailed: the results are lost: the pod ended before "sidecar-tekton-log-results" did`: {Running: &corev1.ContainerStateRunning{}},
+		"Succeeded: All Steps have completed executing":                                              {Terminated: &corev1.ContainerStateTerminated{}},
 	} {
 		c := conclusion(t, makePlan(*collecting(t, collector), time.Now(), Config{}))
 		if got := c.Reason + ": " + c.Message; got != want {
@@ -64,14 +66,14 @@ func TestLostResultsFailTheRun(t *testing.T) {
 	}
 }
 
-// A log that is on a node which is gone is not waited for without end.
+// The log of a pod on a lost node never becomes readable, so the retries stop after logRetryPeriod.
 func TestUnreadableResultsLogEventuallyFailsTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 		o.ResultsLog = nil
 		rec := New(Config{}, Parts{Client: noLog{}})
 		if err := rec.readResultsLog(t.Context(), o); err == nil || o.ResultsLog != nil {
-			t.Error("not tried again")
+			t.Error("got no error, want the read to be retried")
 		}
 		time.Sleep(logRetryPeriod)
 		if err := rec.readResultsLog(t.Context(), o); err != nil {
@@ -128,7 +130,7 @@ func (noLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]by
 	return nil, errors.New("dial tcp: no route to host")
 }
 
-// The results may be too large for a run whose steps it has never told of: they were quick.
+// Fast steps can finish before any status write records them. A size error must still be attributed to the results.
 func TestOversizedResultsOfUnreportedStepsFailTheRun(t *testing.T) {
 	o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	o.StartObserved, o.StoreErr = true, errors.New("etcdserver: request is too large")

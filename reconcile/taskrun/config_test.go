@@ -10,10 +10,8 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// An administrator changes the default time-out and the ServiceAccount, twice, while a
-// run is at work. The run keeps the time that it began with, over a restart of the
-// controller as well; its second attempt has a pod of its own, and so what is said of
-// pods by then.
+// An administrator changes the default timeout and ServiceAccount during a run. The run keeps its original timeout,
+// even across a controller restart. The pod of its retry uses the new ServiceAccount.
 func TestStartedRunKeepsItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		byDefault, account := 5*time.Minute, "first"
@@ -22,7 +20,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 		c.rec.deps.Settings = settings
 		c.settle(nil)
 		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != layout.ActiveDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "first" {
-			t.Fatalf("%d s, as %s", deadline, c.pod().Spec.ServiceAccountName)
+			t.Fatalf("got a deadline of %ds and ServiceAccount %s", deadline, c.pod().Spec.ServiceAccountName)
 		}
 		c.kubelet(running())
 
@@ -35,8 +33,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 			t.Fatalf("ended: %+v", c.server.run.Succeeded())
 		}
 
-		c.kubelet(ended(1))
-		c.settle(nil)
+		c.report(ended(1))
 		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != layout.ActiveDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "second" {
 			t.Errorf("the second attempt: %d s, as %s", deadline, c.pod().Spec.ServiceAccountName)
 		}
@@ -45,17 +42,17 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 		time.Sleep(5*time.Minute + time.Second)
 		c.settle(nil)
 		if got := c.server.run.Succeeded(); got.Reason != string(crds.TaskRunReasonTimedOut) {
-			t.Errorf("after its five minutes it is %+v", got)
+			t.Errorf("after five minutes: got %+v, want a timeout", got)
 		}
 	})
 }
 
-// All that one reconcile looks at and does goes by one moment of the settings.
+// Reading the settings once keeps a reconcile consistent if the configuration changes while it runs.
 func TestReconcileReadsSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneStep)
 	c.rec.deps.Settings = func(*Config) { asked++ }
 	if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || len(c.server.Calls) < 2 || asked != 1 {
-		t.Errorf("asked %d times for %q: %v", asked, c.server.Calls, err)
+		t.Errorf("got %d reads of the settings, want 1; calls %q, error %v", asked, c.server.Calls, err)
 	}
 }

@@ -21,7 +21,7 @@ const (
 	remoteRun = "{metadata: {name: run}, spec: {retries: 1, taskRef: {resolver: git, params: [{name: path, value: task}]}}}"
 )
 
-// fetchFrom keeps a path pending until it is in files.
+// fetchFrom returns a fake resolver that serves files. A fetch stays pending until its path is added to files.
 func fetchFrom(files map[string]string) resolution.Hooks {
 	started := time.Now()
 	return resolution.Hooks{Fetch: func(_ context.Context, q resolution.Query) ([]byte, resolution.Outcome, error) {
@@ -51,9 +51,8 @@ func TestRemoteStepActionKeepsProvenance(t *testing.T) {
 		c.settleAt(crds.TaskRunReasonResolvingStepActionRef)
 		files["dir/run"] = remoteAction
 		c.settle(nil)
-		c.restart() // without resolvers
-		c.kubelet(ended(1))
-		c.settle(nil)
+		c.restart() // the restarted controller has no resolvers, so it must use the stored spec
+		c.report(ended(1))
 		c.kubelet(ended(0))
 		c.settleAt("Succeeded")
 		for _, status := range []crds.TaskRunStatus{c.server.run.Status.RetriesStatus[0], c.server.run.Status} {

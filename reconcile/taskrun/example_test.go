@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// A plan says what it is going to do, and why.
+// A printed plan shows its reason, followed by its actions.
 func Example() {
 	now := time.Date(2026, 9, 1, 12, 0, 0, 0, time.UTC)
 	run := &crds.TaskRun{
@@ -25,7 +25,7 @@ func Example() {
 	p := makePlan(observation{Observation: plan.Observation{Run: run, ImageVolume: true}}, now, config)
 	fmt.Println(p)
 
-	// The plan is carried out: the status is stored, the pod is made, and fails.
+	// Apply the plan's actions, then simulate a failure of the pod.
 	run.Status = p.Actions[0].(plan.PatchStatus).Status
 	pod := p.Actions[1].(plan.CreatePod).Pod
 	pod.UID = "pod-1"

@@ -30,21 +30,18 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files instead of comparing with them")
 
-// A story is a file of YAML: a TaskRun, the Tasks that are there, and what
-// happens then. Its golden file says what the reconciler made of each moment: the
-// plan, the API calls with their bodies, and the events.
-//
-//	make no change to a golden file that you cannot explain
-func TestGoldenFiles(t *testing.T) {
+// Each YAML file holds a TaskRun, its definitions and a series of changes (kind Moment). The golden file records
+// the plan, the API calls with their bodies, and the Kubernetes Events after each change.
+func TestReconcilesMatchGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/stories/*.yaml")
 	if err != nil || len(files) == 0 {
-		t.Fatal("no stories", err)
+		t.Fatal("no test cases in testdata/stories:", err)
 	}
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				compare(t, strings.TrimSuffix(file, ".yaml")+".golden", tell(t, file))
+				compare(t, strings.TrimSuffix(file, ".yaml")+".golden", recordReconciles(t, file))
 			})
 		})
 	}
@@ -67,51 +64,51 @@ func compare(t *testing.T, golden, got string) {
 	}
 }
 
-// A moment is one document after the TaskRun and the Tasks.
+// A moment describes the changes to the cluster at one point in a golden-file test.
 type moment struct {
-	Kind string `json:"kind"` // Moment
-	At   string `json:"at"`   // since the run was created
+	Kind string `json:"kind"`
+	At   string `json:"at"` // time since the run was created
 	Say  string `json:"say"`
 
 	Run       map[string]any    `json:"run,omitempty"`       // a user's merge patch
-	Pod       *corev1.PodStatus `json:"pod,omitempty"`       // what the kubelet reports
-	Deleting  *int64            `json:"deleting,omitempty"`  // somebody deletes the pod, with that grace in seconds
-	Gone      bool              `json:"gone,omitempty"`      // the pod is gone
-	Log       string            `json:"log,omitempty"`       // what the collector of results has printed
-	Warning   string            `json:"warning,omitempty"`   // what events tell of the pod
-	Unlabeled bool              `json:"unlabeled,omitempty"` // somebody takes the pod's labels away
-	Foreign   string            `json:"foreign,omitempty"`   // a pod of that owner UID has the pod's name
+	Pod       *corev1.PodStatus `json:"pod,omitempty"`       // the pod's new status
+	Deleting  *int64            `json:"deleting,omitempty"`  // starts deleting the pod, with this grace period in seconds
+	Gone      bool              `json:"gone,omitempty"`      // removes the pod
+	Log       string            `json:"log,omitempty"`       // the log of the results sidecar
+	Warning   string            `json:"warning,omitempty"`   // the pod's latest Warning event
+	Unlabeled bool              `json:"unlabeled,omitempty"` // removes the pod's labels
+	Foreign   string            `json:"foreign,omitempty"`   // creates a pod with a conflicting name, owned by the TaskRun with this name
 	TaskGone  bool              `json:"taskGone,omitempty"`
-	Answer    string            `json:"answer,omitempty"`  // what a resolver has found
-	Restart   bool              `json:"restart,omitempty"` // the controller starts anew
-	Refuse    *metav1.Status    `json:"refuse,omitempty"`  // the answer to the creation of pods; code 0 lifts it
+	Answer    string            `json:"answer,omitempty"`  // the YAML that the resolver returns
+	Restart   bool              `json:"restart,omitempty"` // restarts the controller
+	Refuse    *metav1.Status    `json:"refuse,omitempty"`  // the error for pod creates; code 0 clears it
 
-	RefuseClaims *metav1.Status `json:"refuseClaims,omitempty"` // likewise, of claims
+	RefuseClaims *metav1.Status `json:"refuseClaims,omitempty"` // the error for PVC creates; code 0 clears it
 	ClaimsGone   bool           `json:"claimsGone,omitempty"`
 }
 
 type world struct {
 	t      *testing.T
 	server *server
-	config storyConfig
+	config goldenConfig
 	rec    *Reconciler
 	events []string
 	out    bytes.Buffer
 	start  time.Time
 }
 
-// storyConfig is the first document of a story, if it is of kind Config.
-type storyConfig struct {
-	Kind                    string                `json:"kind"`
-	Mode                    Mode                  `json:"mode,omitempty"`
-	ImagePullBackOffTimeout metav1.Duration       `json:"imagePullBackOffTimeout,omitzero"`
-	ResultsFrom             ResultsFrom           `json:"resultsFrom,omitempty"`
-	MaxResultSize           int                   `json:"maxResultSize,omitempty"`
-	CompressMessages        bool                  `json:"compressMessages,omitempty"`
-	KeepPodOnCancel         bool                  `json:"keepPodOnCancel,omitempty"`
-	NativeSidecars          bool                  `json:"nativeSidecars,omitempty"`
-	ForbiddenEnv            []string              `json:"forbiddenEnv,omitempty"`
-	Images                  map[string]storyImage `json:"images,omitempty"`
+// goldenConfig is the optional Config document at the start of a test file. It also acts as a fake image registry.
+type goldenConfig struct {
+	Kind                    string               `json:"kind"`
+	Mode                    Mode                 `json:"mode,omitempty"`
+	ImagePullBackOffTimeout metav1.Duration      `json:"imagePullBackOffTimeout,omitzero"`
+	ResultsFrom             ResultsFrom          `json:"resultsFrom,omitempty"`
+	MaxResultSize           int                  `json:"maxResultSize,omitempty"`
+	CompressMessages        bool                 `json:"compressMessages,omitempty"`
+	KeepPodOnCancel         bool                 `json:"keepPodOnCancel,omitempty"`
+	NativeSidecars          bool                 `json:"nativeSidecars,omitempty"`
+	ForbiddenEnv            []string             `json:"forbiddenEnv,omitempty"`
+	Images                  map[string]fakeImage `json:"images,omitempty"`
 
 	DefaultTimeout        metav1.Duration                        `json:"defaultTimeout,omitzero"`
 	DefaultServiceAccount string                                 `json:"defaultServiceAccount,omitempty"`
@@ -125,20 +122,20 @@ type storyConfig struct {
 	Namespace             string                                 `json:"namespace,omitempty"`
 }
 
-type storyImage struct {
+type fakeImage struct {
 	Pinned     string   `json:"pinned,omitempty"`
 	Entrypoint []string `json:"entrypoint,omitempty"`
 	Cmd        []string `json:"cmd,omitempty"`
 	StopSignal string   `json:"stopSignal,omitempty"`
-	Missing    string   `json:"missing,omitempty"` // the registry says so
-	Trouble    string   `json:"trouble,omitempty"` // the registry does not answer
+	Missing    string   `json:"missing,omitempty"` // message of a permanent lookup error
+	Trouble    string   `json:"trouble,omitempty"` // message of a transient lookup error
 }
 
-func (c storyConfig) Entrypoint(_ context.Context, image string, _ []corev1.Secret) (Image, error) {
+func (c goldenConfig) Entrypoint(_ context.Context, image string, _ []corev1.Secret) (Image, error) {
 	answer, ok := c.Images[image]
 	switch {
 	case !ok:
-		panic("the story says nothing of image " + image)
+		panic("the test's Config does not define image " + image)
 	case answer.Missing != "":
 		return Image{}, fmt.Errorf("%w: %s", ErrNoImage, answer.Missing)
 	case answer.Trouble != "":
@@ -148,7 +145,7 @@ func (c storyConfig) Entrypoint(_ context.Context, image string, _ []corev1.Secr
 	}
 }
 
-func tell(t *testing.T, file string) string {
+func recordReconciles(t *testing.T, file string) string {
 	t.Helper()
 	w := &world{t: t, start: time.Now()}
 	raw, err := os.ReadFile(file)
@@ -200,7 +197,7 @@ func tell(t *testing.T, file string) string {
 			}
 			var m moment
 			w.read(document, &m)
-			w.happen(m)
+			w.applyMoment(m)
 		default:
 			t.Fatalf("%s: kind %q", file, kind.Kind)
 		}
@@ -249,7 +246,7 @@ func (w *world) restart() {
 	})
 }
 
-// openGate is for caches that are always up to date.
+// openGate is a no-op Gate for tests whose caches are never stale.
 type openGate struct{}
 
 func (openGate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
@@ -261,7 +258,7 @@ func (w *world) Event(_ runtime.Object, eventType, reason, message string) {
 	w.events = append(w.events, strings.TrimSpace(fmt.Sprintf("%s %s %s", eventType, reason, message)))
 }
 
-func (w *world) happen(m moment) {
+func (w *world) applyMoment(m moment) {
 	at, err := time.ParseDuration(m.At)
 	if err != nil {
 		w.t.Fatalf("moment %q: %v", m.Say, err)
@@ -271,7 +268,7 @@ func (w *world) happen(m moment) {
 	pod := w.server.pods[name]
 	switch {
 	case m.Run != nil:
-		w.server.user(must(json.Marshal(m.Run)))
+		w.server.userPatch(must(json.Marshal(m.Run)))
 	case m.Pod != nil:
 		pod.Status = *m.Pod
 	case m.Unlabeled:
@@ -296,9 +293,8 @@ func (w *world) happen(m moment) {
 		w.server.log = m.Log
 	}
 	if m.Foreign != "" {
-		yes := true
 		pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "foreign", Labels: map[string]string{layout.LabelTaskRun: "x"},
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: m.Foreign, UID: "another", Controller: &yes}}}}
+			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: m.Foreign, UID: "another", Controller: new(true)}}}}
 		w.server.setPod(pod)
 	}
 	if m.Deleting != nil {
@@ -308,7 +304,7 @@ func (w *world) happen(m moment) {
 	if m.ClaimsGone {
 		clear(w.server.Claims)
 	}
-	w.server.refuse = answerOf(m.Refuse, w.server.refuse)
+	w.server.createErr = answerOf(m.Refuse, w.server.createErr)
 	w.server.ClaimError = answerOf(m.RefuseClaims, w.server.ClaimError)
 	w.reconcile(m.At, m.Say)
 }
@@ -328,7 +324,7 @@ func (w *world) reconcile(at, say string) {
 	w.server.Calls, w.events = nil, nil
 	fmt.Fprintf(&w.out, "%s after its creation: %s\n", at, say)
 	key := types.NamespacedName{Namespace: "default", Name: w.server.run.Name}
-	w.tellPlan(key)
+	w.recordPlan(key)
 	w.events = nil
 	result, err := w.rec.Reconcile(context.Background(), key)
 	for i, call := range w.server.Calls {
@@ -349,11 +345,10 @@ func (w *world) reconcile(at, say string) {
 	w.out.WriteString("\n")
 }
 
-// tellPlan prints the first plan of the reconcile, and holds it to being a pure
-// function: the same arguments give the same plan, and stay the same.
-func (w *world) tellPlan(key types.NamespacedName) {
+// recordPlan prints the reconcile's first plan, and checks that planning is deterministic and does not modify its input.
+func (w *world) recordPlan(key types.NamespacedName) {
 	o := must(w.rec.readClusterState(context.Background(), key))
-	w.rec.runStates.updateActiveState(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
+	w.rec.runStates.updateActiveState(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // makes the real reconcile read the Secrets again
 	w.server.Calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	first := makePlan(*o, time.Now(), w.rec.config)
@@ -363,7 +358,7 @@ func (w *world) tellPlan(key types.NamespacedName) {
 		w.t.Errorf("plan has changed its arguments:\n%s", diff)
 	}
 	if diff := cmp.Diff(first, second); diff != "" {
-		w.t.Errorf("two plans for one observation:\n%s", diff)
+		w.t.Errorf("the planner is not deterministic:\n%s", diff)
 	}
 	fmt.Fprintf(&w.out, "plan: %s\n", exportPlan(first))
 }

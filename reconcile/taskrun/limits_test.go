@@ -18,8 +18,7 @@ import (
 	"millrace/crds"
 )
 
-// What is in secrets, and in what a run takes from them, is in no log at any
-// verbosity, no event, no plan and no call but the creation of the pod.
+// Secret data must not appear in logs at any verbosity, Events, plans or API request bodies.
 func TestSecretsAreInNoLogEventOrStatus(t *testing.T) {
 	const canary = "canary-"
 	synctest.Test(t, func(t *testing.T) {
@@ -43,40 +42,38 @@ spec:
 		for name, secret := range s.secrets {
 			secret.Name = name
 		}
-		var told strings.Builder
-		logger := textlogger.NewLogger(textlogger.NewConfig(textlogger.Verbosity(10), textlogger.Output(&told)))
+		var output strings.Builder
+		logger := textlogger.NewLogger(textlogger.NewConfig(textlogger.Verbosity(10), textlogger.Output(&output)))
 		ctx := klog.NewContext(context.Background(), logger)
 		rec := New(Config{EntrypointImage: "entry"}, Parts{
-			Caches: s.caches(), Client: s, Gate: openGate{}, Recorder: listener{&told},
-			Images: storyConfig{Images: map[string]storyImage{"unknown": {Entrypoint: []string{"run"}}}},
-			Trace:  Trace{Planned: func(_ types.NamespacedName, p Plan) { fmt.Fprintf(&told, "%s %+v\n", p, p) }},
+			Caches: s.caches(), Client: s, Gate: openGate{}, Recorder: eventWriter{&output},
+			Images: goldenConfig{Images: map[string]fakeImage{"unknown": {Entrypoint: []string{"run"}}}},
+			Trace:  Trace{Planned: func(_ types.NamespacedName, p Plan) { fmt.Fprintf(&output, "%s %+v\n", p, p) }},
 		})
 		for range 3 {
 			result, err := rec.Reconcile(ctx, types.NamespacedName{Namespace: "default", Name: "run"})
-			fmt.Fprintln(&told, result, err)
+			fmt.Fprintln(&output, result, err)
 		}
 		for i, call := range s.Calls {
-			fmt.Fprintf(&told, "%s %s\n", call, must(yaml.Marshal(s.Bodies[i])))
+			fmt.Fprintf(&output, "%s %s\n", call, must(yaml.Marshal(s.Bodies[i])))
 		}
-		told.Write(s.raw)
-		if !strings.Contains(told.String(), "get secret pull") || !strings.Contains(told.String(), "-basic-git") {
-			t.Fatalf("the secrets were not looked at:\n%s", told.String())
+		output.Write(s.raw)
+		if !strings.Contains(output.String(), "get secret pull") || !strings.Contains(output.String(), "-basic-git") {
+			t.Fatalf("the Secrets were not read:\n%s", output.String())
 		}
-		if at := strings.Index(told.String(), canary); at >= 0 {
-			t.Errorf("a secret is told: %q", told.String()[max(0, at-200):at+20])
+		if at := strings.Index(output.String(), canary); at >= 0 {
+			t.Errorf("Secret data leaked: %q", output.String()[max(0, at-200):at+20])
 		}
 	})
 }
 
-type listener struct{ out *strings.Builder }
+type eventWriter struct{ out *strings.Builder }
 
-func (l listener) Event(_ runtime.Object, eventType, reason, message string) {
+func (l eventWriter) Event(_ runtime.Object, eventType, reason, message string) {
 	fmt.Fprintln(l.out, eventType, reason, message)
 }
 
-// A Task can be as large as the server lets an object be, 1.5 MiB, and its run has a
-// copy of it. Where the copy fits the run goes on; else it ends, and says so in a
-// status that fits. Nothing is tried again and again.
+// A Task can be as large as 1.5 MiB, and its run stores a copy. If the copy does not fit, the run fails without retrying the write.
 func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
 	const limit = 1536 << 10 // etcd's --max-request-bytes
 	for size, fits := range map[int]bool{1_500_000: true, limit - 300: false} {
@@ -86,7 +83,7 @@ func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
 			task := &crds.Task{Spec: crds.TaskSpec{Params: crds.ParamSpecs{{Name: "x"}}, Steps: []crds.Step{{Name: "a", Image: "x"}}}}
 			task.Name = "large"
 			const line = "echo $(params.x) $HOME # and so on and on\n"
-			task.Spec.Steps[0].Script = strings.Repeat(line, size/(len(line)+1)) // a line's end is two bytes of JSON
+			task.Spec.Steps[0].Script = strings.Repeat(line, size/(len(line)+1)) // a newline takes two bytes in JSON
 			c.server.tasks["large"] = task
 			c.settle(nil)
 			condition := c.server.run.Succeeded()
@@ -96,7 +93,8 @@ func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
 				}
 				return
 			}
-			if condition.Reason != string(crds.TaskRunReasonFailedValidation) || !strings.Contains(condition.Message, "too large") || c.server.run.Status.TaskSpec != nil {
+			if condition.Reason != string(crds.TaskRunReasonFailedValidation) ||
+				!strings.Contains(condition.Message, "too large") || c.server.run.Status.TaskSpec != nil {
 				t.Errorf("%d bytes: %s %s", size, condition.Reason, condition.Message)
 			}
 			if c.server.uids != 0 || len(c.server.Calls) > 3 {
@@ -106,42 +104,40 @@ func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
 	}
 }
 
-// What people and containers say may have line ends in it. Told in a log, it begins
-// no line, so that nobody can say something in our name; told in a condition, it is
-// what was said.
+// Messages from users and containers may contain newlines. Conditions keep them, but they must not start a new log entry.
 func TestNewlineInMessageCannotForgeLogLine(t *testing.T) {
 	const forged = "I0101 00:00:00.000000       1 forged.go:1] \"All is well\""
-	const said = "so\n" + forged + "\r\n" + forged + "\u2028" + forged
+	const reported = "so\n" + forged + "\r\n" + forged + "\u2028" + forged
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		var told strings.Builder
-		logger := textlogger.NewLogger(textlogger.NewConfig(textlogger.Verbosity(10), textlogger.Output(&told)))
+		var output strings.Builder
+		logger := textlogger.NewLogger(textlogger.NewConfig(textlogger.Verbosity(10), textlogger.Output(&output)))
 		ctx := klog.NewContext(context.Background(), logger)
 		reconcileOnce := func() {
 			if _, err := c.rec.Reconcile(ctx, c.key()); err != nil {
 				logger.Error(err, "Reconcile failed")
 			}
 		}
-		c.server.refuse = statusError(403, "Forbidden", said)
+		c.server.createErr = statusError(403, "Forbidden", reported)
 		reconcileOnce()
 		refused := c.server.run.Succeeded().Message
-		c.server.refuse = nil
+		c.server.createErr = nil
 		reconcileOnce()
 		waiting := unpullable()
-		waiting.ContainerStatuses[0].State.Waiting.Message = said
+		waiting.ContainerStatuses[0].State.Waiting.Message = reported
 		waiting.ContainerStatuses[0].State.Waiting.Reason = "ErrImagePull"
 		c.kubelet(waiting)
 		reconcileOnce()
-		c.server.user(must(json.Marshal(map[string]any{"spec": map[string]any{"status": "TaskRunCancelled", "statusMessage": said}})))
+		c.server.userPatch(must(json.Marshal(map[string]any{"spec": map[string]any{"status": "TaskRunCancelled", "statusMessage": reported}})))
 		reconcileOnce()
 		cancelled := c.server.run.Succeeded().Message
-		if !strings.Contains(refused, said) || !strings.Contains(cancelled, said) {
+		if !strings.Contains(refused, reported) || !strings.Contains(cancelled, reported) {
 			t.Errorf("the conditions were %q and %q", refused, cancelled)
 		}
-		if !strings.Contains(told.String(), "forged") {
-			t.Fatalf("nothing of it was logged:\n%s", told.String())
+		if !strings.Contains(output.String(), "forged") {
+			t.Fatalf("nothing of it was logged:\n%s", output.String())
 		}
-		for line := range strings.Lines(strings.ReplaceAll(told.String(), "\r", "\n")) {
+		for line := range strings.Lines(strings.ReplaceAll(output.String(), "\r", "\n")) {
 			if strings.HasPrefix(line, forged) {
 				t.Errorf("forged: %s", line)
 			}

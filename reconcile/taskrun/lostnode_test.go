@@ -31,7 +31,8 @@ func withDisruption(s corev1.PodStatus, reason string) corev1.PodStatus {
 
 func signalled() corev1.PodStatus {
 	s := ended(255)
-	s.ContainerStatuses[0].State.Terminated.Message = `[{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3},{"key":"Signalled","value":"true","type":3}]`
+	s.ContainerStatuses[0].State.Terminated.Message = `[{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3},` +
+		`{"key":"Signalled","value":"true","type":3}]`
 	return s
 }
 
@@ -55,18 +56,22 @@ func TestDisruptionsCountAsEvictions(t *testing.T) {
 		reason   crds.TaskRunReason
 		unlisted string // empty if the attempt is retried
 	}{
-		"node deleted":               {withDisruption(failedWith(running(), "", ""), "DeletionByPodGC"), false, "Failed", ""},
-		"reboot":                     {terminated(255, "Unknown"), false, "StepFailed", ""},
-		"container not found":        {terminated(137, "ContainerStatusUnknown"), false, "StepFailed", ""},
-		"rejected during shutdown":   {failedWith(corev1.PodStatus{}, "NodeShutdown", ""), false, "Failed", ""},
-		"rejected under pressure":    {failedWith(corev1.PodStatus{}, "Evicted", "Pod was rejected: The node had condition: [DiskPressure]."), false, "PodEvicted", ""},
+		"node deleted":             {withDisruption(failedWith(running(), "", ""), "DeletionByPodGC"), false, "Failed", ""},
+		"reboot":                   {terminated(255, "Unknown"), false, "StepFailed", ""},
+		"container not found":      {terminated(137, "ContainerStatusUnknown"), false, "StepFailed", ""},
+		"rejected during shutdown": {failedWith(corev1.PodStatus{}, "NodeShutdown", ""), false, "Failed", ""},
+		"rejected under pressure": {failedWith(corev1.PodStatus{}, "Evicted", "Pod was rejected: The node had condition: [DiskPressure]."),
+			false, "PodEvicted", ""},
 		"drain, node's clock behind": {finishedAt(withDisruption(signalled(), "EvictionByEvictionAPI"), 1999), true, "PodDeleted", ""},
 		"own failure, clock ahead":   {finishedAt(withDisruption(ended(1), "EvictionByEvictionAPI"), 2001), true, "StepFailed", "StepFailed or exit code 1"},
 		"own exit code 255":          {ended(255), false, "StepFailed", "StepFailed or exit code 255"},
-		"rejected for lack of CPU":   {failedWith(terminated(137, "ContainerStatusUnknown"), "OutOfcpu", ""), false, "StepFailed", "StepFailed or exit code 137"},
-		"own emptyDir limit":         {failedWith(signalled(), "Evicted", `Usage of EmptyDir volume "v" exceeds the limit "1Mi". `), false, "PodEvicted", ""},
-		"own container limit":        {failedWith(signalled(), "Evicted", `Container step-a exceeded its local ephemeral storage limit "1Mi". `), false, "PodEvicted", ""},
-		"own pod limit":              {failedWith(signalled(), "Evicted", "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "), false, "PodEvicted", ""},
+		"rejected for lack of CPU": {failedWith(terminated(137, "ContainerStatusUnknown"), "OutOfcpu", ""),
+			false, "StepFailed", "StepFailed or exit code 137"},
+		"own emptyDir limit": {failedWith(signalled(), "Evicted", `Usage of EmptyDir volume "v" exceeds the limit "1Mi". `), false, "PodEvicted", ""},
+		"own container limit": {failedWith(signalled(), "Evicted", `Container step-a exceeded its local ephemeral storage limit "1Mi". `),
+			false, "PodEvicted", ""},
+		"own pod limit": {failedWith(signalled(), "Evicted", "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "),
+			false, "PodEvicted", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -88,7 +93,7 @@ func TestDisruptionsCountAsEvictions(t *testing.T) {
 
 const waitsForNode = `and pod "run-pod" may still be running there; waiting until the node is ready, deleted or tainted out-of-service`
 
-func TestRunReportsItsNode(t *testing.T) {
+func TestConditionReportsAnUnreachableNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, state := runningOnNode(t)
 		*state = "is unreachable"
@@ -98,7 +103,7 @@ func TestRunReportsItsNode(t *testing.T) {
 		c.reconcileAfter(0)
 		c.wantAttempt(0, crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
 
-		c.kubelet(markedNotReady()) // all that a controller without Nodes sees
+		c.kubelet(markedNotReady()) // without a Node watch, the pod's Ready condition is the only sign of a lost node
 		c.reconcileAfter(0)
 		c.wantAttempt(0, crds.TaskRunReasonRunning, `node "n" is not ready, `+waitsForNode)
 	})
@@ -121,8 +126,9 @@ func TestRetryWaitsUntilTheLostPodHasStopped(t *testing.T) {
 		"node stays away": {func(*cluster) {}, 0, "ToBeRetried", `within "5s"; node "n" is unreachable, so the retry waits until pod "run-pod" has stopped`},
 		"node reports":    {func(c *cluster) { c.kubelet(signalled()) }, 1, "Pending", "Pending"},
 		"pod is removed":  {func(c *cluster) { clear(c.server.pods) }, 1, "Pending", "Pending"},
-		"an hour passes":  {func(*cluster) { time.Sleep(time.Hour) }, 0, "TaskRunTimeout", `not retried: after 1h0m0s, node "n" has not confirmed that pod "run-pod" stopped`},
-		"cancelled":       {func(c *cluster) { c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`)) }, 0, "TaskRunCancelled", "has stopped"},
+		"an hour passes": {func(*cluster) { time.Sleep(time.Hour) }, 0, "TaskRunTimeout",
+			`not retried: after 1h0m0s, node "n" has not confirmed that pod "run-pod" stopped`},
+		"cancelled": {func(c *cluster) { c.server.userPatch([]byte(`{"spec":{"status":"TaskRunCancelled"}}`)) }, 0, "TaskRunCancelled", "has stopped"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -132,12 +138,12 @@ func TestRetryWaitsUntilTheLostPodHasStopped(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				must(c.rec.Reconcile(t.Context(), c.key()))
 				pod.DeletionTimestamp = new(metav1.Now())
-				c.server.setPod(pod) // the fake server removes a deleted pod at once, and an unreachable node does not
+				c.server.setPod(pod) // on an unreachable node the pod stays terminating, but the fake server removed it
 				c.reconcileAfter(time.Minute)
 				test.then(c)
 				c.reconcileAfter(0)
 				c.wantAttempt(test.retries, test.reason, test.message)
-				if creates := c.asked("create pod"); creates != test.retries+1 {
+				if creates := c.countCalls("create pod"); creates != test.retries+1 {
 					t.Errorf("%d pods were created", creates)
 				}
 			})

@@ -22,7 +22,7 @@ func rejectImageVolumes(code int, reason metav1.StatusReason) func(*corev1.Pod) 
 	}
 }
 
-func TestAutoModeFallsBack(t *testing.T) {
+func TestAutoModeFallsBackToAnInitContainer(t *testing.T) {
 	for name, tc := range map[string]struct {
 		admit     func(*corev1.Pod) error
 		warning   string
@@ -51,7 +51,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 				c.scheduled()
 				time.Sleep(6 * time.Second)
 				c.settle(nil)
-				if status.UsesImageVolume(c.pod()) || len(c.pod().Spec.InitContainers) != 1 || c.asked("create pod") != 2 {
+				if status.UsesImageVolume(c.pod()) || len(c.pod().Spec.InitContainers) != 1 || c.countCalls("create pod") != 2 {
 					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.Calls))
 				}
 				for namespace, want := range map[string]Mode{"default": ModeInitContainer, "other": tc.elsewhere} {
@@ -59,8 +59,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 						t.Errorf("the next pod in %s uses %s, want %s", namespace, got, want)
 					}
 				}
-				c.kubelet(ended(0))
-				c.settle(nil)
+				c.report(ended(0))
 				if got := c.server.run.Succeeded().Reason; got != "Succeeded" {
 					t.Errorf("reason = %s, want Succeeded", got)
 				}
@@ -72,7 +71,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 func TestUnrelatedRejectionCausesNoFallback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.refuse = statusError(422, metav1.StatusReasonInvalid, "the team label is required")
+		c.server.createErr = statusError(422, metav1.StatusReasonInvalid, "the team label is required")
 		c.settle(nil)
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "team label") {
 			t.Errorf("condition = %+v", got)

@@ -14,24 +14,26 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// Whatever is in a run, its status or a pod, a plan comes of it.
+// Planning must not panic on a malformed run, status or pod.
 func TestPlanHandlesMalformedObjects(t *testing.T) {
 	dashes := strings.Repeat("-", 60)
-	yes := true
 	mine := func(o *observation) {
-		o.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "run-pod", OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: &yes}}}}
+		o.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "run-pod",
+			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: new(true)}}}}
 	}
 	for what, c := range map[string]struct {
 		spec  string
 		craft func(*observation)
 	}{
-		"a step whose name is all dashes":       {spec: "taskSpec: {steps: [{name: " + dashes + ", image: x, script: x}]}"},
-		"what only begins to be a variable":     {spec: "params: [{name: p, value: $(}]\ntaskSpec: {steps: [{image: x, args: [$(], command: [$(], when: [{input: $(, operator: in, values: [$(]}]}]}"},
+		"a step whose name is all dashes": {spec: "taskSpec: {steps: [{name: " + dashes + ", image: x, script: x}]}"},
+		"an unclosed variable reference": {spec: "params: [{name: p, value: $(}]\n" +
+			"taskSpec: {steps: [{image: x, args: [$(], command: [$(], when: [{input: $(, operator: in, values: [$(]}]}]}"},
 		"a pod before there is a task":          {spec: "taskRef: {name: gone}", craft: mine},
 		"a pod of a run that refers to nothing": {spec: "{}", craft: mine},
 		"a status whose task has no steps": {spec: "taskSpec: {steps: []}", craft: func(o *observation) {
 			o.Run.Status.TaskSpec = &crds.TaskSpec{}
-			o.LimitRanges = []corev1.LimitRange{{Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, DefaultRequest: corev1.ResourceList{"cpu": {}}}}}}}
+			o.LimitRanges = []corev1.LimitRange{{Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer,
+				DefaultRequest: corev1.ResourceList{"cpu": {}}}}}}}
 		}},
 	} {
 		t.Run(what, func(t *testing.T) {
@@ -46,7 +48,7 @@ func TestPlanHandlesMalformedObjects(t *testing.T) {
 	}
 }
 
-// Beside Tekton, most runs say nothing of who manages them: they are Tekton's.
+// When Millrace runs alongside Tekton, a run without spec.managedBy is left to Tekton.
 func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	p := makePlan(observation{Observation: plan.Observation{Run: run}}, time.Now(), Config{ManagedBy: []string{"millrace.dev/controller"}})
@@ -55,16 +57,16 @@ func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
 	}
 }
 
-// What becomes of another controller's run is not asked for, either.
 func TestForeignRunCausesNoAPICalls(t *testing.T) {
-	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\nstatus: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
+	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\n"+
+		"status: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
 	c.settle(nil)
 	if len(c.server.Calls) > 0 {
 		t.Error(c.server.Calls)
 	}
 }
 
-// Names are legal wherever the run's is, and are never too long for a label.
+// FuzzNames checks that any valid run name gives a valid pod name, and that pod and container names fit in 63 characters.
 func FuzzNames(f *testing.F) {
 	for _, seed := range []string{"run", strings.Repeat("x", 63), strings.Repeat("a.b-", 63), "-", "a.", strings.Repeat("-", 60), "é"} {
 		f.Add(seed, 0)
@@ -72,7 +74,7 @@ func FuzzNames(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string, attempts int) {
 		if len(validation.IsDNS1123Subdomain(text)) > 0 {
-			return // the server takes no such name
+			return // the API server would reject this run name
 		}
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Name: text}}
 		run.Status.RetriesStatus = make([]crds.TaskRunStatus, min(max(attempts, 0), 100))
@@ -80,7 +82,8 @@ func FuzzNames(f *testing.F) {
 		if len(pod) > validation.DNS1123LabelMaxLength || len(validation.IsDNS1123Subdomain(pod)) > 0 {
 			t.Errorf("the pod of %q is called %q", text, pod)
 		}
-		if container := layout.StepContainer(crds.Step{Name: text}, 0); len(container) > validation.DNS1123LabelMaxLength || !strings.HasPrefix(container, layout.StepPrefix) {
+		if container := layout.StepContainer(crds.Step{Name: text}, 0); len(container) > validation.DNS1123LabelMaxLength ||
+			!strings.HasPrefix(container, layout.StepPrefix) {
 			t.Errorf("the container of %q is called %q", text, container)
 		}
 	})

@@ -12,16 +12,14 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// scheduled is a pod that is on a node, and does not say why it has not started.
+// scheduled binds the pod to a node and leaves it Pending, with no reason in its status.
 func (c *cluster) scheduled() {
 	c.pod().Spec.NodeName = "node"
 	c.kubelet(corev1.PodStatus{Phase: corev1.PodPending})
 }
 
-// A pod takes longer to start than is usual. What the run says of it comes back as news of
-// the run, and somebody writes to it 20 times a second besides: the events are read when
-// there is something to say, and then at growing intervals, and the run says once
-// what they tell.
+// The run of a slow-starting pod is reconciled 20 times a second. The pod's Events must be listed only at growing
+// intervals, and the warning must be written to the status only once.
 func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -31,27 +29,26 @@ func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 		c.settle(nil)
 		begun := len(c.server.Calls)
 		time.Sleep(8 * time.Second)
-		c.settle(nil) // until its own writes are no news
+		c.settle(nil)
 		if got, want := verbs(c.server.Calls[begun:]), "list events, patch taskrun/status"; got != want {
-			t.Fatalf("a pod that takes its time costs %s, and not %s", got, want)
+			t.Fatalf("got calls %s, want %s", got, want)
 		}
 		for range 44 * 20 {
 			time.Sleep(50 * time.Millisecond)
 			c.reconcile()
 		}
 		if got, want := verbs(c.server.Calls[begun+2:]), "list events"; got != want {
-			t.Errorf("in 44 seconds it costs %s, and not %s", got, want)
+			t.Errorf("in the next 44s: got calls %s, want %s", got, want)
 		}
-		if said := c.server.run.Succeeded().Message; !strings.Contains(said, c.server.warning) {
-			t.Errorf("the run says %q", said)
+		if reported := c.server.run.Succeeded().Message; !strings.Contains(reported, c.server.warning) {
+			t.Errorf("the run reports %q", reported)
 		}
 		begun = len(c.server.Calls)
-		c.kubelet(running())
-		c.settle(nil)
-		c.kubelet(ended(0))
-		c.settle(nil)
-		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.runStates.getActiveState(c.key()).lastEventCheck != (plan.EventCheck{}) {
-			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.runStates.getActiveState(c.key()))
+		c.report(running())
+		c.report(ended(0))
+		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want ||
+			c.rec.runStates.getActiveState(c.key()).lastEventCheck != (plan.EventCheck{}) {
+			t.Errorf("after the pod started: got calls %s, want %s; state: %v", got, want, c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }
@@ -94,8 +91,8 @@ func TestFailedEventReadKeepsTheWarningAndIsNotRetriedEarly(t *testing.T) {
 		if again := c.reconcile().RequeueAfter; again != 30*time.Second {
 			t.Errorf("got a requeue after %s, want 30s", again)
 		}
-		if message := c.server.run.Succeeded().Message; c.asked("list events") != 2 || !strings.Contains(message, c.server.warning) {
-			t.Errorf("got %d reads and the message %q, want 2 reads and the earlier warning", c.asked("list events"), message)
+		if message := c.server.run.Succeeded().Message; c.countCalls("list events") != 2 || !strings.Contains(message, c.server.warning) {
+			t.Errorf("got %d reads and the message %q, want 2 reads and the earlier warning", c.countCalls("list events"), message)
 		}
 	})
 }
@@ -109,14 +106,13 @@ func TestSilentPodListsEventsEightTimesInFirstHour(t *testing.T) {
 			time.Sleep(15 * time.Second)
 			c.settle(nil)
 		}
-		if got := c.asked("list events"); got != 8 {
+		if got := c.countCalls("list events"); got != 8 {
 			t.Errorf("events were listed %d times, want 8", got)
 		}
 	})
 }
 
-// Nobody looks while another trouble comes up: the run is looked at when it is time to ask
-// again, which is not the whole time after each piece of news.
+// A reconcile between two checks of the pod's Events requeues for the remaining time, not for a full interval.
 func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -126,19 +122,17 @@ func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
 		c.settle(nil)
 		time.Sleep(10 * time.Second)
 		if again := c.reconcile().RequeueAfter; again != 5*time.Second {
-			t.Fatalf("ten seconds after events were read the run is to be looked at in %s", again)
+			t.Fatalf("got a requeue after %s, want 5s", again)
 		}
 		c.server.warning = "FailedCreatePodSandBox: no address"
 		time.Sleep(5 * time.Second)
 		c.settle(nil)
-		if said := c.server.run.Succeeded().Message; c.asked("list events") != 2 || !strings.Contains(said, c.server.warning) {
-			t.Errorf("events were read %d times, and the run says %q", c.asked("list events"), said)
+		if reported := c.server.run.Succeeded().Message; c.countCalls("list events") != 2 || !strings.Contains(reported, c.server.warning) {
+			t.Errorf("events were read %d times, and the run reports %q", c.countCalls("list events"), reported)
 		}
 	})
 }
 
-// The pod that events were read of is deleted before it has begun, and another made: what
-// was the matter with the one is not said of the other.
 func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := clusterWithReportedWarning(t)
@@ -146,29 +140,24 @@ func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
 		delete(c.server.pods, first.Name)
 		c.settle(nil)
 		c.server.warning = ""
-		c.pod().CreationTimestamp = first.CreationTimestamp // an inquiry is due at once
+		c.pod().CreationTimestamp = first.CreationTimestamp // makes the new pod old enough for an Event check
 		c.scheduled()
 		c.settle(nil)
-		if said := c.server.run.Succeeded().Message; c.asked("list events") != 2 || strings.Contains(said, "FailedMount") {
-			t.Errorf("events were read %d times for two pods, and the run says %q", c.asked("list events"), said)
+		if reported := c.server.run.Succeeded().Message; c.countCalls("list events") != 2 || strings.Contains(reported, "FailedMount") {
+			t.Errorf("events were read %d times for two pods, and the run reports %q", c.countCalls("list events"), reported)
 		}
 	})
 }
 
-// A run that ends while its pod waits, and is not reconciled here any more, leaves nothing.
 func TestEventCheckIsFreedWithItsRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, oneStep)
-		c.settle(nil)
-		c.scheduled()
-		time.Sleep(8 * time.Second)
-		c.settle(nil)
+		c := clusterWithReportedWarning(t)
 		if c.rec.runStates.getActiveState(c.key()).lastEventCheck == (plan.EventCheck{}) {
-			t.Fatalf("remembered are %v", c.rec.runStates.getActiveState(c.key()))
+			t.Fatalf("the stored state is %v", c.rec.runStates.getActiveState(c.key()))
 		}
 		c.rec.RunEnded(c.key())
 		if c.rec.runStates.getActiveState(c.key()).lastEventCheck != (plan.EventCheck{}) {
-			t.Errorf("remembered are %v", c.rec.runStates.getActiveState(c.key()))
+			t.Errorf("the stored state is %v", c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }

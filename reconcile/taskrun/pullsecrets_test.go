@@ -17,10 +17,9 @@ func dockerSecret(config string) corev1.Secret {
 	return corev1.Secret{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: []byte(config)}}
 }
 
-// What an image runs is looked up with the pull secrets of the run. Knowing the
-// image is not having the right to it: the next run's secrets are asked for again.
+// A cached image config must not be returned to a run that lacks valid pull secrets for the image.
 func TestRegistryUsesPullSecrets(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.push(t, "team/tool:v1", []string{"/tool"}, nil)
 	s.password = "canary-password"
 	r := must(NewRegistry(RegistryConfig{}))
@@ -31,10 +30,10 @@ func TestRegistryUsesPullSecrets(t *testing.T) {
 		t.Fatalf("with the secret: %+v %v", got, err)
 	}
 	for name, secrets := range map[string][]corev1.Secret{
-		"none":            nil,
-		"the wrong one":   {dockerSecret(`{"auths":{"` + s.host() + `":{"username":"me","password":"canary-guess"}}}`)},
-		"one of another":  {dockerSecret(`{"auths":{"other.example":{"username":"me","password":"canary-password"}}}`)},
-		"one that is not": {dockerSecret(`canary-nonsense`), {Type: corev1.SecretTypeDockercfg}},
+		"none":           nil,
+		"the wrong one":  {dockerSecret(`{"auths":{"` + s.host() + `":{"username":"me","password":"canary-guess"}}}`)},
+		"other registry": {dockerSecret(`{"auths":{"other.example":{"username":"me","password":"canary-password"}}}`)},
+		"malformed":      {dockerSecret(`canary-nonsense`), {Type: corev1.SecretTypeDockercfg}},
 	} {
 		_, err := r.Entrypoint(context.Background(), image, secrets)
 		if !errors.Is(err, ErrNoImage) || strings.Contains(err.Error(), "canary") {
@@ -43,20 +42,19 @@ func TestRegistryUsesPullSecrets(t *testing.T) {
 	}
 }
 
-// Secrets for a registry are not for who stands in for it.
+// A registry's credentials must not be sent to its mirror.
 func TestMirrorGetsNoPullSecrets(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.push(t, "team/tool:v1", []string{"/tool"}, nil)
 	s.password = "secret"
 	r := must(NewRegistry(RegistryConfig{Mirror: s.URL}))
 	_, err := r.Entrypoint(context.Background(), s.host()+"/team/tool:v1",
 		[]corev1.Secret{dockerSecret(`{"auths":{"` + s.host() + `":{"username":"me","password":"secret"}}}`)})
 	if !errors.Is(err, ErrNoImage) {
-		t.Errorf("the mirror was told: %v", err)
+		t.Errorf("got %v, want ErrNoImage because the mirror gets no credentials", err)
 	}
 }
 
-// The key that says most of the name wins.
 func TestKeychainPicksMostSpecificKey(t *testing.T) {
 	secrets := []corev1.Secret{dockerSecret(`{"auths":{
 		"https://index.docker.io/v1/": {"username":"hub"},
@@ -87,7 +85,7 @@ func TestKeychainPicksMostSpecificKey(t *testing.T) {
 }
 
 func TestPinnedImageIsCachedPerCredential(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	image := s.host() + "/tool@" + s.push(t, "tool:v1", []string{"/tool"}, nil).String()
 	s.password = "right"
 	var secrets []corev1.Secret
@@ -106,12 +104,14 @@ func TestPinnedImageIsCachedPerCredential(t *testing.T) {
 }
 
 func TestFailedLookupNamesTheMissingPullSecret(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.password = "secret"
-	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: typo}]}, taskSpec: {steps: [{name: a, image: '"+s.host()+"/private'}]}}")
+	c := newCluster(t,
+		"metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: typo}]}, taskSpec: {steps: [{name: a, image: '"+s.host()+"/private'}]}}")
 	c.rec.deps.Images = must(NewRegistry(RegistryConfig{}))
 	c.reconcile()
-	if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.HasSuffix(got.Message, "pull Secret not found: "+c.server.run.Namespace+"/typo") {
+	if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" ||
+		!strings.HasSuffix(got.Message, "pull Secret not found: "+c.server.run.Namespace+"/typo") {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -95,12 +95,12 @@ func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
 func TestPodNameAppearsAfterThePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.Faults[1] = fakeapi.LostRequest // the create
+		c.server.Faults[1] = fakeapi.LostRequest // drops the pod create request
 		if _, err := c.rec.Reconcile(t.Context(), c.key()); err == nil || !c.server.run.HasStarted() || c.server.run.Status.PodName != "" {
 			t.Fatalf("without a pod: error %v, status %+v", err, c.server.run.Status)
 		}
 		c.settle(nil)
-		time.Sleep(5 * time.Second) // tkn gives up after 10 s
+		time.Sleep(5 * time.Second) // tkn waits only 10s for podName
 		c.settle(nil)
 		if got := c.server.run.Status.PodName; got != "run-pod" {
 			t.Errorf("podName of a pending pod is %q", got)
@@ -150,7 +150,8 @@ func TestFailedSidecarMattersOnlyIfAStepFails(t *testing.T) {
 	for code, want := range []crds.TaskRunReason{crds.TaskRunReasonSuccessful, crds.TaskRunReasonSidecarFailed} {
 		c := newCluster(t, withProbedSidecar)
 		c.settle(nil)
-		c.report(ended(int32(code)), corev1.ContainerStatus{Name: "sidecar-db", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 3}}})
+		c.report(ended(int32(code)),
+			corev1.ContainerStatus{Name: "sidecar-db", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 3}}})
 		c.wantCondition(want, "")
 	}
 }
@@ -223,7 +224,7 @@ func TestStepsWaitForASidecarThatThePolicyDetects(t *testing.T) {
 		return apierrors.NewBadRequest("ValidatingAdmissionPolicy 'millrace-sidecars' with binding 'millrace-sidecars' denied request")
 	}
 	c.settle(nil)
-	if creates := c.asked("create pod"); creates != 2 || !status.UsesImageVolume(c.pod()) {
+	if creates := c.countCalls("create pod"); creates != 2 || !status.UsesImageVolume(c.pod()) {
 		t.Errorf("want a pod with an image volume after 2 creates, got %d creates and %+v", creates, c.pod().Spec.Volumes)
 	}
 	for _, ready := range []bool{false, true} {

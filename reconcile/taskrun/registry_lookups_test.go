@@ -14,10 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// slowRegistry serves a shop in memory, with token authentication and blob redirects.
+// slowRegistry serves a fakeRegistry in memory, with token authentication and blob redirects.
 type slowRegistry struct {
-	shop  *shop
-	delay time.Duration // of each request
+	fakeRegistry *fakeRegistry
+	delay        time.Duration // added to each request
 }
 
 func (s slowRegistry) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -36,7 +36,7 @@ func (s slowRegistry) RoundTrip(req *http.Request) (*http.Response, error) {
 	case strings.Contains(req.URL.Path, "/blobs/") && req.URL.RawQuery == "":
 		http.Redirect(w, req, req.URL.String()+"?redirected", http.StatusTemporaryRedirect)
 	default:
-		s.shop.Config.Handler.ServeHTTP(w, req)
+		s.fakeRegistry.Config.Handler.ServeHTTP(w, req)
 	}
 	resp := w.Result()
 	resp.Request = req
@@ -44,7 +44,7 @@ func (s slowRegistry) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.pushIndex(t, "app:1", []string{"/app"})
 	synctest.Test(t, func(t *testing.T) {
 		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{s, time.Second}})), time.Now()
@@ -54,7 +54,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != maxLookupWait {
 			t.Fatalf("got %v after %s, want a pending lookup", err, time.Since(start))
 		}
-		for range 2 { // the run may need another reconcile for its other images
+		for range 2 { // the result is kept, because a run with other pending images looks it up again
 			if got, err := lookUp("first"); !slices.Equal(got.Entrypoint, []string{"/app"}) || time.Since(start) != 6*time.Second {
 				t.Errorf("got %+v, %v after %s", got, err, time.Since(start))
 			}

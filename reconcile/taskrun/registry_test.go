@@ -23,17 +23,17 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
-// A shop is a registry over plain HTTP that counts requests.
-type shop struct {
+// A fakeRegistry is a plain HTTP image registry that counts requests.
+type fakeRegistry struct {
 	*httptest.Server
 	requests atomic.Int32
-	status   int    // answered to everything, if set
-	password string // asked of everybody, if set
+	status   int    // if set, the status code of every response
+	password string // if set, every request must present it
 }
 
-func newShop(t *testing.T) *shop {
+func newFakeRegistry(t *testing.T) *fakeRegistry {
 	t.Helper()
-	s := &shop{}
+	s := &fakeRegistry{}
 	inner := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.requests.Add(1)
@@ -52,9 +52,9 @@ func newShop(t *testing.T) *shop {
 	return s
 }
 
-func (s *shop) host() string { return must(url.Parse(s.URL)).Host }
+func (s *fakeRegistry) host() string { return must(url.Parse(s.URL)).Host }
 
-func (s *shop) push(t *testing.T, repository string, entrypoint, cmd []string) v1.Hash {
+func (s *fakeRegistry) push(t *testing.T, repository string, entrypoint, cmd []string) v1.Hash {
 	t.Helper()
 	image := must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint, Cmd: cmd}))
 	ref := must(name.ParseReference(s.host() + "/" + repository))
@@ -64,7 +64,7 @@ func (s *shop) push(t *testing.T, repository string, entrypoint, cmd []string) v
 	return must(image.Digest())
 }
 
-func (s *shop) pushIndex(t *testing.T, repository string, entrypoint []string) {
+func (s *fakeRegistry) pushIndex(t *testing.T, repository string, entrypoint []string) {
 	t.Helper()
 	image := must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint}))
 	index := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{
@@ -76,7 +76,7 @@ func (s *shop) pushIndex(t *testing.T, repository string, entrypoint []string) {
 }
 
 func TestRegistryPinsAndCachesImages(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	digest := s.push(t, "team/tool:v1", []string{"/tool"}, []string{"serve"})
 	r := must(NewRegistry(RegistryConfig{}))
 	image := s.host() + "/team/tool:v1"
@@ -84,14 +84,15 @@ func TestRegistryPinsAndCachesImages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := fmt.Sprintf("%s/team/tool@%s", s.host(), digest); got.Pinned != want || !slices.Equal(got.Entrypoint, []string{"/tool"}) || !slices.Equal(got.Cmd, []string{"serve"}) {
+	if want := fmt.Sprintf("%s/team/tool@%s", s.host(), digest); got.Pinned != want ||
+		!slices.Equal(got.Entrypoint, []string{"/tool"}) || !slices.Equal(got.Cmd, []string{"serve"}) {
 		t.Errorf("got %+v, want it pinned to %s", got, want)
 	}
 	before := s.requests.Load()
 	if again, err := r.Entrypoint(context.Background(), image, nil); err != nil || again.Pinned != got.Pinned {
 		t.Errorf("the second time: %+v %v", again, err)
 	}
-	// One to see whether this is a registry, one for the manifest, none for the configuration.
+	// Expect a ping and a manifest request. The image config is cached.
 	if n := s.requests.Load() - before; n > 2 {
 		t.Errorf("%d requests for a known image", n)
 	}
@@ -103,7 +104,7 @@ func TestStepGetsTheCommandOfEachArchitecture(t *testing.T) {
 		"/native": "-entrypoint /native -- x",
 		"/other":  "-arch_word " + other + "=/other -default_words 1 -entrypoint /native -- x",
 	} {
-		s, index := newShop(t), v1.ImageIndex(empty.Index)
+		s, index := newFakeRegistry(t), v1.ImageIndex(empty.Index)
 		for architecture, entrypoint := range map[string]string{runtime.GOARCH: "/native", other: command} {
 			index = mutate.AppendManifests(index, mutate.IndexAddendum{
 				Add:        must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
@@ -121,7 +122,7 @@ func TestStepGetsTheCommandOfEachArchitecture(t *testing.T) {
 }
 
 func TestMirrorServesEveryRegistry(t *testing.T) {
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.push(t, "library/busybox:latest", nil, []string{"sh"})
 	s.pushIndex(t, "team/multi:v2", []string{"/multi"})
 	r := must(NewRegistry(RegistryConfig{Mirror: s.URL}))
@@ -137,22 +138,22 @@ func TestMirrorServesEveryRegistry(t *testing.T) {
 
 func TestRegistryDistinguishesPermanentErrors(t *testing.T) {
 	for status, final := range map[int]bool{404: true, 401: true, 403: true, 429: false, 500: false, 503: false} {
-		s := newShop(t)
+		s := newFakeRegistry(t)
 		s.status = status
 		_, err := must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
 		if err == nil || errors.Is(err, ErrNoImage) != final {
 			t.Errorf("%d: final %v, want %v: %v", status, errors.Is(err, ErrNoImage), final, err)
 		}
 	}
-	s := newShop(t)
+	s := newFakeRegistry(t)
 	s.Close()
 	_, err := must(NewRegistry(RegistryConfig{Mirror: s.URL})).Entrypoint(context.Background(), "busybox", nil)
 	if err == nil || errors.Is(err, ErrNoImage) {
-		t.Errorf("nobody there: %v", err)
+		t.Errorf("unreachable registry: got %v, want a transient error", err)
 	}
 	_, err = must(NewRegistry(RegistryConfig{})).Entrypoint(context.Background(), "Not An Image", nil)
 	if !errors.Is(err, ErrNoImage) {
-		t.Errorf("no name: %v", err)
+		t.Errorf("invalid image name: got %v, want ErrNoImage", err)
 	}
 }
 
@@ -174,8 +175,8 @@ func TestRegistryEvictsWhenCacheIsFull(t *testing.T) {
 	}
 }
 
-func TestIndexWithoutTheControllersArchitecture(t *testing.T) {
-	s := newShop(t)
+func TestImageLookupFallsBackToAnotherLinuxArchitecture(t *testing.T) {
+	s := newFakeRegistry(t)
 	r := must(NewRegistry(RegistryConfig{}))
 	index := v1.ImageIndex(empty.Index)
 	for _, platform := range []string{"unknown/unknown", "linux/s390x", "linux/" + runtime.GOARCH} {
@@ -190,7 +191,7 @@ func TestIndexWithoutTheControllersArchitecture(t *testing.T) {
 	}
 }
 
-// Every lookup goes to the mirror, whatever the image is called.
+// FuzzImageReferences checks that every valid image reference is rewritten to the mirror.
 func FuzzImageReferences(f *testing.F) {
 	f.Add("busybox")
 	f.Add("ghcr.io/a/b@sha256:" + strings.Repeat("a", 64))

@@ -12,7 +12,7 @@ import (
 
 const missingAccount = `pods "p" is forbidden: error looking up service account default/x: serviceaccount "x" not found`
 
-func TestLastingRejection(t *testing.T) {
+func TestRepeatedCreateRejectionFailsTheRunUnlessTransient(t *testing.T) {
 	for _, test := range []struct {
 		claim bool
 		err   error
@@ -36,11 +36,12 @@ func TestLastingRejection(t *testing.T) {
 		{false, statusError(401, "Unauthorized", "Unauthorized"), "Pending after 2m0s"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newCluster(t, "{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")
+			c := newCluster(t,
+				"{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")
 			if test.claim {
 				c.server.ClaimError = test.err
 			} else {
-				c.server.refuse = test.err
+				c.server.createErr = test.err
 			}
 			start := time.Now()
 			for c.reconcile(); !c.server.run.IsDone() && time.Since(start) < 2*time.Minute; c.reconcile() {
@@ -54,16 +55,16 @@ func TestLastingRejection(t *testing.T) {
 	}
 }
 
-// The grace period starts with the rejection, also if the run has waited for something else first.
+// The one-minute grace period starts at the missing ServiceAccount error, even if other errors delayed the run before.
 func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
 	for _, earlier := range []error{nil, statusError(403, "Forbidden", "exceeded quota: q"), statusError(500, "InternalError", `failed calling webhook "w"`)} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, oneStep)
-			if c.server.refuse = earlier; earlier != nil {
+			if c.server.createErr = earlier; earlier != nil {
 				c.reconcile()
 				time.Sleep(10 * time.Minute)
 			}
-			c.server.refuse = statusError(403, "Forbidden", missingAccount)
+			c.server.createErr = statusError(403, "Forbidden", missingAccount)
 			want := "pod creation was rejected and will be retried until " + time.Now().Add(time.Minute).UTC().Format(time.RFC3339) + ": " + missingAccount
 			for range 59 {
 				c.reconcile()
@@ -72,7 +73,7 @@ func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
 				}
 				time.Sleep(time.Second)
 			}
-			c.server.refuse = nil
+			c.server.createErr = nil
 			time.Sleep(time.Second)
 			if c.reconcile(); c.pod() == nil || c.server.run.IsDone() {
 				t.Errorf("after %v: got %+v", earlier, c.server.run.Succeeded())
@@ -81,7 +82,7 @@ func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
 	}
 }
 
-// The wanted values are Tekton's. A retry must not skip the validation that failed.
+// A retry must repeat the validation that failed. The expected reasons and messages match Tekton's.
 func TestFailureBeforeThePodIsRetried(t *testing.T) {
 	const steps = "steps: [{name: s, image: x, script: echo}]"
 	for spec, want := range map[string]string{
@@ -93,7 +94,7 @@ func TestFailureBeforeThePodIsRetried(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "{metadata: {name: run}, spec: {retries: 2, "+spec+"}}")
-			time.Sleep(3 * time.Second) // a younger run waits for a missing definition
+			time.Sleep(3 * time.Second) // a newly created run waits briefly for a missing definition
 			c.settle(nil)
 			status := c.server.run.Status
 			if len(status.RetriesStatus) != 2 || len(c.server.pods) > 0 {
@@ -109,32 +110,23 @@ func TestFailureBeforeThePodIsRetried(t *testing.T) {
 	}
 }
 
-// Somebody writes to a run 20 times a second while its pod is refused: each news has
-// the run looked at, and none has the pod asked for again before its time.
+// The run is reconciled 20 times a second while a quota rejects its pod. The creates must still follow the backoff.
 func TestRunUpdatesDoNotRetryRejectedPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.refuse = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
+		c.server.createErr = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
 		begun := time.Now()
-		tries := func() (n int) {
-			for _, call := range c.server.Calls {
-				if strings.HasPrefix(call, "create pod") {
-					n++
-				}
-			}
-			return n
-		}
 		for range 30 * 20 {
 			c.reconcile()
 			time.Sleep(50 * time.Millisecond)
 		}
-		if n := tries(); n < 4 || n > 30 {
-			t.Errorf("in %s the pod was asked for %d times: %q", time.Since(begun), n, c.server.Calls)
+		if n := c.countCalls("create pod"); n < 4 || n > 30 {
+			t.Errorf("in %s: got %d pod creates, want 4 to 30: %q", time.Since(begun), n, c.server.Calls)
 		}
-		c.server.refuse = nil
+		c.server.createErr = nil
 		c.settle(nil)
 		if c.pod() == nil || !c.rec.runStates.getActiveState(c.key()).retryCreateAt.IsZero() {
-			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.runStates.getActiveState(c.key()))
+			t.Errorf("the pod is %v, and the stored state is %v", c.pod(), c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }

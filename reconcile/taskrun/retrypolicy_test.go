@@ -41,8 +41,7 @@ func (c *cluster) reconcileAfter(d time.Duration) time.Duration {
 	return 0
 }
 
-// awaitFirstFailure reconciles until the first attempt has failed, and returns the retry time that
-// a backoff gives. A missing definition fails only after a short wait.
+// awaitFirstFailure reconciles until the first attempt fails, and returns the time of the failure plus backoff.
 func (c *cluster) awaitFirstFailure(backoff time.Duration) string {
 	for wait := c.reconcileAfter(0); len(c.server.run.Status.RetriesStatus) == 0 && !c.server.run.IsDone() && wait > 0; {
 		wait = c.reconcileAfter(wait)
@@ -66,8 +65,8 @@ func stoppedByKubelet(reason string) corev1.PodStatus {
 	return s
 }
 
-// Guarantee 12: only a listed failure is retried.
-func TestRetryOn(t *testing.T) {
+// Guarantee 12: a failure is retried only if millrace.dev/retry-on lists its reason or exit code.
+func TestOnlyFailuresListedInRetryOnAreRetried(t *testing.T) {
 	report := func(s corev1.PodStatus) func(*cluster) { return func(c *cluster) { c.kubelet(s) } }
 	timeOut := func(*cluster) { time.Sleep(5 * time.Second) }
 	vanish := func(c *cluster) { clear(c.server.pods) }
@@ -114,7 +113,8 @@ func TestRetryOn(t *testing.T) {
 					return
 				}
 				c.wantAttempt(1, crds.TaskRunReasonPending, "Pending")
-				if attempts := c.server.run.Status.RetriesStatus; len(attempts) != 1 || attempts[0].Conditions[0].Reason != string(test.reason) || c.pod() == nil {
+				if attempts := c.server.run.Status.RetriesStatus; len(attempts) != 1 ||
+					attempts[0].Conditions[0].Reason != string(test.reason) || c.pod() == nil {
 					t.Errorf("attempts %+v, want %s and a new pod", attempts, test.reason)
 				}
 			})
@@ -156,7 +156,7 @@ func backingOff(t *testing.T) *cluster {
 }
 
 // Guarantee 12: the backoff doubles, survives restarts, and does not count against the timeout.
-func TestRetryBackoff(t *testing.T) {
+func TestRetryBackoffDoublesAndSurvivesRestarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := backingOff(t)
 		for i, retry := range []struct {
@@ -165,10 +165,12 @@ func TestRetryBackoff(t *testing.T) {
 		}{{10 * time.Second, "00:00:10"}, {20 * time.Second, "00:00:34"}} {
 			version := c.server.run.ResourceVersion
 			c.restart()
-			if wait := c.reconcileAfter(retry.delay - time.Second); wait != time.Second || len(c.server.pods) != i+1 || c.server.run.ResourceVersion != version {
+			if wait := c.reconcileAfter(retry.delay - time.Second); wait != time.Second ||
+				len(c.server.pods) != i+1 || c.server.run.ResourceVersion != version {
 				t.Fatalf("retry %d: requeued after %v with status %+v", i+1, wait, c.server.run.Status)
 			}
-			c.wantAttempt(i, crds.TaskRunReasonToBeRetried, fmt.Sprintf(`"step-a" exited with code 1: Completed; retry %d of 2 starts at 2000-01-01T%sZ`, i+1, retry.at))
+			c.wantAttempt(i, crds.TaskRunReasonToBeRetried,
+				fmt.Sprintf(`"step-a" exited with code 1: Completed; retry %d of 2 starts at 2000-01-01T%sZ`, i+1, retry.at))
 			if c.reconcileAfter(time.Second); c.pod() == nil || !c.server.run.Status.StartTime.Time.Equal(time.Now()) {
 				t.Fatalf("retry %d has not started: %+v", i+1, c.server.run.Status)
 			}
@@ -180,7 +182,7 @@ func TestRetryBackoff(t *testing.T) {
 	})
 }
 
-func TestChangesDuringTheBackoff(t *testing.T) {
+func TestCancellationAndAnnotationChangesApplyDuringTheBackoff(t *testing.T) {
 	const backoff = `{"metadata":{"annotations":{"millrace.dev/retry-backoff":%q}}}`
 	for patch, want := range map[string]struct {
 		retries int
@@ -193,7 +195,7 @@ func TestChangesDuringTheBackoff(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := backingOff(t)
-			c.server.user([]byte(patch))
+			c.server.userPatch([]byte(patch))
 			c.reconcileAfter(0)
 			c.wantAttempt(want.retries, want.reason, want.message)
 			if pods := len(c.server.pods); pods != want.retries+1 {
@@ -247,7 +249,7 @@ func TestRunOverridesEachAnnotationOfItsTask(t *testing.T) {
 	}
 }
 
-func TestRetryPolicyBeforeThePodExists(t *testing.T) {
+func TestRetryPolicyAppliesBeforeThePodExists(t *testing.T) {
 	const step, inTenSeconds = "{name: a, image: busybox, script: exit 0}", "retry 1 of 2 starts at TIME"
 	for name, test := range map[string]struct {
 		retryOn, step string
@@ -266,7 +268,7 @@ func TestRetryPolicyBeforeThePodExists(t *testing.T) {
 				c := retryCluster(t, "", "taskRef: {name: task}")
 				c.rec.config.Resolver = func(string) bool { return true }
 				c.addTask(test.retryOn, test.step)
-				c.server.refuse = statusError(http.StatusBadRequest, metav1.StatusReasonBadRequest, "rejected")
+				c.server.createErr = statusError(http.StatusBadRequest, metav1.StatusReasonBadRequest, "rejected")
 				at := c.awaitFirstFailure(10 * time.Second)
 				clear(c.server.tasks)
 				c.restart()
@@ -294,7 +296,7 @@ func TestPrestartedRunBacksOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, oneStepSpec("", "", "retries: 1"), "value")
 		c.reconcileAfter(0)
-		c.server.user([]byte(`{"metadata":{"annotations":{"millrace.dev/retry-on":"75","millrace.dev/retry-backoff":"10s"}}}`))
+		c.server.userPatch([]byte(`{"metadata":{"annotations":{"millrace.dev/retry-on":"75","millrace.dev/retry-backoff":"10s"}}}`))
 		c.kubelet(ended(75))
 		wait := c.reconcileAfter(0)
 		c.wantAttempt(0, crds.TaskRunReasonToBeRetried, "retry 1 of 1 starts at 2000-01-01T00:00:10Z")

@@ -15,26 +15,33 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// A replica that does not lead hears of pods and runs, and reconciles none. When it
-// takes over, it must know of a run without a pod that its steps have begun; and it
-// must not remember the runs of weeks.
-func TestStandbyRecordsStartedAttempts(t *testing.T) {
-	yes := true
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
-	key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: layout.PodName(run),
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: run.Name, UID: run.UID, Controller: &yes}},
-		},
-		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+func startedPod(name string, labels map[string]string, owners ...metav1.OwnerReference) *corev1.Pod {
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: labels, OwnerReferences: owners},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
+		Status:     corev1.PodStatus{ContainerStatuses: running().ContainerStatuses},
 	}
+}
+
+func runWithStartedPod(name string) (types.NamespacedName, *crds.TaskRun, *corev1.Pod) {
+	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}}
+	owner := metav1.OwnerReference{Kind: crds.KindTaskRun, Name: name, UID: run.UID, Controller: new(true)}
+	return runKey(run), run, startedPod(layout.PodName(run), nil, owner)
+}
+
+func runLabels(name, uid string) map[string]string {
+	return map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: uid}
+}
+
+// A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started,
+// so that it does not repeat the steps after a failover, and must free the record when the run completes.
+func TestStandbyRecordsStartedAttempts(t *testing.T) {
+	key, run, pod := runWithStartedPod("build")
 	var r Reconciler
 	r.PodGone(pod, true)
 	o := &observation{Observation: plan.Observation{Run: run}}
 	if r.runStates.syncObservation(key, o); !o.StartObserved {
-		t.Error("the pod had begun, and nobody remembers")
+		t.Error("StartObserved = false, want true")
 	}
 	r.RunEnded(key)
 	if len(r.runStates.records) != 0 {
@@ -42,63 +49,45 @@ func TestStandbyRecordsStartedAttempts(t *testing.T) {
 	}
 }
 
-// The cache of runs may be behind that of pods by as long as a list takes: a run that
-// is not in it when its pod has gone may come yet. Who never comes is
-// remembered for a while, and makes room for others.
+// The TaskRun cache can lag behind the pod cache, so a pod's start is recorded even if its run is not cached yet.
+// The number of such records is bounded.
 func TestStartOfUncachedRunIsRecorded(t *testing.T) {
-	yes := true
-	begun := func(name string) (types.NamespacedName, *crds.TaskRun, *corev1.Pod) {
-		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}}
-		return types.NamespacedName{Namespace: "ci", Name: name}, run, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ci", Name: layout.PodName(run),
-				OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: name, UID: run.UID, Controller: &yes}},
-			},
-			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
-		}
-	}
 	var r Reconciler
-	late, lateRun, latePod := begun("late")
-	_, _, gone := begun("gone")
+	late, lateRun, latePod := runWithStartedPod("late")
+	_, _, gone := runWithStartedPod("gone")
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
-	r.runStates.syncObservation(late, nil) // a reconcile that finds no run does not forget it either
+	r.runStates.syncObservation(late, nil) // a reconcile that finds no run must keep the record
 	o := &observation{Observation: plan.Observation{Run: lateRun}}
 	if r.runStates.syncObservation(late, o); !o.StartObserved {
-		t.Error("the pod had begun, and nobody remembers")
+		t.Error("StartObserved = false, want true")
 	}
 	for i := range maxUncachedRuns {
-		_, _, pod := begun(fmt.Sprint(i))
+		_, _, pod := runWithStartedPod(fmt.Sprint(i))
 		r.PodGone(pod, false)
 	}
 	if n := len(r.runStates.records); n > maxUncachedRuns+1 {
-		t.Errorf("%d runs are remembered that nobody knows", n)
+		t.Errorf("%d records exceed the limit on uncached runs", n)
 	}
 	if r.runStates.syncObservation(late, o); !o.StartObserved {
-		t.Error("a run that is known by now made room for others")
+		t.Error("the record of a cached run was evicted")
 	}
 	if _, seen := r.runStates.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
-		t.Error("one that never came did not")
+		t.Error("the oldest record of an uncached run was not evicted")
 	}
 }
 
-// A run that was known for a while, and is noted again, has its turn from then on.
-func TestRenewedOrphanIsEvictedLast(t *testing.T) {
-	pod := func(name string) *corev1.Pod {
-		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: "uid-" + name}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
-		}
-	}
+// A run that was cached and is then recorded as uncached again moves to the back of the eviction order.
+func TestRenewedRecordOfAnUncachedRunIsEvictedLast(t *testing.T) {
+	pod := func(name string) *corev1.Pod { return startedPod(name, runLabels(name, "uid-"+name)) }
 	var r Reconciler
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
-	r.runStates.syncObservation(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
+	r.runStates.syncObservation(key,
+		&observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
 	r.PodGone(pod("again"), false)
-	for i := range maxUncachedRuns { // the first one is noted, and makes room for the last one
+	for i := range maxUncachedRuns { // run "0" is already recorded, and the last iteration evicts it
 		r.PodGone(pod(fmt.Sprint(i)), false)
 	}
 	if _, seen := r.runStates.records[key]; !seen || len(r.runStates.records) != maxUncachedRuns {
@@ -110,43 +99,24 @@ func TestRenewedOrphanIsEvictedLast(t *testing.T) {
 	}
 }
 
-// A call that creates the pod hangs until the reconcile is given up; meanwhile the
-// pod begins, and is deleted, and the watch hears only the first of these. The next
-// reconcile is in doubt and asks the server, which has no such pod. That it had begun
-// is in the cache.
+// A live read finds no pod, but the stalled cache shows that the pod started before it was deleted.
+// The reconciler must record that start, or it would run the steps again.
 func TestStartSeenOnlyInCacheIsRecorded(t *testing.T) {
-	yes := true
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
-	key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	cached := corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: layout.PodName(run),
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: run.Name, UID: run.UID, Controller: &yes}},
-		},
-		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
-	}
+	key, run, cached := runWithStartedPod("build")
 	r := New(Config{}, Parts{
 		Client: podless{},
-		Caches: Caches{Pod: func(types.NamespacedName) (corev1.Pod, bool, error) { return cached, true, nil }},
+		Caches: Caches{Pod: func(types.NamespacedName) (corev1.Pod, bool, error) { return *cached, true, nil }},
 	})
 	o := &observation{Observation: plan.Observation{Run: run}}
 	if err := r.observePod(t.Context(), true, o); err != nil || o.Pod != nil {
 		t.Fatalf("observed %v: %v", o.Pod, err)
 	}
 	if r.runStates.syncObservation(key, o); !o.StartObserved {
-		t.Error("the pod that had begun would be made again")
+		t.Error("StartObserved = false, so the pod would be recreated")
 	}
 }
 
 func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
-	startedPod := func(name, run string) *corev1.Pod {
-		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{layout.LabelTaskRun: "build", layout.LabelTaskRunUID: run}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
-		}
-	}
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "new"}}
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
 	old := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}}
@@ -160,11 +130,11 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 		"old run settled": func(r *Reconciler) {
 			r.runStates.markFinished(key, &observation{Observation: plan.Observation{Run: old}})
 		},
-		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", "old"), false) },
-		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", "new"), true) },
+		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "old")), false) },
+		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "new")), true) },
 	} {
 		var r Reconciler
-		r.PodGone(startedPod("build-pod-retry1", "new"), false)
+		r.PodGone(startedPod("build-pod-retry1", runLabels("build", "new")), false)
 		event(&r)
 		o := &observation{Observation: plan.Observation{Run: run}}
 		if r.runStates.syncObservation(key, o); !o.StartObserved {
@@ -173,7 +143,7 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 	}
 }
 
-// podless is a server that has no pods.
+// podless is a Client whose GetPod always returns NotFound.
 type podless struct{ Client }
 
 func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
@@ -193,31 +163,22 @@ func (m *runStore) count(match func(runRecord) bool) (n int) {
 	return n
 }
 
-// Somebody changes the owner of a pod before its step begins: the pod is not the
-// run's any more, and goes. But its step has begun, for this run.
+// A user changes the pod's owner reference. The pod's labels still identify the run whose step it started.
 func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
-	yes := true
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
 	for what, owners := range map[string][]metav1.OwnerReference{
-		"no owner":   nil,
-		"a stranger": {{Kind: crds.KindTaskRun, Name: run.Name, UID: "u9", Controller: &yes}},
+		"no owner":      nil,
+		"another owner": {{Kind: crds.KindTaskRun, Name: run.Name, UID: "u9", Controller: new(true)}},
 	} {
-		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ci", Name: layout.PodName(run), OwnerReferences: owners,
-				Labels: map[string]string{layout.LabelTaskRun: run.Name, layout.LabelTaskRunUID: string(run.UID)},
-			},
-			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
-		}
+		pod := startedPod(layout.PodName(run), runLabels(run.Name, string(run.UID)), owners...)
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 		seen.runStates.syncObservation(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
 		gone.PodGone(pod, true)
-		for how, r := range map[string]*Reconciler{"was looked at": &seen, "was told to be gone": &gone} {
+		for how, r := range map[string]*Reconciler{"a reconcile": &seen, "a delete event": &gone} {
 			o := &observation{Observation: plan.Observation{Run: run}}
 			if r.runStates.syncObservation(key, o); !o.StartObserved {
-				t.Errorf("%s: the pod %s, and nobody remembers that it had begun", what, how)
+				t.Errorf("%s: StartObserved = false after %s, want true", what, how)
 			}
 		}
 	}

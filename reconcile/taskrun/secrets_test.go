@@ -15,16 +15,17 @@ import (
 	"millrace/reconcile"
 )
 
-// What kubectl and old controllers have put into a ServiceAccount's lists may be
-// there twice, or have no name: the first is one secret, the second is none.
+// A ServiceAccount can list a Secret twice or with an empty name. Duplicates are used once, and empty names are skipped.
 func TestDuplicateAndUnnamedSecretsAreTolerated(t *testing.T) {
-	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}, {name: b, image: unknown}]}}")
-	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"unknown": {Entrypoint: []string{"run"}}}}
+	c := newCluster(t,
+		"metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}, {name: b, image: unknown}]}}")
+	c.rec.deps.Images = goldenConfig{Images: map[string]fakeImage{"unknown": {Entrypoint: []string{"run"}}}}
 	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {
 		Secrets:          []corev1.ObjectReference{{Name: "git"}, {}, {Name: "git"}},
 		ImagePullSecrets: []corev1.LocalObjectReference{{}},
 	}}
-	c.server.secrets = map[string]*corev1.Secret{"git": {ObjectMeta: metav1.ObjectMeta{Name: "git", Annotations: map[string]string{"tekton.dev/git-0": "https://x"}}, Type: corev1.SecretTypeBasicAuth}}
+	c.server.secrets = map[string]*corev1.Secret{"git": {ObjectMeta: metav1.ObjectMeta{Name: "git",
+		Annotations: map[string]string{"tekton.dev/git-0": "https://x"}}, Type: corev1.SecretTypeBasicAuth}}
 	c.settle(nil)
 	pod := c.pod()
 	if pod == nil {
@@ -33,18 +34,16 @@ func TestDuplicateAndUnnamedSecretsAreTolerated(t *testing.T) {
 	if n := strings.Count(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git"); n != 1 {
 		t.Errorf("the secret is named %d times", n)
 	}
-	for _, call := range c.server.Calls {
-		if call == "get secret " {
-			t.Error("a secret without a name is asked for; a client answers that for ever with an error")
-		}
+	if c.reads("") > 0 {
+		t.Error("the reconciler read a Secret with an empty name, which always fails")
 	}
 }
 
-// reads is how often the server was asked for a secret.
-func (c *cluster) reads(secret string) int { return c.asked("get secret " + secret) }
+// reads returns the number of API reads of a Secret.
+func (c *cluster) reads(secret string) int { return c.countCalls("get secret " + secret) }
 
-// asked is how often the server was asked for that.
-func (c *cluster) asked(verb string) int {
+// countCalls returns the number of recorded API calls that equal verb.
+func (c *cluster) countCalls(verb string) int {
 	n := 0
 	for _, call := range c.server.Calls {
 		if call == verb {
@@ -54,7 +53,7 @@ func (c *cluster) asked(verb string) int {
 	return n
 }
 
-// reconcile is one, which must go well.
+// reconcile runs one reconcile and fails the test on an error.
 func (c *cluster) reconcile() reconcile.Result {
 	c.t.Helper()
 	result, err := c.rec.Reconcile(c.t.Context(), c.key())
@@ -64,15 +63,17 @@ func (c *cluster) reconcile() reconcile.Result {
 	return result
 }
 
-// A secret that may not be read is waited for, and the run says so.
+// If RBAC forbids reading a Secret, the run stays Pending and its message names the missing permission.
 func TestForbiddenSecretIsReported(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
-	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
+	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"},
+		Secrets: []corev1.ObjectReference{{Name: "git"}}}}
 	c.server.Faults[0] = fakeapi.Forbidden
 	result := c.reconcile()
-	said := c.server.run.Succeeded()
-	if said.Status != corev1.ConditionUnknown || said.Reason != "Pending" || !strings.Contains(said.Message, `RBAC permission to get the Secrets that ServiceAccount "builder" lists: not for you`) {
-		t.Errorf("%+v", said)
+	reported := c.server.run.Succeeded()
+	if reported.Status != corev1.ConditionUnknown || reported.Reason != "Pending" ||
+		!strings.Contains(reported.Message, `RBAC permission to get the Secrets that ServiceAccount "builder" lists: not for you`) {
+		t.Errorf("%+v", reported)
 	}
 	if result.RequeueAfter <= 0 || c.pod() != nil {
 		t.Errorf("%+v, pod %v", result, c.pod())
@@ -86,11 +87,12 @@ func TestForbiddenSecretIsReported(t *testing.T) {
 func TestRunWaitsForPermissionToReadASecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
-		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
+		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"},
+			Secrets: []corev1.ObjectReference{{Name: "git"}}}}
 		c.server.Faults[0] = fakeapi.Forbidden
 		c.reconcile()
 		time.Sleep(10 * time.Minute)
-		c.server.Faults[len(c.server.Calls)+1] = fakeapi.Forbidden // the call after the read of the run
+		c.server.Faults[len(c.server.Calls)+1] = fakeapi.Forbidden // fails the Secret read, which follows the TaskRun read
 		c.reconcile()
 		if got := c.server.run.Succeeded(); got.Reason != "Pending" || !strings.Contains(got.Message, "RBAC permission") {
 			t.Errorf("%+v", got)
@@ -98,16 +100,15 @@ func TestRunWaitsForPermissionToReadASecret(t *testing.T) {
 	})
 }
 
-// Likewise the secret with which what an image runs is looked up.
 func TestForbiddenPullSecretIsReported(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: pull}]}, taskSpec: {steps: [{name: a, image: private}]}}")
-	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"private": {Entrypoint: []string{"run"}}}}
+	c.rec.deps.Images = goldenConfig{Images: map[string]fakeImage{"private": {Entrypoint: []string{"run"}}}}
 	c.server.secrets = map[string]*corev1.Secret{"pull": {ObjectMeta: metav1.ObjectMeta{Name: "pull"}}}
 	c.server.forbidSecrets = true
 	result := c.reconcile()
-	said := c.server.run.Succeeded()
-	if said.Reason != "Pending" || !strings.Contains(said.Message, `get the pull secret "pull": not for you`) || result.RequeueAfter <= 0 {
-		t.Errorf("%+v, %+v", said, result)
+	reported := c.server.run.Succeeded()
+	if reported.Reason != "Pending" || !strings.Contains(reported.Message, `get the pull secret "pull": not for you`) || result.RequeueAfter <= 0 {
+		t.Errorf("%+v, %+v", reported, result)
 	}
 	c.server.forbidSecrets = false
 	c.settle(nil)
@@ -116,15 +117,16 @@ func TestForbiddenPullSecretIsReported(t *testing.T) {
 	}
 }
 
-// A run that waits for quota is looked at again and again; its secrets are not.
+// A run that waits for quota is reconciled often, so its Secrets are cached for a minute.
 func TestWaitingRunReadsSecretsOncePerMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}
 		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": account}
-		git := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "git", Annotations: map[string]string{"tekton.dev/git-0": "https://x"}}, Type: corev1.SecretTypeBasicAuth}
+		git := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "git", Annotations: map[string]string{"tekton.dev/git-0": "https://x"}},
+			Type: corev1.SecretTypeBasicAuth}
 		c.server.secrets = map[string]*corev1.Secret{"git": git, "more": {ObjectMeta: metav1.ObjectMeta{Name: "more"}}}
-		c.server.refuse = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
+		c.server.createErr = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
 		for range 12 {
 			c.reconcile()
 			time.Sleep(10 * time.Second)
@@ -132,19 +134,19 @@ func TestWaitingRunReadsSecretsOncePerMinute(t *testing.T) {
 		if n := c.reads("git"); n != 2 {
 			t.Errorf("in two minutes the secret was read %d times", n)
 		}
-		account.Secrets = append(account.Secrets, corev1.ObjectReference{Name: "more"}) // which is news
-		time.Sleep(30 * time.Second)                                                    // for the pod to be tried again
+		account.Secrets = append(account.Secrets, corev1.ObjectReference{Name: "more"}) // invalidates the cached Secrets
+		time.Sleep(30 * time.Second)                                                    // waits out the create backoff
 		c.reconcile()
 		if n := c.reads("more"); n != 1 {
 			t.Errorf("another secret was read %d times", n)
 		}
-		c.server.refuse = nil
+		c.server.createErr = nil
 		c.settle(nil)
 		if pod := c.pod(); pod == nil || !strings.Contains(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git git=https://x") {
-			t.Errorf("the pod has not what was read before: %v", pod)
+			t.Errorf("the pod lacks the cached credentials: %v", pod)
 		}
 		if len(c.rec.runStates.getActiveState(c.key()).secrets.secretNames) != 0 {
-			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.runStates.getActiveState(c.key()).secrets.secretNames)
+			t.Errorf("Secrets %v are still cached after the pod was created", c.rec.runStates.getActiveState(c.key()).secrets.secretNames)
 		}
 	})
 }

@@ -44,7 +44,7 @@ func TestSecuritySettingsFailClosed(t *testing.T) {
 	}
 }
 
-func TestSetSecurityContextInARootPod(t *testing.T) {
+func TestSetSecurityContextKeepsTheInitContainerNonRoot(t *testing.T) {
 	c := configuredCluster(t, Config{SetSecurityContext: true, Mode: ModeInitContainer}, inlineTask+", podTemplate: {securityContext: {runAsUser: 0}}")
 	c.settle(nil)
 	if got := c.pod().Spec.InitContainers[0].SecurityContext; !*got.RunAsNonRoot || *got.RunAsUser == 0 || !*got.ReadOnlyRootFilesystem {

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -27,8 +26,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// server adds pods and the methods of Client to the fake API server. It holds one TaskRun.
-// It is also the caches, which are therefore never stale unless a test freezes them.
+// server is a fake API server for one TaskRun and its pods. It implements Client, and also backs the caches,
+// which are never stale unless a test freezes them.
 type server struct {
 	*fakeapi.Server
 
@@ -38,23 +37,23 @@ type server struct {
 	uids       int
 
 	run   *crds.TaskRun
-	raw   []byte // of the run, as stored
+	raw   []byte // the run's stored JSON
 	tasks map[string]*crds.Task
 	steps map[string]*crds.StepAction
 
-	accounts map[string]*corev1.ServiceAccount // "default" is there anyway
+	accounts map[string]*corev1.ServiceAccount // the "default" ServiceAccount always exists
 	secrets  map[string]*corev1.Secret
 	ranges   []corev1.LimitRange
-	log      string // of the collector
-	warning  string // that events give about the pod
+	log      string // the log of the results sidecar
+	warning  string // the pod's latest Warning event
 	pods     map[string]*corev1.Pod
 
-	frozen *server // what the caches show instead, if set
+	frozen *server // if set, the caches serve this snapshot
 
-	decodes    int // of the run, from the cache
+	decodes    int // number of times the cached run was decoded
 	podDecodes int
 	request    *crds.ResolutionRequest
-	refuse     error // the answer to the creation of pods and ResolutionRequests, if set
+	createErr  error // if set, creating a pod or ResolutionRequest returns this error
 
 	forbidSecrets bool
 	inject        []corev1.Container // added to each new pod, as by a service mesh
@@ -90,8 +89,8 @@ func (s *server) put(raw []byte) { s.Put(crds.ResourceTaskRuns, runSlot, raw) }
 
 func (s *server) removeRun() { s.Remove(crds.ResourceTaskRuns, runSlot) }
 
-// user changes the spec of the run by a merge patch, as kubectl would.
-func (s *server) user(patch []byte) {
+// userPatch applies a merge patch to the run and increments its generation, as kubectl patch would.
+func (s *server) userPatch(patch []byte) {
 	s.put(fakeapi.Merge(s.raw, patch))
 	s.run.Generation++
 	s.store(s.run)
@@ -101,26 +100,22 @@ func (s *server) GetTaskRun(context.Context, types.NamespacedName) (*crds.TaskRu
 	return fakeapi.Get[crds.TaskRun](s.Server, "get taskrun", crds.ResourceTaskRuns, runSlot)
 }
 
-func (s *server) GetTask(_ context.Context, key types.NamespacedName) (*crds.Task, error) {
-	if done, err := s.Begin("get task", nil); !done || err != nil {
+func getObject[T any](s *server, verb, resource string, objects map[string]*T, name string) (*T, error) {
+	if done, err := s.Begin(verb, nil); !done || err != nil {
 		return nil, err
 	}
-	task, ok := s.tasks[key.Name]
-	if !ok {
-		return nil, notFound("tasks.tekton.dev", key.Name)
+	if objects[name] == nil {
+		return nil, notFound(resource, name)
 	}
-	return task, nil
+	return objects[name], nil
+}
+
+func (s *server) GetTask(_ context.Context, key types.NamespacedName) (*crds.Task, error) {
+	return getObject(s, "get task", "tasks.tekton.dev", s.tasks, key.Name)
 }
 
 func (s *server) GetStepAction(_ context.Context, key types.NamespacedName) (*crds.StepAction, error) {
-	if done, err := s.Begin("get stepaction", nil); !done || err != nil {
-		return nil, err
-	}
-	action, ok := s.steps[key.Name]
-	if !ok {
-		return nil, notFound("stepactions.tekton.dev", key.Name)
-	}
-	return action, nil
+	return getObject(s, "get stepaction", "stepactions.tekton.dev", s.steps, key.Name)
 }
 
 func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
@@ -137,8 +132,8 @@ func (s *server) CreateRequest(_ context.Context, request *crds.ResolutionReques
 	if done, err := s.Begin("create resolutionrequest", request); !done || err != nil {
 		return err
 	}
-	if s.refuse != nil {
-		return s.refuse
+	if s.createErr != nil {
+		return s.createErr
 	}
 	if s.request != nil && s.request.Name == request.Name {
 		return apierrors.NewAlreadyExists(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name)
@@ -149,10 +144,7 @@ func (s *server) CreateRequest(_ context.Context, request *crds.ResolutionReques
 }
 
 func (s *server) GetServiceAccount(_ context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
-	if done, err := s.Begin("get serviceaccount", nil); !done || err != nil {
-		return nil, err
-	}
-	return nil, notFound("serviceaccounts", key.Name)
+	return getObject[corev1.ServiceAccount](s, "get serviceaccount", "serviceaccounts", nil, key.Name)
 }
 
 func (s *server) GetSecret(_ context.Context, key types.NamespacedName) (*corev1.Secret, error) {
@@ -187,14 +179,8 @@ func (s *server) Warning(context.Context, string, types.UID) (string, error) {
 }
 
 func (s *server) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
-	if done, err := s.Begin("get pod", nil); !done || err != nil {
-		return nil, err
-	}
-	pod, ok := s.pods[key.Name]
-	if !ok {
-		return nil, notFound("pods", key.Name)
-	}
-	return pod.DeepCopy(), nil
+	pod, err := getObject(s, "get pod", "pods", s.pods, key.Name)
+	return pod.DeepCopy(), err
 }
 
 func notFound(resource, name string) error {
@@ -225,28 +211,28 @@ func (s *server) CreatePod(_ context.Context, pod *corev1.Pod) (*corev1.Pod, err
 	if !done {
 		return nil, err
 	}
-	if s.refuse != nil {
-		return nil, s.refuse
+	if s.createErr != nil {
+		return nil, s.createErr
 	}
 	if _, taken := s.pods[pod.Name]; taken {
 		return nil, apierrors.NewAlreadyExists(schema.GroupResource{Resource: "pods"}, pod.Name)
 	}
-	made := pod.DeepCopy()
+	created := pod.DeepCopy()
 	if s.admit != nil {
-		if err := s.admit(made); err != nil {
+		if err := s.admit(created); err != nil {
 			return nil, err
 		}
 	}
-	made.Spec.Containers = append(made.Spec.Containers, s.inject...)
+	created.Spec.Containers = append(created.Spec.Containers, s.inject...)
 	s.uids++
-	made.UID = types.UID(fmt.Sprintf("pod-uid-%d", s.uids))
-	made.CreationTimestamp = metav1.NewTime(time.Now().Truncate(time.Second))
-	made.Status.Phase = corev1.PodPending
-	s.setPod(made)
+	created.UID = types.UID(fmt.Sprintf("pod-uid-%d", s.uids))
+	created.CreationTimestamp = metav1.NewTime(time.Now().Truncate(time.Second))
+	created.Status.Phase = corev1.PodPending
+	s.setPod(created)
 	if err != nil {
 		return nil, err
 	}
-	return made.DeepCopy(), nil
+	return created.DeepCopy(), nil
 }
 
 func (s *server) setPod(pod *corev1.Pod) {
@@ -279,7 +265,7 @@ func (s *server) StopPod(_ context.Context, key types.NamespacedName, uid types.
 	return "", err
 }
 
-// freeze keeps the caches at what they show now.
+// freeze makes the caches serve a snapshot of the current state, which simulates a stalled watch.
 func (s *server) freeze() {
 	frozen := *s
 	frozen.pods = map[string]*corev1.Pod{}
@@ -350,7 +336,7 @@ func (s *server) caches() Caches {
 		Pod: func(key types.NamespacedName) (corev1.Pod, bool, error) {
 			s.podDecodes++
 			pod, ok := s.seen().pods[key.Name]
-			if !ok || pod.Labels[layout.LabelTaskRun] == "" { // the cache selects by that label
+			if !ok || pod.Labels[layout.LabelTaskRun] == "" { // the real pod watch has a selector on this label
 				return corev1.Pod{}, false, nil
 			}
 			return *pod.DeepCopy(), true, nil
@@ -410,27 +396,7 @@ func paramsFromResults(run *crds.TaskRun) {
 	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
 }
 
-// kubelet is how Kubernetes expands $(NAME) in args: $$ is a dollar, and a
-// reference to a variable that the container has not stays.
-func kubelet(arg string) string {
-	var out strings.Builder
-	for i := 0; i < len(arg); i++ {
-		if strings.HasPrefix(arg[i:], "$$") {
-			out.WriteByte('$')
-			i++
-			continue
-		}
-		if strings.HasPrefix(arg[i:], "$(HOME)") {
-			out.WriteString("/root")
-			i += len("$(HOME)") - 1
-			continue
-		}
-		out.WriteByte(arg[i])
-	}
-	return out.String()
-}
-
-// flagOf is the value of a flag of the step's entrypoint, empty if it is not there.
+// flagOf returns the value of an entrypoint flag in the step's args, or "" if the flag is absent.
 func flagOf(step corev1.Container, name string) string {
 	if i := slices.Index(step.Args, name); i >= 0 {
 		return step.Args[i+1]

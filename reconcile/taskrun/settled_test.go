@@ -13,14 +13,13 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// Once a run and its pod have ended nothing that happens to them, and no resync,
-// has the run decoded again; a change of the run itself has, once.
-func TestSettledRunIsNotDecoded(t *testing.T) {
+// After a run and its pod complete, resyncs and pod events do not decode the run. An update of the run decodes it once.
+func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
 		decodes, calls := c.server.decodes, len(c.server.Calls)
-		for range 3 { // resyncs
+		for range 3 {
 			c.settle(nil)
 		}
 		delete(c.server.pods, "run-pod")
@@ -28,7 +27,7 @@ func TestSettledRunIsNotDecoded(t *testing.T) {
 		if c.server.decodes != decodes || len(c.server.Calls) != calls {
 			t.Errorf("%d decodes and %d calls for a run that is done", c.server.decodes-decodes, len(c.server.Calls)-calls)
 		}
-		c.server.user([]byte(`{"metadata":{"labels":{"a":"b"}}}`))
+		c.server.userPatch([]byte(`{"metadata":{"labels":{"a":"b"}}}`))
 		c.settle(nil)
 		c.settle(nil)
 		if n := c.server.decodes - decodes; n != 1 {
@@ -37,34 +36,31 @@ func TestSettledRunIsNotDecoded(t *testing.T) {
 		c.server.removeRun()
 		c.settle(nil)
 		if n := c.rec.runStates.count(isSettled); n != 0 {
-			t.Errorf("%d runs are remembered that are not there", n)
+			t.Errorf("%d deleted runs are still tracked, want 0", n)
 		}
 	})
 }
 
-// A run that is done while its pod still goes down is not settled yet.
-func TestRunSettlesOnlyAfterItsPodCompletes(t *testing.T) {
+// Reconciles skip a settled run, so a completed run must not be marked settled while its pod is still running.
+func TestCompletedRunIsReconciledUntilItsPodCompletes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
 		still := ended(0)
 		still.Phase = running().Phase
-		c.kubelet(still)
-		c.settle(nil)
+		c.report(still)
 		if !c.server.run.IsDone() || c.rec.runStates.count(isSettled) != 0 {
 			t.Errorf("done %v, settled %v", c.server.run.IsDone(), c.rec.runStates.count(isSettled))
 		}
 		time.Sleep(time.Second)
-		c.kubelet(ended(0))
-		c.settle(nil)
+		c.report(ended(0))
 		if c.rec.runStates.count(isSettled) != 1 {
 			t.Error("not settled with its pod")
 		}
 	})
 }
 
-// The process that ended a run dies before it stops the pod, and the next one is shown no
-// pod until its watch has come to it: it is stopped then, once.
+// The controller completes a run and crashes before stopping its pod. The next controller stops the pod when it reaches the cache.
 func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -77,14 +73,14 @@ func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 		c.server.freeze()
 		delete(c.server.frozen.pods, pod.Name)
 		c.reconcile()
-		if n := c.asked("stop pod"); n != 0 || c.rec.runStates.count(isSettled) != 1 {
+		if n := c.countCalls("stop pod"); n != 0 || c.rec.runStates.count(isSettled) != 1 {
 			t.Fatalf("a pod that no cache shows was stopped %d times, %d runs are settled", n, c.rec.runStates.count(isSettled))
 		}
 		c.server.frozen = nil
 		c.settle(nil)
 		c.settle(nil)
-		if n := c.asked("stop pod"); n != 1 {
-			t.Errorf("the pod was stopped %d times when it had come", n)
+		if n := c.countCalls("stop pod"); n != 1 {
+			t.Errorf("the pod was stopped %d times, want once", n)
 		}
 		if name := c.rec.runStates.records[c.key()].finished.missingPodName; c.rec.runStates.count(isSettled) != 1 || name != "" {
 			t.Errorf("%d runs are settled, without %q", c.rec.runStates.count(isSettled), name)
@@ -92,8 +88,7 @@ func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 	})
 }
 
-// Somebody else's pod has the name of the run's. What happens to it has nobody decode the
-// run or the pod; only another pod of the name can be the run's.
+// An unrelated pod has the name of a completed run's pod. Nothing is decoded until a pod with a different UID has that name.
 func TestForeignPodUpdatesDecodeNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -109,23 +104,22 @@ func TestForeignPodUpdatesDecodeNothing(t *testing.T) {
 		c.server.frozen.pods[ours.Name] = theirs
 		c.reconcile()
 		decodes, pods := c.server.decodes, c.server.podDecodes
-		for range 3 { // events of the pod
+		for range 3 {
 			c.reconcile()
 		}
-		if c.server.decodes != decodes || c.server.podDecodes != pods || c.asked("stop pod") != 0 {
-			t.Errorf("%d decodes of the run, %d of the pod, for what happens to somebody else's: %v", c.server.decodes-decodes, c.server.podDecodes-pods, c.server.Calls)
+		if c.server.decodes != decodes || c.server.podDecodes != pods || c.countCalls("stop pod") != 0 {
+			t.Errorf("got %d run decodes and %d pod decodes for an unrelated pod, want none; calls: %v",
+				c.server.decodes-decodes, c.server.podDecodes-pods, c.server.Calls)
 		}
-		c.server.frozen = nil // theirs has gone, and ours is shown at last
+		c.server.frozen = nil // the cache now shows the run's own pod
 		c.settle(nil)
-		if n := c.asked("stop pod"); n != 1 {
-			t.Errorf("the run's pod was stopped %d times when it had come", n)
+		if n := c.countCalls("stop pod"); n != 1 {
+			t.Errorf("the run's pod was stopped %d times, want once", n)
 		}
 	})
 }
 
-// The process that ended a run dies, and the next one is shown the pod as it was before
-// its first step began, or without what is in it. Logs that are to stay do: the server is
-// asked for the pod before it is deleted for that.
+// After a restart, the cache wrongly shows that the pod never started. Deleting it would lose its logs, so the reconciler reads it first.
 func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 	for name, reason := range map[string]crds.TaskRunReason{
 		"kept": crds.TaskRunReasonCancelled, "failed": crds.TaskRunReasonStepFailed,
@@ -145,8 +139,8 @@ func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 						c.server.frozen.pods["run-pod"].ResourceVersion = c.pod().ResourceVersion
 					}
 					c.reconcile()
-					if c.server.pods["run-pod"] == nil || c.asked("stop pod") != 1 {
-						t.Errorf("the pod is there: %t, and was stopped %d times", c.server.pods["run-pod"] != nil, c.asked("stop pod"))
+					if c.server.pods["run-pod"] == nil || c.countCalls("stop pod") != 1 {
+						t.Errorf("the pod is there: %t, and was stopped %d times", c.server.pods["run-pod"] != nil, c.countCalls("stop pod"))
 					}
 				})
 			})
@@ -154,24 +148,24 @@ func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 	}
 }
 
-// A pod that begins while it is deleted for not having begun is kept all the same.
+// With KeepPodOnCancel, only an unstarted pod is deleted. If it starts just before the delete, it is stopped and kept.
 func TestPodThatStartsDuringDeletionIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.rec.deps.Settings = func(to *Config) { to.KeepPodOnCancel = true }
 		c.settle(nil)
-		c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
-		c.server.Faults[len(c.server.Calls)+2] = fakeapi.Delayed // after the pod and the run were asked for
+		c.server.userPatch([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
+		c.server.Faults[len(c.server.Calls)+2] = fakeapi.Delayed // delays the delete, which follows reads of the pod and the run
 		c.server.OnFault = func() { c.kubelet(running()) }
 		c.settle(nil)
-		if c.server.pods["run-pod"] == nil || c.asked("delete pod") != 1 || c.asked("stop pod") != 1 {
-			t.Errorf("the pod is there: %t, after %d deletions, and was stopped %d times", c.server.pods["run-pod"] != nil, c.asked("delete pod"), c.asked("stop pod"))
+		if c.server.pods["run-pod"] == nil || c.countCalls("delete pod") != 1 || c.countCalls("stop pod") != 1 {
+			t.Errorf("the pod is there: %t, after %d deletions, and was stopped %d times",
+				c.server.pods["run-pod"] != nil, c.countCalls("delete pod"), c.countCalls("stop pod"))
 		}
 	})
 }
 
-// What the cache has in a pod's place, under its name and version, and nothing more is told
-// of: the run ends as its pod did.
+// The cached pod is corrupt, and no further watch event will replace it. The reconciler must read the pod from the API server.
 func TestCachedPodWithoutContainersIsReread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -181,8 +175,8 @@ func TestCachedPodWithoutContainersIsReread(t *testing.T) {
 		c.server.freeze()
 		c.server.frozen.pods["run-pod"].Spec, c.server.frozen.pods["run-pod"].Status = corev1.PodSpec{}, corev1.PodStatus{}
 		c.reconcile()
-		if !c.server.run.IsDone() || c.server.pods["run-pod"] == nil || c.asked("get pod") != 1 {
-			t.Errorf("the run has ended: %t, and the pod was asked for %d times", c.server.run.IsDone(), c.asked("get pod"))
+		if !c.server.run.IsDone() || c.server.pods["run-pod"] == nil || c.countCalls("get pod") != 1 {
+			t.Errorf("the run has ended: %t, and the pod was asked for %d times", c.server.run.IsDone(), c.countCalls("get pod"))
 		}
 	})
 }

@@ -10,30 +10,30 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func sidecarCluster(t *testing.T, image storyImage, fields string) *cluster {
+func sidecarCluster(t *testing.T, image fakeImage, fields string) *cluster {
 	t.Helper()
 	c := configuredCluster(t, Config{}, "taskSpec: {steps: [{name: a, image: x, script: x}], sidecars: [{name: db, image: db, "+fields+"}]}")
-	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"db": image}}
+	c.rec.deps.Images = goldenConfig{Images: map[string]fakeImage{"db": image}}
 	c.settle(nil)
 	return c
 }
 
-func TestWhichSidecarsAreSupervised(t *testing.T) {
+func TestOnlyEligibleSidecarsRunUnderTheEntrypoint(t *testing.T) {
 	const supervisor = "/tekton/bin/entrypoint sidecar -stop_file /tekton/run/0/out -stop_signal "
-	db := storyImage{Entrypoint: []string{"start", "$(A)"}, Cmd: []string{"serve"}}
+	db := fakeImage{Entrypoint: []string{"start", "$(A)"}, Cmd: []string{"serve"}}
 	for _, test := range []struct {
-		image        storyImage
+		image        fakeImage
 		fields, want string
 	}{
 		{db, "", supervisor + "15 -- start $$(A) serve"},
 		{db, "args: [$(B)]", supervisor + "15 -- start $$(A) $(B)"},
 		{db, "terminationMessagePath: /m", supervisor + "15 -termination_path /m -- start $$(A) serve"},
-		{storyImage{Cmd: []string{"sh"}}, "args: [httpd]", supervisor + "15 -- httpd"},
-		{storyImage{Cmd: []string{"postgres"}, StopSignal: "SIGINT"}, "", supervisor + "2 -- postgres"},
-		{storyImage{Cmd: []string{"boot"}, StopSignal: "SIGRTMIN+3"}, "", ""},
-		{storyImage{Entrypoint: []string{"/init"}}, "", ""},
-		{storyImage{Trouble: "timeout"}, "args: [a]", "a"},
-		{storyImage{Missing: "denied"}, "", ""},
+		{fakeImage{Cmd: []string{"sh"}}, "args: [httpd]", supervisor + "15 -- httpd"},
+		{fakeImage{Cmd: []string{"postgres"}, StopSignal: "SIGINT"}, "", supervisor + "2 -- postgres"},
+		{fakeImage{Cmd: []string{"boot"}, StopSignal: "SIGRTMIN+3"}, "", ""},
+		{fakeImage{Entrypoint: []string{"/init"}}, "", ""},
+		{fakeImage{Trouble: "timeout"}, "args: [a]", "a"},
+		{fakeImage{Missing: "denied"}, "", ""},
 		{db, "command: [own]", "own"},
 		{db, "imagePullPolicy: Never", ""},
 		{db, "lifecycle: {preStop: {exec: {command: [flush]}}}", ""},
@@ -60,13 +60,12 @@ func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := sidecarCluster(t, storyImage{Cmd: []string{"serve"}}, test.fields)
+				c := sidecarCluster(t, fakeImage{Cmd: []string{"serve"}}, test.fields)
 				reportSidecar := func(phase corev1.PodPhase, state corev1.ContainerState) {
 					status := ended(test.stepCode)
 					status.Phase = phase
 					status.ContainerStatuses = append(status.ContainerStatuses, corev1.ContainerStatus{Name: "sidecar-db", State: state})
-					c.kubelet(status)
-					c.settle(nil)
+					c.report(status)
 				}
 				reportSidecar(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
 				condition := c.server.run.Succeeded()
@@ -78,7 +77,8 @@ func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
 				}
 				c.restart()
 				reportSidecar(corev1.PodSucceeded, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: report}})
-				if got := c.server.run.Status.Sidecars[0]; got.Running != nil || got.Terminated == nil || got.Terminated.ExitCode != test.code || got.Terminated.Message != test.message {
+				if got := c.server.run.Status.Sidecars[0]; got.Running != nil || got.Terminated == nil ||
+					got.Terminated.ExitCode != test.code || got.Terminated.Message != test.message {
 					t.Errorf("sidecar state: %+v", got)
 				}
 				if got := c.server.run.Succeeded(); got != condition {
@@ -108,7 +108,7 @@ func TestOnlyAStoppedSidecarCountsAsCompleted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := sidecarCluster(t, storyImage{}, test.fields)
+				c := sidecarCluster(t, fakeImage{}, test.fields)
 				report := func(phase corev1.PodPhase, state corev1.ContainerState) {
 					status, sidecar := ended(0), corev1.ContainerStatus{Name: "sidecar-db", State: state}
 					status.Phase, status.ContainerStatuses[0].State.Terminated.FinishedAt = phase, metav1.Now()
@@ -117,12 +117,11 @@ func TestOnlyAStoppedSidecarCountsAsCompleted(t *testing.T) {
 					} else {
 						status.ContainerStatuses = append(status.ContainerStatuses, sidecar)
 					}
-					c.kubelet(status)
-					c.settle(nil)
+					c.report(status)
 				}
 				if test.runningFirst {
 					report(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
-					c.restart() // the fake ends a stopped pod at once, so the reconciler has finished with the run
+					c.restart() // the fake server terminates a stopped pod immediately, so only a new reconciler reads the run again
 				}
 				report(corev1.PodFailed, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 					ExitCode: 137, Reason: test.reason, FinishedAt: metav1.NewTime(time.Now().Add(test.after)),

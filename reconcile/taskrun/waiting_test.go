@@ -36,7 +36,7 @@ func oneStepSpec(step, task, run string) string {
 	return `{taskSpec: {params: [{name: r}], steps: [{name: a, image: busybox, command: [echo], ` + step + `}], ` + task + `}, ` + run + `}`
 }
 
-func TestWaitingPodEligibility(t *testing.T) {
+func TestPodIsPrestartedOnlyForEligibleTasks(t *testing.T) {
 	const (
 		workspace = `workspaces: [{name: w}]`
 		onPVC     = `workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}]`
@@ -71,17 +71,21 @@ func TestWaitingPodEligibility(t *testing.T) {
 		"workingDir in a PVC":      {oneStepSpec(`workingDir: /workspace/w/src`, workspace, onPVC), false},
 		"workingDir in emptyDir":   {oneStepSpec(`workingDir: /workspace/w/src`, workspace, `workspaces: [{name: w, emptyDir: {}}]`), true},
 		"subPath of a PVC":         {oneStepSpec("", workspace, `workspaces: [{name: w, subPath: s, persistentVolumeClaim: {claimName: c}}]`), false},
-		"mount point in a PVC":     {oneStepSpec(`volumeMounts: [{name: v, mountPath: /workspace/w/v}]`, workspace+`, volumes: [{name: v, emptyDir: {}}]`, onPVC), false},
-		"fsGroup":                  {oneStepSpec("", workspace, onPVC+`, podTemplate: {securityContext: {fsGroup: 1}}`), false},
-		"fsGroup OnRootMismatch":   {oneStepSpec("", workspace, onPVC+`, podTemplate: {securityContext: {fsGroup: 1, fsGroupChangePolicy: OnRootMismatch}}`), true},
-		"label that stays":         {oneStepSpec(fieldRef("metadata.labels['tekton.dev/taskRun']"), "", ""), true},
-		"label that changes":       {oneStepSpec(fieldRef("metadata.labels['tekton.dev/taskRunUID']"), "", ""), false},
-		"all annotations":          {oneStepSpec("", `volumes: [{name: v, projected: {sources: [{downwardAPI: {items: [{path: a, fieldRef: {fieldPath: metadata.annotations}}]}}]}}]`, ""), false},
+		"mount point in a PVC": {oneStepSpec(`volumeMounts: [{name: v, mountPath: /workspace/w/v}]`,
+			workspace+`, volumes: [{name: v, emptyDir: {}}]`, onPVC), false},
+		"fsGroup": {oneStepSpec("", workspace, onPVC+`, podTemplate: {securityContext: {fsGroup: 1}}`), false},
+		"fsGroup OnRootMismatch": {oneStepSpec("", workspace,
+			onPVC+`, podTemplate: {securityContext: {fsGroup: 1, fsGroupChangePolicy: OnRootMismatch}}`), true},
+		"label that stays":   {oneStepSpec(fieldRef("metadata.labels['tekton.dev/taskRun']"), "", ""), true},
+		"label that changes": {oneStepSpec(fieldRef("metadata.labels['tekton.dev/taskRunUID']"), "", ""), false},
+		"all annotations": {oneStepSpec("",
+			`volumes: [{name: v, projected: {sources: [{downwardAPI: {items: [{path: a, fieldRef: {fieldPath: metadata.annotations}}]}}]}}]`, ""), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(&crds.TaskRun{})
 			for name, annotations := range map[string]map[string]string{"plain": nil, "grouped": {crds.AnnotationConcurrencyGroup: "g"}} {
-				s.tasks[name] = &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: annotations}, Spec: *parseRun(t, oneStepSpec("", "", "")).Spec.TaskSpec}
+				s.tasks[name] = &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: annotations},
+					Spec: *parseRun(t, oneStepSpec("", "", "")).Spec.TaskSpec}
 			}
 			r := New(Config{EntrypointImage: "entry", Alpha: true}, Parts{Caches: s.caches(), Client: s, Gate: &gate{}, Images: onlyImage{t, "known"}})
 			run := childRun(t, test.spec, variables.Pending)
@@ -112,7 +116,7 @@ func (i onlyImage) Entrypoint(_ context.Context, image string, _ []corev1.Secret
 	return Image{Cmd: []string{"sh"}}, nil
 }
 
-// Guarantee 11: a run's own annotations cannot release its waiting pod.
+// Guarantee 11: annotations inherited from the run cannot start the steps of a prestarted pod.
 func TestWaitingPodIsNotReleasedAndJoinsItsGroup(t *testing.T) {
 	c := newCluster(t, oneStep)
 	run := childRun(t, oneStepSpec("", "", ""), variables.Pending)

@@ -1,14 +1,14 @@
 package variables
 
 import (
+	"slices"
 	"testing"
 
 	"millrace/crds"
 )
 
-// What is put in never becomes a reference, and what is a reference stays one,
-// whatever stands before it.
-func TestDeferredReferencesAndLookAlikes(t *testing.T) {
+// A param value that looks like a step result reference stays literal, while a real reference is kept for later expansion.
+func TestParamValuesNeverBecomeDeferredReferences(t *testing.T) {
 	v := New()
 	v.TakesResults, v.AttemptLater = true, true
 	v.SetParams(map[string]crds.ParamValue{
@@ -31,21 +31,13 @@ func TestDeferredReferencesAndLookAlikes(t *testing.T) {
 		"$(context.task.retry-count)$(params.number)": {{Ref: "context.task.retry-count"}, {Text: "$(context.task.retry-count)"}},
 		"$(steps.a.exitCode.path) $(steps":            {{Text: "$(steps.a.exitCode.path) $(steps"}},
 	} {
-		got := Split(v.Text(in), v.Later())
-		if len(got) != len(want) {
+		if got := Split(v.Text(in), v.Later()); !slices.Equal(got, want) {
 			t.Errorf("%q became %q, want %q", in, got, want)
-			continue
-		}
-		for i := range got {
-			if got[i] != want[i] {
-				t.Errorf("%q became %q, want %q", in, got, want)
-			}
 		}
 	}
 }
 
-// FuzzLater: whatever stands around, what settle wrote split takes apart again,
-// and finds exactly the references that were made.
+// FuzzLater checks that Split recovers exactly the text and the reference that a Draft encoded, for any surrounding text.
 func FuzzLater(f *testing.F) {
 	for _, seed := range []string{"", "$", "$$(steps.", "(steps.a.results.b)", "$(steps.$(steps.", "$(context.task.retry-count)$$"} {
 		f.Add(seed, seed)

@@ -25,7 +25,7 @@ func specWithParam(value string) crds.TaskRunSpec {
 	return crds.TaskRunSpec{Params: crds.Params{{Name: "p", Value: crds.NewString(value)}}}
 }
 
-// A result reaches a child's step unchanged, while the author's variable next to it is expanded.
+// FuzzLiteral checks that a result reaches a child's step unchanged, while a variable in the same string is expanded.
 func FuzzLiteral(f *testing.F) {
 	for _, result := range []string{"", "path", "$(path)", "$", "(path)", "$(", "$$(path)", "$" + noExpandMarker + "(path)", noExpandMarkerStart} {
 		f.Add(result)
@@ -47,10 +47,10 @@ func FuzzLiteral(f *testing.F) {
 	})
 }
 
-func TestUnsealFailsClosed(t *testing.T) {
+func TestMissingOrInvalidLiteralsAnnotationDisablesExpansion(t *testing.T) {
 	for annotation, want := range map[string]string{
 		"{}":                         "/expanded",
-		"":                           "$(path)", // a child of an earlier version
+		"":                           "$(path)", // children created by earlier releases have no annotation
 		"not JSON":                   "$(path)",
 		`{"/params/p/value":[0,3]}`:  "$(path)",
 		`{"/params/p/value":[-1,8]}`: "$(path)",
@@ -66,7 +66,7 @@ func TestUnsealFailsClosed(t *testing.T) {
 	}
 }
 
-func TestSealLimit(t *testing.T) {
+func TestSealRejectsAnOversizedAnnotation(t *testing.T) {
 	if _, err := Seal(&metav1.ObjectMeta{}, specWithParam(Literal(strings.Repeat("$(", maxLiteralsAnnotationBytes)))); err == nil {
 		t.Error("an oversized annotation was accepted")
 	}

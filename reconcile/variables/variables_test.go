@@ -25,7 +25,7 @@ func someVariables() Set {
 	return v
 }
 
-func TestText(t *testing.T) {
+func TestTextSubstitutesEachVariableOnce(t *testing.T) {
 	v := someVariables()
 	for in, want := range map[string]string{
 		"":                                   "",
@@ -36,12 +36,12 @@ func TestText(t *testing.T) {
 		"$(params.empty)":                    "",
 		"$(params.empty)rest":                "rest",
 		"$(params.sly)":                      "$(params.x)",
-		"$(params.half)x)":                   "$(params.x)", // joined with what follows, not looked at again
+		"$(params.half)x)":                   "$(params.x)", // the output forms a reference, but is not scanned again
 		"$(params.array[0])":                 "one",
 		"$(params.array[1])":                 "$(params.x)",
 		"$(params.array[3])":                 "$(params.array[3])",
 		"$(params.array[-1])":                "$(params.array[-1])",
-		"$(params.array)":                    "$(params.array)", // not in a text
+		"$(params.array)":                    "$(params.array)", // a whole array is not substituted inside a string
 		"$(params.array[*])":                 "$(params.array[*])",
 		"$(params.unknown) $(date) $(":       "$(params.unknown) $(date) $(",
 		"$$(params.x)":                       "$ex",
@@ -60,7 +60,7 @@ func TestText(t *testing.T) {
 	}
 }
 
-func TestElements(t *testing.T) {
+func TestElementsExpandsWholeArrayReferences(t *testing.T) {
 	v := someVariables()
 	for in, want := range map[string][]string{
 		"$(params.array)":      {"one", "$(params.x)", ""},
@@ -81,10 +81,11 @@ func TestElements(t *testing.T) {
 	}
 }
 
-func TestFaults(t *testing.T) {
+func TestTextRecordsInvalidReferences(t *testing.T) {
 	v := someVariables()
 	v.Faults = &Faults{}
-	v.Text("$(params.array[7]) $(params.unknown) $(params.array[*])x $(results.r.path) $(context.taskRun.nope) $(context.pipeline.name) $(workspaces.w.path) $(date) $(params.unknown)")
+	v.Text("$(params.array[7]) $(params.unknown) $(params.array[*])x $(results.r.path) $(context.taskRun.nope) " +
+		"$(context.pipeline.name) $(workspaces.w.path) $(date) $(params.unknown)")
 	want := Faults{
 		Outside:  []string{"$(params.array[7])"},
 		Isolated: []string{"$(params.array[*])"},
@@ -95,18 +96,18 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// A text that is all opening brackets must not take quadratic time.
-func TestTextIsLinear(t *testing.T) {
+// A string with many unclosed "$(" must not take quadratic time to scan.
+func TestSubstitutionTakesLinearTime(t *testing.T) {
 	v := someVariables()
 	for _, hostile := range []string{strings.Repeat("$(", 1<<20) + ")", strings.Repeat("$(a)", 1<<18), strings.Repeat("$($(params.x)", 1<<17)} {
 		cputime.Within(t, 2*time.Second, hostile[:20]+"...", func() { v.Text(hostile) })
 	}
 }
 
-// FuzzText compares the scanner with a model that looks at each position for each
-// name. The model cannot scan its output again, because it never reads it.
+// FuzzText compares Text with a naive single-pass implementation that tries every variable at every position.
 func FuzzText(f *testing.F) {
-	for _, seed := range []string{"", "$(params.x)", "$(params.sly)$(params.half)x)", "$($(params.x))", "$(params.array[2])[*])", "$$(params.empty)$(", "\xff$(params.x)"} {
+	for _, seed := range []string{"", "$(params.x)", "$(params.sly)$(params.half)x)", "$($(params.x))",
+		"$(params.array[2])[*])", "$$(params.empty)$(", "\xff$(params.x)"} {
 		f.Add(seed)
 	}
 	v := someVariables()
@@ -144,12 +145,12 @@ func FuzzText(f *testing.F) {
 	})
 }
 
-// oddIndex excuses indices that are numbers in another spelling (+1, 01).
+// oddIndex reports whether in may contain a non-canonical index such as +1 or 01, which the naive implementation does not parse.
 func oddIndex(in string) bool {
 	return strings.Contains(in, "[+") || strings.Contains(in, "[0") || strings.Contains(in, "[-0")
 }
 
-func TestApplyKeepsKindsAndNumbers(t *testing.T) {
+func TestApplyPreservesFieldTypesAndLargeIntegers(t *testing.T) {
 	v := someVariables()
 	type inner struct {
 		Command []string          `json:"command,omitempty"`
@@ -171,7 +172,7 @@ func TestApplyKeepsKindsAndNumbers(t *testing.T) {
 	}
 }
 
-func TestKnown(t *testing.T) {
+func TestKnownReportsWhetherAVariableIsDefined(t *testing.T) {
 	v := someVariables()
 	v.SetParams(map[string]crds.ParamValue{"object": crds.NewObject(map[string]string{"k": "v"})})
 	for name, want := range map[string]bool{

@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// A container's name is cut to a label's length, and stays a label.
+// A long container name is truncated to 63 characters and must not end with a dash.
 func TestStepContainerNameIsValidLabel(t *testing.T) {
 	for step, want := range map[string]string{
 		"":                                "step-unnamed-3",

@@ -17,8 +17,7 @@ func newPlanner(o Observation, now time.Time) planner {
 	return planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
 }
 
-// A run lasts as long as it may by one clock, this machine's, though the server's
-// be an hour off.
+// Timeouts use the controller's clock, even if the API server's clock is an hour off.
 func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	for _, off := range []time.Duration{-time.Hour, -time.Second, 30 * time.Second, time.Hour} {
@@ -28,7 +27,7 @@ func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 			t.Errorf("the server is %s ahead: the run starts in %s", off, late)
 		}
 
-		// A run that has waited for quota has no start until its pod is seen.
+		// A run that waited for quota gets its startTime when its pod is first observed.
 		waited := now.Add(-20 * time.Second)
 		run.Status.Conditions.Set(status.InProgress(crds.TaskRunReasonExceededResourceQuota, "full"), waited)
 		d.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build-pod", CreationTimestamp: metav1.NewTime(now.Add(off))}}
@@ -38,7 +37,7 @@ func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 	}
 }
 
-// The second attempt has waited for quota. It does not begin before the first ended.
+// The retry's pod has a skewed creationTimestamp. Its startTime must not precede the previous attempt's completionTime.
 func TestRetryStartsAfterPreviousAttempt(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
@@ -53,8 +52,7 @@ func TestRetryStartsAfterPreviousAttempt(t *testing.T) {
 	}
 }
 
-// A server that is an hour ahead has made the pod in an hour, and the run says all the
-// same what it waits for.
+// A pod creationTimestamp in the future must not delay the message that explains why the pod is pending.
 func TestPendingExplanationUsesLocalClock(t *testing.T) {
 	now := time.Unix(10_000, 0)
 	run := &crds.TaskRun{}
@@ -66,7 +64,7 @@ func TestPendingExplanationUsesLocalClock(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(made)}}
 		d := newPlanner(Observation{Run: run, Pod: pod}, now)
 		if got := d.clock.pendingReportTime(d.Pod); !got.Equal(want) {
-			t.Errorf("made at %s: told at %s, want %s", made, got, want)
+			t.Errorf("pod created at %s: got report time %s, want %s", made, got, want)
 		}
 	}
 }

@@ -9,8 +9,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// Each attempt is filed away as its status was, with the task that it ran and how
-// it was run; but copies of a large task would make the run too large to be stored.
+// Each entry of retriesStatus keeps its provenance and taskSpec. A large taskSpec is omitted, so the run fits in etcd.
 func TestRetryArchivesAttemptStatus(t *testing.T) {
 	for size, filed := range map[int]bool{1: true, maxSpecCopyBytes / 2: false} {
 		run := &crds.TaskRun{}

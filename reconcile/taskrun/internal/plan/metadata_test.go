@@ -13,33 +13,36 @@ import (
 	"millrace/reconcile/taskrun/internal/pod"
 )
 
-// What users write on runs, Tasks and pods decides nothing that is ours to decide:
-// whose a pod is, what it is called, which of its labels tell so.
+// FuzzLabelsAndAnnotations checks that user metadata cannot change a pod's name, owner or identifying labels.
 func FuzzLabelsAndAnnotations(f *testing.F) {
-	for _, key := range []string{layout.LabelTaskRun, layout.LabelTaskRunUID, crds.LabelTask, layout.LabelManagedBy, layout.AnnotationReady, corev1.LastAppliedConfigAnnotation, crds.AnnotationRelease, "pipeline.tekton.dev/pipeline-task-on-error", "x"} {
+	for _, key := range []string{layout.LabelTaskRun, layout.LabelTaskRunUID, crds.LabelTask, layout.LabelManagedBy, layout.AnnotationReady,
+		corev1.LastAppliedConfigAnnotation, crds.AnnotationRelease, "pipeline.tekton.dev/pipeline-task-on-error", "x"} {
 		f.Add(key, "a-value", key, "another")
 		f.Add(key, "", "y", "\x00/é")
 	}
 	f.Fuzz(func(t *testing.T, key, value, other, text string) {
-		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "run", UID: "u", Labels: map[string]string{key: value}, Annotations: map[string]string{other: text}}}
-		task := &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: "task", Labels: map[string]string{key: text, other: value}, Annotations: map[string]string{key: value, other: value}}}
+		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "run", UID: "u",
+			Labels: map[string]string{key: value}, Annotations: map[string]string{other: text}}}
+		task := &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: "task", Labels: map[string]string{key: text, other: value},
+			Annotations: map[string]string{key: value, other: value}}}
 		run.Spec.TaskRef = &crds.TaskRef{Name: "task"}
 
 		built, err := pod.Build(pod.Input{Run: run, Spec: &crds.TaskSpec{Steps: []crds.Step{{Script: "x"}}}, Config: pod.Config{Release: "abcdef0"}})
 		if err != nil {
-			return // an annotation of Millrace has an invalid value
+			return // the input gave a millrace.dev annotation an invalid value
 		}
 		meta := built.Pod.ObjectMeta
-		if meta.Name != "run-pod" || meta.Labels[layout.LabelTaskRun] != "run" || meta.Labels[layout.LabelTaskRunUID] != "u" || meta.Annotations[crds.AnnotationRelease] != "abcdef0" {
+		if meta.Name != "run-pod" || meta.Labels[layout.LabelTaskRun] != "run" || meta.Labels[layout.LabelTaskRunUID] != "u" ||
+			meta.Annotations[crds.AnnotationRelease] != "abcdef0" {
 			t.Errorf("%+v", meta)
 		}
 		if len(meta.OwnerReferences) != 1 || meta.OwnerReferences[0].UID != "u" || meta.OwnerReferences[0].Name != "run" {
 			t.Errorf("the pod is owned by %+v", meta.OwnerReferences)
 		}
 		if _, has := meta.Annotations[corev1.LastAppliedConfigAnnotation]; has {
-			t.Error("kubectl would take the pod for its own")
+			t.Error("the pod inherited kubectl's last-applied-configuration")
 		}
-		before := run.DeepCopy() // of its metadata: the rest has none
+		before := run.DeepCopy() // DeepCopy is promoted from ObjectMeta, so it copies only the metadata
 		if taken := inheritedMetadata(run, task, pod.Config{}); taken != nil {
 			for k := range taken.Labels {
 				if _, own := before.Labels[k]; own && k != crds.LabelTask {

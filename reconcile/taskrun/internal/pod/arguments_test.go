@@ -48,8 +48,7 @@ func FuzzScriptSurvivesKubelet(f *testing.F) {
 	})
 }
 
-// kubelet is how Kubernetes expands $(NAME) in args: $$ is a dollar, and a
-// reference to a variable that the container has not stays.
+// kubelet imitates the kubelet's expansion of args: $$ becomes $, $(HOME) is replaced, and unknown variables are kept.
 func kubelet(arg string) string {
 	var out strings.Builder
 	for i := 0; i < len(arg); i++ {
@@ -68,15 +67,14 @@ func kubelet(arg string) string {
 	return out.String()
 }
 
-// A script as large as an object can be comes to the step in arguments that the
-// kernel takes. (One that is there twice, in spec and status, is another test's.)
+// Linux limits the length of a single argument, so a large script is passed in several arguments.
 func TestLargeScriptIsSplitIntoChunks(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.TaskSpec.Steps[0].Script = strings.Repeat("echo $(params.x) ü\n", 1<<20/14)
 	run.Spec.TaskSpec.Steps[0].When = crds.WhenExpressions{{Input: strings.Repeat("$x", 100<<10), Operator: "in", Values: []string{"y"}}}
 	run.Spec.Params = crds.Params{{Name: "x", Value: crds.NewString("y")}}
 	for _, argument := range podOfRun(t, run).Spec.Containers[0].Args {
-		if len(argument) > 2*maxArgumentBytes { // the dollar signs are doubled in the pod, not in the container
+		if len(argument) > 2*maxArgumentBytes { // escaping $ as $$ can double an argument's length in the pod spec
 			t.Errorf("an argument of %d bytes", len(argument))
 		}
 	}

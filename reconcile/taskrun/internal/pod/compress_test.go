@@ -12,8 +12,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// receivedScript returns the script that the entrypoint assembles from flags, with artifact
-// references as text, and the names of those flags.
+// receivedScript reassembles a script from entrypoint flags. It also returns the flag names.
 func receivedScript(t *testing.T, flags []string) (script string, names []string) {
 	t.Helper()
 	for pair := range slices.Chunk(flags, 2) {
@@ -22,15 +21,8 @@ func receivedScript(t *testing.T, flags []string) (script string, names []string
 		case "-script_artifact":
 			value = "$(" + value + ")"
 		case "-script_gzip":
-			r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(value)))
-			if err != nil {
-				t.Fatal(err)
-			}
-			text, err := io.ReadAll(r)
-			if err != nil {
-				t.Fatal(err)
-			}
-			value = string(text)
+			r := must(gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(value))))
+			value = string(must(io.ReadAll(r)))
 		}
 		script, names = script+value, append(names, pair[0])
 	}

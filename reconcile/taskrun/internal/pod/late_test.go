@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// lateContainer has the variables FIXED, SECRET, LATE and DERIVED, and one late argument.
+// lateContainer returns a container with args and four env variables. value and derived set LATE and DERIVED.
 func lateContainer(value, derived string, args ...string) *corev1.Container {
 	return &corev1.Container{Args: args, Env: []corev1.EnvVar{
 		{Name: "FIXED", Value: "f$$"},
@@ -21,7 +21,7 @@ func lateContainer(value, derived string, args ...string) *corev1.Container {
 	}}
 }
 
-func TestFindLateValues(t *testing.T) {
+func TestFindLateValuesReturnsChangedArgsAndEnv(t *testing.T) {
 	const unknownArgument, notText = "a late argument refers to a variable that only the kubelet knows", "an argument or variable is too long or is not text"
 	envFrom := func(c *corev1.Container) { c.EnvFrom = []corev1.EnvFromSource{{}} }
 	gpu := func(c *corev1.Container) {
@@ -32,14 +32,15 @@ func TestFindLateValues(t *testing.T) {
 		both  func(*corev1.Container)
 		want  string
 	}{
-		"nothing differs":         {lateContainer("?", "d", "$(SECRET)", "?"), nil, `{}`},
-		"more arguments":          {lateContainer("?", "d", "$(SECRET)", "a", "", "?"), nil, `{"args":[0,"a","",1]}`},
-		"fewer arguments":         {lateContainer("?", "d", "$(SECRET)"), nil, `{"args":[0]}`},
-		"empty variable":          {lateContainer("", "d", "$(SECRET)", "?"), nil, `{"env":{"LATE":""}}`},
-		"quotes and newlines":     {lateContainer("\"'<\n", "d", "\\\n"), nil, `{"args":["\\\n"],"env":{"LATE":"\"'<\n"}}`},
-		"dollars":                 {lateContainer("?", "d", "$$ $$$ $$(FIXED) $x $( $"), nil, `{"args":["$ $$ $(FIXED) $x $( $"]}`},
-		"undefined variable":      {lateContainer("$(HOME) $(DERIVED)", "d", "$(date)"), nil, `{"args":["$(date)"],"env":{"LATE":"$(HOME) $(DERIVED)"}}`},
-		"expanded only once":      {lateContainer("$$(FIXED)", "$(LATE)$(FIXED)", "$(DERIVED)"), nil, `{"args":["$(FIXED)f$"],"env":{"DERIVED":"$(FIXED)f$","LATE":"$(FIXED)"}}`},
+		"nothing differs":     {lateContainer("?", "d", "$(SECRET)", "?"), nil, `{}`},
+		"more arguments":      {lateContainer("?", "d", "$(SECRET)", "a", "", "?"), nil, `{"args":[0,"a","",1]}`},
+		"fewer arguments":     {lateContainer("?", "d", "$(SECRET)"), nil, `{"args":[0]}`},
+		"empty variable":      {lateContainer("", "d", "$(SECRET)", "?"), nil, `{"env":{"LATE":""}}`},
+		"quotes and newlines": {lateContainer("\"'<\n", "d", "\\\n"), nil, `{"args":["\\\n"],"env":{"LATE":"\"'<\n"}}`},
+		"dollars":             {lateContainer("?", "d", "$$ $$$ $$(FIXED) $x $( $"), nil, `{"args":["$ $$ $(FIXED) $x $( $"]}`},
+		"undefined variable":  {lateContainer("$(HOME) $(DERIVED)", "d", "$(date)"), nil, `{"args":["$(date)"],"env":{"LATE":"$(HOME) $(DERIVED)"}}`},
+		"expanded only once": {lateContainer("$$(FIXED)", "$(LATE)$(FIXED)", "$(DERIVED)"), nil,
+			`{"args":["$(FIXED)f$"],"env":{"DERIVED":"$(FIXED)f$","LATE":"$(FIXED)"}}`},
 		"Secret in an argument":   {lateContainer("?", "d", "x$(SECRET)"), nil, unknownArgument},
 		"Secret in a variable":    {lateContainer("$(SECRET)", "d"), nil, "only the kubelet can set variable LATE"},
 		"Service variable":        {lateContainer("?", "d", "$(KUBERNETES_SERVICE_HOST)"), nil, unknownArgument},
@@ -66,7 +67,7 @@ func TestFindLateValues(t *testing.T) {
 	}
 }
 
-func TestExpansionOfVariablesThatDoubleIsLimited(t *testing.T) {
+func TestExponentialEnvExpansionIsLimited(t *testing.T) {
 	c := &corev1.Container{Env: []corev1.EnvVar{{Name: "V0", Value: "x"}}}
 	for i := range 64 {
 		c.Env = append(c.Env, corev1.EnvVar{Name: "V" + strconv.Itoa(i+1), Value: strings.Repeat("$(V"+strconv.Itoa(i)+")", 2)})

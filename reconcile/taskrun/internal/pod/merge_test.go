@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// Long lists are merged by hand, and come out as apimachinery merges short ones.
+// mergeContainers has its own list merging for speed. It must give the same result as apimachinery's strategic merge.
 func TestMergeIsAStrategicMergePatch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	list := func() (c corev1.Container) {
@@ -39,8 +39,8 @@ func TestMergeIsAStrategicMergePatch(t *testing.T) {
 	}
 }
 
-// A task may have as many variables as fit into it.
-func TestMergeIsLinear(t *testing.T) {
+// Only the object size limits the number of env variables, so a quadratic merge could block a worker.
+func TestStepTemplateMergeTakesLinearTime(t *testing.T) {
 	spec := &crds.TaskSpec{StepTemplate: &crds.StepTemplate{}, Steps: []crds.Step{{Image: "x"}}}
 	for i := range 50_000 {
 		spec.StepTemplate.Env = append(spec.StepTemplate.Env, corev1.EnvVar{Name: fmt.Sprint("a", i)})
@@ -63,9 +63,11 @@ func TestStepEnvMergesWithTemplateEnv(t *testing.T) {
 		"value over a source":    {secret, "{name: A, value: s}", "{name: A, value: s}"},
 		"same kind of source":    {"{name: A, valueFrom: {secretKeyRef: {name: t, key: t, optional: true}}}", secret, optionalSecret},
 		"another kind of source": {"{name: A, valueFrom: {fieldRef: {fieldPath: metadata.name}}}", secret, secret},
-		"repeated name":          {"", "{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}", "{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}"},
+		"repeated name": {"", "{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}",
+			"{name: A, value: a}, {name: B, value: $(A)}, {name: A, value: $(A)b}"},
 	} {
-		got := podOf(t, "taskSpec: {params: [{name: empty, default: ''}], stepTemplate: {env: ["+c.template+"]}, steps: [{image: x, script: x, env: ["+c.step+"]}]}")
+		got := podOf(t, "taskSpec: {params: [{name: empty, default: ''}], stepTemplate: {env: ["+
+			c.template+"]}, steps: [{image: x, script: x, env: ["+c.step+"]}]}")
 		want := parseRun(t, "podTemplate: {env: ["+c.want+"]}")
 		if diff := cmp.Diff(want.Spec.PodTemplate.Env, got.Spec.Containers[0].Env); diff != "" {
 			t.Errorf("%s: -want +got\n%s", name, diff)
@@ -74,7 +76,8 @@ func TestStepEnvMergesWithTemplateEnv(t *testing.T) {
 }
 
 func TestLastMountAtAPathWins(t *testing.T) {
-	merged := must(mergeContainers(corev1.Container{}, corev1.Container{VolumeMounts: []corev1.VolumeMount{{Name: "a", MountPath: "/x"}, {Name: "b", MountPath: "/x"}}}))
+	merged := must(mergeContainers(corev1.Container{},
+		corev1.Container{VolumeMounts: []corev1.VolumeMount{{Name: "a", MountPath: "/x"}, {Name: "b", MountPath: "/x"}}}))
 	if diff := cmp.Diff([]corev1.VolumeMount{{Name: "b", MountPath: "/x"}}, merged.VolumeMounts); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}

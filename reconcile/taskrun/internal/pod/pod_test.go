@@ -57,15 +57,10 @@ func podOfRun(t *testing.T, run *crds.TaskRun) *corev1.Pod {
 	if failed != nil {
 		t.Fatal(failed)
 	}
-	built, err := Build(Input{Run: run, Spec: resolved, ImageVolume: true, Config: Config{EntrypointImage: "entry"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return built.Pod
+	return must(Build(Input{Run: run, Spec: resolved, ImageVolume: true, Config: Config{EntrypointImage: "entry"}})).Pod
 }
 
-// A step's variable takes the place of the template's, whatever each of them is:
-// mixed, they would be one that the server refuses.
+// Merging a step's env variable with the template's could set both value and valueFrom, which the API server rejects.
 func TestStepEnvReplacesTemplateEnv(t *testing.T) {
 	pod := podOf(t, `
 taskSpec:
@@ -85,11 +80,13 @@ taskSpec:
     - {name: PLAIN, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
 `)
 	from := func(source corev1.EnvVarSource) *corev1.EnvVarSource { return &source }
-	want := []corev1.EnvVar{ // in Tekton's order: what is the template's alone comes after what is the step's alone
+	want := []corev1.EnvVar{ // as in Tekton, step-only variables come before template-only variables
 		{Name: "OWN", Value: "step"},
 		{Name: "FIRST", Value: "template"},
 		{Name: "FIELD", Value: "step"},
-		{Name: "SECRET", ValueFrom: from(corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "c"}, Key: "k"}})},
+		{Name: "SECRET",
+			ValueFrom: from(corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "c"},
+				Key: "k"}})},
 		{Name: "PLAIN", ValueFrom: from(corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.uid"}})},
 	}
 	if diff := cmp.Diff(want, pod.Spec.Containers[0].Env); diff != "" {
@@ -97,8 +94,7 @@ taskSpec:
 	}
 }
 
-// One claim, bound to be read in one place and written in another: one volume
-// that can be written, one mount that cannot.
+// A PVC with one read-only and one writable binding gets a single writable volume and one read-only mount.
 func TestClaimIsReadOnlyWhereItsBindingIs(t *testing.T) {
 	pod := podOf(t, `
 workspaces:
@@ -125,8 +121,7 @@ taskSpec: {steps: [{image: x, script: x}]}
 	}
 }
 
-// A value put in for a variable is not looked at again: not in the status, and
-// not when the pod is made from the status.
+// A substituted value must not be expanded again when the pod is built from status.taskSpec.
 func TestMountPathIsReplacedOnce(t *testing.T) {
 	const params = `
 params: [{name: p, value: "/x/$(params.q)"}, {name: q, value: token}]
@@ -152,8 +147,7 @@ taskSpec:
 	}
 }
 
-// What the kubelet would cut off the messages of many containers, the entrypoint
-// is told not to write.
+// The kubelet divides a fixed termination message budget among a pod's containers. -max_message passes each step its share.
 func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 	for steps, want := range map[int]string{1: "", 3: "", 4: "3072", 8: "1536"} {
 		spec := "taskSpec:\n  steps:\n" + strings.Repeat("  - {image: x, script: x}\n", steps)
@@ -163,19 +157,19 @@ func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 	}
 }
 
-// Where only the steps say that they do not run as root, a namespace under the
-// restricted profile would refuse the pod for the controller's own container.
+// The injected init container must satisfy the restricted Pod Security profile, or restricted namespaces would reject the pod.
 func TestEntrypointInstallerIsRestricted(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
 		got := podBuilder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.initContainer(resolvedPodInputs{template: *run.Spec.PodTemplate})[0].SecurityContext
-		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" || got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
+		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" ||
+			got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
 			t.Errorf("%s: %v, want runAsNonRoot %v", user, got, want)
 		}
 	}
 }
 
-// flagOf is the value of a flag of the step's entrypoint, empty if it is not there.
+// flagOf returns the value of an entrypoint flag in the step's args, or "" if the flag is absent.
 func flagOf(step corev1.Container, name string) string {
 	if i := slices.Index(step.Args, name); i >= 0 {
 		return step.Args[i+1]
@@ -183,8 +177,7 @@ func flagOf(step corev1.Container, name string) string {
 	return ""
 }
 
-// Each attempt of a run has its own number, in the fields of the task and of a
-// StepAction; a result that looks like the reference keeps its looks.
+// $(context.task.retry-count) is substituted in both Tasks and StepActions, but not inside the value of a task result.
 func TestRetryCountIsSubstitutedPerAttempt(t *testing.T) {
 	run := parseRun(t, `
 retries: 2
@@ -217,7 +210,7 @@ taskSpec:
 	}
 }
 
-// The pod template of the run is another way in.
+// The size limit on variable substitution also applies to the run's podTemplate.
 func TestPodTemplateSizeIsLimited(t *testing.T) {
 	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
@@ -227,36 +220,40 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 	}
 }
 
-// So are many steps that all have what one place says.
+// stepTemplate is copied into every step, so the size limit applies to all copies together.
 func TestRepeatedStepFieldsAreLimited(t *testing.T) {
-	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a", 40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
+	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a",
+		40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
 	if _, refused := b.resolvePodInputs(); refused == nil || !strings.Contains(refused.Message, "too large") {
 		t.Errorf("%.200v", refused)
 	}
 	run.Spec.TaskSpec.Steps = append(run.Spec.TaskSpec.Steps, run.Spec.TaskSpec.Steps[0])
-	if _, refused := taskspec.Resolve(run, nil, nil, taskspec.Config{}); refused == nil || !strings.Contains(refused.Message, "the task has 101 steps and sidecars and the limit is 100") {
+	if _, refused := taskspec.Resolve(run, nil, nil, taskspec.Config{}); refused == nil ||
+		!strings.Contains(refused.Message, "the task has 101 steps and sidecars and the limit is 100") {
 		t.Errorf("%.200v", refused)
 	}
 }
 
-// As many steps as there may be can all say how they ended.
+// With the maximum number of steps, each step's termination message must still fit its start time and reason.
 func TestMessageFitsWithMaximumSteps(t *testing.T) {
 	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
-	if size := terminationMessageLimit(validation.MaxContainers + 2); size < len(longest) { // and prepare, and the collector
+	if size := terminationMessageLimit(validation.MaxContainers + 2); size < len(longest) { // plus the init container and the results sidecar
 		t.Errorf("%d bytes for a message of %d", size, len(longest))
 	}
 }
 
-// What a run says of its pod stands; what it leaves out, the administrator says.
+// FuzzPodTemplates checks that the run's podTemplate overrides the default template, and that merging is idempotent.
 func FuzzPodTemplates(f *testing.F) {
-	f.Add(`{"nodeSelector":{"a":"b"},"env":[{"name":"X","value":"1"}]}`, `{"nodeSelector":{"c":"d"},"env":[{"name":"X","value":"2"},{"name":"Y"}],"hostNetwork":true}`)
+	f.Add(`{"nodeSelector":{"a":"b"},"env":[{"name":"X","value":"1"}]}`,
+		`{"nodeSelector":{"c":"d"},"env":[{"name":"X","value":"2"},{"name":"Y"}],"hostNetwork":true}`)
 	f.Add(`{"volumes":[{"name":"v"}]}`, `{"volumes":[{"name":"v"},{"name":"w"}],"tolerations":[]}`)
 	f.Add(`{}`, `{"env":[{"name":"X"},{"name":"X"}]}`)
 	f.Fuzz(func(t *testing.T, own, base string) {
 		var run crds.TaskRun
 		var c Config
-		if json.Unmarshal([]byte(own), &run.Spec.PodTemplate) != nil || json.Unmarshal([]byte(base), &c.PodTemplate) != nil || run.Spec.PodTemplate == nil || c.PodTemplate == nil {
+		if json.Unmarshal([]byte(own), &run.Spec.PodTemplate) != nil || json.Unmarshal([]byte(base), &c.PodTemplate) != nil ||
+			run.Spec.PodTemplate == nil || c.PodTemplate == nil {
 			return
 		}
 		before, otherwise := text(run.Spec.PodTemplate), text(c.PodTemplate)
@@ -266,7 +263,7 @@ func FuzzPodTemplates(f *testing.F) {
 		}
 		var said, have map[string]json.RawMessage
 		if json.Unmarshal([]byte(before), &said) != nil || json.Unmarshal([]byte(text(got)), &have) != nil {
-			t.Fatal("it cannot be read again")
+			t.Fatal("cannot decode the templates")
 		}
 		for field, value := range said {
 			if field != "env" && field != "volumes" && string(have[field]) != string(value) {
@@ -285,10 +282,4 @@ func FuzzPodTemplates(f *testing.F) {
 	})
 }
 
-func text(v any) string {
-	raw, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	return string(raw)
-}
+func text(v any) string { return string(must(json.Marshal(v))) }

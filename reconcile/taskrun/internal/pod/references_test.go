@@ -11,8 +11,8 @@ import (
 
 const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
 
-// received returns a step's command and variables after the kubelet's expansion, with M in place of
-// the marker and ? around text that only the kubelet knows.
+// received returns a step's command and env after the kubelet's expansion. For readable expectations, it replaces the
+// generated marker of step result references with M, and puts ? around values that only the kubelet knows.
 func received(t *testing.T, step *corev1.Container) (command []string, env map[string]string) {
 	t.Helper()
 	e, err := expandContainer(step)
@@ -41,7 +41,8 @@ func TestKubeletExpandsTextAroundStepResults(t *testing.T) {
 		"$$(R)":                                "$(R)",
 		"$$(steps.none)":                       "$(steps.none)",
 	} {
-		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], args: ['"+argument+"'], env: [{name: V, value: v}, {name: R, value: '<$(steps.a.results.r)>'}]}]}")
+		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], args: ['"+argument+
+			"'], env: [{name: V, value: v}, {name: R, value: '<$(steps.a.results.r)>'}]}]}")
 		if got, _ := received(t, &pod.Spec.Containers[1]); !slices.Equal(got, []string{want}) {
 			t.Errorf("%s arrives as %q, want %q", argument, got, want)
 		}
@@ -92,7 +93,8 @@ taskSpec: {steps: [`+producer+`, {image: x, command: [x, $(params.p), $(steps.a.
 
 func TestStepWithEnvFromAndStepResultGetsLateValues(t *testing.T) {
 	build := func(value string) *corev1.Container {
-		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], envFrom: [{configMapRef: {name: c}}], env: [{name: A, value: '"+value+" $(steps.a.results.r)'}]}]}")
+		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], envFrom: [{configMapRef: {name: c}}], env: [{name: A, value: '"+
+			value+" $(steps.a.results.r)'}]}]}")
 		return &pod.Spec.Containers[1]
 	}
 	final := build("known")

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// The collector prints a value once per argument, and the controller joins the lines.
+// The results sidecar prints a value once per argument and the controller concatenates them, so a duplicate would double the value.
 func TestCollectorListsEachResultOnce(t *testing.T) {
 	const spec = `
 taskSpec:
@@ -27,7 +27,8 @@ func TestWorkspaceReplacesOutputDirectories(t *testing.T) {
 		"/tekton/results":   "/tekton/results=workspace /tekton/artifacts=tekton-internal-artifacts",
 		"/tekton/artifacts": "/tekton/artifacts=workspace /tekton/results=tekton-internal-results",
 	} {
-		run := parseRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {results: [{name: r}], workspaces: [{name: w, mountPath: "+workspaceDir+"}], steps: [{image: x, script: x}]}")
+		run := parseRun(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {results: [{name: r}], workspaces: [{name: w, mountPath: "+
+			workspaceDir+"}], steps: [{image: x, script: x}]}")
 		for _, config := range []Config{{}, {Artifacts: true, ResultsFromLogs: true}} {
 			for _, c := range must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, Config: config})).Pod.Spec.Containers {
 				var got []string

@@ -30,7 +30,8 @@ func initializers(pod *corev1.Pod) string {
 
 func podWithWorkspaces(t *testing.T, fields string) *corev1.Pod {
 	t.Helper()
-	run := parseRun(t, `workspaces: [{name: w, emptyDir: {}}, {name: ro, emptyDir: {}}, {name: cm, configMap: {name: c}}, {name: data, persistentVolumeClaim: {claimName: c}}]
+	run := parseRun(t, `workspaces: [{name: w, emptyDir: {}}, {name: ro, emptyDir: {}}, `+
+		`{name: cm, configMap: {name: c}}, {name: data, persistentVolumeClaim: {claimName: c}}]
 taskSpec: {workspaces: [{name: w}, {name: ro, readOnly: true}, {name: cm}, {name: data, mountPath: /data}], `+fields+`}`)
 	return must(Build(Input{Run: run, Spec: run.Spec.TaskSpec})).Pod
 }
@@ -78,14 +79,14 @@ func TestWorkingDirIsCreatedAsTheUserOfItsFirstStep(t *testing.T) {
 	}
 }
 
-func TestRelativeWorkingDirOfASidecar(t *testing.T) {
+func TestRelativeSidecarWorkingDirIsUnderWorkspace(t *testing.T) {
 	pod := podWithWorkspaces(t, "steps: [{image: x, script: x}], sidecars: [{image: x, script: x, workingDir: w/db}]")
 	if got := pod.Spec.Containers[1].WorkingDir; got != "/workspace/w/db" {
 		t.Errorf("workingDir = %q", got)
 	}
 }
 
-func TestStepsMayReportResultsThatAnInitializerWouldDisplace(t *testing.T) {
+func TestWorkingDirInitContainerDoesNotReduceTheResultSizeLimit(t *testing.T) {
 	const plain, inSubdirectory = "{image: x, script: a}", "{image: x, script: a, workingDir: sub}"
 	for steps, want := range map[string]string{
 		inSubdirectory:                             "",
@@ -100,7 +101,7 @@ func TestStepsMayReportResultsThatAnInitializerWouldDisplace(t *testing.T) {
 	}
 }
 
-func TestImageUserCreatesAWorkingDirThatTheStepsUserMayNot(t *testing.T) {
+func TestWorkingDirCreationFallsBackToTheImageUser(t *testing.T) {
 	const asUser = "working-dir-initializer x as 1000 mounts /data: /data/build"
 	for _, c := range []struct{ run, binding, context, want string }{
 		{"", "persistentVolumeClaim: {claimName: c}", "runAsUser: 1000", asUser + "; working-dir-initializer-1 x mounts /data: /data/build"},

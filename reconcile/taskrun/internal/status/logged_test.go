@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// The log is read when the pod completes, so the status may hold the step's state without its message.
+// An oversized termination message is read from the log only when the pod completes, so it must update the stored step state.
 func TestLoggedMessageReplacesAnEarlierStepState(t *testing.T) {
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a"}}

@@ -12,24 +12,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestParseReport(t *testing.T) {
+func TestValidAndMalformedTerminationMessagesAreParsed(t *testing.T) {
 	at := metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 678e6, time.UTC))
 	seven := int32(7)
 	for name, c := range map[string]struct {
 		message string
 		want    stepReport
 	}{
-		"none":                   {"", stepReport{}},
-		"not the entrypoint's":   {"exec: no such file", stepReport{userMessage: "exec: no such file"}},
-		"cut by the kubelet":     {`[{"key":"a","val`, stepReport{userMessage: `[{"key":"a","val`}},
-		"JSON of another shape":  {`{"key":"a"}`, stepReport{userMessage: `{"key":"a"}`}},
-		"badly compressed":       {"tknz:abc", stepReport{userMessage: "tknz:abc"}},
-		"all of it":              {`[{"key":"StartedAt","value":"2026-01-02T03:04:05.678Z","type":3},{"key":"Reason","value":"Skipped","type":3},{"key":"ExitCode","value":"7","type":3}]`, stepReport{startedAt: &at, reason: "Skipped", exitCode: &seven}},
-		"the last one counts":    {`[{"key":"r","value":"1","type":1},{"key":"r","value":"2","type":1}]`, stepReport{userMessage: `[{"key":"r","value":"2","type":1}]`, taskResults: []messageEntry{{"r", "2", 1}}}},
-		"types in words":         {`[{"key":"r","value":"1","type":"TaskRunResult"},{"key":"Reason","value":"x","type":"InternalTektonResult"}]`, stepReport{reason: "x", userMessage: `[{"key":"r","value":"1","type":1}]`, taskResults: []messageEntry{{"r", "1", 1}}}},
-		"a result named Reason":  {`[{"key":"Reason","value":"mine","type":1}]`, stepReport{userMessage: `[{"key":"Reason","value":"mine","type":1}]`, taskResults: []messageEntry{{"Reason", "mine", 1}}}},
-		"types that we have not": {`[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":"?"},{"key":"e","value":"f","type":{}}]`, stepReport{userMessage: `[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":0},{"key":"e","value":"f","type":0}]`}},
-		"nonsense in our words":  {`[{"key":"StartedAt","value":"yesterday","type":3},{"key":"ExitCode","value":"many","type":3}]`, stepReport{}},
+		"none":                  {"", stepReport{}},
+		"not the entrypoint's":  {"exec: no such file", stepReport{userMessage: "exec: no such file"}},
+		"cut by the kubelet":    {`[{"key":"a","val`, stepReport{userMessage: `[{"key":"a","val`}},
+		"JSON of another shape": {`{"key":"a"}`, stepReport{userMessage: `{"key":"a"}`}},
+		"badly compressed":      {"tknz:abc", stepReport{userMessage: "tknz:abc"}},
+		"all internal keys": {`[{"key":"StartedAt","value":"2026-01-02T03:04:05.678Z","type":3},{"key":"Reason","value":"Skipped","type":3},` +
+			`{"key":"ExitCode","value":"7","type":3}]`, stepReport{startedAt: &at, reason: "Skipped", exitCode: &seven}},
+		"the last one counts": {`[{"key":"r","value":"1","type":1},{"key":"r","value":"2","type":1}]`,
+			stepReport{userMessage: `[{"key":"r","value":"2","type":1}]`, taskResults: []messageEntry{{"r", "2", 1}}}},
+		"types as strings": {`[{"key":"r","value":"1","type":"TaskRunResult"},{"key":"Reason","value":"x","type":"InternalTektonResult"}]`,
+			stepReport{reason: "x", userMessage: `[{"key":"r","value":"1","type":1}]`, taskResults: []messageEntry{{"r", "1", 1}}}},
+		"a result named Reason": {`[{"key":"Reason","value":"mine","type":1}]`,
+			stepReport{userMessage: `[{"key":"Reason","value":"mine","type":1}]`, taskResults: []messageEntry{{"Reason", "mine", 1}}}},
+		"unknown types": {`[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":"?"},{"key":"e","value":"f","type":{}}]`,
+			stepReport{userMessage: `[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":0},{"key":"e","value":"f","type":0}]`}},
+		"invalid internal values": {`[{"key":"StartedAt","value":"yesterday","type":3},{"key":"ExitCode","value":"many","type":3}]`, stepReport{}},
 	} {
 		if got := parseStepReport(c.message); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
@@ -37,7 +42,7 @@ func TestParseReport(t *testing.T) {
 	}
 }
 
-// What is small when it is compressed may be endless when it is not.
+// The limit protects the controller from a decompression bomb in a termination message.
 func TestDecompressedSizeIsLimited(t *testing.T) {
 	for size, fine := range map[int]bool{maxDecompressedBytes: true, maxDecompressedBytes + 1: false} {
 		var packed bytes.Buffer
@@ -51,7 +56,7 @@ func TestDecompressedSizeIsLimited(t *testing.T) {
 	}
 }
 
-// Steps write what they like into their termination message.
+// FuzzReadReport checks that no termination message, which a step fully controls, makes the parser panic.
 func FuzzReadReport(f *testing.F) {
 	f.Add(`[{"key":"r","value":"1","type":1},{"key":"StartedAt","value":"2026-01-02T03:04:05.678Z","type":3}]`)
 	f.Add(`[{"key":1}]`)
@@ -60,16 +65,19 @@ func FuzzReadReport(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, message string) { parseStepReport(message) })
 }
 
-// A termination message says for its step what results it has left, and nothing
-// about the run, about other steps or about results that nobody declared.
+// A step cannot use its termination message to set undeclared results, another step's results or the run's outcome.
 func TestMessageAffectsOnlyDeclaredResults(t *testing.T) {
-	spec := parseRun(t, "taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
+	spec := parseRun(t,
+		"taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: "step-b"}}}}
 	for _, name := range []string{"step-a", "step-b"} {
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: 3, Reason: "Error",
-			Message: `[{"key":"undeclared","value":"x","type":1},{"key":"own","value":"of ` + name + `","type":4},{"key":"step-b/own","value":"forged","type":4},{"key":"Succeeded","value":"True","type":3},{"key":"../r","value":"x","type":1},{"key":"r","value":"y","type":9},{"key":"StartedAt","value":"2000-01-01T00:00:00Z","type":3}]`,
-		}}})
+		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses,
+			corev1.ContainerStatus{Name: name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+				ExitCode: 3, Reason: "Error",
+				Message: `[{"key":"undeclared","value":"x","type":1},{"key":"own","value":"of ` + name +
+					`","type":4},{"key":"step-b/own","value":"forged","type":4},{"key":"Succeeded","value":"True","type":3},{"key":"../r","value":"x",` +
+					`"type":1},{"key":"r","value":"y","type":9},{"key":"StartedAt","value":"2000-01-01T00:00:00Z","type":3}]`,
+			}}})
 	}
 	found := readResults(pod, nil)
 	if h := parseTaskResults(spec, found); len(h.results) != 0 {
@@ -80,6 +88,6 @@ func TestMessageAffectsOnlyDeclaredResults(t *testing.T) {
 		t.Errorf("results of steps: %v, %v", states[0].Results, states[1].Results)
 	}
 	if !PodFailed(pod) {
-		t.Error("a message has made a success of a failure")
+		t.Error("the termination message hid the step's failure")
 	}
 }

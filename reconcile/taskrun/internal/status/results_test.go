@@ -62,7 +62,7 @@ taskSpec:
 	}
 }
 
-func TestResultsThatLookLikeJSON(t *testing.T) {
+func TestJSONLikeResultsAreParsedByDeclaredType(t *testing.T) {
 	for _, c := range []struct{ declared, text, want string }{
 		{"", "\"q\"\n", `"q"`},
 		{"", "null", `""`},

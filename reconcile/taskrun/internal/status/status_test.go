@@ -33,7 +33,7 @@ func check(err error) {
 	}
 }
 
-// A message may cite what the author wrote, and that may be long.
+// A validation error can quote user input of any length.
 func TestConditionMessageIsTruncated(t *testing.T) {
 	var script strings.Builder
 	for i := range 5000 {

@@ -9,8 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// A restart after which the cache shows the pod as it was before its first step
-// ended, or began.
+// After a restart, the cached pod can be older than the step states already stored in the TaskRun.
 func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 	ended := crds.StepState{Name: "first", Container: "step-first"}
 	ended.Terminated = &corev1.ContainerStateTerminated{ExitCode: 0, Reason: "Completed"}
@@ -29,7 +28,7 @@ func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 	}
 }
 
-// A step whose node has no room left for a file: the next one would wait for ever.
+// On a full disk, a step cannot write the file that starts the next step, which would then wait forever.
 func TestStepWithoutPostFileCompletesThePod(t *testing.T) {
 	pod := &corev1.Pod{}
 	pod.Spec.Containers = []corev1.Container{{Name: "step-first"}, {Name: "step-second"}}
@@ -47,8 +46,7 @@ func TestStepWithoutPostFileCompletesThePod(t *testing.T) {
 	}
 }
 
-// The pod's cache may be behind what was written: a step that had ended goes on there, and
-// has left nothing.
+// A stale cached pod shows a finished step as running. The step's stored results must be kept.
 func TestStepResultsSurviveStalePod(t *testing.T) {
 	spec := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}

@@ -10,8 +10,8 @@ import (
 	"millrace/crds/validation"
 )
 
-// asks is a run with one step under one condition in CEL.
-func asks(t *testing.T, expression string, params ...string) *crds.TaskRun {
+// runWithCEL returns a run whose second step has the given CEL when expression. The params are named p0, p1 and so on.
+func runWithCEL(t *testing.T, expression string, params ...string) *crds.TaskRun {
 	t.Helper()
 	run := parseRun(t, "taskSpec: {steps: [{name: ask, image: x, script: x, results: [{name: r}]}, {name: go, image: x, script: x, when: [{}]}]}")
 	run.Spec.TaskSpec.Steps[1].When[0].CEL = expression
@@ -22,8 +22,8 @@ func asks(t *testing.T, expression string, params ...string) *crds.TaskRun {
 	return run
 }
 
-// decided is what has become of the condition when the pod is made.
-func decided(run *crds.TaskRun) string {
+// evaluateWhen returns the value of the run's CEL expression, or the error message.
+func evaluateWhen(run *crds.TaskRun) string {
 	spec, refused := Resolve(run, nil, nil, testConfig(validation.Options{CEL: true}))
 	if refused == nil {
 		spec, refused = ForAttempt(run, spec)
@@ -49,21 +49,22 @@ func TestCELExpressionsAreEvaluated(t *testing.T) {
 		{"'$(HOME)' == '$' + '(HOME)'", nil, "true"},
 
 		{"x", nil, `step "go": when.cel: at 1:1: undeclared reference to 'x'`},
-		{"true &&", nil, `step "go": when.cel: at 1:8: Syntax error: mismatched input '<EOF>' expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}`},
+		{"true &&", nil, `step "go": when.cel: at 1:8: Syntax error: mismatched input '<EOF>' expecting {'[', ` +
+			`'{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}`},
 		{"'a'", nil, `step "go": when.cel: the expression has type string: it must evaluate to true or false`},
 		{"1/0 == 1", nil, `step "go": when.cel: division by zero`},
 		{"'$(params.p9)' == ''", nil, "false"},
-		{"'$(steps.ask.results.r)' == 'x'", nil, ""}, // left for the pod to evaluate
-		{"$(params.p0) == 'main'", []string{"main"}, `step "go": when.cel: $(params.p0) is unquoted and its value is not a number, true or false: put it in quotes`},
+		{"'$(steps.ask.results.r)' == 'x'", nil, ""}, // an expression that uses a step result is evaluated in the pod
+		{"$(params.p0) == 'main'", []string{"main"},
+			`step "go": when.cel: $(params.p0) is unquoted and its value is not a number, true or false: put it in quotes`},
 	} {
-		if got := decided(asks(t, c.expression, c.params...)); got != c.want {
+		if got := evaluateWhen(runWithCEL(t, c.expression, c.params...)); got != c.want {
 			t.Errorf("%s with %q:\n got %s\nwant %s", c.expression, c.params, got, c.want)
 		}
 	}
 }
 
-// What a parameter is given is text, also where it looks like a part of the
-// expression: it is what the expression compares it with, and nothing else is true.
+// A param value that contains quotes or operators must not inject code into the CEL expression.
 func TestParamValuesInCELAreLiteral(t *testing.T) {
 	values := []string{
 		`' == '' || '' == '`, `" == "" || "" == "`, `\`, `\'`, `''' || true || '''`, "a\nb", "a\r", "// x", `$(params.p1)`,
@@ -75,9 +76,9 @@ func TestParamValuesInCELAreLiteral(t *testing.T) {
 			expression := fmt.Sprintf("%s$(params.p0)%s == %s$(params.p1)%s // '", quote, end, quote, end)
 			for other, want := range map[string]string{value: "true", value + "x": "false"} {
 				for retries := range 2 {
-					run := asks(t, expression, value, other)
+					run := runWithCEL(t, expression, value, other)
 					run.Spec.Retries = retries
-					got := decided(run)
+					got := evaluateWhen(run)
 					raw := strings.ContainsAny(quote, "rR") && strings.ContainsAny(value, "'\"\r\n")
 					if got != want && !(raw && strings.Contains(got, "is in a raw string")) {
 						t.Errorf("%s with %q and %q: %s", expression, value, other, got)
@@ -87,39 +88,39 @@ func TestParamValuesInCELAreLiteral(t *testing.T) {
 		}
 	}
 	for _, hostile := range []string{"1 || true", "true\n|| true", "'' == ''", ""} {
-		if got := decided(asks(t, "false && $(params.p0) == 1 // $(params.p0)", hostile)); !strings.Contains(got, "is unquoted") {
+		if got := evaluateWhen(runWithCEL(t, "false && $(params.p0) == 1 // $(params.p0)", hostile)); !strings.Contains(got, "is unquoted") {
 			t.Errorf("%q: %s", hostile, got)
 		}
 	}
-	if got := decided(asks(t, `'\$(params.p0)' == ''`, "'")); !strings.Contains(got, "follows a backslash: remove the backslash") {
+	if got := evaluateWhen(runWithCEL(t, `'\$(params.p0)' == ''`, "'")); !strings.Contains(got, "follows a backslash: remove the backslash") {
 		t.Error(got)
 	}
 }
 
-// A task has few expressions, and short ones.
 func TestCELExpressionCountAndLengthAreLimited(t *testing.T) {
-	run := asks(t, "true")
+	run := runWithCEL(t, "true")
 	step := &run.Spec.TaskSpec.Steps[1]
 	step.When = slices.Repeat(step.When, maxCELExpressions+1)
-	if got := decided(run); got != `step "go": the task has more than 25 CEL expressions; combine some with &&` {
+	if got := evaluateWhen(run); got != `step "go": the task has more than 25 CEL expressions; combine some with &&` {
 		t.Error(got)
 	}
-	run = asks(t, "'"+strings.Repeat("$(params.p0)", 1000)+"' == ''", strings.Repeat("x", 10_000))
-	if got := decided(run); len(got) > 200 {
+	run = runWithCEL(t, "'"+strings.Repeat("$(params.p0)", 1000)+"' == ''", strings.Repeat("x", 10_000))
+	if got := evaluateWhen(run); len(got) > 200 {
 		t.Errorf("%.200s", got)
 	}
 }
 
-// Without Tekton's flag a condition in CEL is refused, as Tekton does.
 func TestCELRequiresFeatureFlag(t *testing.T) {
-	_, refused := Resolve(asks(t, "true"), nil, nil, testConfig(validation.Options{}))
-	if got := refusalText(refused); got != `TaskRunValidationFailed: step "go": feature flag enable-cel-in-whenexpression should be set to true to use CEL: true in WhenExpression` {
+	_, refused := Resolve(runWithCEL(t, "true"), nil, nil, testConfig(validation.Options{}))
+	if got := errorText(refused); got != `TaskRunValidationFailed: step "go": `+
+		`feature flag enable-cel-in-whenexpression should be set to true to use CEL: true in WhenExpression` {
 		t.Error(got)
 	}
-	run := asks(t, "true")
+	run := runWithCEL(t, "true")
 	run.Spec.TaskSpec.Steps[1].When[0].Input = "x"
 	_, refused = Resolve(run, nil, nil, testConfig(validation.Options{CEL: true}))
-	if got := refusalText(refused); got != `TaskRunValidationFailed: spec.taskSpec.steps[1].when[0].cel: Forbidden: cel cannot be combined with input, operator or values: use only one form` {
+	if got := errorText(refused); got != `TaskRunValidationFailed: spec.taskSpec.steps[1].when[0].cel: Forbidden: cel cannot be combined with input, `+
+		`operator or values: use only one form` {
 		t.Error(got)
 	}
 }

@@ -43,7 +43,7 @@ func check(err error) {
 	}
 }
 
-func refusalText(r *failure.Error) string {
+func errorText(r *failure.Error) string {
 	if r == nil {
 		return ""
 	}
@@ -65,7 +65,6 @@ func paramsFromResults(run *crds.TaskRun) {
 	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
 }
 
-// The wanted reasons are Tekton's.
 func TestInvalidRunGetsTektonsReason(t *testing.T) {
 	const (
 		ref      = "taskSpec: {steps: [{name: s, ref: {name: a}}]}"
@@ -90,16 +89,9 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 		{"", "workspaces: [{name: v, " + pvc + "}, {name: w, " + pvc + "}]" + task, ""},
 	} {
 		var action crds.StepAction
-		var run crds.TaskRun
-		run.Name = "run"
-		if err := yaml.UnmarshalStrict([]byte("image: x\ncommand: [x]\n"+test.action), &action.Spec); err != nil {
-			t.Fatal(err)
-		}
-		if err := yaml.UnmarshalStrict([]byte(test.run), &run.Spec); err != nil {
-			t.Fatal(err)
-		}
+		check(yaml.UnmarshalStrict([]byte("image: x\ncommand: [x]\n"+test.action), &action.Spec))
 		got := ""
-		if _, refused := Resolve(&run, nil, Actions{"a": {Action: &action}}, config); refused != nil {
+		if _, refused := Resolve(parseRun(t, test.run), nil, Actions{"a": {Action: &action}}, config); refused != nil {
 			got = string(refused.Reason)
 		}
 		if got != test.want {

@@ -22,7 +22,8 @@ func TestParamsAreExpandedInOrder(t *testing.T) {
 		{"path in a value", "", "{name: p, value: $(workspaces.w.path)/a}", "/workspace/w/a"},
 		{"param in a value", "", "{name: p, value: $(params.q)}, {name: q, value: secret}", "$(params.q)"},
 		{"one overridden default", "{name: p, default: $(params.q)}, {name: q, default: base}", "{name: q, value: given}", "base"},
-		{"two references", "{name: p, default: $(params.q)$(params.r)}, {name: q}, {name: r, default: $(credentials.path)}", "{name: q, value: given}", "given/tekton/creds"},
+		{"two references", "{name: p, default: $(params.q)$(params.r)}, {name: q}, {name: r, default: $(credentials.path)}",
+			"{name: q, value: given}", "given/tekton/creds"},
 		{"unused cycle", "{name: p, default: ok}, {name: q, default: $(params.q)}", "", "ok"},
 		{"cycle", "{name: p, default: $(params.q)}, {name: q, default: $(params.p)}", "", "p -> q -> p"},
 	} {
@@ -30,7 +31,7 @@ func TestParamsAreExpandedInOrder(t *testing.T) {
 			run := parseRun(t, "params: ["+c.given+"]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {params: ["+c.declared+
 				"], steps: [{image: x, args: [$(params.p)]}, {ref: {name: a}, params: [{name: y1, value: $(params.p)}]}]}")
 			spec, refused := Resolve(run, nil, Actions{"a": {Action: action}}, testConfig(validation.Options{}))
-			if c.name == "cycle" && strings.Contains(refusalText(refused), c.want) {
+			if c.name == "cycle" && strings.Contains(errorText(refused), c.want) {
 				return
 			}
 			if refused != nil {
@@ -76,9 +77,10 @@ taskRef: {resolver: cluster, params: [{name: name, value: $(params.which)}, {nam
 	}
 }
 
-// A result in a parameter is text, wherever it is put and whatever it holds.
+// A task result passed as a param stays literal in the script, args and env, even if it contains $(...).
 func TestResultValuesAreNotExpanded(t *testing.T) {
-	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)", "$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
+	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)",
+		"$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
 		run := parseRun(t, `
 workspaces: [{name: w, emptyDir: {}}]
 taskSpec:
@@ -106,7 +108,7 @@ taskSpec:
 	}
 }
 
-// A value that is named often would be more text than there is memory.
+// Many references to one large value could exhaust the controller's memory.
 func TestSubstitutionSizeIsLimited(t *testing.T) {
 	value := crds.NewString(strings.Repeat("v", 100<<10))
 	array := crds.NewArray(strings.Split(strings.Repeat("e", 20<<10), "")...)
@@ -127,7 +129,6 @@ func TestSubstitutionSizeIsLimited(t *testing.T) {
 	}
 }
 
-// Wrong references are found in time that grows with the text.
 func TestInvalidReferencesAreFoundInLinearTime(t *testing.T) {
 	unknown := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	var text strings.Builder
@@ -135,7 +136,8 @@ func TestInvalidReferencesAreFoundInLinearTime(t *testing.T) {
 		fmt.Fprintf(&text, "$(params.a%d)", i)
 	}
 	unknown.Spec.TaskSpec.Steps[0].Script = text.String()
-	results := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: r}]}, {image: x, args: ['"+strings.Repeat("$(steps.a.results.r)", 60_000)+"']}]}")
+	results := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: r}]}, {image: x, args: ['"+
+		strings.Repeat("$(steps.a.results.r)", 60_000)+"']}]}")
 	for what, run := range map[string]*crds.TaskRun{"unknown parameters": unknown, "results": results} {
 		cputime.Within(t, 10*time.Second, what, func() { _, _ = Resolve(run, nil, nil, testConfig(validation.Options{})) })
 	}

@@ -13,8 +13,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// Two workspaces of a run with one volume name would silently be one volume. With
-// five digits of the hash that happened among these.
+// A hash collision would silently merge two workspaces into one volume. These inputs collide with a five-digit hash.
 func TestVolumeNamesOfWorkspacesDiffer(t *testing.T) {
 	seen := map[string]bool{}
 	for run := range 100 {
@@ -27,9 +26,10 @@ func TestVolumeNamesOfWorkspacesDiffer(t *testing.T) {
 	}
 }
 
-// A workspace that is accepted is mounted where its author said, and over nothing that the entrypoint needs.
+// FuzzWorkspaces checks that a valid workspace keeps its subPath and is never mounted over a directory that the entrypoint needs.
 func FuzzWorkspaces(f *testing.F) {
-	for _, at := range []string{"", "/src", "/tekton/run/0", "/workspace/../tekton/./bin", "tekton/scripts", "//tekton//steps/x", "/tekton/home", "/tekton/runs", "/", "."} {
+	for _, at := range []string{"", "/src", "/tekton/run/0", "/workspace/../tekton/./bin", "tekton/scripts",
+		"//tekton//steps/x", "/tekton/home", "/tekton/runs", "/", "."} {
 		f.Add(at, "here", at)
 		f.Add("/src", "../x", at)
 	}
@@ -40,7 +40,8 @@ func FuzzWorkspaces(f *testing.F) {
 		if len(validation.ResolvedTask(spec, field.NewPath("spec"), validation.Options{})) > 0 {
 			return
 		}
-		w := Set{volumeSeed: "u", Declared: spec.Workspaces, bindings: []crds.WorkspaceBinding{{Name: "w", SubPath: subPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
+		w := Set{volumeSeed: "u", Declared: spec.Workspaces,
+			bindings: []crds.WorkspaceBinding{{Name: "w", SubPath: subPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
 		mounts := w.Mounts(spec, step.Workspaces)
 		if len(mounts) != 1 || mounts[0].SubPath != subPath {
 			t.Fatalf("%+v", mounts)

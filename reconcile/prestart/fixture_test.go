@@ -62,7 +62,7 @@ func waitingPod(taskRun string, options ...option) *corev1.Pod {
 	return pod
 }
 
-// realPod keeps the waiting label, as if its run had that label.
+// realPod returns a pod owned by a TaskRun. It keeps the waiting label, because a pod can inherit that label from its run.
 func realPod(taskRun string, options ...option) *corev1.Pod {
 	pod := waitingPod(taskRun, options...)
 	pod.Labels[labelTaskRunUID] = taskRun
@@ -89,13 +89,15 @@ func mounts(claim string) option {
 func boundTo(node string) option {
 	return func(p *corev1.Pod) {
 		p.Spec.NodeName = node
-		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}, {Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse},
+			{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
 	}
 }
 
 func pending(message string) option {
 	return func(p *corev1.Pod) {
-		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message}}
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse,
+			Reason: corev1.PodReasonUnschedulable, Message: message}}
 	}
 }
 
@@ -105,9 +107,9 @@ func rejectedBy(node, reason string) option {
 	}
 }
 
-// A rig is a Manager with real caches. It is the Manager's Client, and logs the API calls, enqueued
-// keys and outcomes. Its writes reach the caches only when a test stores them.
-type rig struct {
+// A fixture is a Manager with real caches and a fake Client. It logs API calls, enqueued keys and outcomes.
+// Writes do not reach the caches unless the test stores them.
+type fixture struct {
 	*Manager
 
 	t       *testing.T
@@ -118,13 +120,13 @@ type rig struct {
 	apiErr  error    // returned by each write
 	access  corev1.PersistentVolumeAccessMode
 
-	admission []option // applied in a dry run
+	admission []option // mutations that a dry-run create applies to the pod
 }
 
-func withRig(t *testing.T, test func(*rig)) {
+func withFixture(t *testing.T, test func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
+		r := &fixture{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
 		r.Manager = New(Parts{
 			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
 			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r,
@@ -140,10 +142,12 @@ func withRig(t *testing.T, test func(*rig)) {
 	})
 }
 
-func (r *rig) logf(format string, args ...any) { r.log = append(r.log, fmt.Sprintf(format, args...)) }
+func (r *fixture) logf(format string, args ...any) {
+	r.log = append(r.log, fmt.Sprintf(format, args...))
+}
 
 // expect checks and clears the log.
-func (r *rig) expect(want string) {
+func (r *fixture) expect(want string) {
 	r.t.Helper()
 	if got := strings.Join(r.log, ", "); got != want {
 		r.t.Errorf("got %q, want %q", got, want)
@@ -152,7 +156,7 @@ func (r *rig) expect(want string) {
 }
 
 // cache stores an object as the informers would, pods in protobuf, and returns the change.
-func (r *rig) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
+func (r *fixture) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
 	r.version++
 	object.SetResourceVersion(strconv.Itoa(r.version))
 	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{r.caches.runStatus, r.caches.runReason}, must(json.Marshal(object))
@@ -168,7 +172,7 @@ func (r *rig) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
 }
 
 // apply caches an object and calls its handler.
-func (r *rig) apply(event fifo.DeltaType, object metav1.Object) {
+func (r *fixture) apply(event fifo.DeltaType, object metav1.Object) {
 	switch change := r.cache(event, object); object.(type) {
 	case *corev1.Pod:
 		r.HandlePod(change)
@@ -177,8 +181,8 @@ func (r *rig) apply(event fifo.DeltaType, object metav1.Object) {
 	}
 }
 
-// sync reconciles the run as the wiring does.
-func (r *rig) sync(upcoming ...Upcoming) time.Duration {
+// sync calls Sync inside Wrap, as the controller does, and returns the requeue delay.
+func (r *fixture) sync(upcoming ...Upcoming) time.Duration {
 	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
 		requeue, err := r.Sync(ctx, r.run, upcoming)
 		return reconcile.Result{RequeueAfter: requeue}, err
@@ -186,7 +190,7 @@ func (r *rig) sync(upcoming ...Upcoming) time.Duration {
 }
 
 // failReconcile runs a reconcile that does not reach Sync.
-func (r *rig) failReconcile() {
+func (r *fixture) failReconcile() {
 	failure := errors.New("the reconcile failed")
 	fail := func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 		return reconcile.Result{}, failure
@@ -196,7 +200,7 @@ func (r *rig) failReconcile() {
 	}
 }
 
-func (r *rig) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error) {
+func (r *fixture) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error) {
 	if !metav1.IsControlledBy(pod, r.run) {
 		r.t.Errorf("the pod's owners are %v", pod.OwnerReferences)
 	}
@@ -211,17 +215,17 @@ func (r *rig) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev
 	return pod, r.apiErr
 }
 
-func (r *rig) DeletePod(_ context.Context, pod *corev1.Pod) error {
+func (r *fixture) DeletePod(_ context.Context, pod *corev1.Pod) error {
 	r.logf("delete %s", pod.Name)
 	return r.apiErr
 }
 
-func (r *rig) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
+func (r *fixture) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
 	r.logf("get %s", key.Name)
 	return &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{r.access}}}, nil
 }
 
-type loggingQueue struct{ *rig }
+type loggingQueue struct{ *fixture }
 
 func (q loggingQueue) Add(key types.NamespacedName, _ workqueue.Cause) {
 	q.logf("enqueue %s", key.Name)
