@@ -18,10 +18,8 @@ import (
 	"millrace/workqueue"
 )
 
-// allocations counts what is allocated for an event after it was read: from the
-// object that the scan, or client-go's decoder, has made, through the stores and
-// the handler, into the queue and out of it. Each event is taken in before the
-// next one comes, so that none is merged with another.
+// allocations counts the allocations per watch event in the store, handler and workqueue, excluding decoding.
+// Events are processed one at a time, so that none are coalesced.
 func allocations() experiment {
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.Protobuf}, Objects: 1000, Events: 5000, Seed: 1}
 	return experiment{
@@ -46,7 +44,7 @@ func allocations() experiment {
 	}
 }
 
-// allocsOfOurs is what all of it allocates, less what the scan allocates alone.
+// allocsOfOurs returns the allocations of Millrace's informer pipeline, minus those of scanning the events.
 func allocsOfOurs(ctx context.Context, initial, events []byte) (uint64, error) {
 	var scanner wire.Scanner
 	x := indexer.New("pods")

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"millrace/bench/server"
@@ -14,8 +15,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// round makes a Go benchmark of an experiment: one iteration is one round, and
-// what it reports are the experiment's own numbers.
+// round runs an experiment as a Go benchmark, one round per iteration, and reports the experiment's metrics.
 //
 //	go test -bench . -count 5 | benchstat -col /side -
 func round(b *testing.B, e experiment) {
@@ -38,22 +38,11 @@ func round(b *testing.B, e experiment) {
 				}
 			}
 			for i, m := range e.metrics {
-				b.ReportMetric(sums[i]/float64(b.N), m.id+"-"+unitOf(m))
+				b.ReportMetric(sums[i]/float64(b.N), m.id+"-"+strings.ReplaceAll(m.unit, " ", "-")) // a unit must not contain spaces
 			}
-			b.ReportMetric(0, "ns/op") // of a whole round: says nothing
+			b.ReportMetric(0, "ns/op") // hides ns/op, which would include each round's setup
 		})
 	}
-}
-
-// unitOf is the unit as benchmarks spell it: without white space.
-func unitOf(m metric) string {
-	word := []byte(m.unit)
-	for i, c := range word {
-		if c == ' ' {
-			word[i] = '-'
-		}
-	}
-	return string(word)
 }
 
 func BenchmarkEventJSON(b *testing.B)           { round(b, eventExperiments()[0]) }

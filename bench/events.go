@@ -8,9 +8,7 @@ import (
 	"millrace/wire"
 )
 
-// events measures CPU time for one watch event, from the socket to the queue and
-// out of it: twenty thousand changes of five thousand objects that the store
-// has already, as fast as they can be taken in.
+// events measures the CPU time per watch event, from the socket to the worker, for updates of cached objects.
 func events(id string, target float64, spec server.Spec) experiment {
 	spec.Objects, spec.Events, spec.Seed = 2000, 10_000, 1
 	return experiment{
@@ -22,7 +20,7 @@ func events(id string, target float64, spec server.Spec) experiment {
 				return nil, err
 			}
 			run := func(ctx context.Context, who side) ([]float64, error) {
-				took, err := follow(ctx, who, s)
+				took, err := measureWatch(ctx, who, s)
 				return []float64{float64(took) / float64(time.Microsecond) / float64(spec.Events)}, err
 			}
 			return &bench{run, s.Close}, nil
@@ -30,19 +28,18 @@ func events(id string, target float64, spec server.Spec) experiment {
 	}
 }
 
-// follow lets the events happen to a chain that is in step, and tells what they
-// cost it.
-func follow(ctx context.Context, who side, s *server.Server) (time.Duration, error) {
+// measureWatch syncs an informer, then returns the CPU time that it takes to process the server's watch events.
+func measureWatch(ctx context.Context, who side, s *server.Server) (time.Duration, error) {
 	c, err := who.synced(ctx, s)
 	if err != nil {
 		return 0, err
 	}
-	tidy()
+	freeMemory()
 	from := cpu()
 	if err := s.Begin(ctx); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	if err := c.Reached(ctx, s.Last()); err != nil {
 		return 0, err
@@ -51,8 +48,7 @@ func follow(ctx context.Context, who side, s *server.Server) (time.Duration, err
 	return took, c.Stop()
 }
 
-// The classes of TaskRuns by the size of their JSON in the last state: what a
-// run of many steps or long scripts takes, and what most take.
+// eventExperiments returns the watch event experiments for large TaskRuns, typical TaskRuns and pods.
 func eventExperiments() []experiment {
 	json, protobuf := []wire.Format{wire.JSON}, []wire.Format{wire.Protobuf}
 	large := server.Spec{Resource: server.TaskRuns, Formats: json, Least: 6000, Most: 16000}
@@ -66,7 +62,7 @@ func eventExperiments() []experiment {
 		events("event-cpu-json", 0.08, large),
 		events("event-cpu-json-2k", 0.08, small),
 		events("event-cpu-proto", 0.25, pods),
-		// What is left where the transport costs as little as can be.
+		// The "plain" variants use HTTP/1.1 without TLS, to minimize the transport's cost.
 		events("event-cpu-json-plain", 0.08, plain(large)),
 		events("event-cpu-json-2k-plain", 0.08, plain(small)),
 		events("event-cpu-proto-plain", 0.25, plain(pods)),

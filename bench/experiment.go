@@ -5,37 +5,33 @@ import (
 	"fmt"
 )
 
-// metric is one row of the table.
+// A metric defines one row of the results table.
 type metric struct {
 	id   string
 	unit string
-	// target is the most that is wanted: of the ratio, or of our own number where
-	// it is absolute.
+	// target is the upper bound for the ratio of Millrace to client-go, or for Millrace's value if absolute is set.
 	target   float64
 	absolute bool
-	// noisy is for times: what else the machine does can only add to them, so the
-	// least of several rounds is the nearest to the truth. Of the rest the median
-	// is taken.
+	// noisy reports the minimum of the rounds instead of the median. It suits timings, which other load can only increase.
 	noisy bool
-	// peerOf names the row whose number of client-go's stands here too, where
-	// client-go has nothing of the kind.
+	// peerOf is the ID of the row that supplies client-go's value, for a feature that client-go lacks.
 	peerOf string
 }
 
-// experiment measures one thing on either side, for one or more rows.
+// An experiment measures one or more metrics for both Millrace and client-go.
 type experiment struct {
 	name    string
 	rounds  int
 	metrics []metric
-	// prepare makes what both sides need.
+	// prepare sets up the data and servers that all rounds share.
 	prepare func(ctx context.Context) (*bench, error)
 }
 
-// bench is what an experiment has prepared.
+// A bench is an experiment that is ready to run.
 type bench struct {
 	// run measures once, and returns a number for each metric.
 	run func(ctx context.Context, s side) ([]float64, error)
-	// done gives back what prepare took; nil if there is nothing.
+	// done releases the resources that prepare allocated. It may be nil.
 	done func()
 }
 
@@ -45,9 +41,9 @@ func (b *bench) close() {
 	}
 }
 
-// measure runs one round.
+// measure runs one round for one implementation, after a garbage collection.
 func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, error) {
-	tidy()
+	freeMemory()
 	numbers, err := b.run(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s, %s: %w", e.name, s, err)
@@ -55,7 +51,7 @@ func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, e
 	return numbers, nil
 }
 
-// sides are those that have something to measure.
+// sides returns the implementations to measure. It omits client-go if every metric sets peerOf.
 func (e experiment) sides() []side {
 	for _, m := range e.metrics {
 		if m.peerOf == "" {

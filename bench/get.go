@@ -16,9 +16,8 @@ import (
 	"millrace/wire"
 )
 
-// reading measures the price that bytes have: Get of a pod that is plain, which
-// decodes it, beside Get of controller-runtime's cache, which copies a struct.
-// Every pod is asked for in turn, since their sizes differ.
+// reading compares a cache Get in Millrace, which decodes an uncompressed pod, with one in controller-runtime,
+// which deep-copies a struct. It cycles through all pods, because their sizes differ.
 func reading() experiment {
 	const gets = 20_000
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.JSON, wire.Protobuf}, Objects: 500, Seed: 6}
@@ -39,14 +38,14 @@ func reading() experiment {
 				return nil, err
 			}
 			run := func(ctx context.Context, who side) ([]float64, error) {
-				ctx, cancel := context.WithTimeout(ctx, patience)
+				ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 				defer cancel()
 				get, stop, err := getter(ctx, who, s)
 				if err != nil {
 					return nil, err
 				}
 				defer stop()
-				tidy()
+				freeMemory()
 				from := cpu()
 				for i := range gets {
 					if err := get(scanned[i%len(scanned)].Key()); err != nil {
@@ -60,7 +59,7 @@ func reading() experiment {
 	}
 }
 
-// getter reads one pod from a cache that is in step.
+// getter starts and syncs a cache, and returns a function that reads one pod from it.
 func getter(ctx context.Context, who side, s *server.Server) (get func(types.NamespacedName) error, stop func(), err error) {
 	if who == them {
 		return peer.Getter(ctx, s.URL)

@@ -17,8 +17,7 @@ const (
 	taskLabel   = "tekton.dev/task"
 )
 
-// indexing measures what the store and its indices (by namespace, owner and one
-// label) take for each object, beside the object itself.
+// indexing measures the memory overhead per object of the store and its namespace, owner and label indexes.
 func indexing() experiment {
 	spec := server.Spec{Resource: server.Pods, Objects: manyIndexed, Seed: 5}
 	return experiment{
@@ -63,7 +62,7 @@ func index(all []*wire.Object) *indexer.Indexer {
 	return x
 }
 
-// entry is an object that is new, as the FIFO hands it over.
+// entry returns the FIFO entry that adds o to a store.
 func entry(o *wire.Object) fifo.Entry {
 	return fifo.Entry{Key: o.Key(), ResourceVersion: o.ResourceVersion(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}}
 }

@@ -40,12 +40,11 @@ func main() {
 	defer stop()
 	if err := run(ctx, os.Args[1:]); err != nil && !errors.Is(err, flag.ErrHelp) {
 		fmt.Fprintln(os.Stderr, "bench:", err)
-		os.Exit(1) //nolint:gocritic // The signals of a process that ends need no stop.
+		os.Exit(1) //nolint:gocritic // An exiting process need not unregister its signal handler.
 	}
 }
 
-// quiet keeps what both sides log of the troubles that they are given out of the
-// output.
+// quiet discards log output, because some experiments cause errors on purpose.
 func quiet() {
 	flags := flag.NewFlagSet("klog", flag.PanicOnError)
 	klog.InitFlags(flags)
@@ -58,10 +57,10 @@ func quiet() {
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", "", "measure only the rows whose id matches this pattern")
-	rounds := flags.Int("rounds", 0, "how often each is measured, instead of what is usual for it")
-	results := flags.String("results", "results.json", "where to write the numbers; empty: nowhere")
-	docs := flags.String("write-docs", "", "page to write the numbers into, between its markers; rows that are not measured stay as they are")
-	profiles := flags.String("profiles", "", "folder for a CPU profile of each experiment's side")
+	rounds := flags.Int("rounds", 0, "number of rounds per experiment (default: set by each experiment)")
+	results := flags.String("results", "results.json", "JSON file to write the results to; empty disables it")
+	docs := flags.String("write-docs", "", "Markdown file whose results table to update; unmeasured rows are kept")
+	profiles := flags.String("profiles", "", "directory for CPU profiles, one per experiment and implementation")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -74,7 +73,7 @@ func run(ctx context.Context, args []string) error {
 			return err
 		}
 	}
-	m := measuring{began: time.Now(), progress: os.Stderr, profiles: *profiles, rounds: *rounds}
+	m := runner{began: time.Now(), progress: os.Stderr, profiles: *profiles, rounds: *rounds}
 	all, err := m.all(ctx, chosen(experiments(), pattern))
 	if err != nil {
 		return err
@@ -91,7 +90,7 @@ func run(ctx context.Context, args []string) error {
 	return nil
 }
 
-// experiments are all that there are, in the order of the table.
+// experiments returns all experiments, in the order of the results table.
 func experiments() []experiment {
 	all := eventExperiments()
 	return append(all,

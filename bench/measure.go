@@ -15,35 +15,34 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// measuring is one run of the command.
-type measuring struct {
+// A runner runs experiments and prints their progress.
+type runner struct {
 	began    time.Time
 	progress io.Writer
-	profiles string // folder, or empty
-	rounds   int    // 0: each experiment's own
+	profiles string // directory for CPU profiles; empty disables profiling
+	rounds   int    // 0 uses each experiment's default
 }
 
-// row is what came of a metric.
+// A row holds the measured values of one metric.
 type row struct {
 	metric
 	ours, peer float64
-	// spread is how far the rounds lie apart, as part of the number taken: 0.1 is
-	// a tenth.
+	// The spreads are the range of the rounds' values, as a fraction of the reported value.
 	oursSpread, peerSpread float64
 }
 
 // all measures the experiments one after the other.
-func (m measuring) all(ctx context.Context, experiments []experiment) ([]row, error) {
+func (m runner) all(ctx context.Context, experiments []experiment) ([]row, error) {
 	var rows []row
 	for i, e := range experiments {
-		m.sayf("%d of %d: %s", i+1, len(experiments), e.name)
+		m.logf("%d of %d: %s", i+1, len(experiments), e.name)
 		more, err := m.one(ctx, e)
 		if err != nil {
 			return nil, err
 		}
 		rows = append(rows, more...)
 	}
-	m.sayf("done")
+	m.logf("done")
 	for i, r := range rows {
 		for _, other := range rows {
 			if r.peerOf == other.id && r.peerOf != "" {
@@ -54,14 +53,13 @@ func (m measuring) all(ctx context.Context, experiments []experiment) ([]row, er
 	return rows, nil
 }
 
-func (m measuring) sayf(format string, args ...any) {
+func (m runner) logf(format string, args ...any) {
 	d := time.Since(m.began).Round(time.Second)
 	_, _ = fmt.Fprintf(m.progress, "%2d:%02d  %s\n", d/time.Minute, d%time.Minute/time.Second, fmt.Sprintf(format, args...))
 }
 
-// one measures the sides of an experiment in turn: first one of them begins,
-// then the other.
-func (m measuring) one(ctx context.Context, e experiment) ([]row, error) {
+// one runs all rounds of an experiment, alternating which implementation goes first.
+func (m runner) one(ctx context.Context, e experiment) ([]row, error) {
 	b, err := e.prepare(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("prepare %s: %w", e.name, err)
@@ -83,13 +81,13 @@ func (m measuring) one(ctx context.Context, e experiment) ([]row, error) {
 				return nil, err
 			}
 			numbers[s] = append(numbers[s], n)
-			m.sayf("        %s: %s", s, e.text(n))
+			m.logf("        %s: %s", s, e.text(n))
 		}
 	}
 	return e.rows(numbers), nil
 }
 
-// text is what a round has measured, in a line.
+// text formats one round's values with their units.
 func (e experiment) text(numbers []float64) string {
 	parts := make([]string, len(e.metrics))
 	for i, m := range e.metrics {
@@ -98,7 +96,7 @@ func (e experiment) text(numbers []float64) string {
 	return strings.Join(parts, ", ")
 }
 
-func (m measuring) round(ctx context.Context, e experiment, b *bench, s side, i int) ([]float64, error) {
+func (m runner) round(ctx context.Context, e experiment, b *bench, s side, i int) ([]float64, error) {
 	if m.profiles != "" && i == 0 {
 		f, err := os.Create(filepath.Join(m.profiles, strings.ReplaceAll(e.name, " ", "-")+"."+string(s)+".prof"))
 		if err != nil {
@@ -113,14 +111,14 @@ func (m measuring) round(ctx context.Context, e experiment, b *bench, s side, i 
 	return e.measure(ctx, b, s)
 }
 
-// rows makes one number of those of all rounds.
+// rows summarizes all rounds into one row per metric.
 func (e experiment) rows(numbers map[side][][]float64) []row {
 	rows := make([]row, len(e.metrics))
 	for i, m := range e.metrics {
 		r := &rows[i]
 		r.metric = m
-		r.ours, r.oursSpread = m.taken(column(numbers[us], i))
-		r.peer, r.peerSpread = m.taken(column(numbers[them], i))
+		r.ours, r.oursSpread = m.summarize(column(numbers[us], i))
+		r.peer, r.peerSpread = m.summarize(column(numbers[them], i))
 	}
 	return rows
 }
@@ -133,8 +131,8 @@ func column(rounds [][]float64, i int) []float64 {
 	return c
 }
 
-// taken is the number that stands for several, and their spread.
-func (m metric) taken(numbers []float64) (number, spread float64) {
+// summarize returns the median of numbers (the minimum for a noisy metric) and their relative range.
+func (m metric) summarize(numbers []float64) (number, spread float64) {
 	if len(numbers) == 0 {
 		return math.NaN(), 0
 	}
@@ -150,7 +148,7 @@ func (m metric) taken(numbers []float64) (number, spread float64) {
 	return number, spread
 }
 
-// ratio is ours by theirs; NaN where theirs is nothing.
+// ratio returns Millrace's value divided by client-go's, or NaN if client-go's is zero.
 func (r row) ratio() float64 {
 	if r.peer == 0 {
 		return math.NaN()
@@ -158,7 +156,7 @@ func (r row) ratio() float64 {
 	return r.ours / r.peer
 }
 
-// met says whether the target is met.
+// met reports whether the row meets its target.
 func (r row) met() bool {
 	if r.absolute {
 		return r.ours <= r.target

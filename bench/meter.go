@@ -9,53 +9,51 @@ import (
 	"time"
 )
 
-// cpu is the processor time that this process has had, of the user's and of the
-// kernel's. The server's is not in it.
+// cpu returns this process's user and system CPU time. The fake API server is a child process, so it is not included.
 func cpu() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
-		panic(err) // it knows of no failure but a wrong argument
+		panic(err) // Getrusage fails only on invalid arguments
 	}
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
 
-// tidy leaves nothing of what was before, for whoever measures next.
-func tidy() {
+// freeMemory collects garbage and returns it to the OS, so that one measurement does not affect the next.
+func freeMemory() {
 	runtime.GC()
 	debug.FreeOSMemory()
 }
 
-// retained is the bytes on the heap that somebody still holds.
+// retained returns the size of the live heap in bytes.
 func retained() int64 {
 	runtime.GC()
-	runtime.GC() // the first only empties what pools have kept
+	runtime.GC() // objects in a sync.Pool survive one collection
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
 }
 
-// mallocs is the number of allocations so far.
+// mallocs returns the number of heap allocations so far.
 func mallocs() uint64 {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return m.Mallocs
 }
 
-// peak watches how large the heap is, garbage included.
+// A peak tracks the maximum heap size, including garbage.
 type peak struct {
 	stop chan struct{}
 	done sync.WaitGroup
 	most uint64
 }
 
-// often enough that little can be allocated between two looks; a look takes a
-// microsecond.
-const lookEvery = time.Millisecond
+// sampleInterval is short so that the heap cannot grow much between two samples.
+const sampleInterval = time.Millisecond
 
 func watchHeap() *peak {
 	p := &peak{stop: make(chan struct{})}
 	p.done.Go(func() {
-		ticker := time.NewTicker(lookEvery)
+		ticker := time.NewTicker(sampleInterval)
 		defer ticker.Stop()
 		sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 		for {
@@ -71,7 +69,7 @@ func watchHeap() *peak {
 	return p
 }
 
-// end is the largest size that was seen.
+// end stops sampling and returns the maximum heap size.
 func (p *peak) end() int64 {
 	close(p.stop)
 	p.done.Wait()

@@ -17,14 +17,8 @@ import (
 
 const manyPacked = 20_000
 
-// packing measures what an object takes that nobody has read for a while. The
-// dictionary comes from objects that are not measured, as a cluster's does from
-// those that were there before.
-//
-// It is measured twice. Once the dictionary may have come from another run of the
-// same Task, if it has room for one, as in a cluster where Tasks run again and
-// again. And once it cannot: every Task is one that the dictionary has never
-// seen.
+// packing measures the memory per idle, compressed object. The dictionary is trained on objects that are not measured.
+// The first metric trains it on other runs of the same Tasks. The "-new" metric trains it on different Tasks.
 func packing(resource server.Resource, f wire.Format, row string) experiment {
 	return experiment{
 		name: "heap-packed-" + row, rounds: 1,
@@ -33,7 +27,7 @@ func packing(resource server.Resource, f wire.Format, row string) experiment {
 			{id: "heap-packed-" + row + "-new", unit: "B/object", target: 0.12, peerOf: "heap-plain-" + row},
 		},
 		prepare: func(context.Context) (*bench, error) {
-			learnt, err := objects.New(8, objects.Dictionary)
+			training, err := objects.New(8, objects.Dictionary)
 			if err != nil {
 				return nil, err
 			}
@@ -42,12 +36,12 @@ func packing(resource server.Resource, f wire.Format, row string) experiment {
 				return nil, err
 			}
 			run := func(ctx context.Context, _ side) ([]float64, error) {
-				usual, err := packed(ctx, resource, f, learnt, measured)
+				usual, err := packed(ctx, resource, f, training, measured)
 				if err != nil {
 					return nil, err
 				}
-				tidy()
-				unseen, err := packed(ctx, resource, f, learnt.EveryOther(true), measured.EveryOther(false))
+				freeMemory()
+				unseen, err := packed(ctx, resource, f, training.EveryOther(true), measured.EveryOther(false))
 				return []float64{usual, unseen}, err
 			}
 			return &bench{run: run}, nil
@@ -55,10 +49,9 @@ func packing(resource server.Resource, f wire.Format, row string) experiment {
 	}
 }
 
-// packed is how many bytes of the heap each object takes. The dictionary's
-// objects are stored first, packed, and deleted; then the measured ones come.
-func packed(ctx context.Context, resource server.Resource, f wire.Format, learnt, measured *objects.Maker) (perObject float64, err error) {
-	samples, err := server.Spec{Resource: resource, Objects: 2000}.Scanned(f, learnt)
+// packed returns the heap bytes per compressed object. It first stores and deletes the training objects to build the dictionary.
+func packed(ctx context.Context, resource server.Resource, f wire.Format, training, measured *objects.Maker) (perObject float64, err error) {
+	samples, err := server.Spec{Resource: resource, Objects: 2000}.Scanned(f, training)
 	if err != nil {
 		return 0, err
 	}
@@ -74,7 +67,7 @@ func packed(ctx context.Context, resource server.Resource, f wire.Format, learnt
 		return 0, err
 	}
 	if err := settle(ctx, x, p); err != nil {
-		return 0, fmt.Errorf("the dictionary's half: %w", err)
+		return 0, fmt.Errorf("compress the training objects: %w", err)
 	}
 	if err := fill(x, samples, fifo.Deleted); err != nil {
 		return 0, err
@@ -83,10 +76,10 @@ func packed(ctx context.Context, resource server.Resource, f wire.Format, learnt
 		return 0, err
 	}
 	if err := settle(ctx, x, p); err != nil {
-		return 0, fmt.Errorf("the measured half: %w", err)
+		return 0, fmt.Errorf("compress the measured objects: %w", err)
 	}
 	if last.Dictionary || x.Stats().Dictionaries != 1 {
-		return 0, errors.New("the measured half was packed with a dictionary of its own")
+		return 0, errors.New("the measured objects trained a new dictionary, which invalidates the measurement")
 	}
 	full := retained()
 	runtime.KeepAlive(samples)
@@ -96,7 +89,7 @@ func packed(ctx context.Context, resource server.Resource, f wire.Format, learnt
 	return float64(full-empty) / manyPacked, nil
 }
 
-// fill stores objects as a chain does, or deletes them.
+// fill applies one delta per object to the store, after the default transform.
 func fill(x *indexer.Indexer, all []*wire.Object, what fifo.DeltaType) error {
 	cut := transform.Default()
 	for _, o := range all {
@@ -109,7 +102,7 @@ func fill(x *indexer.Indexer, all []*wire.Object, what fifo.DeltaType) error {
 	return nil
 }
 
-// settle lets all objects get old and be packed.
+// settle sweeps the store until its objects count as idle, and checks that at least 99% are compressed.
 func settle(ctx context.Context, x *indexer.Indexer, p *indexer.Packer) error {
 	for range 3 {
 		if err := p.Sweep(ctx); err != nil {
@@ -117,7 +110,7 @@ func settle(ctx context.Context, x *indexer.Indexer, p *indexer.Packer) error {
 		}
 	}
 	if s := x.Stats(); s.Plain.Objects*100 > s.Objects {
-		return fmt.Errorf("%d of %d objects are not packed", s.Plain.Objects, s.Objects)
+		return fmt.Errorf("%d of %d objects are not compressed", s.Plain.Objects, s.Objects)
 	}
 	return nil
 }

@@ -13,10 +13,10 @@ import (
 	"millrace/workqueue"
 )
 
-// queue is what both queues can do.
+// queue is the common interface of Millrace's and client-go's workqueues.
 type queue interface {
 	Add(key types.NamespacedName)
-	// AddRateLimited is for a queue that was made with slow backoffs.
+	// AddRateLimited adds a key after the backoff that was passed to newQueue.
 	AddRateLimited(key types.NamespacedName)
 	Get() (key types.NamespacedName, ok bool)
 	Done(key types.NamespacedName)
@@ -24,8 +24,7 @@ type queue interface {
 	ShutDown()
 }
 
-// ourQueue is fair between namespaces, as main.go makes it, and is told a cause
-// with each key.
+// ourQueue adapts Millrace's workqueue. As in the controller, it is fair between namespaces and records why each key was added.
 type ourQueue struct {
 	*workqueue.Queue[types.NamespacedName]
 }
@@ -62,8 +61,7 @@ func someKeys(n int) []types.NamespacedName {
 	return keys
 }
 
-// queueing measures a key's way through the queue: with one goroutine that does
-// all of it, and with eight workers and one that adds.
+// queueing measures Add, Get and Done per key, first on one goroutine and then with one producer and eight workers.
 func queueing() experiment {
 	const keys, times = 4096, 1_000_000
 	all := someKeys(keys)
@@ -84,10 +82,10 @@ func queueing() experiment {
 	}
 }
 
-// oneWorker tells processor time, and allocations for each key.
+// oneWorker returns the total CPU time and the allocations per key on a single goroutine.
 func oneWorker(q queue, keys []types.NamespacedName, times int) (took time.Duration, allocs float64) {
 	defer q.ShutDown()
-	const atOnce = 16 // so that the queue is a queue
+	const atOnce = 16 // add keys in batches, so that the queue holds more than one
 	pass := func(from, n int) {
 		for i := from; i < from+n; i += atOnce {
 			for j := range atOnce {
@@ -106,8 +104,8 @@ func oneWorker(q queue, keys []types.NamespacedName, times int) (took time.Durat
 	return took, float64((mallocs()-before)/uint64(times/1000)) / 1000
 }
 
-// eightWorkers tells processor time. Whoever adds waits when it is far ahead, or
-// most of its keys would be merged with those that wait, which costs little.
+// eightWorkers returns the total CPU time with eight workers. The producer yields while the queue is long,
+// because most adds would otherwise be cheap duplicates.
 func eightWorkers(q queue, keys []types.NamespacedName, times int) time.Duration {
 	var workers sync.WaitGroup
 	from := cpu()
@@ -133,7 +131,7 @@ func eightWorkers(q queue, keys []types.NamespacedName, times int) time.Duration
 	return cpu() - from
 }
 
-// backingOff measures a hundred thousand keys that wait for the end of a backoff.
+// backingOff measures the memory and idle CPU use of 100,000 keys in backoff.
 func backingOff() experiment {
 	const keys = 100_000
 	all := someKeys(keys)
@@ -151,11 +149,11 @@ func backingOff() experiment {
 				for _, key := range all {
 					q.AddRateLimited(key)
 				}
-				rest(200 * time.Millisecond) // client-go takes the last of them in beside the caller
+				sleep(200 * time.Millisecond) // client-go adds delayed keys asynchronously
 				after := retained()
 				const still = 2 * time.Second
 				from := cpu()
-				rest(still)
+				sleep(still)
 				idle := cpu() - from
 				runtime.KeepAlive(q)
 				return []float64{float64(after-before) / keys, float64(idle) / float64(time.Millisecond) / still.Seconds()}, nil
@@ -164,5 +162,4 @@ func backingOff() experiment {
 	}
 }
 
-// rest lets time pass in which nothing should happen.
-func rest(d time.Duration) { time.Sleep(d) } //nolint:forbidigo // That is what is measured.
+func sleep(d time.Duration) { time.Sleep(d) } //nolint:forbidigo // The benchmarks measure real idle time.

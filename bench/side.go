@@ -10,7 +10,7 @@ import (
 	"millrace/bench/server"
 )
 
-// side is one of the two that are compared.
+// A side is an implementation under test: Millrace or client-go.
 type side string
 
 const (
@@ -18,43 +18,42 @@ const (
 	them side = "peer"
 )
 
-// chain is what either side makes of a server's answers.
-type chain interface {
-	// Synced waits until the first list has become keys.
+// informer is the common interface of Millrace's informer pipeline and client-go's informer.
+type informer interface {
+	// Synced waits until the keys of the initial list are enqueued.
 	Synced(ctx context.Context) error
-	// Reached waits until all up to a resourceVersion has.
+	// Reached waits until all events up to the given resourceVersion are processed.
 	Reached(ctx context.Context, version string) error
-	// Calls is how often the handler was called.
+	// Calls returns the number of event handler calls.
 	Calls() int64
-	// Len is how many objects the store has.
+	// Len returns the number of objects in the store.
 	Len() int
 	Stop() error
 }
 
-// start starts a chain of one side.
-func (s side) start(ctx context.Context, on *server.Server) (chain, error) {
+func (s side) start(ctx context.Context, on *server.Server) (informer, error) {
 	if s == us {
 		return ours.Start(ctx, on.URL, on.Resource)
 	}
 	return peer.Start(ctx, on.URL, on.Resource)
 }
 
-// patience is how long a chain may take for anything.
-const patience = 2 * time.Minute
+// waitTimeout limits each wait for an informer.
+const waitTimeout = 2 * time.Minute
 
-// synced starts a chain and waits for its first list.
-func (s side) synced(ctx context.Context, on *server.Server) (chain, error) {
+// synced starts an informer and waits for its initial list.
+func (s side) synced(ctx context.Context, on *server.Server) (informer, error) {
 	c, err := s.start(ctx, on)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	if err := c.Synced(ctx); err != nil {
 		return nil, err
 	}
 	if n := c.Len(); n != on.Objects {
-		return nil, fmt.Errorf("%s have %d objects, the server has %d", s, n, on.Objects)
+		return nil, fmt.Errorf("side %s cached %d objects, want %d", s, n, on.Objects)
 	}
 	return c, nil
 }

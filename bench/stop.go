@@ -16,42 +16,42 @@ import (
 	"millrace/reflector"
 )
 
-// moment is something that a server does to a reflector, and that the reflector
-// waits in.
-type moment struct {
+// A stall is a server behaviour that leaves a reflector waiting in a given state.
+type stall struct {
 	name string
-	// watchList and list answer the requests of that kind; a list is asked for
-	// where the watch-list was refused.
+	// watchList handles streaming list requests. list handles the fallback to a regular list.
 	watchList, list http.HandlerFunc
 	state           reflector.State
 }
 
 const (
 	pod      = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a","namespace":"b","uid":"c","resourceVersion":"7"}}`
-	bookmark = `{"type":"BOOKMARK","object":{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"9","annotations":{"k8s.io/initial-events-end":"true"}}}}`
+	bookmark = `{"type":"BOOKMARK","object":{"kind":"Pod","apiVersion":"v1",` +
+		`"metadata":{"resourceVersion":"9","annotations":{"k8s.io/initial-events-end":"true"}}}}`
 )
 
-func moments() []moment {
+func stalls() []stall {
 	unknown := fail(http.StatusUnprocessableEntity, "Invalid")
-	return []moment{
-		{name: "asking for a watch-list", watchList: mute, state: reflector.WatchListing},
-		{name: "before its first object", watchList: say(""), state: reflector.WatchListing},
-		{name: "in the middle of it", watchList: say(`{"type":"ADDED","object":` + pod + "}\n"), state: reflector.WatchListing},
-		{name: "asking for a list", watchList: unknown, list: mute, state: reflector.Listing},
-		{name: "in the middle of a page", watchList: unknown, list: say(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"9"},"items":[` + pod), state: reflector.Listing},
-		{name: "watching", watchList: say(bookmark + "\n"), state: reflector.Watching},
-		{name: "in the middle of an event", watchList: say(bookmark + "\n" + `{"type":"ADDED","object":{`), state: reflector.Watching},
+	return []stall{
+		{name: "asking for a watch-list", watchList: hang, state: reflector.WatchListing},
+		{name: "before its first object", watchList: writeThenHang(""), state: reflector.WatchListing},
+		{name: "in the middle of it", watchList: writeThenHang(`{"type":"ADDED","object":` + pod + "}\n"), state: reflector.WatchListing},
+		{name: "asking for a list", watchList: unknown, list: hang, state: reflector.Listing},
+		{name: "in the middle of a page", watchList: unknown,
+			list: writeThenHang(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"9"},"items":[` + pod), state: reflector.Listing},
+		{name: "watching", watchList: writeThenHang(bookmark + "\n"), state: reflector.Watching},
+		{name: "in the middle of an event", watchList: writeThenHang(bookmark + "\n" + `{"type":"ADDED","object":{`), state: reflector.Watching},
 		{name: "backing off after 503", watchList: fail(http.StatusServiceUnavailable, "ServiceUnavailable"), state: reflector.BackingOff},
 		{name: "backing off after 429", watchList: fail(http.StatusTooManyRequests, "TooManyRequests"), state: reflector.BackingOff},
 		{name: "after 404", watchList: fail(http.StatusNotFound, "NotFound"), state: reflector.Suspended},
 	}
 }
 
-// mute never answers.
-func mute(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+// hang blocks until the client disconnects, without sending a response.
+func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
-// say says something, and then no more.
-func say(text string) http.HandlerFunc {
+// writeThenHang returns a handler that writes text and then keeps the connection open.
+func writeThenHang(text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = fmt.Fprint(w, text)
@@ -68,8 +68,7 @@ func fail(code int, reason string) http.HandlerFunc {
 	}
 }
 
-// stopping measures the longest time from the end of the context to the return
-// of the reflector's Run, over all moments.
+// stopping measures the worst-case time from cancelling a reflector's context until its Run returns.
 func stopping() experiment {
 	return experiment{
 		name: "stop", rounds: 2,
@@ -77,7 +76,7 @@ func stopping() experiment {
 		prepare: func(context.Context) (*bench, error) {
 			return &bench{run: func(ctx context.Context, who side) ([]float64, error) {
 				var longest time.Duration
-				for _, m := range moments() {
+				for _, m := range stalls() {
 					took, err := stopIn(ctx, who, m)
 					if err != nil {
 						return nil, fmt.Errorf("%s: %w", m.name, err)
@@ -90,7 +89,7 @@ func stopping() experiment {
 	}
 }
 
-func stopIn(ctx context.Context, who side, m moment) (time.Duration, error) {
+func stopIn(ctx context.Context, who side, m stall) (time.Duration, error) {
 	requests := atomic.Int64{}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -107,7 +106,7 @@ func stopIn(ctx context.Context, who side, m moment) (time.Duration, error) {
 	go func() { _ = s.Serve(l) }()
 	defer s.Close()
 
-	run, in, err := reflect(who, "http://"+l.Addr().String(), m)
+	run, in, err := newReflector(who, "http://"+l.Addr().String(), m)
 	if err != nil {
 		return 0, err
 	}
@@ -118,7 +117,7 @@ func stopIn(ctx context.Context, who side, m moment) (time.Duration, error) {
 		defer close(done)
 		run(ctx)
 	}()
-	if err := lasts(in, &requests); err != nil {
+	if err := waitForStall(in, &requests); err != nil {
 		return 0, err
 	}
 	from := time.Now()
@@ -127,12 +126,12 @@ func stopIn(ctx context.Context, who side, m moment) (time.Duration, error) {
 	return time.Since(from), nil
 }
 
-// lasts waits until a moment has been there for a while.
-func lasts(in func() bool, requests *atomic.Int64) error {
-	const tick, settled, patience = 5 * time.Millisecond, 20, 1000
+// waitForStall waits until the reflector has stayed in the expected state for 100 ms without a new request.
+func waitForStall(in func() bool, requests *atomic.Int64) error {
+	const tick, settled, maxTicks = 5 * time.Millisecond, 20, 1000
 	last, n := int64(0), 0
-	for range patience {
-		rest(tick)
+	for range maxTicks {
+		sleep(tick)
 		now := requests.Load()
 		if n++; now == 0 || now != last || !in() {
 			last, n = now, 0
@@ -141,12 +140,11 @@ func lasts(in func() bool, requests *atomic.Int64) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("after %d requests it has not come", requests.Load())
+	return fmt.Errorf("the reflector did not reach the expected state after %d requests", requests.Load())
 }
 
-// reflect makes a reflector of either side; in tells whether it waits where it
-// should, as far as it can be seen from outside.
-func reflect(who side, url string, m moment) (run func(context.Context), in func() bool, err error) {
+// newReflector returns a reflector's run function, and a check for state m.state. client-go exposes no state, so its check is always true.
+func newReflector(who side, url string, m stall) (run func(context.Context), in func() bool, err error) {
 	if who == them {
 		run, err := peer.Reflector(url)
 		return run, func() bool { return true }, err

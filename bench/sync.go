@@ -10,12 +10,10 @@ import (
 	"millrace/wire"
 )
 
-// manyPods is how many pods are there at the start.
+// manyPods is the size of the initial list.
 const manyPods = 50_000
 
-// syncing measures a start with fifty thousand pods, what they take once they
-// are there, and what it costs to be told all of it again because the server has
-// forgotten where we were.
+// syncing measures the initial sync of 50,000 pods, their steady-state memory, and the cost of a relist after a 410.
 func syncing() experiment {
 	return experiment{
 		name: "sync and relist", rounds: 2,
@@ -63,9 +61,8 @@ func syncAndRelist(ctx context.Context, who side, s *server.Server) ([]float64, 
 	}, nil
 }
 
-// relist makes the server forget, and waits until the chain is back in step,
-// which the one event after the list tells.
-func relist(ctx context.Context, c chain, s *server.Server) (peak, calls int64, err error) {
+// relist expires the watch and waits until the informer has listed again and processed one further event.
+func relist(ctx context.Context, c informer, s *server.Server) (peak, calls int64, err error) {
 	before, err := s.Count(ctx)
 	if err != nil {
 		return 0, 0, err
@@ -76,7 +73,7 @@ func relist(ctx context.Context, c chain, s *server.Server) (peak, calls int64, 
 	if err := s.Expire(ctx); err != nil {
 		return 0, 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for {
 		now, err := s.Count(ctx)
@@ -84,12 +81,12 @@ func relist(ctx context.Context, c chain, s *server.Server) (peak, calls int64, 
 			return 0, 0, err
 		}
 		if now.Lists > before.Lists {
-			return 0, 0, fmt.Errorf("a list in pages, where a watch-list was expected: %+v", now)
+			return 0, 0, fmt.Errorf("got a paginated list, want a streaming list: %+v", now)
 		}
 		if now.WatchLists > before.WatchLists {
 			break
 		}
-		time.Sleep(5 * time.Millisecond) //nolint:forbidigo // The server is asked whether it was asked.
+		time.Sleep(5 * time.Millisecond) //nolint:forbidigo // This loop polls the server's request count.
 	}
 	if err := s.Begin(ctx); err != nil {
 		return 0, 0, err
@@ -100,7 +97,7 @@ func relist(ctx context.Context, c chain, s *server.Server) (peak, calls int64, 
 	return 0, c.Calls() - calls - 1, nil
 }
 
-// resting measures what the objects of a resource take once they are there.
+// resting measures the steady-state heap size per cached object.
 func resting(id string, spec server.Spec) experiment {
 	return experiment{
 		name: id, rounds: 2,

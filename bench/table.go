@@ -11,13 +11,13 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-const numberColumns = 3 // ours, client-go's and the ratio
+const numberColumns = 3 // Millrace's value, client-go's value and their ratio
 
 func header() []string {
 	return []string{"id", "ours", "client-go's", "ratio", "unit", "target", "verdict"}
 }
 
-// cells is a row as text.
+// cells formats the row's columns.
 func (r row) cells() []string {
 	return []string{
 		r.id, number(r.ours) + spread(r.oursSpread), number(r.peer) + spread(r.peerSpread), number(r.ratio()), r.unit, r.targetText(), r.verdict(),
@@ -38,7 +38,7 @@ func (r row) verdict() string {
 	return "missed"
 }
 
-// number has three digits that count, and no more than it needs.
+// number formats n with three significant digits, or as an integer from 100 up.
 func number(n float64) string {
 	switch {
 	case math.IsNaN(n):
@@ -51,7 +51,7 @@ func number(n float64) string {
 	return strconv.FormatFloat(n, 'g', 3, 64)
 }
 
-// spread says how far rounds lay apart, where that is worth a word.
+// spread formats the variation between rounds as a ± percentage, or returns "" if it is below 1%.
 func spread(part float64) string {
 	if part < 0.01 {
 		return ""
@@ -80,7 +80,7 @@ func coloured(text string, good bool) string {
 	return "\x1b[31m" + text + "\x1b[0m"
 }
 
-// result is a row in results.json. Peer and ratio are null where there is none.
+// A result is a row in results.json. Peer and Ratio are null if they are undefined.
 type result struct {
 	ID     string   `json:"id"`
 	Ours   float64  `json:"ours"`

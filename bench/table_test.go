@@ -31,7 +31,7 @@ func TestTableIsAligned(t *testing.T) {
 		}
 		head, _, _ := strings.Cut(lines[0], "  unit")
 		if first := len([]rune(head)); at != first {
-			t.Errorf("%q stands at %d, not below the others at %d:\n%s", word, at, first, &b)
+			t.Errorf("%q is at column %d, want %d:\n%s", word, at, first, &b)
 		}
 	}
 	for i, verdict := range []string{"verdict", "met", "met", "missed", "missed"} {
@@ -40,11 +40,11 @@ func TestTableIsAligned(t *testing.T) {
 		}
 	}
 	if strings.Contains(b.String(), "\x1b") {
-		t.Error("colours where nobody looks")
+		t.Error("the output has colour codes although colours are off")
 	}
 }
 
-func TestTheRatioDecidesUnlessTheTargetIsAbsolute(t *testing.T) {
+func TestTargetAppliesToTheRatioUnlessAbsolute(t *testing.T) {
 	for _, c := range []struct {
 		r   row
 		met bool
@@ -61,20 +61,20 @@ func TestTheRatioDecidesUnlessTheTargetIsAbsolute(t *testing.T) {
 	}
 }
 
-func TestOfTimesTheLeastIsTakenAndOfTheRestTheMedian(t *testing.T) {
+func TestTimingsUseTheMinimumAndOtherMetricsTheMedian(t *testing.T) {
 	numbers := []float64{12, 10, 20}
-	if n, spread := (metric{noisy: true}).taken(numbers); n != 10 || spread != 1 {
+	if n, spread := (metric{noisy: true}).summarize(numbers); n != 10 || spread != 1 {
 		t.Errorf("%v, %v", n, spread)
 	}
-	if n, _ := (metric{}).taken(numbers); n != 12 {
+	if n, _ := (metric{}).summarize(numbers); n != 12 {
 		t.Errorf("%v", n)
 	}
-	if n, _ := (metric{}).taken(nil); !math.IsNaN(n) {
+	if n, _ := (metric{}).summarize(nil); !math.IsNaN(n) {
 		t.Errorf("%v", n)
 	}
 }
 
-func TestResultsAreAListOfRows(t *testing.T) {
+func TestResultsFileIsAJSONListOfRows(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "results.json")
 	if err := writeResults(path, someRows); err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestResultsAreAListOfRows(t *testing.T) {
 	}
 }
 
-func TestTheTableTakesThePlaceOfTheOneBefore(t *testing.T) {
+func TestWithTableReplacesOnlyTheMarkedSection(t *testing.T) {
 	page := []byte("# Title\n\n" + beginTable + "\nold\n" + endTable + "\n\nText.\n")
 	once, err := withTable(page, someRows)
 	if err != nil {
@@ -100,19 +100,17 @@ func TestTheTableTakesThePlaceOfTheOneBefore(t *testing.T) {
 	}
 	twice, err := withTable(once, someRows)
 	if err != nil || !bytes.Equal(once, twice) {
-		t.Errorf("written twice it is another page: %v\n%s", err, twice)
+		t.Errorf("withTable is not idempotent: %v\n%s", err, twice)
 	}
 	if !bytes.HasPrefix(once, []byte("# Title\n")) || !bytes.HasSuffix(once, []byte("\n\nText.\n")) || bytes.Contains(once, []byte("old")) {
 		t.Errorf("%s", once)
 	}
 	if _, err := withTable([]byte("no markers"), someRows); err == nil {
-		t.Error("a page without markers is written to")
+		t.Error("got no error for a page without markers")
 	}
 }
 
-// A row that was not measured keeps its line, in the order of the table; one that is no
-// row any more goes.
-func TestLinesOfRowsThatWereNotMeasuredStay(t *testing.T) {
+func TestWithTableKeepsUnmeasuredRowsAndDropsUnknownOnes(t *testing.T) {
 	page := []byte(beginTable + "\n\n| stop | as it was | 2 | 3 | 4 | 5 | met |\n| gone | 1 | 2 | 3 | 4 | 5 | met |\n\n" + endTable)
 	for _, ours := range []float64{8, 9} {
 		queue := row{metric: metric{id: "queue-1", unit: "ns/key", target: 1}, ours: ours, peer: 10}
@@ -127,7 +125,7 @@ func TestLinesOfRowsThatWereNotMeasuredStay(t *testing.T) {
 	}
 }
 
-func TestEveryRowIsMeasuredOnce(t *testing.T) {
+func TestMetricIDsAreUnique(t *testing.T) {
 	seen := map[string]bool{}
 	for _, e := range experiments() {
 		for _, m := range e.metrics {

@@ -13,8 +13,8 @@
 //  3. Its size is within a few percent of the recorded object's.
 //  4. A pod's owner reference and labels match its run.
 //  5. A PipelineRun's children are named after it.
-//  6. Each file was run twice, and each [Half] holds one of the runs. [Maker.EveryOther] splits a
-//     half by file, so that a dictionary can be measured on Tasks that it has never seen.
+//  6. Each input YAML file was run twice, and each [Half] holds one of the runs. [Maker.EveryOther] splits
+//     a half by file, so that compression can be measured on Tasks that the dictionary was not trained on.
 //
-// A Maker is for one goroutine. A Run is safe for concurrent use.
+// A Maker is not safe for concurrent use. A Run is.
 package objects

@@ -9,13 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// magic stands before every protobuf object that comes alone.
+// magic is the prefix of a Kubernetes protobuf envelope.
 const magic = "k8s\x00"
 
-// encodeJSON is how the API server writes JSON.
+// encodeJSON encodes v as the API server would.
 func encodeJSON(v any) []byte { return must(json.Marshal(v)) }
 
-// encodeProtobuf is how the API server writes protobuf.
+// encodeProtobuf encodes a pod in a protobuf envelope, as the API server would.
 func encodeProtobuf(pod *corev1.Pod) []byte {
 	bare := *pod
 	kind := bare.TypeMeta
@@ -24,7 +24,7 @@ func encodeProtobuf(pod *corev1.Pod) []byte {
 	return append([]byte(magic), must(unknown.Marshal())...)
 }
 
-// must takes the encoding of what has been decoded, which cannot fail.
+// must panics on an encoding error. Encoding a previously decoded object cannot fail.
 func must(raw []byte, err error) []byte {
 	if err != nil {
 		panic(err)
@@ -36,7 +36,7 @@ func decodeProtobuf(raw []byte, pod *corev1.Pod) error {
 	var unknown runtime.Unknown
 	body, ok := bytes.CutPrefix(raw, []byte(magic))
 	if !ok {
-		return fmt.Errorf("decode: %q is no envelope", raw[:min(len(raw), 8)])
+		return fmt.Errorf("decode: %q is not the start of a protobuf envelope", raw[:min(len(raw), 8)])
 	}
 	if err := unknown.Unmarshal(body); err != nil {
 		return fmt.Errorf("decode: %w", err)

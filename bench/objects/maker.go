@@ -11,29 +11,28 @@ import (
 	"millrace/wire"
 )
 
-// Maker makes runs and their pods of one half of the record.
+// A Maker generates runs and their pods from recorded objects.
 type Maker struct {
 	seed      uint64
-	shapes    []*shape // of TaskRuns
-	podded    []*shape // those that have a pod
-	pipelines []*shape // of PipelineRuns
+	shapes    []*shape // all TaskRun shapes
+	podded    []*shape // TaskRun shapes that have a pod
+	pipelines []*shape // all PipelineRun shapes
 }
 
-// shape is one recorded run, or a variation of one, with all of its states
-// encoded.
+// A shape holds the encoded templates for every state of one recorded run, or of a variation of that run.
 type shape struct {
 	recorded  *recorded
 	variation int
 
-	// once makes the rest, when it is asked for: a test needs few of them.
+	// once fills the fields below lazily, because most tests use only a few shapes.
 	once   sync.Once
 	values []value
-	name   int // which value is the run's name
+	name   int // index of the run's name in values
 	runs   []template
 	pods   map[wire.Format][]template
 }
 
-// New makes a Maker. The same seed and halves make the same objects.
+// New returns a Maker. The same arguments always generate the same objects.
 func New(seed uint64, halves ...Half) (*Maker, error) {
 	m := &Maker{seed: seed}
 	for _, half := range halves {
@@ -51,7 +50,7 @@ func New(seed uint64, halves ...Half) (*Maker, error) {
 	return m, nil
 }
 
-// varied are all variations of all runs.
+// varied returns a shape for each variation of each recorded run.
 func varied(all []*recorded) (shapes []*shape) {
 	for _, each := range all {
 		for n := range variations {
@@ -61,8 +60,7 @@ func varied(all []*recorded) (shapes []*shape) {
 	return shapes
 }
 
-// Between is a Maker of the shapes whose last state as a TaskRun or PipelineRun has so
-// many bytes of JSON.
+// Between returns a Maker restricted to runs whose final JSON size is from least to most bytes.
 func (m *Maker) Between(least, most int) *Maker {
 	return m.only(func(s *shape) bool {
 		r := vary(s.recorded, s.variation)
@@ -71,8 +69,7 @@ func (m *Maker) Between(least, most int) *Maker {
 	})
 }
 
-// EveryOther is a Maker of every other file's shapes: the even ones' or the odd
-// ones'.
+// EveryOther returns a Maker restricted to the runs of the odd-numbered or even-numbered input files.
 func (m *Maker) EveryOther(odd bool) *Maker {
 	return m.only(func(s *shape) bool { return (s.recorded.file%2 == 1) == odd })
 }
@@ -87,7 +84,7 @@ func (m *Maker) only(in func(*shape) bool) *Maker {
 	}
 }
 
-// fill encodes all states, and finds what varies in them.
+// fill encodes every state of the run and its pod, and locates the values to replace in each.
 func (s *shape) fill() {
 	r := vary(s.recorded, s.variation)
 	runs := make([][]byte, len(r.runs))
@@ -112,37 +109,37 @@ type Run struct {
 	texts []string
 }
 
-// month is how far the times of runs lie apart at most.
+// month is the maximum random offset added to a generated run's timestamps.
 const month = 30 * 24 * time.Hour
 
-// Run is run i of those that may or may not have a pod.
+// Run returns generated TaskRun i, which may have no pod.
 func (m *Maker) Run(i int) Run { return m.make(m.shapes, i) }
 
-// WithPod is run i of those that have a pod.
+// WithPod returns generated TaskRun i, chosen from the recorded runs that have a pod.
 func (m *Maker) WithPod(i int) Run { return m.make(m.podded, i) }
 
-// PipelineRun is PipelineRun i. It has no pod, and of its TaskRuns the names alone.
+// PipelineRun returns generated PipelineRun i. Its TaskRuns are not generated.
 func (m *Maker) PipelineRun(i int) Run { return m.make(m.pipelines, i) }
 
 func (m *Maker) make(of []*shape, i int) Run {
-	r := chance{Rand: rand.New(rand.NewPCG(m.seed, uint64(i))), run: i}
+	r := runRand{Rand: rand.New(rand.NewPCG(m.seed, uint64(i))), run: i}
 	s := of[r.IntN(len(of))]
 	s.once.Do(s.fill)
 	r.name, r.shift = r.Uint64(), time.Duration(r.Int64N(int64(month))).Truncate(time.Second)
 	run := Run{shape: s, texts: make([]string, len(s.values))}
 	for j, v := range s.values {
-		run.texts[j] = v.another(r)
+		run.texts[j] = v.replacement(r)
 	}
 	return run
 }
 
-// Name is the name of the run.
+// Name returns the run's name.
 func (r Run) Name() string { return r.texts[r.shape.name] }
 
-// States is how many states of the run were recorded; the last one is final.
+// States returns the number of recorded versions of the run.
 func (r Run) States() int { return len(r.shape.runs) }
 
-// PodStates is the same of its pod: 0 if it has none.
+// PodStates returns the number of recorded versions of the run's pod, or 0 if it has no pod.
 func (r Run) PodStates() int { return len(r.shape.pods[wire.JSON]) }
 
 // AppendRun appends the run as JSON.
@@ -150,13 +147,12 @@ func (r Run) AppendRun(b []byte, state int, version uint64) []byte {
 	return r.shape.runs[state].fill(b, r.texts, text(version))
 }
 
-// AppendPod appends the pod; as protobuf it is in its envelope.
+// AppendPod appends the pod in format f. Protobuf output includes the envelope.
 func (r Run) AppendPod(b []byte, f wire.Format, state int, version uint64) []byte {
 	return r.shape.pods[f][state].fill(b, r.texts, text(version))
 }
 
-// FirstVersion is the least resourceVersion that an object can be given, and
-// LastVersion the greatest: all of them are equally long.
+// FirstVersion and LastVersion bound the resourceVersions of generated objects, because templates need exactly nine digits.
 const (
 	FirstVersion = 400_000_000
 	LastVersion  = 999_999_999
@@ -164,7 +160,7 @@ const (
 
 func text(version uint64) string {
 	if version < FirstVersion || version > LastVersion {
-		panic(fmt.Sprintf("objects: resourceVersion %d has another length than the others", version))
+		panic(fmt.Sprintf("objects: resourceVersion %d is outside FirstVersion to LastVersion", version))
 	}
 	return strconv.FormatUint(version, 10)
 }

@@ -19,7 +19,7 @@ const some = 1000
 
 var makers = map[Half]*Maker{}
 
-// maker is made once: that takes most of a second.
+// maker returns a Maker that is shared between tests, because creating one is slow.
 func maker(t *testing.T, half Half) *Maker {
 	t.Helper()
 	if makers[half] == nil {
@@ -30,7 +30,7 @@ func maker(t *testing.T, half Half) *Maker {
 	return makers[half]
 }
 
-func TestTheSameSeedMakesTheSameObjects(t *testing.T) {
+func TestSameSeedGeneratesTheSameObjects(t *testing.T) {
 	a := maker(t, Measured)
 	b, err := New(1, Measured)
 	check(t, err)
@@ -47,7 +47,7 @@ func TestTheSameSeedMakesTheSameObjects(t *testing.T) {
 	}
 }
 
-func TestNoTwoAreTheSame(t *testing.T) {
+func TestGeneratedRunsHaveUniqueKeysUIDsAndVersions(t *testing.T) {
 	m := maker(t, Measured)
 	keys, uids, versions := map[types.NamespacedName]bool{}, map[types.UID]bool{}, map[string]bool{}
 	for i := range 20 * some {
@@ -61,7 +61,7 @@ func TestNoTwoAreTheSame(t *testing.T) {
 	}
 }
 
-func TestWhatIsMadeDecodesToTheSameInBothFormats(t *testing.T) {
+func TestJSONAndProtobufPodsDecodeEqually(t *testing.T) {
 	m := maker(t, Measured)
 	for i := range some {
 		r := m.WithPod(i)
@@ -80,7 +80,7 @@ func TestWhatIsMadeDecodesToTheSameInBothFormats(t *testing.T) {
 	}
 }
 
-func TestAPodBelongsToItsRun(t *testing.T) {
+func TestGeneratedPodIsOwnedByItsTaskRun(t *testing.T) {
 	m := maker(t, Measured)
 	for i := range some {
 		r := m.WithPod(i)
@@ -96,7 +96,7 @@ func TestAPodBelongsToItsRun(t *testing.T) {
 	}
 }
 
-func TestAPipelineRunsChildrenAreCalledAfterIt(t *testing.T) {
+func TestChildNamesStartWithThePipelineRunName(t *testing.T) {
 	m := maker(t, Measured)
 	children, uids := 0, map[types.UID]bool{}
 	for i := range some {
@@ -105,7 +105,7 @@ func TestAPipelineRunsChildrenAreCalledAfterIt(t *testing.T) {
 		check(t, json.Unmarshal(r.AppendRun(nil, r.States()-1, FirstVersion), &run))
 		uids[run.UID] = true
 		if run.Name != r.Name() || run.Status.CompletionTime == nil || run.Status.PipelineSpec == nil {
-			t.Fatalf("PipelineRun %s (%s) has not come to its end: %+v", run.Name, r.Name(), run.Status)
+			t.Fatalf("PipelineRun %s (%s) is not complete: %+v", run.Name, r.Name(), run.Status)
 		}
 		for _, child := range run.Status.ChildReferences {
 			if !strings.HasPrefix(child.Name, run.Name+"-") {
@@ -119,7 +119,7 @@ func TestAPipelineRunsChildrenAreCalledAfterIt(t *testing.T) {
 	}
 }
 
-func TestSizesAreThoseOfTheRecord(t *testing.T) {
+func TestGeneratedSizesMatchRecordedSizes(t *testing.T) {
 	for _, half := range []Half{Measured, Dictionary} {
 		m := maker(t, half)
 		for kind, of := range map[string]struct {
@@ -143,7 +143,7 @@ func TestSizesAreThoseOfTheRecord(t *testing.T) {
 	}
 }
 
-func TestTheHalvesHaveNoRunInCommon(t *testing.T) {
+func TestTrainingAndMeasurementSetsAreDisjoint(t *testing.T) {
 	a, err := record(Measured)
 	check(t, err)
 	b, err := record(Dictionary)
@@ -168,12 +168,12 @@ func TestTheHalvesHaveNoRunInCommon(t *testing.T) {
 	check(t, err)
 	for i, r := range pipelines {
 		if len(others) != len(pipelines) || r.key.Namespace+again != others[i].key.Namespace || r.file != others[i].file {
-			t.Errorf("of %d and %d PipelineRuns %s stands beside none of its file", len(pipelines), len(others), r.key)
+			t.Errorf("the halves have %d and %d PipelineRuns, and %s has no counterpart", len(pipelines), len(others), r.key)
 		}
 	}
 }
 
-func TestEveryOtherFileHasNoFileInCommonWithTheRest(t *testing.T) {
+func TestEveryOtherPartitionsRunsByInputFile(t *testing.T) {
 	m := maker(t, Measured)
 	even, odd := m.EveryOther(false), m.EveryOther(true)
 	files := map[int]bool{}
@@ -190,7 +190,7 @@ func TestEveryOtherFileHasNoFileInCommonWithTheRest(t *testing.T) {
 	}
 }
 
-func TestWhatVariesIsReplaced(t *testing.T) {
+func TestRecordedUIDsAreReplaced(t *testing.T) {
 	recorded, err := record(Measured)
 	check(t, err)
 	s := &shape{recorded: recorded[0]}

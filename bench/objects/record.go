@@ -21,30 +21,28 @@ import (
 //go:embed testdata/*.zst
 var testdata embed.FS
 
-// Half is one half of what was recorded. Each file was run twice, and each half
-// has one run of it.
+// A Half is one of two disjoint sets of recorded runs. Each input file was run twice, once for each set.
 type Half int
 
 const (
-	// Measured is the half that benchmarks measure.
+	// Measured is the set of runs that benchmarks measure.
 	Measured Half = iota
-	// Dictionary is the half that a dictionary may be made of.
+	// Dictionary is the set of runs that trains the compression dictionary.
 	Dictionary
 )
 
-// node is what the recorded node is called here. Its own name stands for a
-// registry too.
+// node replaces the recorded node name, which also occurs as a registry name in the recording.
 const node = "worker-01"
 
-// recorded is one run as it was recorded: each state of it, and of its pod.
+// recorded holds every recorded version of one run and of its pod.
 type recorded struct {
-	key  types.NamespacedName // of the run
-	file int                  // the number of the file that made it
+	key  types.NamespacedName
+	file int // index of the input file that defined the run
 	runs []*unstructured.Unstructured
-	pods []*corev1.Pod // none if the run never had one
+	pods []*corev1.Pod // empty if the run never had a pod
 }
 
-// record is all TaskRuns of a half, in the order of their keys.
+// record returns the recorded TaskRuns in half, sorted by key.
 func record(half Half) ([]*recorded, error) {
 	byKey, err := recordedRuns("taskruns.json")
 	if err != nil {
@@ -56,12 +54,12 @@ func record(half Half) ([]*recorded, error) {
 		}
 		key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels["tekton.dev/taskRun"]}
 		if byKey[key] == nil {
-			return nil, fmt.Errorf("pod %s of no run", pod.Name)
+			return nil, fmt.Errorf("recorded pod %s has no TaskRun", pod.Name)
 		}
 		if pod.Spec.NodeName != "" {
 			pod.Spec.NodeName = node
 		}
-		// One pod a run: those of other attempts look alike.
+		// Keep only a run's first pod, because the pods of retries are nearly identical.
 		if r := byKey[key]; len(r.pods) == 0 || r.pods[0].Name == pod.Name {
 			r.pods = append(r.pods, pod)
 		}
@@ -69,7 +67,7 @@ func record(half Half) ([]*recorded, error) {
 	return halve(byKey, half), nil
 }
 
-// recordPipelines is all PipelineRuns of a half, likewise.
+// recordPipelines returns the recorded PipelineRuns in half, sorted by key.
 func recordPipelines(half Half) ([]*recorded, error) {
 	byKey, err := recordedRuns("pipelineruns.json")
 	if err != nil {
@@ -78,7 +76,7 @@ func recordPipelines(half Half) ([]*recorded, error) {
 	return halve(byKey, half), nil
 }
 
-// recordedRuns are the runs of a stream, without pods.
+// recordedRuns reads the runs in a recorded watch stream. It does not attach their pods.
 func recordedRuns(name string) (map[types.NamespacedName]*recorded, error) {
 	byKey := map[types.NamespacedName]*recorded{}
 	for frame, err := range jsonFrames(name) {
@@ -87,7 +85,7 @@ func recordedRuns(name string) (map[types.NamespacedName]*recorded, error) {
 		}
 		run := &unstructured.Unstructured{}
 		if err := json.Unmarshal(frame, &run.Object); err != nil {
-			return nil, fmt.Errorf("a run of %s: %w", name, err)
+			return nil, fmt.Errorf("decode a run in %s: %w", name, err)
 		}
 		key := types.NamespacedName{Namespace: run.GetNamespace(), Name: run.GetName()}
 		if byKey[key] == nil {
@@ -98,10 +96,10 @@ func recordedRuns(name string) (map[types.NamespacedName]*recorded, error) {
 	return byKey, nil
 }
 
-// again ends the namespaces of the second time that a file was run.
+// again is the namespace suffix of each input file's second run.
 const again = "-2"
 
-// halve picks the runs of a half, and numbers their files.
+// halve returns the runs that belong to half, and sets each run's file index.
 func halve(byKey map[types.NamespacedName]*recorded, half Half) []*recorded {
 	var files []string
 	for key := range byKey {
@@ -120,8 +118,7 @@ func halve(byKey map[types.NamespacedName]*recorded, half Half) []*recorded {
 	return mine
 }
 
-// recordedPods are the states of all pods. They are read from protobuf, which
-// says all that there is.
+// recordedPods yields every recorded version of every pod, from the protobuf recording.
 func recordedPods() func(yield func(*corev1.Pod, error) bool) {
 	return func(yield func(*corev1.Pod, error) bool) {
 		for frame, err := range protobufFrames("pods.pb") {
@@ -136,7 +133,7 @@ func recordedPods() func(yield func(*corev1.Pod, error) bool) {
 	}
 }
 
-// jsonFrames are the objects of a recorded JSON stream, byte for byte.
+// jsonFrames yields the raw objects of a recorded JSON watch stream.
 func jsonFrames(name string) func(yield func([]byte, error) bool) {
 	return func(yield func([]byte, error) bool) {
 		raw, err := unpack(name)
@@ -156,8 +153,7 @@ func jsonFrames(name string) func(yield func([]byte, error) bool) {
 	}
 }
 
-// protobufFrames are the objects of a recorded protobuf stream, in their
-// envelopes, byte for byte.
+// protobufFrames yields the raw objects of a recorded protobuf watch stream, with their envelopes.
 func protobufFrames(name string) func(yield func([]byte, error) bool) {
 	return func(yield func([]byte, error) bool) {
 		raw, err := unpack(name)

@@ -8,9 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// If encoding again gives what the server sent, then what is encoded here after
-// a change is what a server would send.
-func TestEncodingIsTheServers(t *testing.T) {
+// Re-encoding a recorded object must reproduce the API server's bytes, which shows that generated objects are encoded realistically.
+func TestEncodingMatchesTheAPIServer(t *testing.T) {
 	n := 0
 	for frame, err := range protobufFrames("pods.pb") {
 		check(t, err)

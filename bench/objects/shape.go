@@ -11,34 +11,32 @@ import (
 	"millrace/crds"
 )
 
-// variations is how many shapes are made of each recorded run: itself, and
-// others that have a little more or less of what people add to theirs.
+// variations is the number of variants of each recorded run, including the original. They differ in labels, env and other fields.
 const variations = 3
 
-// vary is variation n of a recorded run, in all states of it and of its pod
-// alike. Variation 0 is the run as it was recorded.
+// vary returns variation n of a recorded run, with the same changes in every version. Variation 0 is unchanged.
 func vary(r *recorded, n int) *recorded {
 	v := &recorded{key: r.key, file: r.file}
-	chance := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(n), uint64(len(r.key.Name)))) }
+	runRand := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(n), uint64(len(r.key.Name)))) }
 	for _, run := range r.runs {
 		run = run.DeepCopy()
 		if n > 0 {
-			varyRun(run, chance())
+			varyRun(run, runRand())
 		}
 		v.runs = append(v.runs, run)
 	}
 	for _, pod := range r.pods {
 		pod = pod.DeepCopy()
 		if n > 0 {
-			varyPod(pod, chance())
+			varyPod(pod, runRand())
 		}
 		v.pods = append(v.pods, pod)
 	}
 	return v
 }
 
-// habits are labels that some teams put on all they have.
-func habits() [][2]string {
+// commonLabels returns labels that teams and tools typically add to runs.
+func commonLabels() [][2]string {
 	return [][2]string{
 		{"backstage.io/kubernetes-id", "checkout-service"}, {"cost-centre", "cc-418273"},
 		{"app.kubernetes.io/created-by", "event-listener"}, {"triggers.tekton.dev/eventlistener", "github-push"},
@@ -46,14 +44,13 @@ func habits() [][2]string {
 	}
 }
 
-// varyRun changes what the author of a run might have done otherwise. It and
-// varyPod draw the same labels.
+// varyRun adds random labels and possibly a timeout. Given the same seed, varyPod adds the same labels.
 func varyRun(run *unstructured.Unstructured, r *rand.Rand) {
 	labels := run.GetLabels()
 	if labels == nil {
 		labels = map[string]string{}
 	}
-	for _, l := range someHabits(r) {
+	for _, l := range randomLabels(r) {
 		labels[l[0]] = l[1]
 	}
 	run.SetLabels(labels)
@@ -62,13 +59,13 @@ func varyRun(run *unstructured.Unstructured, r *rand.Rand) {
 		if run.GetKind() == crds.KindPipelineRun {
 			where = []string{"spec", "timeouts", "pipeline"}
 		}
-		// It fails only where spec is no object, and that has run.
+		// SetNestedField fails only if spec is not an object, which cannot happen in a recorded run.
 		_ = unstructured.SetNestedField(run.Object, fmt.Sprintf("%dm", 5+5*r.IntN(20)), where...)
 	}
 }
 
 func varyPod(pod *corev1.Pod, r *rand.Rand) {
-	for _, l := range someHabits(r) {
+	for _, l := range randomLabels(r) {
 		metav1.SetMetaDataLabel(&pod.ObjectMeta, l[0], l[1])
 	}
 	env := corev1.EnvVar{Name: "TRACE_ENDPOINT", Value: "http://otel-collector.observability.svc:4317"}
@@ -83,12 +80,13 @@ func varyPod(pod *corev1.Pod, r *rand.Rand) {
 		}
 	}
 	if r.IntN(3) == 0 {
-		pod.Spec.Tolerations = append(pod.Spec.Tolerations, corev1.Toleration{Key: "ci", Operator: corev1.TolerationOpEqual, Value: "spot", Effect: corev1.TaintEffectNoSchedule})
+		pod.Spec.Tolerations = append(pod.Spec.Tolerations,
+			corev1.Toleration{Key: "ci", Operator: corev1.TolerationOpEqual, Value: "spot", Effect: corev1.TaintEffectNoSchedule})
 	}
 }
 
-func someHabits(r *rand.Rand) [][2]string {
-	all := habits()
+func randomLabels(r *rand.Rand) [][2]string {
+	all := commonLabels()
 	r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all[:r.IntN(len(all))]
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// template is one encoded object, and where in it the values stand.
+// A template is an encoded object and the offsets of the values to replace in it.
 type template struct {
 	raw   []byte
 	holes []hole
@@ -16,8 +16,7 @@ type template struct {
 type hole struct {
 	at    int
 	value int
-	// seconds says that the value is a time in protobuf: seconds since 1970 as
-	// a number, which for this century is five bytes long.
+	// seconds marks a protobuf timestamp: Unix seconds as a varint, which takes five bytes in this century.
 	seconds bool
 }
 
@@ -31,8 +30,7 @@ func templates(encoded [][]byte, values []value) []template {
 	return all
 }
 
-// newTemplate looks for values. Where two overlap, the one that comes first in
-// the list stands.
+// newTemplate finds each value in raw. If two matches overlap, the value that is earlier in the list wins.
 func newTemplate(raw []byte, values []value) template {
 	t := template{raw: raw}
 	taken := make([]bool, len(raw))
@@ -57,7 +55,7 @@ func newTemplate(raw []byte, values []value) template {
 	for i, v := range values {
 		mark(v.text, hole{value: i}, 0)
 		if at, err := time.Parse(time.RFC3339, v.text); v.kind == instant && err == nil {
-			// Field 1 of a Timestamp; no other number of that size is in a pod.
+			// 0x08 is the tag of Timestamp.seconds. A pod has no other number this large, so there are no false matches.
 			mark("\x08"+string(seconds(at)), hole{value: i, seconds: true}, 1)
 		}
 	}
@@ -66,7 +64,7 @@ func newTemplate(raw []byte, values []value) template {
 
 func seconds(at time.Time) []byte { return binary.AppendUvarint(nil, uint64(at.Unix())) }
 
-// fill appends the object with other texts in the holes.
+// fill appends the object to b, with its values replaced by texts and its resourceVersion by version.
 func (t template) fill(b []byte, texts []string, version string) []byte {
 	from := len(b)
 	b = append(b, t.raw...)
@@ -76,7 +74,7 @@ func (t template) fill(b []byte, texts []string, version string) []byte {
 		case text == placeholder:
 			copy(object[h.at:], version)
 		case h.seconds:
-			at, _ := time.Parse(time.RFC3339, text) // it was made by later, or is as it was recorded
+			at, _ := time.Parse(time.RFC3339, text) // both recorded and generated times are valid RFC 3339
 			binary.PutUvarint(object[h.at:h.at+secondsLen], uint64(at.Unix()))
 		default:
 			copy(object[h.at:], text)

@@ -9,16 +9,15 @@ import (
 const (
 	digits = "0123456789"
 	hex    = "0123456789abcdef"
-	// suffixes is what the API server makes the ends of generated names of: no
-	// vowels, so that it makes no words.
+	// suffixes is the alphabet that the API server uses for generateName suffixes.
 	suffixes = "bcdfghjklmnpqrstvwxz2456789"
-	// few is how many images, namespaces or nodes stand in the place of one.
+	// few is the number of possible replacements for each image digest, namespace or node name.
 	few = 16
 )
 
-// dictionary is words by their length, to be put in the place of others.
+// dictionary holds replacement words, indexed by length.
 //
-//nolint:gochecknoglobals // A constant, had Go constants of that type.
+//nolint:gochecknoglobals // The map is never modified.
 var dictionary = byLength(`
 	access action agency amount animal answer artist aspect author avenue battle beauty belief border bottle branch
 	bridge budget button camera cancer career castle center change charge choice church circle client coffee column
@@ -71,16 +70,16 @@ func byLength(text string) map[int][]string {
 	return lengths
 }
 
-// chance is what decides about one run.
-type chance struct {
+// runRand holds the random state for one generated run.
+type runRand struct {
 	*rand.Rand
 	run   int
-	name  uint64        // of the words in its name
-	shift time.Duration // of all its times
+	name  uint64        // seed for the words in the run's name
+	shift time.Duration // offset added to all of the run's timestamps
 }
 
-// another is a text of the same length that may stand in place of v.
-func (v value) another(r chance) string {
+// replacement returns a random string with the same length and format as v.
+func (v value) replacement(r runRand) string {
 	switch v.kind {
 	case base:
 		return r.base(v.text)
@@ -104,14 +103,14 @@ func (v value) another(r chance) string {
 		from := oneOf(v.text, r)
 		return word(v.text[:len(v.text)-2], from) + pick(digits, 2, from)
 	case version:
-		return v.text // whoever asks for the object says which
+		return v.text // template.fill sets the resourceVersion
 	default:
 		return word(v.text, r)
 	}
 }
 
-// oneOf makes a source of chance that is one of a few for a text.
-func oneOf(text string, r chance) chance {
+// oneOf returns r with one of a small number of seeds derived from text, so that generated runs share values.
+func oneOf(text string, r runRand) runRand {
 	var sum uint64
 	for _, c := range []byte(text) {
 		sum = sum*31 + uint64(c)
@@ -120,18 +119,18 @@ func oneOf(text string, r chance) chance {
 	return r
 }
 
-// base is the same for a text wherever it is asked for.
-func (r chance) base(text string) string {
+// base returns a replacement for a name prefix. Within a run it is deterministic, so name and generateName agree.
+func (r runRand) base(text string) string {
 	r.Rand = rand.New(rand.NewPCG(r.name, uint64(len(text))))
 	return word(text, r)
 }
 
 const suffixLen = 5
 
-// suffix is the end of the name of run i, which no other run has.
+// suffix returns a name suffix that is unique to run i.
 func suffix(i int) string {
 	const turns = 27 * 27 * 27 * 27 * 27
-	at := i * 9_176_263 % turns // it has no factor in common with turns, so all of them come
+	at := i * 9_176_263 % turns // the multiplier is coprime to turns, so the mapping is a permutation
 	end := make([]byte, suffixLen)
 	for j := range end {
 		end[suffixLen-1-j] = suffixes[at%27]
@@ -140,9 +139,8 @@ func suffix(i int) string {
 	return string(end)
 }
 
-// word puts other words in place of those in a text, digits in place of digits,
-// and leaves what is between them.
-func word(text string, r chance) string {
+// word replaces the letters in text with random words and the nonzero digits with random digits. It keeps other characters.
+func word(text string, r runRand) string {
 	b := []byte(text)
 	for from := 0; from < len(b); {
 		to := from
@@ -162,8 +160,8 @@ func word(text string, r chance) string {
 	return string(b)
 }
 
-// replace puts words in the place of letters, and keeps capitals where they are.
-func replace(b []byte, r chance) {
+// replace overwrites the letters in b with random words, preserving case.
+func replace(b []byte, r runRand) {
 	const shortest, longest = 6, 9
 	for len(b) > 0 {
 		n := max(shortest, min(len(b), longest))
@@ -182,8 +180,8 @@ func replace(b []byte, r chance) {
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
 
-// pick is a text of n characters.
-func pick(of string, n int, r chance) string {
+// pick returns n random characters from the given alphabet.
+func pick(of string, n int, r runRand) string {
 	b := make([]byte, n)
 	for i := range b {
 		b[i] = of[r.IntN(len(of))]
@@ -191,7 +189,7 @@ func pick(of string, n int, r chance) string {
 	return string(b)
 }
 
-func uuid(text string, r chance) string {
+func uuid(text string, r runRand) string {
 	b := []byte(text)
 	for i, c := range b {
 		if c != '-' {
@@ -201,8 +199,8 @@ func uuid(text string, r chance) string {
 	return string(b)
 }
 
-// octets picks digits again so that each part of an address stays one.
-func octets(text string, r chance) string {
+// octets randomizes the digits of an IP address, keeping each octet valid and of the same length.
+func octets(text string, r runRand) string {
 	b := []byte(text)
 	for i := 0; i < len(b); {
 		n := 0
@@ -224,8 +222,8 @@ func octets(text string, r chance) string {
 	return string(b)
 }
 
-// later moves a time. Fractions of a second are chance.
-func later(text string, r chance) string {
+// later adds r.shift to a timestamp and randomizes its fractional seconds.
+func later(text string, r runRand) string {
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil {
 		return text

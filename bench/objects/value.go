@@ -11,32 +11,30 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// kind says what a text is, and so what may stand in its place.
+// A kind classifies a value and determines how its replacement is generated.
 type kind uint8
 
 const (
-	words   kind = iota // names, params, results: each word becomes another
-	base                // what the name of a run begins with: words
-	name                // of a run: its base, and an end that no other has
+	words   kind = iota // a word in a param, result, label or annotation
+	base                // a run's generateName
+	name                // a run's name, which gets a unique suffix
 	uid                 // a random UUID
 	hash                // random hex
-	digest              // of an image: one of a few, since images are shared
-	instant             // a time: as much later as every other time of the object
+	digest              // an image digest, drawn from a small set because runs share images
+	instant             // a timestamp; all timestamps of a run shift by the same offset
 	address             // an IP address
-	place               // a namespace or a node: one of a few
+	place               // a namespace or node name, drawn from a small set
 	version             // the resourceVersion
 )
 
-// value is a text that differs between two runs of one file. It may stand in
-// many places of a run and of its pod, and is replaced in all of them by one
-// other text of the same length.
+// A value is a string that differs between two runs of the same input file. Every occurrence in a run and its pod
+// gets the same replacement, of equal length.
 type value struct {
 	text string
 	kind kind
 }
 
-// placeholder is the resourceVersion of all that is encoded here: as long as
-// those of a cluster that has been busy for some weeks.
+// placeholder is the resourceVersion in templates. Nine digits are realistic for a busy cluster.
 const placeholder = "400000000"
 
 var (
@@ -49,9 +47,8 @@ var (
 	volumes   = regexp.MustCompile(`kube-api-access-[a-z0-9]{5}`)
 )
 
-// values finds what varies in a run: in all of its states and in those of its
-// pod, which are given as JSON. The longest come first, so that a text that is
-// a part of another does not take its place.
+// values returns the strings to replace in the JSON of a run and its pod. They are sorted longest first,
+// so that a value takes precedence over its substrings.
 func values(r *recorded, encoded [][]byte) []value {
 	keys, all := vocabulary(encoded)
 	found := map[string]kind{placeholder: version, r.key.Namespace: place}
@@ -100,8 +97,7 @@ func values(r *recorded, encoded [][]byte) []value {
 	return list
 }
 
-// variable is the texts in which runs of one Task differ: params, results,
-// labels and annotations.
+// variable returns the values of the runs' params, results, labels and annotations, which differ between runs of a Task.
 func variable(runs []*unstructured.Unstructured) []string {
 	var texts []string
 	for _, run := range runs {
@@ -122,7 +118,7 @@ func variable(runs []*unstructured.Unstructured) []string {
 	return slices.Compact(texts)
 }
 
-// valuesIn is the values of a list of names and values.
+// valuesIn returns the "value" field of each item in a list of params or results.
 func valuesIn(list any) []any {
 	items, _ := list.([]any)
 	values := make([]any, 0, len(items))
@@ -150,8 +146,8 @@ func walk(v any, into *[]string) {
 	}
 }
 
-// vocabulary is the names of all fields, one a line, and all else that is said,
-// each of it once. A word that is part of a name must stay.
+// vocabulary returns the distinct field names and string values in the JSON documents, one per line.
+// Words that occur in a field name must not be replaced.
 func vocabulary(encoded [][]byte) (keys, all string) {
 	names, texts := map[string]bool{}, map[string]bool{}
 	var visit func(v any)
@@ -165,8 +161,7 @@ func vocabulary(encoded [][]byte) (keys, all string) {
 			}
 		case map[string]any:
 			for key, each := range v {
-				// In managedFields an owner's UID, a volume's name or an address is a
-				// key, and varies with the rest.
+				// A "k:" key in managedFields embeds a UID, name or address, so it counts as a value.
 				if strings.HasPrefix(key, "k:") {
 					texts[key] = true
 				} else {
@@ -179,7 +174,7 @@ func vocabulary(encoded [][]byte) (keys, all string) {
 	for _, raw := range encoded {
 		var v any
 		if err := json.Unmarshal(raw, &v); err != nil {
-			panic(err) // it was encoded here
+			panic(err) // this package produced the JSON
 		}
 		visit(v)
 	}

@@ -25,7 +25,7 @@ import (
 	"millrace/workqueue"
 )
 
-// Chain is a chain that runs.
+// A Chain is a running Millrace informer pipeline.
 type Chain struct {
 	Objects *indexer.Indexer
 
@@ -36,7 +36,7 @@ type Chain struct {
 	parts  *errgroup.Group
 }
 
-// Start starts a chain that follows a resource of a server.
+// Start starts an informer pipeline that watches resource r on the server at url.
 func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
 	client, err := Client(url, r)
 	if err != nil {
@@ -65,7 +65,7 @@ func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
 	return c, nil
 }
 
-// Handler is what main.go gives to the resource's indexer.
+// Handler returns the event handler for r. It enqueues a run's own key, or the key of a pod's TaskRun.
 func Handler(r server.Resource, q *workqueue.Queue[types.NamespacedName]) func(indexer.Change) {
 	if r != server.Pods {
 		return handler.Enqueue(string(r), q)
@@ -81,10 +81,10 @@ func sourceConfig(r server.Resource) reflector.Config {
 	return reflector.Config{Format: wire.Protobuf, LabelSelector: "tekton.dev/taskRun"}
 }
 
-// Client is a client of the resource's group, as main.go makes it.
+// Client returns a REST client for r's API group, configured like the controller's.
 func Client(url string, r server.Resource) (rest.Interface, error) {
 	cfg := &rest.Config{Host: url, QPS: -1, APIPath: "/apis"}
-	cfg.Insecure = strings.HasPrefix(url, "https:") // the certificate is made for an hour
+	cfg.Insecure = strings.HasPrefix(url, "https:") // the benchmark server has a self-signed certificate
 	cfg.GroupVersion = &schema.GroupVersion{Group: crds.Group, Version: crds.Version}
 	if r == server.Pods {
 		cfg.APIPath, cfg.GroupVersion = "/api", &schema.GroupVersion{Version: "v1"}
@@ -92,49 +92,47 @@ func Client(url string, r server.Resource) (rest.Interface, error) {
 	cfg.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	client, err := rest.RESTClientFor(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("our client: %w", err)
+		return nil, fmt.Errorf("create Millrace's REST client: %w", err)
 	}
 	return client, nil
 }
 
 func namespaceOf(k types.NamespacedName) string { return k.Namespace }
 
-// work takes every key, and does nothing with it.
+// work drains the workqueue without reconciling.
 func (c *Chain) work(ctx context.Context) error {
 	for {
 		key, _, err := c.queue.Get(ctx)
 		if err != nil {
-			return nil //nolint:nilerr // The end of ctx is how this ends.
+			return nil //nolint:nilerr // Cancellation is the normal way to stop.
 		}
 		c.queue.Forget(key)
 		c.queue.Done(key)
 	}
 }
 
-// Synced waits until the first list is in the store and its keys are in the
-// queue.
+// Synced waits until the initial list is stored and its keys are enqueued.
 func (c *Chain) Synced(ctx context.Context) error {
 	select {
 	case <-c.Objects.Synced():
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("our first list: %w", ctx.Err())
+		return fmt.Errorf("wait for Millrace's cache to sync: %w", ctx.Err())
 	}
 }
 
-// Reached waits until the store has all that the server said up to a
-// resourceVersion.
+// Reached waits until the store has processed all events up to the given resourceVersion.
 func (c *Chain) Reached(ctx context.Context, version string) error {
 	return c.Objects.WaitFor(ctx, version)
 }
 
-// Calls is how often the handler was called.
+// Calls returns the number of event handler calls.
 func (c *Chain) Calls() int64 { return c.calls.Load() }
 
-// Len is how many objects the store has.
+// Len returns the number of objects in the store.
 func (c *Chain) Len() int { return c.Objects.Stats().Objects }
 
-// Stop ends the chain and waits for it.
+// Stop stops the pipeline and waits for its goroutines.
 func (c *Chain) Stop() error {
 	c.cancel()
 	return c.parts.Wait()

@@ -17,9 +17,8 @@ import (
 	"millrace/bench/server"
 )
 
-// Allocations is what an informer allocates for events that are decoded already,
-// up to the queue and out of it. The streams are frames of a protobuf watch;
-// mallocs tells the number of allocations so far.
+// Allocations returns the allocations that a client-go informer and workqueue make for events, excluding decoding.
+// initial and events are protobuf watch streams. mallocs returns the process's allocation count.
 func Allocations(ctx context.Context, initial, events []byte, mallocs func() uint64) (uint64, error) {
 	first, err := decode(initial)
 	if err != nil {
@@ -75,10 +74,10 @@ func Allocations(ctx context.Context, initial, events []byte, mallocs func() uin
 	return n, nil
 }
 
-// noWatchList is a client that has no watch-list.
+// noWatchList makes the reflector use a regular list instead of a streaming list.
 type noWatchList struct{}
 
-// IsWatchListSemanticsUnSupported is how client-go asks.
+// IsWatchListSemanticsUnSupported implements client-go's check for WatchList support.
 func (noWatchList) IsWatchListSemanticsUnSupported() bool { return true }
 
 // decode decodes the objects of a protobuf watch.

@@ -18,18 +18,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"   //nolint:depguard // The peer.
 )
 
-// Quiet keeps controller-runtime from telling that nobody has told it where to
-// log.
+// Quiet discards controller-runtime's logs, and so suppresses its warning that no logger is set.
 func Quiet() { log.SetLogger(logr.Discard()) }
 
-// Getter reads pods from controller-runtime's cache, which it starts and waits
-// for; stop ends it.
+// Getter starts and syncs a controller-runtime cache. It returns functions to read a pod and to stop the cache.
 func Getter(ctx context.Context, url string) (get func(types.NamespacedName) error, stop func(), err error) {
 	core := schema.GroupVersion{Version: "v1"}
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{core})
 	mapper.Add(core.WithKind("Pod"), meta.RESTScopeNamespace)
 	cfg := &rest.Config{Host: url, QPS: -1}
-	cfg.Insecure = strings.HasPrefix(url, "https:") // the certificate is made for an hour
+	cfg.Insecure = strings.HasPrefix(url, "https:") // the benchmark server has a self-signed certificate
 	pods, err := cache.New(cfg, cache.Options{Scheme: scheme.Scheme, Mapper: mapper, DefaultTransform: Transform})
 	if err != nil {
 		return nil, nil, fmt.Errorf("controller-runtime's cache: %w", err)
@@ -49,7 +47,7 @@ func Getter(ctx context.Context, url string) (get func(types.NamespacedName) err
 	}
 	if !pods.WaitForCacheSync(ctx) {
 		stop()
-		return nil, nil, errors.New("controller-runtime's cache has not come into step")
+		return nil, nil, errors.New("controller-runtime's cache did not sync")
 	}
 	return func(key types.NamespacedName) error {
 		var pod corev1.Pod

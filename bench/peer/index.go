@@ -9,8 +9,7 @@ import (
 	"millrace/wire"
 )
 
-// Metadata is the metadata of objects, as client-go would have it: all that an
-// index looks at.
+// Metadata converts objects to PartialObjectMetadata with only the fields that the indexes read.
 func Metadata(all []*wire.Object) []*metav1.PartialObjectMetadata {
 	metas := make([]*metav1.PartialObjectMetadata, len(all))
 	for i, o := range all {
@@ -30,12 +29,12 @@ func Metadata(all []*wire.Object) []*metav1.PartialObjectMetadata {
 func metadata(o any) *metav1.PartialObjectMetadata {
 	m, ok := o.(*metav1.PartialObjectMetadata)
 	if !ok {
-		panic("another object than was stored")
+		panic("the store returned an object that is not PartialObjectMetadata")
 	}
 	return m
 }
 
-// Index is client-go's store with the same indices as ours.
+// Index returns a client-go Indexer of the objects, with namespace, owner and label indexes.
 func Index(all []*metav1.PartialObjectMetadata, label string) (cache.Indexer, error) {
 	x := cache.NewIndexer(cache.DeletionHandlingMetaNamespaceKeyFunc, cache.Indexers{
 		cache.NamespaceIndex: cache.MetaNamespaceIndexFunc,

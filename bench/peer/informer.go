@@ -25,7 +25,7 @@ import (
 	"millrace/bench/server"
 )
 
-// Chain is an informer that runs.
+// A Chain is a running client-go informer with a workqueue.
 type Chain struct {
 	Informer cache.SharedIndexInformer
 
@@ -36,12 +36,12 @@ type Chain struct {
 	parts        sync.WaitGroup
 
 	mu      sync.Mutex
-	version string        // of the object that the handler saw last
-	wanted  string        // the resourceVersion that reached is about
-	reached chan struct{} // closed when the handler has seen it
+	version string        // resourceVersion of the last handled event
+	wanted  string        // resourceVersion that Reached is waiting for
+	reached chan struct{} // closed when version equals wanted
 }
 
-// Start starts an informer of a resource of a server.
+// Start starts an informer that watches resource r on the server at url.
 func Start(ctx context.Context, url string, r server.Resource) (*Chain, error) {
 	informer, err := newInformer(url, r)
 	if err != nil {
@@ -88,10 +88,10 @@ func exampleOf(r server.Resource) runtime.Object {
 	return &TaskRun{}
 }
 
-// Clientset speaks protobuf.
+// Clientset returns a Kubernetes clientset that uses protobuf.
 func Clientset(url string) (*kubernetes.Clientset, error) {
 	cfg := &rest.Config{Host: url, QPS: -1}
-	cfg.Insecure = strings.HasPrefix(url, "https:") // the certificate is made for an hour
+	cfg.Insecure = strings.HasPrefix(url, "https:") // the benchmark server has a self-signed certificate
 	cfg.ContentType = "application/vnd.kubernetes.protobuf"
 	cfg.AcceptContentTypes = "application/vnd.kubernetes.protobuf,application/json"
 	client, err := kubernetes.NewForConfig(cfg)
@@ -101,7 +101,7 @@ func Clientset(url string) (*kubernetes.Clientset, error) {
 	return client, nil
 }
 
-// Transform drops what ours cuts.
+// Transform strips managedFields and the last-applied annotation, as Millrace's default transform does.
 func Transform(o any) (any, error) {
 	meta, ok := o.(metav1.Object)
 	if !ok {
@@ -112,7 +112,7 @@ func Transform(o any) (any, error) {
 	return o, nil
 }
 
-// handler adds keys, and notes how far it has come.
+// handler returns an event handler that enqueues keys and records the latest resourceVersion.
 func (c *Chain) handler(key func(metav1.Object) types.NamespacedName) cache.ResourceEventHandler {
 	see := func(o any) {
 		c.calls.Add(1)
@@ -130,8 +130,7 @@ func (c *Chain) handler(key func(metav1.Object) types.NamespacedName) cache.Reso
 	}
 }
 
-// keyOf is what is put into the queue for an object: its own key, or its
-// owner's.
+// keyOf returns the workqueue key function for r: a run's own key, or the key of a pod's TaskRun.
 func keyOf(r server.Resource) func(metav1.Object) types.NamespacedName {
 	if r != server.Pods {
 		return func(o metav1.Object) types.NamespacedName {
@@ -157,7 +156,7 @@ func (c *Chain) note(version string) {
 	}
 }
 
-// work takes every key, and does nothing with it.
+// work drains the workqueue without reconciling.
 func (c *Chain) work() {
 	for {
 		key, down := c.queue.Get()
@@ -175,12 +174,11 @@ func (c *Chain) Synced(ctx context.Context) error {
 	case <-c.registration.HasSyncedChecker().Done():
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("client-go's first list: %w", ctx.Err())
+		return fmt.Errorf("wait for client-go's cache to sync: %w", ctx.Err())
 	}
 }
 
-// Reached waits until the handler has seen the object with that
-// resourceVersion, as events come in its order.
+// Reached waits until the handler receives the event with the given resourceVersion, and so all earlier events.
 func (c *Chain) Reached(ctx context.Context, version string) error {
 	c.mu.Lock()
 	if c.version == version {
@@ -194,17 +192,17 @@ func (c *Chain) Reached(ctx context.Context, version string) error {
 	case <-reached:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("client-go at %s: %w", version, ctx.Err())
+		return fmt.Errorf("wait for client-go to reach resourceVersion %s: %w", version, ctx.Err())
 	}
 }
 
-// Calls is how often the handler was called.
+// Calls returns the number of event handler calls.
 func (c *Chain) Calls() int64 { return c.calls.Load() }
 
-// Len is how many objects the store has.
+// Len returns the number of objects in the store.
 func (c *Chain) Len() int { return len(c.Informer.GetStore().ListKeys()) }
 
-// Stop ends the informer and waits for it.
+// Stop stops the informer and waits for its goroutines.
 func (c *Chain) Stop() error {
 	c.cancel()
 	c.queue.ShutDown()

@@ -12,8 +12,7 @@ type Queue struct {
 	workqueue.TypedRateLimitingInterface[types.NamespacedName]
 }
 
-// NewQueue makes a queue with the default limiter, or with one that always says
-// the same backoff.
+// NewQueue returns a queue with a constant backoff, or with the default rate limiter if backoff is zero.
 func NewQueue(backoff time.Duration) Queue {
 	limiter := workqueue.DefaultTypedControllerRateLimiter[types.NamespacedName]()
 	if backoff > 0 {
@@ -22,7 +21,7 @@ func NewQueue(backoff time.Duration) Queue {
 	return Queue{workqueue.NewTypedRateLimitingQueue(limiter)}
 }
 
-// Get says whether there was a key.
+// Get returns the next key, or false after the queue has shut down.
 func (q Queue) Get() (types.NamespacedName, bool) {
 	key, down := q.TypedRateLimitingInterface.Get()
 	return key, !down

@@ -12,8 +12,7 @@ import (
 	"k8s.io/client-go/tools/cache" //nolint:depguard // The peer.
 )
 
-// Reflector is client-go's reflector of pods, with a store; run returns some
-// time after its context has ended.
+// Reflector returns a function that runs a client-go pod reflector until its context is cancelled.
 func Reflector(url string) (run func(context.Context), err error) {
 	client, err := kubernetes.NewForConfig(&rest.Config{Host: url, QPS: -1})
 	if err != nil {

@@ -14,12 +14,12 @@ import (
 	"millrace/crds"
 )
 
-// TaskRun is the type that client-go decodes into.
+// TaskRun wraps crds.TaskRun as a runtime.Object for client-go.
 type TaskRun struct {
 	crds.TaskRun
 }
 
-// TaskRunList is a list of them.
+// TaskRunList is a list of TaskRuns.
 type TaskRunList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata"`
@@ -27,12 +27,12 @@ type TaskRunList struct {
 	Items []TaskRun `json:"items"`
 }
 
-// PipelineRun is the same of PipelineRuns.
+// PipelineRun wraps crds.PipelineRun as a runtime.Object for client-go.
 type PipelineRun struct {
 	crds.PipelineRun
 }
 
-// PipelineRunList is a list of them.
+// PipelineRunList is a list of PipelineRuns.
 type PipelineRunList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata"`
@@ -40,23 +40,22 @@ type PipelineRunList struct {
 	Items []PipelineRun `json:"items"`
 }
 
-// DeepCopyObject makes them objects to client-go. Nothing that is measured calls
-// it.
+// DeepCopyObject implements runtime.Object. It is slow, but no benchmark calls it.
 func (r *TaskRun) DeepCopyObject() runtime.Object { return copied(r) }
 
-// DeepCopyObject is the same for lists.
+// DeepCopyObject implements runtime.Object.
 func (l *TaskRunList) DeepCopyObject() runtime.Object { return copied(l) }
 
-// DeepCopyObject is the same for PipelineRuns.
+// DeepCopyObject implements runtime.Object.
 func (r *PipelineRun) DeepCopyObject() runtime.Object { return copied(r) }
 
-// DeepCopyObject is the same for their lists.
+// DeepCopyObject implements runtime.Object.
 func (l *PipelineRunList) DeepCopyObject() runtime.Object { return copied(l) }
 
 func copied[T any](o *T) *T {
 	raw, err := json.Marshal(o)
 	if err != nil {
-		panic(err) // it has come from JSON
+		panic(err) // an object decoded from JSON can always be encoded
 	}
 	c := new(T)
 	if err := json.Unmarshal(raw, c); err != nil {
@@ -65,7 +64,7 @@ func copied[T any](o *T) *T {
 	return c
 }
 
-// RunClient is a client of tekton.dev/v1, as Tekton's own is made.
+// RunClient returns a REST client for tekton.dev/v1, configured like Tekton's generated client.
 func RunClient(url string) (rest.Interface, error) {
 	group := schema.GroupVersion{Group: crds.Group, Version: crds.Version}
 	types := runtime.NewScheme()
@@ -75,7 +74,7 @@ func RunClient(url string) (rest.Interface, error) {
 	types.AddKnownTypeWithName(group.WithKind(crds.KindPipelineRun+"List"), &PipelineRunList{})
 	metav1.AddToGroupVersion(types, group)
 	cfg := &rest.Config{Host: url, QPS: -1, APIPath: "/apis"}
-	cfg.Insecure = strings.HasPrefix(url, "https:") // the certificate is made for an hour
+	cfg.Insecure = strings.HasPrefix(url, "https:") // the benchmark server has a self-signed certificate
 	cfg.GroupVersion = &group
 	cfg.NegotiatedSerializer = serializer.NewCodecFactory(types).WithoutConversion()
 	client, err := rest.RESTClientFor(cfg)

@@ -31,13 +31,12 @@ import (
 	"millrace/wire"
 )
 
-// settle is how long the streams are read on after the command has ended: what
-// it waited for may reach them a little later than it.
+// settle is how long recording continues after the command exits, because the last watch events can arrive later.
 const settle = 3 * time.Second
 
 // source is one stream to record.
 type source struct {
-	path   string // of the resource on the server
+	path   string // the resource's API path
 	query  string
 	format wire.Format
 	accept string
@@ -60,7 +59,7 @@ func pipelineRuns() source {
 
 func main() {
 	out := flag.String("out", "", "folder to write to")
-	program := flag.String("model", "", "the program that runs the files in a model cluster")
+	program := flag.String("model", "", "path of a millrace binary; if set, run the files in a simulated cluster")
 	flag.Parse()
 	if err := run(*out, *program, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "record:", err)
@@ -91,27 +90,27 @@ func run(out, program string, args []string) error {
 	}
 	err = record(ctx, client, out, []source{pipelineRuns()}, func() error { return m.play(ctx, args) })
 	stop()
-	for range m.ended { // it was interrupted, and closes the channel
+	for range m.ended { // wait for the controller to exit
 	}
 	return err
 }
 
-// record keeps what the sources say while something is done.
+// record saves the watch events of each source while do runs.
 func record(ctx context.Context, client rest.Interface, out string, sources []source, do func() error) (err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	tapes := make([]*tape, len(sources))
+	recordings := make([]*recording, len(sources))
 	var watching errgroup.Group
 	for i, s := range sources {
-		if tapes[i], err = newTape(ctx, client, s); err != nil {
+		if recordings[i], err = newRecording(ctx, client, s); err != nil {
 			return fmt.Errorf("watch %s: %w", s.file, err)
 		}
-		watching.Go(tapes[i].run)
+		watching.Go(recordings[i].run)
 	}
 	if err := do(); err != nil {
 		return err
 	}
-	time.Sleep(settle) //nolint:forbidigo // Nothing says that a server has no more to say.
+	time.Sleep(settle) //nolint:forbidigo // A watch gives no signal that it has caught up.
 	for i, s := range sources {
 		page, err := get(ctx, client, s, "limit=3")
 		if err != nil {
@@ -120,14 +119,14 @@ func record(ctx context.Context, client rest.Interface, out string, sources []so
 		if err := write(out, "list-"+s.file, page); err != nil {
 			return err
 		}
-		defer tapes[i].close()
+		defer recordings[i].close()
 	}
 	stop()
 	if err := watching.Wait(); err != nil {
 		return err
 	}
 	for i, s := range sources {
-		if err := write(out, s.file, tapes[i].frames()); err != nil {
+		if err := write(out, s.file, recordings[i].frames()); err != nil {
 			return err
 		}
 	}

@@ -24,15 +24,14 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// model is a model cluster with Millrace in it, in which files are played as record.sh
-// plays them on a real one.
+// A model is a simulated cluster with a running Millrace controller. It runs the input files as record.sh does on a real cluster.
 type model struct {
 	*modelcluster.Cluster
 
-	ended <-chan error // the program
+	ended <-chan error // receives the controller's exit error
 }
 
-// newModel starts both; they end with ctx.
+// newModel starts the simulated cluster and the controller. Both stop when ctx is cancelled.
 func newModel(ctx context.Context, program string) (*model, error) {
 	cluster, err := modelcluster.Start(ctx)
 	if err != nil {
@@ -44,37 +43,37 @@ func newModel(ctx context.Context, program string) (*model, error) {
 }
 
 func (m *model) connect() (rest.Interface, error) {
-	return rest.UnversionedRESTClientFor(&rest.Config{Host: m.Host, QPS: -1, ContentConfig: rest.ContentConfig{NegotiatedSerializer: scheme.Codecs.WithoutConversion()}})
+	return rest.UnversionedRESTClientFor(&rest.Config{Host: m.Host, QPS: -1,
+		ContentConfig: rest.ContentConfig{NegotiatedSerializer: scheme.Codecs.WithoutConversion()}})
 }
 
-// play makes what is in the files, each of them twice, and waits until the PipelineRuns
-// have ended.
+// play applies each file in two namespaces, and waits until all PipelineRuns complete.
 func (m *model) play(ctx context.Context, files []string) error {
 	for _, again := range []string{"", "-2"} {
 		for _, file := range files {
 			namespace := "ci-" + strings.TrimSuffix(filepath.Base(file), ".yaml") + again
-			if err := m.make(namespace, file); err != nil {
+			if err := m.apply(namespace, file); err != nil {
 				return fmt.Errorf("%s: %w", file, err)
 			}
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	for looks := time.NewTicker(time.Second); ; {
+	for ticker := time.NewTicker(time.Second); ; {
 		select {
-		case <-looks.C:
-			if left := m.atWork(); left == 0 {
+		case <-ticker.C:
+			if left := m.running(); left == 0 {
 				return nil
 			}
 		case err := <-m.ended:
-			return errors.Join(errors.New("the program has ended before the PipelineRuns"), err)
+			return errors.Join(errors.New("the controller exited before the PipelineRuns completed"), err)
 		case <-ctx.Done():
-			return fmt.Errorf("%d PipelineRuns do not end: %w", m.atWork(), ctx.Err())
+			return fmt.Errorf("%d PipelineRuns did not complete: %w", m.running(), ctx.Err())
 		}
 	}
 }
 
-func (m *model) atWork() (n int) {
+func (m *model) running() (n int) {
 	for _, o := range m.Server.Objects(crds.ResourcePipelineRuns) {
 		if apiserver.As[crds.PipelineRun](o).Status.CompletionTime == nil {
 			n++
@@ -83,11 +82,11 @@ func (m *model) atWork() (n int) {
 	return n
 }
 
-// make makes the objects of a file, with their defaults, since no webhook is asked.
-func (m *model) make(namespace, file string) error {
-	people := m.Server.Actor("people")
+// apply creates the objects in a file. It sets their defaults, because the simulated cluster calls no webhook.
+func (m *model) apply(namespace, file string) error {
+	user := m.Server.Actor("people")
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}}
-	if _, err := people.Create("serviceaccounts", account); err != nil {
+	if _, err := user.Create("serviceaccounts", account); err != nil {
 		return err
 	}
 	text, err := os.ReadFile(file)
@@ -101,18 +100,18 @@ func (m *model) make(namespace, file string) error {
 		} else if err != nil {
 			return err
 		}
-		resource, object, err := filled(raw, namespace)
+		resource, object, err := withDefaults(raw, namespace)
 		if err != nil {
 			return err
 		}
-		if _, err := people.Create(resource, object); err != nil {
+		if _, err := user.Create(resource, object); err != nil {
 			return err
 		}
 	}
 }
 
-// filled is an object with its defaults, and which resource it is of.
-func filled(raw []byte, namespace string) (resource string, object any, err error) {
+// withDefaults decodes an object, sets its namespace and defaults, and returns it with its resource name.
+func withDefaults(raw []byte, namespace string) (resource string, object any, err error) {
 	var of metav1.TypeMeta
 	if err := json.Unmarshal(raw, &of); err != nil {
 		return "", nil, err
@@ -129,7 +128,7 @@ func filled(raw []byte, namespace string) (resource string, object any, err erro
 		object, err = decoded(raw, namespace, &crds.PipelineRun{}, d.PipelineRun)
 		return crds.ResourcePipelineRuns, object, err
 	default:
-		return "", nil, fmt.Errorf("a %s is not known here", of.Kind)
+		return "", nil, fmt.Errorf("unsupported kind %s; use Task, Pipeline or PipelineRun", of.Kind)
 	}
 }
 

@@ -15,17 +15,17 @@ import (
 	"millrace/wire"
 )
 
-// tape is one watch stream as it is recorded.
-type tape struct {
+// A recording collects the frames of one watch stream, grouped by object.
+type recording struct {
 	source
 	body    io.ReadCloser
-	next    func() ([]byte, error) // one frame
-	objects []string               // in the order in which they came
-	of      map[string][][]byte    // the frames of each
+	next    func() ([]byte, error) // reads the next frame
+	objects []string               // object keys, in order of first appearance
+	of      map[string][][]byte    // frames by object key
 }
 
-// newTape opens a watch from the present on.
-func newTape(ctx context.Context, client rest.Interface, s source) (*tape, error) {
+// newRecording starts a watch at the current resourceVersion.
+func newRecording(ctx context.Context, client rest.Interface, s source) (*recording, error) {
 	now := s
 	now.accept = "application/json"
 	raw, err := get(ctx, client, now, "limit=1")
@@ -45,7 +45,7 @@ func newTape(ctx context.Context, client rest.Interface, s source) (*tape, error
 	if err != nil {
 		return nil, err
 	}
-	t := &tape{source: s, body: body, of: map[string][][]byte{}, next: delimited(body)}
+	t := &recording{source: s, body: body, of: map[string][][]byte{}, next: delimited(body)}
 	if s.format == wire.JSON {
 		t.next = values(body)
 	}
@@ -53,7 +53,7 @@ func newTape(ctx context.Context, client rest.Interface, s source) (*tape, error
 }
 
 // run reads until the stream is closed.
-func (t *tape) run() error {
+func (t *recording) run() error {
 	for {
 		frame, err := t.next()
 		switch {
@@ -68,7 +68,7 @@ func (t *tape) run() error {
 			return fmt.Errorf("record %s: %v: %w", t.file, event, err)
 		}
 		if event.Type == wire.Deleted || event.Object.Deleting() {
-			continue // how an object goes says nothing new about how it looks
+			continue // a deletion repeats the object's last state
 		}
 		key := event.Object.Key().String()
 		if t.of[key] == nil {
@@ -78,9 +78,9 @@ func (t *tape) run() error {
 	}
 }
 
-func (t *tape) close() { _ = t.body.Close() }
+func (t *recording) close() { _ = t.body.Close() }
 
-func (t *tape) frames() []byte {
+func (t *recording) frames() []byte {
 	var all [][]byte
 	for _, key := range t.objects {
 		all = append(all, t.of[key]...)
@@ -88,7 +88,7 @@ func (t *tape) frames() []byte {
 	return bytes.Join(all, nil)
 }
 
-// values reads JSON frames, each with the line feed that the server ends it with.
+// values returns a function that reads one JSON frame, including its trailing newline.
 func values(r io.Reader) func() ([]byte, error) {
 	d := json.NewDecoder(r)
 	return func() ([]byte, error) {
@@ -100,7 +100,7 @@ func values(r io.Reader) func() ([]byte, error) {
 	}
 }
 
-// delimited reads protobuf frames, each with its length before it.
+// delimited returns a function that reads one protobuf frame, including its length prefix.
 func delimited(r io.Reader) func() ([]byte, error) {
 	return func() ([]byte, error) {
 		var length [4]byte

@@ -28,12 +28,12 @@ func appendEvent(b []byte, f wire.Format, kind string, raw []byte) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(n))
 	b = append(b, make([]byte, n)...)
 	if _, err := event.MarshalTo(b[len(b)-n:]); err != nil {
-		panic(err) // it has the room that it asked for
+		panic(err) // the buffer has exactly event.Size() bytes
 	}
 	return b
 }
 
-// object is the object in a frame, which is n bytes long.
+// object returns the n-byte object at the end of a watch frame.
 func object(f wire.Format, frame []byte, n int) []byte {
 	to := len(frame)
 	if f == wire.JSON {
@@ -42,7 +42,7 @@ func object(f wire.Format, frame []byte, n int) []byte {
 	return frame[to-n : to : to]
 }
 
-// bookmark is the object of a BOOKMARK event.
+// bookmark returns the encoded object of a BOOKMARK event.
 func (r Resource) bookmark(f wire.Format, version string, endsList bool) []byte {
 	kind, apiVersion := r.kind()
 	meta := metav1.ObjectMeta{ResourceVersion: version}
@@ -56,7 +56,7 @@ func (r Resource) bookmark(f wire.Format, version string, endsList bool) []byte 
 	return envelope(kind, apiVersion, must((&corev1.Pod{ObjectMeta: meta}).Marshal()))
 }
 
-// expired is the object of an ERROR event.
+// expired returns the encoded 410 Status of an ERROR event.
 func expired(f wire.Format) []byte {
 	status := &metav1.Status{
 		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
@@ -74,7 +74,7 @@ func envelope(kind, apiVersion string, body []byte) []byte {
 	return append([]byte(magic), must(unknown.Marshal())...)
 }
 
-// page is a list of objects, which are given as they come alone.
+// page builds a list response from individually encoded objects.
 func (r Resource) page(f wire.Format, version, next string, objects [][]byte) []byte {
 	kind, apiVersion := r.kind()
 	if f == wire.Protobuf {
@@ -90,8 +90,7 @@ func (r Resource) page(f wire.Format, version, next string, objects [][]byte) []
 	return append(b, "]}\n"...)
 }
 
-// item is how an object stands in a list: one of a built-in kind does not say
-// what it is there.
+// item converts a JSON object to a list item. The API server omits kind and apiVersion from items of built-in types.
 func (r Resource) item(object []byte) []byte {
 	const head = `{"kind":"Pod","apiVersion":"v1",`
 	if r != Pods {
@@ -103,11 +102,11 @@ func (r Resource) item(object []byte) []byte {
 func (r Resource) protobufPage(version, next string, objects [][]byte) []byte {
 	kind, apiVersion := r.kind()
 	list := must((&corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version, Continue: next}}).Marshal())
-	const items = 2<<3 | 2 // the field's number, and that it has a length
+	const items = 2<<3 | 2 // protobuf tag: field 2, length-delimited
 	for _, object := range objects {
 		var unknown runtime.Unknown
 		if err := unknown.Unmarshal(object[len(magic):]); err != nil {
-			panic(err) // it was encoded here
+			panic(err) // generated objects always decode
 		}
 		list = append(list, items)
 		list = binary.AppendUvarint(list, uint64(len(unknown.Raw)))
@@ -116,7 +115,7 @@ func (r Resource) protobufPage(version, next string, objects [][]byte) []byte {
 	return envelope(kind+"List", apiVersion, list)
 }
 
-// must takes the result of encoding what was made here.
+// must panics on an encoding error, which generated objects cannot cause.
 func must(raw []byte, err error) []byte {
 	if err != nil {
 		panic(err)

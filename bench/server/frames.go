@@ -2,9 +2,8 @@ package server
 
 import "millrace/wire"
 
-// Frames is what a watch-list of a spec says, in one piece each: the initial
-// objects with the bookmark that ends them, and then the events. It is for
-// benchmarks that leave the network out.
+// Frames returns the bytes of a streaming list, ending with its bookmark, and of the watch events that follow.
+// It serves benchmarks that exclude the network.
 func (s Spec) Frames(f wire.Format) (initial, events []byte, err error) {
 	run, err := s.maker()
 	if err != nil {

@@ -11,31 +11,30 @@ import (
 	"millrace/wire"
 )
 
-// Count is how often a server was asked for what.
+// Count holds the number of requests of each type that the server has received.
 type Count struct {
 	Lists      int `json:"lists"`
 	WatchLists int `json:"watchLists"`
 	Watches    int `json:"watches"`
 }
 
-// handler answers from what was encoded before.
+// handler serves pre-encoded responses.
 type handler struct {
 	spec  Spec
 	bytes map[wire.Format]*encoded
 
 	mu      sync.Mutex
 	count   Count
-	begun   chan struct{} // closed at Begin, and made anew
-	expired chan struct{} // closed at Expire, and made anew
+	begun   chan struct{} // closed and replaced by each call to Begin
+	expired chan struct{} // closed and replaced by each call to Expire
 }
 
-// encoded is all that there is to say in one format. Frames are slices of a few
-// large arrays.
+// encoded holds all responses in one format. The frames share a few large backing arrays.
 type encoded struct {
-	objects  [][]byte // as they come alone
-	initial  [][]byte // as the frames of a watch-list, and the bookmark that ends it
-	events   [][]byte
-	farewell []byte // what ends a watch
+	objects [][]byte // individually encoded objects
+	initial [][]byte // the frames of a streaming list, ending with its bookmark
+	events  [][]byte
+	expiry  []byte // the 410 event that ends a watch
 }
 
 func newHandler(spec Spec) (*handler, error) {
@@ -51,10 +50,10 @@ func newHandler(spec Spec) (*handler, error) {
 }
 
 func (s Spec) encode(run func(int) objects.Run, f wire.Format) *encoded {
-	e := &encoded{farewell: appendEvent(nil, f, "ERROR", expired(f))}
+	e := &encoded{expiry: appendEvent(nil, f, "ERROR", expired(f))}
 	runs := make([]objects.Run, s.Objects)
 	var arena arena
-	var raw, frame []byte // used again and again
+	var raw, frame []byte // reused buffers
 	for i := range runs {
 		runs[i] = run(i)
 		raw = s.append(raw[:0], runs[i], f, s.states(runs[i])-1, s.firstOf(i))
@@ -73,20 +72,19 @@ func (s Spec) encode(run func(int) objects.Run, f wire.Format) *encoded {
 	return e
 }
 
-// active is how many objects change at the same time, as pods do that run at the
-// same time; then others do.
+// active is the number of objects whose updates are interleaved, like those of concurrently running pods.
 const active = 250
 
-// turn says which object event i is about, and how many it had before. Neighbours in
-// time are no neighbours in the store.
+// turn returns the index of the object that event i updates, and how many updates that object has had.
+// Consecutive events are scattered across the store.
 func (s Spec) turn(i int) (which, round int) {
-	const rounds = 8 // as many states as most pods go through
+	const rounds = 8 // a typical number of updates for a pod
 	few := min(active, s.Objects)
 	group := i / (few * rounds)
 	return (group*few + i%few) * 7919 % s.Objects, i / few % rounds
 }
 
-// appendEvent appends the state that an object is in after so many rounds.
+// appendEvent appends the object's version for the given round, skipping versions smaller than s.Least.
 func (s Spec) appendEvent(b []byte, r objects.Run, f wire.Format, round int, version uint64) []byte {
 	n := s.states(r)
 	from := len(b)
@@ -99,7 +97,7 @@ func (s Spec) appendEvent(b []byte, r objects.Run, f wire.Format, round int, ver
 	return b
 }
 
-// arena keeps many small pieces in a few large ones.
+// An arena stores many small byte slices in a few large allocations.
 type arena struct{ b []byte }
 
 func (a *arena) keep(piece []byte) []byte {
@@ -118,7 +116,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/expire":
 		h.signal(&h.expired)
 	case r.URL.Path == "/count":
-		h.tell(w)
+		h.serveCount(w)
 	case r.URL.Path == h.spec.Resource.Path():
 		h.serve(w, r)
 	default:
@@ -126,8 +124,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// tell says how often it was asked for what.
-func (h *handler) tell(w http.ResponseWriter) {
+// serveCount responds with the request counts as JSON.
+func (h *handler) serveCount(w http.ResponseWriter) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	raw, err := json.Marshal(h.count)
@@ -138,8 +136,7 @@ func (h *handler) tell(w http.ResponseWriter) {
 	_, _ = w.Write(raw)
 }
 
-// signal closes a channel for all who wait for it, and puts another in its
-// place.
+// signal notifies all waiters by closing the channel, and replaces it with a new one.
 func (h *handler) signal(c *chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -152,8 +149,8 @@ func (h *handler) serve(w http.ResponseWriter, r *http.Request) {
 	if strings.HasPrefix(r.Header.Get("Accept"), "application/vnd.kubernetes.protobuf") && h.bytes[wire.Protobuf] != nil {
 		f, accept = wire.Protobuf, "application/vnd.kubernetes.protobuf"
 	}
-	say := h.bytes[f]
-	if say == nil {
+	responses := h.bytes[f]
+	if responses == nil {
 		http.Error(w, "not encoded in that format", http.StatusNotAcceptable)
 		return
 	}
@@ -165,13 +162,13 @@ func (h *handler) serve(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !watch:
 		h.counted(func(c *Count) { c.Lists++ })
-		h.list(w, f, say, query.Get("limit"), query.Get("continue"))
+		h.list(w, f, responses, query.Get("limit"), query.Get("continue"))
 	case query.Get("sendInitialEvents") == "true":
 		h.counted(func(c *Count) { c.WatchLists++ })
-		h.watch(w, r, say, say.initial)
+		h.watch(w, r, responses, responses.initial)
 	default:
 		h.counted(func(c *Count) { c.Watches++ })
-		h.watch(w, r, say, nil)
+		h.watch(w, r, responses, nil)
 	}
 }
 
@@ -181,20 +178,19 @@ func (h *handler) counted(add func(*Count)) {
 	add(&h.count)
 }
 
-// list shows a page. A token is the number of the first object that it shows.
-func (h *handler) list(w http.ResponseWriter, f wire.Format, say *encoded, limit, token string) {
+// list serves one page. The continue token is the index of the page's first object.
+func (h *handler) list(w http.ResponseWriter, f wire.Format, responses *encoded, limit, token string) {
 	from, _ := strconv.Atoi(token)
 	n, _ := strconv.Atoi(limit)
-	shown, next := say.objects[from:], ""
+	shown, next := responses.objects[from:], ""
 	if n > 0 && n < len(shown) {
 		shown, next = shown[:n], strconv.Itoa(from+n)
 	}
 	_, _ = w.Write(h.spec.Resource.page(f, h.spec.Listed(), next, shown))
 }
 
-// watch sends what there is, waits for Begin, sends the events, and waits for
-// Expire. A client that is gone ends it too.
-func (h *handler) watch(w http.ResponseWriter, r *http.Request, say *encoded, initial [][]byte) {
+// watch sends the initial frames, then the events after Begin. It returns on Expire or when the client disconnects.
+func (h *handler) watch(w http.ResponseWriter, r *http.Request, responses *encoded, initial [][]byte) {
 	h.mu.Lock()
 	begun, expired := h.begun, h.expired
 	h.mu.Unlock()
@@ -205,11 +201,11 @@ func (h *handler) watch(w http.ResponseWriter, r *http.Request, say *encoded, in
 		select {
 		case <-begun:
 			begun = nil
-			if send(w, say.events) != nil {
+			if send(w, responses.events) != nil {
 				return
 			}
 		case <-expired:
-			_ = send(w, [][]byte{say.farewell})
+			_ = send(w, [][]byte{responses.expiry})
 			return
 		case <-r.Context().Done():
 			return
@@ -217,8 +213,7 @@ func (h *handler) watch(w http.ResponseWriter, r *http.Request, say *encoded, in
 	}
 }
 
-// send flushes when there is no more to say, as kube-apiserver does: in a burst,
-// frames follow each other at once.
+// send writes the frames and flushes once, as kube-apiserver does for a burst of events.
 func send(w http.ResponseWriter, frames [][]byte) error {
 	for _, frame := range frames {
 		if _, err := w.Write(frame); err != nil {

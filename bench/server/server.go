@@ -16,13 +16,12 @@ import (
 	"time"
 )
 
-// variable holds the spec, in the environment of a child.
-const variable = "MILLRACE_BENCH_SERVER"
+// specEnv is the environment variable that passes the Spec to the child process.
+const specEnv = "MILLRACE_BENCH_SERVER"
 
-// Main serves and exits if this process is the child of another that has called
-// Start. Call it before all else.
+// Main runs the server and exits if Start launched this process. Call it first in main or TestMain.
 func Main() {
-	text, child := os.LookupEnv(variable)
+	text, child := os.LookupEnv(specEnv)
 	if !child {
 		return
 	}
@@ -33,7 +32,7 @@ func Main() {
 	os.Exit(0)
 }
 
-// serve runs until standard input ends, as it does with the parent.
+// serve runs the server until stdin closes, which also happens when the parent process exits.
 func serve(text string) error {
 	var spec Spec
 	if err := json.Unmarshal([]byte(text), &spec); err != nil {
@@ -57,7 +56,7 @@ func serve(text string) error {
 		scheme = "https"
 		own, err := certificate()
 		if err != nil {
-			return fmt.Errorf("make a certificate: %w", err)
+			return fmt.Errorf("create a TLS certificate: %w", err)
 		}
 		s.TLSConfig = &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13}
 	}
@@ -73,10 +72,10 @@ func serve(text string) error {
 	return nil
 }
 
-// Server is a child process that serves.
+// A Server is a fake API server running in a child process.
 type Server struct {
 	Spec
-	// URL is its address, as rest.Config.Host wants it.
+	// URL is the server's address, for use as rest.Config.Host.
 	URL string
 
 	command *exec.Cmd
@@ -84,8 +83,7 @@ type Server struct {
 	client  *http.Client
 }
 
-// Start starts a child and returns when it has encoded all it has and listens.
-// The caller closes it.
+// Start launches the server and waits until it is listening. The caller must call Close.
 func Start(ctx context.Context, spec Spec) (*Server, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -96,7 +94,7 @@ func Start(ctx context.Context, spec Spec) (*Server, error) {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, program)
-	cmd.Env = append(os.Environ(), variable+"="+string(text))
+	cmd.Env = append(os.Environ(), specEnv+"="+string(text))
 	cmd.Stderr = os.Stderr
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -109,43 +107,43 @@ func Start(ctx context.Context, spec Spec) (*Server, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the server: %w", err)
 	}
-	unchecked := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} //nolint:gosec // It is our child.
+	unchecked := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} //nolint:gosec // The server is a local child process.
 	s := &Server{Spec: spec, command: cmd, stdin: stdin, client: &http.Client{Timeout: time.Minute, Transport: unchecked}}
 	address, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
 		s.Close()
-		return nil, fmt.Errorf("the server does not say where it listens: %w", err)
+		return nil, fmt.Errorf("read the server's address from its stdout: %w", err)
 	}
 	s.URL = strings.TrimSpace(address)
 	return s, nil
 }
 
-// Begin lets the events happen.
+// Begin sends the prepared events to every open watch.
 func (s *Server) Begin(ctx context.Context) error {
-	_, err := s.ask(ctx, http.MethodPost, "/begin")
+	_, err := s.request(ctx, http.MethodPost, "/begin")
 	return err
 }
 
-// Expire ends every watch as expired.
+// Expire ends every open watch with a 410 error.
 func (s *Server) Expire(ctx context.Context) error {
-	_, err := s.ask(ctx, http.MethodPost, "/expire")
+	_, err := s.request(ctx, http.MethodPost, "/expire")
 	return err
 }
 
-// Count is how often it was asked for what.
+// Count returns the number of requests that the server has received.
 func (s *Server) Count(ctx context.Context) (Count, error) {
 	var c Count
-	raw, err := s.ask(ctx, http.MethodGet, "/count")
+	raw, err := s.request(ctx, http.MethodGet, "/count")
 	if err != nil {
 		return c, err
 	}
 	if err := json.Unmarshal(raw, &c); err != nil {
-		return c, fmt.Errorf("the server's counts: %w", err)
+		return c, fmt.Errorf("decode the server's request counts: %w", err)
 	}
 	return c, nil
 }
 
-func (s *Server) ask(ctx context.Context, method, path string) ([]byte, error) {
+func (s *Server) request(ctx context.Context, method, path string) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, method, s.URL+path, nil)
 	if err != nil {
 		return nil, err
@@ -158,9 +156,9 @@ func (s *Server) ask(ctx context.Context, method, path string) ([]byte, error) {
 	return io.ReadAll(answer.Body)
 }
 
-// Close ends the child and waits for it.
+// Close stops the child process and waits for it to exit.
 func (s *Server) Close() {
 	s.client.CloseIdleConnections()
 	_ = s.stdin.Close()
-	_ = s.command.Wait() // what it says after its end is of no use to anybody
+	_ = s.command.Wait() // the exit status does not affect the measurements
 }

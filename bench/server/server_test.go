@@ -59,7 +59,7 @@ var specs = []server.Spec{
 	{Resource: server.PipelineRuns, Formats: []wire.Format{wire.JSON}, Objects: 25, Events: 60, Seed: 3},
 }
 
-// listed are the objects that a list in pages shows.
+// listed returns the objects and resourceVersion of a paginated list.
 func listed(t *testing.T, s *server.Server, f wire.Format, limit string) (all []string, version string) {
 	t.Helper()
 	var scanner wire.Scanner
@@ -76,7 +76,7 @@ func listed(t *testing.T, s *server.Server, f wire.Format, limit string) (all []
 	}
 }
 
-// watched are the objects of a watch up to an event of that type.
+// watched returns the objects of the watch events before the first event of type until.
 func watched(t *testing.T, events *wire.EventReader, until wire.EventType) (all []string, last string) {
 	t.Helper()
 	for {
@@ -90,7 +90,7 @@ func watched(t *testing.T, events *wire.EventReader, until wire.EventType) (all 
 	}
 }
 
-func TestAllWaysToListShowTheSame(t *testing.T) {
+func TestPagedStreamedAndPlainListsMatch(t *testing.T) {
 	for _, spec := range specs {
 		s := start(t, spec)
 		for _, f := range spec.Formats {
@@ -101,7 +101,7 @@ func TestAllWaysToListShowTheSame(t *testing.T) {
 			if len(whole) != spec.Objects || version != spec.Listed() {
 				t.Errorf("%s, %v: %d objects at %s", spec.Resource, f, len(whole), version)
 			}
-			if f == wire.Protobuf || spec.Resource != server.Pods { // a JSON item of a list has its kind last
+			if f == wire.Protobuf || spec.Resource != server.Pods { // a pod scanned from a JSON list has its kind field last, so its bytes differ
 				if difference := cmp.Diff(whole, streamed); difference != "" {
 					t.Errorf("a list and a watch-list differ: %s", difference)
 				}
@@ -113,9 +113,9 @@ func TestAllWaysToListShowTheSame(t *testing.T) {
 	}
 }
 
-func TestEventsComeWhenTheyAreAskedFor(t *testing.T) {
+func TestBeginSendsEventsToEachWatch(t *testing.T) {
 	s := start(t, specs[0])
-	for range 2 { // each client sees them anew
+	for range 2 { // each new watch receives all events
 		var scanner wire.Scanner
 		body := get(t, s, wire.Protobuf, "watch=true&sendInitialEvents=true")
 		events := scanner.Events(wire.Protobuf, body)
@@ -163,8 +163,7 @@ func TestExpireEndsAWatchAndChangesNothing(t *testing.T) {
 	}
 }
 
-// What the server says is what the generator made.
-func TestItServesWhatTheGeneratorMakes(t *testing.T) {
+func TestServerListsTheGeneratedObjects(t *testing.T) {
 	s := start(t, specs[0])
 	m, err := objects.New(specs[0].Seed, objects.Measured)
 	must(t, err)
@@ -173,7 +172,7 @@ func TestItServesWhatTheGeneratorMakes(t *testing.T) {
 	got, _ := listed(t, s, wire.Protobuf, "")
 	for i, o := range want {
 		if got[i] != string(o.Bytes()) {
-			t.Fatalf("object %d is another", i)
+			t.Fatalf("object %d differs from the generated one", i)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"millrace/wire"
 )
 
-// Resource is what a server serves.
+// A Resource is the plural name of an API resource.
 type Resource string
 
 // The resources that were recorded.
@@ -17,30 +17,26 @@ const (
 	PipelineRuns Resource = "pipelineruns"
 )
 
-// Spec says what a server has.
+// A Spec describes the objects and events that a server serves.
 type Spec struct {
 	Resource Resource `json:"resource"`
-	// Formats that it is asked for.
+	// Formats lists the encodings to prepare.
 	Formats []wire.Format `json:"formats"`
-	// Objects is how many there are from the beginning, in their last states.
+	// Objects is the number of objects in the initial list, each in its final recorded state.
 	Objects int `json:"objects"`
-	// Events is how many changes happen after Begin: some of the objects, in turn,
-	// go through their recorded states, and then others.
+	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
-	// Least and Most narrow to the shapes whose run has so many bytes of
-	// JSON in its last state; both zero: all shapes. Where they are given, no
-	// event has less than Least bytes, and objects may come from both halves of
-	// the record.
+	// Least and Most, if set, select runs by their final JSON size in bytes, from both sets of recorded runs.
+	// No event is then smaller than Least.
 	Least int `json:"least"`
 	Most  int `json:"most"`
-	// Plain serves HTTP/1.1 without TLS. Otherwise it is HTTP/2 over TLS, as every
-	// cluster has it, with a certificate that is not to be checked.
+	// Plain selects HTTP/1.1 without TLS. The default is HTTP/2 over TLS, with a self-signed certificate.
 	Plain bool `json:"plain"`
-	// Seed of the generator.
+	// Seed is the object generator's random seed.
 	Seed uint64 `json:"seed"`
 }
 
-// Path is where the resource is served.
+// Path returns the resource's API path.
 func (r Resource) Path() string {
 	if r == Pods {
 		return "/api/v1/pods"
@@ -59,8 +55,6 @@ func (r Resource) kind() (kind, apiVersion string) {
 	}
 }
 
-// FirstVersion and Last are the resourceVersions of the list and of the last
-// event.
 func (s Spec) listVersion() uint64 { return objects.FirstVersion + uint64(s.Objects) }
 
 // Last is the resourceVersion of the last event.
@@ -69,7 +63,7 @@ func (s Spec) Last() string { return fmt.Sprint(s.listVersion() + uint64(s.Event
 // Listed is the resourceVersion of a list.
 func (s Spec) Listed() string { return fmt.Sprint(s.listVersion()) }
 
-// maker makes the objects, each of which it calls by its number.
+// maker returns a function that generates object i.
 func (s Spec) maker() (func(i int) objects.Run, error) {
 	halves := []objects.Half{objects.Measured}
 	if s.Most > 0 {
@@ -96,12 +90,11 @@ func (s Spec) runOf(m *objects.Maker) func(int) objects.Run {
 	}
 }
 
-// Scanned is the objects of a spec in their last states, as a chain of ours
-// has them before its transform, made by m.
+// Scanned generates the spec's objects with m, in their final state, and returns them scanned but not transformed.
 func (s Spec) Scanned(f wire.Format, m *objects.Maker) ([]*wire.Object, error) {
 	run := s.runOf(m)
 	all := make([]*wire.Object, s.Objects)
-	var scanner wire.Scanner // objects of one resource share what they have in common
+	var scanner wire.Scanner // one scanner lets the objects share common data, as in a real watch
 	var raw []byte
 	for i := range all {
 		r := run(i)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// certificate is one that this server signs itself, as nobody will check it.
+// certificate returns a self-signed certificate. The benchmark clients do not verify it.
 func certificate() (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

@@ -23,11 +23,9 @@ import (
 	"millrace/reconcile/call"
 )
 
-const finalizer = "examples.millrace.dev/foo"
+const fooGroup, finalizer = "examples.millrace.dev", "examples.millrace.dev/foo"
 
-func fooVersion() schema.GroupVersion {
-	return schema.GroupVersion{Group: "examples.millrace.dev", Version: "v1"}
-}
+func fooVersion() schema.GroupVersion  { return schema.GroupVersion{Group: fooGroup, Version: "v1"} }
 func fooKind() schema.GroupVersionKind { return fooVersion().WithKind("Foo") }
 
 // A Foo runs an image and exposes it as a Service with the Foo's name.
@@ -93,7 +91,8 @@ func (r *reconciler) reconcile(ctx context.Context, key types.NamespacedName) (r
 		return reconcile.Result{Requeue: true}, r.patchFinalizers(ctx, key, &foo)
 	}
 	// 4. Create or update the children.
-	err = errors.Join(r.createOrUpdate(ctx, key, r.deployments, &foo, desiredDeployment(&foo)), r.createOrUpdate(ctx, key, r.services, &foo, desiredService(&foo)))
+	err = errors.Join(r.createOrUpdate(ctx, key, r.deployments, &foo, desiredDeployment(&foo)),
+		r.createOrUpdate(ctx, key, r.services, &foo, desiredService(&foo)))
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
 		return reconcile.Result{Requeue: true}, nil // the cache is stale
 	}
@@ -119,7 +118,7 @@ func (r *reconciler) createOrUpdate(ctx context.Context, key types.NamespacedNam
 		return r.sendWrite(ctx, key, res, res.client.Post(), desired)
 	}
 	if owner, _ := cached.Controller(); owner.UID != foo.UID {
-		return reconcile.Terminal(fmt.Errorf("%s %s belongs to somebody else: delete it, or give the Foo another name", res.name, key))
+		return reconcile.Terminal(fmt.Errorf("%s %s exists and is not owned by this Foo; delete it or rename the Foo", res.name, key))
 	}
 	// Compare only the desired fields, because the API server adds defaults. This cannot detect a
 	// removed field, so always patch when the Foo has a new generation.
@@ -161,12 +160,13 @@ func (r *reconciler) updateStatus(ctx context.Context, key types.NamespacedName,
 	if err != nil {
 		return err
 	}
-	c := metav1.Condition{Type: "Ready", ObservedGeneration: foo.Generation, Message: fmt.Sprintf("%d of %d pods are available", d.Status.AvailableReplicas, foo.Spec.Replicas)}
+	c := metav1.Condition{Type: "Ready", ObservedGeneration: foo.Generation,
+		Message: fmt.Sprintf("%d of %d pods are available", d.Status.AvailableReplicas, foo.Spec.Replicas)}
 	switch {
 	case childErr != nil:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, "ChildFailed", childErr.Error()
 	case d.UID == "" || d.Status.ObservedGeneration < d.Generation || foo.Status.ObservedGeneration < foo.Generation:
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, "DeploymentPending", "the Deployment was not looked at yet"
+		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, "DeploymentPending", "waiting for the Deployment to report its status"
 	case d.Status.AvailableReplicas >= foo.Spec.Replicas:
 		c.Status, c.Reason = metav1.ConditionTrue, "DeploymentAvailable"
 	default:

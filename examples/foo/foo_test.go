@@ -22,7 +22,7 @@ import (
 
 var key = types.NamespacedName{Namespace: "default", Name: "hello"}
 
-// A cluster with the controller in it.
+// A cluster is a simulated API server with the Foo controller running against it.
 type cluster struct {
 	*testing.T
 
@@ -31,8 +31,8 @@ type cluster struct {
 	writes []string
 }
 
-// inCluster plays a story; a second of it is enough for all that a reconcile does.
-func inCluster(t *testing.T, story func(*cluster)) {
+// inCluster starts a cluster on a fake clock and runs test in it.
+func inCluster(t *testing.T, test func(*cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{T: t}
@@ -55,7 +55,7 @@ func inCluster(t *testing.T, story func(*cluster)) {
 		transport := &http.Transport{DialContext: c.server.Connect("foo").Dial}
 		go func() { over <- run(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
 		c.pass(time.Second)
-		story(c)
+		test(c)
 		stop()
 		for range 2 {
 			if err := <-over; err != nil {
@@ -66,7 +66,7 @@ func inCluster(t *testing.T, story func(*cluster)) {
 	})
 }
 
-// pass lets time go by.
+// pass advances the fake clock and waits until the controller is idle.
 func (c *cluster) pass(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -88,7 +88,7 @@ func (c *cluster) patch(resource, subresource, change string) {
 	c.pass(time.Second)
 }
 
-// ready is the condition of the Foo.
+// ready returns the Foo's only condition.
 func (c *cluster) ready() metav1.Condition {
 	c.Helper()
 	o, there := c.server.Object("foos", key)
@@ -105,7 +105,7 @@ func (c *cluster) ready() metav1.Condition {
 	return foo.Status.Conditions[0]
 }
 
-// wrote says what the controller has written since the last time.
+// wrote returns the controller's API writes since the previous call.
 func (c *cluster) wrote() string {
 	text := strings.Join(c.writes, ", ")
 	c.writes = nil
@@ -134,30 +134,29 @@ func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {
 		was := c.ready()
 		c.expect("condition", string(was.Status)+" "+was.Reason, "Unknown DeploymentPending")
 
-		// The deployment's own controller has looked at it.
+		// Update the status as the Deployment controller would.
 		c.patch("deployments", "status", `{"status": {"observedGeneration": 1, "availableReplicas": 1}}`)
 		is := c.ready()
 		c.expect("condition", string(is.Status)+" "+is.Reason+": "+is.Message, "False DeploymentUnavailable: 1 of 2 pods are available")
 		c.expect("writes", c.wrote(), "patch foos/status")
 
-		// And again, in the end: the status has changed, so has the time.
+		// When all replicas are available, the condition and its lastTransitionTime change.
 		c.patch("deployments", "status", `{"status": {"availableReplicas": 2}}`)
 		now := c.ready()
 		c.expect("condition", string(now.Status)+" "+now.Reason, "True DeploymentAvailable")
 		if !now.LastTransitionTime.After(is.LastTransitionTime.Time) {
-			c.Errorf("it changed at %s, and at %s", is.LastTransitionTime, now.LastTransitionTime)
+			c.Errorf("lastTransitionTime went from %s to %s, want it to advance", is.LastTransitionTime, now.LastTransitionTime)
 		}
 		c.wrote()
 
-		// What is nobody's concern wakes nobody; a resync changes nothing.
+		// Neither an unrelated Service status update nor a resync causes a write.
 		c.patch("services", "status", `{"status": {"loadBalancer": {"ingress": [{"ip": "10.0.0.1"}]}}}`)
 		c.pass(10 * time.Minute)
 		c.expect("writes", c.wrote(), "")
 	})
 }
 
-// What the spec says no longer is gone from the Deployment, too: a comparison of what it
-// says would not show that.
+// Comparing only the fields that the Foo sets would not detect a field that was removed from it.
 func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		foo := hello()
@@ -175,7 +174,7 @@ func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
 	})
 }
 
-// Somebody who follows the Deployment without controlling it loses nothing.
+// The Foo is a non-controller owner of a second Service, so its cleanup must not delete that Service.
 func TestNonControllerOwnerDoesNotDeleteChild(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
@@ -193,7 +192,7 @@ func TestNonControllerOwnerDoesNotDeleteChild(t *testing.T) {
 	})
 }
 
-// An example that is longer would not be read.
+// The example must stay short enough to read in one sitting.
 func TestExampleIsUnder250Lines(t *testing.T) {
 	lines := 0
 	for _, name := range []string{"main.go", "foo.go"} {
@@ -222,10 +221,10 @@ func TestDeploymentFollowsSpec(t *testing.T) {
 		if is := c.ready(); is.Status != metav1.ConditionUnknown || is.ObservedGeneration != 2 {
 			c.Errorf("condition: %+v", is)
 		}
-		// Somebody changes what is not his: it is put right.
+		// The controller reverts a manual edit of the Deployment.
 		c.patch("deployments", "", `{"spec": {"replicas": 7}}`)
 		c.expect("writes", c.wrote(), "patch deployments")
-		// Somebody deletes it: it is made again.
+		// The controller recreates a deleted Deployment.
 		if _, err := c.user.Delete("deployments", key, metav1.DeleteOptions{}); err != nil {
 			c.Fatal(err)
 		}
@@ -258,7 +257,7 @@ func TestUnownedObjectIsNotModified(t *testing.T) {
 		c.create("foos", hello())
 		is := c.ready()
 		c.expect("condition", string(is.Status)+" "+is.Reason, "False ChildFailed")
-		if !strings.Contains(is.Message, "services default/hello belongs to somebody else") {
+		if !strings.Contains(is.Message, "services default/hello exists and is not owned by this Foo") {
 			c.Error(is.Message)
 		}
 		if _, err := c.user.Delete("foos", key, metav1.DeleteOptions{}); err != nil {
@@ -266,7 +265,7 @@ func TestUnownedObjectIsNotModified(t *testing.T) {
 		}
 		c.pass(time.Second)
 		if _, there := c.server.Object("services", key); !there {
-			c.Error("somebody else's Service is gone")
+			c.Error("the controller deleted a Service that it does not own")
 		}
 	})
 }

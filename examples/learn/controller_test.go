@@ -15,7 +15,7 @@ import (
 	"millrace/examples/learn/lab"
 )
 
-// The last program shares no code with the chapters, so it meets their faults again here.
+// The tutorial's final controller shares no code with the chapters, so it is tested against each chapter's failure scenario.
 func TestControllerSurvivesEachFault(t *testing.T) {
 	const healthy = "children [v1], condition True at generation 1"
 	deleteChild := func(ctx context.Context, l *lab.Lab) {

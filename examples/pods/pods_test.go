@@ -17,7 +17,6 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A pod is made, runs, and goes; each stage says so.
 func TestEveryStagePrintsPodLifecycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := apiserver.New(apiserver.Config{})
@@ -25,7 +24,7 @@ func TestEveryStagePrintsPodLifecycle(t *testing.T) {
 		over := make(chan error, 2)
 		go func() { over <- server.Run(ctx) }()
 		transport := &http.Transport{DialContext: server.Connect("pods").Dial}
-		var out shared
+		var out syncBuffer
 		go func() { over <- run(ctx, &rest.Config{Host: "http://apiserver", Transport: transport, QPS: -1}, &out) }()
 		synctest.Wait()
 
@@ -55,7 +54,7 @@ func TestEveryStagePrintsPodLifecycle(t *testing.T) {
 			"reconcile  default/web is gone [",
 		} {
 			if !strings.Contains(out.String(), want) {
-				t.Errorf("nothing said %q", want)
+				t.Errorf("the output lacks %q", want)
 			}
 		}
 		if t.Failed() {
@@ -71,19 +70,19 @@ func TestEveryStagePrintsPodLifecycle(t *testing.T) {
 	})
 }
 
-// shared is a buffer that several goroutines write to.
-type shared struct {
+// syncBuffer is a buffer that is safe for concurrent use.
+type syncBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (s *shared) Write(p []byte) (int, error) {
+func (s *syncBuffer) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.text.Write(p)
 }
 
-func (s *shared) String() string {
+func (s *syncBuffer) String() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.text.String()

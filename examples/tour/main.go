@@ -32,7 +32,7 @@ var tourScript string
 func main() {
 	flags := flag.NewFlagSet("tour", flag.ExitOnError) // the global flag set also has the datadriven package's flags
 	step := flags.Bool("step", false, "wait for Enter after each step, except during the server outage")
-	address := flags.String("web", "", "host:port to serve the tour on, as a page")
+	address := flags.String("web", "", "serve the tour as a web page on this host:port")
 	_ = flags.Parse(os.Args[1:]) // Parse exits on error
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	p := terminalPlayer{out: os.Stdout, style: styleFor(os.Stdout)}
@@ -63,7 +63,7 @@ func (p terminalPlayer) run(ctx context.Context, address string) error {
 	if err != nil {
 		return fmt.Errorf("-web %s: %w", address, err)
 	}
-	if _, err := fmt.Fprintf(p.out, "the tour is at http://%s/ until Ctrl-C\n", listener.Addr()); err != nil {
+	if _, err := fmt.Fprintf(p.out, "serving the tour at http://%s/; press Ctrl-C to stop\n", listener.Addr()); err != nil {
 		return err
 	}
 	return serveWeb(ctx, listener, tourScript)

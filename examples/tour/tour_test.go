@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/stagetest"
 )
 
-// What is written down is what the stages say (-rewrite writes it anew).
+// life.txt holds the tour's commands and their expected output. Run the test with -rewrite to update it.
 func TestScriptMatchesGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
@@ -23,11 +23,11 @@ func TestScriptMatchesGoldenOutput(t *testing.T) {
 		go func() { over <- w.Run(ctx) }()
 		datadriven.RunTestAny(t, "life.txt", func(tb testing.TB, d *datadriven.TestData) string {
 			tb.Helper()
-			said, err := w.Do(ctx, stagetest.CommandOf(d.Cmd, d.CmdArgs))
+			got, err := w.Do(ctx, stagetest.CommandOf(d.Cmd, d.CmdArgs))
 			if err != nil {
 				d.Fatalf(tb, "%v", err)
 			}
-			return said
+			return got
 		})
 		stop()
 		if err := <-over; err != nil {
@@ -36,39 +36,37 @@ func TestScriptMatchesGoldenOutput(t *testing.T) {
 	})
 }
 
-// And they say the same where nobody but the clock waits for the stages: wait asks whether
-// they have caught up.
+// The terminal player polls until the informer pipeline catches up, instead of calling synctest.Wait. Its output must be the same.
 func TestTourPrintsGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		said, written := played(t, tourScript), textOf(t)
-		if said != written {
-			t.Errorf("the tour:\n%s\nwritten down:\n%s", said, written)
+		got, written := played(t, tourScript), goldenText(t)
+		if got != written {
+			t.Errorf("got:\n%s\nwant:\n%s", got, written)
 		}
 	})
 }
 
-// In real time, over the same pipes, wait has to be as patient as synctest is. From where the
-// server is away the reflector goes by the clock, and so would the test.
+// This test uses the real clock. It stops before the server outage, because the reflector's backoff would make the output timing-dependent.
 func TestRealTimeOutputMatchesUntilOutage(t *testing.T) {
 	begins, _, away := strings.Cut(tourScript, "server down\n----\n")
 	begins = begins[:strings.LastIndex(begins, "\n\n")]
-	if said := played(t, begins); !away || !strings.HasPrefix(textOf(t), said) {
-		t.Errorf("the tour:\n%s\nwritten down:\n%s", said, textOf(t))
+	if got := played(t, begins); !away || !strings.HasPrefix(goldenText(t), got) {
+		t.Errorf("got:\n%s\nwant a prefix of:\n%s", got, goldenText(t))
 	}
 }
 
-// played is what the tour says of a story.
-func played(t *testing.T, story string) string {
+// played runs a script in the terminal player and returns its normalized output.
+func played(t *testing.T, script string) string {
 	t.Helper()
 	var out strings.Builder
-	if err := (terminalPlayer{out: &out}).play(t.Context(), story); err != nil {
+	if err := (terminalPlayer{out: &out}).play(t.Context(), script); err != nil {
 		t.Fatal(err)
 	}
 	return words(out.String())
 }
 
-// textOf is what is written down.
-func textOf(t *testing.T) string {
+// goldenText returns the normalized contents of life.txt.
+func goldenText(t *testing.T) string {
 	t.Helper()
 	written, err := os.ReadFile("life.txt")
 	if err != nil {
@@ -77,53 +75,53 @@ func textOf(t *testing.T) string {
 	return words(string(written))
 }
 
-// Who steps through it may think as long as he likes: there is no stop where the clock
-// would go on with the story.
-func TestStepModePrintsSameOutput(t *testing.T) {
+// The reflector keeps retrying during an outage, so pausing there for the user would change the output.
+func TestStepModeDoesNotPauseDuringTheOutage(t *testing.T) {
 	var out strings.Builder
-	thinking := &thoughtful{out: &out}
-	if err := (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(thinking, 16)}).play(t.Context(), tourScript); err != nil {
+	stdin := &enterReader{out: &out}
+	if err := (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(stdin, 16)}).play(t.Context(), tourScript); err != nil {
 		t.Fatal(err)
 	}
-	for _, seen := range thinking.seen {
+	for _, seen := range stdin.seen {
 		if strings.Contains(seen[strings.LastIndex(seen, "›"):], "server down") {
-			t.Error("it stops while the server is away")
+			t.Error("step mode paused while the server was down")
 		}
 	}
 	scenes, err := parseScript(tourScript)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(thinking.seen); n < 10 || n >= len(scenes)-1 {
+	if n := len(stdin.seen); n < 10 || n >= len(scenes)-1 {
 		t.Errorf("it stopped %d times in %d scenes", n, len(scenes))
 	}
 }
 
-// thoughtful presses Enter, and keeps what there was to see when he did.
-type thoughtful struct {
+// enterReader is a stdin that presses Enter at each prompt, and records the output printed so far.
+type enterReader struct {
 	out  *strings.Builder
 	seen []string
 }
 
-func (r *thoughtful) Read(p []byte) (int, error) {
+func (r *enterReader) Read(p []byte) (int, error) {
 	r.seen = append(r.seen, r.out.String())
 	p[0] = '\n'
 	return 1, nil
 }
 
-// words are those of a story, without what only one of the two forms has.
-func words(story string) string {
-	story = strings.NewReplacer("# ", "", "› ", "", "----\n", "").Replace(story)
-	return strings.Join(strings.Fields(story), " ")
+// words removes the markers and whitespace that differ between the script file and the terminal output.
+func words(script string) string {
+	script = strings.NewReplacer("# ", "", "› ", "", "----\n", "").Replace(script)
+	return strings.Join(strings.Fields(script), " ")
 }
 
 func TestInvalidScriptIsRejected(t *testing.T) {
-	for _, story := range []string{"", "# only words\n", "show queue=(a\n----\n"} {
-		if _, err := parseScript(story); err == nil {
-			t.Errorf("%q was read", story)
+	for _, script := range []string{"", "# only words\n", "show queue=(a\n----\n"} {
+		if _, err := parseScript(script); err == nil {
+			t.Errorf("got no error for %q", script)
 		}
 	}
-	if err := (terminalPlayer{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil || !strings.Contains(err.Error(), `no command "dance"`) {
+	if err := (terminalPlayer{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil ||
+		!strings.Contains(err.Error(), `no command "dance"`) {
 		t.Errorf("%v", err)
 	}
 }

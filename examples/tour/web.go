@@ -112,7 +112,8 @@ func (s *webTour) playNext(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.playedScenes = append(s.playedScenes, sceneJSON{scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
+		s.playedScenes = append(s.playedScenes,
+			sceneJSON{scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
 		if !s.fakeCluster.Unavailable() {
 			break
 		}

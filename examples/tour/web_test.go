@@ -11,7 +11,6 @@ import (
 	"time"
 )
 
-// The page plays the same story, a scene at a time, and shows the chain beside it.
 func TestWebPagePlaysScript(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "localhost:0")
 	if err != nil {
@@ -20,7 +19,8 @@ func TestWebPagePlaysScript(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	over := make(chan error, 1)
 	go func() {
-		over <- serveWeb(ctx, listener, "# A beginning.\nserver set taskrun/a\n----\n\nstart taskruns\n----\n\nstep taskruns all\n----\n\nserver down\n----\n\nserver up\n----\n\nshow queue\n----\n")
+		over <- serveWeb(ctx, listener, "# A beginning.\nserver set taskrun/a\n----\n\nstart taskruns\n----\n\n"+
+			"step taskruns all\n----\n\nserver down\n----\n\nserver up\n----\n\nshow queue\n----\n")
 	}()
 	base := "http://" + listener.Addr().String()
 	client := &http.Client{Timeout: time.Minute}
@@ -50,14 +50,14 @@ func TestWebPagePlaysScript(t *testing.T) {
 		ask("GET", "/"+of)
 	}
 	if strings.Contains(page, "://") {
-		t.Error("the page needs something from elsewhere")
+		t.Error("the page loads an external resource")
 	}
 	if _, header := ask("GET", "/debug/pipeline"); !strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors 'self'") {
-		t.Errorf("the live page may not be shown in ours: %s", header)
+		t.Errorf("the Content-Security-Policy does not let the tour embed the debug page: %s", header)
 	}
 
 	var story progressJSON
-	for i, want := range []int{1, 2, 3, 5, 6, 6} { // without a stop while the server is away, nor behind the end
+	for i, want := range []int{1, 2, 3, 5, 6, 6} { // /next does not pause during the outage, and stops at the last scene
 		told, _ := ask("POST", "/next")
 		if err := json.Unmarshal([]byte(told), &story); err != nil {
 			t.Fatal(err)

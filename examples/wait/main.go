@@ -28,7 +28,7 @@ import (
 )
 
 func main() {
-	kubeconfig := flag.String("kubeconfig", "", "the cluster; the one that this runs in, if empty")
+	kubeconfig := flag.String("kubeconfig", "", "path of a kubeconfig file (default: in-cluster configuration)")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -37,7 +37,7 @@ func main() {
 		err = run(ctx, config)
 	}
 	if err != nil {
-		klog.ErrorS(err, "Stopped")
+		klog.ErrorS(err, "Wait controller failed")
 		klog.FlushAndExit(klog.ExitFlushTimeout, 1)
 	}
 }

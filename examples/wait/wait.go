@@ -60,7 +60,7 @@ func (w *waitReconciler) patchStatus(ctx context.Context, key types.NamespacedNa
 	}
 	var written metav1.PartialObjectMetadata
 	if err := json.Unmarshal(raw, &written); err != nil {
-		return fmt.Errorf("decode the answer: %w", err)
+		return fmt.Errorf("decode the status patch response: %w", err)
 	}
 	w.gate.Wrote(key, w.runs, written.ResourceVersion)
 	return nil
@@ -90,7 +90,7 @@ func planStatus(run *crds.CustomRun, now time.Time) (status *crds.CustomRunStatu
 		status.Results = []crds.CustomRunResult{{Name: "until", Value: deadline.UTC().Format(time.RFC3339)}}
 		return status, 0
 	case run.Status.StartTime == nil:
-		return statusWithCondition(run, startTime, corev1.ConditionUnknown, "Waiting", "waits for "+duration.String(), now), deadline.Sub(now)
+		return statusWithCondition(run, startTime, corev1.ConditionUnknown, "Waiting", "waiting for "+duration.String(), now), deadline.Sub(now)
 	default:
 		return nil, deadline.Sub(now)
 	}
@@ -102,10 +102,11 @@ func durationParam(params crds.Params) (time.Duration, error) {
 			return time.ParseDuration(param.Value.StringVal)
 		}
 	}
-	return 0, fmt.Errorf("the parameter %q is missing: how long to wait, such as 90s", "duration")
+	return 0, fmt.Errorf("param %q is missing; set it to the time to wait, such as 90s", "duration")
 }
 
-func statusWithCondition(run *crds.CustomRun, startTime *metav1.Time, state corev1.ConditionStatus, reason, message string, now time.Time) *crds.CustomRunStatus {
+func statusWithCondition(run *crds.CustomRun, startTime *metav1.Time, state corev1.ConditionStatus,
+	reason, message string, now time.Time) *crds.CustomRunStatus {
 	status := run.Status
 	status.StartTime = startTime
 	status.ObservedGeneration = run.Generation

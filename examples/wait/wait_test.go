@@ -27,9 +27,8 @@ func customRun(name, kind, duration string) *crds.CustomRun {
 	}
 }
 
-// The whole program against a model of a server: a run waits and succeeds, another is
-// cancelled, a third makes no sense, and a fourth is somebody else's.
-func TestWait(t *testing.T) {
+// The four CustomRuns cover success, cancellation, an invalid duration and a kind that another controller handles.
+func TestWaitControllerCompletesOnlyItsOwnCustomRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := apiserver.New(apiserver.Config{})
 		ctx, stop := context.WithCancel(t.Context())
@@ -48,7 +47,8 @@ func TestWait(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		expect(t, user, map[string]string{"waits": "Unknown Waiting", "stops": "Unknown Waiting", "nonsense": "False BadDuration", "foreign": "Unknown "})
-		if _, err := user.Patch(crds.ResourceCustomRuns, "", types.NamespacedName{Namespace: "default", Name: "stops"}, `{"spec": {"status": "RunCancelled"}}`); err != nil {
+		if _, err := user.Patch(crds.ResourceCustomRuns, "", types.NamespacedName{Namespace: "default", Name: "stops"},
+			`{"spec": {"status": "RunCancelled"}}`); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(40 * time.Second)
@@ -56,7 +56,7 @@ func TestWait(t *testing.T) {
 
 		stop()
 		for range 2 {
-			if err := <-done; err != nil && ctx.Err() == nil {
+			if err := <-done; err != nil {
 				t.Error(err)
 			}
 		}
@@ -72,7 +72,8 @@ func expect(t *testing.T, user apiserver.Actor, want map[string]string) {
 			if got := string(condition.Status) + " " + condition.Reason; got != wanted {
 				t.Errorf("%s: %s, want %s", name, got, wanted)
 			}
-			if condition.Status == corev1.ConditionTrue && (r.Status.CompletionTime.Sub(r.Status.StartTime.Time) != 90*time.Second || len(r.Status.Results) != 1) {
+			if condition.Status == corev1.ConditionTrue &&
+				(r.Status.CompletionTime.Sub(r.Status.StartTime.Time) != 90*time.Second || len(r.Status.Results) != 1) {
 				t.Errorf("%s: %+v", name, r.Status)
 			}
 		})

@@ -32,7 +32,7 @@ func waitFor(ctx context.Context, condition string) error {
 	return nil
 }
 
-// openPage loads the live page and waits until it has the two snapshots that rates need.
+// openPage loads the debug page and waits for its second data snapshot, which the page needs to compute rates.
 func openPage(ctx context.Context, url string, width int, scheme string) error {
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(int64(width), 2000), chromedp.Navigate(url)); err != nil {
 		return err
@@ -45,7 +45,7 @@ func openPage(ctx context.Context, url string, width int, scheme string) error {
 	return waitFor(ctx, `before && document.querySelector(".keys button")`)
 }
 
-// followKey selects the first listed key with Tab and Enter, and waits for its history.
+// followKey selects the first workqueue key on the page with Tab and Enter, and waits for its history.
 func followKey(ctx context.Context) error {
 	for range 40 {
 		if err := chromedp.Do(ctx, chromedp.KeyEvent(kb.Tab)); err != nil {
@@ -59,10 +59,10 @@ func followKey(ctx context.Context) error {
 			return errors.Join(chromedp.Do(ctx, chromedp.KeyEvent(kb.Enter)), waitFor(ctx, `document.querySelector("#events tbody tr")`))
 		}
 	}
-	return errors.New("no key can be reached with Tab")
+	return errors.New("pressing Tab did not focus any workqueue key on the page")
 }
 
-// screenshot shows the page with one key selected. It fails if any text does not fit.
+// screenshot returns a PNG of the page with one workqueue key selected. It fails if any text is truncated.
 func screenshot(ctx context.Context, url string, width int, scheme string) ([]byte, error) {
 	if err := openPage(ctx, url, width, scheme); err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func screenshot(ctx context.Context, url string, width int, scheme string) ([]by
 		return nil, err
 	}
 	if len(overflow) > 0 {
-		return nil, fmt.Errorf("too wide: %q", overflow)
+		return nil, fmt.Errorf("content does not fit the viewport: %q", overflow)
 	}
 	png, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
 	if err != nil {

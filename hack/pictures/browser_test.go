@@ -24,8 +24,7 @@ import (
 	"millrace/workqueue"
 )
 
-// TestLivePage uses the live page in Chromium, with the keyboard only.
-func TestLivePage(t *testing.T) {
+func TestLivePageWorksWithTheKeyboardOnly(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

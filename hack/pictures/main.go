@@ -26,17 +26,17 @@ func main() {
 
 func run() error {
 	var tools tools
-	flag.StringVar(&tools.millrace, "millrace", ".build/bin/millrace", "the program")
-	flag.StringVar(&tools.browser, "browser", "chromium", "a Chromium")
-	flag.StringVar(&tools.to, "to", "docs/pictures", "directory of the pictures")
-	address := flag.String("address", "127.0.0.1:6061", "where the program serves its page")
-	warm := flag.Duration("after", 20*time.Second, "how long people are at work before the first picture of the page")
-	serve := flag.Bool("serve", false, "take none, and serve the page until interrupted")
+	flag.StringVar(&tools.millrace, "millrace", ".build/bin/millrace", "path of the millrace binary")
+	flag.StringVar(&tools.browser, "browser", "chromium", "name or path of the Chromium binary")
+	flag.StringVar(&tools.to, "to", "docs/pictures", "output directory for the screenshots")
+	address := flag.String("address", "127.0.0.1:6061", "listen address of the controller's debug page")
+	warm := flag.Duration("after", 20*time.Second, "how long to create runs before the first screenshot")
+	serve := flag.Bool("serve", false, "serve the page until interrupted, without taking screenshots")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	return page(ctx, tools, *address, *warm, *serve)
 }
 
-// tools are the programs that are run, and where the pictures go.
+// tools holds the paths of the two binaries and of the output directory.
 type tools struct{ millrace, browser, to string }

@@ -11,28 +11,29 @@ import (
 	"millrace/crds"
 )
 
-// page takes pictures of the live page, or serves it.
+// page starts a controller under load, then takes screenshots of its debug page or keeps serving it.
 func page(ctx context.Context, tools tools, address string, warm time.Duration, serve bool) error {
-	// The world is there until the program has ended, which would complain without one.
-	living, end := context.WithCancel(context.WithoutCancel(ctx))
+	// The cluster must outlive the controller, which would otherwise log connection errors during shutdown.
+	clusterCtx, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()
-	world, err := newWorld(living)
+	world, err := newWorld(clusterCtx)
 	if err != nil {
 		return err
 	}
 	ctx, stop := context.WithCancel(ctx)
-	ended, err := world.program(ctx, tools.millrace, "--bind-address=127.0.0.1:0", "--webhook-bind-address=", "--debug-bind-address="+address, "--leader-elect=false")
+	ended, err := world.program(ctx, tools.millrace, "--bind-address=127.0.0.1:0", "--webhook-bind-address=",
+		"--debug-bind-address="+address, "--leader-elect=false")
 	if err != nil {
 		stop()
 		return err
 	}
 	defer func() {
 		stop()
-		for range ended { // it was interrupted, and closes the channel
+		for range ended { // wait for the controller to exit
 		}
 	}()
-	go world.people(ctx)
-	// Something is wrong, too: somebody has removed the CRD of CustomRuns.
+	go world.createRuns(ctx)
+	// Remove the CustomRun CRD, so that the screenshots also show a failing watch.
 	time.AfterFunc(warm/2, func() { world.Server.RemoveCRD(crds.ResourceCustomRuns) })
 	if serve {
 		fmt.Printf("http://%s/debug/pipeline\n", address)
@@ -40,27 +41,26 @@ func page(ctx context.Context, tools tools, address string, warm time.Duration, 
 		case <-ctx.Done():
 			return nil
 		case err := <-ended:
-			return itself(err)
+			return unexpectedExit(err)
 		}
 	}
 	select {
 	case <-time.After(warm):
 	case err := <-ended:
-		return itself(err)
+		return unexpectedExit(err)
 	}
 	return pagePictures(ctx, tools, "http://"+address+"/debug/pipeline")
 }
 
-// itself is the error that the program has ended without being told to, with its own if it
-// has one.
-func itself(err error) error {
+// unexpectedExit reports that the controller exited early. It wraps err if that is not nil.
+func unexpectedExit(err error) error {
 	if err == nil {
-		return errors.New("the program has ended by itself")
+		return errors.New("the controller exited unexpectedly")
 	}
-	return fmt.Errorf("the program has ended by itself: %w", err)
+	return fmt.Errorf("the controller exited unexpectedly: %w", err)
 }
 
-// pagePictures takes one for each width and scheme.
+// pagePictures takes a screenshot for each viewport width and colour scheme.
 func pagePictures(ctx context.Context, tools tools, url string) error {
 	ctx, closeBrowser := newBrowser(ctx, tools.browser)
 	defer closeBrowser()
@@ -70,7 +70,7 @@ func pagePictures(ctx context.Context, tools tools, url string) error {
 			if err != nil {
 				return fmt.Errorf("%d px, %s: %w", width, scheme, err)
 			}
-			if err := tools.keep(fmt.Sprintf("pipeline-%d-%s.png", width, scheme), png); err != nil {
+			if err := tools.save(fmt.Sprintf("pipeline-%d-%s.png", width, scheme), png); err != nil {
 				return err
 			}
 		}
@@ -78,8 +78,8 @@ func pagePictures(ctx context.Context, tools tools, url string) error {
 	return nil
 }
 
-// keep writes a picture.
-func (t tools) keep(name string, png []byte) error {
+// save writes a screenshot to the output directory.
+func (t tools) save(name string, png []byte) error {
 	if err := os.MkdirAll(t.to, 0o755); err != nil {
 		return err
 	}

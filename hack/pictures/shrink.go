@@ -10,23 +10,21 @@ import (
 	"slices"
 )
 
-// shrink makes a picture of at most so many colours, of which a page of boxes and text
-// needs few: the most frequent ones that are not nearly the same, and for all others the
-// nearest of those. So a thin line keeps its colour, though a hundred shades of the text's
-// edges are more frequent.
+// shrink reduces a PNG to a palette of its most frequent colours. It merges nearly identical colours,
+// so that the many shades of antialiased text do not displace the colour of a thin line.
 func shrink(picture []byte, most int) ([]byte, error) {
 	full, err := png.Decode(bytes.NewReader(picture))
 	if err != nil {
 		return nil, err
 	}
 	size := full.Bounds()
-	often := map[color.Color]int{}
+	counts := map[color.Color]int{}
 	for y := size.Min.Y; y < size.Max.Y; y++ {
 		for x := size.Min.X; x < size.Max.X; x++ {
-			often[full.At(x, y)]++
+			counts[full.At(x, y)]++
 		}
 	}
-	all := slices.SortedFunc(maps.Keys(often), func(a, b color.Color) int { return cmp.Compare(often[b], often[a]) })
+	all := slices.SortedFunc(maps.Keys(counts), func(a, b color.Color) int { return cmp.Compare(counts[b], counts[a]) })
 	var colours color.Palette
 	for _, c := range all {
 		if len(colours) < most && !slices.ContainsFunc(colours, func(other color.Color) bool { return alike(c, other) }) {
@@ -34,7 +32,7 @@ func shrink(picture []byte, most int) ([]byte, error) {
 		}
 	}
 	nearest := map[color.Color]uint8{}
-	for c := range often {
+	for c := range counts {
 		nearest[c] = uint8(colours.Index(c))
 	}
 	small := image.NewPaletted(size, colours)
@@ -48,7 +46,7 @@ func shrink(picture []byte, most int) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// alike are colours that nobody tells apart: by less than six of 255 in each part.
+// alike reports whether two colours differ by less than 6/255 in each channel.
 func alike(a, b color.Color) bool {
 	r, g, u, _ := a.RGBA()
 	s, h, v, _ := b.RGBA()

@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-// A line of one pixel keeps its colour, though there are more shades of grey than colours
-// and each of them is more frequent; and shades that nobody tells apart become one.
-func TestAThinLineKeepsItsColour(t *testing.T) {
+// The image has more shades of grey than the palette can hold, and each is more frequent than the red line.
+func TestShrinkKeepsTheColourOfAThinLine(t *testing.T) {
 	full := image.NewRGBA(image.Rect(0, 0, 256, 20))
 	for x := range 256 {
 		for y := range 20 {
@@ -38,7 +37,7 @@ func TestAThinLineKeepsItsColour(t *testing.T) {
 	}
 	paletted, is := small.(*image.Paletted)
 	if !is || len(paletted.Palette) > 64 {
-		t.Errorf("it has %T, more colours than were asked for", small)
+		t.Errorf("got %T, want a paletted image with at most 64 colours", small)
 	}
 	for x := range 256 {
 		r, _, _, _ := small.At(x, 0).RGBA()

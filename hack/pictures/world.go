@@ -13,28 +13,25 @@ import (
 	"millrace/internal/testing/modelcluster"
 )
 
-// world is a model cluster, and who works in it.
+// A world is a simulated cluster with a generated workload.
 type world struct {
 	*modelcluster.Cluster
 }
 
-// newWorld starts the cluster; it ends with ctx.
+// newWorld starts a simulated cluster that runs until ctx is cancelled.
 func newWorld(ctx context.Context) (*world, error) {
 	cluster, err := modelcluster.Start(ctx)
 	return &world{cluster}, err
 }
 
-// program runs millrace on it; the channel tells when it has ended.
+// program starts the controller against the cluster. The channel receives its exit error.
 func (w *world) program(ctx context.Context, binary string, args ...string) (<-chan error, error) {
 	return w.Program(ctx, binary, append(args, "--entrypoint-image=registry.example.com/millrace", "--pack-after=8s")...)
 }
 
-// teams have a namespace each.
-func teams() []string { return []string{"ci", "shop", "billing", "search", "mobile"} }
-
-// people create runs in some namespaces until ctx ends.
-func (w *world) people(ctx context.Context) {
-	teams := teams()
+// createRuns keeps creating runs in several namespaces until ctx is cancelled.
+func (w *world) createRuns(ctx context.Context) {
+	teams := []string{"ci", "shop", "billing", "search", "mobile"}
 	for _, ns := range teams {
 		account := &corev1.ServiceAccount{}
 		account.Namespace, account.Name = ns, "default"
@@ -60,7 +57,7 @@ func (w *world) create(resource string, object any) {
 	}
 }
 
-// steps run a script each, in the words of the model kubelets.
+// steps returns a task with the named steps. script holds directives for the simulated kubelet, such as sleep=1s.
 func steps(script string, names ...string) *crds.TaskSpec {
 	spec := &crds.TaskSpec{}
 	for _, name := range names {
@@ -69,7 +66,7 @@ func steps(script string, names ...string) *crds.TaskSpec {
 	return spec
 }
 
-// taskRun takes longer or shorter, and fails once in nine.
+// taskRun returns run n. Durations vary, and every ninth run fails.
 func taskRun(ns string, n int) *crds.TaskRun {
 	script := fmt.Sprintf("sleep=%dms", 150*(n%7))
 	if n%9 == 0 {

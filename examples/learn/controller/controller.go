@@ -240,8 +240,8 @@ type WorkQueue struct {
 }
 
 func newWorkQueue(ctx context.Context) *WorkQueue {
-	q := &WorkQueue{cond: sync.NewCond(new(sync.Mutex)), dirty: map[string]bool{}, processing: map[string]bool{}, failures: map[string]int{}, retries: map[string]*time.Timer{}}
-	q.stopped = func() bool { return ctx.Err() != nil }
+	q := &WorkQueue{dirty: map[string]bool{}, processing: map[string]bool{}, failures: map[string]int{}, retries: map[string]*time.Timer{}}
+	q.cond, q.stopped = sync.NewCond(new(sync.Mutex)), func() bool { return ctx.Err() != nil }
 	context.AfterFunc(ctx, func() {
 		q.cond.L.Lock()
 		defer q.cond.L.Unlock()
@@ -324,8 +324,8 @@ func (c *Controller) syncChild(ctx context.Context, pod *corev1.Pod) (err error)
 	api, name, image := c.Client.ConfigMaps(c.Namespace), "pod-"+string(pod.UID), pod.Spec.Containers[0].Image
 	child, cached := c.children.get(name).(*corev1.ConfigMap)
 	if !cached {
-		owner := metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID, Controller: new(true)}
-		child = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: []metav1.OwnerReference{owner}}, Data: map[string]string{"image": image}}
+		owners := []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID, Controller: new(true)}}
+		child = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: owners}, Data: map[string]string{"image": image}}
 		if _, err = api.Create(ctx, child, metav1.CreateOptions{}); !apierrors.IsAlreadyExists(err) {
 			return err
 		}

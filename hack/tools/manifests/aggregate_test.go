@@ -10,10 +10,9 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// A fresh install of ours lets those make and read runs whom Tekton's lets: the API server
-// adds to view, edit and admin what has the label. Each of our resources is among it, and
-// neither a status nor another group's.
-func whoMayEditMayEditRuns(t *testing.T, in overlays) {
+// The aggregated ClusterRoles must give view, edit and admin the same access as Tekton's do:
+// the tekton.dev resources, but no status subresources and no other API groups.
+func checkAggregatedRoles(t *testing.T, in overlays) {
 	t.Helper()
 	var resources []string
 	for _, crd := range of[apiextensionsv1.CustomResourceDefinition](in["single"]) {
@@ -40,11 +39,11 @@ func whoMayEditMayEditRuns(t *testing.T, in overlays) {
 			}
 		}
 		if len(resources) == 0 || len(got) != len(resources) {
-			t.Errorf("%s may do something to %d resources, of %v", to, len(got), resources)
+			t.Errorf("role %s covers %d resources, want %v", to, len(got), resources)
 		}
 		for _, resource := range resources {
 			if diff := cmp.Diff(verbs, got[resource], cmpopts.SortSlices(func(a, b string) bool { return a < b })); diff != "" {
-				t.Errorf("what %s may do to %s (-want +got):\n%s", to, resource, diff)
+				t.Errorf("verbs of role %s on %s (-want +got):\n%s", to, resource, diff)
 			}
 		}
 	}

@@ -20,8 +20,8 @@ import (
 func main() {
 	out := flag.String("out", filepath.Join("..", "..", "..", ".build", "manifests"), "folder for the rendered files")
 	version := flag.String("version", "unknown", "value of the label app.kubernetes.io/version")
-	image := flag.String("image", "", "image of the controller, as nodes can pull it (default: millrace:VERSION)")
 	runbooks := flag.String("runbooks", "", "URL of docs/operate/monitoring.md, for the links of alerts (default: its path in the repository)")
+	image := flag.String("image", "", "controller image reference to put in the manifests (default: millrace:VERSION)")
 	flag.Parse()
 	if *image == "" {
 		*image = "millrace:" + *version
@@ -34,7 +34,7 @@ func main() {
 
 func run(out string, release Release) error {
 	if err := os.MkdirAll(out, 0o755); err != nil {
-		return fmt.Errorf("make the folder of the output: %w", err)
+		return fmt.Errorf("create the output directory: %w", err)
 	}
 	overlays, err := Overlays(manifestsDir)
 	if err != nil {

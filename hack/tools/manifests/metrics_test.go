@@ -17,16 +17,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A set is the labels of a metric.
+// A set holds the label names of a metric.
 type set map[string]bool
 
-// scraped are the labels that whoever scrapes adds.
+// scraped returns the target labels that Prometheus adds to every metric.
 func scraped() set {
 	return set{"job": true, "namespace": true, "pod": true, "container": true, "instance": true}
 }
 
-// exposed are the metrics of the program, with their labels: those of the golden file
-// that internal/metrics is tested with, and those of the Go runtime and the process.
+// exposed returns the controller's metrics and their labels, from the golden file of internal/metrics and the standard collectors.
 func exposed(t *testing.T) map[string]set {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "internal", "metrics", "testdata", "series.txt"))
@@ -69,9 +68,8 @@ func exposed(t *testing.T) map[string]set {
 	return found
 }
 
-// complaints are what a query asks for in vain, or too widely: metrics and labels that
-// nobody exposes, and those of other programs.
-func complaints(t *testing.T, query string, metrics map[string]set) (all []string) {
+// queryProblems lists the unknown metrics and labels in a PromQL query, and any selectors without job="millrace".
+func queryProblems(t *testing.T, query string, metrics map[string]set) (all []string) {
 	t.Helper()
 	expr, err := promQL().ParseExpr(query)
 	if err != nil {
@@ -94,7 +92,7 @@ func complaints(t *testing.T, query string, metrics map[string]set) (all []strin
 				}
 			}
 			if !ours {
-				all = append(all, n.Name+" is asked of other programs too")
+				all = append(all, n.Name+" has no job matcher")
 			}
 		case *parser.Call:
 			if n.Func.Name == "label_replace" {
@@ -109,7 +107,7 @@ func complaints(t *testing.T, query string, metrics map[string]set) (all []strin
 		if sum, is := node.(*parser.AggregateExpr); is {
 			for _, name := range sum.Grouping {
 				if !known[name] {
-					all = append(all, "nothing in it has the label "+name)
+					all = append(all, "cannot group by unknown label "+name)
 				}
 			}
 		}
@@ -121,33 +119,33 @@ func complaints(t *testing.T, query string, metrics map[string]set) (all []strin
 func TestRulesUseOnlyExportedMetrics(t *testing.T) {
 	metrics := exposed(t)
 	for name, rule := range allRules(t) {
-		for _, each := range complaints(t, rule.Expr, metrics) {
+		for _, each := range queryProblems(t, rule.Expr, metrics) {
 			t.Errorf("%s: %s", name, each)
 		}
 	}
 }
 
-// What the two tests beside it go by finds what is wrong.
+// The rule and dashboard tests rely on queryProblems, so this test checks that it detects mistakes.
 func TestQueryForUnknownMetricIsDetected(t *testing.T) {
 	metrics := exposed(t)
 	for query, want := range map[string]string{
 		`workqueue_depth{job="millrace",name="taskrun"}`:       "",
 		`workqueue_deepth{job="millrace"}`:                     "there is no metric workqueue_deepth",
 		`workqueue_depth{job="millrace",controller="taskrun"}`: "workqueue_depth has no label controller",
-		`workqueue_depth`: "workqueue_depth is asked of other programs too",
-		`sum by (queue) (workqueue_depth{job="millrace"})`:                     "nothing in it has the label queue",
+		`workqueue_depth`: "workqueue_depth has no job matcher",
+		`sum by (queue) (workqueue_depth{job="millrace"})`:                     "cannot group by unknown label queue",
 		`rate(workqueue_queue_duration_seconds_bucket{job="millrace"}[5m]) > `: "parse error",
 		`workqueue_queue_duration_seconds{job="millrace"}`:                     "there is no metric workqueue_queue_duration_seconds",
 		`go_goroutines{job="millrace"}`:                                        "",
 	} {
-		got := strings.Join(complaints(t, query, metrics), "; ")
+		got := strings.Join(queryProblems(t, query, metrics), "; ")
 		if want == "" && got != "" || !strings.Contains(got, want) {
 			t.Errorf("%s: %q, want %q", query, got, want)
 		}
 	}
 }
 
-// A dashboard is what of Grafana's JSON is looked at here.
+// A dashboard holds the fields of a Grafana dashboard that the tests check.
 type dashboard struct {
 	UID        string
 	Panels     []panel
@@ -166,7 +164,7 @@ type panel struct {
 func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 	config := the[corev1.ConfigMap](t, rendered(t, "monitoring"))
 	if config.Labels["grafana_dashboard"] != "1" {
-		t.Error("Grafana would not find it")
+		t.Error("the ConfigMap lacks the label grafana_dashboard=1")
 	}
 	var board dashboard
 	if err := json.Unmarshal([]byte(config.Data["millrace.json"]), &board); err != nil {
@@ -174,9 +172,9 @@ func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 	}
 	metrics := exposed(t)
 	ask := func(where, query string) {
-		// Grafana puts these in before Prometheus sees the query.
+		// Grafana substitutes these variables before it sends the query to Prometheus.
 		query = strings.NewReplacer("$__rate_interval", "5m", "$__range", "3h", "$pod", ".*").Replace(query)
-		for _, each := range complaints(t, query, metrics) {
+		for _, each := range queryProblems(t, query, metrics) {
 			t.Errorf("%s: %s", where, each)
 		}
 	}
@@ -192,7 +190,7 @@ func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 	shown := 0
 	for _, p := range board.Panels {
 		if p.Type != "row" && (len(p.Targets) == 0 || p.Description == "") {
-			t.Errorf("panel %q shows nothing, or does not say what", p.Title)
+			t.Errorf("panel %q has no query or no description", p.Title)
 		}
 		for _, target := range p.Targets {
 			shown++
@@ -200,11 +198,11 @@ func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 		}
 	}
 	if shown < 20 {
-		t.Errorf("the panels ask for %d things", shown)
+		t.Errorf("got %d queries, want at least 20", shown)
 	}
 }
 
-// Panels that lie on each other are moved by Grafana, each time in another way.
+// Grafana rearranges overlapping panels unpredictably.
 func TestPanelsDoNotOverlap(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "dashboard.json"))
 	if err != nil {
@@ -219,7 +217,7 @@ func TestPanelsDoNotOverlap(t *testing.T) {
 		for x := p.GridPos.X; x < p.GridPos.X+p.GridPos.W; x++ {
 			for y := p.GridPos.Y; y < p.GridPos.Y+p.GridPos.H; y++ {
 				if other, is := taken[[2]int{x, y}]; is || x >= 24 {
-					t.Fatalf("panel %q lies on %q, or beside the page", p.Title, other)
+					t.Fatalf("panel %q overlaps %q or extends past the grid", p.Title, other)
 				}
 				taken[[2]int{x, y}] = p.Title
 			}

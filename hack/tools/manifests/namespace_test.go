@@ -11,9 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Whoever may make Roles in a namespace can apply it: nothing of it is outside, and what
-// may be done to runs there is what may be done everywhere by the other overlays.
-func aNamespaceNeedsNoRightBeyondIt(t *testing.T, in overlays) {
+// The namespaced overlay must contain no cluster-scoped objects. Its Roles must have the same rules as a cluster-wide install.
+func checkNamespacedOverlay(t *testing.T, in overlays) {
 	t.Helper()
 	for _, each := range in["namespaced"] {
 		if object, is := each.(metav1.Object); !is || object.GetNamespace() != "tekton-pipelines" {
@@ -29,7 +28,7 @@ func aNamespaceNeedsNoRightBeyondIt(t *testing.T, in overlays) {
 		got[role.Name] = role.Rules
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("its Roles are not those of the other overlays (-want +got):\n%s", diff)
+		t.Errorf("the Roles differ from the single overlay (-want +got):\n%s", diff)
 	}
 	bound := map[string]bool{}
 	for _, binding := range of[rbacv1.RoleBinding](in["namespaced"]) {
@@ -39,15 +38,15 @@ func aNamespaceNeedsNoRightBeyondIt(t *testing.T, in overlays) {
 	}
 	for name := range got {
 		if !bound[name] {
-			t.Errorf("the controller has not the Role %s", name)
+			t.Errorf("Role %s is not bound to the controller", name)
 		}
 	}
 	controller := the[appsv1.Deployment](t, in["namespaced"]).Spec.Template.Spec.Containers[0]
 	if want := []string{"--leader-elect=true", "--watch-namespace=$(SYSTEM_NAMESPACE)", "--webhook-bind-address="}; !slices.Equal(controller.Args, want) {
-		t.Errorf("the controller is told %q, want %q", controller.Args, want)
+		t.Errorf("got controller args %q, want %q", controller.Args, want)
 	}
 	if policy := the[networkingv1.NetworkPolicy](t, in["namespaced"]); len(policy.Spec.Ingress) != 1 || len(policy.Spec.Ingress[0].From) == 0 {
-		t.Errorf("there are no doors but the metrics: %v", policy.Spec.Ingress)
+		t.Errorf("got ingress rules %v, want one restricted rule for metrics", policy.Spec.Ingress)
 	}
 }
 

@@ -45,7 +45,7 @@ type Release struct {
 func Render(root string, release Release) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "manifests-")
 	if err != nil {
-		return nil, fmt.Errorf("make a folder: %w", err)
+		return nil, fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // a leftover temporary directory is harmless
 	text, err := kustomization(dir, root, release)

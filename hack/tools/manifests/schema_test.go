@@ -35,7 +35,7 @@ const (
 	runbooks       = "https://git.example/ci/millrace/docs/operate/monitoring.md?plain=0"
 )
 
-// decoder refuses fields that the types do not have, and those that are there twice.
+// decoder returns a decoder that rejects unknown and duplicate fields.
 func decoder(t *testing.T) runtime.Decoder {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -50,7 +50,7 @@ func decoder(t *testing.T) runtime.Decoder {
 	return serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDeserializer()
 }
 
-// rendered is each object of a file.
+// rendered renders an overlay and returns its objects.
 func rendered(t *testing.T, overlay string) (objects []runtime.Object) {
 	t.Helper()
 	roots, err := Overlays(manifestsDir)
@@ -64,7 +64,7 @@ func rendered(t *testing.T, overlay string) (objects []runtime.Object) {
 	return decoded(t, overlay, text)
 }
 
-// decoded is each object of a text, decoded strictly.
+// decoded strictly decodes every document in a YAML stream.
 func decoded(t *testing.T, what string, text []byte) (objects []runtime.Object) {
 	t.Helper()
 	decode := decoder(t)
@@ -83,8 +83,7 @@ func decoded(t *testing.T, what string, text []byte) (objects []runtime.Object) 
 	}
 }
 
-// withComponent is the overlay ha with a component, as a user puts it above: one with
-// nothing but patches is nothing by itself.
+// withComponent renders a component on top of the ha overlay, because a component that has only patches cannot be rendered alone.
 func withComponent(t *testing.T, name string) []runtime.Object {
 	t.Helper()
 	above := t.TempDir()
@@ -104,7 +103,7 @@ func withComponent(t *testing.T, name string) []runtime.Object {
 	return decoded(t, name, built)
 }
 
-// of are the objects of one type.
+// of returns the objects of type T.
 func of[T any](objects []runtime.Object) (found []*T) {
 	for _, each := range objects {
 		if object, is := any(each).(*T); is {
@@ -114,7 +113,7 @@ func of[T any](objects []runtime.Object) (found []*T) {
 	return found
 }
 
-// the is the one object of its type.
+// the returns the only object of type T, and fails the test unless there is exactly one.
 func the[T any](t *testing.T, objects []runtime.Object) *T {
 	t.Helper()
 	found := of[T](objects)
@@ -124,11 +123,11 @@ func the[T any](t *testing.T, objects []runtime.Object) *T {
 	return found[0]
 }
 
-// overlays are the objects of each.
+// overlays maps each overlay's name to its rendered objects.
 type overlays map[string][]runtime.Object
 
-// Each is rendered once for all of these: that takes longer than to look at it.
-func TestOverlays(t *testing.T) {
+// Rendering is slow, so the subtests share one rendering of each overlay.
+func TestRenderedOverlaysAreValid(t *testing.T) {
 	in := overlays{}
 	roots, err := Overlays(manifestsDir)
 	if err != nil {
@@ -144,22 +143,22 @@ func TestOverlays(t *testing.T) {
 	for _, each := range components {
 		in["ha with "+each.Name()] = withComponent(t, each.Name())
 	}
-	t.Run("EachObjectIsWhatTheTypesSay", func(t *testing.T) { eachObjectIsWhatTheTypesSay(t, in) })
-	t.Run("SelectorsFindThePodsAndPortsAreTheirs", func(t *testing.T) { selectorsFindThePodsAndPortsAreTheirs(t, in) })
-	t.Run("TwoReplicasHaveALeader", func(t *testing.T) { twoReplicasHaveALeader(t, in) })
-	t.Run("ReplicasThatShareHaveAShardEach", func(t *testing.T) { replicasThatShareHaveAShardEach(t, in) })
-	t.Run("TheImageIsTheOneThatWasAskedFor", func(t *testing.T) { theImageIsTheOneThatWasAskedFor(t, in) })
-	t.Run("TheRuntimeIsToldLessThanTheContainerMayHave", func(t *testing.T) { theRuntimeIsToldLessThanTheContainerMayHave(t, in) })
-	t.Run("ANamespaceNeedsNoRightBeyondIt", func(t *testing.T) { aNamespaceNeedsNoRightBeyondIt(t, in) })
-	t.Run("WhoMaySpeakToTheController", func(t *testing.T) { whoMaySpeakToTheController(t, in) })
+	t.Run("ObjectsDecodeAndHaveCommonLabels", func(t *testing.T) { checkObjectsAndLabels(t, in) })
+	t.Run("SelectorsAndPortsMatchTheDeployment", func(t *testing.T) { checkSelectorsAndPorts(t, in) })
+	t.Run("HAOverlayUsesLeaderElection", func(t *testing.T) { checkLeaderElection(t, in) })
+	t.Run("ShardCountMatchesReplicas", func(t *testing.T) { replicasThatShareHaveAShardEach(t, in) })
+	t.Run("ImageOverrideIsApplied", func(t *testing.T) { checkImageOverride(t, in) })
+	t.Run("GoMemoryLimitIsBelowTheContainerLimit", func(t *testing.T) { checkGoMemoryLimit(t, in) })
+	t.Run("NamespacedOverlayNeedsNoClusterRole", func(t *testing.T) { checkNamespacedOverlay(t, in) })
+	t.Run("NetworkPolicyOpensOnlyExpectedPorts", func(t *testing.T) { checkNetworkPolicy(t, in) })
 	t.Run("DashboardRolesMatchOurs", func(t *testing.T) { dashboardRolesMatchOurs(t, in) })
 	t.Run("ApplyResetsNoSettings", func(t *testing.T) { applyResetsNoSettings(t, in) })
 	t.Run("RunsOnLinuxWithAnyUID", func(t *testing.T) { runsOnLinuxWithAnyUID(t, in) })
-	t.Run("WhoMayEditMayEditRuns", func(t *testing.T) { whoMayEditMayEditRuns(t, in) })
-	t.Run("WhoMayLookAtDebugMayNothingElse", func(t *testing.T) { whoMayLookAtDebugMayNothingElse(t, in) })
+	t.Run("AggregatedRolesCoverTektonResources", func(t *testing.T) { checkAggregatedRoles(t, in) })
+	t.Run("DebugAccountCanOnlyReadDebugEndpoints", func(t *testing.T) { checkDebugAccount(t, in) })
 }
 
-func eachObjectIsWhatTheTypesSay(t *testing.T, in overlays) {
+func checkObjectsAndLabels(t *testing.T, in overlays) {
 	t.Helper()
 	least := map[string]int{"single": 28, "ha": 29, "sharded": 31, "namespaced": 8, "monitoring": 3, "crds": 7,
 		"ha with monitoring": 32, "ha with tracing": 29}
@@ -175,13 +174,13 @@ func eachObjectIsWhatTheTypesSay(t *testing.T, in overlays) {
 		for _, each := range objects {
 			object, is := each.(metav1.Object)
 			if !is || object.GetLabels()["app.kubernetes.io/version"] != version || object.GetLabels()["app.kubernetes.io/part-of"] != "millrace" {
-				t.Errorf("%s: %T %s has not the labels of all objects: %v", overlay, each, object.GetName(), object.GetLabels())
+				t.Errorf("%s: %T %s lacks the version or part-of label: %v", overlay, each, object.GetName(), object.GetLabels())
 			}
 		}
 	}
 }
 
-// A decoder that took everything would make the test above pass.
+// The overlay tests detect typos only if the decoder is strict.
 func TestUnknownFieldIsRejected(t *testing.T) {
 	for _, doc := range []string{
 		"apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec: {maxUnavailible: 1}",
@@ -194,7 +193,7 @@ func TestUnknownFieldIsRejected(t *testing.T) {
 	}
 }
 
-// A file that no kustomization names is installed by nobody.
+// A manifest that no kustomization lists would never be installed.
 func TestEveryFileIsInAKustomization(t *testing.T) {
 	n := 0
 	err := filepath.WalkDir(manifestsDir, func(path string, entry os.DirEntry, err error) error {
@@ -216,9 +215,8 @@ func TestEveryFileIsInAKustomization(t *testing.T) {
 	}
 }
 
-// Whatever selects the controller's pods by labels, or names one of their ports, finds
-// it: a policy that selects nothing protects nobody, and no server complains.
-func selectorsFindThePodsAndPortsAreTheirs(t *testing.T, in overlays) {
+// The API server accepts a selector or port name that matches no pod, so such a mistake would go unnoticed.
+func checkSelectorsAndPorts(t *testing.T, in overlays) {
 	t.Helper()
 	objects := slices.Concat(in["ha"], in["monitoring"])
 	pod := the[appsv1.Deployment](t, objects).Spec.Template
@@ -230,7 +228,7 @@ func selectorsFindThePodsAndPortsAreTheirs(t *testing.T, in overlays) {
 		t.Helper()
 		s, err := metav1.LabelSelectorAsSelector(selector)
 		if err != nil || s.Empty() || !s.Matches(labels.Set(pod.Labels)) {
-			t.Errorf("%s: %v selects not the pods of the Deployment (%v): %v", what, selector, pod.Labels, err)
+			t.Errorf("%s: %v does not match the Deployment's pod labels %v: %v", what, selector, pod.Labels, err)
 		}
 		for _, name := range names {
 			if !ports[name] {
@@ -269,21 +267,21 @@ func selectorsFindThePodsAndPortsAreTheirs(t *testing.T, in overlays) {
 	}
 }
 
-func twoReplicasHaveALeader(t *testing.T, in overlays) {
+func checkLeaderElection(t *testing.T, in overlays) {
 	t.Helper()
 	deployment := the[appsv1.Deployment](t, in["ha"])
 	if n := *deployment.Spec.Replicas; n != 2 {
 		t.Errorf("there are %d replicas", n)
 	}
 	if args := deployment.Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--leader-elect=true") {
-		t.Errorf("nobody is elected: %v", args)
+		t.Errorf("leader election is not enabled: %v", args)
 	}
 	if budget := the[policyv1.PodDisruptionBudget](t, in["ha"]).Spec.MaxUnavailable; *budget != intstr.FromInt32(1) {
 		t.Errorf("%v may be unavailable", budget)
 	}
 }
 
-func theImageIsTheOneThatWasAskedFor(t *testing.T, in overlays) {
+func checkImageOverride(t *testing.T, in overlays) {
 	t.Helper()
 	container := the[appsv1.Deployment](t, in["single"]).Spec.Template.Spec.Containers[0]
 	if container.Image != image {
@@ -303,10 +301,9 @@ func theImageIsTheOneThatWasAskedFor(t *testing.T, in overlays) {
 	}
 }
 
-// The Go runtime knows nothing of a cgroup's memory. It is told a limit that is made of
-// the container's, whatever that is patched to, and a little less: pages of the kernel
-// and of the program's file count as well.
-func theRuntimeIsToldLessThanTheContainerMayHave(t *testing.T, in overlays) {
+// The Go runtime does not read the cgroup memory limit, so GOMEMLIMIT is derived from the container's limit.
+// It must be slightly lower, because kernel memory and the mapped binary also count against the cgroup.
+func checkGoMemoryLimit(t *testing.T, in overlays) {
 	t.Helper()
 	container := the[appsv1.Deployment](t, in["single"]).Spec.Template.Spec.Containers[0]
 	limit := container.Resources.Limits.Memory()
@@ -324,7 +321,7 @@ func theRuntimeIsToldLessThanTheContainerMayHave(t *testing.T, in overlays) {
 			}
 			told := limit.Value() / (1 << 20) * 1_000_000
 			if share := float64(told) / float64(limit.Value()); share < 0.9 || share > 0.96 {
-				t.Errorf("the runtime is told %.2f of the limit", share)
+				t.Errorf("GOMEMLIMIT is %.2f of the container limit, want 0.9 to 0.96", share)
 			}
 			return
 		}
@@ -332,7 +329,7 @@ func theRuntimeIsToldLessThanTheContainerMayHave(t *testing.T, in overlays) {
 	t.Error("GOMEMLIMIT is not set")
 }
 
-func whoMaySpeakToTheController(t *testing.T, in overlays) {
+func checkNetworkPolicy(t *testing.T, in overlays) {
 	t.Helper()
 	policy := the[networkingv1.NetworkPolicy](t, in["single"])
 	open := map[string]bool{}
@@ -342,21 +339,21 @@ func whoMaySpeakToTheController(t *testing.T, in overlays) {
 		}
 	}
 	if everybody, is := open["webhook"]; !is || !everybody {
-		t.Error("an API server cannot reach the webhook from wherever it is")
+		t.Error("the webhook port is not open to all sources, which the API server needs")
 	}
 	if everybody, is := open["debug"]; !is || !everybody {
-		t.Error("an API server's proxy cannot reach /debug from wherever it is")
+		t.Error("the debug port is not open to all sources, which the API server proxy needs")
 	}
 	if everybody, is := open["metrics"]; !is || everybody {
-		t.Error("metrics are not for the monitoring's namespaces alone")
+		t.Error("the metrics port is not restricted to monitoring namespaces")
 	}
 	if len(open) != 3 || len(policy.Spec.Egress) != 1 || len(policy.Spec.Egress[0].Ports)+len(policy.Spec.Egress[0].To) != 0 {
-		t.Errorf("the policy is another: %v, %v", open, policy.Spec.Egress)
+		t.Errorf("got ingress ports %v and egress %v, want three ports and unrestricted egress", open, policy.Spec.Egress)
 	}
 }
 
-// A token of this ServiceAccount passes through hands that are not its owner's.
-func whoMayLookAtDebugMayNothingElse(t *testing.T, in overlays) {
+// Tokens of the millrace-debug ServiceAccount are passed to other components, so it must have no other permissions.
+func checkDebugAccount(t *testing.T, in overlays) {
 	t.Helper()
 	const name = "millrace-debug"
 	var roles []string
