@@ -35,15 +35,15 @@ import (
 	"millrace/shard"
 )
 
-// pipes is a listener that is dialed without a network, so that time may stand still.
-type pipes struct {
+// pipeListener is an in-memory net.Listener, which works with the virtual time of testing/synctest.
+type pipeListener struct {
 	conns chan net.Conn
 	over  chan struct{}
 }
 
-func newPipes() *pipes { return &pipes{make(chan net.Conn), make(chan struct{})} }
+func newPipeListener() *pipeListener { return &pipeListener{make(chan net.Conn), make(chan struct{})} }
 
-func (p *pipes) Accept() (net.Conn, error) {
+func (p *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-p.conns:
 		return c, nil
@@ -52,7 +52,7 @@ func (p *pipes) Accept() (net.Conn, error) {
 	}
 }
 
-func (p *pipes) Close() error {
+func (p *pipeListener) Close() error {
 	select {
 	case <-p.over:
 	default:
@@ -61,9 +61,9 @@ func (p *pipes) Close() error {
 	return nil
 }
 
-func (p *pipes) Addr() net.Addr { return &net.UnixAddr{Name: "pipes"} }
+func (p *pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "pipes"} }
 
-func (p *pipes) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+func (p *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	here, there := net.Pipe()
 	select {
 	case p.conns <- there:
@@ -75,30 +75,31 @@ func (p *pipes) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// installed is the program with its webhook on, in a cluster that has its manifests.
-type installed struct {
+// installation is the controller with its webhook enabled, on a model API server that has the install manifests.
+type installation struct {
 	t          *testing.T
 	server     *apiserver.Server
-	link       *apiserver.Link // the program's
+	link       *apiserver.Link // the controller's connection to the server
 	actor      apiserver.Actor
-	flags      []string // besides
+	flags      []string // additional command-line flags
 	random     func(resource string) rand.Source
-	ops, hooks *pipes
+	ops, hooks *pipeListener
 	seen       []apiserver.Exchange
 }
 
-// install tells a story of it, in a bubble, and returns what the server was asked.
-func install(t *testing.T, cfg apiserver.Config, story func(*installed)) (seen []apiserver.Exchange) {
+// install runs a test against a new installation in a synctest bubble, and returns the requests that the server
+// received.
+func install(t *testing.T, cfg apiserver.Config, test func(*installation)) (seen []apiserver.Exchange) {
 	t.Helper()
-	return installAmid(t, cfg, func(*installed) {}, story)
+	return installWith(t, cfg, func(*installation) {}, test)
 }
 
-// installAmid has trouble begin before the program does.
-func installAmid(t *testing.T, cfg apiserver.Config, trouble, story func(*installed)) (seen []apiserver.Exchange) {
+// installWith is like install, but calls setup before the controller starts.
+func installWith(t *testing.T, cfg apiserver.Config, setup, test func(*installation)) (seen []apiserver.Exchange) {
 	t.Helper()
-	hush(t)
+	silenceKlog(t)
 	synctest.Test(t, func(t *testing.T) {
-		i := &installed{t: t, ops: newPipes(), hooks: newPipes()}
+		i := &installation{t: t, ops: newPipeListener(), hooks: newPipeListener()}
 		cfg.OnExchange = func(e apiserver.Exchange) { i.seen = append(i.seen, e) }
 		i.server = apiserver.New(cfg)
 		i.actor = i.server.Actor("admin")
@@ -109,29 +110,29 @@ func installAmid(t *testing.T, cfg apiserver.Config, trouble, story func(*instal
 		serving, stopServer := context.WithCancel(context.WithoutCancel(ctx))
 		go func() { _ = i.server.Run(serving); ended <- nil }()
 		i.link = i.server.Connect("millrace")
-		trouble(i)
+		setup(i)
 		transport := &http.Transport{DialContext: i.link.Dial}
 		go func() { ended <- i.program(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
 		defer func() {
 			stop()
 			if err := <-ended; err != nil {
-				t.Errorf("the program ended: %v", err)
+				t.Errorf("the controller exited with an error: %v", err)
 			}
 			i.link.Disconnect()
 			transport.CloseIdleConnections()
 			stopServer()
 			if err := <-ended; err != nil {
-				t.Errorf("the server ended: %v", err)
+				t.Errorf("the server exited with an error: %v", err)
 			}
 			seen = i.seen
-			time.Sleep(24 * time.Hour) // what only sleeps goes in the end, and the bubble with it
+			time.Sleep(24 * time.Hour) // let sleeping goroutines exit, so that the bubble can end
 		}()
-		story(i)
+		test(i)
 	})
 	return seen
 }
 
-func (i *installed) program(ctx context.Context, rc *rest.Config) error {
+func (i *installation) program(ctx context.Context, rc *rest.Config) error {
 	flags := []string{"--pod-name=millrace-1", "--entrypoint-image=registry.example.com/millrace", "--leader-elect=false"}
 	cfg, err := config.Parse(append(flags, i.flags...), func(string) string { return "" })
 	if err != nil {
@@ -145,13 +146,13 @@ func (i *installed) program(ctx context.Context, rc *rest.Config) error {
 		case cfg.WebhookBind:
 			return i.hooks, nil
 		default:
-			return newPipes(), nil
+			return newPipeListener(), nil
 		}
 	}}, wiring)
 }
 
-// apply creates what is in manifests, as far as the model has it.
-func (i *installed) apply(files ...string) {
+// apply creates the objects in the manifest files, skipping kinds that the model server lacks.
+func (i *installation) apply(files ...string) {
 	i.t.Helper()
 	resources := map[string]string{
 		"Namespace": "namespaces", "ConfigMap": "configmaps", "CustomResourceDefinition": "customresourcedefinitions",
@@ -180,10 +181,10 @@ func (i *installed) apply(files ...string) {
 	}
 }
 
-func (i *installed) ready() string { return i.probed("/readyz") }
+func (i *installation) ready() string { return i.probe("/readyz") }
 
-// probed is what the port of the probes answers.
-func (i *installed) probed(path string) string {
+// probe returns the status and body of a GET on the health and metrics port.
+func (i *installation) probe(path string) string {
 	i.t.Helper()
 	client := http.Client{Transport: &http.Transport{DialContext: i.ops.dial, DisableKeepAlives: true}, Timeout: time.Second}
 	resp, err := client.Get("http://millrace" + path)
@@ -198,8 +199,8 @@ func (i *installed) probed(path string) string {
 	return resp.Status + " " + strings.TrimSpace(string(body))
 }
 
-// bundles are those of all six holders.
-func (i *installed) bundles() map[string][]byte {
+// bundles returns the caBundle of the four CRDs and the two webhook configurations.
+func (i *installation) bundles() map[string][]byte {
 	i.t.Helper()
 	bundles := map[string][]byte{}
 	for _, name := range []string{"pipelineruns.tekton.dev", "pipelines.tekton.dev", "taskruns.tekton.dev", "tasks.tekton.dev"} {
@@ -215,7 +216,7 @@ func (i *installed) bundles() map[string][]byte {
 	return bundles
 }
 
-func (i *installed) object(resource, name string) map[string]any {
+func (i *installation) object(resource, name string) map[string]any {
 	i.t.Helper()
 	o, there := i.server.Object(resource, types.NamespacedName{Name: name})
 	if !there {
@@ -228,7 +229,7 @@ func (i *installed) object(resource, name string) map[string]any {
 	return fields
 }
 
-func (i *installed) decoded(base64 any) (raw []byte) {
+func (i *installation) decoded(base64 any) (raw []byte) {
 	i.t.Helper()
 	text, err := json.Marshal(base64)
 	if err == nil {
@@ -240,15 +241,16 @@ func (i *installed) decoded(base64 any) (raw []byte) {
 	return raw
 }
 
-// validate asks the webhook as an API server would that trusts a bundle.
-func (i *installed) validate(bundle []byte, object string) (*admissionv1.AdmissionResponse, error) {
+// validate sends an AdmissionReview for a Task to the webhook, trusting only the given CA bundle.
+func (i *installation) validate(bundle []byte, object string) (*admissionv1.AdmissionResponse, error) {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(bundle)
 	client := http.Client{Transport: &http.Transport{
 		DialContext: i.hooks.dial, DisableKeepAlives: true,
 		TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "millrace-webhook.tekton-pipelines.svc", MinVersion: tls.VersionTLS12},
 	}}
-	body := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE","kind":{"group":"tekton.dev","version":"v1","kind":"Task"},"object":` + object + `}}`
+	body := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE",` +
+		`"kind":{"group":"tekton.dev","version":"v1","kind":"Task"},"object":` + object + `}}`
 	resp, err := client.Post("https://millrace/validate", "application/json", strings.NewReader(body))
 	if err != nil {
 		return nil, err
@@ -262,7 +264,7 @@ func (i *installed) validate(bundle []byte, object string) (*admissionv1.Admissi
 }
 
 func TestWebhookIsTrustedBeforeReady(t *testing.T) {
-	install(t, apiserver.Config{}, func(i *installed) {
+	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
 		if got := i.ready(); got != "200 OK ok" {
 			t.Fatalf("after five seconds: %s", got)
@@ -270,44 +272,45 @@ func TestWebhookIsTrustedBeforeReady(t *testing.T) {
 		for holder, bundle := range i.bundles() {
 			r, err := i.validate(bundle, `{"spec":{"steps":[{"name":"UPPER","image":"x"}]}}`)
 			if err != nil || r.Allowed || r.Result.Details.Causes[0].Field != "spec.steps[0].name" {
-				t.Errorf("by what %s trusts: %+v, %v", holder, r, err)
+				t.Errorf("with the caBundle of %s: got %+v, %v; want the step name rejected", holder, r, err)
 			}
 		}
 		if _, err := i.validate(nil, `{}`); err == nil {
-			t.Error("a client that trusts nobody was served")
+			t.Error("the TLS handshake succeeded without a trusted CA")
 		}
 	})
 }
 
-// The news come through the program's own chains: nobody polls for a minute.
+// Watch events trigger the repair, so it takes seconds instead of waiting for a periodic check.
 func TestOverwrittenWebhookConfigIsRepaired(t *testing.T) {
-	install(t, apiserver.Config{}, func(i *installed) {
+	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
 		want := i.bundles()
-		if _, err := i.actor.Patch("customresourcedefinitions", "", types.NamespacedName{Name: "tasks.tekton.dev"}, `{"spec":{"conversion":{"webhook":{"clientConfig":{"caBundle":"eA=="}}}}}`); err != nil {
+		if _, err := i.actor.Patch("customresourcedefinitions", "", types.NamespacedName{Name: "tasks.tekton.dev"},
+			`{"spec":{"conversion":{"webhook":{"clientConfig":{"caBundle":"eA=="}}}}}`); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
 		if got := i.bundles()["tasks.tekton.dev"]; !bytes.Equal(got, want["tasks.tekton.dev"]) {
-			t.Errorf("five seconds later the CRD holds %q", got)
+			t.Errorf("the CRD's caBundle is still %q after five seconds", got)
 		}
-		if _, err := i.actor.Delete("secrets", types.NamespacedName{Namespace: "tekton-pipelines", Name: "millrace-webhook-certs"}, metav1.DeleteOptions{}); err != nil {
+		if _, err := i.actor.Delete("secrets", types.NamespacedName{Namespace: "tekton-pipelines", Name: "millrace-webhook-certs"},
+			metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
 		if got := i.bundles()["tasks.tekton.dev"]; bytes.Equal(got, want["tasks.tekton.dev"]) || !bytes.HasPrefix(got, want["tasks.tekton.dev"]) {
-			t.Error("after the Secret was deleted, the new authority does not stand beside the old one")
+			t.Error("after the Secret was deleted, the caBundle should hold the old CA followed by a new one")
 		}
 	})
 }
 
-// Requests are answered for some seconds after the program was told to stop: its
-// address is still known.
+// The webhook keeps serving for a few seconds after SIGTERM, because the Service may still route requests to it.
 func TestWebhookKeepsServingDuringShutdown(t *testing.T) {
-	install(t, apiserver.Config{}, func(i *installed) {
+	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
 		bundle := i.bundles()["tasks.tekton.dev"]
-		go func() { // the story's end is the stop
+		go func() { // the controller is stopped as soon as the enclosing function returns
 			time.Sleep(3 * time.Second)
 			if _, err := i.validate(bundle, `{}`); err != nil {
 				t.Errorf("three seconds after the stop: %v", err)
@@ -321,47 +324,47 @@ func TestCertificateIsReplacedBeforeItExpires(t *testing.T) {
 	if race.Enabled {
 		t.Skip("too slow under the race detector; make sim-few runs it")
 	}
-	install(t, apiserver.Config{}, func(i *installed) {
-		for day := range 6 { // the first is replaced on the fifth
+	install(t, apiserver.Config{}, func(i *installation) {
+		for day := range 6 { // the first certificate is replaced on day 5
 			time.Sleep(24 * time.Hour)
 			if got := i.ready(); got != "200 OK ok" {
 				t.Fatalf("on day %d: %s", day+1, got)
 			}
 			for holder, bundle := range i.bundles() {
 				if _, err := i.validate(bundle, `{}`); err != nil {
-					t.Fatalf("on day %d, by what %s trusts: %v", day+1, holder, err)
+					t.Fatalf("on day %d, with the caBundle of %s: %v", day+1, holder, err)
 				}
 			}
 		}
 	})
 }
 
-// wants fails the test if what a probe answers does not begin so, or lacks a word.
-func (i *installed) wants(path, begin string, words ...string) {
+// wants checks that the response for path starts with begin and contains all the words.
+func (i *installation) wants(path, begin string, words ...string) {
 	i.t.Helper()
-	got := i.probed(path)
+	got := i.probe(path)
 	if !strings.HasPrefix(got, begin) {
 		i.t.Errorf("%s: %q, want %s", path, got, begin)
 	}
 	for _, word := range words {
 		if !strings.Contains(got, word) {
-			i.t.Errorf("%s: %q does not say %q", path, got, word)
+			i.t.Errorf("%s: %q does not contain %q", path, got, word)
 		}
 	}
 }
 
-// A kubelet that got no answer, or a bad one, would begin anew, and later each time: up to
-// five minutes after the server is back.
+// The liveness probe must pass during the outage. Otherwise the kubelet would restart the container, and
+// CrashLoopBackOff could delay recovery by up to five minutes.
 func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 	for name, c := range map[string]struct {
-		away, back func(*installed)
-		says       string // by the first failure
+		away, back func(*installation)
+		says       string // the error that /readyz must report
 	}{
-		"it refuses":              {func(i *installed) { i.server.Down() }, func(i *installed) { i.server.Up() }, "connection refused"},
-		"nobody answers the call": {func(i *installed) { i.link.Partition() }, func(i *installed) { i.link.Heal() }, "i/o timeout"},
+		"connection refused": {func(i *installation) { i.server.Down() }, func(i *installation) { i.server.Up() }, "connection refused"},
+		"connection timeout": {func(i *installation) { i.link.Partition() }, func(i *installation) { i.link.Heal() }, "i/o timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			installAmid(t, apiserver.Config{}, c.away, func(i *installed) {
+			installWith(t, apiserver.Config{}, c.away, func(i *installation) {
 				synctest.Wait()
 				i.wants("/healthz", "200 OK ok")
 				i.wants("/readyz", "503", "waiting for the API server")
@@ -378,34 +381,34 @@ func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 	}
 }
 
-// Between the last answer and the swap of the probes all the chains and the webhook are
-// wired, one after the other: a kubelet that asks just then would send the webhook requests.
+// Informers and the webhook are set up after the last startup request. If the readiness probe passed during that time,
+// the replica would receive webhook requests too early.
 func TestReplicaIsNotReadyDuringSetup(t *testing.T) {
 	asked, wired := "", ""
-	trouble := func(i *installed) {
+	setup := func(i *installation) {
 		i.random = func(resource string) rand.Source {
 			if resource == crds.ResourceTaskRuns {
-				asked, wired = i.probed("/readyz"), resource
+				asked, wired = i.probe("/readyz"), resource
 			}
 			return nil
 		}
 	}
-	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+	installWith(t, apiserver.Config{}, setup, func(i *installation) {
 		time.Sleep(time.Minute)
 		i.wants("/readyz", "200 OK ok")
 	})
 	if wired == "" || !strings.HasPrefix(asked, "503") || !strings.Contains(asked, "starting informers") {
-		t.Errorf("while the chain of %q is wired: %q", wired, asked)
+		t.Errorf("/readyz during the setup of the %q informer: got %q, want 503 starting informers", wired, asked)
 	}
 }
 
-// Nobody leads who waits, and an alert goes by that.
+// An alert depends on the leader election metric, so it must be exported even before startup completes.
 func TestReplicaWaitingAtStartupReportsNotLeading(t *testing.T) {
-	trouble := func(i *installed) {
+	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
 		i.server.Down()
 	}
-	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+	installWith(t, apiserver.Config{}, setup, func(i *installation) {
 		const leads = `leader_election_master_status{name="millrace-controller"} `
 		time.Sleep(time.Minute)
 		i.wants("/metrics", "200 OK", leads+"0\n")
@@ -415,26 +418,26 @@ func TestReplicaWaitingAtStartupReportsNotLeading(t *testing.T) {
 	})
 }
 
-// unlisted is a server that lets nobody list Leases, as one with the Role of an older
-// Millrace does.
-type unlisted struct {
+// leaseListForbidden rejects lists of Leases, as the Role of an older Millrace release does.
+type leaseListForbidden struct {
 	apiserver.NoFaults
 
 	over *atomic.Bool
 }
 
-func (u unlisted) Request(r apiserver.Request) apiserver.Verdict {
+func (u leaseListForbidden) Request(r apiserver.Request) apiserver.Verdict {
 	if r.Verb != "list" || r.Resource != "leases" || u.over.Load() {
 		return apiserver.Verdict{}
 	}
 	return apiserver.Verdict{Reject: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
 }
 
-// It leads and never works; the alert goes by the metric, and whoever looks asks /readyz.
+// A leader that cannot list Leases never reconciles. The metric must trigger the alert, and /readyz must give the
+// reason.
 func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	var over atomic.Bool
-	trouble := func(i *installed) { i.flags = []string{"--leader-elect=true"} }
-	installAmid(t, apiserver.Config{Interference: unlisted{over: &over}}, trouble, func(i *installed) {
+	setup := func(i *installation) { i.flags = []string{"--leader-elect=true"} }
+	installWith(t, apiserver.Config{Interference: leaseListForbidden{over: &over}}, setup, func(i *installation) {
 		const leads = `leader_election_master_status{name="millrace-controller"} `
 		time.Sleep(5 * time.Minute)
 		i.wants("/metrics", "200 OK", leads+"0\n")
@@ -447,9 +450,9 @@ func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	})
 }
 
-// Those who share end when they are told to, and not before the new one is ready.
+// A rollout stops the old sharded replicas only after the new leader is ready, so readiness must not wait for them.
 func TestLeaderWaitingForShardsIsReady(t *testing.T) {
-	trouble := func(i *installed) {
+	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
 		holder, lasts, now := "b", int32(3600), metav1.NowMicro()
 		claim := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
@@ -462,19 +465,19 @@ func TestLeaderWaitingForShardsIsReady(t *testing.T) {
 			i.t.Fatal(err)
 		}
 	}
-	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+	installWith(t, apiserver.Config{}, setup, func(i *installation) {
 		time.Sleep(5 * time.Minute)
 		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 0`)
 		i.wants("/readyz", "200 OK ok")
-		time.Sleep(time.Hour) // it has gone
+		time.Sleep(time.Hour) // the shard's Lease expires
 		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 1`)
 	})
 }
 
-// The end of each story is a SIGTERM: the program has to return, and without an error.
+// installWith stops the controller at the end, and fails the test unless it exits without an error.
 func TestShutdownDuringAPIOutageSucceeds(t *testing.T) {
-	installAmid(t, apiserver.Config{}, func(i *installed) { i.server.Down() }, func(*installed) { time.Sleep(time.Minute) })
-	installAmid(t, apiserver.Config{}, func(i *installed) { i.link.Partition() }, func(*installed) { time.Sleep(time.Minute) })
+	installWith(t, apiserver.Config{}, func(i *installation) { i.server.Down() }, func(*installation) { time.Sleep(time.Minute) })
+	installWith(t, apiserver.Config{}, func(i *installation) { i.link.Partition() }, func(*installation) { time.Sleep(time.Minute) })
 }
 
 // failingTasks rejects every request for Tasks.
@@ -495,7 +498,7 @@ func TestConversionDoesNotBlockReadiness(t *testing.T) {
 	conversion := apierrors.NewTooManyRequests("storage is (re)initializing: conversion webhook for tekton.dev/v1beta1, Kind=Task failed", 1)
 	var tasks failingTasks
 	tasks.err.Store(other)
-	install(t, apiserver.Config{Interference: &tasks}, func(i *installed) {
+	install(t, apiserver.Config{Interference: &tasks}, func(i *installation) {
 		time.Sleep(time.Minute)
 		i.wants("/readyz", "503", "first list of tasks")
 		for _, err := range []*apierrors.StatusError{conversion, other} {
@@ -507,7 +510,7 @@ func TestConversionDoesNotBlockReadiness(t *testing.T) {
 }
 
 func TestStartupCreatesMissingSettingsAndPublishesTheVersion(t *testing.T) {
-	existing := func(i *installed) {
+	existing := func(i *installation) {
 		if _, err := i.actor.Create("configmaps", map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"enable-api-fields": "stable"},
 			"metadata": map[string]any{"namespace": "tekton-pipelines", "name": "feature-flags"},
@@ -515,7 +518,7 @@ func TestStartupCreatesMissingSettingsAndPublishesTheVersion(t *testing.T) {
 			i.t.Fatal(err)
 		}
 	}
-	installAmid(t, apiserver.Config{}, existing, func(i *installed) {
+	installWith(t, apiserver.Config{}, existing, func(i *installation) {
 		time.Sleep(time.Minute)
 		for name, want := range map[string]string{
 			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.15.0-millrace.v1.2.3"}`,

@@ -1,7 +1,6 @@
 //go:build !race
 
-// It plays every workload, which takes minutes under the race detector; make sim-few plays
-// it without.
+// These tests run every workload, which takes minutes under the race detector.
 
 package main
 
@@ -17,19 +16,18 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// unused are rights that no simulation can have used, each with its reason. One that
-// a simulation comes to use is to be taken out of here.
+// unused returns the RBAC permissions that no simulation uses, each with the reason. Remove an entry once it is used.
 func unused() map[string]string {
 	return map[string]string{
 		"create customruns.tekton.dev": "only the controls workload has custom tasks, and this test does not run it",
 		"get customruns.tekton.dev":    "likewise",
 		"patch customruns.tekton.dev":  "likewise",
-		"get pipelines.tekton.dev":     "asked when the cache has not come to a Pipeline that was made with its run",
+		"get pipelines.tekton.dev":     "needed only if a new Pipeline is not cached yet",
 
-		"update taskruns/finalizers.tekton.dev":     "asked by an admission plugin of the API server, which the model is without",
+		"update taskruns/finalizers.tekton.dev":     "checked by an admission plugin that the model server lacks",
 		"update pipelineruns/finalizers.tekton.dev": "likewise",
 
-		"create tokenreviews.authentication.k8s.io":        "asked when somebody looks at /debug from another machine: test/e2e does",
+		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 
 		"get configmaps resolvers-feature-flags": "simulations use no built-in resolver: test/e2e and internal/resolver do",
@@ -47,65 +45,64 @@ func unused() map[string]string {
 		"delete statefulsets.apps": "likewise",
 		"get nodes":                "likewise",
 
-		"get pods/log": "results come from the log of a sidecar only where a ConfigMap says so, and the model has no logs",
+		"get pods/log": "needed only for results from sidecar logs, and the model has no logs",
 		"get secrets":  "no ServiceAccount of a simulation lists a secret",
 	}
 }
 
-// That nothing is used that is not granted is an invariant of every plan (I13). That
-// nothing is granted that is not used is a matter of many.
+// Invariant I13 checks that every request is permitted. This test checks the converse, which takes many simulations.
 func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
 	count := func(p simulation.Plan) {
-		for g, n := range play(t, p).Facts.Used {
+		for g, n := range simulate(t, p).Facts.Used {
 			used[g] += n
 		}
 	}
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.FloodScenario { // which is large, and says no more
+		if w.Name != simulation.FloodScenario { // it is slow and needs no other permission
 			count(simulation.Plan{Seed: 1, Workload: w.Name})
 		}
 	}
 	for seed := range 6 {
-		count(stormOf(seed + 1))
+		count(randomPlan(seed + 1))
 	}
-	// Simulations are without the webhook, whose keys are never the same twice.
+	// Simulations disable the webhook because its keys are random, so count its requests separately.
 	for _, noWatchList := range []bool{false, true} {
-		for _, e := range install(t, apiserver.Config{NoWatchList: noWatchList}, func(*installed) { time.Sleep(5 * time.Second) }) {
+		for _, e := range install(t, apiserver.Config{NoWatchList: noWatchList}, func(*installation) { time.Sleep(5 * time.Second) }) {
 			if e.Actor == "millrace" {
 				useOf(t, e.Request, used)
 			}
 		}
 	}
-	bothWays(t, granted(t), used, unused())
+	checkGrantsAreUsed(t, granted(t), used, unused())
 }
 
-// bothWays tells of rights that are not used and not excused, and of excuses that are none.
-func bothWays(t *testing.T, grants []simulation.Grant, used map[simulation.Grant]int, allowed map[string]string) {
+// checkGrantsAreUsed reports unused permissions that allowed does not list, and obsolete entries of allowed.
+func checkGrantsAreUsed(t *testing.T, grants []simulation.Grant, used map[simulation.Grant]int, allowed map[string]string) {
 	t.Helper()
 	for _, g := range grants {
 		reason, excused := allowed[g.String()]
 		switch {
 		case used[g] == 0 && !excused:
-			t.Errorf("may %s, and never does", g)
+			t.Errorf("permission %s is granted but never used", g)
 		case used[g] > 0 && excused:
-			t.Errorf("does %s %d times, which is said to be impossible: %s", g, used[g], reason)
+			t.Errorf("permission %s was used %d times, but is listed as unused: %s", g, used[g], reason)
 		}
 		delete(allowed, g.String())
 	}
 	for g := range allowed {
-		t.Errorf("%s is excused, and not granted", g)
+		t.Errorf("permission %s is listed as unused, but is not granted", g)
 	}
 }
 
-// useOf counts the rights that a request takes: one that is for an object of that name
-// before one that is for any, which somebody else may need.
+// useOf counts the permissions that a request uses. A permission for a specific resource name takes precedence, so that
+// a broader one must be justified by another request.
 func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 	t.Helper()
 	suit := slices.DeleteFunc(granted(t), func(g simulation.Grant) bool { return !g.Allows(r) })
 	if len(suit) == 0 {
-		t.Errorf("%s: the manifests grant nobody that", r)
+		t.Errorf("%s: no RBAC rule in the manifests permits this request", r)
 		return
 	}
 	if named := slices.IndexFunc(suit, func(g simulation.Grant) bool { return g.Name != "" }); named >= 0 {
@@ -117,16 +114,14 @@ func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 	}
 }
 
-// served is the only namespace that the program of these simulations serves.
-const served = "blue"
+// watchedNamespace is the value of --watch-namespace in these simulations.
+const watchedNamespace = "blue"
 
-// grantedThere are the rights of manifests/overlays/namespaced, where the program is
-// installed in the namespace that it serves. Here it is installed beside it, for the runs
-// of a simulation are elsewhere; so the one right of those on runs that it needs for its
-// own ConfigMaps, to tell of them in an event, is granted for both. That it makes a Role of the
-// ClusterRole for runs, and has no other but the Role of the install, a test of
-// hack/tools/manifests holds it to.
-func grantedThere(t *testing.T) []simulation.Grant {
+// namespacedGrants returns the permissions of manifests/overlays/namespaced: the controller's ClusterRole as a Role,
+// and the install Role. A test in hack/tools/manifests checks that the overlay has exactly these. Unlike in the
+// overlay, the simulated controller runs outside the watched namespace, so it also needs to create Events for its own
+// ConfigMaps.
+func namespacedGrants(t *testing.T) []simulation.Grant {
 	t.Helper()
 	raw, err := os.ReadFile("manifests/base/rbac.yaml")
 	if err != nil {
@@ -142,23 +137,22 @@ func grantedThere(t *testing.T) []simulation.Grant {
 	}
 	for i := range grants {
 		if grants[i].Namespace == "" {
-			grants[i].Namespace = served
+			grants[i].Namespace = watchedNamespace
 		}
 	}
 	return append(grants, simulation.Grant{Verb: "create", Resource: "events", Namespace: "tekton-pipelines"})
 }
 
-// Where one namespace is served its runs come to their end, others are left as they were
-// created, and the rights that the overlay grants there are those that are used.
+// With --watch-namespace, runs in that namespace must also complete, and runs elsewhere must stay untouched.
 func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
-	grants, used := grantedThere(t), map[simulation.Grant]int{}
+	grants, used := namespacedGrants(t), map[simulation.Grant]int{}
 	program := func(ctx context.Context, on simulation.Machine) error {
-		return simulatedWith(ctx, on, "--watch-namespace="+served)
+		return runController(ctx, on, "--watch-namespace="+watchedNamespace)
 	}
 	var plans []simulation.Plan
 	for seed := range 6 {
-		plans = append(plans, stormOf(seed+1))
+		plans = append(plans, randomPlan(seed+1))
 	}
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
 		if w.Name != simulation.FloodScenario {
@@ -167,7 +161,7 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	}
 	ended, left := 0, 0
 	for _, p := range plans {
-		r := playWith(t, p, program, grants)
+		r := simulateWith(t, p, program, grants)
 		for g, n := range r.Facts.Used {
 			used[g] += n
 		}
@@ -178,24 +172,24 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 		}
 		for uid, run := range r.Facts.Runs {
 			switch done := !run.Completed.IsZero(); {
-			case run.Key.Namespace != served && (done || r.Facts.PodsCreated[uid] > 0):
-				t.Errorf("%s: %s is of another namespace, and was worked on", p, run.Key)
-			case run.Key.Namespace != served:
+			case run.Key.Namespace != watchedNamespace && (done || r.Facts.PodsCreated[uid] > 0):
+				t.Errorf("%s: %s was reconciled outside the watched namespace", p, run.Key)
+			case run.Key.Namespace != watchedNamespace:
 				left++
 			case !done && !run.Deleted:
-				t.Errorf("%s: %s has not come to its end", p, run.Key)
+				t.Errorf("%s: %s has not completed", p, run.Key)
 			default:
 				ended++
 			}
 		}
 	}
 	if ended < 100 || left < 50 {
-		t.Errorf("%d runs have ended, and %d were left alone", ended, left)
+		t.Errorf("%d runs completed and %d were ignored, want at least 100 and 50", ended, left)
 	}
 	excused := unused()
-	excused["get serviceaccounts"] = "asked when the cache has not come to the account of a namespace that is new; this one is there from the start"
+	excused["get serviceaccounts"] = "needed only if the ServiceAccount of a new namespace is not cached yet"
 	for _, right := range []string{"get nodes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io"} {
-		delete(excused, right) // is not granted here
+		delete(excused, right) // the overlay does not grant it
 	}
-	bothWays(t, grants, used, excused)
+	checkGrantsAreUsed(t, grants, used, excused)
 }

@@ -19,14 +19,12 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// client-go draws from a source of random numbers that is the process's, so two
-// plans that are played at once need a process each.
+// client-go draws from the global random source, so plans that run in parallel need separate processes.
 
-// childEnv tells a child which plans to play: the name of a file with one in each
-// line. What they came to goes into a file beside it.
+// childEnv passes a worker process the name of a file with one plan per line. The worker writes its results next to it.
 const childEnv = "SIMULATION_CHILD"
 
-// A summary is of one plan, or of many.
+// A summary holds the results of one plan, or the totals of several.
 type summary struct {
 	Plans      int
 	Plan, Kind string
@@ -42,7 +40,7 @@ type summary struct {
 	Violations []simulation.Violation
 }
 
-func played(r *simulation.Result) summary {
+func summarize(r *simulation.Result) summary {
 	s := summary{
 		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
 		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations, Prestart: r.Facts.Prestart,
@@ -88,34 +86,34 @@ func (s *summary) breaks(invariant string) bool {
 	return slices.ContainsFunc(s.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
 }
 
-// TestSimulationWorkerProcess is what children do.
+// TestSimulationWorkerProcess is the entry point of the worker processes that runWorker starts.
 func TestSimulationWorkerProcess(t *testing.T) {
 	file := os.Getenv(childEnv)
 	if file == "" {
-		t.Skip("a part of the other simulations")
+		t.Skip("runs only as a worker process of the simulation tests")
 	}
 	plans, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var told bytes.Buffer
+	var results bytes.Buffer
 	clean := map[string]*simulation.Result{}
 	for text := range strings.Lines(string(plans)) {
 		p, err := simulation.ParsePlan(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := json.NewEncoder(&told).Encode(played(judged(t, p, clean))); err != nil {
+		if err := json.NewEncoder(&results).Encode(summarize(simulateAndCompare(t, p, clean))); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := os.WriteFile(file+".told", told.Bytes(), 0o600); err != nil {
+	if err := os.WriteFile(file+".told", results.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// child has one play some plans, with one thread.
-func child(ctx context.Context, file string, plans []simulation.Plan) ([]summary, error) {
+// runWorker runs plans in a single-threaded worker process.
+func runWorker(ctx context.Context, file string, plans []simulation.Plan) ([]summary, error) {
 	texts := make([]string, len(plans))
 	for i, p := range plans {
 		texts[i] = p.String() + "\n"
@@ -126,70 +124,67 @@ func child(ctx context.Context, file string, plans []simulation.Plan) ([]summary
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulationWorkerProcess$", "-test.timeout=0")
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", childEnv+"="+file)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("a child: %w\n%.20000s", err, out)
+		return nil, fmt.Errorf("worker process: %w\n%.20000s", err, out)
 	}
 	raw, err := os.ReadFile(file + ".told")
-	var told []summary
+	var results []summary
 	for d := json.NewDecoder(bytes.NewReader(raw)); err == nil && d.More(); {
 		var s summary
 		err = d.Decode(&s)
-		told = append(told, s)
+		results = append(results, s)
 	}
-	return told, err
+	return results, err
 }
 
-// playAll plays plans, as many at once as there are processors, and reports those
-// that break something; the first of them are made smaller, and told of.
-func playAll(t *testing.T, plans []simulation.Plan) []summary {
+// simulateAll runs plans in one worker process per CPU, and reports those that violate an invariant.
+func simulateAll(t *testing.T, plans []simulation.Plan) []summary {
 	t.Helper()
 	dir := t.TempDir()
 	parts := make(chan []simulation.Plan)
 	var mu sync.Mutex
-	var told []summary
+	var results []summary
 	var children sync.WaitGroup
 	for c := range runtime.NumCPU() {
 		children.Go(func() {
 			for part := range parts {
-				of, err := child(t.Context(), filepath.Join(dir, fmt.Sprint(c)), part)
+				of, err := runWorker(t.Context(), filepath.Join(dir, fmt.Sprint(c)), part)
 				if err != nil {
 					t.Error(err)
 				}
 				mu.Lock()
-				told = append(told, of...)
+				results = append(results, of...)
 				mu.Unlock()
 			}
 		})
 	}
 	for left := plans; len(left) > 0; {
-		n := portion(len(left))
+		n := batchSize(len(left))
 		parts <- left[:n]
 		left = left[n:]
 	}
 	close(parts)
 	children.Wait()
-	if len(told) != len(plans) {
-		t.Errorf("%d plans were played of %d", len(told), len(plans))
+	if len(results) != len(plans) {
+		t.Errorf("got results for %d of %d plans", len(results), len(plans))
 	}
-	report(t, told)
+	report(t, results)
 	if os.Getenv("HITS") != "" {
-		hits(told)
+		hits(results)
 	}
-	return told
+	return results
 }
 
-// portion is how many of the plans that are left a child plays: so many at first that
-// it pays to start one, and that the same plan without its fault is not played by
-// each, and fewer and fewer, so that all children end at about the same time. The last
-// few are divided among all.
-func portion(left int) int {
+// batchSize returns how many of the remaining plans the next worker runs. Early batches are large, to amortize process
+// startup and the fault-free baseline. Later ones shrink, so that all workers finish at about the same time.
+func batchSize(left int) int {
 	const least, most = 4, 100
 	each := (left + runtime.NumCPU() - 1) / runtime.NumCPU()
 	return min(max(left/(2*runtime.NumCPU()), least), most, each)
 }
 
-func hits(told []summary) {
+func hits(results []summary) {
 	var sum summary
-	for _, s := range told {
+	for _, s := range results {
 		sum.add(s)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(sum.Faults)) {
@@ -197,11 +192,11 @@ func hits(told []summary) {
 	}
 }
 
-// report is of what is broken: each plan, and the first three in full.
-func report(t *testing.T, told []summary) {
+// report fails the test for each plan with violations. It also minimizes and explains the first three.
+func report(t *testing.T, results []summary) {
 	t.Helper()
 	full := 0
-	for _, s := range told {
+	for _, s := range results {
 		if len(s.Violations) == 0 {
 			continue
 		}
@@ -215,31 +210,31 @@ func report(t *testing.T, told []summary) {
 			t.Logf("  %s after %s: %.2000s", v.Invariant, v.At, v.Message)
 		}
 		if full++; full <= 3 {
-			if r := judged(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
-				t.Log(explained(t, r))
+			if r := simulateAndCompare(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
+				t.Log(shrinkAndExplain(t, r))
 			}
 		}
 	}
 }
 
-// inChildren plays plans at once, as many as there are processors.
-func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.Reproducer {
+// parallelReproducer returns a Reproducer that runs plans in one worker process per CPU.
+func parallelReproducer(ctx context.Context, t *testing.T, invariant string) simulation.Reproducer {
 	t.Helper()
 	dir := t.TempDir()
 	return func(plans []simulation.Plan) (first int, fired []string) {
 		for some := range slices.Chunk(plans, runtime.NumCPU()) {
-			told := make([]summary, len(some))
+			results := make([]summary, len(some))
 			var wait sync.WaitGroup
 			for i, p := range some {
 				wait.Go(func() {
-					// An error is that of time that is up.
-					if of, err := child(ctx, filepath.Join(dir, fmt.Sprint(i)), []simulation.Plan{p}); err == nil {
-						told[i] = of[0]
+					// An error means that the time limit for shrinking has expired.
+					if of, err := runWorker(ctx, filepath.Join(dir, fmt.Sprint(i)), []simulation.Plan{p}); err == nil {
+						results[i] = of[0]
 					}
 				})
 			}
 			wait.Wait()
-			for i, s := range told {
+			for i, s := range results {
 				if s.breaks(invariant) {
 					return first + i, s.Fired
 				}
@@ -250,12 +245,12 @@ func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.
 	}
 }
 
-// The test of package mutation builds this program with faults in it, and has it
-// play plans: from the file that PLANTED_TASK names, until one breaks an invariant.
+// TestMutationWorkerProcess is the entry point for package mutation, which builds this binary with injected bugs. It
+// runs the plans in the file PLANTED_TASK until one violates the requested invariant.
 func TestMutationWorkerProcess(t *testing.T) {
 	file := os.Getenv("PLANTED_TASK")
 	if file == "" {
-		t.Skip("a part of internal/testing/simulation/mutation")
+		t.Skip("runs only as a worker process of internal/testing/simulation/mutation")
 	}
 	var task struct {
 		Plans []simulation.Plan
@@ -268,19 +263,19 @@ func TestMutationWorkerProcess(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	type tale struct {
+	type planResult struct {
 		Plan       string
 		Violations []simulation.Violation
 	}
-	var told []tale
+	var results []planResult
 	for _, p := range task.Plans {
-		r := play(t, p)
-		told = append(told, tale{p.String(), r.Violations})
+		r := simulate(t, p)
+		results = append(results, planResult{p.String(), r.Violations})
 		if slices.ContainsFunc(r.Violations, func(v simulation.Violation) bool { return v.Invariant == task.Until }) {
 			break
 		}
 	}
-	raw, err = json.Marshal(told)
+	raw, err = json.Marshal(results)
 	if err == nil {
 		err = os.WriteFile(file+".told", raw, 0o600)
 	}

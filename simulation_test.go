@@ -33,47 +33,45 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// Which simulations are played is for the environment to say:
+// These environment variables select the simulations. By default, a small fixed sample runs.
 //
-//	SEED=7                    the storm of one seed, with its whole timeline
-//	PLAN='seed=7 workload=…'  one plan, as a failure prints it, with its whole timeline
-//	SEEDS=500 [FROM=1]        the storms of many seeds
-//	WORKLOAD=features         storms of the opt-in features instead
-//	WORKLOAD=prestart         storms of pipelines that create their pods early
-//	WORKLOAD=controls         storms of fail fast, parallelism limits, retry policies and quotas
-//	REPLAYS=20 [SEEDS, FROM]  the storms of some seeds, so many times each
-//	PLANS=all                 systematic plans: all crashes, of the rest a sample chosen by FROM;
-//	                          PLANS=every: all; PLANS=10: so many of each kind
-//	                          none of them: a few of each, always the same
-//	ONLY=pipeline             of these, those of workloads whose names have that in them
-//	SHRINK=1m                 how long a failing plan is made smaller
+//	SEED=7                    one seed with random faults, printing its timeline
+//	PLAN='seed=7 workload=…'  the plan that a failure printed, with its timeline
+//	SEEDS=500 [FROM=1]        many seeds with random faults
+//	WORKLOAD=features         use the workload for the opt-in features
+//	WORKLOAD=prestart         use the workload for pipelines that create their pods early
+//	WORKLOAD=controls         use the workload for fail fast, parallelism limits, retry policies and quotas
+//	REPLAYS=20 [SEEDS, FROM]  run each seed this many times and compare the hashes
+//	PLANS=all                 systematic plans: every crash, and a sample of the others chosen by FROM
+//	PLANS=every, PLANS=10     every systematic plan, or this many of each kind
+//	ONLY=pipeline             only systematic plans of workloads whose name contains this
+//	SHRINK=1m                 time limit for minimizing a failing plan
 //	TIMELINES=DIRECTORY       where timelines are written. Default: .build/simulation
 const (
 	seedEnv, planEnv, seedsEnv, fromEnv, replaysEnv, plansEnv = "SEED", "PLAN", "SEEDS", "FROM", "REPLAYS", "PLANS"
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// The default numbers of storms, replayed storms, replays of each, and systematic
-// plans of each kind for each workload.
-var fewStorms, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
+// The default numbers of seeds, replayed seeds, replays per seed, and systematic plans per kind and workload.
+var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
 
 func TestMain(m *testing.M) {
-	// The handlers after the first keep the time of their making, which is not a
-	// bubble's time: their first call in a bubble would sleep for decades.
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // there is no other door
+	// Keep only the logging handler. The others store the real time at initialization, so their first call in a
+	// synctest bubble would sleep for decades of virtual time.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
 
-// simulatedWith is the program as a simulation runs it, with more flags.
-func simulatedWith(ctx context.Context, on simulation.Machine, more ...string) error {
+// runController runs the controller on a simulated machine, with additional flags.
+func runController(ctx context.Context, on simulation.Machine, more ...string) error {
 	args := append([]string{
 		"--pod-name=" + on.PodName, "--entrypoint-image=registry.example.com/millrace", "--workers=8", "--resolvers=git",
-		// A Lease that is renewed every two seconds would be most of the work. The
-		// deadline is no multiple of the period: what is due at once has no order.
+		// Renewing the Lease every two seconds would dominate the simulation. The deadline is not a multiple of the
+		// retry period, because timers that fire at the same instant run in random order.
 		"--leader-elect-lease-duration=45s", "--leader-elect-renew-deadline=30s", "--leader-elect-retry-period=7s",
-		"--resync-period=4m37s",   // twice in the quiet at the end, when it must change nothing
-		"--debug-bind-address=",   // there is one door
-		"--webhook-bind-address=", // keys and certificates are never the same twice
+		"--resync-period=4m37s",   // two resyncs fall in the final idle period
+		"--debug-bind-address=",   // a simulated machine has only one listener
+		"--webhook-bind-address=", // random keys would make replays differ
 	}, more...)
 	cfg, err := config.Parse(args, func(string) string { return "" })
 	if err != nil {
@@ -86,11 +84,11 @@ func simulatedWith(ctx context.Context, on simulation.Machine, more ...string) e
 	}, wiring)
 }
 
-// play plays a plan in a bubble of its own.
-func play(t *testing.T, p simulation.Plan) *simulation.Result {
+// simulate runs a plan in its own synctest bubble.
+func simulate(t *testing.T, p simulation.Plan) *simulation.Result {
 	t.Helper()
 	program, grants := installedFor(t, p)
-	return playWith(t, p, program, grants)
+	return simulateWith(t, p, program, grants)
 }
 
 // installedFor returns the program and its permissions. The features, prestart and controls
@@ -107,24 +105,29 @@ func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.
 			{Verb: "list", Resource: "configmaps", Name: "tekton-pruner-namespace-spec"},
 		}...)
 	}
-	return func(ctx context.Context, on simulation.Machine) error { return simulatedWith(ctx, on, flags...) }, grants
+	return func(ctx context.Context, on simulation.Machine) error { return runController(ctx, on, flags...) }, grants
 }
 
-// playWith plays a plan with a program that is granted that.
-func playWith(t *testing.T, p simulation.Plan, program simulation.Program, grants []simulation.Grant) (r *simulation.Result) {
+// simulateWith runs a plan with the given program and RBAC permissions.
+func simulateWith(t *testing.T, p simulation.Plan, program simulation.Program, grants []simulation.Grant) (r *simulation.Result) {
 	t.Helper()
-	hush(t)
-	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter there
+	silenceKlog(t)
+	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter from the global source
 	synctest.Test(t, func(*testing.T) {
 		r = simulation.Simulate(p, simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
 	})
 	return r
 }
 
-// granted are the rights that the manifests give the program.
+// granted returns the RBAC permissions of the default installation.
 func granted(t *testing.T) []simulation.Grant {
 	t.Helper()
-	raw, err := os.ReadFile("manifests/base/rbac.yaml")
+	return readGrants(t, "manifests/base/rbac.yaml")
+}
+
+func readGrants(t *testing.T, file string) []simulation.Grant {
+	t.Helper()
+	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,9 +138,9 @@ func granted(t *testing.T) []simulation.Grant {
 	return grants
 }
 
-// hush keeps client-go's own log, which goes on about the troubles that it is
-// given, out of the tests' output. The program's is kept by the simulation.
-func hush(t *testing.T) {
+// silenceKlog discards client-go's log, which would report every injected fault. The simulation captures the
+// controller's log.
+func silenceKlog(t *testing.T) {
 	t.Helper()
 	flags := flag.NewFlagSet("klog", flag.ContinueOnError)
 	klog.InitFlags(flags)
@@ -149,25 +152,25 @@ func hush(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// judged plays a plan, and holds what it comes to against what the same comes to
-// without its one fault, if it has one.
-func judged(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
+// simulateAndCompare runs a plan. For a systematic plan, it also compares the outcomes with the fault-free result,
+// which it caches in clean.
+func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
-	r := play(t, p)
+	r := simulate(t, p)
 	if p.Chaos > 0 {
 		return r
 	}
 	p.Crash, p.StaleRestart, p.MissedEvent = nil, nil, nil
 	without := clean[p.String()]
 	if without == nil {
-		without = play(t, p)
+		without = simulate(t, p)
 		clean[p.String()] = without
 	}
 	r.Violations = append(r.Violations, simulation.Compare(without, r)...)
 	return r
 }
 
-func stormOf(seed int) simulation.Plan {
+func randomPlan(seed int) simulation.Plan {
 	return simulation.Plan{Seed: schedule.Seed(seed), Workload: cmp.Or(os.Getenv("WORKLOAD"), simulation.Random), Chaos: 1}
 }
 
@@ -178,7 +181,7 @@ func fromEnvironment(name string, otherwise int) int {
 	return otherwise
 }
 
-// onlyIf skips the test when the environment asks for others.
+// onlyIf skips the test if the environment selects simulations through any variable other than the given ones.
 func onlyIf(t *testing.T, asked ...string) {
 	t.Helper()
 	others := slices.DeleteFunc([]string{seedEnv, planEnv, seedsEnv, replaysEnv, plansEnv, childEnv}, func(name string) bool {
@@ -189,14 +192,14 @@ func onlyIf(t *testing.T, asked ...string) {
 	}
 }
 
-// firstSeed selects the storms and the sample of plans. It is fixed unless FROM is set.
+// firstSeed returns FROM, or 1. It selects the random seeds and the sample of systematic plans.
 func firstSeed() int { return fromEnvironment(fromEnv, 1) }
 
-// seeds returns SEEDS storms, or few of them, starting at firstSeed.
+// seeds returns randomized plans for consecutive seeds from firstSeed. SEEDS sets their number, which defaults to few.
 func seeds(few int) (plans []simulation.Plan) {
 	n, from := fromEnvironment(seedsEnv, few), firstSeed()
 	for i := range n {
-		plans = append(plans, stormOf(from+i))
+		plans = append(plans, randomPlan(from+i))
 	}
 	return plans
 }
@@ -204,10 +207,10 @@ func seeds(few int) (plans []simulation.Plan) {
 func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	onlyIf(t, seedsEnv)
 	var s summary
-	for _, one := range playAll(t, seeds(fewStorms)) {
+	for _, one := range simulateAll(t, seeds(fewSeeds)) {
 		s.add(one)
 	}
-	switch stormOf(0).Workload {
+	switch randomPlan(0).Workload {
 	case simulation.Prestart:
 		checkPrestartCoverage(t, s)
 	case simulation.Controls:
@@ -219,32 +222,33 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 
 func TestPrestartBreaksNoInvariant(t *testing.T) {
 	onlyIf(t)
-	checkPrestartCoverage(t, playFirstSeeds(t, simulation.Prestart, fewPrestartStorms))
+	checkPrestartCoverage(t, simulateFirstSeeds(t, simulation.Prestart, fewPrestartSeeds))
 }
 
 func TestControlsBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
-	checkControlsCoverage(t, playFirstSeeds(t, simulation.Controls, fewControlsStorms))
+	checkControlsCoverage(t, simulateFirstSeeds(t, simulation.Controls, fewControlsSeeds))
 }
 
-// playFirstSeeds runs seeds 1 to n of a workload with random faults.
-func playFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summary) {
+// simulateFirstSeeds runs seeds 1 to n of a workload with random faults.
+func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summary) {
 	t.Helper()
 	var plans []simulation.Plan
 	for seed := range n {
 		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: workload, Chaos: 1})
 	}
-	for _, one := range playAll(t, plans) {
+	for _, one := range simulateAll(t, plans) {
 		s.add(one)
 	}
 	return s
 }
 
-// fewControlsStorms are enough for every control to have an effect.
-const fewControlsStorms = 4
+// fewControlsSeeds is the number of seeds needed for fail fast, the parallelism limits and retry policies to take
+// effect.
+const fewControlsSeeds = 4
 
-// fewQuotaStorms are enough for each kind of quota to be reached, whatever the first seed.
-const fewQuotaStorms = 50
+// fewQuotaSeeds is the number of seeds needed to reach each kind of quota, whatever the first seed.
+const fewQuotaSeeds = 50
 
 // checkControlsCoverage fails if the invariants held only because a control had no effect.
 func checkControlsCoverage(t *testing.T, s summary) {
@@ -253,30 +257,31 @@ func checkControlsCoverage(t *testing.T, s summary) {
 	fmt.Printf("failed_fast=%d run_full=%d matrix_full=%d delayed_retries=%d not_retried=%d crashes=%d failovers=%d\n",
 		c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers)
 	fmt.Printf("over_quota: taskruns=%d pods=%d pvcs=%d\n", c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota)
-	if s.Plans >= fewQuotaStorms && min(c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota) == 0 {
+	if s.Plans >= fewQuotaSeeds && min(c.TaskRunsOverQuota, c.PodsOverQuota, c.PVCsOverQuota) == 0 {
 		t.Error("want rejections by each kind of quota")
 	}
-	if s.Plans >= fewControlsStorms && min(c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers) == 0 {
+	if s.Plans >= fewControlsSeeds && min(c.FailedFast, c.RunFull, c.MatrixFull, c.Delayed, c.NotRetried, s.Crashes, s.Failovers) == 0 {
 		t.Error("want an effect of each control, crashes and failovers")
 	}
 }
 
-// fewPrestartStorms are enough for every fate of a waiting pod.
-const fewPrestartStorms = 8
+// fewPrestartSeeds is the number of seeds needed to see prestarted pods adopted, replaced and discarded.
+const fewPrestartSeeds = 8
 
 // checkPrestartCoverage fails if the invariants held only because pods were not prestarted.
 func checkPrestartCoverage(t *testing.T, s summary) {
 	t.Helper()
 	c := s.Prestart
-	fmt.Printf("waiting_pods=%d adopted=%d replaced=%d discarded=%d crashes=%d failovers=%d\n", c.Created, c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers)
-	if s.Plans >= fewPrestartStorms && min(c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers) == 0 {
+	fmt.Printf("waiting_pods=%d adopted=%d replaced=%d discarded=%d crashes=%d failovers=%d\n", c.Created, c.Adopted,
+		c.Replaced, c.Discarded, s.Crashes, s.Failovers)
+	if s.Plans >= fewPrestartSeeds && min(c.Adopted, c.Replaced, c.Discarded, s.Crashes, s.Failovers) == 0 {
 		t.Error("want adopted, replaced and discarded pods, crashes and failovers")
 	}
 }
 
-// The plan that PLAN or SEED names, and nothing else.
+// TestOnePlan runs the plan that PLAN or SEED specifies, and prints its timeline.
 func TestOnePlan(t *testing.T) {
-	p := stormOf(fromEnvironment(seedEnv, 1))
+	p := randomPlan(fromEnvironment(seedEnv, 1))
 	var err error
 	switch text := os.Getenv(planEnv); {
 	case text != "":
@@ -284,50 +289,46 @@ func TestOnePlan(t *testing.T) {
 			t.Fatal(err)
 		}
 	case os.Getenv(seedEnv) == "":
-		t.Skip("SEED or PLAN asks for one")
+		t.Skip("set SEED or PLAN to run one plan")
 	}
-	r := judged(t, p, map[string]*simulation.Result{})
+	r := simulateAndCompare(t, p, map[string]*simulation.Result{})
 	r.Timeline(os.Stdout, nil)
 	if len(r.Violations) > 0 {
-		t.Error(explained(t, r))
+		t.Error(shrinkAndExplain(t, r))
 	}
 	text, html := r.Report(revision())
-	fmt.Println(wrote(t, "seed-"+fmt.Sprint(p.Seed), text, html))
+	fmt.Println(writeReports(t, "seed-"+fmt.Sprint(p.Seed), text, html))
 	fmt.Printf("plan=%q violations=%d\n", p, len(r.Violations))
 }
 
-// Plans that once broke something, and must not again.
-func TestRegressionPlans(t *testing.T) {
+func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	for _, text := range []string{
-		// A standby saw a child without a reference deleted, took over, and created it again.
+		// After a failover, the new leader must not recreate a child whose deletion it saw as a standby.
 		`seed=407 workload="features" chaos=1`,
 		// I10 must allow for deletions that a slow relist, first list or watch has yet to deliver.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
-		// A run timed out just after its pod lost its owner reference, and was retried beside that pod.
+		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.
 		`seed=462 workload="storm" chaos=1`,
-		// A pod that a webhook denied was retried too often during the grace period.
+		// A pod that a webhook denies must be retried with backoff during the grace period.
 		`seed=211 workload="storm" chaos=1`,
-		// A pod was deleted on the word of a run from before it had waited for quota.
+		// A stale TaskRun, from before its wait for quota, must not cause the deletion of its pod.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
-		// A child that had ended was asked to stop, on an old view of it.
+		// A completed child must not be cancelled because the cache still shows it running.
 		`seed=20787 workload="pipeline: restart in the middle" stale=taskruns:20:21`,
-		// A child that had ended before anybody wrote it down was the last that its pipeline
-		// heard of, until the resync.
+		// A PipelineRun must continue without a resync if a child completes before childReferences lists it.
 		`seed=20787 workload="pipeline: retries" only="user run: blue/p" stale=pipelineruns:1:3`,
-		// A task had failed before anybody was shown its pipeline: the other one, which nobody
-		// had begun, rightly did not begin, and the oracle held that to be wrong.
+		// I16 must allow a task not to start if another one failed before the new process saw the PipelineRun.
 		`seed=20787 workload="pipeline: finally after a failure" stale=pipelineruns:1:3`,
-		// A task began, on an old view of a run that had been cancelled and had ended.
+		// A stale view of a cancelled and completed PipelineRun must not start a task.
 		`seed=20787 workload="pipeline: cancel" stale=pipelineruns:8:20`,
-		// A claim was made again for a pod that, on an old view, had not begun.
+		// A PVC must not be recreated because a stale cache shows its pod as not started.
 		`seed=20787 workload="a claim that is lost" unseen=millrace-0.1:pods/blue/a-pod#2:taskruns/blue/a#3`,
-		// A pod whose run had ended came to the cache late, and went on.
+		// A pod that reaches the cache only after its run has completed must be stopped.
 		`seed=20787 workload="a sidecar that never comes up" stale=pods:2:7`,
-		// A pod that was to be kept with its logs was deleted, on an old view in which it had
-		// not begun.
+		// With keep-pod-on-cancel, a pod must not be deleted because a stale cache shows it as not started.
 		`seed=20787 workload="cancel of a run whose pod is kept" stale=pods:2:5`,
-		// A step that had ended lost its results, on an old view in which it went on.
+		// A terminated step must not lose its results because a stale cache shows it running.
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// A run whose pod lost its owner must not start a retry beside that pod.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
@@ -339,15 +340,15 @@ func TestRegressionPlans(t *testing.T) {
 		`seed=45 workload="storm" chaos=1 only="conflict: millrace-0.1 patch pods/blue/run-21-pod #2" only="user run: blue/run-21"`,
 		// A step killed by the timeout must not be reported as StepFailed.
 		`seed=110 workload="storm" chaos=1`,
-		// A PipelineRun that a server an hour ahead had made started in an hour.
+		// A PipelineRun must start immediately even if the server's clock is an hour ahead.
 		`seed=5 workload="storm" chaos=1 only="server's clock an hour ahead: at about 37m30s" only="user run: red/pipe-2"`,
 	} {
 		p, err := simulation.ParsePlan(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := judged(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
-			t.Error(explained(t, r))
+		if r := simulateAndCompare(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
+			t.Error(shrinkAndExplain(t, r))
 		}
 	}
 }
@@ -356,17 +357,17 @@ func TestSimulationIsDeterministic(t *testing.T) {
 	onlyIf(t, replaysEnv, seedsEnv)
 	replays, some := fromEnvironment(replaysEnv, fewReplays), seeds(fewReplayed)
 	if os.Getenv(replaysEnv) == "" && os.Getenv(seedsEnv) != "" {
-		t.Skip("SEEDS asks for one play of each")
+		t.Skip("SEEDS is set without REPLAYS")
 	}
 	if os.Getenv(seedsEnv) == "" && !race.Enabled {
-		some = append(some, stormOf(207911)) // an outage breaks several requests at one instant
+		some = append(some, randomPlan(207911)) // an outage breaks several requests at one instant
 	}
 	var all []simulation.Plan
 	for range replays {
 		all = append(all, some...)
 	}
 	hashes := map[string]map[uint64]bool{}
-	for _, s := range playAll(t, all) {
+	for _, s := range simulateAll(t, all) {
 		if hashes[s.Plan] == nil {
 			hashes[s.Plan] = map[uint64]bool{}
 		}
@@ -376,22 +377,22 @@ func TestSimulationIsDeterministic(t *testing.T) {
 	for _, p := range some {
 		if n := len(hashes[p.String()]); n > 1 {
 			different += n - 1
-			t.Errorf("%d plays of %s are %d different ones: %s", replays, p, n, firstDifference(t, p))
+			t.Errorf("%d replays of %s gave %d different hashes: %s", replays, p, n, firstDifference(t, p))
 		}
 	}
 	fmt.Printf("seeds=%d replays=%d different=%d\n", len(some), replays, different)
 }
 
-// firstDifference plays a plan until two plays are not the same, and says where.
+// firstDifference replays a plan until two timelines differ, and describes the first difference.
 func firstDifference(t *testing.T, p simulation.Plan) string {
 	t.Helper()
-	a := play(t, p)
+	a := simulate(t, p)
 	for range 20 {
-		if diff := difference(a, play(t, p)); diff != "" {
+		if diff := difference(a, simulate(t, p)); diff != "" {
 			return diff
 		}
 	}
-	return "not here, in 20 plays"
+	return "the difference did not recur in 20 more replays"
 }
 
 // difference describes where two timelines first differ. It is empty if they are equal.
@@ -407,17 +408,16 @@ func difference(a, b *simulation.Result) string {
 	return ""
 }
 
-// plans are systematic plans of every workload: as many of each kind as PLANS says,
-// or all; of what is not a crash, a sample chosen by firstSeed.
+// plans returns the systematic plans that PLANS, ONLY and FROM select.
 func plans(t *testing.T) (all []simulation.Plan) {
 	t.Helper()
 	for i, w := range simulation.Workloads() {
 		if !strings.Contains(w.Name, os.Getenv(onlyEnv)) {
 			continue
 		}
-		r := play(t, simulation.Plan{Seed: schedule.Seed(firstSeed()), Workload: w.Name})
+		r := simulate(t, simulation.Plan{Seed: schedule.Seed(firstSeed()), Workload: w.Name})
 		if len(r.Violations) > 0 {
-			t.Error(explained(t, r))
+			t.Error(shrinkAndExplain(t, r))
 		}
 		most := fromEnvironment(plansEnv, fewPlans)
 		limits := simulation.Limits{Crash: most, StaleRestart: most, MissedEvent: most}
@@ -439,7 +439,7 @@ func TestSystematicFaultsKeepOutcomes(t *testing.T) {
 	var s summary
 	kinds := map[string]int{}
 	traces := map[uint64]bool{}
-	for _, one := range playAll(t, plans(t)) {
+	for _, one := range simulateAll(t, plans(t)) {
 		if traces[one.Hash] {
 			kinds["the same as another"]++
 			continue
@@ -449,13 +449,13 @@ func TestSystematicFaultsKeepOutcomes(t *testing.T) {
 		s.add(one)
 	}
 	if same := kinds["the same as another"]; same > 0 {
-		fmt.Printf("%d more came to the same trace as another one, and are not counted\n", same)
+		fmt.Printf("%d plans duplicate another plan's timeline and are not counted", same)
 	}
 	fmt.Printf("plans=%d crash=%d stale=%d unobserved=%d violations=%d\n", s.Plans, kinds["crash"], kinds["stale"], kinds["unobserved"], len(s.Violations))
 }
 
-// explained makes a failing plan smaller, and tells of it.
-func explained(t *testing.T, r *simulation.Result) string {
+// shrinkAndExplain minimizes a failing plan, writes its reports and returns the text report.
+func shrinkAndExplain(t *testing.T, r *simulation.Result) string {
 	t.Helper()
 	limit, err := time.ParseDuration(os.Getenv(shrinkEnv))
 	if err != nil {
@@ -463,21 +463,21 @@ func explained(t *testing.T, r *simulation.Result) string {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
-	breach := r.Violations[0]
+	violation := r.Violations[0]
 	if len(r.Fired) > 0 {
-		smallest := simulation.Shrink(ctx, r, breach, inChildren(ctx, t, breach.Invariant))
-		if s := judged(t, smallest, map[string]*simulation.Result{}); len(s.Violations) > 0 {
+		smallest := simulation.Shrink(ctx, r, violation, parallelReproducer(ctx, t, violation.Invariant))
+		if s := simulateAndCompare(t, smallest, map[string]*simulation.Result{}); len(s.Violations) > 0 {
 			r = s
 		}
 	}
 	text, html := r.Report(revision())
-	return text + wrote(t, fmt.Sprintf("seed-%d-%s", r.Plan.Seed, breach.Invariant), text, html)
+	return text + writeReports(t, fmt.Sprintf("seed-%d-%s", r.Plan.Seed, violation.Invariant), text, html)
 }
 
 var unfitForFiles = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
 
-// wrote writes a timeline, as text and as a page, and says where.
-func wrote(t *testing.T, name, text string, html []byte) string {
+// writeReports writes the text and HTML reports, and returns a line with their paths.
+func writeReports(t *testing.T, name, text string, html []byte) string {
 	t.Helper()
 	dir := os.Getenv(timelinesEnv)
 	if dir == "" {
@@ -503,40 +503,37 @@ func revision() string {
 	return strings.TrimSpace(string(out))
 }
 
-// Each scenario asks one question: does one namespace's flood leave another its
-// turn, do calls that hang hold up others, does a run whose pod is refused wait, and
-// say why.
-func TestScenarios(t *testing.T) {
+// The scenarios cover fairness between namespaces, hanging requests, rejected pods and invalid settings.
+func TestFaultScenariosBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	for _, w := range simulation.Scenarios() {
 		if w.Name == simulation.FloodScenario && race.Enabled {
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {
-			r := play(t, simulation.Plan{Seed: 1, Workload: w.Name})
+			r := simulate(t, simulation.Plan{Seed: 1, Workload: w.Name})
 			if len(r.Violations) > 0 {
 				var text bytes.Buffer
 				r.Explain(&text, revision())
 				t.Errorf("%.20000s", text.String())
 			}
 			if f := r.Facts.Flood; f.Waiting > 0 {
-				t.Logf("%d runs of another namespace wait, each takes a worker %s; the only one of its namespace began after %s", f.Waiting, f.Service, f.Wait)
+				t.Logf("with a backlog of %d runs that take %s each, the run in another namespace got its pod after %s", f.Waiting, f.Service, f.Wait)
 			}
 		})
 	}
 }
 
-// playShared plays a plan with four replicas that share the work, on a server that does
-// not select by shard.
-func playShared(t *testing.T, p simulation.Plan) (r *simulation.Result) {
+// simulateSharded runs a plan with four sharded replicas. The server does not filter watches by shard.
+func simulateSharded(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 	t.Helper()
-	hush(t)
-	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter there
+	silenceKlog(t)
+	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter from the global source
 	program, grants := installedFor(t, p, "--shards=4")
 	synctest.Test(t, func(*testing.T) {
 		r = simulation.Simulate(p, simulation.Config{
 			Program:  program,
-			Grants:   append(grants, grantedToShards(t)...),
+			Grants:   append(grants, readGrants(t, shardedRBAC)...),
 			Replicas: 4, Invariants: simulation.ShardedInvariants(), Stagger: true,
 			RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
 		})
@@ -544,66 +541,53 @@ func playShared(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 	return r
 }
 
-// grantedToShards are the rights that the overlay adds.
-func grantedToShards(t *testing.T) []simulation.Grant {
-	t.Helper()
-	raw, err := os.ReadFile("manifests/overlays/sharded/rbac.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	grants, err := simulation.ReadGrants(raw)
-	if err != nil || len(grants) == 0 {
-		t.Fatalf("%d grants: %v", len(grants), err)
-	}
-	return grants
-}
+// shardedRBAC holds the permissions that the sharded overlay adds.
+const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
 
-// sharedEnv is how many storms go over replicas that share the work, from FROM (1) on; where
-// it is not set, a few do.
+// sharedEnv sets the number of seeds for sharded simulations, starting at FROM. By default, only a few run.
 const sharedEnv = "SHARED"
 
-// sharedStorms are played one by one: SEEDS asks for the storms that children play.
-func sharedStorms() (plans []simulation.Plan) {
+// shardedPlans returns the plans for sharded simulations. They run sequentially, without worker processes.
+func shardedPlans() (plans []simulation.Plan) {
 	n := fromEnvironment(sharedEnv, 0)
 	if n == 0 {
-		return seeds(fewStorms)
+		return seeds(fewSeeds)
 	}
 	for i := range n {
-		plans = append(plans, stormOf(fromEnvironment(fromEnv, 1)+i))
+		plans = append(plans, randomPlan(fromEnvironment(fromEnv, 1)+i))
 	}
 	return plans
 }
 
-// A storm goes over replicas that share the work: they crash, are stopped and cut off,
-// and every write is made by who claims its namespace then. Of the rights that the
-// overlay adds, none is without use.
+// Under random crashes, restarts and partitions, each write must come from the shard that owns the namespace at that
+// time. Every permission that the sharded overlay adds must be used.
 func TestShardsWriteOnlyTheirNamespaces(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
-	for _, p := range sharedStorms() {
-		r := playShared(t, p)
+	for _, p := range shardedPlans() {
+		r := simulateSharded(t, p)
 		if len(r.Violations) > 0 {
 			text, html := r.Report(revision())
 			t.Errorf("%v: %v\n  again: WORKLOAD=%s SHARED=1 FROM=%d go test -run %s .\n%s",
-				p, r.Violations, p.Workload, p.Seed, t.Name(), wrote(t, fmt.Sprint("sharded-", p.Seed), text, html))
+				p, r.Violations, p.Workload, p.Seed, t.Name(), writeReports(t, fmt.Sprint("sharded-", p.Seed), text, html))
 		}
 		for g, n := range r.Facts.Used {
 			used[g] += n
 		}
 	}
-	for _, g := range grantedToShards(t) {
+	for _, g := range readGrants(t, shardedRBAC) {
 		if used[g] == 0 {
-			t.Errorf("may %s, and never does", g)
+			t.Errorf("permission %s is granted but never used", g)
 		}
 	}
 }
 
 func TestShardedSimulationIsDeterministic(t *testing.T) {
 	onlyIf(t, replaysEnv)
-	for _, p := range sharedStorms() {
-		first := playShared(t, p)
+	for _, p := range shardedPlans() {
+		first := simulateSharded(t, p)
 		for range fromEnvironment(replaysEnv, fewReplays) - 1 {
-			if diff := difference(first, playShared(t, p)); diff != "" {
+			if diff := difference(first, simulateSharded(t, p)); diff != "" {
 				t.Errorf("%s: %s", p, diff)
 				break
 			}

@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 
@@ -21,7 +19,7 @@ import (
 	"millrace/internal/testing/tracetest"
 )
 
-// traced plays a workload with a collector of traces beside the program.
+// traced simulates a workload with tracing enabled, and returns the trace collector and the result.
 func traced(t *testing.T, workload string, more ...string) (*tracetest.Collector, *simulation.Result) {
 	t.Helper()
 	collector := tracetest.New()
@@ -41,20 +39,14 @@ func traced(t *testing.T, workload string, more ...string) (*tracetest.Collector
 			Collector: collector,
 		}, wiring)
 	}
-	hush(t)
-	var r *simulation.Result
-	synctest.Test(t, func(*testing.T) {
-		r = simulation.Simulate(simulation.Plan{Seed: 1, Workload: workload}, simulation.Config{
-			Program: program, Grants: granted(t), RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
-		})
-	})
+	r := simulateWith(t, simulation.Plan{Seed: 1, Workload: workload}, program, granted(t))
 	for _, v := range r.Violations {
 		t.Errorf("with tracing on: %v", v)
 	}
 	return collector, r
 }
 
-// spans are those of a collector, by their ids.
+// spans holds the collected spans by hex span ID.
 type spans map[string]*tracepb.Span
 
 func spansOf(c *tracetest.Collector) spans {
@@ -65,8 +57,7 @@ func spansOf(c *tracetest.Collector) spans {
 	return all
 }
 
-// parent is the name of a span's parent, without the kind of run or resource; "-" if it
-// has none, and "?" if it is not here.
+// parent returns the stage of a span's parent, "-" for a root span, or "?" if the parent was not collected.
 func (all spans) parent(s *tracepb.Span) string {
 	if len(s.GetParentSpanId()) == 0 {
 		return "-"
@@ -78,7 +69,7 @@ func (all spans) parent(s *tracepb.Span) string {
 	return stage(p)
 }
 
-// stage is the stage that a span is of.
+// stage classifies a span by the first word of its name.
 func stage(s *tracepb.Span) string {
 	name, _, _ := strings.Cut(s.GetName(), " ")
 	switch name {
@@ -91,8 +82,7 @@ func stage(s *tracepb.Span) string {
 	}
 }
 
-// From the event to the write: one TaskRun, as the collector has it.
-func TestTaskRunTrace(t *testing.T) {
+func TestTaskRunTraceCoversEventToWrite(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step")
 	all := spansOf(collector)
@@ -103,30 +93,29 @@ func TestTaskRunTrace(t *testing.T) {
       reconcile taskrun ← deltafifo taskruns
         `
 	if !strings.Contains(tree, begins) {
-		t.Errorf("the run does not begin with\n%s", begins)
+		t.Errorf("the trace does not contain\n%s", begins)
 	}
 	for _, want := range []string{"POST pods\n", "PATCH taskruns/status\n", "← deltafifo pods", "list taskruns\n", "watch taskruns\n"} {
 		if !strings.Contains(tree, want) {
-			t.Errorf("there is no %q", want)
+			t.Errorf("the trace does not contain %q", want)
 		}
 	}
 	if runs := collector.Named("taskrun"); len(runs) != 1 {
-		t.Errorf("%d runs are told to have ended, want 1", len(runs))
+		t.Errorf("got %d TaskRun spans, want 1", len(runs))
 	}
-	hold(t, all)
+	checkSpans(t, all)
 	if t.Failed() {
 		t.Log(tree)
 	}
 }
 
-// Pipelines, and a pipeline within one: all that was made for a run is in its trace, and
-// below the run that made it.
+// The span of each child run, including a nested PipelineRun, must be a child of its parent's span.
 func TestPipelineRunTraceIncludesChildren(t *testing.T) {
 	onlyIf(t)
 	collector, r := traced(t, "pipeline: a pipeline within")
 	all := spansOf(collector)
 	if got, want := len(collector.Named("taskrun")), len(r.Facts.Runs); got != want || want < 4 {
-		t.Errorf("%d TaskRuns are told to have ended, of %d", got, want)
+		t.Errorf("got %d TaskRun spans for %d TaskRuns, want one each and at least 4", got, want)
 	}
 	roots := 0
 	for _, s := range slices.Concat(collector.Named("taskrun"), collector.Named("pipelinerun")) {
@@ -135,20 +124,20 @@ func TestPipelineRunTraceIncludesChildren(t *testing.T) {
 			roots++
 		case "run":
 		default:
-			t.Errorf("%s is below %s", tracetest.Attribute(s, "millrace.key"), all.parent(s))
+			t.Errorf("the span of %s has the unexpected parent %s", tracetest.Attribute(s, "millrace.key"), all.parent(s))
 		}
 	}
 	if roots != 1 {
-		t.Errorf("%d runs are nobody's, want the user's alone", roots)
+		t.Errorf("got %d root spans of runs, want 1", roots)
 	}
-	hold(t, all)
+	checkSpans(t, all)
 	if t.Failed() {
 		t.Log(collector.Tree())
 	}
 }
 
-// hold is what is true of all spans of a calm world whose runs have ended.
-func hold(t *testing.T, all spans) {
+// checkSpans checks the parents, times and links of all spans from a fault-free simulation.
+func checkSpans(t *testing.T, all spans) {
 	t.Helper()
 	below := map[string][]string{
 		"run": {"-", "run"}, "deltafifo": {"run"}, "queue": {"deltafifo", "run"}, "reconcile": {"queue"},
@@ -156,9 +145,9 @@ func hold(t *testing.T, all spans) {
 	}
 	causes := 0
 	for _, s := range all {
-		linked, told := map[string]bool{}, map[string]int{} // spans; events by cause
+		linked, results := map[string]bool{}, map[string]int{} // linked span IDs, and event counts by cause
 		if p := all.parent(s); !slices.Contains(below[stage(s)], p) {
-			t.Errorf("%s %s is below %s", s.GetName(), tracetest.Attribute(s, "millrace.key"), p)
+			t.Errorf("span %s %s has the unexpected parent %s", s.GetName(), tracetest.Attribute(s, "millrace.key"), p)
 		}
 		if s.GetEndTimeUnixNano() < s.GetStartTimeUnixNano() {
 			t.Errorf("%s ends before it begins", s.GetName())
@@ -166,7 +155,7 @@ func hold(t *testing.T, all spans) {
 		for _, l := range s.GetLinks() {
 			to := all[hex.EncodeToString(l.GetSpanId())]
 			if to == nil {
-				t.Errorf("%s has a link to what is not here", s.GetName())
+				t.Errorf("%s links to a span that was not collected", s.GetName())
 				continue
 			}
 			if linked[string(l.GetSpanId())] {
@@ -175,18 +164,18 @@ func hold(t *testing.T, all spans) {
 			linked[string(l.GetSpanId())] = true
 			if stage(s) == "reconcile" {
 				causes++
-				told[causeOf(l)] += 1 + number(t, tracetest.Attribute(to, "millrace.merged"))
+				results[causeOf(l)] += 1 + number(t, tracetest.Attribute(to, "millrace.merged"))
 				if kind := stage(to); kind != "deltafifo" && kind != "reconcile" {
 					t.Errorf("a cause of %s is %s", s.GetName(), to.GetName())
 				}
 				if to.GetStartTimeUnixNano() > s.GetStartTimeUnixNano() {
-					t.Errorf("%s is later than what it has caused", to.GetName())
+					t.Errorf("span %s starts after the reconcile that it caused", to.GetName())
 				}
 			}
 		}
 		if stage(s) == "reconcile" {
-			if want := eventsOf(t, s); !maps.Equal(told, want) {
-				t.Errorf("%s of %s has links to %v, and was for %v", s.GetName(), tracetest.Attribute(s, "millrace.key"), told, want)
+			if want := eventsOf(t, s); !maps.Equal(results, want) {
+				t.Errorf("%s of %s links to the events %v, but millrace.causes lists %v", s.GetName(), tracetest.Attribute(s, "millrace.key"), results, want)
 			}
 		}
 	}
@@ -195,7 +184,7 @@ func hold(t *testing.T, all spans) {
 	}
 }
 
-// causeOf is the cause that a link of a reconcile is for: source and event.
+// causeOf returns the millrace.cause attribute of a span link, which names a source and an event type.
 func causeOf(l *tracepb.Span_Link) string {
 	for _, a := range l.GetAttributes() {
 		if a.GetKey() == "millrace.cause" {
@@ -205,14 +194,14 @@ func causeOf(l *tracepb.Span_Link) string {
 	return ""
 }
 
-// eventsOf is how many events of each cause a reconcile says that it was for.
+// eventsOf parses the millrace.causes attribute of a reconcile span into event counts by cause.
 func eventsOf(t *testing.T, s *tracepb.Span) map[string]int {
 	t.Helper()
 	events := map[string]int{}
 	for cause := range strings.SplitSeq(tracetest.Attribute(s, "millrace.causes"), ", ") {
 		words := strings.Fields(cause)
 		if len(words) < 2 {
-			t.Errorf("%s was for %q", s.GetName(), cause)
+			t.Errorf("%s has the malformed cause %q", s.GetName(), cause)
 			continue
 		}
 		n := 1
@@ -227,13 +216,12 @@ func eventsOf(t *testing.T, s *tracepb.Span) map[string]int {
 func number(t *testing.T, text string) int {
 	t.Helper()
 	n, err := strconv.Atoi(text)
-	if err != nil && text != "" { // a reconcile that asked for another stands for itself alone
+	if err != nil && text != "" { // reconcile spans have no millrace.merged attribute
 		t.Error(err)
 	}
 	return n
 }
 
-// With a rate of zero, nothing but what somebody has asked for.
 func TestZeroSampleRateTracesOnlyRequestedRuns(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step", "--tracing-sampling-rate-per-million=0")
@@ -242,12 +230,12 @@ func TestZeroSampleRateTracesOnlyRequestedRuns(t *testing.T) {
 	}
 }
 
-// The stages choose some label values, such as the source of an event, so this checks the
-// whole program. A pod's name and a child's name start with the name of their run.
+// Several packages choose label values, so this test checks the whole controller. Searching for run names also covers
+// pods and children, whose names start with the name of their run.
 func TestMetricLabelsContainNoRunName(t *testing.T) {
 	onlyIf(t)
 	for _, workload := range []string{"retries", "pipeline: retries", "quota refuses at first"} {
-		r := play(t, simulation.Plan{Seed: 1, Workload: workload})
+		r := simulate(t, simulation.Plan{Seed: 1, Workload: workload})
 		scraped := strings.Join(slices.Collect(maps.Values(r.Facts.Metrics)), "\n")
 		if len(r.Facts.Runs) == 0 || !strings.Contains(scraped, "reconcile_trigger_total{") {
 			t.Fatalf("%s: no runs or no metrics", workload)

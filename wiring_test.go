@@ -28,39 +28,40 @@ import (
 	"millrace/wire"
 )
 
-// wired is a share of everything, as the program wires it. Nothing of it runs.
-func wired(t *testing.T, server http.RoundTripper) *app {
+// newTestApp wires the informers and controllers for all namespaces, without starting them.
+func newTestApp(t *testing.T, server http.RoundTripper) *app {
 	t.Helper()
 	cfg, err := config.Parse([]string{"--entrypoint-image=registry.example.com/millrace"}, func(string) string { return "" })
 	if err != nil {
 		t.Fatal(err)
 	}
 	var a *app
-	if _, err := manager.NewTestScope(t.Context(), cfg, &rest.Config{Host: "http://api", Transport: server}, func(s *manager.Scope) { a = newApp(s) }); err != nil {
+	if _, err := manager.NewTestScope(t.Context(), cfg, &rest.Config{Host: "http://api", Transport: server},
+		func(s *manager.Scope) { a = newApp(s) }); err != nil {
 		t.Fatal(err)
 	}
 	return a
 }
 
-// Each chain takes its first list in as it has room for it: what the network brings faster
-// would all be in memory, plain. One is wired by hand, and once was without.
+// Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in
+// memory, uncompressed.
 func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := wired(t, plenty(2000))
+		s := newTestApp(t, bulkServer(2000))
 		ctx, stop := context.WithCancel(t.Context())
 		over := make(chan error)
-		chains := s.Informers()
-		for _, c := range chains {
-			go func() { over <- c.Reflector.Run(ctx) }() // and nobody takes anything in
+		informers := s.Informers()
+		for _, c := range informers {
+			go func() { over <- c.Reflector.Run(ctx) }() // nothing drains the FIFO
 		}
 		synctest.Wait()
-		for _, c := range chains {
+		for _, c := range informers {
 			if n := c.FIFO.Len(); n != 512 {
-				t.Errorf("%d of %s wait", n, c.Name())
+				t.Errorf("the FIFO holds %d %s, want 512", n, c.Name())
 			}
 		}
 		stop()
-		for range chains {
+		for range informers {
 			if err := <-over; err != nil {
 				t.Error(err)
 			}
@@ -68,43 +69,42 @@ func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
 	})
 }
 
-// plenty is an API server that has so many objects of everything, and sends them all at
-// once.
-type plenty int
+// bulkServer is a fake API server that answers every watch with this many objects at once.
+type bulkServer int
 
-func (n plenty) RoundTrip(r *http.Request) (*http.Response, error) {
+func (n bulkServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	var b bytes.Buffer
 	for i := range int(n) {
 		fmt.Fprintf(&b, `{"type":"ADDED","object":{"metadata":{"namespace":"n","name":"it-%d","uid":"u%d","resourceVersion":"%d"}}}`+"\n", i, i, i+1)
 	}
-	body := io.MultiReader(&b, untilOver(r.Context().Done()))
+	body := io.MultiReader(&b, blockingReader(r.Context().Done()))
 	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(body), Request: r}, nil
 }
 
-// untilOver is the rest of an answer that says nothing more.
-type untilOver <-chan struct{}
+// blockingReader keeps a response body open until the channel is closed.
+type blockingReader <-chan struct{}
 
-func (u untilOver) Read([]byte) (int, error) {
+func (u blockingReader) Read([]byte) (int, error) {
 	<-u
 	return 0, io.ErrUnexpectedEOF
 }
 
-// tell has the handlers of a chain hear of a change that the store has taken in.
-func tell(c *manager.Informer, change indexer.Change) {
+// notify calls an informer's event handlers with a change.
+func notify(c *manager.Informer, change indexer.Change) {
 	for _, handle := range c.Handlers {
 		handle(change)
 	}
 }
 
-// runOf is a run with the facets of its chain; its UID is its name, and so is that of who
-// has made it.
-func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, madeBy string) *wire.Object {
+// runOf returns a run with the given Succeeded status and an optional owning PipelineRun. Each UID equals the name.
+func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, parent string) *wire.Object {
 	t.Helper()
 	owners := ""
-	if madeBy != "" {
-		owners = fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":%q,"uid":%q,"controller":true}`, madeBy, madeBy)
+	if parent != "" {
+		owners = fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":%q,"uid":%q,"controller":true}`, parent, parent)
 	}
-	o, err := wire.NewScanner(facets.List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":%q,"uid":%q,"resourceVersion":"1","ownerReferences":[%s]},
+	o, err := wire.NewScanner(facets.List()...).Scan(wire.JSON,
+		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":%q,"uid":%q,"resourceVersion":"1","ownerReferences":[%s]},
 		"status":{"conditions":[{"type":"Succeeded","status":%q}]}}`, name, name, owners, succeeded))
 	if err != nil {
 		t.Fatal(err)
@@ -112,8 +112,8 @@ func runOf(t *testing.T, facets pipelinerun.Facets, name, succeeded, madeBy stri
 	return o
 }
 
-// keep is what a store has before anybody is told of anything.
-func keep(x *indexer.Indexer, o *wire.Object) {
+// addToCache stores an object without calling any event handler.
+func addToCache(x *indexer.Indexer, o *wire.Object) {
 	x.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 }
 
@@ -121,7 +121,7 @@ func created(o *wire.Object, initial bool) indexer.Change {
 	return indexer.Change{Type: indexer.Created, Key: o.Key(), New: o, Initial: initial}
 }
 
-// next is whose turn it is in a queue; "" if it is nobody's.
+// next pops a key from the work queue and returns its name, or "" if the queue is empty.
 func next(t *testing.T, q *manager.Queue) string {
 	t.Helper()
 	if q.Len() == 0 {
@@ -135,29 +135,29 @@ func next(t *testing.T, q *manager.Queue) string {
 	return key.Name
 }
 
-// TestRunsThatHaveNotEndedGoBeforeTheRest has it of a handler; this has it of each chain.
-func TestUnfinishedRunsOfBothKindsGoFirst(t *testing.T) {
-	s := wired(t, nil)
+func TestUnfinishedRunsAreDequeuedBeforeCompletedRuns(t *testing.T) {
+	s := newTestApp(t, nil)
 	s.TakeOver()
 	for _, kind := range []struct {
-		chain  *manager.Informer
-		facets pipelinerun.Facets
-		queue  *manager.Queue
+		informer *manager.Informer
+		facets   pipelinerun.Facets
+		queue    *manager.Queue
 	}{{s.taskRuns, s.taskRunFacets, s.taskRunController.queue}, {s.pipelineRuns, s.pipelineRunFacets, s.pipelineRunController.queue}} {
 		for name, succeeded := range map[string]string{"ended": "True", "failed": "False"} {
-			tell(kind.chain, created(runOf(t, kind.facets, name, succeeded, ""), true))
+			notify(kind.informer, created(runOf(t, kind.facets, name, succeeded, ""), true))
 		}
-		tell(kind.chain, created(runOf(t, kind.facets, "goes-on", "Unknown", ""), true))
+		notify(kind.informer, created(runOf(t, kind.facets, "goes-on", "Unknown", ""), true))
 		if first := next(t, kind.queue); first != "goes-on" || kind.queue.Len() != 2 {
-			t.Errorf("%s: the first is %q, and %d are left", kind.chain.Name(), first, kind.queue.Len())
+			t.Errorf("%s: got %q first and %d more keys, want goes-on and 2", kind.informer.Name(), first, kind.queue.Len())
 		}
 	}
 }
 
-// podOf is the pod of a run, in a phase.
+// podOf returns the pod of a TaskRun in the given phase.
 func podOf(t *testing.T, run, phase string) *wire.Object {
 	t.Helper()
-	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
+	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON,
+		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
 		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"TaskRun","name":%[1]q,"uid":%[1]q,"controller":true}]},"status":{"phase":%[2]q}}`, run, phase))
 	if err != nil {
 		t.Fatal(err)
@@ -165,13 +165,12 @@ func podOf(t *testing.T, run, phase string) *wire.Object {
 	return o
 }
 
-// In a flood a run whose pod has ended is not to wait for all others to begin. What else
-// its pod tells can wait, so that it is one reconcile; and so can what is told again of a
-// pod that has ended.
+// During a backlog, a run whose pod has just finished must not wait for all new runs to start. Other pod updates keep
+// normal priority, so that they coalesce into one reconcile.
 func TestRunWithFinishedPodGoesBeforeNewRuns(t *testing.T) {
-	s := wired(t, nil)
+	s := newTestApp(t, nil)
 	s.TakeOver()
-	tell(s.taskRuns, created(runOf(t, s.taskRunFacets, "waits", "Unknown", ""), false))
+	notify(s.taskRuns, created(runOf(t, s.taskRunFacets, "waits", "Unknown", ""), false))
 	for _, pod := range []struct{ run, before, after string }{
 		{"works", "Pending", "Running"},
 		{"is-over", "Succeeded", "Succeeded"},
@@ -179,82 +178,80 @@ func TestRunWithFinishedPodGoesBeforeNewRuns(t *testing.T) {
 		{"fails", "Pending", "Failed"},
 	} {
 		o := podOf(t, pod.run, pod.after)
-		tell(s.pods, indexer.Change{Type: indexer.Updated, Key: o.Key(), Old: podOf(t, pod.run, pod.before), New: o})
+		notify(s.pods, indexer.Change{Type: indexer.Updated, Key: o.Key(), Old: podOf(t, pod.run, pod.before), New: o})
 	}
 	for _, want := range []string{"succeeds", "fails", "waits", "works", "is-over"} {
 		if got := next(t, s.taskRunController.queue); got != want {
-			t.Errorf("the next is %q, want %q", got, want)
+			t.Errorf("dequeued %q, want %q", got, want)
 		}
 	}
 }
 
-// Of whatever kind a child is, and whichever of the two caches is behind: a PipelineRun
-// that has ended is looked at again when both its end and its child are there.
+// A completed PipelineRun must be enqueued once the caches show both its completion and a running child, whichever
+// arrives first.
 func TestLateChildEnqueuesCompletedPipelineRun(t *testing.T) {
 	for _, kind := range []struct {
-		name   string
-		chain  func(*app) *manager.Informer
-		facets func(*app) pipelinerun.Facets
+		name     string
+		informer func(*app) *manager.Informer
+		facets   func(*app) pipelinerun.Facets
 	}{
 		{"TaskRun", func(s *app) *manager.Informer { return s.taskRuns }, func(s *app) pipelinerun.Facets { return s.taskRunFacets }},
 		{"CustomRun", func(s *app) *manager.Informer { return s.customRuns }, func(s *app) pipelinerun.Facets { return s.customRunFacets }},
 		{"PipelineRun", func(s *app) *manager.Informer { return s.pipelineRuns }, func(s *app) pipelinerun.Facets { return s.pipelineRunFacets }},
 	} {
 		t.Run(kind.name, func(t *testing.T) {
-			s := wired(t, nil)
+			s := newTestApp(t, nil)
 			s.TakeOver()
-			children, child := kind.chain(s), runOf(t, kind.facets(s), "child", "Unknown", "parent")
+			children, child := kind.informer(s), runOf(t, kind.facets(s), "child", "Unknown", "parent")
 			before, after := runOf(t, s.pipelineRunFacets, "parent", "Unknown", ""), runOf(t, s.pipelineRunFacets, "parent", "False", "")
-			woken := func() (parent bool) {
+			enqueued := func() (parent bool) {
 				for name := next(t, s.pipelineRunController.queue); name != ""; name = next(t, s.pipelineRunController.queue) {
 					parent = parent || name == "parent"
 				}
 				return parent
 			}
 
-			keep(s.pipelineRuns.Indexer, before)
-			tell(children, created(child, false))
-			if woken() {
-				t.Error("it has made the child itself, and is woken")
+			addToCache(s.pipelineRuns.Indexer, before)
+			notify(children, created(child, false))
+			if enqueued() {
+				t.Error("the creation of a child enqueued its running parent")
 			}
-			keep(children.Indexer, child)
-			tell(s.pipelineRuns, indexer.Change{Type: indexer.Updated, Key: after.Key(), Old: before, New: after})
-			if !woken() {
-				t.Error("it ends amid its children, and is not woken")
+			addToCache(children.Indexer, child)
+			notify(s.pipelineRuns, indexer.Change{Type: indexer.Updated, Key: after.Key(), Old: before, New: after})
+			if !enqueued() {
+				t.Error("a parent that completed with a running child was not enqueued")
 			}
-			keep(s.pipelineRuns.Indexer, after)
-			tell(children, created(child, false))
-			if !woken() {
-				t.Error("the child comes after its end, and it is not woken")
+			addToCache(s.pipelineRuns.Indexer, after)
+			notify(children, created(child, false))
+			if !enqueued() {
+				t.Error("a late child did not enqueue its completed parent")
 			}
 		})
 	}
 }
 
-// A wheel is everything as it is wired, behind the reflectors and before a server that
-// nobody should need.
-type wheel struct {
+// A harness runs the controller without reflectors. Tests feed the FIFOs directly and expect no API requests.
+type harness struct {
 	*app
 
 	t      *testing.T
-	server counting
+	server countingServer
 }
 
-// counting is a server that counts, and refuses.
-type counting struct{ asked atomic.Int64 }
+// countingServer counts API requests and fails each of them.
+type countingServer struct{ asked atomic.Int64 }
 
-func (c *counting) RoundTrip(*http.Request) (*http.Response, error) {
+func (c *countingServer) RoundTrip(*http.Request) (*http.Response, error) {
 	c.asked.Add(1)
-	return nil, errors.New("nobody is here")
+	return nil, errors.New("unexpected API request")
 }
 
-// turn has the first lists go through a wheel that works already, which fill fills; then
-// tell does with it what it likes.
-func turn(t *testing.T, fill, tell func(w *wheel)) {
+// runHarness starts the workers, calls fill to supply the initial lists, and calls test once they are processed.
+func runHarness(t *testing.T, fill, test func(w *harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &wheel{t: t}
-		w.app = wired(t, &w.server)
+		w := &harness{t: t}
+		w.app = newTestApp(t, &w.server)
 		ctx, cancel := context.WithCancel(t.Context())
 		parts, ctx := errgroup.WithContext(ctx)
 		parts.Go(func() error { return w.Work(ctx) })
@@ -268,7 +265,7 @@ func turn(t *testing.T, fill, tell func(w *wheel)) {
 			c.FIFO.Commit("100000")
 		}
 		synctest.Wait()
-		tell(w)
+		test(w)
 		cancel()
 		if err := parts.Wait(); !errors.Is(err, context.Canceled) {
 			w.check(err)
@@ -276,15 +273,15 @@ func turn(t *testing.T, fill, tell func(w *wheel)) {
 	})
 }
 
-func (w *wheel) check(err error) {
+func (w *harness) check(err error) {
 	w.t.Helper()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-// woken is for how many events of a kind the workers of a controller have been woken.
-func (w *wheel) woken(controller, cause string) int {
+// triggers returns the value of reconcile_trigger_total for a controller and a cause.
+func (w *harness) triggers(controller, cause string) int {
 	w.t.Helper()
 	row := regexp.MustCompile(fmt.Sprintf(`(?m)^reconcile_trigger_total{cause="%s",controller="%s"} (\d+)$`, cause, controller))
 	page := httptest.NewRecorder()
@@ -298,45 +295,45 @@ func (w *wheel) woken(controller, cause string) int {
 	return n
 }
 
-// costs is what all has cost so far: who makes a plan decodes the run, and pods of runs
-// that have ended are read too, if there are any; there are none.
-func (w *wheel) costs(taskRuns, pipelineRuns int64) {
+// wantDecodes checks how many runs have been decoded so far, and that there were no pod decodes or API requests.
+func (w *harness) wantDecodes(taskRuns, pipelineRuns int64) {
 	w.t.Helper()
 	for _, c := range []struct {
 		*manager.Informer
 		want int64
 	}{{w.taskRuns, taskRuns}, {w.pipelineRuns, pipelineRuns}, {w.pods, 0}} {
 		if got := c.Stats().Decodes; got != c.want {
-			w.t.Errorf("of %s %d were decoded, want %d", c.Name(), got, c.want)
+			w.t.Errorf("%s: decoded %d objects, want %d", c.Name(), got, c.want)
 		}
 	}
 	if n := w.server.asked.Load(); n > 0 {
-		w.t.Errorf("the server was asked %d times", n)
+		w.t.Errorf("got %d API requests, want 0", n)
 	}
 }
 
-// taskRun is the i-th, as Tekton or we left it when it had ended; of the i-th PipelineRun,
-// or of nobody.
-func (w *wheel) taskRun(i, version int, owned bool) *wire.Object {
+// taskRun returns completed TaskRun number i. If owned is set, PipelineRun number i owns it.
+func (w *harness) taskRun(i, version int, owned bool) *wire.Object {
 	w.t.Helper()
 	owners := ""
 	if owned {
 		owners = fmt.Sprintf(`{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"run-%[1]d","uid":"uid-%[1]d","controller":true}`, i)
 	}
 	o, err := wire.NewScanner(w.taskRunFacets.List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"apiVersion":"tekton.dev/v1","kind":"TaskRun",
-		"metadata":{"namespace":"ci","name":"run-%[1]d-a","uid":"child-%[1]d","resourceVersion":"%[2]d","generation":1,"creationTimestamp":"2026-01-01T00:00:00Z",
+		"metadata":{"namespace":"ci","name":"run-%[1]d-a","uid":"child-%[1]d","resourceVersion":"%[2]d","generation":1,`+
+		`"creationTimestamp":"2026-01-01T00:00:00Z",
 			"labels":{"tekton.dev/pipelineTask":"a"},"ownerReferences":[%[3]s]},
 		"spec":{"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"true"}]}},
 		"status":{"podName":"run-%[1]d-a-pod","startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:05Z",
 			"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded","lastTransitionTime":"2026-01-01T00:00:05Z"}],
-			"steps":[{"name":"a","container":"step-a","terminated":{"exitCode":0,"reason":"Completed","startedAt":"2026-01-01T00:00:01Z","finishedAt":"2026-01-01T00:00:05Z"}}],
+			"steps":[{"name":"a","container":"step-a","terminated":{"exitCode":0,"reason":"Completed",`+
+		`"startedAt":"2026-01-01T00:00:01Z","finishedAt":"2026-01-01T00:00:05Z"}}],
 			"taskSpec":{"steps":[{"name":"a","image":"busybox","script":"true"}]}}}`, i, version, owners))
 	w.check(err)
 	return o
 }
 
-// pipelineRun is the i-th, as it was left when it had ended.
-func (w *wheel) pipelineRun(i int) *wire.Object {
+// pipelineRun returns completed PipelineRun number i.
+func (w *harness) pipelineRun(i int) *wire.Object {
 	w.t.Helper()
 	o, err := wire.NewScanner(w.pipelineRunFacets.List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"apiVersion":"tekton.dev/v1","kind":"PipelineRun",
 		"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"uid-%[1]d","resourceVersion":"%[1]d","generation":1,"creationTimestamp":"2026-01-01T00:00:00Z"},
@@ -349,99 +346,95 @@ func (w *wheel) pipelineRun(i int) *wire.Object {
 	return o
 }
 
-// The first look at a run that has ended decodes it, once; after that a resync of
-// ten thousand of them wakes each, and neither decodes one nor asks the server
-// for anything. Only the one that was changed is looked at again.
+// The first reconcile of a completed run decodes it. A resync then enqueues every run, but decodes none and sends no
+// API request. Only an updated run is decoded again.
 func TestResyncOfCompletedTaskRunsDoesNoWork(t *testing.T) {
 	const runs = 10_000
-	turn(t, func(w *wheel) {
+	runHarness(t, func(w *harness) {
 		for i := range runs {
 			w.check(w.taskRuns.FIFO.Item(w.taskRun(i, i+1, false)))
 		}
-	}, func(w *wheel) {
-		w.costs(runs, 0)
+	}, func(w *harness) {
+		w.wantDecodes(runs, 0)
 		w.taskRuns.FIFO.Resync()
 		synctest.Wait()
-		if n := w.woken("taskrun", "taskruns resync"); n != runs {
-			t.Errorf("a resync has woken %d runs", n)
+		if n := w.triggers("taskrun", "taskruns resync"); n != runs {
+			t.Errorf("the resync enqueued %d runs, want all", n)
 		}
-		w.costs(runs, 0)
+		w.wantDecodes(runs, 0)
 
 		w.check(w.taskRuns.FIFO.Update(w.taskRun(7, 100_001, false)))
 		synctest.Wait()
-		w.costs(runs+1, 0)
+		w.wantDecodes(runs+1, 0)
 	})
 }
 
-// A resync of ten thousand PipelineRuns that have ended, each with a TaskRun, wakes
-// each of them, and decodes none and asks the server for nothing, as that of TaskRuns;
-// nor do the TaskRuns, which are told of too, wake a PipelineRun.
+// A resync enqueues every completed PipelineRun, but decodes none and sends no API request. A resync of their TaskRuns
+// does not enqueue them.
 func TestResyncOfCompletedPipelineRunsDoesNoWork(t *testing.T) {
 	const runs = 10_000
-	turn(t, func(w *wheel) {
+	runHarness(t, func(w *harness) {
 		for i := range runs {
 			w.check(w.taskRuns.FIFO.Item(w.taskRun(i, i+1, true)))
 			w.check(w.pipelineRuns.FIFO.Item(w.pipelineRun(i)))
 		}
-	}, func(w *wheel) {
-		w.costs(runs, runs)
-		byChildren := w.woken("pipelinerun", "taskruns create")
+	}, func(w *harness) {
+		w.wantDecodes(runs, runs)
+		byChildren := w.triggers("pipelinerun", "taskruns create")
 		w.pipelineRuns.FIFO.Resync()
 		w.taskRuns.FIFO.Resync()
 		synctest.Wait()
-		if n := w.woken("pipelinerun", "pipelineruns resync"); n != runs {
-			t.Errorf("a resync has woken %d runs", n)
+		if n := w.triggers("pipelinerun", "pipelineruns resync"); n != runs {
+			t.Errorf("the resync enqueued %d runs, want all", n)
 		}
-		if n := w.woken("pipelinerun", "taskruns resync") + w.woken("pipelinerun", "taskruns create") - byChildren; n > 0 {
-			t.Errorf("their children have woken %d runs", n)
+		if n := w.triggers("pipelinerun", "taskruns resync") + w.triggers("pipelinerun", "taskruns create") - byChildren; n > 0 {
+			t.Errorf("the resync of TaskRuns enqueued %d PipelineRuns, want 0", n)
 		}
-		w.costs(runs, runs)
+		w.wantDecodes(runs, runs)
 	})
 }
 
-// A PipelineRun that has ended is woken by a run that was made for it and comes only now,
-// and by its own end, if one has come that this did not see; by nothing else that is new.
-func TestLateChildPredicates(t *testing.T) {
+func TestLateChildPredicatesMatchOnlyRunningChildOfCompletedParent(t *testing.T) {
 	facets := pipelinerun.TaskRunFacets()
-	scan := func(name, madeBy, succeeded string) *wire.Object { return runOf(t, facets, name, succeeded, madeBy) }
+	scan := func(name, parent, succeeded string) *wire.Object { return runOf(t, facets, name, succeeded, parent) }
 	pipelineRuns, taskRuns := indexer.New(crds.ResourcePipelineRuns), indexer.New(crds.ResourceTaskRuns)
 	s := &app{activePipelineRuns: runs.NewActive(pipelineRuns, wire.NewFacet("status.conditions[type=Succeeded].status"))}
 	s.pipelineRunReconciler = pipelinerun.New(pipelinerun.Config{}, pipelinerun.Parts{Caches: pipelinerun.Caches{
 		Children: []pipelinerun.Children{pipelinerun.TaskRunsOf(taskRuns, facets)},
 	}})
 	for name, status := range map[string]string{"ended": "False", "goes-on": "Unknown"} {
-		keep(pipelineRuns, scan(name, "", status))
-		keep(taskRuns, scan("goes-on-of-"+name, name, "Unknown"))
+		addToCache(pipelineRuns, scan(name, "", status))
+		addToCache(taskRuns, scan("goes-on-of-"+name, name, "Unknown"))
 	}
 	for _, name := range []string{"alone", "with-what-ended"} {
-		keep(pipelineRuns, scan(name, "", "True"))
+		addToCache(pipelineRuns, scan(name, "", "True"))
 	}
-	keep(taskRuns, scan("ended-of-it", "with-what-ended", "True"))
+	addToCache(taskRuns, scan("ended-of-it", "with-what-ended", "True"))
 
 	for name, c := range map[string]struct {
 		change indexer.Change
 		late   bool
 	}{
-		"made for one that has ended":    {indexer.Change{New: scan("a", "ended", "Unknown")}, true},
-		"and has ended itself":           {indexer.Change{New: scan("a", "ended", "True")}, false},
-		"and is known":                   {indexer.Change{Old: scan("a", "ended", ""), New: scan("a", "ended", "Unknown")}, false},
-		"and is gone":                    {indexer.Change{Old: scan("a", "ended", "")}, false},
-		"made for one that goes on":      {indexer.Change{New: scan("a", "goes-on", "Unknown")}, false},
-		"made for one that is not known": {indexer.Change{New: scan("a", "unheard", "Unknown")}, false},
-		"a user's":                       {indexer.Change{New: scan("a", "", "Unknown")}, false},
+		"new child of a completed parent": {indexer.Change{New: scan("a", "ended", "Unknown")}, true},
+		"completed child":                 {indexer.Change{New: scan("a", "ended", "True")}, false},
+		"updated child":                   {indexer.Change{Old: scan("a", "ended", ""), New: scan("a", "ended", "Unknown")}, false},
+		"deleted child":                   {indexer.Change{Old: scan("a", "ended", "")}, false},
+		"child of a running parent":       {indexer.Change{New: scan("a", "goes-on", "Unknown")}, false},
+		"child of an unknown parent":      {indexer.Change{New: scan("a", "unheard", "Unknown")}, false},
+		"run without a parent":            {indexer.Change{New: scan("a", "", "Unknown")}, false},
 	} {
 		if got := s.activePipelineRuns.CreatedLate(c.change); got != c.late {
-			t.Errorf("%s: it comes late: %t", name, got)
+			t.Errorf("%s: CreatedLate = %t, want the opposite", name, got)
 		}
 	}
 	for name, amid := range map[string]bool{"ended": true, "alone": false, "with-what-ended": false} {
 		before, after := scan(name, "", "Unknown"), scan(name, "", "True")
 		if got := s.completedWithRunningChild(indexer.Change{Old: before, New: after}); got != amid {
-			t.Errorf("%s: it ends amid its children: %t", name, got)
+			t.Errorf("%s: completedWithRunningChild = %t, want the opposite", name, got)
 		}
 		for _, c := range []indexer.Change{{Old: after, New: after}, {New: after}, {Old: after}} {
 			if s.completedWithRunningChild(c) {
-				t.Errorf("%s: that is no end: %+v", name, c)
+				t.Errorf("%s: a change that is not a completion matched: %+v", name, c)
 			}
 		}
 	}
@@ -449,15 +442,15 @@ func TestLateChildPredicates(t *testing.T) {
 
 // Nothing drains the queue here, so an event that is queued often enough shows as dropped.
 func TestStandbyQueuesNoCloudEvents(t *testing.T) {
-	s := wired(t, nil)
+	s := newTestApp(t, nil)
 	s.API.Settings.Take("config-events", "1", map[string]string{"sink": "http://sink.example"})
 	dropped := func(want string) {
 		t.Helper()
 		change := created(runOf(t, s.taskRunFacets, "run", "True", ""), false)
 		for range 300 {
-			tell(s.taskRuns, change)
-			tell(s.pipelineRuns, change)
-			tell(s.customRuns, change)
+			notify(s.taskRuns, change)
+			notify(s.pipelineRuns, change)
+			notify(s.customRuns, change)
 		}
 		w := httptest.NewRecorder()
 		s.Metrics.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
@@ -473,9 +466,11 @@ func TestStandbyQueuesNoCloudEvents(t *testing.T) {
 // waitingPodOf returns a running pod that waits for a TaskRun of the PipelineRun "parent".
 func waitingPodOf(t *testing.T, run string) *wire.Object {
 	t.Helper()
-	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
+	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON,
+		fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"%[1]s-pod","uid":"%[1]s-pod","resourceVersion":"1",
 		"labels":{%[2]q:"true","tekton.dev/taskRun":%[1]q,"tekton.dev/pipelineRun":"parent","tekton.dev/pipelineRunUID":"parent"},
-		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"parent","uid":"parent","controller":true}]},"status":{"phase":"Running"}}`, run, crds.LabelWaiting))
+		"ownerReferences":[{"apiVersion":"tekton.dev/v1","kind":"PipelineRun","name":"parent","uid":"parent","controller":true}]},`+
+			`"status":{"phase":"Running"}}`, run, crds.LabelWaiting))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -483,9 +478,9 @@ func waitingPodOf(t *testing.T, run string) *wire.Object {
 }
 
 func TestWaitingPodEnqueuesItsPipelineRunOnTheLeader(t *testing.T) {
-	s := wired(t, nil)
+	s := newTestApp(t, nil)
 	for _, want := range []string{"", "parent"} {
-		tell(s.pods, created(waitingPodOf(t, "child"), false))
+		notify(s.pods, created(waitingPodOf(t, "child"), false))
 		if got := next(t, s.pipelineRunController.queue); got != want {
 			t.Errorf("enqueued %q, want %q", got, want)
 		}

@@ -12,7 +12,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The cleanup policy. Its other namespaces are in keepingLevels.
+// The namespaces and limits of the simulated cleanup policy. keepingLevels lists further namespaces.
 const (
 	expiring, cleanupTTL    = "expiring", 40 * time.Second
 	limited, cleanupHistory = "limited", 1
@@ -27,9 +27,11 @@ func cleanupUsers(w *World) {
 		w.configMap(ns, name, map[string]string{key: fmt.Sprintf(format, args...)})
 	}
 	policy(namespace, "tekton-pruner-default-spec", "global-config",
-		"namespaces: {%s: {ttlSecondsAfterFinished: %d}, %s: {enforcedConfigLevel: namespace}, %s}", expiring, cleanupTTL/time.Second, limited, keepingEntries())
+		"namespaces: {%s: {ttlSecondsAfterFinished: %d}, %s: {enforcedConfigLevel: namespace}, %s}", expiring,
+		cleanupTTL/time.Second, limited, keepingEntries())
 	policy(limited, "tekton-pruner-namespace-spec", "ns-config",
-		"{historyLimit: %d, taskRuns: [{selector: [{matchAnnotations: {%s: '-1'}}, {matchAnnotations: {%[2]s: never}}], historyLimit: 100}]}", cleanupHistory, exemption)
+		"{historyLimit: %d, taskRuns: [{selector: [{matchAnnotations: {%s: '-1'}}, {matchAnnotations: {%[2]s: never}}], historyLimit: 100}]}",
+		cleanupHistory, exemption)
 	keepUsers(w)
 	w.tasks(expiring, limited)
 	seed := w.Plan.Seed
@@ -37,16 +39,16 @@ func cleanupUsers(w *World) {
 		at := func(name string) time.Duration {
 			return seed.Between(0, w.workload.Duration-3*time.Minute, "created", ns, name)
 		}
-		for i, what := range []recipe{oneStep, oneStep, failingMiddle, failingMiddle, lasting(2 * cleanupTTL)} {
+		for i, what := range []runTemplate{oneStep, oneStep, failingMiddle, failingMiddle, lasting(2 * cleanupTTL)} {
 			name := fmt.Sprint("run-", i)
 			w.creates(at(name), ns, name, what)
 		}
-		w.holds(at("run-1"), "taskruns", ns, "run-1")
+		w.addsFinalizer(at("run-1"), "taskruns", ns, "run-1")
 		w.recreates(at("run-0")+seed.Between(cleanupTTL, 2*cleanupTTL, "recreated", ns), ns, "run-0", lasting(cleanupTTL))
 		for _, name := range []string{"pipe-0", "pipe-1"} {
-			w.createsPipeline(at(name), ns, name, pipelineRecipes()[0])
+			w.createsPipeline(at(name), ns, name, pipelineTemplates()[0])
 		}
-		w.holds(at("pipe-1"), "pipelineruns", ns, "pipe-1")
+		w.addsFinalizer(at("pipe-1"), "pipelineruns", ns, "pipe-1")
 		for _, value := range []string{"-1", "never"} {
 			name := "exempt" + value
 			w.does(at(name), "user run", ns+"/"+name, func() {
@@ -92,7 +94,8 @@ func asFinishedRun(resource string, o *apiserver.Object) *finishedRun {
 
 type finishedRuns map[types.UID]*finishedRun
 
-// selects applies the policy. With stale, deleted runs count too, as they may in a cache.
+// selects reports whether the cleanup policy deletes r. If stale is set, deleted runs count towards the history limit,
+// as they may in a stale cache.
 func (all finishedRuns) selects(r *finishedRun, now time.Time, stale bool) bool {
 	newer := 0
 	for _, other := range all {
@@ -108,7 +111,7 @@ func (all finishedRuns) see(e apiserver.Exchange, report report) {
 	if !e.Committed() || e.Resource != "taskruns" && e.Resource != "pipelineruns" || keepingLevels()[e.Key.Namespace] != "" {
 		return
 	}
-	if e.Verb == "delete" && program(e.Actor) {
+	if e.Verb == "delete" && isController(e.Actor) {
 		if r := all[e.Before.GetUID()]; r == nil || !all.selects(r, e.At, true) {
 			report("%s: the cleanup policy does not select this run", e.Request)
 		}

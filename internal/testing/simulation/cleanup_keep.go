@@ -17,15 +17,15 @@ import (
 
 // In these namespaces every run expires after cleanupTTL, unless a setting keeps it.
 const (
-	marked     = "marked"     // runs have annotations and labels
-	enforced   = "enforced"   // the level ignores annotations
-	overruled  = "overruled"  // the level ignores the namespace's ConfigMap
+	marked     = "marked"     // runs carry annotations or labels that are meant to keep them
+	enforced   = "enforced"   // enforcedConfigLevel ignores annotations
+	overruled  = "overruled"  // enforcedConfigLevel ignores the namespace's ConfigMap
 	misreading = "misreading" // prefix of the namespaces with an invalid ConfigMap
 
 	notice = time.Hour // between the Event about an ignored setting and a deletion
 )
 
-// keepingLevels returns the enforcedConfigLevel of each such namespace.
+// keepingLevels returns the enforcedConfigLevel of each namespace in which settings can keep runs.
 func keepingLevels() map[string]string {
 	levels := map[string]string{marked: "resource", enforced: "namespace", overruled: "resource"}
 	for ns := range invalidConfigMaps() {
@@ -97,21 +97,21 @@ func keepUsers(w *World) {
 		}
 	}
 	for i, m := range keepMarks() {
-		w.marks(at(0, marked, m.name), marked, m)
+		w.createsKept(at(0, marked, m.name), marked, m)
 		if i < 2 {
-			w.marksChild(at(0, marked, "child-"+m.name), marked, m)
+			w.createsKeptChild(at(0, marked, "child-"+m.name), marked, m)
 		}
 	}
-	w.marks(at(late, enforced, "run"), enforced, keepMarks()[0])
-	w.marksChild(at(late, enforced, "child"), enforced, keepMarks()[0])
+	w.createsKept(at(late, enforced, "run"), enforced, keepMarks()[0])
+	w.createsKeptChild(at(late, enforced, "child"), enforced, keepMarks()[0])
 	w.Agenda.After(late-5*time.Minute, func() {
 		w.configMap(overruled, "tekton-pruner-namespace-spec", map[string]string{"ns-config": "ttlSecondsAfterFinished: 86400"})
 	})
 	w.creates(at(late, overruled, "run"), overruled, "run", oneStep)
 }
 
-// marks creates a marked TaskRun. Some get a finalizer, and some are copied with all their metadata.
-func (w *World) marks(at time.Duration, ns string, m keepMark) {
+// createsKept creates a TaskRun with a keepMark. It randomly adds a finalizer, or copies the run with all its metadata.
+func (w *World) createsKept(at time.Duration, ns string, m keepMark) {
 	seed, key := w.Plan.Seed, types.NamespacedName{Namespace: ns, Name: m.name}
 	spec, expect := oneStep(drawer(seed, key.String()))
 	w.does(at, "user run", key.String(), func() {
@@ -121,7 +121,7 @@ func (w *World) marks(at time.Duration, ns string, m keepMark) {
 		_, _ = w.user.Create("taskruns", run)
 	})
 	if seed.Happens(0.3, "finalizer", key.String()) {
-		w.holds(at, "taskruns", ns, m.name)
+		w.addsFinalizer(at, "taskruns", ns, m.name)
 	}
 	if seed.Happens(0.3, "copied", key.String()) {
 		w.does(at+cleanupTTL, "user run", key.String()+"-copy", func() {
@@ -134,19 +134,19 @@ func (w *World) marks(at time.Duration, ns string, m keepMark) {
 	}
 }
 
-// marksChild creates a PipelineRun in which one task is marked.
-func (w *World) marksChild(at time.Duration, ns string, m keepMark) {
+// createsKeptChild creates a PipelineRun in which one task has a keepMark.
+func (w *World) createsKeptChild(at time.Duration, ns string, m keepMark) {
 	name := "child-" + m.name
 	w.does(at, "user run", ns+"/"+name, func() {
-		spec, expect := cleanedUp(drawer(w.Plan.Seed, ns+"/"+name))
+		spec, expect := failsWithFinally(drawer(w.Plan.Seed, ns+"/"+name))
 		task := &spec.PipelineSpec.Tasks[0].TaskSpec.Metadata
 		task.Labels, task.Annotations = m.metadata()
 		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, nil), Spec: spec})
 	})
 }
 
-// holds gives a new run a finalizer for two minutes, as Tekton Results does.
-func (w *World) holds(created time.Duration, resource, ns, name string) {
+// addsFinalizer gives a new run a finalizer for two minutes, as Tekton Results does.
+func (w *World) addsFinalizer(created time.Duration, resource, ns, name string) {
 	set := func(finalizers string) func() {
 		return func() {
 			_, _ = w.user.Patch(resource, "", types.NamespacedName{Namespace: ns, Name: name}, `{"metadata":{"finalizers":`+finalizers+`}}`)
@@ -156,7 +156,7 @@ func (w *World) holds(created time.Duration, resource, ns, name string) {
 	w.Agenda.After(created+2*time.Minute+w.Plan.Seed.Between(0, time.Millisecond, "finalized", ns, name), set("null"))
 }
 
-// keptRuns is the state of I20b.
+// keptRuns tracks the runs and Events that noKeptRunDeleted needs.
 type keptRuns struct {
 	runs             map[types.UID]*apiserver.Object
 	reported         map[types.UID]time.Time // the first IgnoredSetting Event of each object
@@ -164,7 +164,8 @@ type keptRuns struct {
 	report           report
 }
 
-// noKeptRunDeleted is I20b.
+// noKeptRunDeleted checks I20b: cleanup deletes no run that a user tried to keep, unless an Event gave an hour's
+// notice.
 func noKeptRunDeleted(_ *Facts, report report) Check {
 	k := &keptRuns{runs: map[types.UID]*apiserver.Object{}, reported: map[types.UID]time.Time{}, report: report}
 	return Check{OnExchange: k.see}
@@ -180,7 +181,7 @@ func (k *keptRuns) see(e apiserver.Exchange) {
 			k.reported[event.InvolvedObject.UID] = e.At
 		}
 	case e.Resource == "taskruns" || e.Resource == "pipelineruns":
-		if e.Verb == "delete" && program(e.Actor) {
+		if e.Verb == "delete" && isController(e.Actor) {
 			k.checkDeletion(e)
 		}
 		if e.After == nil {

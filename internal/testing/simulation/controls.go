@@ -18,15 +18,15 @@ import (
 const Controls = "controls"
 
 const (
-	// controlsDuration is how long the faults of that workload last.
+	// controlsDuration is the length of the fault period in the Controls workload.
 	controlsDuration = 10 * time.Minute
-	// controlledWork is the time allowed for one of its runs, including the wait in a group.
+	// controlledWork is the time allowed for one run, including the wait in a concurrency group.
 	controlledWork = 6 * time.Minute
 	// catalogResolver returns the Pipeline that was published under the name in its param.
 	catalogResolver = "catalog"
 )
 
-// controlsWorkload has a pod of the TaskRun "evicted" evicted in every seed.
+// controlsWorkload returns the Controls workload. With every seed, it evicts the first pod of the TaskRun "evicted".
 func controlsWorkload() Workload {
 	return Workload{
 		Name: Controls, Duration: controlsDuration, Users: controlUsers,
@@ -34,7 +34,8 @@ func controlsWorkload() Workload {
 	}
 }
 
-// controlWorkloads are short enough for a fault at every write.
+// controlWorkloads returns workloads for fail fast, parallelism and retries that are short enough to inject a fault at
+// every write.
 func controlWorkloads() []Workload {
 	one := func(spec crds.PipelineSpec, expect Expect, controls map[string]string) func(*World) {
 		return func(w *World) {
@@ -54,18 +55,21 @@ func controlWorkloads() []Workload {
 		{
 			Name:      "controls: timeout in a partition",
 			PodFaults: map[string]kubelet.PodFault{"p-" + retriedTask + "-pod": {Kind: kubelet.NodePartitioned, After: 4 * time.Second}},
-			Users:     one(crds.PipelineSpec{Tasks: []crds.PipelineTask{cutOff}}, Expect{Reason: succeeded, Work: 2 * time.Minute, Runs: map[string]int{retriedTask: 1}}, nil),
+			Users: one(crds.PipelineSpec{Tasks: []crds.PipelineTask{cutOff}},
+				Expect{Reason: succeeded, Work: 2 * time.Minute, Runs: map[string]int{retriedTask: 1}}, nil),
 		},
 		{Name: "controls: fail fast", Users: one(
 			crds.PipelineSpec{Tasks: []crds.PipelineTask{
 				pipelineTask("t-endless", "sleep=30m"), pipelineTask(firstTask), after(pipelineTask(failingTask, "sleep=2s", "exit=3"), firstTask),
 			}, Finally: report},
-			Expect{Reason: "Failed", Runs: map[string]int{"t-endless": 1, firstTask: 1, failingTask: 1, reportTask: 1}, Controls: &ExpectedControls{FailFast: true}},
+			Expect{Reason: "Failed", Runs: map[string]int{"t-endless": 1, firstTask: 1, failingTask: 1, reportTask: 1},
+				Controls: &ExpectedControls{FailFast: true}},
 			map[string]string{crds.AnnotationFailFast: "true"},
 		)},
 		{Name: "controls: fail fast for a missing result", Users: one(
 			crds.PipelineSpec{Tasks: []crds.PipelineTask{
-				pipelineTask("t-endless", "sleep=30m"), pipelineTask(firstTask, "sleep=2s"), withParam(pipelineTask("t-invalid"), "$(tasks."+firstTask+".results.r)"),
+				pipelineTask("t-endless", "sleep=30m"), pipelineTask(firstTask, "sleep=2s"),
+				withParam(pipelineTask("t-invalid"), "$(tasks."+firstTask+".results.r)"),
 			}, Finally: report},
 			Expect{
 				Reason: string(crds.PipelineRunReasonFailedValidation), Runs: map[string]int{"t-endless": 1, firstTask: 1, reportTask: 1},
@@ -74,8 +78,10 @@ func controlWorkloads() []Workload {
 			map[string]string{crds.AnnotationFailFast: "true"},
 		)},
 		{Name: "controls: parallelism", Users: one(
-			crds.PipelineSpec{Tasks: []crds.PipelineTask{matrixOf("sleep=1s", "sleep=2s", "sleep=3s"), pipelineTask("t-second", "sleep=2s"), pipelineTask("t-third")}},
-			Expect{Reason: succeeded, Runs: map[string]int{matrixTask: 3, "t-second": 1, "t-third": 1}, Controls: &ExpectedControls{MaxParallel: 2, MatrixMaxParallel: 1}},
+			crds.PipelineSpec{Tasks: []crds.PipelineTask{matrixOf("sleep=1s", "sleep=2s", "sleep=3s"),
+				pipelineTask("t-second", "sleep=2s"), pipelineTask("t-third")}},
+			Expect{Reason: succeeded, Runs: map[string]int{matrixTask: 3, "t-second": 1, "t-third": 1},
+				Controls: &ExpectedControls{MaxParallel: 2, MatrixMaxParallel: 1}},
 			map[string]string{crds.AnnotationMaxParallel: "2", crds.AnnotationMatrixMaxParallel: "1"},
 		)},
 		{Name: "controls: retry policy", Users: one(
@@ -101,7 +107,7 @@ func controlUsers(w *World) {
 	bursts := []time.Duration{
 		seed.Between(soon, controlsDuration/2, "burst", "0"),
 		seed.Between(controlsDuration/2, controlsDuration-time.Minute, "burst", "1"),
-		controlsDuration + healing + soon,
+		controlsDuration + recoveryTime + soon,
 	}
 	for i := range 2 * len(bursts) {
 		name := fmt.Sprint("c", i)
@@ -119,7 +125,7 @@ func controlUsers(w *World) {
 func createsChild(e apiserver.Exchange) bool { return e.Verb == "create" && isRunResource(e.Resource) }
 
 func recordsFailure(e apiserver.Exchange) bool {
-	before, after, ok := changes(e)
+	before, after, ok := taskRunUpdate(e)
 	if !ok {
 		return false
 	}
@@ -130,7 +136,7 @@ func recordsFailure(e apiserver.Exchange) bool {
 // crashesAfter kills the leader just after its next write that matches. If its downtime outlasts
 // the Lease, another replica takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, downtime time.Duration) {
-	written := func(e apiserver.Exchange) bool { return program(e.Actor) && e.Committed() && matches(e) }
+	written := func(e apiserver.Exchange) bool { return isController(e.Actor) && e.Committed() && matches(e) }
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 30*time.Millisecond, kind), kind, downtime)
 }
 
@@ -138,7 +144,7 @@ func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool,
 func (w *World) createsControlled(at time.Duration, ns, name string) {
 	d := dice{w.Plan.Seed, name}
 	then := d.below(16, "then")
-	const gracefulStop, cancelsChild = 2, 5 // both can keep a failing task from starting, and cancel no other
+	const gracefulStop, cancelsChild = 2, 5 // these may keep the failing task from starting, so no task may be endless
 	p := drawControlled(d, then != gracefulStop && then != cancelsChild)
 	if d.happens(0.3, "prestart") {
 		p.annotations = optedIn(p.annotations)
@@ -196,7 +202,8 @@ func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 		_, _ = w.user.Create("pipelines", definition)
 		return
 	}
-	p.spec.PipelineRef = &crds.PipelineRef{ResolverRef: crds.ResolverRef{Resolver: catalogResolver, Params: crds.Params{{Name: "name", Value: crds.NewString(d.name)}}}}
+	p.spec.PipelineRef = &crds.PipelineRef{ResolverRef: crds.ResolverRef{Resolver: catalogResolver,
+		Params: crds.Params{{Name: "name", Value: crds.NewString(d.name)}}}}
 	answer := fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(text(definition))))
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource != "resolutionrequests" || !e.Committed() || e.Before != nil || e.After.GetLabels()[crds.LabelResolver] != catalogResolver ||
@@ -212,8 +219,9 @@ func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 // otherValues returns the same annotations with values that would break an invariant.
 func otherValues(controls map[string]string) map[string]string {
 	other := map[string]string{
-		crds.AnnotationFailFast: fmt.Sprint(controls[crds.AnnotationFailFast] != "true"), crds.AnnotationMaxParallel: "9", crds.AnnotationMatrixMaxParallel: "9",
-		crds.AnnotationRetryOn: "99", crds.AnnotationRetryBackoff: "1s",
+		crds.AnnotationFailFast: fmt.Sprint(controls[crds.AnnotationFailFast] != "true"), crds.AnnotationMaxParallel: "9",
+		crds.AnnotationMatrixMaxParallel: "9",
+		crds.AnnotationRetryOn:           "99", crds.AnnotationRetryBackoff: "1s",
 	}
 	maps.DeleteFunc(other, func(key, _ string) bool { return controls[key] == "" })
 	return other
@@ -222,10 +230,10 @@ func otherValues(controls map[string]string) map[string]string {
 func (w *World) rerunsControlled(ns, name string, p controlledPipeline) {
 	source := types.NamespacedName{Namespace: ns, Name: name}
 	completes := func(e apiserver.Exchange) bool {
-		_, run, ok := changesOf(e)
+		_, run, ok := pipelineRunUpdate(e)
 		return ok && e.Key == source && run.IsDone()
 	}
-	p.expect.Reason = "" // it depends on what the source has left
+	p.expect.Reason = "" // the outcome depends on which tasks succeeded in the original run
 	w.afterNext(completes, w.Plan.Seed.Between(0, 5*time.Second, "after", name), func(apiserver.Exchange) {
 		meta := runMeta(ns, name+"-again", p.expect, p.annotations, map[string]string{crds.AnnotationRerunOf: name})
 		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta, Spec: p.spec})
@@ -259,7 +267,8 @@ func (w *World) runsCustomTasks() {
 		return func() {
 			if now, ok := w.Server.Object("customruns", run.Key()); ok && now.GetUID() == run.GetUID() && !stateOf("customruns", now).done {
 				_, _ = w.Server.Actor("custom task controller").Patch("customruns", "status", run.Key(), fmt.Sprintf(
-					`{"status":{"completionTime":%q,"conditions":[{"type":"Succeeded","status":%q,"reason":%q}]}}`, time.Now().UTC().Format(time.RFC3339), status, reason))
+					`{"status":{"completionTime":%q,"conditions":[{"type":"Succeeded","status":%q,"reason":%q}]}}`,
+					time.Now().UTC().Format(time.RFC3339), status, reason))
 			}
 		}
 	}

@@ -157,7 +157,7 @@ func flakyStep(d dice, policy RetryPolicy, work time.Duration) (step crds.Step, 
 	return step, until > flakyRetries || !policy.retries(causes...)
 }
 
-// matrixOf returns a matrix task with one combination for each word of a step's program.
+// matrixOf returns a matrix task with one combination for each simulated step argument, such as "sleep=1s".
 func matrixOf(words ...string) crds.PipelineTask {
 	t := pipelineTask(matrixTask, "$(params.word)", "result=r=x")
 	t.TaskSpec.Params = crds.ParamSpecs{{Name: "word"}}
@@ -169,7 +169,7 @@ func matrixOf(words ...string) crds.PipelineTask {
 func (p *controlledPipeline) addMatrix(d dice, chanceOfLimit float64) {
 	words := make([]string, 3+d.below(2, "combinations"))
 	for i := range words {
-		words[i] = sleeping(time.Duration(i+1)*time.Millisecond + time.Duration(d.below(6, fmt.Sprint("combination ", i)))*time.Second) // all differ
+		words[i] = sleeping(time.Duration(i+1)*time.Millisecond + time.Duration(d.below(6, fmt.Sprint("combination ", i)))*time.Second) // distinct values
 	}
 	fails := d.happens(0.35, "a combination fails")
 	if fails {
@@ -198,7 +198,8 @@ func (p *controlledPipeline) addOtherKinds(d dice) {
 	if d.happens(0.25, "nested") {
 		fails := d.happens(0.4, "nested fails")
 		p.add(d, crds.PipelineTask{Name: "t-nested", PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{
-			pipelineTask("n-short", d.sleeps(4*time.Second, "n-short"), map[bool]string{false: "exit=0", true: "exit=3"}[fails]), pipelineTask("n-long", "sleep=15s"),
+			pipelineTask("n-short", d.sleeps(4*time.Second, "n-short"), map[bool]string{false: "exit=0", true: "exit=3"}[fails]),
+			pipelineTask("n-long", "sleep=15s"),
 		}}}, fails)
 	}
 	if d.happens(0.15, "remote") {
@@ -251,6 +252,6 @@ func (p *controlledPipeline) matrix() *crds.PipelineTask {
 func (p *controlledPipeline) addPVC() {
 	p.matrix().Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
 	p.spec.PipelineSpec.Workspaces = []crds.PipelineWorkspaceDeclaration{{Name: "w"}}
-	p.spec.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: aGibibyte()}}}
+	p.spec.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}}}
 	p.annotations[crds.AnnotationAutoCleanupPVC] = "true"
 }

@@ -13,22 +13,22 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// Facts are what invariants may know beside the exchanges.
+// Facts is the state of a simulation that all invariants share.
 type Facts struct {
-	Start, FaultsEnd, QuietStart, End time.Time // Calm, Quiet and Over are zero until then
+	Start, FaultsEnd, QuietStart, End time.Time // each is zero until that moment is reached
 
 	Runs           map[types.UID]*Run // TaskRuns
 	PipelineRuns   map[types.UID]*PipelineRun
 	Faults         map[string]int    // by kind
 	PodsCreated    map[types.UID]int // by run
-	ClaimsCreated  map[types.UID]int // likewise
+	ClaimsCreated  map[types.UID]int // PVCs, by run
 	claims         map[types.NamespacedName]bool
 	Outages        []Outage
 	Shutdowns      []Shutdown
 	Violations     []Violation
 	Metrics        map[string]string // by pod, at the end
-	Leaks          string            // goroutines that should be gone
-	ObjectCounts   map[string]int    // objects at the end, by resource; of pods those of runs
+	Leaks          string            // stacks of leaked goroutines
+	ObjectCounts   map[string]int    // final counts by resource; pods count only if labelled with a TaskRun
 	LatestVersions map[string]uint64 // version of the last change before the metrics were read, by resource
 
 	RenewDeadline, RetryPeriod time.Duration
@@ -45,15 +45,15 @@ type Facts struct {
 	Failovers int    // how often another replica took over the writes
 	writer    string // the replica that wrote last
 
-	Exits  []UnexpectedExit // of processes
-	dead   map[string]bool  // processes that were killed
-	exited map[string]bool  // processes that returned by themselves or on request
+	Exits  []UnexpectedExit
+	dead   map[string]bool // processes that were killed
+	exited map[string]bool // processes that returned by themselves or on request
 
 	logs  lockedBuffer
 	links []*apiserver.Link
 }
 
-// Logs are all that the programs have logged.
+// Logs returns the log output of all controller processes.
 func (f *Facts) Logs() string { return f.logs.String() }
 
 // Crashes returns the number of processes that were killed.
@@ -61,7 +61,7 @@ func (f *Facts) Crashes() int { return len(f.dead) }
 
 // seeWriter counts failovers.
 func (f *Facts) seeWriter(e apiserver.Exchange) {
-	if !program(e.Actor) || !work(e.Request) {
+	if !isController(e.Actor) || !work(e.Request) {
 		return
 	}
 	replica, _, _ := strings.Cut(e.Actor, ".")
@@ -71,42 +71,40 @@ func (f *Facts) seeWriter(e apiserver.Exchange) {
 	f.writer = replica
 }
 
-// A Run is a TaskRun, or what a PipelineRun has in common with one, and what is
-// expected of it.
+// A Run tracks a run of any kind and its expected outcome.
 type Run struct {
 	Key     types.NamespacedName
 	Created time.Time
 	Expect  Expect
-	// Disturbances is what happened to it besides its work; empty: nothing.
+	// Disturbances lists the faults and user actions that may legitimately change the run's outcome.
 	Disturbances []string
-	Deleted      bool // deleted
+	Deleted      bool
 	Completed    time.Time
 	Last         *apiserver.Object
 }
 
-// Expect is what a run comes to if nothing happens to it but its work.
+// Expect is the outcome of a run without faults or user interference.
 type Expect struct {
-	Reason   string        `json:"reason"`   // of its condition in the end
-	Results  string        `json:"results"`  // name=value, with commas
+	Reason   string        `json:"reason"`   // final reason of the Succeeded condition
+	Results  string        `json:"results"`  // comma-separated name=value pairs
 	Work     time.Duration `json:"work"`     // how long the steps of all attempts take, at most
-	Attempts int           `json:"attempts"` // that it is given; 0 and 1 are the same
-	Claims   int           `json:"claims"`   // that are made for it
+	Attempts int           `json:"attempts"` // number of attempts; 0 means 1
+	Claims   int           `json:"claims"`   // number of PVCs created for the run
 
-	// Runs are how many TaskRuns each task of a PipelineRun has; one that is not named
-	// has none.
+	// Runs is the number of child runs of each pipeline task. An unlisted task has none.
 	Runs map[string]int `json:"runs,omitempty"`
 	// TaskWork is the Work of each TaskRun of a PipelineRun, if that is more than a few seconds.
 	TaskWork time.Duration `json:"taskWork,omitempty"`
 	// Partial is true if a failure stops the run at a point that depends on timing. Runs is then an upper bound.
 	Partial bool `json:"partial,omitempty"`
-	// Controls are nil unless the invariants of the controls apply to the run.
+	// Controls holds the expected fail-fast, parallelism and retry settings. If it is nil, they are not checked.
 	Controls *ExpectedControls `json:"controls,omitempty"`
 }
 
 // An Outage is a period in which the API server is unavailable.
 type Outage struct {
 	From, To time.Time
-	Dials    int // connections that were asked for in it
+	Dials    int // connection attempts during the outage
 }
 
 // A Shutdown is the exit of a process that was asked to stop.
@@ -118,7 +116,8 @@ type Shutdown struct {
 
 func newFacts(w *World) *Facts {
 	return &Facts{
-		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
+		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{},
+		PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
 		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{}, exited: map[string]bool{},
 		prestarted:    map[types.UID]*prestartedPod{},
 		customRuns:    map[types.UID]*Run{},
@@ -128,21 +127,21 @@ func newFacts(w *World) *Facts {
 	}
 }
 
-// see follows the runs.
+// see updates the facts from one exchange.
 func (f *Facts) see(e apiserver.Exchange) {
-	f.shown(e)
+	f.seeAccess(e)
 	f.seeQuotaRejection(e)
 	if !e.Committed() {
 		return
 	}
 	f.seeWriter(e)
-	if e.After != nil && f.Metrics == nil { // afterwards nobody asks what is in the caches (seed 1251)
+	if e.After != nil && f.Metrics == nil { // caches are not checked after the final scrape
 		f.LatestVersions[e.Resource] = e.After.Version()
 	}
-	if run, ok := born(e, "pods"); ok {
+	if run, ok := createdFor(e, "pods"); ok {
 		f.PodsCreated[run]++
 	}
-	if run, ok := born(e, "persistentvolumeclaims"); ok {
+	if run, ok := createdFor(e, "persistentvolumeclaims"); ok {
 		f.ClaimsCreated[run]++
 	}
 	if e.Resource == "persistentvolumeclaims" {
@@ -165,7 +164,7 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	if e.Before == nil {
 		run := newRun(e)
 		if p := f.parent(e.After); p != nil {
-			run.Expect = Expect{Work: p.Expect.TaskWork, Controls: p.Expect.Controls.inherited()} // what its annotations tell is of the PipelineRun, which has handed them down
+			run.Expect = Expect{Work: p.Expect.TaskWork, Controls: p.Expect.Controls.inherited()} // ignore the expectation inherited from the parent
 		}
 		f.Runs[e.After.GetUID()] = &run
 		return
@@ -178,7 +177,7 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	}
 }
 
-// isDone tells that a run of that kind has ended.
+// isDone reports whether o, a run of type T, has completed.
 func isDone[T any, P interface {
 	*T
 	IsDone() bool
@@ -190,7 +189,7 @@ func newRun(e apiserver.Exchange) Run {
 	return Run{Key: e.Key, Created: e.At, Expect: expectation(e.After), Last: e.After}
 }
 
-// see is told of a change of the run.
+// see records an update or the deletion of the run.
 func (r *Run) see(e apiserver.Exchange, isDone func(*apiserver.Object) bool) {
 	if e.After == nil {
 		r.Deleted = true
@@ -200,23 +199,23 @@ func (r *Run) see(e apiserver.Exchange, isDone func(*apiserver.Object) bool) {
 	if r.Completed.IsZero() && isDone(e.After) {
 		r.Completed = e.At
 	}
-	if !program(e.Actor) && e.Before.GetGeneration() != e.After.GetGeneration() {
+	if !isController(e.Actor) && e.Before.GetGeneration() != e.After.GetGeneration() {
 		r.Disturbances = append(r.Disturbances, "its spec was changed")
 	}
 }
 
 const expectAnnotation = "simulation/expect"
 
-// expectation is what the users have written on the run.
+// expectation decodes the expected outcome that the workload stored in the run's annotation.
 func expectation(o *apiserver.Object) (x Expect) {
-	// A run of which nobody has said what it comes to is expected to end, and no more.
+	// A run without the annotation is only required to complete.
 	_ = json.Unmarshal([]byte(o.GetAnnotations()[expectAnnotation]), &x)
 	return x
 }
 
 func (x Expect) annotation() map[string]string { return map[string]string{expectAnnotation: text(x)} }
 
-// disturbOwner notes what happened to an object of a run.
+// disturbOwner records a disturbance on the run that owns o.
 func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	if owner := metav1.GetControllerOf(o); owner != nil {
 		if run := f.Runs[owner.UID]; run != nil {
@@ -227,8 +226,7 @@ func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	}
 }
 
-// disturbNext notes what happened to an object of a run that has gone, whose name another
-// has already that waits for the object to go, too.
+// disturbNext records a disturbance on a recreated run, which may be waiting for the deleted run's pod to be removed.
 func (f *Facts) disturbNext(key types.NamespacedName, gone types.UID, kind string) {
 	for uid, run := range f.Runs {
 		if run.Key == key && uid != gone && !run.Deleted && run.Completed.IsZero() {
@@ -237,8 +235,8 @@ func (f *Facts) disturbNext(key types.NamespacedName, gone types.UID, kind strin
 	}
 }
 
-// ownWork is the longest that a run may take by itself, with what happened to it.
-func (f *Facts) ownWork() time.Duration {
+// longestAllowance returns the longest time that any run is allowed to take.
+func (f *Facts) longestAllowance() time.Duration {
 	longest := time.Duration(0)
 	for _, run := range f.Runs {
 		longest = max(longest, run.allowance())
@@ -249,17 +247,17 @@ func (f *Facts) ownWork() time.Duration {
 	return longest
 }
 
-// startOfPod is what the start of the containers of one pod may take.
+// startOfPod is the time allowed for the containers of one pod to start.
 const startOfPod = 15 * time.Second
 
-// allowance is the run's own time: its work, starts of containers in each attempt
-// that it may have, and what lost nodes take to be given up.
+// allowance returns how long the run may take: its steps, one pod start per possible attempt, and delays from node
+// faults.
 func (r *Run) allowance() time.Duration {
 	attempts := 1 + apiserver.As[crds.TaskRun](r.Last).Spec.Retries
 	return r.Expect.Work + time.Duration(attempts)*startOfPod + r.lostTime()
 }
 
-// lostTime is what lost nodes take to be given up.
+// lostTime returns the extra time allowed for detecting failed nodes.
 func (r *Run) lostTime() (lost time.Duration) {
 	for _, what := range r.Disturbances {
 		if kubelet.IsNodeFault(what) {
@@ -269,8 +267,8 @@ func (r *Run) lostTime() (lost time.Duration) {
 	return lost
 }
 
-// final counts what is there at the end.
-func (f *Facts) final(s *apiserver.Server) {
+// countObjects records how many objects the server has at the end of the simulation.
+func (f *Facts) countObjects(s *apiserver.Server) {
 	for _, resource := range []string{"taskruns", "tasks", "stepactions", "serviceaccounts", "pipelineruns", "pipelines", "customruns", "nodes"} {
 		f.ObjectCounts[resource] = len(s.Objects(resource))
 	}

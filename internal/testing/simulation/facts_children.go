@@ -10,33 +10,31 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A watched tells who has worked for a PipelineRun, and who could have.
-type watched struct {
-	shownTo map[string]bool // processes that had the run from the server, in whatever version
-	// failedAlone are tasks of it that failed with nobody there who knew of the run: the
-	// process that made the task's run died of that, and the one that wrote how it ended
-	// had not been shown the PipelineRun by then.
-	failedAlone []string
+// runVisibility records which controller processes have seen a PipelineRun.
+type runVisibility struct {
+	shownTo map[string]bool // processes that have received any version of the run
+	// failedUnobserved lists the tasks that failed while no live process knew the PipelineRun: the TaskRun's creator
+	// crashed right after the create, and the process that recorded the failure had not received the PipelineRun yet.
+	failedUnobserved []string
 }
 
-// A making is who made a child, and whether it did anything for the PipelineRun after
-// that.
-type making struct {
-	by       string
-	followed bool
-	unheard  bool // the answer was lost, and nobody was at the PipelineRun while the child was there
-	noticed  bool // a watch delivered the child to its creator, or it was updated
-	deleted  bool
-	met      []string // the other processes that could have seen the child before it was deleted
-	// forgotten is true if the child was deleted without a reference, its creator has exited, and
-	// the process that continues the run never saw it. This is the documented gap.
+// childVisibility records which process created a child run, and which processes could know that it existed.
+type childVisibility struct {
+	by              string
+	creatorSurvived bool // the creator made another write for the PipelineRun afterwards
+	responseLost    bool // the create response was lost, and no process accessed the parent while the child was unfinished
+	noticed         bool // a watch delivered the child to its creator, or it was updated
+	deleted         bool
+	met             []string // the other processes that could have seen the child before it was deleted
+	// forgotten is true if the child was deleted before childReferences listed it, its creator has exited, and the next
+	// process never saw it. The controller may then run the task again, which is a documented limitation.
 	forgotten bool
 }
 
-// heard takes note that a process is at the run: what it has of children it can find.
-func (p *PipelineRun) heard(actor string) {
+// accessedBy records that a process is working on the PipelineRun, and so can find its existing children.
+func (p *PipelineRun) accessedBy(actor string) {
 	for _, c := range p.Children {
-		c.unheard = c.unheard && c.Done
+		c.responseLost = c.responseLost && c.Done
 		c.metBy(actor)
 	}
 }
@@ -47,23 +45,23 @@ func (c *Child) metBy(actor string) {
 	}
 }
 
-// untold counts the children that its status need not tell of: they went before anybody
-// could have heard that they had been made, or came when nobody wrote it any more.
-func (p *PipelineRun) untold(told []crds.ChildStatusReference) (n int) {
+// excusedChildren counts the children that may be missing from childReferences, because they were deleted before any
+// process saw them or were created after the PipelineRun completed.
+func (p *PipelineRun) excusedChildren(told []crds.ChildStatusReference) (n int) {
 	for _, c := range p.Children {
-		if c.forgotten || (c.unheard && c.Done || c.Late) && !tells(told, c) {
+		if c.forgotten || (c.responseLost && c.Done || c.Late) && !references(told, c) {
 			n++
 		}
 	}
 	return n
 }
 
-func tells(told []crds.ChildStatusReference, c *Child) bool {
+func references(told []crds.ChildStatusReference, c *Child) bool {
 	return slices.ContainsFunc(told, func(r crds.ChildStatusReference) bool { return r.Name == c.Key.Name })
 }
 
-// forgets takes note that a child is gone.
-func (f *Facts) forgets(p *PipelineRun, c *Child) {
+// childDeleted records the deletion of a child run.
+func (f *Facts) childDeleted(p *PipelineRun, c *Child) {
 	c.deleted = true
 	c.forgotten = f.leftNoRecord(p, c) && len(c.met) == 0
 }
@@ -76,15 +74,15 @@ func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 	}
 }
 
-// looksUncreated reports whether a deleted child cannot be told from a create request that failed.
+// looksUncreated reports whether a deleted child is indistinguishable from a create request that failed.
 // Nothing is repeated if such a child is created again, because it never started.
-func (c *Child) looksUncreated() bool { return c.unheard && !c.noticed }
+func (c *Child) looksUncreated() bool { return c.responseLost && !c.noticed }
 
 // remember clears forgotten for a deleted child that the run's status has a reference to. The writer
 // must have had it from a list of all namespaces, whose items the trace does not show.
 func (p *PipelineRun) remember() {
 	for _, c := range p.Children {
-		if c.forgotten && !p.replaced(c) && tells(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c) {
+		if c.forgotten && !p.replaced(c) && references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c) {
 			c.forgotten = false
 		}
 	}
@@ -101,20 +99,18 @@ func (p *PipelineRun) replaced(c *Child) bool {
 
 // leftNoRecord reports whether a child's creator has exited, and the run has no reference to it.
 func (f *Facts) leftNoRecord(p *PipelineRun, c *Child) bool {
-	return (f.dead[c.by] || f.exited[c.by]) && !tells(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c)
+	return (f.dead[c.by] || f.exited[c.by]) && !references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c)
 }
 
-// notBegun are tasks of the graph that did not begin, and rightly so: what fails stops
-// those that have not begun, and between the first ones of a run and the others was
-// nobody who could have begun these before. Of who was there and did not begin them, or
-// of a task of finally, it says nothing.
-func (p *PipelineRun) notBegun() (names []string) {
+// excusedTasks returns the tasks that legitimately never started, because another task failed before any live process
+// knew the PipelineRun. Finally tasks are never excused.
+func (p *PipelineRun) excusedTasks() (names []string) {
 	last := apiserver.As[crds.PipelineRun](p.Last)
 	spec := last.Status.PipelineSpec
 	if spec == nil || !slices.ContainsFunc(spec.Tasks, p.stoppedBy) {
 		return nil
 	}
-	made := p.made()
+	made := p.childCounts()
 	for _, t := range spec.Tasks {
 		if p.Expect.Runs[t.Name] > 0 && made[t.Name] == 0 {
 			names = append(names, t.Name)
@@ -123,28 +119,27 @@ func (p *PipelineRun) notBegun() (names []string) {
 	return names
 }
 
-// stoppedBy tells that a task has failed alone, and that its failure stops others.
+// stoppedBy reports whether the task is in failedUnobserved and its failure stops the pipeline.
 func (p *PipelineRun) stoppedBy(t crds.PipelineTask) bool {
-	return slices.Contains(p.failedAlone, t.Name) && t.OnError != crds.PipelineTaskContinue
+	return slices.Contains(p.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue
 }
 
-// expected is made without faults, but for those tasks.
+// expected returns the expected number of children per task, leaving out excusedTasks.
 func (p *PipelineRun) expected() map[string]int {
 	expected := maps.Clone(p.Expect.Runs)
-	for _, name := range p.notBegun() {
+	for _, name := range p.excusedTasks() {
 		delete(expected, name)
 	}
 	return expected
 }
 
-// shown takes note that a process knows of the run: the server has listed it, or given
-// it, or the process writes it.
-func (f *Facts) shown(e apiserver.Exchange) {
+// seeAccess records that a process knows a PipelineRun because it has listed, read or written it.
+func (f *Facts) seeAccess(e apiserver.Exchange) {
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
-	if program(e.Actor) && answered && listsChildren(e.Request) {
-		f.heardIn(e.Key.Namespace, e.Actor)
+	if isController(e.Actor) && answered && listsChildren(e.Request) {
+		f.listedIn(e.Key.Namespace, e.Actor)
 	}
-	if e.Resource != "pipelineruns" || !program(e.Actor) || !answered && !e.IsWrite() {
+	if e.Resource != "pipelineruns" || !isController(e.Actor) || !answered && !e.IsWrite() {
 		return
 	}
 	for _, p := range f.PipelineRuns {
@@ -152,27 +147,27 @@ func (f *Facts) shown(e apiserver.Exchange) {
 			p.shownTo[e.Actor] = true
 		}
 		if e.Key == p.Key {
-			p.heard(e.Actor)
+			p.accessedBy(e.Actor)
 		}
 	}
 }
 
-// listsChildren tells that somebody asks for all children in a namespace, as those do who
-// cannot trust their caches.
+// listsChildren reports whether a request lists child runs in one namespace, as a reconciler does when its cache may be
+// stale.
 func listsChildren(r apiserver.Request) bool {
 	return r.Verb == "list" && r.Key.Namespace != "" && r.OnlyName == "" && slices.Contains([]string{"taskruns", "customruns", "pipelineruns"}, r.Resource)
 }
 
-func (f *Facts) heardIn(namespace, actor string) {
+func (f *Facts) listedIn(namespace, actor string) {
 	for _, p := range f.PipelineRuns {
 		if p.Key.Namespace == namespace {
-			p.heard(actor)
+			p.accessedBy(actor)
 		}
 	}
 }
 
-// told takes note that a watch has shown a process the run, or a child.
-func (f *Facts) told(e apiserver.Event) {
+// seeEvent records that a watch has delivered a PipelineRun or a child run to a process.
+func (f *Facts) seeEvent(e apiserver.Event) {
 	if e.Object == nil {
 		return
 	}
@@ -189,20 +184,19 @@ func (f *Facts) told(e apiserver.Event) {
 	}
 }
 
-// follows takes note that a process does something for the run: what it has made before
-// was not the last.
-func (p *PipelineRun) follows(actor string) {
+// writtenBy records that a process wrote for the PipelineRun, and so survived the creation of its earlier children.
+func (p *PipelineRun) writtenBy(actor string) {
 	for _, c := range p.Children {
-		c.followed = c.followed || c.by == actor
+		c.creatorSurvived = c.creatorSurvived || c.by == actor
 	}
 }
 
-// fails takes note of how a child has ended.
-func (p *PipelineRun) fails(c *Child, e apiserver.Exchange) {
+// childEnded adds the child's task to failedUnobserved if it failed while no live process knew the PipelineRun.
+func (p *PipelineRun) childEnded(c *Child, e apiserver.Exchange) {
 	if e.After == nil || e.Resource != "taskruns" || apiserver.As[crds.TaskRun](e.After).Succeeded().Status != corev1.ConditionFalse {
 		return
 	}
-	if !c.followed && e.Actor != c.by && program(e.Actor) && !p.shownTo[e.Actor] {
-		p.failedAlone = append(p.failedAlone, c.Task)
+	if !c.creatorSurvived && e.Actor != c.by && isController(e.Actor) && !p.shownTo[e.Actor] {
+		p.failedUnobserved = append(p.failedUnobserved, c.Task)
 	}
 }

@@ -15,13 +15,13 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// ExpectedControls are the controls that must be in force for a run. The workload states them
-// beside the annotations, so the invariants do not depend on the controller's parsing or inheritance.
+// ExpectedControls are the fail-fast, parallelism and retry settings that must apply to a run. The workload specifies
+// them separately from the annotations, so the invariants do not depend on the controller's parsing or inheritance.
 type ExpectedControls struct {
 	FailFast          bool        `json:"failFast,omitempty"`
 	MaxParallel       int         `json:"maxParallel,omitempty"`
 	MatrixMaxParallel int         `json:"matrixMaxParallel,omitempty"`
-	Retry             RetryPolicy `json:"retry,omitzero"` // of the run, or of its task with retries
+	Retry             RetryPolicy `json:"retry,omitzero"` // applies to the TaskRun, or to the pipeline task that has retries
 	// Invalid names a task that needs a result that its predecessors do not provide.
 	Invalid string `json:"invalid,omitempty"`
 }
@@ -86,7 +86,7 @@ func isRunResource(resource string) bool {
 type runState struct {
 	done, failed bool
 	cancelled    bool   // spec.status asks it to stop
-	why          string // the message of that request
+	why          string // the cancellation message
 }
 
 func stateOf(resource string, o *apiserver.Object) (s runState) {
@@ -115,12 +115,12 @@ type childHistory struct {
 	cancelled time.Time // by the controller
 	ended     time.Time // it completed or was deleted
 	failed    bool      // it completed with a failure, or as cancelled
-	stopped   bool      // anyone had cancelled it by then
+	stopped   bool      // a user or the controller had cancelled it before it ended
 }
 
 func (h *childHistory) record(e apiserver.Exchange) {
 	was, is := stateOf(e.Resource, e.Before), stateOf(e.Resource, e.After)
-	if is.cancelled && !was.cancelled && program(e.Actor) {
+	if is.cancelled && !was.cancelled && isController(e.Actor) {
 		h.cancelled = e.At
 	}
 	if h.ended.IsZero() && (is.done || e.After == nil) {
@@ -133,10 +133,10 @@ func (h *childHistory) unfinishedAfter(t time.Time) bool { return h.ended.IsZero
 
 // recoveredBy reports whether no fault can delay the controller at that time or later.
 func (f *Facts) recoveredBy(t time.Time) bool {
-	return f.faultless || !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > healing
+	return f.faultless || !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > recoveryTime
 }
 
-// controlledRuns returns the PipelineRuns that state their controls, ordered by UID.
+// controlledRuns returns the PipelineRuns that have ExpectedControls, ordered by UID.
 func (f *Facts) controlledRuns() (all []*PipelineRun) {
 	for _, uid := range slices.Sorted(maps.Keys(f.PipelineRuns)) {
 		if p := f.PipelineRuns[uid]; p.Expect.Controls != nil {
@@ -146,7 +146,7 @@ func (f *Facts) controlledRuns() (all []*PipelineRun) {
 	return all
 }
 
-// controlledChild returns the child that an exchange changes, if its parent states its controls.
+// controlledChild returns the child run that an exchange changes, if its parent has ExpectedControls.
 func (f *Facts) controlledChild(e apiserver.Exchange) (*PipelineRun, *Child) {
 	if !isRunResource(e.Resource) || !e.Committed() || e.After == nil {
 		return nil, nil

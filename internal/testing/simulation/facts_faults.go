@@ -9,17 +9,17 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// FaultFacts are facts about what went wrong, and how the program stood it.
+// FaultFacts holds the observations that the RBAC and fault-specific checks need.
 type FaultFacts struct {
-	// Grants are what the manifests grant, nil for all there is; Used counts what
-	// each was used for.
+	// Grants are the RBAC permissions from the manifests; nil allows everything. Used counts the requests that each
+	// allowed.
 	Grants []Grant
 	Used   map[Grant]int
-	// SilentWatches are watches that were given up because they said nothing.
+	// SilentWatches are the watches that a client closed because they sent nothing.
 	SilentWatches []SilentWatch
-	// Samples are the metrics of processes in the storm.
+	// Samples are the metrics that were scraped during the fault period.
 	Samples []Sample
-	// Flood is what came of the scenario of that name.
+	// Flood holds the measurements of FloodScenario.
 	Flood Flood
 }
 
@@ -29,15 +29,15 @@ type SilentWatch struct {
 	From, To time.Time
 }
 
-// A Sample is what a process said of itself at one time.
+// A Sample is one scrape of a process's metrics.
 type Sample struct {
 	Pod     string
 	At      time.Time
 	Metrics string
-	Objects map[string]int // that the server had then, by resource
+	Objects map[string]int // the server's object counts at that time, by resource
 }
 
-// withoutTask notes that no Task is there: runs that look for one now may fail.
+// withoutTask marks the runs that may fail because all Tasks are currently deleted.
 func (f *Facts) withoutTask() {
 	const kind = "its Task was not there"
 	for _, run := range f.Runs {
@@ -49,21 +49,22 @@ func (f *Facts) withoutTask() {
 			run.Disturbances = append(run.Disturbances, kind)
 		}
 	}
-	for _, run := range f.PipelineRuns { // whatever it had found before, it may look again
-		if refersToTasks := len(specOf(run).Tasks) == 0 || strings.Contains(text(specOf(run)), `"taskRef"`); refersToTasks && !run.Deleted && run.Completed.IsZero() && !slices.Contains(run.Disturbances, kind) {
+	for _, run := range f.PipelineRuns { // a PipelineRun may resolve its Tasks again at any time
+		refersToTasks := len(specOf(run).Tasks) == 0 || strings.Contains(text(specOf(run)), `"taskRef"`)
+		if refersToTasks && !run.Deleted && run.Completed.IsZero() && !slices.Contains(run.Disturbances, kind) {
 			run.Disturbances = append(run.Disturbances, kind)
 		}
 	}
 }
 
-// silent is told of a watch that was given up.
-func (w *World) silent(watch apiserver.Request, since time.Time) {
+// onSilentWatch records that a client closed a silent watch.
+func (w *World) onSilentWatch(watch apiserver.Request, since time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.facts.SilentWatches = append(w.facts.SilentWatches, SilentWatch{watch, since, time.Now()})
 }
 
-// sample reads metrics now and then, until the storm is over.
+// sample schedules a metrics scrape about every ten minutes, up to the given time.
 func (w *World) sample(until time.Duration) {
 	const every = 10 * time.Minute
 	for at := every / 2; at < until; at += every {
@@ -73,7 +74,7 @@ func (w *World) sample(until time.Duration) {
 				there[resource] = len(w.Server.Objects(resource))
 			}
 			for pod, p := range w.alive {
-				w.processes.Go(func() { w.note(Sample{pod, time.Now(), p.door.get("/metrics"), there}) })
+				w.processes.Go(func() { w.note(Sample{pod, time.Now(), p.listener.get("/metrics"), there}) })
 			}
 		})
 	}
@@ -82,7 +83,7 @@ func (w *World) sample(until time.Duration) {
 func (w *World) note(s Sample) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if s.Metrics != "" { // else the process was not there yet, or any more
+	if s.Metrics != "" { // empty if the process was starting or had exited
 		w.facts.Samples = append(w.facts.Samples, s)
 	}
 }

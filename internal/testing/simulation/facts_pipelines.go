@@ -10,31 +10,31 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A PipelineRun is one, what is expected of it, and the runs that were made for it.
+// A PipelineRun tracks a PipelineRun object, its expected outcome and its children.
 type PipelineRun struct {
 	Run
 
-	Parent   *PipelineRun // the one that it was made for; nil for a user's
+	Parent   *PipelineRun // nil unless the run is nested
 	Children map[types.UID]*Child
 
 	quotaRejections []quotaRejection
 
-	watched
+	runVisibility
 }
 
-// A Child is a TaskRun or CustomRun of a PipelineRun, or a PipelineRun within it.
+// A Child is a TaskRun, CustomRun or nested PipelineRun that a PipelineRun created.
 type Child struct {
 	Key  types.NamespacedName
-	Task string // of the pipeline
-	Done bool   // it has ended, or is gone
-	Late bool   // it was on its way to the server when the PipelineRun ended
+	Task string // name of the pipeline task
+	Done bool   // completed or deleted
+	Late bool   // its create request was in flight when the PipelineRun completed
 
-	making
+	childVisibility
 	childHistory
 }
 
-// made counts a PipelineRun's runs by task, but for those of which nobody knows any more.
-func (p *PipelineRun) made() map[string]int {
+// childCounts counts the children of each task, except deleted ones that no process can know about.
+func (p *PipelineRun) childCounts() map[string]int {
 	made := map[string]int{}
 	for _, c := range p.Children {
 		if !c.forgotten {
@@ -44,7 +44,7 @@ func (p *PipelineRun) made() map[string]int {
 	return made
 }
 
-// parent is the PipelineRun that a run was made for, or nil.
+// parent returns the PipelineRun that owns a run, or nil.
 func (f *Facts) parent(run *apiserver.Object) *PipelineRun {
 	if owner := metav1.GetControllerOf(run); owner != nil && owner.Kind == "PipelineRun" {
 		return f.PipelineRuns[owner.UID]
@@ -52,38 +52,38 @@ func (f *Facts) parent(run *apiserver.Object) *PipelineRun {
 	return nil
 }
 
-// seePipelineRun follows the PipelineRuns.
 func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 	done := isDone[crds.PipelineRun]
 	if e.Before == nil {
-		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{}, watched: watched{shownTo: map[string]bool{}}}
+		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{},
+			runVisibility: runVisibility{shownTo: map[string]bool{}}}
 		if run.Parent != nil {
-			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // what its annotations tell is of the one around it, which has handed them down
+			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // ignore the expectation inherited from the parent
 		}
 		f.PipelineRuns[e.After.GetUID()] = run
 	} else if run := f.PipelineRuns[e.Before.GetUID()]; run != nil {
-		if program(e.Actor) && e.After != nil && run.Completed.IsZero() && done(e.After) {
+		if isController(e.Actor) && e.After != nil && run.Completed.IsZero() && done(e.After) {
 			f.forgetUnseenBy(run, e.Actor)
 		}
 		run.see(e, done)
 		run.remember()
-		run.follows(e.Actor)
+		run.writtenBy(e.Actor)
 	}
 	f.seeChild(e, done)
 }
 
-// seeChild follows the runs of PipelineRuns. What their label said at first holds,
-// whatever becomes of the label.
+// seeChild tracks the children of PipelineRuns. It reads the task label only at creation, because faults may remove
+// labels.
 func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool) {
 	if e.Before == nil {
 		if p := f.parent(e.After); p != nil {
-			p.follows(e.Actor)
+			p.writtenBy(e.Actor)
 			p.shownTo[e.Actor] = true
 			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
 			f.forgetUnseenBy(p, e.Actor)
 			p.Children[e.After.GetUID()] = &Child{
 				Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"],
-				making: making{by: e.Actor, unheard: e.Lost}, childHistory: childHistory{created: e.At},
+				childVisibility: childVisibility{by: e.Actor, responseLost: e.Lost}, childHistory: childHistory{created: e.At},
 			}
 		}
 		return
@@ -92,25 +92,24 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 	for _, p := range f.PipelineRuns {
 		if c := p.Children[e.Before.GetUID()]; c != nil {
 			if over && !c.Done {
-				p.fails(c, e)
+				p.childEnded(c, e)
 			}
 			c.Done = c.Done || over
 			c.noticed = c.noticed || e.After != nil
 			c.record(e)
 			if e.After == nil {
-				f.forgets(p, c)
+				f.childDeleted(p, c)
 			}
 		}
 	}
 }
 
-// troubled tells whether anything happened to a PipelineRun or its runs besides their
-// work.
-func (f *Facts) troubled(p *PipelineRun) bool {
+// isDisturbed reports whether a PipelineRun or any descendant has a disturbance, or a descendant was deleted.
+func (f *Facts) isDisturbed(p *PipelineRun) bool {
 	troubled := len(p.Disturbances) > 0
 	for uid := range p.Children {
 		if within := f.PipelineRuns[uid]; within != nil {
-			troubled = troubled || within.Deleted || f.troubled(within)
+			troubled = troubled || within.Deleted || f.isDisturbed(within)
 			continue
 		}
 		child := f.leafRun(uid)
@@ -119,8 +118,7 @@ func (f *Facts) troubled(p *PipelineRun) bool {
 	return troubled
 }
 
-// allowanceOf is the own time of a PipelineRun: its work, and the starts of its
-// containers, one task after the other, with what was lost with nodes.
+// allowanceOf returns how long a PipelineRun may take: its steps, one pod start per child, and delays from node faults.
 func (f *Facts) allowanceOf(p *PipelineRun) time.Duration {
 	own := p.Expect.Work
 	for _, n := range p.Expect.Runs {

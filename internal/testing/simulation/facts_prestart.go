@@ -15,7 +15,7 @@ type PrestartCounts struct {
 	Created   int
 	Adopted   int
 	Replaced  int // deleted while their TaskRun needed a pod
-	Discarded int // deleted without such a TaskRun
+	Discarded int // deleted while no TaskRun needed the pod
 }
 
 // Add adds other's counts.
@@ -26,7 +26,7 @@ func (c *PrestartCounts) Add(other PrestartCounts) {
 	c.Discarded += other.Discarded
 }
 
-// A prestartedPod is a pod that was created as a waiting pod.
+// A prestartedPod tracks a pod that was created ahead of its TaskRun. It is called waiting until the TaskRun adopts it.
 type prestartedPod struct {
 	last    *apiserver.Object // nil once it is gone
 	parent  types.UID         // the PipelineRun that created it
@@ -73,7 +73,7 @@ func (f *Facts) seePod(e apiserver.Exchange) {
 		if run := f.Runs[pod.taskRun]; run != nil {
 			run.Disturbances = append(run.Disturbances, pod.faults...)
 		}
-	case e.Verb != "delete" || !program(e.Actor) || !isWaiting(e.Before) || e.Before.GetDeletionTimestamp() != nil:
+	case e.Verb != "delete" || !isController(e.Actor) || !isWaiting(e.Before) || e.Before.GetDeletionTimestamp() != nil:
 	case f.needsPod(pod.parent, e.Key.Name):
 		f.Prestart.Replaced++
 	default:

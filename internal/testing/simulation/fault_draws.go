@@ -7,27 +7,26 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// A ledger decides which faults happen, and remembers which have.
-type ledger struct {
+// A faultDraws decides which random faults happen, and records those that did.
+type faultDraws struct {
 	seed  schedule.Seed
 	chaos float64
 	only  map[string]bool
 
 	begun time.Time
 
-	mu    sync.Mutex
-	calm  bool
-	fired map[string]string        // kind by name
-	first map[string]time.Duration // when it happened first, by name
+	mu      sync.Mutex
+	stopped bool
+	fired   map[string]string        // kind by name
+	first   map[string]time.Duration // when it happened first, by name
 }
 
-func newLedger(p Plan) *ledger {
-	return &ledger{seed: p.Seed, chaos: p.Chaos, only: p.Only, begun: time.Now(), fired: map[string]string{}, first: map[string]time.Duration{}}
+func newFaultDraws(p Plan) *faultDraws {
+	return &faultDraws{seed: p.Seed, chaos: p.Chaos, only: p.Only, begun: time.Now(), fired: map[string]string{}, first: map[string]time.Duration{}}
 }
 
-// happens decides about one fault, which has a name of its own: by chance, and by
-// what the plan is restricted to.
-func (l *ledger) happens(kind string, chance float64, name string) bool {
+// happens draws whether the named fault occurs. Plan.Only can suppress it.
+func (l *faultDraws) happens(kind string, chance float64, name string) bool {
 	name = kind + ": " + name
 	if l.chaos == 0 || !l.seed.Happens(chance*l.chaos, name) {
 		return false
@@ -35,41 +34,41 @@ func (l *ledger) happens(kind string, chance float64, name string) bool {
 	return l.allowed(kind, name)
 }
 
-// allowed tells whether the plan has not been restricted to other faults.
-func (l *ledger) allowed(kind, name string) bool {
+// allowed reports whether the fault period is still on and Plan.Only permits the fault. If so, it records the fault.
+func (l *faultDraws) allowed(kind, name string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.calm || l.only != nil && !l.only[name] {
+	if l.stopped || l.only != nil && !l.only[name] {
 		return false
 	}
 	l.firesLocked(kind, name)
 	return true
 }
 
-// fires takes note that it happens.
-func (l *ledger) fires(kind, name string) {
+// fires records that a fault or user action has happened.
+func (l *faultDraws) fires(kind, name string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.firesLocked(kind, name)
 }
 
-func (l *ledger) firesLocked(kind, name string) {
+func (l *faultDraws) firesLocked(kind, name string) {
 	l.fired[name] = kind
 	if _, known := l.first[name]; !known {
 		l.first[name] = time.Since(l.begun)
 	}
 }
 
-// raging tells whether things still go wrong.
-func (l *ledger) raging() bool {
+// active reports whether faults are still being injected.
+func (l *faultDraws) active() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return !l.calm
+	return !l.stopped
 }
 
-// settle lets nothing go wrong any more.
-func (l *ledger) settle() {
+// stop ends the injection of faults.
+func (l *faultDraws) stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.calm = true
+	l.stopped = true
 }

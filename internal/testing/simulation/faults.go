@@ -20,7 +20,7 @@ import (
 
 var errModified = errors.New("the object has been modified; please apply your changes to the latest version and try again")
 
-// A requestFault is one that befalls a request. To add one, add a line.
+// A requestFault is a fault that affects a single request. To add one, add an entry to requestFaults.
 type requestFault struct {
 	kind   string
 	chance float64
@@ -33,10 +33,11 @@ func requestFaults() []requestFault {
 		return just(apiserver.Verdict{Reject: err})
 	}
 	code := func(code int, reason metav1.StatusReason, message string) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
-		return refuse(answerOf(code, reason, message))
+		return refuse(statusError(code, reason, message))
 	}
-	return slices.Concat(spoiledLists(), refusedOnce(), []requestFault{
-		{"410 on a continuation", 0.15, continues, refuse(apierrors.NewResourceExpired("The provided continue parameter is too old to display a consistent list result."))},
+	return slices.Concat(corruptedLists(), transientPodRejections(), []requestFault{
+		{"410 on a continuation", 0.15, continues,
+			refuse(apierrors.NewResourceExpired("The provided continue parameter is too old to display a consistent list result."))},
 		{"410 when a watch opens", 0.03, opens, refuse(apierrors.NewResourceExpired("too old resource version"))},
 		{"watch closed at once", 0.03, watches, just(apiserver.Verdict{End: apiserver.Close})},
 		{"watch reset at once", 0.03, watches, just(apiserver.Verdict{End: apiserver.Reset})},
@@ -72,11 +73,11 @@ func requestFaults() []requestFault {
 	})
 }
 
-// refusedOnce are rejections of a pod that is accepted the next time.
-func refusedOnce() []requestFault {
+// transientPodRejections returns faults that reject a single request to create a pod.
+func transientPodRejections() []requestFault {
 	refusals := map[string]*apierrors.StatusError{
-		"quota exceeded": quotaExceeded(), "LimitRange": limitRange(), "another webhook's No": webhookSaysNo(),
-		"another webhook is away": webhookAway(), "no ServiceAccount": noServiceAccount(),
+		"quota exceeded": quotaExceeded(), "LimitRange": limitRange(), "another webhook's No": webhookDenied(),
+		"another webhook is away": webhookUnavailable(), "no ServiceAccount": noServiceAccount(),
 	}
 	faults := make([]requestFault, 0, len(refusals))
 	for kind, err := range refusals {
@@ -86,18 +87,16 @@ func refusedOnce() []requestFault {
 	return faults
 }
 
-// spoilings are what a list or an event can show in place of an object, and how
-// often: the large ones take the simulation's time.
-func spoilings() []struct {
+// A corruptionFault corrupts one object in a list or a watch event.
+type corruptionFault struct {
 	kind   string
 	chance float64
 	how    apiserver.Corruption
-} {
-	return []struct {
-		kind   string
-		chance float64
-		how    apiserver.Corruption
-	}{
+}
+
+// corruptions returns all corruption faults. Those with large objects are rarer, because they slow the simulation down.
+func corruptions() []corruptionFault {
+	return []corruptionFault{
 		{"object cut in half", 0.002, apiserver.Truncated},
 		{"object malformed", 0.002, apiserver.Malformed},
 		{"object without metadata", 0.002, apiserver.Nameless},
@@ -109,16 +108,16 @@ func spoilings() []struct {
 	}
 }
 
-// spoilable are the kinds of objects that the program acts on.
-func spoilable(resource string) bool {
+// corruptible reports whether corruption faults apply to the resource.
+func corruptible(resource string) bool {
 	return resource == "taskruns" || resource == "pods" || resource == "tasks"
 }
 
-func spoiledLists() []requestFault {
-	ways := spoilings()
+func corruptedLists() []requestFault {
+	ways := corruptions()
 	faults := make([]requestFault, 0, len(ways))
 	for _, s := range ways {
-		of := func(r apiserver.Request) bool { return r.Verb == "list" && spoilable(r.Resource) }
+		of := func(r apiserver.Request) bool { return r.Verb == "list" && corruptible(r.Resource) }
 		faults = append(faults, requestFault{s.kind, 5 * s.chance, of, func(seed schedule.Seed, r apiserver.Request) apiserver.Verdict {
 			return apiserver.Verdict{Corrupt: s.how, Item: seed.Below(1000, "item", r.String())}
 		}})
@@ -126,11 +125,11 @@ func spoiledLists() []requestFault {
 	return faults
 }
 
-func spoiledEvents() []eventFault {
-	ways := spoilings()
+func corruptedEvents() []eventFault {
+	ways := corruptions()
 	faults := make([]eventFault, 0, len(ways))
 	for _, s := range ways {
-		of := func(e apiserver.Event) bool { return e.Type != "BOOKMARK" && spoilable(e.Watch.Resource) }
+		of := func(e apiserver.Event) bool { return e.Type != "BOOKMARK" && corruptible(e.Watch.Resource) }
 		faults = append(faults, eventFault{s.kind, s.chance, of, apiserver.EventVerdict{Corrupt: s.how}})
 	}
 	return faults
@@ -140,7 +139,7 @@ func just(v apiserver.Verdict) func(schedule.Seed, apiserver.Request) apiserver.
 	return func(schedule.Seed, apiserver.Request) apiserver.Verdict { return v }
 }
 
-// An eventFault is one that befalls an event of a watch.
+// An eventFault is a fault that affects a single watch event.
 type eventFault struct {
 	kind   string
 	chance float64
@@ -152,7 +151,7 @@ func eventFaults() []eventFault {
 	anyEvent := func(apiserver.Event) bool { return true }
 	change := func(e apiserver.Event) bool { return e.Type == "MODIFIED" }
 	initial := func(e apiserver.Event) bool { return e.Initial }
-	return append(spoiledEvents(), []eventFault{
+	return append(corruptedEvents(), []eventFault{
 		{"410 within a watch", 0.003, anyEvent, apiserver.EventVerdict{End: apiserver.Expire}},
 		{"watch closed", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.Close}},
 		{"watch torn within an event", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.CloseMidEvent}},
@@ -165,35 +164,39 @@ func eventFaults() []eventFault {
 	}...)
 }
 
-// What a server says of a pod that it does not want now, and may want later.
+// The following functions return the errors with which admission rejects a pod.
 
 func quotaExceeded() *apierrors.StatusError {
-	return answerOf(403, metav1.StatusReasonForbidden, `pods "x" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=10, limited: pods=10`)
+	return statusError(403, metav1.StatusReasonForbidden, `pods "x" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=10, limited: pods=10`)
 }
 
 func limitRange() *apierrors.StatusError {
-	return answerOf(403, metav1.StatusReasonForbidden, `pods "x" is forbidden: [maximum cpu usage per Pod is 1, but limit is 2]`)
+	return statusError(403, metav1.StatusReasonForbidden, `pods "x" is forbidden: [maximum cpu usage per Pod is 1, but limit is 2]`)
 }
 
-func webhookSaysNo() *apierrors.StatusError {
-	return answerOf(400, metav1.StatusReasonBadRequest, `admission webhook "policy.example.com" denied the request: not now`)
+func webhookDenied() *apierrors.StatusError {
+	return statusError(400, metav1.StatusReasonBadRequest, `admission webhook "policy.example.com" denied the request: not now`)
 }
 
-func webhookAway() *apierrors.StatusError {
-	return answerOf(500, metav1.StatusReasonInternalError, `Internal error occurred: failed calling webhook "policy.example.com": failed to call webhook: Post "https://policy.policy.svc:443/": dial tcp 10.0.0.9:443: connect: connection refused`)
+func webhookUnavailable() *apierrors.StatusError {
+	return statusError(500, metav1.StatusReasonInternalError, `Internal error occurred: failed calling webhook "policy.example.com": `+
+		`failed to call webhook: Post "https://policy.policy.svc:443/": dial tcp 10.0.0.9:443: connect: connection refused`)
 }
 
 func noServiceAccount() *apierrors.StatusError {
-	return answerOf(403, metav1.StatusReasonForbidden, `pods "x" is forbidden: error looking up service account default/default: serviceaccount "default" not found`)
+	return statusError(403, metav1.StatusReasonForbidden,
+		`pods "x" is forbidden: error looking up service account default/default: serviceaccount "default" not found`)
 }
 
-func namespaceGoes(namespace string) *apierrors.StatusError {
-	err := answerOf(403, metav1.StatusReasonForbidden, fmt.Sprintf(`pods "x" is forbidden: unable to create new content in namespace %s because it is being terminated`, namespace))
-	err.ErrStatus.Details = &metav1.StatusDetails{Causes: []metav1.StatusCause{{Type: corev1.NamespaceTerminatingCause, Message: fmt.Sprintf("namespace %s is being terminated", namespace)}}}
+func namespaceTerminating(namespace string) *apierrors.StatusError {
+	err := statusError(403, metav1.StatusReasonForbidden,
+		fmt.Sprintf(`pods "x" is forbidden: unable to create new content in namespace %s because it is being terminated`, namespace))
+	err.ErrStatus.Details = &metav1.StatusDetails{Causes: []metav1.StatusCause{{Type: corev1.NamespaceTerminatingCause,
+		Message: fmt.Sprintf("namespace %s is being terminated", namespace)}}}
 	return err
 }
 
-// Who is asked about.
+// The following predicates select the requests that a fault applies to.
 
 func all(apiserver.Request) bool         { return true }
 func reads(r apiserver.Request) bool     { return !r.IsWrite() }
@@ -205,7 +208,7 @@ func updates(r apiserver.Request) bool {
 	return work(r) && (r.Verb == "patch" || r.Verb == "update")
 }
 
-// IsWorkloadWrite is what a crash can fall between: writes other than Leases and Events.
+// IsWorkloadWrite reports whether a request writes a run, a pod or a PVC. These writes are the crash points of plans.
 func IsWorkloadWrite(r apiserver.Request) bool { return work(r) }
 
 func work(r apiserver.Request) bool {
@@ -214,17 +217,16 @@ func work(r apiserver.Request) bool {
 
 func createsPod(r apiserver.Request) bool { return r.Verb == "create" && r.Resource == "pods" }
 
-func answerOf(code int, reason metav1.StatusReason, message string) *apierrors.StatusError {
+func statusError(code int, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	if reason == "" {
 		reason = metav1.StatusReason(strings.ReplaceAll(http.StatusText(code), " ", ""))
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message}}
 }
 
-// FaultKinds are the faults that come by chance, and what users do that is one; each
-// once.
+// FaultKinds returns the sorted names of all random faults, including disruptive user actions.
 func FaultKinds() []string {
-	var kinds []string //nolint:prealloc // of five sources
+	var kinds []string //nolint:prealloc // appended from five lists
 	kinds = append(kinds, "told to stop at a write", "user cancels a run", "user deletes a run", "user recreates a run",
 		"user orphans a pod", "user deletes a pod", "user edits a Task", nodeAhead, nodeBehind)
 	for _, f := range requestFaults() {
@@ -250,12 +252,13 @@ func failedForRejection(c crds.Condition) bool {
 
 // finalRejections identify the rejections of a pod or PVC that may fail an attempt.
 func finalRejections() []string {
-	return []string{limitRange().Error(), webhookSaysNo().Error(), noServiceAccount().Error(), "because it is being terminated"}
+	return []string{limitRange().Error(), webhookDenied().Error(), noServiceAccount().Error(), "because it is being terminated"}
 }
 
-// awaitedRejections identify those that say nothing about the run, so it must wait.
+// awaitedRejections returns the messages of rejections that the run did not cause. The run must wait instead of
+// failing.
 func awaitedRejections() []string {
-	return []string{"exceeded quota", webhookAway().Error(), "cannot create resource"}
+	return []string{"exceeded quota", webhookUnavailable().Error(), "cannot create resource"}
 }
 
 func containsAny(message string, parts []string) bool {

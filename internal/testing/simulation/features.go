@@ -21,7 +21,7 @@ func featureUsers(w *World) {
 	cleanupUsers(w)
 }
 
-// featureWorkloads are short enough for a fault at every write.
+// featureWorkloads returns workloads for the opt-in features that are short enough to inject a fault at every write.
 func featureWorkloads() []Workload {
 	return append([]Workload{
 		{Name: "concurrency group", Users: func(w *World) {
@@ -34,9 +34,10 @@ func featureWorkloads() []Workload {
 			w.account("blue")
 			w.does(soon, "user run", "blue/old", func() {
 				expect := Expect{Reason: "Cancelled", Runs: map[string]int{"a": 1, "clean": 1}}
-				_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta("blue", "old", expect, group(1, crds.ConcurrencyCancel)), Spec: executes(crds.PipelineSpec{
-					Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=30m")}, Finally: []crds.PipelineTask{pipelineTask("clean")},
-				})})
+				_, _ = w.user.Create("pipelineruns",
+					&crds.PipelineRun{ObjectMeta: runMeta("blue", "old", expect, group(1, crds.ConcurrencyCancel)), Spec: executes(crds.PipelineSpec{
+						Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=30m")}, Finally: []crds.PipelineTask{pipelineTask("clean")},
+					})})
 			})
 			w.joins(100*time.Second, "blue", "new", false, group(1, crds.ConcurrencyCancel))
 		}},
@@ -53,7 +54,8 @@ func featureWorkloads() []Workload {
 
 func group(limit int, policy string) map[string]string {
 	return map[string]string{
-		crds.AnnotationConcurrencyGroup: fmt.Sprint(policy, "-", limit), crds.AnnotationConcurrencyLimit: strconv.Itoa(limit), crds.AnnotationConcurrencyPolicy: policy,
+		crds.AnnotationConcurrencyGroup: fmt.Sprint(policy, "-", limit), crds.AnnotationConcurrencyLimit: strconv.Itoa(limit),
+		crds.AnnotationConcurrencyPolicy: policy,
 	}
 }
 
@@ -75,7 +77,7 @@ func queueUsers(w *World) {
 	for i := range 28 {
 		burst, name := i/4, fmt.Sprint("q-", i)
 		ns, pipeline := namespaces[burst%2], seed.Happens(0.4, "pipeline", name)
-		at := seed.Between(0, storm-2*time.Minute, "burst", strconv.Itoa(burst)) + seed.Between(0, 6*time.Second, "created", name)
+		at := seed.Between(0, faultPeriod-2*time.Minute, "burst", strconv.Itoa(burst)) + seed.Between(0, 6*time.Second, "created", name)
 		w.joins(at, ns, name, pipeline, groups[burst%3])
 		at += seed.Between(0, 20*time.Second, "soon", name)
 		switch then := seed.Below(10, "then", name); {
@@ -91,7 +93,7 @@ func queueUsers(w *World) {
 	}
 }
 
-// joins creates a run in a group. The task of a PipelineRun names its parent's group.
+// joins creates a run in a concurrency group. For a PipelineRun, the first task is annotated with the same group.
 func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotations map[string]string) {
 	meta := func(expect Expect) metav1.ObjectMeta {
 		if w.Plan.Workload == Features || w.Plan.Workload == Prestart {
@@ -105,14 +107,14 @@ func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotati
 	w.does(at, "user run", ns+"/"+name, func() {
 		draw := drawer(w.Plan.Seed, ns+"/"+name)
 		if pipeline {
-			spec, expect := cleanedUp(draw)
+			spec, expect := failsWithFinally(draw)
 			ofTask := maps.Clone(annotations)
 			delete(ofTask, crds.AnnotationPrestart) // invalid on a task
 			spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = ofTask
 			_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta(expect), Spec: spec})
 			return
 		}
-		kinds := []recipe{oneStep, thirdTime}
+		kinds := []runTemplate{oneStep, succeedsOnThirdAttempt}
 		if w.Plan.Workload == Features { // systematic plans compare pod counts, which a short timeout changes
 			kinds = append(kinds, tooSlow)
 		}

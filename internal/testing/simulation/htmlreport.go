@@ -16,13 +16,13 @@ import (
 //go:embed page.html
 var pageText string
 
-// mostRows is how many lines a page has at most: those that matter come first.
-const mostRows = 4000
+// maxRows is the timeline length above which the HTML report shows only the relevant lines.
+const maxRows = 4000
 
-// page is what page.html shows.
+// page is the data for the template page.html.
 type page struct {
 	Title, Commit, Words, Command string
-	Violations                    []breach
+	Violations                    []violationLink
 	Fired                         []string
 	Lanes                         []lane
 	Runs                          []filter
@@ -31,15 +31,15 @@ type page struct {
 	Lasted                        string
 }
 
-// breach is a violation, and the row that tells of it.
-type breach struct {
+// violationLink is a violation and the number of its timeline row.
+type violationLink struct {
 	ID, Says, What, At string
 	Row                int
 }
 
-// lane is a column: who does something.
+// lane is the timeline column of one actor.
 type lane struct {
-	Name, Class string // Class is of HTML
+	Name, Class string // Class is the CSS class
 	Marks       []mark
 }
 
@@ -54,16 +54,16 @@ type filter struct {
 type row struct {
 	N                      int
 	At, Who, Text, Note    string
-	Lane                   string // its Class
-	Column                 int    // from 1
-	Run                    int    // of page.Runs; 0: none
+	Lane                   string // CSS class of the lane
+	Column                 int    // 1-based
+	Run                    int    // 1-based index into page.Runs, or 0
 	Fault, Breach, Matters bool
-	Next                   int // the row of the next fault or breach, if this one is of one; 0: none
+	Next                   int // for a fault or violation, the row of the next one, or 0
 
 	at time.Duration
 }
 
-// mark is a fault or breach on the strip at the top.
+// mark is a fault or violation in the overview strip at the top of the page.
 type mark struct {
 	Row    int
 	Left   float64 // percent
@@ -71,23 +71,22 @@ type mark struct {
 	Text   string
 }
 
-// Report tells what a plan came to, as a text and as a page.
+// Report returns the text report and the HTML report of a simulation.
 func (r *Result) Report(commit string) (text string, html []byte) {
 	var words, marked bytes.Buffer
 	r.Explain(&words, commit)
 	if err := r.Page(&marked, commit); err != nil {
-		panic(err) // the template is this package's own
+		panic(err) // the template is embedded, so this is a programming error
 	}
 	return words.String(), marked.Bytes()
 }
 
-// Page writes what Explain tells as one HTML page: a lane for the users, the API
-// server, each replica and the kubelets, with a filter by run. It needs nothing
-// from elsewhere, and has no script.
+// Page writes the report as a self-contained HTML page without scripts. It has a filter by run, and a column each for
+// the users, the API server, each replica and the kubelets.
 func (r *Result) Page(out io.Writer, commit string) error {
 	t, err := template.New("page").Parse(pageText)
 	if err != nil {
-		return fmt.Errorf("the page's template: %w", err)
+		return fmt.Errorf("parse page.html: %w", err)
 	}
 	return t.Execute(out, r.page(commit))
 }
@@ -95,25 +94,25 @@ func (r *Result) Page(out io.Writer, commit string) error {
 func (r *Result) page(commit string) page {
 	p := page{
 		Title: "nothing is broken", Commit: commit, Words: r.Plan.Describe(), Command: r.Plan.Command(),
-		Fired: r.inOrder(), Lanes: r.lanes(), Lasted: clock(r.Duration),
+		Fired: r.inOrder(), Lanes: r.lanes(), Lasted: formatTime(r.Duration),
 	}
-	broken := r.about(r.Violations...)
+	broken := r.runsNamedBy(r.Violations...)
 	for i, run := range r.runs() {
 		p.Runs = append(p.Runs, filter{Name: run, N: i + 1, Broken: slices.Contains(broken, run)})
 	}
 	p.Rows, p.LeftOut = r.rows(p.Lanes, r.runs())
 	for _, v := range r.Violations {
 		at := slices.IndexFunc(p.Rows, func(row row) bool { return row.Breach && strings.Contains(row.Text, v.Message) })
-		p.Violations = append(p.Violations, breach{v.Invariant, says(v.Invariant), v.Message, clock(v.At), at + 1})
+		p.Violations = append(p.Violations, violationLink{v.Invariant, descriptionOf(v.Invariant), v.Message, formatTime(v.At), at + 1})
 	}
 	if len(r.Violations) > 0 {
-		p.Title = r.Violations[0].Invariant + " is broken: " + says(r.Violations[0].Invariant)
+		p.Title = r.Violations[0].Invariant + " is broken: " + descriptionOf(r.Violations[0].Invariant)
 	}
 	r.mark(p.Lanes, p.Rows)
 	return p
 }
 
-// The lanes that are there always, in order; replicas come before the last.
+// The lanes of every report, in order. The lanes of the replicas go before kubeletLane.
 const (
 	usersLane, serverLane, kubeletLane = "users", "API server", "kubelets"
 )
@@ -122,7 +121,7 @@ func (r *Result) lanes() []lane {
 	lanes := []lane{{Name: usersLane, Class: "users"}, {Name: serverLane, Class: "server"}}
 	var replicas []string
 	for _, l := range r.Lines {
-		if program(l.Actor) {
+		if isController(l.Actor) {
 			replicas = append(replicas, laneOf(l.Actor))
 		}
 	}
@@ -133,24 +132,24 @@ func (r *Result) lanes() []lane {
 	return append(lanes, lane{Name: kubeletLane, Class: "kubelets"})
 }
 
-// laneOf is where an actor acts. All lives of a replica are one.
+// laneOf returns the lane of an actor. All processes of a replica share one lane.
 func laneOf(actor string) string {
 	switch {
-	case program(actor):
+	case isController(actor):
 		pod, _, _ := strings.Cut(actor, ".")
 		return pod
 	case strings.HasPrefix(actor, "kubelet"):
 		return kubeletLane
 	case actor == "user" || actor == "foreign writer":
 		return usersLane
-	default: // nobody, the cluster's own controllers, the server itself
+	default: // notes, built-in controllers and the server itself
 		return serverLane
 	}
 }
 
 func (r *Result) rows(lanes []lane, runs []string) (rows []row, leftOut int) {
-	matters := r.matters()
-	fewer := len(r.Lines) > mostRows
+	matters := r.relevant()
+	fewer := len(r.Lines) > maxRows
 	for _, l := range r.Lines {
 		if fewer && !matters(l) {
 			leftOut++
@@ -178,12 +177,12 @@ func newRow(n int, l Line, lanes []lane, runs []string, matters bool) row {
 		run = 0
 	}
 	return row{
-		N: n, At: clock(l.At), Who: cmp.Or(l.Actor, lanes[column].Name), Text: strings.TrimPrefix(text, l.Actor+" "), Note: note,
+		N: n, At: formatTime(l.At), Who: cmp.Or(l.Actor, lanes[column].Name), Text: strings.TrimPrefix(text, l.Actor+" "), Note: note,
 		Lane: lanes[column].Class, Column: column + 1, Run: run, Fault: l.IsFault(), Breach: l.IsViolation(), Matters: matters, at: l.At,
 	}
 }
 
-// mark puts faults and breaches on the strip, by when they come.
+// mark positions the faults and violations on the overview strip by time.
 func (r *Result) mark(lanes []lane, rows []row) {
 	for _, row := range rows {
 		if row.Fault || row.Breach {
@@ -194,8 +193,8 @@ func (r *Result) mark(lanes []lane, rows []row) {
 	}
 }
 
-// clock writes a time as people read it: 1:23:45.678901.
-func clock(d time.Duration) string {
+// formatTime formats a duration like 1:23:45.678901.
+func formatTime(d time.Duration) string {
 	hours, minutes, seconds := int(d.Hours()), int(d.Minutes())%60, d-d.Truncate(time.Minute)
 	if hours > 0 {
 		return fmt.Sprintf("%d:%02d:%09.6f", hours, minutes, seconds.Seconds())

@@ -11,13 +11,14 @@ import (
 	"time"
 )
 
-var update = flag.Bool("update", false, "write golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
-// A plan in which a pod is made twice, with all that a timeline can have.
+// aTimeline returns a result with every kind of timeline line, in which a pod is created twice.
 func aTimeline() *Result {
 	at := func(ms int) time.Duration { return time.Duration(ms) * time.Millisecond }
 	r := &Result{
-		Plan: Plan{Seed: 7, Workload: Random, Chaos: 1, Only: map[string]bool{"user run: blue/a": true, "another webhook's No: millrace-0.1 create pods/blue/a-pod #1": true}},
+		Plan: Plan{Seed: 7, Workload: Random, Chaos: 1,
+			Only: map[string]bool{"user run: blue/a": true, "another webhook's No: millrace-0.1 create pods/blue/a-pod #1": true}},
 		Lines: []Line{
 			{At: at(300), Text: "millrace-0.1 starts", Actor: "millrace-0.1"},
 			{At: at(310), Text: "millrace-1.1 starts", Actor: "millrace-1.1"},
@@ -40,7 +41,7 @@ func aTimeline() *Result {
 	return r
 }
 
-func TestATimelineIsATextAndAPage(t *testing.T) {
+func TestReportsMatchGoldenFiles(t *testing.T) {
 	text, html := aTimeline().Report("abcdef1")
 	for file, got := range map[string][]byte{"testdata/timeline.txt": []byte(text), "testdata/timeline.html": html} {
 		if *update {
@@ -53,46 +54,45 @@ func TestATimelineIsATextAndAPage(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(got, want) {
-			t.Errorf("%s is different (go test -update writes it anew):\n%s", file, got)
+			t.Errorf("%s differs; run go test -update to rewrite it. Got:\n%s", file, got)
 		}
 	}
 }
 
-func TestAPageStandsAlone(t *testing.T) {
+func TestHTMLReportIsSelfContainedAndEscaped(t *testing.T) {
 	_, html := aTimeline().Report("abcdef1")
 	if found := regexp.MustCompile(`(?i)<script|<link|<img|<iframe|src=|url\(|@import|https?:|javascript:|<[^>]*\son[a-z]+=`).FindAll(html, -1); found != nil {
-		t.Errorf("the page has %q", found)
+		t.Errorf("the report has scripts or external references: %q", found)
 	}
 	if bytes.Contains(html, []byte("<twice>")) || !bytes.Contains(html, []byte("&lt;twice&gt;")) {
-		t.Error("what a violation says is not escaped")
+		t.Error("the violation message is not HTML-escaped")
 	}
 	if bytes.Contains(html, []byte("ZgotmplZ")) {
-		t.Error("the template puts text where none may be")
+		t.Error("html/template rejected an unsafe value (ZgotmplZ)")
 	}
 }
 
-// Whoever follows a link, or filters, gets somewhere.
-func TestEveryLinkAndFilterOfAPageLeadsSomewhere(t *testing.T) {
+func TestHTMLReportLinksAndFiltersHaveTargets(t *testing.T) {
 	_, raw := aTimeline().Report("abcdef1")
 	html := string(raw)
 	ids := map[string]int{}
 	for _, id := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(html, -1) {
 		if ids[id[1]]++; ids[id[1]] > 1 {
-			t.Errorf("there are two of %s", id[1])
+			t.Errorf("duplicate id %s", id[1])
 		}
 	}
 	links := regexp.MustCompile(`href="#([^"]*)"`).FindAllStringSubmatch(html, -1)
 	if len(links) < 8 {
-		t.Errorf("there are %d links", len(links))
+		t.Errorf("got %d links, want at least 8", len(links))
 	}
 	for _, link := range links {
 		if ids[link[1]] == 0 {
-			t.Errorf("nothing is at #%s", link[1])
+			t.Errorf("link #%s has no target", link[1])
 		}
 	}
 	for _, used := range regexp.MustCompile(`:has\(#([a-z0-9-]+):checked\)`).FindAllStringSubmatch(html, -1) {
 		if ids[used[1]] == 0 {
-			t.Errorf("no filter is %s", used[1])
+			t.Errorf("the CSS refers to the missing filter %s", used[1])
 		}
 	}
 	for _, of := range regexp.MustCompile(`data-run="(\d+)" style`).FindAllStringSubmatch(html, -1) {
@@ -102,7 +102,7 @@ func TestEveryLinkAndFilterOfAPageLeadsSomewhere(t *testing.T) {
 	}
 }
 
-func TestTheTagsOfAPageAreClosed(t *testing.T) {
+func TestHTMLReportTagsAreBalanced(t *testing.T) {
 	_, html := aTimeline().Report("abcdef1")
 	html = regexp.MustCompile(`(?s)<style>.*?</style>`).ReplaceAllFunc(html, func(style []byte) []byte {
 		if opened, closed := bytes.Count(style, []byte("{")), bytes.Count(style, []byte("}")); opened != closed {
@@ -128,8 +128,7 @@ func TestTheTagsOfAPageAreClosed(t *testing.T) {
 	}
 }
 
-// Each line is in its actor's lane, and a page has a lane for each replica.
-func TestEachLineIsInItsLane(t *testing.T) {
+func TestHTMLReportPutsEachLineInItsActorsColumn(t *testing.T) {
 	p := aTimeline().page("abcdef1")
 	var lanes []string
 	for _, l := range p.Lanes {
@@ -148,25 +147,25 @@ func TestEachLineIsInItsLane(t *testing.T) {
 	}
 }
 
-func TestALongTimelineKeepsWhatMatters(t *testing.T) {
+func TestLongHTMLReportOmitsIrrelevantLines(t *testing.T) {
 	r := aTimeline()
-	for range mostRows {
+	for range maxRows {
 		r.Lines = append(r.Lines, Line{At: time.Hour, Text: "user patch taskruns/blue/b #1 → 200", Actor: "user", Run: "blue/b"})
 	}
 	p := r.page("abcdef1")
-	if len(p.Rows) > 20 || p.LeftOut < mostRows || len(p.Rows)+p.LeftOut != len(r.Lines) {
+	if len(p.Rows) > 20 || p.LeftOut < maxRows || len(p.Rows)+p.LeftOut != len(r.Lines) {
 		t.Errorf("%d rows, %d left out, of %d lines", len(p.Rows), p.LeftOut, len(r.Lines))
 	}
 	if !slices.ContainsFunc(p.Rows, func(row row) bool { return row.Breach }) {
-		t.Error("the breach is left out")
+		t.Error("the report omits the violation")
 	}
 }
 
-func TestClock(t *testing.T) {
+func TestFormatTimeOmitsZeroHours(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		0: "0:00.000000", 62*time.Second + 1234*time.Microsecond: "1:02.001234", time.Hour + 3*time.Second: "1:00:03.000000",
 	} {
-		if got := clock(d); got != want {
+		if got := formatTime(d); got != want {
 			t.Errorf("%s is %s, want %s", d, got, want)
 		}
 	}

@@ -9,43 +9,42 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// interference gives each request and event its time, and befalls some of them
-// with faults.
+// interference assigns a latency to each request and watch event, and injects faults into some of them.
 type interference struct {
-	plan   Plan
-	ledger *ledger
-	terms  func(actor string) // has a process told to stop
-	now    func() uint64      // the store's version
-	quick  bool               // events take next to no time
+	plan      Plan
+	draws     *faultDraws
+	terminate func(actor string) // sends SIGTERM to a process
+	now       func() uint64      // returns the server's resourceVersion
+	quick     bool               // deliver watch events with almost no latency
 
 	requests []requestFault
 	events   []eventFault
 
-	blindfold *blindfold
-	trace     *Trace // nil: nobody will ask
-	ban       func(apiserver.Request) (string, *apiserver.Verdict)
+	withholder *withholder
+	trace      *Trace // nil unless systematic plans may be derived
+	ban        func(apiserver.Request) (string, *apiserver.Verdict)
 
 	mu     sync.Mutex
-	writes int           // of work, that came in
-	asOf   uint64        // the version for Plan.Stale
-	shown  chan struct{} // closed when its resource is not shown as of that version any more; nil until it is
+	writes int           // workload writes received so far
+	asOf   uint64        // the stale resourceVersion for Plan.StaleRestart
+	shown  chan struct{} // non-nil while the stale view is served; closed when it ends
 }
 
-func newInterference(p Plan, l *ledger) *interference {
-	return &interference{plan: p, ledger: l, requests: requestFaults(), events: eventFaults()}
+func newInterference(p Plan, l *faultDraws) *interference {
+	return &interference{plan: p, draws: l, requests: requestFaults(), events: eventFaults()}
 }
 
-// Request is the way of one request.
+// Request returns the latency and the fault, if any, of a request.
 func (i *interference) Request(r apiserver.Request) apiserver.Verdict {
 	name := r.String()
-	v := i.befall(r, name)
-	v.Slow = i.ledger.raging
+	v := i.requestFault(r, name)
+	v.Slow = i.draws.active
 	v.RequestDelay += i.plan.Seed.Between(300*time.Microsecond, 12*time.Millisecond, "there", name)
 	v.ResponseDelay += i.plan.Seed.Between(100*time.Microsecond, 4*time.Millisecond, "back", name)
 	return v
 }
 
-func (i *interference) befall(r apiserver.Request, name string) apiserver.Verdict {
+func (i *interference) requestFault(r apiserver.Request, name string) apiserver.Verdict {
 	if v, due := i.planned(r); due {
 		return v
 	}
@@ -54,20 +53,20 @@ func (i *interference) befall(r apiserver.Request, name string) apiserver.Verdic
 		return *v
 	}
 	for _, f := range i.requests {
-		if f.of(r) && i.ledger.happens(f.kind, f.chance, name) {
+		if f.of(r) && i.draws.happens(f.kind, f.chance, name) {
 			v := f.with(i.plan.Seed, r)
 			v.Fault = f.kind
 			return v
 		}
 	}
-	if work(r) && i.ledger.happens("told to stop at a write", 0.003, name) {
-		i.terms(r.Actor)
+	if work(r) && i.draws.happens("told to stop at a write", 0.003, name) {
+		i.terminate(r.Actor)
 		return apiserver.Verdict{Fault: "told to stop at a write"}
 	}
 	return apiserver.Verdict{}
 }
 
-// planned is what the plan has for this very request.
+// planned returns the fault that Plan.Crash or Plan.StaleRestart specifies for this request.
 func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -101,7 +100,7 @@ func (i *interference) staleLocked(s StaleRestart) (v apiserver.Verdict, due boo
 	return apiserver.Verdict{Kill: apiserver.AfterResponse, Fault: "killed after its answer"}, true
 }
 
-// freeze has who starts from now on see what Stale shows: the process is dead.
+// freeze starts serving the stale view of Plan.StaleRestart. It is called once the old process has been killed.
 func (i *interference) freeze() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -110,9 +109,9 @@ func (i *interference) freeze() {
 	}
 }
 
-// thaw ends what Stale and Unseen began.
+// thaw ends the stale view of Plan.StaleRestart and releases the event withheld for Plan.MissedEvent.
 func (i *interference) thaw() {
-	i.blindfold.takeOff()
+	i.withholder.resume()
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.asOf = 0
@@ -122,13 +121,13 @@ func (i *interference) thaw() {
 	}
 }
 
-// Event is the way of one event.
+// Event returns the latency and the fault, if any, of a watch event.
 func (i *interference) Event(e apiserver.Event) apiserver.EventVerdict {
 	i.hold(e.Watch.Resource)
-	v, due := i.blindfold.hides(e)
+	v, due := i.withholder.hides(e)
 	watch, nth := e.Watch.String(), strconv.Itoa(e.N)
 	if !due {
-		v = i.befallEvent(e, watch+" event "+nth)
+		v = i.eventFault(e, watch+" event "+nth)
 	}
 	low, high := 200*time.Microsecond, 5*time.Millisecond
 	if i.quick {
@@ -138,7 +137,7 @@ func (i *interference) Event(e apiserver.Event) apiserver.EventVerdict {
 	return v
 }
 
-// hold keeps an event of a resource that is shown as of an older version.
+// hold blocks the watch events of a resource while its stale view is served.
 func (i *interference) hold(resource string) {
 	i.mu.Lock()
 	shown := i.shown
@@ -148,9 +147,9 @@ func (i *interference) hold(resource string) {
 	}
 }
 
-func (i *interference) befallEvent(e apiserver.Event, name string) apiserver.EventVerdict {
+func (i *interference) eventFault(e apiserver.Event, name string) apiserver.EventVerdict {
 	for _, f := range i.events {
-		if f.of(e) && i.ledger.happens(f.kind, f.chance, name) {
+		if f.of(e) && i.draws.happens(f.kind, f.chance, name) {
 			v := f.with
 			v.Fault = f.kind
 			return v

@@ -10,34 +10,33 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// oneClaim is the part of I3 that is about claims: what an attempt has left in its
-// workspace is there for the next one. A claim that somebody deletes before a step has
-// begun may be made again: there is nothing in it.
-func oneClaim(f *Facts, report report) Check {
-	made := map[types.NamespacedName]bool{} // names have the run's UID in them
+// usedPVCNotRecreated checks part of I3: a retry must find the data that earlier attempts left in the workspace. A PVC
+// that is deleted before any step has started is empty, so the controller may recreate it.
+func usedPVCNotRecreated(f *Facts, report report) Check {
+	made := map[types.NamespacedName]bool{} // PVC names are derived from the run's UID
 	names := map[types.UID]int{}
-	lives := podLives{}
-	return Check{OnEvent: lives.tell, OnExchange: func(e apiserver.Exchange) {
-		lives.see(e)
-		lives.note(e)
-		if uid, ok := born(e, "persistentvolumeclaims"); ok && f.PipelineRuns[uid] == nil {
+	records := podRecords{}
+	return Check{OnEvent: records.seeEvent, OnExchange: func(e apiserver.Exchange) {
+		records.see(e)
+		records.seeRunStatus(e)
+		if uid, ok := createdFor(e, "persistentvolumeclaims"); ok && f.PipelineRuns[uid] == nil {
 			if !made[e.Key] {
 				names[uid]++
-			} else if slices.ContainsFunc(lives.of(uid), func(l *podLife) bool { return l.knownTo(e.Actor) }) {
-				report("%s is made a second time, though a step of its run has begun", e.Key)
+			} else if slices.ContainsFunc(records.of(uid), func(l *podRecord) bool { return l.knownTo(e.Actor) }) {
+				report("PVC %s was recreated after a step of its run had started", e.Key)
 			}
 			made[e.Key] = true
 			if run := f.Runs[uid]; run == nil {
-				report("%s is made, and there is no run that it is for", e.Key)
+				report("PVC %s was created for a run that does not exist", e.Key)
 			} else if most := templates(run); names[uid] > most {
-				report("%s is claim %d of a run that has %d templates", e.Key, names[uid], most)
+				report("%s is PVC number %d of a run that has only %d volumeClaimTemplates", e.Key, names[uid], most)
 			}
 		}
-		if uid, ok := born(e, "pods"); ok && f.Runs[uid] != nil {
+		if uid, ok := createdFor(e, "pods"); ok && f.Runs[uid] != nil {
 			pod := apiserver.As[corev1.Pod](e.After)
-			for _, claim := range strange(pod, apiserver.As[crds.TaskRun](f.Runs[uid].Last)) {
+			for _, claim := range generatedPVCs(pod, apiserver.As[crds.TaskRun](f.Runs[uid].Last)) {
 				if !made[types.NamespacedName{Namespace: pod.Namespace, Name: claim}] {
-					report("%s is made before its claim %s", e.Key, claim)
+					report("pod %s was created before its PVC %s", e.Key, claim)
 				}
 			}
 		}
@@ -53,8 +52,8 @@ func templates(run *Run) (n int) {
 	return n
 }
 
-// strange are the claims of a pod that its run does not name.
-func strange(pod *corev1.Pod, run *crds.TaskRun) (names []string) {
+// generatedPVCs returns the PVCs that a pod mounts but its TaskRun does not bind by name.
+func generatedPVCs(pod *corev1.Pod, run *crds.TaskRun) (names []string) {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim == nil {
 			continue

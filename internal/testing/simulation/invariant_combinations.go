@@ -16,16 +16,16 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// noFalseSuccess is I29. It takes a task's combinations from what the user wrote, and what ran from
-// the commands that kubelets started. It reads the controller's output only to learn what a user is
-// told, so it shares no record and no matrix code with the controller.
+// noFalseSuccess checks I29: a task that is reported as succeeded ran all its matrix combinations. It compares the
+// user's spec with the commands that kubelets started, so it shares no bookkeeping and no matrix code with the
+// controller.
 func noFalseSuccess(f *Facts, report report) Check {
-	k := successCheck{Facts: f, report: report, lives: podLives{}, definitions: map[definitionKey]crds.PipelineSpec{}, runs: map[types.UID]*requestedRun{}}
+	k := successCheck{Facts: f, report: report, records: podRecords{}, definitions: map[definitionKey]crds.PipelineSpec{}, runs: map[types.UID]*requestedRun{}}
 	return Check{OnStep: k.seeStep, OnExchange: func(e apiserver.Exchange) {
 		if !e.Committed() {
 			return
 		}
-		k.lives.see(e)
+		k.records.see(e)
 		if e.After == nil {
 			return
 		}
@@ -33,7 +33,7 @@ func noFalseSuccess(f *Facts, report report) Check {
 		if p := f.parent(e.After); p != nil && e.Before == nil && isRunResource(e.Resource) {
 			k.checkStart(k.runs[p.Last.GetUID()], p.Children[e.After.GetUID()], e)
 		}
-		if before, after, ok := changesOf(e); ok && !before.IsDone() && after.IsDone() {
+		if before, after, ok := pipelineRunUpdate(e); ok && !before.IsDone() && after.IsDone() {
 			k.checkCompletion(k.runs[after.UID], after)
 		}
 	}}
@@ -43,7 +43,7 @@ type successCheck struct {
 	*Facts
 
 	report      report
-	lives       podLives
+	records     podRecords
 	definitions map[definitionKey]crds.PipelineSpec
 	runs        map[types.UID]*requestedRun
 }
@@ -57,7 +57,7 @@ type requestedRun struct {
 
 	embedded *crds.PipelineSpec
 	ref      definitionKey
-	source   *requestedRun         // of a rerun
+	source   *requestedRun         // the run that this one reruns, or nil
 	commands map[string][][]string // by pipeline task
 }
 
@@ -67,12 +67,13 @@ func (k successCheck) seeRequest(e apiserver.Exchange) {
 	switch {
 	case e.Resource == "pipelineruns" && e.Before == nil:
 		k.runs[e.After.GetUID()] = k.newRequestedRun(apiserver.As[crds.PipelineRun](e.After))
-	case program(e.Actor):
+	case isController(e.Actor):
 	case e.Resource == "pipelines":
 		k.definitions[definitionKey{ns, "", e.Key.Name}] = apiserver.As[crds.Pipeline](e.After).Spec
 	case e.Resource == "resolutionrequests":
 		request, pipeline := apiserver.As[crds.ResolutionRequest](e.After), crds.Pipeline{}
-		if raw, err := base64.StdEncoding.DecodeString(request.Status.Data); err == nil && json.Unmarshal(raw, &pipeline) == nil && pipeline.Kind == crds.KindPipeline {
+		if raw, err := base64.StdEncoding.DecodeString(request.Status.Data); err == nil && json.Unmarshal(raw, &pipeline) == nil &&
+			pipeline.Kind == crds.KindPipeline {
 			k.definitions[definitionKey{ns, request.Labels[crds.LabelResolver], request.Spec.Params[0].Value.StringVal}] = pipeline.Spec
 		}
 	}
@@ -110,7 +111,7 @@ func (k successCheck) pipelineOf(r *requestedRun) crds.PipelineSpec {
 	}
 	spec, known := k.definitions[r.ref]
 	if !known {
-		k.report("%s runs the Pipeline %v, which nobody has provided", r.Key, r.ref)
+		k.report("%s runs the Pipeline %v, which no user or resolver has provided", r.Key, r.ref)
 	}
 	return spec
 }
@@ -122,11 +123,11 @@ func (k successCheck) tasksOf(r *requestedRun) []crds.PipelineTask {
 
 // seeStep credits a command to its pipeline task, and to the tasks in which that pipeline is nested.
 func (k successCheck) seeStep(s kubelet.StepStart) {
-	life := k.lives[s.UID]
-	if life == nil || k.Runs[life.run] == nil {
+	record := k.records[s.UID]
+	if record == nil || k.Runs[record.run] == nil {
 		return
 	}
-	for child, p := life.run, k.parent(k.Runs[life.run].Last); p != nil; child, p = p.Last.GetUID(), p.Parent {
+	for child, p := record.run, k.parent(k.Runs[record.run].Last); p != nil; child, p = p.Last.GetUID(), p.Parent {
 		commands, task := k.runs[p.Last.GetUID()].commands, p.Children[child].Task
 		commands[task] = append(commands[task], s.Words)
 	}
@@ -200,8 +201,8 @@ func (k successCheck) failedVisibly(r *requestedRun, t crds.PipelineTask, c comb
 	return r.source != nil && k.failedVisibly(r.source, t, c)
 }
 
-// requireAllRan reports the combinations of a task that never ran, although claim implies that they
-// did. If mayFail is set, the claim is also true of a combination whose own child failed.
+// requireAllRan reports the matrix combinations of a task that never ran. claim describes the observation that implies
+// that they did. If mayFail is set, a combination whose TaskRun failed counts as having run.
 func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods
@@ -212,7 +213,7 @@ func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFai
 	}
 }
 
-// checkStart checks what the creation of a child implies about the other tasks.
+// checkStart checks that the tasks on which a new child run depends have run all their combinations.
 func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange) {
 	spec := k.pipelineOf(r)
 	if i := slices.IndexFunc(spec.Finally, hasName(c.Task)); i >= 0 {
@@ -222,7 +223,7 @@ func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange
 		}
 		return
 	}
-	predecessors := follows(spec, c.Task)
+	predecessors := predecessorsOf(spec, c.Task)
 	for _, t := range spec.Tasks {
 		if skipped := len(t.When) > 0 && len(r.commands[t.Name]) == 0; !skipped && slices.Contains(predecessors, t.Name) {
 			k.requireAllRan(r, t, t.OnError == crds.PipelineTaskContinue, "its dependent "+c.Key.Name+" starts")

@@ -31,9 +31,9 @@ const failedFast = "create a; create b; fail a; cancel b a; fail b; "
 // allButMatrix is a trace in which the tasks that do not depend on the matrix run, and half of the matrix.
 const allButMatrix = "run a; run b; run ignored; run t-matrix-0; "
 
-// plantedInControls are traces in the language of tale.controlled. Where the two traces of a pair
-// differ, the text has {correct|violation}.
-var plantedInControls = map[string][]twins{
+// controlTraces are test traces in the syntax of fixture.controlled. {correct|violation} marks the places where the
+// valid and the violating trace differ.
+var controlTraces = map[string][]tracePair{
 	"I26": {
 		choice(fastFailure, "create a; create b; {fail|succeed} a; cancel b a"),
 		choice(fastFailure, "create {a|ignored}; create b; fail {a|ignored}; cancel b {a|ignored}"),
@@ -80,9 +80,10 @@ var plantedInControls = map[string][]twins{
 		choice(ExpectedControls{}, allButMatrix+"run t-matrix-1; run f-report; {skip|create} t-gather; end Succeeded"),
 		choice(ExpectedControls{}, allButMatrix+"run f-report; skip t-gather t-matrix; end {Failed|Succeeded}"),
 		choice(ExpectedControls{}, "run t-matrix-0; create t-matrix-1; {fail t-matrix-1|wait 1s}; result all; end Failed"),
-		// Only the failure of its own child excuses a combination of a task with onError: continue.
-		choice(ExpectedControls{}, "run a; run b; run t-matrix-0; run t-matrix-1; run t-gather; run f-report; create ignored; {fail ignored|wait 1s}; end Succeeded"),
-		// A rerun may reuse what its source ran.
+		// With onError: continue, a task that ran no step is acceptable only if its TaskRun failed.
+		choice(ExpectedControls{},
+			"run a; run b; run t-matrix-0; run t-matrix-1; run t-gather; run f-report; create ignored; {fail ignored|wait 1s}; end Succeeded"),
+		// A rerun may reuse the combinations that the original run completed.
 		choice(ExpectedControls{}, "{run|create} t-matrix-0; end Failed; rerun p; run t-matrix-1; create t-gather"),
 	},
 	"I30": {
@@ -110,7 +111,7 @@ var plantedInControls = map[string][]twins{
 }
 
 // choice returns the two traces that a text with {correct|violation} stands for.
-func choice(controls ExpectedControls, trace string) twins {
+func choice(controls ExpectedControls, trace string) tracePair {
 	var traces [2]string
 	for rest := trace; rest != ""; {
 		var common, options string
@@ -119,11 +120,11 @@ func choice(controls ExpectedControls, trace string) twins {
 		correct, violation, _ := strings.Cut(options, "|")
 		traces[0], traces[1] = traces[0]+common+correct, traces[1]+common+violation
 	}
-	return twins{func(l *tale) { l.controlled(controls, traces[0]) }, func(l *tale) { l.controlled(controls, traces[1]) }}
+	return tracePair{func(l *fixture) { l.controlled(controls, traces[0]) }, func(l *fixture) { l.controlled(controls, traces[1]) }}
 }
 
-// controlled creates a PipelineRun after the faults, and plays events of the form VERB CHILD ARGUMENTS.
-func (l *tale) controlled(controls ExpectedControls, trace string) {
+// controlled creates a PipelineRun after the fault period and applies a trace of "VERB CHILD ARGUMENTS" events.
+func (l *fixture) controlled(controls ExpectedControls, trace string) {
 	l.Helper()
 	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)
 	ignored := pipelineTask("ignored")
@@ -146,7 +147,7 @@ func (l *tale) controlled(controls ExpectedControls, trace string) {
 	}
 }
 
-func (l *tale) controlEvent(verb, subject string, args []string) {
+func (l *fixture) controlEvent(verb, subject string, args []string) {
 	l.Helper()
 	controller, key := l.server.Actor(leader), types.NamespacedName{Namespace: "blue", Name: "p-" + subject}
 	now := metav1.NewTime(time.Now().Add(l.later))
@@ -175,7 +176,8 @@ func (l *tale) controlEvent(verb, subject string, args []string) {
 	case "rerun":
 		source, _ := l.server.Object("pipelineruns", aPipelineRun)
 		l.rerun = l.must(l.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
-			ObjectMeta: runMeta("blue", "again", Expect{}, map[string]string{crds.AnnotationRerunOf: subject}), Spec: apiserver.As[crds.PipelineRun](source).Spec,
+			ObjectMeta: runMeta("blue", "again", Expect{}, map[string]string{crds.AnnotationRerunOf: subject}),
+			Spec:       apiserver.As[crds.PipelineRun](source).Spec,
 		}))
 	case "cancel":
 		l.must(controller.Patch("taskruns", "", key, fmt.Sprintf(`{"spec":{"status":"TaskRunCancelled","statusMessage":"task \"%s\" failed"}}`, args[0])))
@@ -191,7 +193,7 @@ func (l *tale) controlEvent(verb, subject string, args []string) {
 	}
 }
 
-func (l *tale) controlledChild(name string, values []string) *crds.TaskRun {
+func (l *fixture) controlledChild(name string, values []string) *crds.TaskRun {
 	child := l.childOf(name)
 	child.Spec.Retries = 2
 	child.Spec.Params = crds.Params{{Name: "p", Value: crds.NewString(strings.Join(values, " "))}}
@@ -209,7 +211,7 @@ func (l *tale) controlledChild(name string, values []string) *crds.TaskRun {
 }
 
 // runsStep creates a child, if necessary, and starts the command of its pod.
-func (l *tale) runsStep(key types.NamespacedName, name string) {
+func (l *fixture) runsStep(key types.NamespacedName, name string) {
 	l.Helper()
 	run, ok := l.server.Object("taskruns", key)
 	if !ok {

@@ -41,7 +41,7 @@ func (f *Facts) firstFailure(p *PipelineRun) *Child {
 // invalidTask returns the task that the workload made invalid, once its predecessors have succeeded.
 func (f *Facts) invalidTask(p *PipelineRun) string {
 	task := p.Expect.Controls.Invalid
-	for _, predecessor := range follows(specOf(p), task) {
+	for _, predecessor := range predecessorsOf(specOf(p), task) {
 		succeeded := 0
 		for _, c := range p.Children {
 			if c.Task == predecessor && c.Done && !c.failed && !c.deleted {
@@ -69,19 +69,19 @@ func mentions(message, task string) bool {
 	return task != "" && strings.Contains(message, `"`+task+`"`)
 }
 
-// failsFast is I26.
+// failsFast checks I26: with fail fast, the first failure cancels the other tasks and fails the run.
 func failsFast(f *Facts, report report) Check {
 	check := failFastCheck{f, report, map[types.UID]failFastStart{}}
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
 			switch p, c := f.controlledChild(e); {
-			case c == nil || !program(e.Actor):
+			case c == nil || !isController(e.Actor):
 			case e.Before == nil:
 				check.creation(p, c, e)
 			case stateOf(e.Resource, e.After).cancelled && !stateOf(e.Resource, e.Before).cancelled:
 				check.cancellation(p, c, e)
 			}
-			if before, after, ok := changesOf(e); ok && !before.IsDone() && after.IsDone() {
+			if before, after, ok := pipelineRunUpdate(e); ok && !before.IsDone() && after.IsDone() {
 				check.completion(f.PipelineRuns[after.UID], after)
 			}
 		},
@@ -106,7 +106,8 @@ type failFastStart struct {
 	actor string
 }
 
-// cancellation requires a reason for it: a failure with fail fast, or the end of the run.
+// cancellation checks that the controller cancels a child only because of fail fast or because the PipelineRun is
+// ending.
 func (k failFastCheck) cancellation(p *PipelineRun, c *Child, e apiserver.Exchange) {
 	if p.interruptedBy(e.At) || !p.Completed.IsZero() {
 		return
@@ -142,7 +143,8 @@ func (k failFastCheck) creation(p *PipelineRun, c *Child, e apiserver.Exchange) 
 	}
 }
 
-// statusesSeenBy returns the status of all tasks and of the matrix, if the new child is reportTask.
+// statusesSeenBy returns the values of $(tasks.status) and of the matrix's status that a new TaskRun of reportTask
+// received.
 func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
 	if c.Task != reportTask {
 		return "", ""
@@ -162,7 +164,7 @@ func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
 		return
 	}
 	for _, t := range specOf(p).Finally {
-		if p.made()[t.Name] == 0 {
+		if p.childCounts()[t.Name] == 0 {
 			k.report("%s has failed fast without its finally task %s", p.Key, t.Name)
 		}
 	}

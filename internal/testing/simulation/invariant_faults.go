@@ -16,14 +16,14 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// silenceIsNoticed is of fault 5: bookmarks come once a minute, so who has heard
-// nothing for 90 s knows that nobody is there.
-func silenceIsNoticed(f *Facts, report report) Check {
-	const patience = 95 * time.Second
+// silentWatchIsDropped checks that a client closes a watch that has sent nothing for 90 s (fault 5). A healthy watch
+// gets a bookmark every minute.
+func silentWatchIsDropped(f *Facts, report report) Check {
+	const maxDelay = 95 * time.Second
 	return Check{OnEnd: func() {
 		for _, s := range f.SilentWatches {
-			if took := s.To.Sub(s.From); took > patience {
-				report("%s said nothing from %s on, and was given up after %s", s.Watch, s.From.Sub(f.Start), took)
+			if took := s.To.Sub(s.From); took > maxDelay {
+				report("%s was silent from %s, and the client took %s to close it", s.Watch, s.From.Sub(f.Start), took)
 			}
 		}
 	}}
@@ -34,13 +34,13 @@ func silenceIsNoticed(f *Facts, report report) Check {
 // its message. I2 detects a run that is never retried.
 func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 	refused := map[types.NamespacedName]string{} // the last rejection of each run that has no pod
-	pods := map[types.NamespacedName]int{}       // that there are, by run
+	pods := map[types.NamespacedName]int{}       // number of existing pods, by run
 	hadPod := map[types.NamespacedName]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		run := e.Key
 		run.Name, _, _ = strings.Cut(run.Name, "-pod")
 		switch {
-		case podMade(e):
+		case podCreated(e):
 			pods[run]++
 			hadPod[run] = true
 			delete(refused, run)
@@ -49,7 +49,7 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 		case createsPod(e.Request) && pods[run] == 0 && (containsAny(e.Message, awaitedRejections()) || containsAny(e.Message, finalRejections())):
 			refused[run] = e.Message
 		}
-		before, after, ok := changes(e)
+		before, after, ok := taskRunUpdate(e)
 		if !ok || refused[e.Key] == "" || before.IsDone() || !after.IsDone() || failedForRejection(after.Succeeded()) {
 			return
 		}
@@ -58,23 +58,23 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 		}
 		switch crds.TaskRunReason(after.Succeeded().Reason) {
 		case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
-		case crds.TaskRunReasonPodDeleted: // an earlier pod, which had begun
+		case crds.TaskRunReasonPodDeleted: // an earlier pod had started and was deleted
 		default:
 			report("%s ends with %s, but its only problem was this rejection of its pod: %s", e.Key, condition(e.After), refused[e.Key])
 		}
 	}}
 }
 
-// bounded is I10: what a process holds is bounded by what there is, and by what
-// there was not long ago, for it may not have heard yet.
-func bounded(f *Facts, report report) Check {
-	gone, slow, started := departures{byResource: map[string][]departure{}}, slowReads{}, processStarts{}
-	var met []meeting
+// memoryIsBounded checks I10: cache and queue sizes are bounded by the number of objects. Recently deleted objects
+// count too, because their watch events may still be in flight.
+func memoryIsBounded(f *Facts, report report) Check {
+	gone, slow, started := deletions{byResource: map[string][]deletion{}}, slowReads{}, processStarts{}
+	var met []sizeSample
 	seen := 0
 	look := func() {
 		for ; seen < len(f.Samples); seen++ {
 			s := f.Samples[seen]
-			m := meeting{Sample: s, objects: gone.recent(s, slow, gone.version)}
+			m := sizeSample{Sample: s, objects: gone.recent(s, slow, gone.version)}
 			if m.queueable = m.objects; leaderAwaitsFirstList(s.Metrics) {
 				m.queueable = gone.recent(s, slow, started[s.Pod].version-listLag)
 			}
@@ -86,20 +86,20 @@ func bounded(f *Facts, report report) Check {
 		OnEnd: func() {
 			look()
 			for _, m := range met {
-				m.judge(f, report)
+				m.check(f, report)
 			}
 			for pod, metrics := range f.Metrics {
 				if metrics != "" {
-					meeting{Sample{Pod: pod, At: f.End, Metrics: metrics}, f.ObjectCounts, f.ObjectCounts}.judge(f, report)
+					sizeSample{Sample{Pod: pod, At: f.End, Metrics: metrics}, f.ObjectCounts, f.ObjectCounts}.check(f, report)
 				}
 			}
 		},
 	}
 }
 
-// A meeting is what a process said, and how many objects there were or had been not
-// long before, by resource.
-type meeting struct {
+// A sizeSample pairs the metrics of a process with the number of existing and recently deleted objects of each
+// resource.
+type sizeSample struct {
 	Sample
 
 	objects   map[string]int
@@ -132,10 +132,10 @@ func (p processStarts) see(e apiserver.Exchange, version int) {
 	}
 }
 
-func (m meeting) judge(f *Facts, report report) {
-	at := fmt.Sprintf("%s, %s after the beginning,", m.Pod, m.At.Sub(f.Start).Round(time.Second))
+func (m sizeSample) check(f *Facts, report report) {
+	at := fmt.Sprintf("%s, %s after the start,", m.Pod, m.At.Sub(f.Start).Round(time.Second))
 	for queue, resource := range queues() {
-		m.judgeQueue(at, queue, m.queueable[resource], report)
+		m.checkQueue(at, queue, m.queueable[resource], report)
 	}
 	for _, resource := range resourcesOf(m.Metrics) {
 		of := func(name, labels string) float64 {
@@ -144,30 +144,30 @@ func (m meeting) judge(f *Facts, report report) {
 		there := float64(m.objects[resource])
 		held := of("informer_store_objects", `,tier="plain"`) + of("informer_store_objects", `,tier="packed"`)
 		if held > there {
-			report("%s holds %g %s, and there are %g", at, held, resource, there)
+			report("%s caches %g %s, want at most %g", at, held, resource, there)
 		}
 		if got := of("informer_queued_items", ""); got > there {
-			report("%s has %g %s that wait to be taken in, and there are %g", at, got, resource, there)
+			report("%s has %g %s in its FIFO, want at most %g", at, got, resource, there)
 		}
 		if got := of("quarantined_keys", ""); got > there {
-			report("%s has %g %s in quarantine, and there are %g", at, got, resource, there)
+			report("%s has %g %s in quarantine, want at most %g", at, got, resource, there)
 		}
 		const least, each, huge = 64 << 10, 24 << 10, 2 << 20
 		size := of("informer_store_bytes", `,tier="plain"`) + of("informer_store_bytes", `,tier="packed"`)
 		if most := least + each*there + huge*float64(f.Faults["object of 1.5 MB"]); size > most {
-			report("%s takes %g bytes for %g %s, and not %g", at, size, held, resource, most)
+			report("%s uses %g bytes to cache %g %s, want at most %g", at, size, held, resource, most)
 		}
 	}
 }
 
-func (m meeting) judgeQueue(at, queue string, runs int, report report) {
+func (m sizeSample) checkQueue(at, queue string, runs int, report report) {
 	for _, state := range []string{"waiting", "backing_off", "ready", "processing"} {
 		if got := metric(m.Metrics, `workqueue_keys{name="`+queue+`",state="`+state+`"}`); got > float64(runs) {
-			report("%s has %g keys that are %s, and there are %d %ss", at, got, state, runs, queue)
+			report("%s has %g work queue keys in state %s, but there are only %d %ss", at, got, state, runs, queue)
 		}
 	}
 	if got := metric(m.Metrics, `workqueue_depth{name="`+queue+`"}`); got > float64(runs) {
-		report("%s has %g keys in its queue, and there are %d %ss", at, got, runs, queue)
+		report("%s has %g keys in its work queue, but there are only %d %ss", at, got, runs, queue)
 	}
 }
 
@@ -182,25 +182,25 @@ func resourcesOf(metrics string) []string {
 	return all
 }
 
-// departures records every deletion, and the server's latest resourceVersion.
-type departures struct {
-	byResource map[string][]departure
+// deletions records every deletion, and the server's latest resourceVersion.
+type deletions struct {
+	byResource map[string][]deletion
 	version    int
 }
 
-type departure struct {
+type deletion struct {
 	at      time.Time
 	version int
 }
 
-func (d *departures) see(e apiserver.Exchange) {
+func (d *deletions) see(e apiserver.Exchange) {
 	switch {
 	case !e.Committed():
 	case e.After != nil:
 		d.version, _ = strconv.Atoi(e.After.GetResourceVersion())
 	default:
 		d.version++
-		d.byResource[e.Resource] = append(d.byResource[e.Resource], departure{e.At, d.version})
+		d.byResource[e.Resource] = append(d.byResource[e.Resource], deletion{e.At, d.version})
 	}
 }
 
@@ -222,7 +222,7 @@ func (w slowReads) see(e apiserver.Exchange) {
 
 // recent counts the existing objects, and the deleted ones that a process may still hold: those of the
 // last 15 minutes, which covers a partition, those after the version from, and those behind a slow read.
-func (d *departures) recent(s Sample, slow slowReads, from int) map[string]int {
+func (d *deletions) recent(s Sample, slow slowReads, from int) map[string]int {
 	counts := maps.Clone(s.Objects)
 	for resource, all := range d.byResource {
 		opened, isSlow := slow[[2]string{s.Pod, resource}]
@@ -237,7 +237,7 @@ func (d *departures) recent(s Sample, slow slowReads, from int) map[string]int {
 	return counts
 }
 
-// metric reads one of a text; -1 if it is not there.
+// metric returns the value of a series in Prometheus text output, or -1 if the series is missing.
 func metric(text, name string) float64 {
 	rest, ok := strings.CutPrefix(text, name+" ")
 	if !ok {

@@ -77,7 +77,7 @@ func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
 	return asGroupRun(resource, run)
 }
 
-// withinLimit is I17.
+// withinLimit checks I17: a concurrency group never has more running runs than its limit.
 func withinLimit(f *Facts, report report) Check {
 	pods := map[types.NamespacedName]*apiserver.Object{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -101,7 +101,7 @@ func withinLimit(f *Facts, report report) Check {
 			}
 		}
 		if len(running) > limit {
-			report("%s is run %d of group %s, whose limit is %d", e.Key, len(running), run.group, limit)
+			report("starting %s makes %d running runs in group %s, whose limit is %d", e.Key, len(running), run.group, limit)
 		}
 	}}
 }
@@ -124,8 +124,9 @@ func mayStillJoin(resource string, o *apiserver.Object, group string) bool {
 	return strings.HasPrefix(reason, "Resolving") && (named == "" && inherits || named == group)
 }
 
-// releases reports whether a write to an older run ends a queued run's wait for it: the older run
-// joins a group, or can no longer join this one. It joins before its status changes.
+// releases reports whether a write unblocks a queued run that was waiting for an older run to resolve its definition.
+// That happens when the older run gets its queue label, which precedes its status update, or can no longer join the
+// group.
 func releases(e apiserver.Exchange, queued groupRun) bool {
 	const label = "millrace.dev/queue"
 	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]
@@ -139,13 +140,13 @@ func releases(e apiserver.Exchange, queued groupRun) bool {
 // noStarvation is I18: once the faults have stopped, a queued run starts promptly when a slot is
 // freed, or when it no longer has to wait for an older run that was resolving.
 func noStarvation(f *Facts, report report) Check {
-	const patience = 10 * time.Second
+	const maxDelay = 10 * time.Second
 	freed := map[string]time.Time{}
-	var recent []apiserver.Exchange // the changes of runs within patience
+	var recent []apiserver.Exchange // the writes to runs in the last ten seconds
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
 			if e.Committed() && e.Before != nil && (e.Resource == "taskruns" || e.Resource == "pipelineruns") {
-				for recent = append(recent, e); e.At.Sub(recent[0].At) > patience; {
+				for recent = append(recent, e); e.At.Sub(recent[0].At) > maxDelay; {
 					recent = recent[1:]
 				}
 			}
@@ -157,9 +158,9 @@ func noStarvation(f *Facts, report report) Check {
 				}
 			case was.running && !is.running:
 				freed[was.group] = e.At
-			case was.waiting && is.running && f.recoveredBy(e.At) && e.At.Sub(freed[is.group]) > patience &&
+			case was.waiting && is.running && f.recoveredBy(e.At) && e.At.Sub(freed[is.group]) > maxDelay &&
 				!slices.ContainsFunc(recent, func(write apiserver.Exchange) bool { return releases(write, is) }):
-				report("%s started over %s after a slot became free", e.Key, patience)
+				report("%s started over %s after a slot became free", e.Key, maxDelay)
 			}
 		},
 		OnEnd: func() {

@@ -10,8 +10,8 @@ import (
 	"millrace/crds"
 )
 
-// plantedInGroups are traces in which a queued run starts just after a write to a resolving run.
-var plantedInGroups = map[string][]twins{
+// groupTraces are traces in which a queued run starts just after a write to a resolving run.
+var groupTraces = map[string][]tracePair{
 	"I18": {
 		{startsAfter(older, "", resolved), startsAfter(newer, "", resolved)},
 		{startsAfter(older, "ours", resolved), startsAfter(older, "another", resolved)},
@@ -26,8 +26,8 @@ const (
 
 // startsAfter queues a run in the group "ours", patches a resolving run, and starts the queued run.
 // The resolving run was created at the offset from the queued one, and may name a group.
-func startsAfter(offset time.Duration, group, patch string) func(*tale) {
-	return func(l *tale) {
+func startsAfter(offset time.Duration, group, patch string) func(*fixture) {
+	return func(l *fixture) {
 		l.Helper()
 		create := func(name, group, reason string) types.NamespacedName {
 			meta := metav1.ObjectMeta{Namespace: "blue", Name: name, Annotations: map[string]string{crds.AnnotationConcurrencyGroup: group}}

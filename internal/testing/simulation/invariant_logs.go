@@ -11,9 +11,9 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// logsStay is I5c: who looks for why a run has failed finds the pod. Which attempts were
-// stopped is known in the end alone, for a pod goes before that is written down.
-func logsStay(f *Facts, report report) Check {
+// podLogsAreKept checks I5c: the controller deletes a started pod only on cancellation or timeout, so users can read
+// the logs of failed runs. The check runs at the end because the pod is deleted before the status records the reason.
+func podLogsAreKept(f *Facts, report report) Check {
 	type removal struct {
 		pod types.NamespacedName
 		run types.UID
@@ -22,7 +22,7 @@ func logsStay(f *Facts, report report) Check {
 	var removals []removal
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if e.Resource != "pods" || e.Verb != "delete" || !e.Committed() || !program(e.Actor) || !firstStepRan(apiserver.As[corev1.Pod](e.Before)) {
+			if e.Resource != "pods" || e.Verb != "delete" || !e.Committed() || !isController(e.Actor) || !firstStepRan(apiserver.As[corev1.Pod](e.Before)) {
 				return
 			}
 			if owner := metav1.GetControllerOf(e.Before); owner != nil {
@@ -32,15 +32,14 @@ func logsStay(f *Facts, report report) Check {
 		OnEnd: func() {
 			for _, r := range removals {
 				if run := f.Runs[r.run]; run != nil && !run.Deleted && !run.stopped(r.pod.Name) {
-					report("%s had begun, and was not stopped (its run: %s); yet there was %s", r.pod, condition(run.Last), r.by)
+					report("started pod %s was deleted without a cancellation or timeout (run: %s) by %s", r.pod, condition(run.Last), r.by)
 				}
 			}
 		},
 	}
 }
 
-// stopped tells that the attempt of that pod was ended from outside: by a user, or since
-// its time was over.
+// stopped reports whether the attempt that used this pod was cancelled or timed out.
 func (r *Run) stopped(pod string) bool {
 	run := apiserver.As[crds.TaskRun](r.Last)
 	for i, attempt := range append(slices.Clip(run.Status.RetriesStatus), run.Status) {

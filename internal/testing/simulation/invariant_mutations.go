@@ -12,42 +12,42 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The invariants here came of faults that were planted in the program (see package
-// mutation), and that none of the others caught.
+// The invariants in this file detect the injected bugs (see package mutation) that no other invariant detects.
 
-// inItsTime is I4b: a condition's time moves with its status alone, results come
-// at the end, and nobody is out of time before it is over.
-func inItsTime(_ *Facts, report report) Check {
+// timestampsAreConsistent checks I4b: lastTransitionTime changes only with the condition's status, results appear only
+// at completion, and no timeout fires early.
+func timestampsAreConsistent(_ *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		before, after, ok := changes(e)
+		before, after, ok := taskRunUpdate(e)
 		if !ok {
 			return
 		}
 		was, is := before.Succeeded(), after.Succeeded()
 		if was.Status == is.Status && !was.LastTransitionTime.IsZero() && !was.LastTransitionTime.Equal(&is.LastTransitionTime) {
-			report("%s is %s since %s, and now since %s", e.Key, is.Status, was.LastTransitionTime, is.LastTransitionTime)
+			report("%s kept the status %s, but lastTransitionTime changed from %s to %s", e.Key, is.Status, was.LastTransitionTime, is.LastTransitionTime)
 		}
 		if !after.IsDone() && len(after.Status.Results) > 0 {
-			report("%s has results and has not ended", e.Key)
+			report("%s has results but has not completed", e.Key)
 		}
-		if limit := after.Spec.Timeout; is.Reason == timedOut && !before.IsDone() && limit != nil && after.Status.CompletionTime != nil && after.Status.StartTime != nil {
+		if limit := after.Spec.Timeout; is.Reason == timedOut && !before.IsDone() && limit != nil &&
+			after.Status.CompletionTime != nil && after.Status.StartTime != nil {
 			if took := after.Status.CompletionTime.Sub(after.Status.StartTime.Time); took < limit.Duration {
-				report("%s was out of time after %s, and had %s", e.Key, took, limit.Duration)
+				report("%s timed out after %s, but its timeout is %s", e.Key, took, limit.Duration)
 			}
 		}
 	}}
 }
 
-// nothingGoesOn is I5b: when a run has ended, and all is quiet, so has its pod.
-func nothingGoesOn(f *Facts, report report) Check {
-	lives := podLives{}
+// completedRunPodStops checks I5b: at the end of the simulation, no completed run has a running pod.
+func completedRunPodStops(f *Facts, report report) Check {
+	records := podRecords{}
 	return Check{
-		OnExchange: lives.see,
+		OnExchange: records.see,
 		OnEnd: func() {
 			for uid, run := range f.Runs {
-				for _, life := range lives.of(uid) {
-					if life.live && life.owned && !run.Completed.IsZero() && !run.Deleted {
-						report("%s has ended, and %s goes on", run.Key, life.key)
+				for _, record := range records.of(uid) {
+					if record.live && record.owned && !run.Completed.IsZero() && !run.Deleted {
+						report("%s has completed, but its pod %s is still running", run.Key, record.key)
 					}
 				}
 			}
@@ -55,20 +55,19 @@ func nothingGoesOn(f *Facts, report report) Check {
 	}
 }
 
-// littleWork is I6b: where nothing goes wrong, each attempt of a run is looked at
-// twenty times at most, resyncs included, and four times more for each restart of a
-// sidecar, which causes four watch events. Recording the final state of sidecars adds two.
-// A ResolutionRequest, which is polled, and a PipelineRun in a group count as one attempt.
-// A waiting pod adds four: for its predecessor's node, its creation, its node and its fate.
-func littleWork(f *Facts, report report) Check {
+// reconcilesAreBounded checks I6b: without faults, an attempt takes at most 20 reconciles, including resyncs. A polled
+// ResolutionRequest and a PipelineRun in a concurrency group each count as an attempt. A sidecar restart adds four, one
+// per watch event, and recording the final state of sidecars adds two. A prestarted pod adds four: for the scheduling
+// of its predecessor, its creation, its own scheduling, and its adoption or deletion.
+func reconcilesAreBounded(f *Facts, report report) Check {
 	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	var finalStates, requests float64
-	again := false // a process has been started again
+	again := false // a controller process has restarted
 	restarts := map[types.UID]int32{}
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			again = again || program(e.Actor) && !strings.HasSuffix(e.Actor, ".1")
-			if before, after, ok := changes(e); ok && before.IsDone() && onlySidecarsStopped(before.Status, after.Status) {
+			again = again || isController(e.Actor) && !strings.HasSuffix(e.Actor, ".1")
+			if before, after, ok := taskRunUpdate(e); ok && before.IsDone() && onlySidecarsStopped(before.Status, after.Status) {
 				finalStates++
 			}
 			if e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil {
@@ -89,7 +88,7 @@ func littleWork(f *Facts, report report) Check {
 				most += forRestart * float64(n)
 			}
 			if done := reconciles(f); done > most {
-				report("%g reconciles of %d runs", done, len(f.Runs))
+				report("%g reconciles are too many for %d runs", done, len(f.Runs))
 			}
 		},
 	}
@@ -116,7 +115,7 @@ func reconciles(f *Facts) (total float64) {
 	return total
 }
 
-// sum adds up the metrics whose names begin so.
+// sum adds up the series whose names start with prefix.
 func sum(text, prefix string) float64 {
 	total := 0.0
 	for line := range strings.Lines(text) {
@@ -134,16 +133,16 @@ type UnexpectedExit struct {
 	Err   error
 }
 
-// nobodyGivesUp is I9b: a process ends because it was told to, or has not got its
-// Lease any more, or could not even begin; nothing that a server says is a reason.
-func nobodyGivesUp(f *Facts, report report) Check {
+// noUnexpectedExit checks I9b: a process exits only on SIGTERM, after losing its Lease, or during startup. An API error
+// must never cause an exit.
+func noUnexpectedExit(f *Facts, report report) Check {
 	type change struct {
 		at     time.Time
 		holder string
 	}
 	var holders []change
 	renewed := map[string]time.Time{} // when the last renewal of a process was sent
-	begun := map[string]bool{}        // it has listed something
+	begun := map[string]bool{}        // processes that have sent a list or watch
 	holderAt := func(at time.Time) (holder string) {
 		for _, c := range holders {
 			if c.at.Before(at) {
@@ -159,7 +158,7 @@ func nobodyGivesUp(f *Facts, report report) Check {
 				return
 			}
 			id := apiserver.As[coordinationv1.Lease](e.After).Spec.HolderIdentity
-			if id == nil || *id == "" || e.Lost { // who gives it back had it; and an answer that is lost renews nothing
+			if id == nil || *id == "" || e.Lost { // neither a release nor a lost response counts as a renewal
 				return
 			}
 			holders = append(holders, change{e.At, *id})
@@ -168,20 +167,19 @@ func nobodyGivesUp(f *Facts, report report) Check {
 		OnEnd: func() {
 			for _, q := range f.Exits {
 				pod, _, _ := strings.Cut(q.Actor, ".")
-				// The process counts from when it first asked, though the server has
-				// put it off for some seconds before it was heard. If an outage cuts off the
-				// last reply, it counts from one period and one request earlier.
+				// The process measures the renew deadline from its first attempt, which the server may have delayed by
+				// several seconds. If an outage drops the last response, the deadline starts one retry period and one
+				// request earlier.
 				if begun[q.Actor] && holderAt(q.At) == pod && q.At.Sub(renewed[q.Actor]) < f.RenewDeadline-f.RetryPeriod-time.Second {
-					report("%s has ended though nobody told it to: %v", q.Actor, q.Err)
+					report("%s exited unexpectedly while holding the Lease: %v", q.Actor, q.Err)
 				}
 			}
 		},
 	}
 }
 
-// retriesWait is I11b: what a worker asks or writes, and is refused, it tries again at
-// most once a second, averaged over half a minute.
-func retriesWait(_ *Facts, report report) Check {
+// retriesAreRateLimited checks I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
+func retriesAreRateLimited(_ *Facts, report report) Check {
 	const window, most = 30 * time.Second, 30
 	type what struct {
 		actor, verb, resource, subresource string
@@ -192,7 +190,7 @@ func retriesWait(_ *Facts, report report) Check {
 		others := e.Verb == "list" || e.Verb == "watch" || e.Resource == "leases" || e.Resource == "events"
 		// Runs share a ServiceAccount. Each one's retries are counted when it creates its pod.
 		shared := e.Resource == "serviceaccounts" && e.Code == http.StatusNotFound
-		if !program(e.Actor) || others || shared || e.Code < 400 {
+		if !isController(e.Actor) || others || shared || e.Code < 400 {
 			return
 		}
 		w := what{e.Actor, e.Verb, e.Resource, e.Subresource, e.Key}
@@ -201,7 +199,7 @@ func retriesWait(_ *Facts, report report) Check {
 			refused[w] = refused[w][1:]
 		}
 		if n := len(refused[w]); n > most {
-			report("%s was refused %d times in %s", e.Request, n, window)
+			report("%s was rejected %d times in %s", e.Request, n, window)
 		}
 	}}
 }

@@ -12,9 +12,10 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// oldestStartsFirst is I17b. It compares runs of one kind, because the watches of two kinds
-// are not ordered, and of different seconds, because a restart can lose the finer order.
-// With a higher limit than 1, runs that are admitted together start in any order.
+// oldestStartsFirst checks I17b: the runs of a concurrency group start in creation order. It compares only runs of the
+// same kind that were created in different seconds, because watches of different kinds are unordered and a restart
+// loses sub-second order. It skips groups with a limit above 1, where runs that are admitted together start in any
+// order.
 func oldestStartsFirst(_ *Facts, report report) Check {
 	o := startOrder{newest: map[[2]string]start{}, settled: map[types.UID]bool{}, arrived: map[arrival]time.Time{}}
 	return Check{
@@ -32,7 +33,7 @@ func oldestStartsFirst(_ *Facts, report report) Check {
 
 type startOrder struct {
 	newest  map[[2]string]start   // the newest started run, by resource and group
-	settled map[types.UID]bool    // has started, or lost its place with its labels
+	settled map[types.UID]bool    // runs that have started, or left the queue because their labels were removed
 	arrived map[arrival]time.Time // when a watch first delivered a run intact
 }
 
@@ -75,10 +76,10 @@ func (o startOrder) overtook(first start, run groupRun) bool {
 		!known.IsZero() && known.Before(o.arrived[arrival{first.actor, first.GetUID()}])
 }
 
-// ownTasksAreNotSuperseded is I17c.
+// ownTasksAreNotSuperseded checks I17c: a TaskRun is never cancelled in favour of another task of the same PipelineRun.
 func ownTasksAreNotSuperseded(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		_, after, ok := changes(e)
+		_, after, ok := taskRunUpdate(e)
 		if !ok || metav1.GetControllerOf(after) == nil {
 			return
 		}

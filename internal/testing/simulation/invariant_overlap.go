@@ -10,13 +10,13 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// noOverlappingAttempts is I1b. Unlike I1, it counts a pod that is being deleted or stopped, because
-// an unreachable node does not act on that.
+// noOverlappingAttempts checks I1b: a retry gets no pod while the previous pod may still run. Unlike I1, it counts a
+// pod that is being deleted or stopped, because such a pod keeps running on an unreachable node.
 func noOverlappingAttempts(_ *Facts, report report) Check {
 	lastPod := map[types.UID]*apiserver.Object{} // by run; nil once the pod is gone
 	runOf := map[types.UID]types.UID{}           // by pod
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if run, ok := born(e, "pods"); ok {
+		if run, ok := createdFor(e, "pods"); ok {
 			if earlier := lastPod[run]; earlier != nil && mayRunSteps(apiserver.As[corev1.Pod](earlier)) {
 				report("%s is created although no kubelet has reported that %s stopped", e.Key, earlier.Key())
 			}

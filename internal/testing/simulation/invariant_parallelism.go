@@ -11,8 +11,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// slotsTaken counts the children that were unfinished at some time from since to the creation of
-// c, apart from c: all of them, and those of c's task.
+// slotsTaken counts the other children that were unfinished at any time between since and the creation of c. It returns
+// the count for the whole run and the count for c's task.
 func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) {
 	for _, other := range p.Children {
 		if other != c && !other.created.After(c.created) && other.unfinishedAfter(since) {
@@ -25,7 +25,8 @@ func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) 
 	return inRun, inTask
 }
 
-// withinParallelism is I27. Only a creation can raise the number of unfinished children.
+// withinParallelism checks I27: a run or matrix never has more unfinished children than its limit. Only a creation can
+// raise that number.
 func withinParallelism(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		p, c := f.controlledChild(e)
@@ -49,21 +50,21 @@ func withinParallelism(f *Facts, report report) Check {
 	}}
 }
 
-// noIdleSlot is I27b. It also shows that a nested pipeline has no limit. I2 and I16 detect a task
-// that never starts.
+// noIdleSlot checks I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This
+// also verifies that a nested pipeline inherits no limit. I2 and I16 detect a task that never starts.
 func noIdleSlot(f *Facts, report report) Check {
-	const patience = 2 * time.Second
+	const maxDelay = 2 * time.Second
 	below := func(n, limit int) bool { return limit == 0 || n < limit }
 	return Check{OnEnd: func() {
 		for _, p := range f.controlledRuns() {
 			children, limits := p.orderedChildren(), p.Expect.Controls
 			for i, c := range children {
-				since := c.created.Add(-patience)
+				since := c.created.Add(-maxDelay)
 				if !f.recoveredBy(since) || children[0].created.After(since) || !p.readyAt(c.Task, since) || p.interruptedBy(c.created) || p.waitedForQuota(c) {
 					continue
 				}
 				if inRun, inTask := p.slotsTaken(c, since); below(inRun, limits.MaxParallel) && below(inTask, limits.MatrixMaxParallel) {
-					report("%s waited for over %s although a slot was free", c.Key, patience)
+					report("%s waited for over %s although a slot was free", c.Key, maxDelay)
 				}
 				if j := slices.IndexFunc(children[:i], func(other *Child) bool { return f.overtook(p, other, c) }); j >= 0 {
 					report("%s started before %s, which is earlier in the pipeline", children[j].Key, c.Key)
@@ -75,7 +76,7 @@ func noIdleSlot(f *Facts, report report) Check {
 
 // readyAt reports whether the predecessors of a task had ended by then.
 func (p *PipelineRun) readyAt(task string, t time.Time) bool {
-	predecessors := follows(specOf(p), task)
+	predecessors := predecessorsOf(specOf(p), task)
 	for _, other := range p.Children {
 		if slices.Contains(predecessors, other.Task) && other.unfinishedAfter(t) {
 			return false
@@ -84,7 +85,7 @@ func (p *PipelineRun) readyAt(task string, t time.Time) bool {
 	return true
 }
 
-// overtook reports whether first took a slot that c was entitled to.
+// overtook reports whether the child first started ahead of c, although c was ready and earlier in the pipeline.
 func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
 	before := first.created.Add(-promptly)
 	if !f.recoveredBy(before) || c.created.Sub(first.created) < promptly || !p.readyAt(c.Task, before) {
@@ -98,13 +99,13 @@ func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
 	return position < positionOfFirst && (c.Task != matrixTask || p.Expect.Controls.MatrixMaxParallel == 0)
 }
 
-// wholeMatrices is I27c.
+// wholeMatrices checks I27c: a partly started matrix never counts as succeeded, and only fail fast stops it early.
 func wholeMatrices(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if p, c := f.controlledChild(e); c != nil && e.Before == nil {
 			f.checkUseOfMatrix(p, c, e, report)
 		}
-		before, after, ok := changesOf(e)
+		before, after, ok := pipelineRunUpdate(e)
 		if !ok || before.IsDone() || !after.IsDone() {
 			return
 		}
@@ -119,9 +120,9 @@ func wholeMatrices(f *Facts, report report) Check {
 	}}
 }
 
-// checkUseOfMatrix checks what a new child is given of the matrix's results and status.
+// checkUseOfMatrix checks the matrix results and the matrix status that a new child receives as params.
 func (f *Facts) checkUseOfMatrix(p *PipelineRun, c *Child, e apiserver.Exchange, report report) {
-	if all, matrix := statusesSeenBy(c, e); (all == succeeded || matrix == succeeded) && f.missingCombinations(p) > 0 && p.made()[matrixTask] > 0 {
+	if all, matrix := statusesSeenBy(c, e); (all == succeeded || matrix == succeeded) && f.missingCombinations(p) > 0 && p.childCounts()[matrixTask] > 0 {
 		report("%s gets the statuses %s and %s although the matrix has only partly started", c.Key, all, matrix)
 	}
 	if c.Task != gatherTask {

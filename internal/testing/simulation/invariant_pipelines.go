@@ -12,11 +12,10 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// What holds of TaskRuns holds of those of PipelineRuns, too. Here is what holds of
-// the PipelineRuns themselves; each is a part of the invariant of its number.
+// This file checks the PipelineRun part of each invariant. The TaskRun checks also cover the children of PipelineRuns.
 
-// noPipelineLost is of I2.
-func noPipelineLost(f *Facts, report report) Check {
+// pipelineRunsComplete checks part of I2: every PipelineRun completes soon after the faults stop.
+func pipelineRunsComplete(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
 			if run.Deleted {
@@ -25,28 +24,28 @@ func noPipelineLost(f *Facts, report report) Check {
 			since := f.FaultsEnd
 			if around := run.Parent; around != nil {
 				if run.Completed.IsZero() && !around.Deleted {
-					report("%s, within %s, has not ended", run.Key, around.Key)
+					report("%s, nested in %s, has not completed", run.Key, around.Key)
 				}
-				continue // in time is what the one around it is
+				continue // the parent's deadline covers a nested run
 			}
 			if run.Created.After(since) {
 				since = run.Created
 			}
-			due := since.Add(healing + f.allowanceOf(run))
+			due := since.Add(recoveryTime + f.allowanceOf(run))
 			c := apiserver.As[crds.PipelineRun](run.Last).Succeeded()
 			switch {
 			case run.Completed.IsZero():
-				report("%s has not ended: Succeeded %s %s: %s", run.Key, c.Status, c.Reason, c.Message)
+				report("%s has not completed: Succeeded %s %s: %s", run.Key, c.Status, c.Reason, c.Message)
 			case run.Completed.After(due):
-				report("%s ended %s too late", run.Key, run.Completed.Sub(due))
+				report("%s completed %s too late", run.Key, run.Completed.Sub(due))
 			}
 		}
 	}}
 }
 
-// eachTaskOnceInItsTurn is of I3: a task has one run, or one for each combination
-// of its matrix, and none before those have ended that it follows.
-func eachTaskOnceInItsTurn(f *Facts, report report) Check {
+// tasksRunOnceInOrder checks part of I3: a task gets one child run, or one per matrix combination, and only after its
+// predecessors have completed.
+func tasksRunOnceInOrder(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if !isRunResource(e.Resource) || !e.Committed() || e.Before != nil {
 			return
@@ -56,19 +55,19 @@ func eachTaskOnceInItsTurn(f *Facts, report report) Check {
 			return
 		}
 		task := run.Children[e.After.GetUID()].Task
-		if n, most := run.made()[task], max(1, run.Expect.Runs[task]); n > most {
-			report("%s is run %d of task %s of %s, which has %d", e.Key, n, task, run.Key, most)
+		if n, most := run.childCounts()[task], max(1, run.Expect.Runs[task]); n > most {
+			report("%s is child number %d for task %s of %s, want at most %d", e.Key, n, task, run.Key, most)
 		}
-		follows := follows(specOf(run), task)
+		follows := predecessorsOf(specOf(run), task)
 		for _, other := range run.Children {
 			if !other.Done && slices.Contains(follows, other.Task) {
-				report("%s of %s is made before %s has ended", e.Key, run.Key, other.Key)
+				report("%s of %s was created before its predecessor %s completed", e.Key, run.Key, other.Key)
 			}
 		}
 	}}
 }
 
-// specOf is what a PipelineRun executes.
+// specOf returns the resolved or embedded pipeline spec of a PipelineRun.
 func specOf(p *PipelineRun) crds.PipelineSpec {
 	run := apiserver.As[crds.PipelineRun](p.Last)
 	for _, spec := range []*crds.PipelineSpec{run.Status.PipelineSpec, run.Spec.PipelineSpec} {
@@ -79,8 +78,8 @@ func specOf(p *PipelineRun) crds.PipelineSpec {
 	return crds.PipelineSpec{}
 }
 
-// follows are the tasks that must have ended before one begins.
-func follows(spec crds.PipelineSpec, task string) (names []string) {
+// predecessorsOf returns the tasks that must complete before the given task starts.
+func predecessorsOf(spec crds.PipelineSpec, task string) (names []string) {
 	for _, t := range spec.Tasks {
 		text := text(t)
 		for _, other := range spec.Tasks {
@@ -99,62 +98,64 @@ func follows(spec crds.PipelineSpec, task string) (names []string) {
 	return names
 }
 
-// changesOf are a program's changes of a PipelineRun.
-func changesOf(e apiserver.Exchange) (before, after *crds.PipelineRun, ok bool) {
-	if e.Resource != "pipelineruns" || !program(e.Actor) || !e.Committed() || e.Before == nil || e.After == nil {
+// pipelineRunUpdate returns the old and new object if the exchange is a controller update of a PipelineRun.
+func pipelineRunUpdate(e apiserver.Exchange) (before, after *crds.PipelineRun, ok bool) {
+	if e.Resource != "pipelineruns" || !isController(e.Actor) || !e.Committed() || e.Before == nil || e.After == nil {
 		return nil, nil, false
 	}
 	return apiserver.As[crds.PipelineRun](e.Before), apiserver.As[crds.PipelineRun](e.After), true
 }
 
-// pipelinesGoForward is of I4.
-func pipelinesGoForward(_ *Facts, report report) Check {
+// pipelineRunStatusMonotonic checks part of I4: the status of a PipelineRun never regresses.
+func pipelineRunStatusMonotonic(_ *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		before, after, ok := changesOf(e)
+		before, after, ok := pipelineRunUpdate(e)
 		if !ok {
 			return
 		}
 		was, is := before.Succeeded(), after.Succeeded()
 		if was.Status != is.Status && was.Status != "" && was.Status != corev1.ConditionUnknown {
-			report("%s was %s and is %s", e.Key, was.Status, is.Status)
+			report("the Succeeded condition of %s changed from %s to %s", e.Key, was.Status, is.Status)
 		}
 		if a, b := before.Status.StartTime, after.Status.StartTime; a != nil && (b == nil || !a.Equal(b)) {
-			report("%s started at %s and now at %v", e.Key, a, b)
+			report("the startTime of %s changed from %s to %v", e.Key, a, b)
 		}
 		if a, b := after.Status.StartTime, after.Status.CompletionTime; after.IsDone() && (b == nil || a != nil && b.Before(a)) {
-			report("%s started at %v and has ended at %v", e.Key, a, b)
+			report("%s has startTime %v, but its completionTime is %v", e.Key, a, b)
 		}
 		if before.Status.PipelineSpec != nil && text(before.Status.PipelineSpec) != text(after.Status.PipelineSpec) {
-			report("%s executes something else than was written down", e.Key)
+			report("status.pipelineSpec of %s changed after it was recorded", e.Key)
 		}
 		for _, child := range before.Status.ChildReferences {
 			if !slices.ContainsFunc(after.Status.ChildReferences, func(c crds.ChildStatusReference) bool { return c.Name == child.Name }) {
-				report("%s has told of %s, and does not any more", e.Key, child.Name)
+				report("%s dropped %s from its childReferences", e.Key, child.Name)
 			}
 		}
 	}}
 }
 
-// pipelinesEndLast is of I5.
-func pipelinesEndLast(f *Facts, report report) Check {
+// pipelineRunCompletesLast checks part of I5: a PipelineRun completes only after its children have completed or been
+// cancelled, and gets no writes afterwards.
+func pipelineRunCompletesLast(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		before, after, ok := changesOf(e)
-		if !ok || e.Verb == "delete" { // a finalizer makes a deletion a change
+		before, after, ok := pipelineRunUpdate(e)
+		if !ok || e.Verb == "delete" { // with a finalizer, a delete updates the object
 			return
 		}
 		if before.IsDone() {
-			report("%s had ended, and is written by %s", e.Key, e.Request)
+			report("%s was modified after completion by %s", e.Key, e.Request)
 			return
 		}
 		for uid, c := range f.PipelineRuns[after.UID].Children {
 			if after.IsDone() && !c.Done && (!after.IsFailed() || !f.stopping(uid)) {
-				report("%s has ended before %s of its task %s, and has not cancelled it", e.Key, c.Key, c.Task)
+				report("%s completed while child %s of task %s was neither complete nor cancelled", e.Key, c.Key, c.Task)
 			}
 		}
 	}}
 }
 
-// finallyTimesOut is I30. The time counts from the first attempt, because a quota may reject them all.
+// finallyTimesOut checks I30: timeouts.finally expires on time. It counts from the first attempt to create a finally
+// task, because a quota may reject every attempt.
 func finallyTimesOut(f *Facts, report report) Check {
 	const slack = 3 * promptly // for timestamps in whole seconds, and the cancellation of the children
 	return Check{OnEnd: func() {
@@ -182,9 +183,9 @@ func (f *Facts) stopping(uid types.UID) bool {
 	return apiserver.As[crds.TaskRun](last).IsCancelled() || last.GetDeletionTimestamp() != nil
 }
 
-// samePipelineEnds is of I16: it tells of every TaskRun that was made and that anybody
-// could know of, and if nothing but faults happened to it, these are what they are without.
-func samePipelineEnds(f *Facts, report report) Check {
+// samePipelineRunOutcomes checks part of I16: childReferences lists every child that the controller could have
+// observed, and an undisturbed PipelineRun has the same outcome as without faults.
+func samePipelineRunOutcomes(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
 			if run.Deleted || run.Completed.IsZero() || run.Expect.Reason == "" {
@@ -192,10 +193,10 @@ func samePipelineEnds(f *Facts, report report) Check {
 			}
 			last := apiserver.As[crds.PipelineRun](run.Last)
 			refs := last.Status.ChildReferences
-			if got, want := len(refs), len(run.Children)-run.untold(refs); got != want {
-				report("%s has had %d TaskRuns made, and tells of %d", run.Key, len(run.Children), got)
+			if got, want := len(refs), len(run.Children)-run.excusedChildren(refs); got != want {
+				report("%s had %d children, but childReferences lists %d", run.Key, len(run.Children), got)
 			}
-			if !f.troubled(run) {
+			if !f.isDisturbed(run) {
 				run.compare(last, func(format string, args ...any) { report("%s "+format, append([]any{run.Key}, args...)...) })
 			}
 		}
@@ -204,17 +205,17 @@ func samePipelineEnds(f *Facts, report report) Check {
 
 func (p *PipelineRun) compare(last *crds.PipelineRun, report report) {
 	if c := last.Succeeded(); c.Reason != p.Expect.Reason {
-		report("ended with %s (%s), and ends with %s without faults", c.Reason, c.Message, p.Expect.Reason)
+		report("completed with %s (%s), want %s as without faults", c.Reason, c.Message, p.Expect.Reason)
 	}
-	late := p.Expect.Reason == string(crds.PipelineRunReasonTimedOut) // and may have been before its first task
-	if got, want := fmt.Sprint(p.made()), fmt.Sprint(p.expected()); got != want && !p.Expect.Partial && !(late && len(p.Children) == 0) {
-		report("has had TaskRuns made by task %s, and %s without faults", got, want)
+	late := p.Expect.Reason == string(crds.PipelineRunReasonTimedOut) // the timeout may precede the first task
+	if got, want := fmt.Sprint(p.childCounts()), fmt.Sprint(p.expected()); got != want && !p.Expect.Partial && !(late && len(p.Children) == 0) {
+		report("has the child counts %s, want %s as without faults", got, want)
 	}
 	results := make([]string, 0, len(last.Status.Results))
 	for _, r := range last.Status.Results {
 		results = append(results, r.Name+"="+r.Value.StringVal)
 	}
 	if got := strings.Join(results, ","); got != p.Expect.Results {
-		report("has the results %q, and %q without faults", got, p.Expect.Results)
+		report("has the results %q, want %q as without faults", got, p.Expect.Results)
 	}
 }

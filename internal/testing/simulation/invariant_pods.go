@@ -12,47 +12,47 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// podLife is what the server has seen of a pod. Its name tells its attempt.
-type podLife struct {
-	key   types.NamespacedName
-	run   types.UID
-	owned bool            // by the run, yet
-	live  bool            // its steps go on, and nobody has had it ended
-	begun bool            // its first step was reported to have run
-	told  map[string]bool // whom a watch has told so
-	noted bool            // the run's status says so
+// podRecord is the history of one pod in the API server. The pod's name identifies the attempt.
+type podRecord struct {
+	key         types.NamespacedName
+	run         types.UID
+	owned       bool            // the run is still the pod's controller owner
+	live        bool            // steps are unfinished, and the pod is not being deleted or stopped
+	started     bool            // the kubelet has reported the start of the first step
+	deliveredTo map[string]bool // processes whose watch has delivered the start of the first step
+	inStatus    bool            // the run's status records the start of a step
 }
 
-// podLives follows the pods of runs. The life of a prestarted pod starts at its adoption.
-type podLives map[types.UID]*podLife
+// podRecords tracks the pods of TaskRuns. A prestarted pod is tracked from its adoption.
+type podRecords map[types.UID]*podRecord
 
-func (p podLives) see(e apiserver.Exchange) {
+func (p podRecords) see(e apiserver.Exchange) {
 	if e.Resource != "pods" || !e.Committed() || isWaiting(e.After) {
 		return
 	}
 	if e.After == nil {
-		if life := p[e.Before.GetUID()]; life != nil {
-			life.live = false
+		if record := p[e.Before.GetUID()]; record != nil {
+			record.live = false
 		}
 		return
 	}
 	pod := apiserver.As[corev1.Pod](e.After)
-	life := p[pod.UID]
-	if life == nil {
-		life = &podLife{key: e.Key, live: true, told: map[string]bool{}}
+	record := p[pod.UID]
+	if record == nil {
+		record = &podRecord{key: e.Key, live: true, deliveredTo: map[string]bool{}}
 		if owner := metav1.GetControllerOf(pod); owner != nil {
-			life.run = owner.UID
+			record.run = owner.UID
 		}
-		p[pod.UID] = life
+		p[pod.UID] = record
 	}
 	owner := metav1.GetControllerOf(pod)
-	life.owned = owner != nil && owner.UID == life.run
-	life.live = pod.DeletionTimestamp == nil && !told(pod) && !stepsEnded(pod)
-	life.begun = life.begun || firstStepRan(pod)
+	record.owned = owner != nil && owner.UID == record.run
+	record.live = pod.DeletionTimestamp == nil && !stopRequested(pod) && !stepsEnded(pod)
+	record.started = record.started || firstStepRan(pod)
 }
 
-// note takes note of what the status of a run says of its pods.
-func (p podLives) note(e apiserver.Exchange) {
+// seeRunStatus marks the pods that have a started step in their TaskRun's status.
+func (p podRecords) seeRunStatus(e apiserver.Exchange) {
 	if e.Resource != "taskruns" || !e.Committed() || e.After == nil {
 		return
 	}
@@ -62,29 +62,31 @@ func (p podLives) note(e apiserver.Exchange) {
 			if step.Running == nil && step.Terminated == nil {
 				continue
 			}
-			for _, life := range p.of(run.UID) {
-				life.noted = life.noted || life.key.Name == attempt.PodName
+			for _, record := range p.of(run.UID) {
+				record.inStatus = record.inStatus || record.key.Name == attempt.PodName
 			}
 		}
 	}
 }
 
-// tell takes note of whom a watch tells that a first step has run.
-func (p podLives) tell(e apiserver.Event) {
-	if life := p[e.Object.GetUID()]; life != nil && e.Watch.Resource == "pods" && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
-		life.told[e.Watch.Actor] = true
+// seeEvent records which processes have received a watch event showing that a pod's first step started.
+func (p podRecords) seeEvent(e apiserver.Event) {
+	if record := p[e.Object.GetUID()]; record != nil && e.Watch.Resource == "pods" && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
+		record.deliveredTo[e.Watch.Actor] = true
 	}
 }
 
-// knownTo says whether a process can know that the pod's first step has begun.
-func (l *podLife) knownTo(actor string) bool { return l.begun && (l.told[actor] || l.noted) }
+// knownTo reports whether a process can know that the pod's first step has started.
+func (l *podRecord) knownTo(actor string) bool {
+	return l.started && (l.deliveredTo[actor] || l.inStatus)
+}
 
-// told to end: its time was cut to nothing.
-func told(pod *corev1.Pod) bool {
+// stopRequested reports whether activeDeadlineSeconds was lowered to make the kubelet stop the pod.
+func stopRequested(pod *corev1.Pod) bool {
 	return pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= 1
 }
 
-// stepsEnded includes regular sidecars, but not native ones, which the kubelet stops.
+// stepsEnded reports whether all steps and regular sidecars have terminated. The kubelet stops native sidecars itself.
 func stepsEnded(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 		return true
@@ -98,7 +100,8 @@ func stepsEnded(pod *corev1.Pod) bool {
 	return ended > 0 && ended == len(pod.Spec.Containers)
 }
 
-// firstStepRan does not count a step that the kubelet has given up before it began.
+// firstStepRan reports whether the first step has started. A container that was terminated without starting does not
+// count.
 func firstStepRan(pod *corev1.Pod) bool {
 	for _, s := range pod.Status.ContainerStatuses {
 		if s.Name == pod.Spec.Containers[0].Name {
@@ -108,25 +111,25 @@ func firstStepRan(pod *corev1.Pod) bool {
 	return false
 }
 
-func (p podLives) of(run types.UID) []*podLife {
+func (p podRecords) of(run types.UID) []*podRecord {
 	var uids []types.UID
-	for uid, life := range p {
-		if life.run == run {
+	for uid, record := range p {
+		if record.run == run {
 			uids = append(uids, uid)
 		}
 	}
 	slices.Sort(uids)
-	all := make([]*podLife, len(uids))
+	all := make([]*podRecord, len(uids))
 	for i, uid := range uids {
 		all[i] = p[uid]
 	}
 	return all
 }
 
-// born is the run for which an exchange makes a pod, or a claim, if it does. A prestarted pod
-// counts when it is adopted, so an adoption must meet every invariant that a creation must.
-func born(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
-	if e.Resource != resource || !e.Committed() || e.Before != nil && !isAdoption(e) || !program(e.Actor) || isWaiting(e.After) {
+// createdFor reports whether the exchange is a create of this resource by the controller, and returns the owning run.
+// Adopting a prestarted pod counts as a create, so adoptions must satisfy the same invariants.
+func createdFor(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
+	if e.Resource != resource || !e.Committed() || e.Before != nil && !isAdoption(e) || !isController(e.Actor) || isWaiting(e.After) {
 		return "", false
 	}
 	for _, owner := range e.After.GetOwnerReferences() {
@@ -137,12 +140,11 @@ func born(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
 	return "", true
 }
 
-// unfit is why a pod of that name is none for the run as it is written down; empty
-// if it is one. A creation may come late, for an attempt that is over; it is never
-// early.
-func (r *Run) unfit(pod string) string {
+// podNameProblem explains why the run should have no pod with this name, or returns "" if the name is valid. A delayed
+// create may belong to an earlier attempt, but never to a future one.
+func (r *Run) podNameProblem(pod string) string {
 	if r == nil {
-		return "and there is no run that it is for"
+		return "but its run does not exist"
 	}
 	run := apiserver.As[crds.TaskRun](r.Last)
 	for attempt := range len(run.Status.RetriesStatus) + 1 {
@@ -150,10 +152,10 @@ func (r *Run) unfit(pod string) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("and the run is in attempt %d", len(run.Status.RetriesStatus))
+	return fmt.Sprintf("but its run is only in attempt %d", len(run.Status.RetriesStatus))
 }
 
-// podName is that of an attempt's pod, for names as short as those of simulations.
+// podName returns the name of an attempt's pod. Simulated names are short enough to need no truncation.
 func podName(run string, attempt int) string {
 	if attempt == 0 {
 		return run + "-pod"
@@ -161,57 +163,59 @@ func podName(run string, attempt int) string {
 	return fmt.Sprint(run, "-pod-retry", attempt)
 }
 
-// onePod is I1. The pod of an earlier attempt is another pod, too.
-func onePod(_ *Facts, report report) Check {
-	lives := podLives{}
+// atMostOneLivePod checks I1: a TaskRun has at most one live pod across all attempts, and never names another run's
+// pod.
+func atMostOneLivePod(_ *Facts, report report) Check {
+	records := podRecords{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if run, ok := born(e, "pods"); ok {
-			for _, other := range lives.of(run) {
+		if run, ok := createdFor(e, "pods"); ok {
+			for _, other := range records.of(run) {
 				if other.live {
-					report("%s is made while %s of the same run lives", e.Key, other.key)
+					report("pod %s was created while pod %s of the same run was still live", e.Key, other.key)
 				}
 			}
 		}
-		lives.see(e)
-		if e.Resource != "taskruns" || !program(e.Actor) || !e.Committed() || e.After == nil {
+		records.see(e)
+		if e.Resource != "taskruns" || !isController(e.Actor) || !e.Committed() || e.After == nil {
 			return
 		}
 		run := apiserver.As[crds.TaskRun](e.After)
 		if len(run.Status.Steps) == 0 && run.Status.PodName == "" {
 			return
 		}
-		for _, life := range lives {
-			if life.run == run.UID && life.key.Name == run.Status.PodName {
+		for _, record := range records {
+			if record.run == run.UID && record.key.Name == run.Status.PodName {
 				return
 			}
 		}
-		report("%s names pod %q, which was never its own", e.Key, run.Status.PodName)
+		report("%s has status.podName %q, but never owned that pod", e.Key, run.Status.PodName)
 	}}
 }
 
-// nothingTwice is I3. What the process was not told, and no status says, it cannot
-// know: see docs/contribute/decisions.md.
-func nothingTwice(f *Facts, report report) Check {
-	lives := podLives{}
+// startedPodNotRecreated checks part of I3: a pod whose first step has started is never recreated. It applies only if a
+// watch event or the run's status showed that start to the controller. See docs/contribute/decisions.md.
+func startedPodNotRecreated(f *Facts, report report) Check {
+	records := podRecords{}
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if run, ok := born(e, "pods"); ok {
-				if why := f.Runs[run].unfit(e.Key.Name); why != "" {
-					report("%s is made, %s", e.Key, why)
+			if run, ok := createdFor(e, "pods"); ok {
+				if why := f.Runs[run].podNameProblem(e.Key.Name); why != "" {
+					report("pod %s was created, %s", e.Key, why)
 				}
-				for _, earlier := range lives.of(run) {
+				for _, earlier := range records.of(run) {
 					if earlier.key != e.Key {
-						continue // another attempt's
+						continue // the pod of another attempt
 					}
 					if earlier.knownTo(e.Actor) {
-						report("%s is made though the first step of an earlier pod of the run has begun (%s was told so: %t; the run's status says so: %t)", e.Key, e.Actor, earlier.told[e.Actor], earlier.noted)
+						report("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",
+							e.Key, e.Actor, earlier.deliveredTo[e.Actor], earlier.inStatus)
 						break
 					}
 				}
 			}
-			lives.see(e)
-			lives.note(e)
+			records.see(e)
+			records.seeRunStatus(e)
 		},
-		OnEvent: lives.tell,
+		OnEvent: records.seeEvent,
 	}
 }

@@ -15,19 +15,20 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// noEarlyStep is part of I21. It checks when commands really start, not what pods report.
+// noEarlyStep checks part of I21: a prestarted pod runs no step before it is adopted and its predecessors have
+// completed. It observes the actual start of commands instead of the pod status.
 func noEarlyStep(f *Facts, report report) Check {
 	return Check{OnStep: func(s kubelet.StepStart) {
 		pod := f.prestarted[s.UID]
 		if pod == nil {
-			return // I3 checks that its TaskRun was created in turn
+			return // not prestarted; I3 checks the order of normal pods
 		}
 		parent := f.PipelineRuns[pod.parent]
 		if parent == nil || parent.Children[pod.taskRun] == nil {
 			report("%s of %s runs before a TaskRun of its PipelineRun has adopted the pod", s.Container, s.Pod)
 			return
 		}
-		predecessors := follows(specOf(parent), parent.Children[pod.taskRun].Task)
+		predecessors := predecessorsOf(specOf(parent), parent.Children[pod.taskRun].Task)
 		for _, other := range parent.Children {
 			if !other.Done && slices.Contains(predecessors, other.Task) {
 				report("%s of %s runs before %s has completed", s.Container, s.Pod, other.Key)
@@ -63,16 +64,16 @@ func noEarlyDeadline(f *Facts, report report) Check {
 	}}
 }
 
-// sameValues is I22. It also checks the normal pods of opted-in runs, which shows that the
-// expected values are those of a normal pod.
+// sameValues checks I22: a step of a prestarted pod gets the same arguments and environment as in a normal pod. It also
+// checks the normal pods of opted-in runs, which validates the expected values.
 func sameValues(f *Facts, report report) Check {
-	lives := podLives{}
-	return Check{OnExchange: lives.see, OnStep: func(s kubelet.StepStart) {
-		life := lives[s.UID]
-		if life == nil || f.Runs[life.run] == nil {
+	records := podRecords{}
+	return Check{OnExchange: records.see, OnStep: func(s kubelet.StepStart) {
+		record := records[s.UID]
+		if record == nil || f.Runs[record.run] == nil {
 			return
 		}
-		child := f.Runs[life.run].Last
+		child := f.Runs[record.run].Last
 		if parent := f.parent(child); parent == nil || parent.Last.GetAnnotations()[crds.AnnotationPrestart] != "true" {
 			return
 		}
@@ -91,7 +92,7 @@ func sameValues(f *Facts, report report) Check {
 	}}
 }
 
-// expectedInputs computes the last words of a step's command, and its variables, from the TaskRun.
+// expectedInputs computes the trailing arguments and the environment of a step from its TaskRun.
 func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env map[string]string, ok bool) {
 	spec := cmp.Or(run.Spec.TaskSpec, run.Status.TaskSpec)
 	if spec == nil {
@@ -119,30 +120,30 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 	return append(kubelet.Expand(args, env), strings.Fields(substitute(step.Script))...), env, true
 }
 
-// noRepeatedStep is I23. If another actor deleted the earlier pod, I3 decides whether the
-// controller could know that the step had run.
+// noRepeatedStep checks I23: a step of a prestarted pod runs once. I3 covers the case in which an actor other than the
+// controller deleted the earlier pod.
 func noRepeatedStep(f *Facts, report report) Check {
 	type stepKey struct {
 		run            types.UID
 		pod, container string
 	}
-	lives := podLives{}
+	records := podRecords{}
 	ranIn := map[stepKey]types.UID{}
 	firstDeleter := map[types.UID]string{}
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			lives.see(e)
+			records.see(e)
 			if e.Resource == "pods" && e.Verb == "delete" && e.Committed() {
 				firstDeleter[e.Before.GetUID()] = cmp.Or(firstDeleter[e.Before.GetUID()], e.Actor)
 			}
 		},
 		OnStep: func(s kubelet.StepStart) {
-			life := lives[s.UID]
-			if life == nil {
+			record := records[s.UID]
+			if record == nil {
 				return
 			}
-			key := stepKey{life.run, s.Pod.Name, s.Container}
-			if earlier := ranIn[key]; f.prestarted[earlier] != nil && (earlier == s.UID || program(firstDeleter[earlier])) {
+			key := stepKey{record.run, s.Pod.Name, s.Container}
+			if earlier := ranIn[key]; f.prestarted[earlier] != nil && (earlier == s.UID || isController(firstDeleter[earlier])) {
 				report("%s of %s runs a second time", s.Container, s.Pod)
 			}
 			ranIn[key] = s.UID
@@ -150,12 +151,13 @@ func noRepeatedStep(f *Facts, report report) Check {
 	}
 }
 
-// noLeakedPod is I24. The controller cannot recognize a pod whose labels or owner were damaged.
+// noLeakedPod checks I24: no unadopted prestarted pod remains at the end. It ignores pods with damaged labels or owner
+// references, which the controller cannot recognize.
 func noLeakedPod(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, pod := range f.waitingPods() {
 			if !pod.damaged {
-				report("%s is still waiting", pod.last.Key())
+				report("prestarted pod %s was neither adopted nor deleted", pod.last.Key())
 			}
 		}
 	}}
@@ -164,16 +166,16 @@ func noLeakedPod(f *Facts, report report) Check {
 // waitingPodsGiveWay is I25: once the faults have stopped, a TaskRun's pod promptly gets the quota
 // or the room on a node that a waiting pod holds. Each namespace has its own quota or node.
 func waitingPodsGiveWay(f *Facts, report report) Check {
-	const patience = 20 * time.Second
+	const maxDelay = 20 * time.Second
 	blocked := map[string]apiserver.Exchange{} // by namespace: the first rejection since a TaskRun's pod got a node
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		for ns, first := range blocked {
-			if e.At.Sub(first.At) > patience {
-				report("%s has had no room for %s, although a waiting pod could give way", first.Key, patience)
+			if e.At.Sub(first.At) > maxDelay {
+				report("pod %s has been blocked for %s, although deleting a prestarted pod would make room", first.Key, maxDelay)
 				delete(blocked, ns)
 			}
 		}
-		if e.Resource != "pods" || f.FaultsEnd.IsZero() || e.At.Sub(f.FaultsEnd) < healing {
+		if e.Resource != "pods" || f.FaultsEnd.IsZero() || e.At.Sub(f.FaultsEnd) < recoveryTime {
 			return
 		}
 		ns := e.Key.Namespace

@@ -13,60 +13,60 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// plantedInPrestart are traces of a PipelineRun whose second task, b, has a waiting pod.
-var plantedInPrestart = map[string][]twins{
+// prestartTraces are traces of a PipelineRun whose second task, b, has a waiting pod.
+var prestartTraces = map[string][]tracePair{
 	"I1": {{
-		func(l *tale) { l.prestarted("a ends", "b", "adopt") },
-		func(l *tale) { l.prestarted("a ends", "b"); l.pod("p-b-pod-retry1", l.taskRunB()); l.then("adopt") },
+		func(l *fixture) { l.prestarted("a ends", "b", "adopt") },
+		func(l *fixture) { l.prestarted("a ends", "b"); l.pod("p-b-pod-retry1", l.taskRunB()); l.then("adopt") },
 	}},
 	"I5": {{
-		func(l *tale) { l.prestarted("a ends", "b", "adopt", "b ends") },
-		func(l *tale) { l.prestarted("a ends", "b", "b ends", "adopt") },
+		func(l *fixture) { l.prestarted("a ends", "b", "adopt", "b ends") },
+		func(l *fixture) { l.prestarted("a ends", "b", "b ends", "adopt") },
 	}},
 	"I8": {{
-		func(l *tale) { l.prestarted("discard") },
-		func(l *tale) { l.prestarted("discard by UID") },
+		func(l *fixture) { l.prestarted("discard") },
+		func(l *fixture) { l.prestarted("discard by UID") },
 	}},
 	"I21": {{
-		func(l *tale) { l.prestarted("a ends", "b", "adopt", "step") },
-		func(l *tale) { l.prestarted("a ends", "b", "step") },
+		func(l *fixture) { l.prestarted("a ends", "b", "adopt", "step") },
+		func(l *fixture) { l.prestarted("a ends", "b", "step") },
 	}, {
-		func(l *tale) { l.prestarted("b", "adopt", "a ends", "step") },
-		func(l *tale) { l.prestarted("b", "adopt", "step") },
+		func(l *fixture) { l.prestarted("b", "adopt", "a ends", "step") },
+		func(l *fixture) { l.prestarted("b", "adopt", "step") },
 	}, {
-		func(l *tale) { l.prestarted("bind", "a ends", "b", "timeout of 1m", "adopt") },
-		func(l *tale) { l.prestarted("bind", "a ends", "b", "timeout of 2h", "adopt") },
+		func(l *fixture) { l.prestarted("bind", "a ends", "b", "timeout of 1m", "adopt") },
+		func(l *fixture) { l.prestarted("bind", "a ends", "b", "timeout of 2h", "adopt") },
 	}},
 	"I22": {{
-		func(l *tale) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "a$b") },
-		func(l *tale) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$$b", "a$b") },
+		func(l *fixture) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "a$b") },
+		func(l *fixture) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$$b", "a$b") },
 	}, {
-		func(l *tale) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "a$b") },
-		func(l *tale) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "pending") },
+		func(l *fixture) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "a$b") },
+		func(l *fixture) { l.prestarted("a ends", "b", "late value", "adopt"); l.step("a$b", "pending") },
 	}},
 	"I23": {{
-		func(l *tale) { l.prestarted("a ends", "b", "discard", "normal pod", "step") },
-		func(l *tale) { l.prestarted("a ends", "b", "adopt", "step", "discard", "normal pod", "step") },
+		func(l *fixture) { l.prestarted("a ends", "b", "discard", "normal pod", "step") },
+		func(l *fixture) { l.prestarted("a ends", "b", "adopt", "step", "discard", "normal pod", "step") },
 	}},
 	"I24": {{
-		func(l *tale) { l.prestarted("discard", "fails") },
-		func(l *tale) { l.prestarted("fails") },
+		func(l *fixture) { l.prestarted("discard", "fails") },
+		func(l *fixture) { l.prestarted("fails") },
 	}},
 	"I25": {{
-		func(l *tale) {
+		func(l *fixture) {
 			l.prestarted("bind", "c", "no quota for c", "discard", "c gets a node", "a minute passes")
 		},
-		func(l *tale) { l.prestarted("bind", "c", "no quota for c", "discard", "a minute passes") },
+		func(l *fixture) { l.prestarted("bind", "c", "no quota for c", "discard", "a minute passes") },
 	}, {
-		func(l *tale) { l.prestarted("discard", "c", "no quota for c", "a minute passes") },
-		func(l *tale) { l.prestarted("bind", "c", "no quota for c", "a minute passes") },
+		func(l *fixture) { l.prestarted("discard", "c", "no quota for c", "a minute passes") },
+		func(l *fixture) { l.prestarted("bind", "c", "no quota for c", "a minute passes") },
 	}},
 }
 
 var podOfB = types.NamespacedName{Namespace: "blue", Name: "p-b-pod"}
 
-// prestarted starts task a and the waiting pod of b, and then plays the events.
-func (l *tale) prestarted(events ...string) {
+// prestarted starts task a, creates the prestarted pod of task b, and then applies the events.
+func (l *fixture) prestarted(events ...string) {
 	l.Helper()
 	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)
 	run := twoTasks()
@@ -78,8 +78,8 @@ func (l *tale) prestarted(events ...string) {
 	l.then(events...)
 }
 
-// then plays events of the waiting pod, and passes all others to tale.pipeline.
-func (l *tale) then(events ...string) {
+// then applies the events that concern the prestarted pod, and passes all others to fixture.pipeline.
+func (l *fixture) then(events ...string) {
 	l.Helper()
 	controller := l.server.Actor(leader)
 	changeB := func(patch string) { l.must(l.server.Actor("user").Patch("taskruns", "", l.taskRunB().Key(), patch)) }
@@ -106,10 +106,12 @@ func (l *tale) then(events ...string) {
 		"timeout of 1m":  func() { timeout("1m") },
 		"timeout of 2h":  func() { timeout("2h") },
 		"late value": func() {
-			changeB(`{"spec":{"params":[{"name":"p","value":"a$$b"}],"taskSpec":{"steps":[{"name":"only","args":["$(params.p)"],"env":[{"name":"LATE","value":"$(params.p)"}]}]}}}`)
+			changeB(`{"spec":{"params":[{"name":"p","value":"a$$b"}],` +
+				`"taskSpec":{"steps":[{"name":"only","args":["$(params.p)"],"env":[{"name":"LATE","value":"$(params.p)"}]}]}}}`)
 		},
 		"no quota for c": func() {
-			l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: podOfC}, At: time.Now(), Code: 403})
+			l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: podOfC},
+				At: time.Now(), Code: 403})
 		},
 		"c gets a node": func() {
 			c, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-c"})
@@ -127,12 +129,12 @@ func (l *tale) then(events ...string) {
 	}
 }
 
-func (l *tale) taskRunB() *apiserver.Object {
+func (l *fixture) taskRunB() *apiserver.Object {
 	o, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-b"})
 	return o
 }
 
-func (l *tale) discard(withVersion bool) {
+func (l *fixture) discard(withVersion bool) {
 	l.Helper()
 	pod, _ := l.server.Object("pods", podOfB)
 	uid, version := pod.GetUID(), pod.GetResourceVersion()
@@ -144,7 +146,7 @@ func (l *tale) discard(withVersion bool) {
 }
 
 // step starts the command of b with an argument and the variable LATE.
-func (l *tale) step(argument, variable string) {
+func (l *fixture) step(argument, variable string) {
 	pod, _ := l.server.Object("pods", podOfB)
 	l.check.OnStep(kubelet.StepStart{
 		Pod: podOfB, UID: pod.GetUID(), Container: "step-only", Words: []string{"sim", argument}, Env: map[string]string{"LATE": variable},

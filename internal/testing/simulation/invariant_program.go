@@ -11,17 +11,17 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// quiescence is I6. A Lease is renewed for ever, and an event may come late.
-func quiescence(f *Facts, report report) Check {
+// noWritesWhenIdle checks I6: an idle controller writes nothing except Lease renewals and delayed Events.
+func noWritesWhenIdle(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if !f.QuietStart.IsZero() && program(e.Actor) && work(e.Request) {
-			report("%s, %s after all had ended", e, e.At.Sub(f.QuietStart).Round(time.Second))
+		if !f.QuietStart.IsZero() && isController(e.Actor) && work(e.Request) {
+			report("unexpected write %s, %s into the idle period", e, e.At.Sub(f.QuietStart).Round(time.Second))
 		}
 	}}
 }
 
-// cachesAreTrue is I7, as far as the metrics tell.
-func cachesAreTrue(f *Facts, report report) Check {
+// cachesConverge checks I7 through the metrics: in the end, the caches match the server and the queues are empty.
+func cachesConverge(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
 			if metrics == "" {
@@ -29,7 +29,7 @@ func cachesAreTrue(f *Facts, report report) Check {
 				continue
 			}
 			for resource, held := range f.ObjectCounts {
-				cacheIsTrue(pod, metrics, resource, held, f.LatestVersions[resource], report)
+				checkCache(pod, metrics, resource, held, f.LatestVersions[resource], report)
 			}
 			if metric(metrics, `leader_election_master_status{name="millrace-controller"}`) == 1 {
 				queuesAreEmpty(pod, metrics, report)
@@ -38,24 +38,24 @@ func cachesAreTrue(f *Facts, report report) Check {
 	}}
 }
 
-func cacheIsTrue(pod, metrics, resource string, held int, newest uint64, report report) {
+func checkCache(pod, metrics, resource string, held int, newest uint64, report report) {
 	of := func(name string) float64 { return metric(metrics, name+`{resource="`+resource+`"}`) }
 	tier := func(name string) float64 {
 		return metric(metrics, `informer_store_objects{resource="`+resource+`",tier="`+name+`"}`)
 	}
 	if got := tier("plain") + max(0, tier("packed")); got != float64(held) {
-		report("%s has %g %s in its cache, the server %d", pod, got, resource, held)
+		report("%s caches %g %s, but the server has %d", pod, got, resource, held)
 	}
-	nothingWaits(pod, metrics, resource, report)
+	checkFIFODrained(pod, metrics, resource, report)
 	if got := of("informer_store_resource_version"); got < float64(newest) && held > 0 {
-		report("the cache of %s of %s is at version %g, the last change was %d", resource, pod, got, newest)
+		report("the %s cache of %s is at resourceVersion %g, want at least %d", resource, pod, got, newest)
 	}
 }
 
-func nothingWaits(pod, metrics, resource string, report report) {
+func checkFIFODrained(pod, metrics, resource string, report report) {
 	of := func(name string) float64 { return metric(metrics, name+`{resource="`+resource+`"}`) }
 	if got := of("informer_queued_items"); got > 0 {
-		report("%s has %g %s that wait to be taken into its cache", pod, got, resource)
+		report("%s still has %g %s in its FIFO", pod, got, resource)
 	}
 	if got := of("quarantined_keys"); got > 0 {
 		report("%s has %g %s in quarantine", pod, got, resource)
@@ -70,43 +70,43 @@ func queuesAreEmpty(pod, metrics string, report report) {
 	}
 }
 
-// queues are the program's, and the resources that their keys are of.
+// queues maps the name of each work queue to the resource that it reconciles.
 func queues() map[string]string {
 	return map[string]string{"taskrun": "taskruns", "pipelinerun": "pipelineruns"}
 }
 
-// writesInsist is I8.
-func writesInsist(f *Facts, report report) Check {
+// writesAreGuarded checks I8: only the leader writes, and it uses UID or resourceVersion preconditions.
+func writesAreGuarded(f *Facts, report report) Check {
 	lease := leaseLog{sent: map[string]time.Time{}}
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		lease.see(e)
-		if !program(e.Actor) || !work(e.Request) || !e.Committed() {
+		if !isController(e.Actor) || !work(e.Request) || !e.Committed() {
 			return
 		}
-		if what := missing(e); what != "" {
-			report("%s insists on no %s", e.Request, what)
+		if what := missingPrecondition(e); what != "" {
+			report("%s has no %s precondition", e.Request, what)
 		}
-		lease.judge(e, f.RenewDeadline+f.RetryPeriod, report)
+		lease.check(e, f.RenewDeadline+f.RetryPeriod, report)
 	}}
 }
 
-// missing is what a write should insist on and does not.
-func missing(e apiserver.Exchange) string {
+// missingPrecondition names the precondition that a write needs but lacks, or returns "".
+func missingPrecondition(e apiserver.Exchange) string {
 	switch {
 	case e.Verb == "create":
 		return ""
 	case (e.Resource == "taskruns" || e.Resource == "pipelineruns") && e.ResourceVersion == "":
-		return "version"
+		return "resourceVersion"
 	case e.Resource == "pods" && e.UID == "":
 		return "UID"
 	case e.Verb == "delete" && isWaiting(e.Before) && e.ResourceVersion == "":
-		return "version" // an adoption keeps the UID
+		return "resourceVersion" // an adoption keeps the UID
 	default:
 		return ""
 	}
 }
 
-// leaseLog is who had the Lease, and when.
+// leaseLog tracks the holder and the renewals of the leader Lease.
 type leaseLog struct {
 	sent   map[string]time.Time // by actor: when its last renewal was sent
 	holder string
@@ -121,29 +121,29 @@ func (l *leaseLog) see(e apiserver.Exchange) {
 	if id := lease.Spec.HolderIdentity; id != nil && *id != l.holder {
 		l.holder, l.since = *id, e.At
 	}
-	if program(e.Actor) {
+	if isController(e.Actor) {
 		l.sent[e.Actor] = e.Sent
 	}
 }
 
-// judge allows a writer as long as it may believe that it leads.
-func (l *leaseLog) judge(e apiserver.Exchange, patience time.Duration, report report) {
+// check reports a write that a process sent when it could no longer assume that it was the leader.
+func (l *leaseLog) check(e apiserver.Exchange, maxDelay time.Duration, report report) {
 	last, ok := l.sent[e.Actor]
 	if !ok {
-		report("%s without ever having had the Lease", e.Request)
-	} else if late := e.Sent.Sub(last); late > patience {
-		report("%s, %s after the last renewal", e.Request, late)
+		report("%s was sent by a process that never held the Lease", e.Request)
+	} else if late := e.Sent.Sub(last); late > maxDelay {
+		report("%s was sent %s after the last Lease renewal", e.Request, late)
 	}
-	if pod, _, _ := strings.Cut(e.Actor, "."); l.holder != pod && e.Sent.After(l.since.Add(patience)) {
-		report("%s while %q has the Lease", e.Request, l.holder)
+	if pod, _, _ := strings.Cut(e.Actor, "."); l.holder != pod && e.Sent.After(l.since.Add(maxDelay)) {
+		report("%s was sent while %q held the Lease", e.Request, l.holder)
 	}
 }
 
-// nothingLeaks is I9.
-func nothingLeaks(f *Facts, report report) Check {
+// shutdownIsClean checks I9: a process stops within 30 s and leaks no goroutines.
+func shutdownIsClean(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		if f.Leaks != "" {
-			report("left running:\n%s", f.Leaks)
+			report("leaked goroutines:\n%s", f.Leaks)
 		}
 		for _, s := range f.Shutdowns {
 			if s.Took > 30*time.Second {
@@ -153,16 +153,15 @@ func nothingLeaks(f *Facts, report report) Check {
 	}}
 }
 
-// backsOff is I11: lists and watches that are refused come at most once a second,
-// averaged over half a minute; and so do attempts to connect, for each resource.
-// Each run backs off separately, so lists of its children count by selector.
+// backsOff checks I11: rejected lists and watches are retried at most once per second, averaged over 30 s, and
+// connection attempts are limited similarly. Each run backs off separately, so lists are counted per label selector.
 func backsOff(f *Facts, report report) Check {
 	const window = 30 * time.Second
 	type who struct{ actor, resource, selector string }
 	refused := map[who][]time.Time{}
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if !program(e.Actor) || e.Verb != "list" && e.Verb != "watch" || e.Code == 200 {
+			if !isController(e.Actor) || e.Verb != "list" && e.Verb != "watch" || e.Code == 200 {
 				return
 			}
 			w := who{e.Actor, e.Resource, e.Labels}
@@ -171,17 +170,17 @@ func backsOff(f *Facts, report report) Check {
 				refused[w] = refused[w][1:]
 			}
 			if n := len(refused[w]); float64(n) > window.Seconds() {
-				report("%s was refused %s %d times in %s", e.Actor, e.Resource, n, window)
+				report("%s had its list or watch of %s rejected %d times in %s", e.Actor, e.Resource, n, window)
 			}
 		},
 		OnEnd: func() {
-			const resources = 7 // Lease, events and what workers write are three; caches are more than four, and take turns
+			const resources = 7 // one each for the Lease, Events and worker writes, and four for all informers together
 			for _, o := range f.Outages {
 				if o.To.IsZero() {
 					continue
 				}
 				if most := resources * (o.To.Sub(o.From).Seconds() + 10) * 2; float64(o.Dials) > most {
-					report("%d attempts to connect in %s", o.Dials, o.To.Sub(o.From))
+					report("%d connection attempts are too many for an outage of %s", o.Dials, o.To.Sub(o.From))
 				}
 			}
 		},
@@ -190,39 +189,39 @@ func backsOff(f *Facts, report report) Check {
 
 var secret = regexp.MustCompile(canary)
 
-// secretsAreKept is I12. A run's own spec, the frozen copy of it and its results
-// are where users look for them.
-func secretsAreKept(f *Facts, report report) Check {
+// secretsAreNotDisclosed checks I12: the canary value never appears in Events, conditions, labels, logs or metrics. It
+// may appear in a run's spec, resolved spec and results.
+func secretsAreNotDisclosed(f *Facts, report report) Check {
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if !e.Committed() || e.After == nil || !program(e.Actor) {
+			if !e.Committed() || e.After == nil || !isController(e.Actor) {
 				return
 			}
 			switch e.Resource {
 			case "events":
 				if secret.Match(e.After.JSON()) {
-					report("an event tells the secret: %s", e.After.JSON())
+					report("an Event contains the secret: %s", e.After.JSON())
 				}
 			case "taskruns":
 				run := apiserver.As[crds.TaskRun](e.After)
 				if secret.MatchString(text(run.Status.Conditions)) || secret.MatchString(text(run.Labels)) {
-					report("the status of %s tells the secret", e.Key)
+					report("the conditions or labels of %s contain the secret", e.Key)
 				}
 			case "pipelineruns":
 				run := apiserver.As[crds.PipelineRun](e.After)
 				if secret.MatchString(text(run.Status.Conditions)) || secret.MatchString(text(run.Labels)) {
-					report("the status of %s tells the secret", e.Key)
+					report("the conditions or labels of %s contain the secret", e.Key)
 				}
 			}
 		},
 		OnEnd: func() {
 			if i := strings.Index(f.Logs(), canary); i >= 0 {
 				logs := f.Logs()
-				report("the log tells the secret: %s", logs[max(0, i-200):i])
+				report("the log contains the secret after: %s", logs[max(0, i-200):i])
 			}
 			for pod, text := range f.Metrics {
 				if strings.Contains(text, canary) {
-					report("the metrics of %s tell the secret", pod)
+					report("the metrics of %s contain the secret", pod)
 				}
 			}
 		},

@@ -14,11 +14,12 @@ import (
 // A taskKey identifies a task, or one combination of its matrix.
 type taskKey struct{ task, params string }
 
-// reusedOnce is I19.
+// reusedOnce checks I19: a rerun keeps the original run's PVC, and repeats a succeeded task only if its status reports
+// that.
 func reusedOnce(f *Facts, report report) Check {
-	done := map[types.UID]map[taskKey]bool{} // by rerun: what had succeeded when it copied its source
+	done := map[types.UID]map[taskKey]bool{} // by rerun: the tasks that had succeeded in the original run
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if _, run, ok := changesOf(e); ok {
+		if _, run, ok := pipelineRunUpdate(e); ok {
 			reuses := run.Status.Annotations["millrace.dev/origin"] != ""
 			if run.Labels[labelCopy] != "" && (reuses || run.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
 				report("%s is a copy of a rerun and does not run every task", e.Key)
@@ -28,15 +29,15 @@ func reusedOnce(f *Facts, report report) Check {
 			}
 		}
 		for _, resource := range []string{"taskruns", "pipelineruns", "customruns"} {
-			if parent, ok := born(e, resource); ok && len(done[parent]) > 0 {
+			if parent, ok := createdFor(e, resource); ok && len(done[parent]) > 0 {
 				p := f.PipelineRuns[parent]
 				if w := f.workOf(p, e.After.GetUID()); done[parent][w] && !announces(p, w.task) {
-					report("%s repeats a succeeded task unannounced", e.Key)
+					report("%s repeats a succeeded task, but the rerun's status does not report that", e.Key)
 				}
 			}
 		}
-		if owner, ok := born(e, "persistentvolumeclaims"); ok && len(done[owner]) > 0 {
-			report("%s replaces the PVC of the source", e.Key)
+		if owner, ok := createdFor(e, "persistentvolumeclaims"); ok && len(done[owner]) > 0 {
+			report("%s replaces the PVC of the original run", e.Key)
 		}
 	}}
 }
@@ -51,8 +52,8 @@ func announces(p *PipelineRun, task string) bool {
 	return slices.Contains(repeats, repeat{task})
 }
 
-// succeededWork returns what has succeeded in a PipelineRun, even if the record is gone,
-// and what that run has reused.
+// succeededWork returns the tasks that a PipelineRun completed successfully or reused, even if their TaskRuns are
+// deleted.
 func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[taskKey]bool) map[taskKey]bool {
 	all := map[taskKey]bool{}
 	for uid, p := range f.PipelineRuns {

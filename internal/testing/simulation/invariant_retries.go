@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// retryPolicyOf returns the policy of a TaskRun that states its controls.
+// retryPolicyOf returns the retry policy that the workload expects for a TaskRun, if it specifies one.
 func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
 	if run := f.Runs[uid]; run != nil && run.Expect.Controls != nil {
 		return run.Expect.Controls.Retry, true
@@ -67,10 +67,10 @@ func holdsAttempt(run *crds.TaskRun) bool {
 	return held
 }
 
-// retriesListedCauses is I28.
+// retriesListedCauses checks I28: a failed attempt is retried if and only if the retry policy lists its cause.
 func retriesListedCauses(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		before, after, ok := changes(e)
+		before, after, ok := taskRunUpdate(e)
 		if !ok {
 			return
 		}
@@ -96,15 +96,16 @@ func retriesListedCauses(f *Facts, report report) Check {
 // A backoff is the wait before the current attempt of a TaskRun.
 type backoff struct {
 	due       time.Time
-	cancelled time.Time // zero unless the run was cancelled in it
-	shown     string    // what the status must show until then: the failed attempt, or none
+	cancelled time.Time // when the run was cancelled during the backoff, or zero
+	shown     string    // the pod name and start time that the status must show during the backoff
 }
 
-// retriesAfterBackoff is I28b. Timestamps have whole seconds, so a retry may be a second early.
+// retriesAfterBackoff checks I28b: a retry starts when its backoff ends. Timestamps have whole seconds, so a retry may
+// be a second early.
 func retriesAfterBackoff(f *Facts, report report) Check {
 	waits := map[types.UID]*backoff{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if uid, ok := born(e, "pods"); ok && waits[uid] != nil && e.Key == podOf(f.Runs[uid].Last) {
+		if uid, ok := createdFor(e, "pods"); ok && waits[uid] != nil && e.Key == podOf(f.Runs[uid].Last) {
 			f.checkStartOfRetry(e, f.Runs[uid], waits[uid].due, report)
 			delete(waits, uid)
 		}

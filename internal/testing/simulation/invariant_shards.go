@@ -11,28 +11,27 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// ShardedInvariants are those of replicas that share the work: nobody leads, and each
-// has a part of everything in its caches.
+// ShardedInvariants returns the invariants for sharded replicas, which have no leader and each cache only their own
+// namespaces.
 func ShardedInvariants() []Invariant {
 	alone := []string{"I7", "I8", "I9b"}
 	all := slices.DeleteFunc(Invariants(), func(i Invariant) bool { return slices.Contains(alone, i.ID) })
 	return append(all,
-		Invariant{"I7s", "the caches of all replicas together have as many objects as the server, and the queues are empty", sharesAreTrue},
-		Invariant{"I8s", "every write insists on what it was decided for, and is made by who claims its namespace", writesAreClaimed},
+		Invariant{"I7s", "the caches of all replicas together have as many objects as the server, and the queues are empty", shardCachesConverge},
+		Invariant{"I8s", "only the shard that owns a namespace writes to it, using UID or resourceVersion preconditions", shardsWriteOwnNamespaces},
 	)
 }
 
-// sharesAreTrue is I7s. Which objects a replica has the metrics do not tell, but how many,
-// and how new the newest is: whoever has the last change must be as far as that. One
-// without a share has none, and no queues.
-func sharesAreTrue(f *Facts, report report) Check {
+// shardCachesConverge checks I7s through the metrics: the object counts of all shards add up to the server's, and at
+// least one cache has the latest resourceVersion. A replica without a shard has no caches or queues.
+func shardCachesConverge(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
 			if metrics == "" {
 				report("%s has no metrics", pod)
 			}
 			for resource := range f.ObjectCounts {
-				nothingWaits(pod, metrics, resource, report)
+				checkFIFODrained(pod, metrics, resource, report)
 			}
 			queuesAreEmpty(pod, metrics, report)
 		}
@@ -47,10 +46,10 @@ func sharesAreTrue(f *Facts, report report) Check {
 				newest = max(newest, metric(metrics, `informer_store_resource_version{resource="`+resource+`"}`))
 			}
 			if sum != float64(held) {
-				report("all together have %g %s in their caches, the server %d", sum, resource, held)
+				report("the shards cache %g %s in total, but the server has %d", sum, resource, held)
 			}
 			if newest < float64(f.LatestVersions[resource]) && held > 0 {
-				report("the newest of all caches of %s is at version %g, the last change was %d", resource, newest, f.LatestVersions[resource])
+				report("the newest cache of %s is at resourceVersion %g, want at least %d", resource, newest, f.LatestVersions[resource])
 			}
 		}
 	}}
@@ -72,35 +71,36 @@ func eachShardCachesAllNodes(f *Facts, report report) {
 		cached := cachedObjects(metrics, "nodes")
 		version := metric(metrics, `informer_store_resource_version{resource="nodes"}`)
 		if cached != float64(f.ObjectCounts["nodes"]) || version < float64(f.LatestVersions["nodes"]) {
-			report("%s caches %g nodes at version %g; the server has %d at version %d", pod, cached, version, f.ObjectCounts["nodes"], f.LatestVersions["nodes"])
+			report("%s caches %g nodes at version %g; the server has %d at version %d", pod, cached, version,
+				f.ObjectCounts["nodes"], f.LatestVersions["nodes"])
 		}
 	}
 }
 
-// A claim is what the holder of a shard's Lease may work on, as it stood for a while.
-type claim struct {
+// An assignment is a namespace range that the holder of a shard Lease owned for some time.
+type assignment struct {
 	lease, pod, text string
-	to               time.Time // when it was taken back, or another replica had the Lease; zero: it stands
+	to               time.Time // when the range or the Lease holder changed; zero while the assignment is current
 	renewed          time.Time // when the last renewal was sent
 }
 
-func (c *claim) holds(namespace string) bool {
+func (c *assignment) holds(namespace string) bool {
 	from, to, _ := strings.Cut(c.text, "-")
 	hash := "0x" + sharding.HashField(namespace)
 	return !sharding.HexLess(hash, from) && sharding.HexLess(hash, to)
 }
 
-// claimLog is what was claimed, by whom and when, as the Leases alone tell.
-type claimLog struct{ claims []*claim }
+// assignmentLog is the history of shard assignments, derived only from Lease writes.
+type assignmentLog struct{ claims []*assignment }
 
-// see takes in a write of a Lease.
-func (l *claimLog) see(e apiserver.Exchange) {
+// see records a write to a shard Lease.
+func (l *assignmentLog) see(e apiserver.Exchange) {
 	lease := apiserver.As[coordinationv1.Lease](e.After)
 	pod, text := "", lease.Annotations["millrace/claim"]
 	if lease.Spec.HolderIdentity != nil {
 		pod = *lease.Spec.HolderIdentity
 	}
-	var stands *claim
+	var stands *assignment
 	for _, c := range l.claims {
 		switch {
 		case c.lease != lease.Name || !c.to.IsZero():
@@ -111,7 +111,7 @@ func (l *claimLog) see(e apiserver.Exchange) {
 		}
 	}
 	if stands == nil && pod != "" && text != "" {
-		stands = &claim{lease: lease.Name, pod: pod, text: text}
+		stands = &assignment{lease: lease.Name, pod: pod, text: text}
 		l.claims = append(l.claims, stands)
 	}
 	if stands != nil {
@@ -119,19 +119,20 @@ func (l *claimLog) see(e apiserver.Exchange) {
 	}
 }
 
-// allows tells whether who has sent a write claimed its namespace then.
-func (l *claimLog) allows(e apiserver.Exchange, patience time.Duration) bool {
+// allows reports whether the sender of a write owned the namespace when it sent the write.
+func (l *assignmentLog) allows(e apiserver.Exchange, maxDelay time.Duration) bool {
 	pod, _, _ := strings.Cut(e.Actor, ".")
-	return slices.ContainsFunc(l.claims, func(c *claim) bool {
-		return c.pod == pod && c.holds(e.Key.Namespace) && (c.to.IsZero() || !e.Sent.After(c.to)) && e.Sent.Sub(c.renewed) <= patience
+	return slices.ContainsFunc(l.claims, func(c *assignment) bool {
+		return c.pod == pod && c.holds(e.Key.Namespace) && (c.to.IsZero() || !e.Sent.After(c.to)) && e.Sent.Sub(c.renewed) <= maxDelay
 	})
 }
 
-// writesAreClaimed hashes with the API's own library.
-func writesAreClaimed(f *Facts, report report) Check {
-	var claimed claimLog
+// shardsWriteOwnNamespaces checks I8s: a shard writes only to its own namespaces. It hashes namespaces with the
+// Kubernetes library instead of the controller's code.
+func shardsWriteOwnNamespaces(f *Facts, report report) Check {
+	var claimed assignmentLog
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if !program(e.Actor) || !e.Committed() {
+		if !isController(e.Actor) || !e.Committed() {
 			return
 		}
 		if e.Resource == "leases" && e.After != nil && strings.HasPrefix(e.Key.Name, "millrace-shard-") {
@@ -141,11 +142,11 @@ func writesAreClaimed(f *Facts, report report) Check {
 		if !work(e.Request) {
 			return
 		}
-		if what := missing(e); what != "" {
-			report("%s insists on no %s", e.Request, what)
+		if what := missingPrecondition(e); what != "" {
+			report("%s has no %s precondition", e.Request, what)
 		}
 		if !claimed.allows(e, f.RenewDeadline) {
-			report("%s, and %s has no claim on the namespace", e.Request, e.Actor)
+			report("%s was sent although %s does not own the namespace", e.Request, e.Actor)
 		}
 	}}
 }

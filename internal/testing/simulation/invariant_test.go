@@ -16,28 +16,27 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A tale is a trace that a test makes up: what really happens to a store, told to
-// one invariant.
-type tale struct {
+// A fixture applies a scripted trace to a model API server and feeds the exchanges to one invariant.
+type fixture struct {
 	*testing.T
 
-	server *apiserver.Server
-	facts  *Facts
-	check  Check
-	found  []string
-	deaf   bool              // the client does not receive the response
-	sent   time.Duration     // how long ago the request was sent
-	later  time.Duration     // is added to the time of each exchange
-	rerun  *apiserver.Object // if set, it owns new children
+	server       *apiserver.Server
+	facts        *Facts
+	check        Check
+	found        []string
+	dropResponse bool              // the client does not receive the response
+	sent         time.Duration     // how long ago the request was sent
+	later        time.Duration     // is added to the time of each exchange
+	rerun        *apiserver.Object // if set, it owns new children
 }
 
 const leader = "millrace-0.1"
 
-func tell(t *testing.T, id string) *tale {
+func newFixture(t *testing.T, id string) *fixture {
 	t.Helper()
 	now := time.Now()
 	w := &World{begun: now, setting: Config{RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}}
-	l := &tale{T: t, facts: newFacts(w)}
+	l := &fixture{T: t, facts: newFacts(w)}
 	l.facts.FaultsEnd = now
 	for _, i := range Invariants() {
 		if i.ID == id {
@@ -45,7 +44,7 @@ func tell(t *testing.T, id string) *tale {
 		}
 	}
 	l.server = apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) {
-		e.Lost, e.Sent, e.At = e.Lost || l.deaf, e.Sent.Add(l.later-l.sent), e.At.Add(l.later)
+		e.Lost, e.Sent, e.At = e.Lost || l.dropResponse, e.Sent.Add(l.later-l.sent), e.At.Add(l.later)
 		l.facts.see(e)
 		if l.check.OnExchange != nil {
 			l.check.OnExchange(e)
@@ -58,7 +57,7 @@ func tell(t *testing.T, id string) *tale {
 	return l
 }
 
-func (l *tale) must(o *apiserver.Object, err error) *apiserver.Object {
+func (l *fixture) must(o *apiserver.Object, err error) *apiserver.Object {
 	l.Helper()
 	if err != nil {
 		l.Fatal(err)
@@ -71,8 +70,8 @@ var (
 	aPod = types.NamespacedName{Namespace: "blue", Name: "a-pod"}
 )
 
-// run has a user create one.
-func (l *tale) run() *apiserver.Object {
+// run creates the TaskRun "a" as a user.
+func (l *fixture) run() *apiserver.Object {
 	l.Helper()
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "blue", Name: "a", Annotations: Expect{Reason: succeeded, Work: time.Second}.annotation()}}
 	run.Spec.Retries = 1
@@ -80,14 +79,14 @@ func (l *tale) run() *apiserver.Object {
 	return l.must(l.server.Actor("user").Create("taskruns", run))
 }
 
-// pod has the program create one for a run.
-func (l *tale) pod(name string, of *apiserver.Object) {
+// pod creates a pod for a run as the leader.
+func (l *fixture) pod(name string, of *apiserver.Object) {
 	l.Helper()
 	l.must(l.server.Actor(leader).Create("pods", podFor(name, of)))
 }
 
 // retriesDeletedPod creates the second attempt's pod while the first is terminating in this phase.
-func (l *tale) retriesDeletedPod(phase string) {
+func (l *fixture) retriesDeletedPod(phase string) {
 	l.Helper()
 	run := l.run()
 	pod := podFor("a-pod", run)
@@ -98,8 +97,8 @@ func (l *tale) retriesDeletedPod(phase string) {
 	l.pod("a-pod-retry1", run)
 }
 
-// podWith has it create one that needs a claim.
-func (l *tale) podWith(claim string, of *apiserver.Object) {
+// podWith creates a pod that mounts the given PVC.
+func (l *fixture) podWith(claim string, of *apiserver.Object) {
 	l.Helper()
 	pod := podFor("a-pod", of)
 	pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}}}
@@ -117,34 +116,34 @@ func controlledBy(run *apiserver.Object) []metav1.OwnerReference {
 	return []metav1.OwnerReference{{APIVersion: "tekton.dev/v1", Kind: "TaskRun", Name: "a", UID: run.GetUID(), Controller: &yes}}
 }
 
-// claim has it create one for a run.
-func (l *tale) claim(name string, of *apiserver.Object) {
+// claim creates a PVC for a run as the leader.
+func (l *fixture) claim(name string, of *apiserver.Object) {
 	l.Helper()
 	l.must(l.server.Actor(leader).Create("persistentvolumeclaims", &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "blue", Name: name, OwnerReferences: controlledBy(of)},
 	}))
 }
 
-// claimAgain has it create one again that is gone, for the attempt after one that came
-// to this.
-func (l *tale) claimAgain(phase, step string) {
+// recreatePVC deletes and recreates a run's PVC after a first attempt with the given pod phase and step state.
+func (l *fixture) recreatePVC(phase, step string) {
 	l.Helper()
 	run := l.run()
 	l.claim("pvc-1", run)
 	l.podWith("pvc-1", run)
-	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"phase":"`+phase+`","containerStatuses":[{"name":"step-only","state":{`+step+`}}]}}`))
+	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod,
+		`{"status":{"phase":"`+phase+`","containerStatuses":[{"name":"step-only","state":{`+step+`}}]}}`))
 	l.status(`{"retriesStatus":[{"podName":"a-pod","steps":[{"name":"only","container":"step-only",` + step + `}]}]}`)
 	l.gone(aPod)
 	l.must(l.server.Actor("user").Delete("persistentvolumeclaims", types.NamespacedName{Namespace: "blue", Name: "pvc-1"}, metav1.DeleteOptions{}))
 	l.claim("pvc-1", run)
 }
 
-// removes has the program delete a pod whose first step was in that state, and its run
-// come to that.
-func (l *tale) removes(state, status string) {
+// leaderDeletesPod deletes a pod whose first step is in the given state, and then sets the run's status.
+func (l *fixture) leaderDeletesPod(state, status string) {
 	l.Helper()
 	l.pod("a-pod", l.run())
-	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"containerStatuses":[{"name":"step-only","state":{"`+state+`":{"startedAt":"2026-01-01T00:00:05Z"}}}]}}`))
+	l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod,
+		`{"status":{"containerStatuses":[{"name":"step-only","state":{"`+state+`":{"startedAt":"2026-01-01T00:00:05Z"}}}]}}`))
 	l.must(l.server.Actor(leader).Delete("pods", aPod, metav1.DeleteOptions{}))
 	l.status(status)
 }
@@ -153,40 +152,41 @@ func ends(reason string) string {
 	return `{"podName":"a-pod","conditions":[{"type":"Succeeded","status":"False","reason":"` + reason + `"}]}`
 }
 
-// status has the program write one, as it should: with the version it knows.
-func (l *tale) status(change string) {
+// status patches the run's status as the leader, with a resourceVersion precondition.
+func (l *fixture) status(change string) {
 	l.Helper()
 	o, _ := l.server.Object("taskruns", aRun)
 	l.must(l.server.Actor(leader).Patch("taskruns", "status", aRun, `{"metadata":{"resourceVersion":"`+o.GetResourceVersion()+`"},"status":`+change+`}`))
 }
 
-func (l *tale) succeeds() {
+func (l *fixture) succeeds() {
 	l.Helper()
-	l.status(`{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`)
+	l.status(`{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded",` +
+		`"status":"True","reason":"Succeeded"}]}`)
 }
 
-// twins are a story that breaks an invariant, and the same without the breach.
-type twins struct{ well, breach func(*tale) }
+// A tracePair is a valid trace and a similar trace that violates an invariant.
+type tracePair struct{ valid, violating func(*fixture) }
 
-// planted are such stories, by the invariant's ID.
-var planted = map[string][]twins{
+// taskRunTraces holds the trace pairs for TaskRuns, by invariant ID.
+var taskRunTraces = map[string][]tracePair{
 	"I1b": {{
-		func(l *tale) { l.retriesDeletedPod("Failed") },
-		func(l *tale) { l.retriesDeletedPod("Running") },
+		func(l *fixture) { l.retriesDeletedPod("Failed") },
+		func(l *fixture) { l.retriesDeletedPod("Running") },
 	}},
 	"I1": {{
-		func(l *tale) { l.pod("a-pod", l.run()) },
-		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-again", run) },
+		func(l *fixture) { l.pod("a-pod", l.run()) },
+		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-again", run) },
 	}, {
-		// The pod of an attempt that is over has ended, or is on its way to.
-		func(l *tale) {
+		// A retry may get a pod once the previous pod has been asked to stop.
+		func(l *fixture) {
 			run := l.run()
 			l.pod("a-pod", run)
 			l.must(l.server.Actor(leader).Patch("pods", "", aPod, `{"spec":{"activeDeadlineSeconds":1}}`))
 			l.status(secondAttempt)
 			l.pod("a-pod-retry1", run)
 		},
-		func(l *tale) {
+		func(l *fixture) {
 			run := l.run()
 			l.pod("a-pod", run)
 			l.status(secondAttempt)
@@ -194,12 +194,12 @@ var planted = map[string][]twins{
 		},
 	}},
 	"I2": {{
-		func(l *tale) { l.run(); l.succeeds() },
-		func(l *tale) { l.run() },
+		func(l *fixture) { l.run(); l.succeeds() },
+		func(l *fixture) { l.run() },
 	}},
 	"I3": {{
-		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.gone(aPod); l.pod("a-pod", run) },
-		func(l *tale) {
+		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.gone(aPod); l.pod("a-pod", run) },
+		func(l *fixture) {
 			run := l.run()
 			l.pod("a-pod", run)
 			l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"containerStatuses":[{"name":"step-only","state":{"running":{}}}]}}`))
@@ -208,193 +208,197 @@ var planted = map[string][]twins{
 			l.pod("a-pod", run)
 		},
 	}, {
-		func(l *tale) { run := l.run(); l.status(secondAttempt); l.pod("a-pod-retry1", run) },
-		func(l *tale) { run := l.run(); l.pod("a-pod-retry1", run) },
+		func(l *fixture) { run := l.run(); l.status(secondAttempt); l.pod("a-pod-retry1", run) },
+		func(l *fixture) { run := l.run(); l.pod("a-pod-retry1", run) },
 	}, {
-		func(l *tale) { run := l.run(); l.claim("pvc-1", run); l.podWith("pvc-1", run) },
-		func(l *tale) { l.podWith("pvc-1", l.run()) },
+		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.podWith("pvc-1", run) },
+		func(l *fixture) { l.podWith("pvc-1", l.run()) },
 	}, {
-		// Nothing is lost with a claim as long as no step has begun, in whatever attempt.
-		func(l *tale) { l.claimAgain("Pending", `"waiting":{}`) },
-		func(l *tale) {
-			l.claimAgain("Failed", `"terminated":{"exitCode":1,"startedAt":"2026-01-01T00:00:00Z"}`)
+		// A PVC may be recreated as long as no step of any attempt has started.
+		func(l *fixture) { l.recreatePVC("Pending", `"waiting":{}`) },
+		func(l *fixture) {
+			l.recreatePVC("Failed", `"terminated":{"exitCode":1,"startedAt":"2026-01-01T00:00:00Z"}`)
 		},
 	}, {
-		func(l *tale) { l.claim("pvc-1", l.run()) },
-		func(l *tale) { run := l.run(); l.claim("pvc-1", run); l.claim("pvc-2", run) },
+		func(l *fixture) { l.claim("pvc-1", l.run()) },
+		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.claim("pvc-2", run) },
 	}},
 	"I4": {{
-		func(l *tale) {
+		func(l *fixture) {
 			l.run()
 			l.status(`{"startTime":"2026-01-01T00:00:00Z"}`)
 			l.succeeds()
 		},
-		func(l *tale) {
+		func(l *fixture) {
 			l.run()
 			l.status(`{"startTime":"2026-01-01T00:00:07Z"}`)
 			l.succeeds()
 		},
 	}, {
-		func(l *tale) { l.run(); l.status(firstAttempt); l.status(secondAttempt); l.succeeds() },
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.status(firstAttempt); l.status(secondAttempt); l.succeeds() },
+		func(l *fixture) {
 			l.run()
 			l.status(firstAttempt)
 			l.status(secondAttempt)
 			l.status(`{"retriesStatus":null}`)
 		},
 	}, {
-		func(l *tale) { l.run(); l.status(firstAttempt); l.status(secondAttempt) },
-		// What had ended in the first attempt is written down as something else.
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.status(firstAttempt); l.status(secondAttempt) },
+		// The exit code of a terminated step changes when the attempt moves to retriesStatus.
+		func(l *fixture) {
 			l.run()
 			l.status(firstAttempt)
 			l.status(strings.Replace(secondAttempt, `"exitCode":1`, `"exitCode":2`, 1))
 		},
 	}, {
-		func(l *tale) { l.run(); l.status(secondAttempt) },
-		func(l *tale) { l.run(); l.status(secondAttempt); l.status(thirdAttempt) }, // one was asked for
+		func(l *fixture) { l.run(); l.status(secondAttempt) },
+		func(l *fixture) { l.run(); l.status(secondAttempt); l.status(thirdAttempt) }, // spec.retries is 1
 	}, {
-		func(l *tale) { l.run(); l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`); l.succeeds() },
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`); l.succeeds() },
+		func(l *fixture) {
 			l.run()
 			l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`)
 			l.status(`{"taskSpec":{"steps":[{"image":"b"}]}}`)
 		},
 	}},
 	"I5": {{
-		func(l *tale) { l.run(); l.succeeds() },
-		func(l *tale) { l.run(); l.succeeds(); l.status(`{"podName":"another"}`) },
+		func(l *fixture) { l.run(); l.succeeds() },
+		func(l *fixture) { l.run(); l.succeeds(); l.status(`{"podName":"another"}`) },
 	}, {
-		func(l *tale) { run := l.run(); l.claim("pvc-1", run); l.pod("a-pod", run); l.succeeds() },
-		func(l *tale) { run := l.run(); l.succeeds(); l.claim("pvc-1", run) },
+		func(l *fixture) { run := l.run(); l.claim("pvc-1", run); l.pod("a-pod", run); l.succeeds() },
+		func(l *fixture) { run := l.run(); l.succeeds(); l.claim("pvc-1", run) },
 	}, {
-		func(l *tale) { l.pod("a-pod", l.run()); l.succeeds() },
-		func(l *tale) { run := l.run(); l.succeeds(); l.pod("a-pod", run) },
+		func(l *fixture) { l.pod("a-pod", l.run()); l.succeeds() },
+		func(l *fixture) { run := l.run(); l.succeeds(); l.pod("a-pod", run) },
 	}},
 	"I6": {{
-		func(l *tale) { l.run(); l.succeeds(); l.facts.QuietStart = time.Now() },
-		func(l *tale) { l.run(); l.facts.QuietStart = time.Now(); l.succeeds() },
+		func(l *fixture) { l.run(); l.succeeds(); l.facts.QuietStart = time.Now() },
+		func(l *fixture) { l.run(); l.facts.QuietStart = time.Now(); l.succeeds() },
 	}},
 	"I7": {{
-		func(l *tale) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\n") },
-		func(l *tale) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 3\n") },
+		func(l *fixture) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\n") },
+		func(l *fixture) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 3\n") },
 	}},
 	"I8": {{
-		func(l *tale) { l.run(); l.succeeds() },
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.succeeds() },
+		func(l *fixture) {
 			l.run()
 			l.must(l.server.Actor(leader).Patch("taskruns", "status", aRun, `{"status":{"podName":"a-pod"}}`))
 		},
 	}},
 	"I9": {{
-		func(l *tale) { l.facts.Shutdowns = []Shutdown{{Actor: leader, Took: time.Second}} },
-		func(l *tale) { l.facts.Leaks = "goroutine 7 [select]" },
+		func(l *fixture) { l.facts.Shutdowns = []Shutdown{{Actor: leader, Took: time.Second}} },
+		func(l *fixture) { l.facts.Leaks = "goroutine 7 [select]" },
 	}},
 	"I10": {{
-		func(l *tale) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 1\n") },
-		func(l *tale) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 2\n") },
+		func(l *fixture) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 1\n") },
+		func(l *fixture) { l.run(); l.scraped("workqueue_depth{name=\"taskrun\"} 2\n") },
 	}},
 	"I13": {{
-		func(l *tale) { l.granted("create", "pods"); l.pod("a-pod", l.run()) },
-		func(l *tale) { l.granted("create", "persistentvolumeclaims"); l.pod("a-pod", l.run()) },
+		func(l *fixture) { l.granted("create", "pods"); l.pod("a-pod", l.run()) },
+		func(l *fixture) { l.granted("create", "persistentvolumeclaims"); l.pod("a-pod", l.run()) },
 	}},
 	"fault 5": {{
-		func(l *tale) { l.silence(91 * time.Second) },
-		func(l *tale) { l.silence(2 * time.Minute) },
+		func(l *fixture) { l.silence(91 * time.Second) },
+		func(l *fixture) { l.silence(2 * time.Minute) },
 	}},
 	"fault 17": {{
-		func(l *tale) { l.run(); l.refusedPod(quotaExceeded()); l.pod("a-pod", l.stored()); l.succeeds() },
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.refusedPod(quotaExceeded()); l.pod("a-pod", l.stored()); l.succeeds() },
+		func(l *fixture) {
 			l.run()
 			l.refusedPod(quotaExceeded())
 			l.creationFails(quotaExceeded().Error())
 		},
 	}, {
-		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails(limitRange().Error()) },
-		func(l *tale) { l.run(); l.refusedPod(limitRange()); l.creationFails("forbidden") },
+		func(l *fixture) { l.run(); l.refusedPod(limitRange()); l.creationFails(limitRange().Error()) },
+		func(l *fixture) { l.run(); l.refusedPod(limitRange()); l.creationFails("forbidden") },
 	}, {
-		func(l *tale) { l.run(); l.refusedPod(webhookSaysNo()); l.creationFails(webhookSaysNo().Error()) },
-		func(l *tale) { l.run(); l.refusedPod(webhookAway()); l.creationFails(webhookAway().Error()) },
+		func(l *fixture) { l.run(); l.refusedPod(webhookDenied()); l.creationFails(webhookDenied().Error()) },
+		func(l *fixture) {
+			l.run()
+			l.refusedPod(webhookUnavailable())
+			l.creationFails(webhookUnavailable().Error())
+		},
 	}},
 	"I11": {{
-		func(l *tale) { l.refused(20) },
-		func(l *tale) { l.refused(40) },
+		func(l *fixture) { l.rejectedWatches(20) },
+		func(l *fixture) { l.rejectedWatches(40) },
 	}},
 	"I12": {{
-		func(l *tale) { _, _ = l.facts.logs.Write([]byte("all is well")) },
-		func(l *tale) { _, _ = l.facts.logs.Write([]byte("the token is " + canary)) },
+		func(l *fixture) { _, _ = l.facts.logs.Write([]byte("all is well")) },
+		func(l *fixture) { _, _ = l.facts.logs.Write([]byte("the token is " + canary)) },
 	}},
 	"I4b": {{
-		func(l *tale) { l.run(); l.status(since("01")); l.status(since("01")) },
-		func(l *tale) { l.run(); l.status(since("01")); l.status(since("02")) },
+		func(l *fixture) { l.run(); l.status(runningSince("01")); l.status(runningSince("01")) },
+		func(l *fixture) { l.run(); l.status(runningSince("01")); l.status(runningSince("02")) },
 	}, {
-		func(l *tale) {
+		func(l *fixture) {
 			l.run()
-			l.status(`{"results":[{"name":"x","value":"1"}],"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`)
+			l.status(`{"results":[{"name":"x","value":"1"}],"completionTime":"2026-01-01T00:00:09Z",` +
+				`"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`)
 		},
-		func(l *tale) { l.run(); l.status(`{"results":[{"name":"x","value":"1"}]}`) },
+		func(l *fixture) { l.run(); l.status(`{"results":[{"name":"x","value":"1"}]}`) },
 	}},
 	"I5b": {{
-		func(l *tale) {
+		func(l *fixture) {
 			l.pod("a-pod", l.run())
 			l.must(l.server.Actor("kubelet").Patch("pods", "status", aPod, `{"status":{"phase":"Succeeded"}}`))
 			l.succeeds()
 		},
-		func(l *tale) { l.pod("a-pod", l.run()); l.succeeds() },
+		func(l *fixture) { l.pod("a-pod", l.run()); l.succeeds() },
 	}},
 	"I5c": {{
-		func(l *tale) { l.removes("running", ends(cancelled)) },
-		func(l *tale) { l.removes("running", ends(failed)) },
+		func(l *fixture) { l.leaderDeletesPod("running", ends(cancelled)) },
+		func(l *fixture) { l.leaderDeletesPod("running", ends(failed)) },
 	}, {
-		func(l *tale) { l.removes("waiting", ends(failed)) },
-		func(l *tale) { l.removes("terminated", ends(failed)) },
+		func(l *fixture) { l.leaderDeletesPod("waiting", ends(failed)) },
+		func(l *fixture) { l.leaderDeletesPod("terminated", ends(failed)) },
 	}, {
-		func(l *tale) { l.removes("running", `{"retriesStatus":[`+ends(timedOut)+`]}`) },
-		func(l *tale) {
-			l.removes("running", `{"podName":"a-pod-retry1","retriesStatus":[{"podName":"a-pod"}]}`)
+		func(l *fixture) { l.leaderDeletesPod("running", `{"retriesStatus":[`+ends(timedOut)+`]}`) },
+		func(l *fixture) {
+			l.leaderDeletesPod("running", `{"podName":"a-pod-retry1","retriesStatus":[{"podName":"a-pod"}]}`)
 		},
 	}},
 	"I6b": {{
-		func(l *tale) { l.run(); l.reconciled(20) },
-		func(l *tale) { l.run(); l.reconciled(21) },
+		func(l *fixture) { l.run(); l.reconciled(20) },
+		func(l *fixture) { l.run(); l.reconciled(21) },
 	}, {
-		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(40) },
-		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(41) },
+		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(40) },
+		func(l *fixture) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(41) },
 	}},
 	"I9b": {{
-		func(l *tale) {
+		func(l *fixture) {
 			l.lists()
 			l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now().Add(time.Minute)}}
 		},
-		func(l *tale) { l.lists(); l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now()}} },
+		func(l *fixture) { l.lists(); l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now()}} },
 	}},
 	"I11b": {{
-		func(l *tale) { l.refusedWrites(20) },
-		func(l *tale) { l.refusedWrites(40) },
+		func(l *fixture) { l.refusedWrites(20) },
+		func(l *fixture) { l.refusedWrites(40) },
 	}},
 	"I16": {{
-		func(l *tale) { l.run(); l.succeeds() },
-		func(l *tale) {
+		func(l *fixture) { l.run(); l.succeeds() },
+		func(l *fixture) {
 			l.run()
 			l.status(`{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}]}`)
 		},
 	}, {
-		func(l *tale) { l.run(); l.succeeds() },
-		func(l *tale) { l.run(); l.status(secondAttempt); l.succeeds() }, // which it needs no faults for
+		func(l *fixture) { l.run(); l.succeeds() },
+		func(l *fixture) { l.run(); l.status(secondAttempt); l.succeeds() }, // without faults, the run needs no retry
 	}, {
-		// What happens to the pod of a run that has gone is the matter of the one that waits for
-		// its name.
-		func(l *tale) {
-			l.remade(func(first, _ types.UID) { l.facts.disturbNext(aRun, first, "pod loses its owner") })
+		// Damage to a deleted run's pod excuses the failure of a recreated run that is waiting for the pod's name.
+		func(l *fixture) {
+			l.recreateAndFail(func(first, _ types.UID) { l.facts.disturbNext(aRun, first, "pod loses its owner") })
 		},
-		func(l *tale) {
-			l.remade(func(_, now types.UID) { l.facts.disturbNext(aRun, now, "pod loses its owner") })
+		func(l *fixture) {
+			l.recreateAndFail(func(_, now types.UID) { l.facts.disturbNext(aRun, now, "pod loses its owner") })
 		},
 	}},
 }
 
-// remade is a run that is deleted and made again; something happens then, and it fails.
-func (l *tale) remade(then func(first, now types.UID)) {
+// recreateAndFail deletes and recreates the run, calls then with both UIDs, and fails the new run.
+func (l *fixture) recreateAndFail(then func(first, now types.UID)) {
 	l.Helper()
 	first := l.run()
 	l.must(l.server.Actor("user").Delete("taskruns", aRun, metav1.DeleteOptions{}))
@@ -402,20 +406,24 @@ func (l *tale) remade(then func(first, now types.UID)) {
 	l.status(`{"completionTime":"2026-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed"}]}`)
 }
 
-// Statuses of a run that is tried again.
+// Status patches for the successive attempts of a retried run.
 const (
-	firstAttempt  = `{"startTime":"2026-01-01T00:00:00Z","steps":[{"container":"step-only","terminated":{"exitCode":1}}],"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}`
-	anAttempt     = `{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:00Z","steps":[{"container":"step-only","terminated":{"exitCode":1}}],"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}]}`
-	secondAttempt = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `],"conditions":[{"type":"Succeeded","status":"Unknown","reason":"ToBeRetried"}]}`
-	thirdAttempt  = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `,` + anAttempt + `],"conditions":[{"type":"Succeeded","status":"Unknown","reason":"ToBeRetried"}]}`
+	firstAttempt = `{"startTime":"2026-01-01T00:00:00Z","steps":[{"container":"step-only","terminated":{"exitCode":1}}],` +
+		`"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}`
+	anAttempt = `{"startTime":"2026-01-01T00:00:00Z","completionTime":"2026-01-01T00:00:00Z",` +
+		`"steps":[{"container":"step-only","terminated":{"exitCode":1}}],"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}]}`
+	secondAttempt = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `],"conditions":[{"type":"Succeeded",` +
+		`"status":"Unknown","reason":"ToBeRetried"}]}`
+	thirdAttempt = `{"startTime":null,"steps":null,"retriesStatus":[` + anAttempt + `,` + anAttempt + `],"conditions":[{"type":"Succeeded",` +
+		`"status":"Unknown","reason":"ToBeRetried"}]}`
 )
 
-func (l *tale) gone(pod types.NamespacedName) {
+func (l *fixture) gone(pod types.NamespacedName) {
 	l.Helper()
 	l.must(l.server.Actor("user").Delete("pods", pod, metav1.DeleteOptions{}))
 }
 
-func (l *tale) scraped(metrics string) {
+func (l *fixture) scraped(metrics string) {
 	l.facts.ObjectCounts = map[string]int{"taskruns": len(l.server.Objects("taskruns"))}
 	if strings.Contains(metrics, "pods") {
 		l.facts.ObjectCounts = map[string]int{"pods": 2}
@@ -424,69 +432,69 @@ func (l *tale) scraped(metrics string) {
 	l.facts.Metrics = map[string]string{"millrace-0": metrics + "workqueue_depth{name=\"taskrun\"} 0\n"}
 }
 
-// granted lets the program do one thing.
-func (l *tale) granted(verb, resource string) {
+// granted gives the controller a single RBAC permission.
+func (l *fixture) granted(verb, resource string) {
 	l.facts.Grants = []Grant{{Verb: verb, Resource: resource}}
 }
 
-func (l *tale) silence(lasts time.Duration) {
+func (l *fixture) silence(lasts time.Duration) {
 	l.facts.SilentWatches = []SilentWatch{{From: l.facts.Start, To: l.facts.Start.Add(lasts)}}
 }
 
-func (l *tale) creationFails(why string) {
+func (l *fixture) creationFails(why string) {
 	l.Helper()
 	l.status(`{"conditions":[{"type":"Succeeded","status":"False","reason":"PodCreationFailed","message":` + text("failed to create a pod: "+why) + `}]}`)
 }
 
-func (l *tale) refusedPod(err error) {
-	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod}, Code: 403, Message: err.Error()})
+func (l *fixture) refusedPod(err error) {
+	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod},
+		Code: 403, Message: err.Error()})
 }
 
-func (l *tale) stored() *apiserver.Object {
+func (l *fixture) stored() *apiserver.Object {
 	o, _ := l.server.Object("taskruns", aRun)
 	return o
 }
 
-// refused is a reflector that is refused n times within half a minute.
-func (l *tale) refused(n int) {
+// rejectedWatches reports n rejected watch requests within 30 s.
+func (l *fixture) rejectedWatches(n int) {
 	for i := range n {
 		at := l.facts.Start.Add(time.Duration(i) * 29 * time.Second / time.Duration(n))
 		l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "watch", Resource: "pods"}, At: at, Code: 503})
 	}
 }
 
-func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
-	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // breaches in the controller itself
+func TestEachInvariantDetectsAViolatingTrace(t *testing.T) {
+	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // some invariants are tested by mutating the controller
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, i := range Invariants() {
-		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID], plantedInPrestart[i.ID], plantedInControls[i.ID], plantedInGroups[i.ID])
-		if len(planted[i.ID])+len(plantedInPrestart[i.ID])+len(plantedInControls[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
-			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Description)
+		cases := slices.Concat(taskRunTraces[i.ID], pipelineTraces[i.ID], prestartTraces[i.ID], controlTraces[i.ID], groupTraces[i.ID])
+		if len(taskRunTraces[i.ID])+len(prestartTraces[i.ID])+len(controlTraces[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
+			t.Errorf("no trace or mutation violates %s (%s)", i.ID, i.Description)
 		}
-		for n, story := range stories {
-			for _, breach := range []bool{false, true} {
-				l := tell(t, i.ID)
-				if breach {
-					story.breach(l)
+		for n, tc := range cases {
+			for _, violation := range []bool{false, true} {
+				l := newFixture(t, i.ID)
+				if violation {
+					tc.violating(l)
 				} else {
-					story.well(l)
+					tc.valid(l)
 				}
 				if l.check.OnEnd != nil {
 					l.check.OnEnd()
 				}
-				if caught := len(l.found) > 0; caught != breach {
-					t.Errorf("%s (%s), story %d: breach %t, caught %q", i.ID, i.Description, n, breach, l.found)
+				if caught := len(l.found) > 0; caught != violation {
+					t.Errorf("%s (%s), trace pair %d: want a violation: %t, got %q", i.ID, i.Description, n, violation, l.found)
 				}
 			}
 		}
 	}
 }
 
-// Writes by who has lost the Lease are the second half of I8.
-func TestAWriteWithoutTheLeaseIsCaught(t *testing.T) {
-	l := tell(t, "I8")
+func TestWriteAfterLosingLeaseIsAViolation(t *testing.T) {
+	l := newFixture(t, "I8")
 	l.run()
 	thief := "millrace-1"
 	lease := types.NamespacedName{Namespace: namespace, Name: leaseName}
@@ -495,10 +503,11 @@ func TestAWriteWithoutTheLeaseIsCaught(t *testing.T) {
 	late := apiserver.Exchange{
 		Request: apiserver.Request{Actor: leader, Verb: "patch", Resource: "taskruns", Subresource: "status", Key: aRun},
 		Sent:    time.Now().Add(40 * time.Second), At: time.Now().Add(40 * time.Second), Code: 200,
-		ResourceVersion: "1", UID: o.GetUID(), Before: o, After: l.must(l.server.Actor("user").Patch("taskruns", "", aRun, `{"metadata":{"labels":{"x":"y"}}}`)),
+		ResourceVersion: "1", UID: o.GetUID(), Before: o,
+		After: l.must(l.server.Actor("user").Patch("taskruns", "", aRun, `{"metadata":{"labels":{"x":"y"}}}`)),
 	}
 	l.check.OnExchange(late)
-	if len(l.found) != 2 { // too long after its renewal, and somebody else has the Lease
-		t.Errorf("caught %q", l.found)
+	if len(l.found) != 2 { // one for the expired renewal, one for the new holder
+		t.Errorf("got violations %q, want 2", l.found)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 var bubbleOf = regexp.MustCompile(`^goroutine \d+ [^\n]*(synctest bubble \d+)[^\n]*`)
 
-// leaks finds the goroutines of this bubble that should be gone.
+// leaks records the stacks of the goroutines that are still running in this synctest bubble.
 func (w *World) leaks() {
 	buffer := make([]byte, 1<<20)
 	stacks := strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n")

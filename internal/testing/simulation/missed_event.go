@@ -9,66 +9,65 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// blindfold keeps from a process what Plan.Unseen says. The watch of the resource
-// stands still meanwhile, as one does that the network has forgotten; what comes
-// after is told when it goes on.
-type blindfold struct {
+// withholder implements Plan.MissedEvent. It stalls one watch at the chosen event, and delivers later events once the
+// watch resumes.
+type withholder struct {
 	plan *MissedEvent
 	seed schedule.Seed
 	note func(format string, args ...any)
 
 	mu      sync.Mutex
 	numbers numbering
-	due     chan struct{} // closed when the change has come that all waits for
+	due     chan struct{} // closed when the watch may resume
 	off     bool
-	last    int // of the object's changes, when the watch went on
+	last    int // how many changes the object had when the watch resumed
 }
 
-func newBlindfold(p Plan, note func(string, ...any)) *blindfold {
-	return &blindfold{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
+func newWithholder(p Plan, note func(string, ...any)) *withholder {
+	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see is told of every exchange. A change of the resource that stands still is due
-// when it is there, since it cannot be told.
-func (b *blindfold) see(e apiserver.Exchange) {
+// see numbers each change. If the awaited change belongs to the stalled watch, it can never be delivered, so its commit
+// resumes the watch.
+func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	c, changed := b.numbers.see(e)
 	if changed && b.plan != nil && c.Resource == b.plan.Event.Resource && c == b.plan.Until {
-		b.takeOffLocked()
+		b.resumeLocked()
 	}
 }
 
-// told is told of every event that was told, and says which change it was.
-func (b *blindfold) told(e apiserver.Event) Change {
+// seeEvent returns the change that a delivered event carries, and resumes the watch if that is the awaited change.
+func (b *withholder) seeEvent(e apiserver.Event) Change {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	c := b.numbers.of(e)
 	if b.plan != nil && e.Watch.Actor == b.plan.Actor && c == b.plan.Until {
-		b.takeOffLocked()
+		b.resumeLocked()
 	}
 	return c
 }
 
-// takeOff ends it, if it has not ended.
-func (b *blindfold) takeOff() {
+// resume unblocks the stalled watch. It is idempotent.
+func (b *withholder) resume() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.plan != nil {
-		b.takeOffLocked()
+		b.resumeLocked()
 	}
 }
 
-func (b *blindfold) takeOffLocked() {
+func (b *withholder) resumeLocked() {
 	if !b.off {
 		b.off, b.last = true, b.numbers.count[object{b.plan.Event.Resource, b.plan.Event.Key}]
 		close(b.due)
 	}
 }
 
-// hides says what becomes of an event that is about to be told, if it is one to be
-// kept, and waits as long as it is.
-func (b *blindfold) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
+// hides blocks at the withheld event until the watch resumes. It reports true for that event and for the object's
+// changes during the stall, which are skipped if they have been superseded.
+func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {
 		return v, false
@@ -85,27 +84,27 @@ func (b *blindfold) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool
 	return apiserver.EventVerdict{Skip: true}, true
 }
 
-// keptf takes note of what a blindfold does: something goes wrong.
-func (w *World) keptf(format string, args ...any) {
+// noteWithheldf counts a withheld event as a fault and adds a line to the timeline.
+func (w *World) noteWithheldf(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.facts.Faults["a change kept from a process"]++
 	w.lines.note(time.Since(w.begun), fmt.Sprintf(format, args...))
 }
 
-func (b *blindfold) wait() {
+func (b *withholder) wait() {
 	b.note("⚡ %s is kept from %s", b.plan.Event, b.plan.Actor)
-	limit := time.NewTimer(unseenAtMost + b.draw("limit"))
+	limit := time.NewTimer(maxWithholdTime + b.draw("limit"))
 	defer limit.Stop()
 	select {
 	case <-b.due:
 	case <-limit.C:
-		b.takeOff()
+		b.resume()
 	}
-	pass(b.draw("released")) // who was waited for goes on now, too
+	sleep(b.draw("released")) // avoid a tie with the goroutine that resumed the watch
 	b.note("⚡ the watch of %s goes on", b.plan.Event.Resource)
 }
 
-func (b *blindfold) draw(what string) time.Duration {
+func (b *withholder) draw(what string) time.Duration {
 	return b.seed.Between(200*time.Microsecond, 5*time.Millisecond, "blindfold", what)
 }

@@ -8,21 +8,20 @@ import (
 	"millrace/crds"
 )
 
-// A pipelineRecipe is a kind of PipelineRun: what it executes, and what comes of it.
-// To add one, add a function to pipelineRecipes. They are small, since many of them
-// are in a storm.
-type pipelineRecipe func(draw) (crds.PipelineRunSpec, Expect)
+// A pipelineTemplate returns the spec and the expected outcome of one kind of PipelineRun. To add one, list it in
+// pipelineTemplates. Keep it small, because randomized simulations create many runs.
+type pipelineTemplate func(draw) (crds.PipelineRunSpec, Expect)
 
-func pipelineRecipes() []pipelineRecipe { //nolint:ireturn // functions
-	return []pipelineRecipe{released, forked, secondTry, cleanedUp, passedOver, outOfTime, eachOfTwo}
+func pipelineTemplates() []pipelineTemplate { //nolint:ireturn // the elements are functions
+	return []pipelineTemplate{fromPipeline, forked, secondTry, failsWithFinally, withSkippedTask, outOfTime, smallMatrix}
 }
 
 func executes(spec crds.PipelineSpec) crds.PipelineRunSpec {
 	return crds.PipelineRunSpec{PipelineSpec: &spec}
 }
 
-// released executes the Pipeline "release" of the namespace.
-func released(draw draw) (crds.PipelineRunSpec, Expect) {
+// fromPipeline refers to the Pipeline "release" in the run's namespace.
+func fromPipeline(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	return crds.PipelineRunSpec{
 		PipelineRef: &crds.PipelineRef{Name: "release"},
@@ -30,8 +29,8 @@ func released(draw draw) (crds.PipelineRunSpec, Expect) {
 	}, Expect{Reason: succeeded, Work: 2 * work, Runs: map[string]int{"find": 1, "build": 1}, Results: "found=42"}
 }
 
-// release is the Pipeline that released refers to: it runs the Task "build".
-func release(ns string) *crds.Pipeline {
+// releasePipeline returns the Pipeline that fromPipeline refers to. It uses the Task "build".
+func releasePipeline(ns string) *crds.Pipeline {
 	find := withParam(pipelineTask("find", "$(params.p)", "result=r=42"), "$(params.words)")
 	p := &crds.Pipeline{Spec: crds.PipelineSpec{
 		Params: crds.ParamSpecs{{Name: "words"}, {Name: "token"}},
@@ -64,7 +63,7 @@ func secondTry(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: succeeded, Work: 3*work + 2*startOfPod, Runs: map[string]int{"shaky": 1}, Results: "attempt=1"}
 }
 
-func cleanedUp(draw draw) (crds.PipelineRunSpec, Expect) {
+func failsWithFinally(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
 	return executes(crds.PipelineSpec{
 		Tasks:   []crds.PipelineTask{pipelineTask("bad", sleeping(work), "exit=3"), after(pipelineTask("never"), "bad")},
@@ -73,7 +72,7 @@ func cleanedUp(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: string(crds.PipelineRunReasonFailed), Work: work, Runs: map[string]int{"bad": 1, "clean": 1}, Results: "told=Failed Failed"}
 }
 
-func passedOver(draw draw) (crds.PipelineRunSpec, Expect) {
+func withSkippedTask(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
 	guarded := pipelineTask("guarded")
 	guarded.When = crds.WhenExpressions{{Input: "$(tasks.top.results.r)", Operator: crds.WhenIn, Values: []string{"other"}}}
@@ -90,7 +89,7 @@ func outOfTime(draw draw) (crds.PipelineRunSpec, Expect) {
 	return spec, Expect{Reason: string(crds.PipelineRunReasonTimedOut), Work: limit, Runs: map[string]int{"endless": 1}}
 }
 
-func eachOfTwo(draw draw) (crds.PipelineRunSpec, Expect) {
+func smallMatrix(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
 	each := pipelineTask("each", sleeping(work), "result=r=$(params.os)")
 	each.TaskSpec.Params = crds.ParamSpecs{{Name: "os"}}

@@ -8,22 +8,22 @@ import (
 	"millrace/crds"
 )
 
-// A pipelineStory is a PipelineRun, what users do to it, and what it comes to.
-type pipelineStory struct {
+// A pipelineCase is a PipelineRun, the user actions on it, and its expected outcome.
+type pipelineCase struct {
 	name   string
 	spec   crds.PipelineSpec
-	path   string                              // of the pipeline, if it is in a repository
+	path   string                              // path of the Pipeline, if the git resolver provides it
 	alpha  bool                                // it needs enable-api-fields: alpha
-	then   func(w *World, first time.Duration) // what users do besides; may be nil
+	then   func(w *World, first time.Duration) // schedules further user actions; may be nil
 	expect Expect
 }
 
-// pipelines are workloads of one PipelineRun each.
-func pipelines() []Workload {
+// pipelineWorkloads returns workloads with one PipelineRun each.
+func pipelineWorkloads() []Workload {
 	const first = 5 * time.Second
-	stories := pipelineStories()
-	all := make([]Workload, 0, len(stories))
-	for _, s := range stories {
+	cases := pipelineCases()
+	all := make([]Workload, 0, len(cases))
+	for _, s := range cases {
 		all = append(all, Workload{
 			Name: "pipeline: " + s.name,
 			Users: func(w *World) {
@@ -69,7 +69,7 @@ func withParam(t crds.PipelineTask, value string) crds.PipelineTask {
 	return t
 }
 
-func pipelineStories() []pipelineStory {
+func pipelineCases() []pipelineCase {
 	fan := make([]crds.PipelineTask, 20)
 	once := map[string]int{}
 	for i := range fan {
@@ -86,7 +86,7 @@ func pipelineStories() []pipelineStory {
 	guarded := pipelineTask("guarded", "sleep=1s")
 	guarded.When = crds.WhenExpressions{{Input: "$(tasks.top.results.r)", Operator: crds.WhenIn, Values: []string{"other"}}}
 	cancels := func(how crds.PipelineRunSpecStatus) func(*World, time.Duration) {
-		return func(w *World, first time.Duration) { // a restart and what it has missed are over
+		return func(w *World, first time.Duration) { // late enough for a crashed controller to have recovered
 			w.cancelsPipeline(first+45*time.Second, "blue", "p", how)
 		}
 	}
@@ -98,7 +98,7 @@ func pipelineStories() []pipelineStory {
 		Results: []crds.PipelineResult{{Name: "both", Value: crds.NewString("$(tasks.two.results.r)")}},
 	}}
 	long := crds.PipelineTask{Name: "within", PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=30m")}}}
-	return []pipelineStory{
+	return []pipelineCase{
 		{name: "fan-out", spec: crds.PipelineSpec{Tasks: fan}, expect: Expect{Reason: succeeded, Runs: once}},
 		{name: "diamond", spec: crds.PipelineSpec{
 			Tasks: []crds.PipelineTask{
@@ -134,18 +134,20 @@ func pipelineStories() []pipelineStory {
 			Finally: []crds.PipelineTask{pipelineTask("clean", "sleep=1s")},
 		}, then: cancels(crds.PipelineRunSpecStatusCancelledRunFinally), expect: Expect{Reason: "Cancelled", Runs: map[string]int{"a": 1, "clean": 1}}},
 		{name: "a pipeline within", alpha: true, spec: crds.PipelineSpec{
-			Tasks:   []crds.PipelineTask{pipelineTask("before", "sleep=1s"), after(within, "before"), withParam(pipelineTask("behind", "sleep=1s", "result=r=$(params.p)"), "$(tasks.within.results.both)")},
+			Tasks: []crds.PipelineTask{pipelineTask("before", "sleep=1s"), after(within, "before"),
+				withParam(pipelineTask("behind", "sleep=1s", "result=r=$(params.p)"), "$(tasks.within.results.both)")},
 			Results: []crds.PipelineResult{{Name: "told", Value: crds.NewString("$(tasks.behind.results.r)")}},
 		}, expect: Expect{Reason: succeeded, Runs: map[string]int{"before": 1, "within": 1, "behind": 1}, Results: "told=12"}},
 		{name: "a pipeline within is cancelled", alpha: true, spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{long}},
 			then: cancels(crds.PipelineRunSpecStatusCancelled), expect: Expect{Reason: "Cancelled", Runs: map[string]int{"within": 1}}},
 		{name: "from a repository", path: "pipeline.yaml", expect: Expect{Reason: succeeded, Runs: map[string]int{"by-git": 1}, Results: "r=fetched"}},
 		{name: "restart in the middle", spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{
-			pipelineTask("one", "sleep=4s", "result=r=1"), withParam(pipelineTask("two", "sleep=4s"), "$(tasks.one.results.r)"), after(pipelineTask("three", "sleep=1s"), "two"),
+			pipelineTask("one", "sleep=4s", "result=r=1"), withParam(pipelineTask("two", "sleep=4s"), "$(tasks.one.results.r)"),
+			after(pipelineTask("three", "sleep=1s"), "two"),
 		}}, then: func(w *World, first time.Duration) {
 			w.Agenda.After(first+7*time.Second, func() {
 				if p := w.anyProcess("restart"); p != nil {
-					w.tellToStop(p.actor)
+					w.terminate(p.actor)
 				}
 			})
 		}, expect: Expect{Reason: succeeded, Runs: map[string]int{"one": 1, "two": 1, "three": 1}}},

@@ -11,19 +11,17 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// A Plan is one simulation: run twice it is the same twice. Its text is in
-// plantext.go.
+// A Plan fully determines one simulation, so it always replays identically. See Plan.String for its text form.
 type Plan struct {
 	Seed schedule.Seed
-	// Workload is what users do: one of Workloads.
+	// Workload names the user actions to simulate. See Workloads.
 	Workload string
-	// Chaos multiplies the chances of all faults that come by chance; 0: none do.
+	// Chaos multiplies the probability of every random fault. Zero disables them.
 	Chaos float64
-	// Only, if it is not nil, has the faults and runs that it names happen and no
-	// others: what a failing plan is made smaller with.
+	// Only, if not nil, restricts the plan to the named faults and user actions. Shrink uses it to minimize a plan.
 	Only map[string]bool
 
-	// What is to go wrong at one certain point, if anything is:
+	// A systematic plan sets one of these to inject a single fault at a fixed point.
 	Crash        *Crash
 	StaleRestart *StaleRestart
 	MissedEvent  *MissedEvent
@@ -31,21 +29,19 @@ type Plan struct {
 
 // Crash kills the process at one of its writes (Leases and Events aside).
 type Crash struct {
-	Write int // from 1
+	Write int // 1-based
 	When  apiserver.Phase
 }
 
-// StaleRestart kills the process after one of its writes, and shows the next one a
-// resource as it was when an earlier write came in, for a while: a server that does
-// not keep its word. Such is a process that travels in time, as Sieve says.
+// StaleRestart kills the process after a write, and temporarily serves its successor an old state of one resource. This
+// breaks the API server's consistency guarantees. The Sieve controller tester calls it time travel.
 type StaleRestart struct {
 	Resource   string
 	Seen, Lost int // the resource is shown as of write Seen, the process dies after write Lost
 }
 
-// MissedEvent keeps one change from a process until it has been told of another one, or
-// for unseenAtMost. What has been overtaken by then it is never told, as if it had
-// been away and listed again.
+// MissedEvent withholds the change Event from a process until the change Until arrives, or for maxWithholdTime.
+// Versions that are superseded by then are never delivered, as after a relist.
 type MissedEvent struct {
 	Actor        string // the process
 	Event, Until Change
@@ -55,7 +51,7 @@ type MissedEvent struct {
 type Change struct {
 	Resource string
 	Key      types.NamespacedName
-	Nth      int // of the changes of what has that name, from 1: its creation
+	Nth      int // counts the changes under this name; 1 is the creation
 }
 
 // String names the change: pods/blue/a-pod#3.
@@ -63,18 +59,17 @@ func (c Change) String() string {
 	return fmt.Sprintf("%s/%s/%s#%d", c.Resource, c.Key.Namespace, c.Key.Name, c.Nth)
 }
 
-// unseenAtMost is how long a change is kept from a process if that which it is to
-// be kept until does not come. It is less than what a silent watch is given.
-const unseenAtMost = 30 * time.Second
+// maxWithholdTime limits how long an event is withheld. It is shorter than the client's timeout for a silent watch.
+const maxWithholdTime = 30 * time.Second
 
-// Describe is the plan for people.
+// Describe returns a human-readable summary of the plan.
 func (p Plan) Describe() string {
 	parts := []string{fmt.Sprintf("seed %d, workload %q", p.Seed, p.Workload)}
 	switch {
 	case p.Only != nil:
 		parts = append(parts, fmt.Sprintf("with %d things that happen", len(p.Only)))
 	case p.Chaos > 0:
-		parts = append(parts, "with all that comes by chance")
+		parts = append(parts, "with all random faults")
 	}
 	if c := p.Crash; c != nil {
 		parts = append(parts, fmt.Sprintf("killed at write %d %s", c.Write, moment(c.When)))

@@ -13,9 +13,8 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// String is the plan as a text, from which ParsePlan makes it again: words of the
-// form name=value, of which "only" comes as often as there are things that happen.
-// It has no apostrophe, so that a shell takes it between two.
+// String returns the plan as name=value pairs that ParsePlan accepts. "only" may be repeated. The text contains no
+// single quotes, so it can be single-quoted in a shell.
 //
 //	seed=7 workload="storm" chaos=1 only="429: millrace-0.1 create pods/blue/a-pod #1" only="user run: blue/a"
 //	seed=7 workload="cancel" crash=3:unanswered
@@ -37,7 +36,7 @@ func (p Plan) String() string {
 		words = append(words, "only=")
 	}
 	if c := p.Crash; c != nil {
-		words = append(words, fmt.Sprintf("crash=%d:%s", c.Write, moments()[c.When]))
+		words = append(words, fmt.Sprintf("crash=%d:%s", c.Write, phaseNames()[c.When]))
 	}
 	if s := p.StaleRestart; s != nil {
 		words = append(words, fmt.Sprintf("stale=%s:%d:%d", s.Resource, s.Seen, s.Lost))
@@ -50,8 +49,8 @@ func (p Plan) String() string {
 
 func quoted(s string) string { return strings.ReplaceAll(strconv.Quote(s), "'", `\u0027`) }
 
-// moments are the words for when a process dies.
-func moments() map[apiserver.Phase]string {
+// phaseNames returns the plan syntax for each phase at which a process can crash.
+func phaseNames() map[apiserver.Phase]string {
 	return map[apiserver.Phase]string{
 		apiserver.BeforeActing: "unsent", apiserver.BeforeResponse: "unanswered", apiserver.AfterResponse: "answered",
 	}
@@ -63,7 +62,7 @@ func ParsePlan(text string) (Plan, error) {
 	for rest := strings.TrimSpace(text); rest != ""; rest = strings.TrimSpace(rest) {
 		name, after, ok := strings.Cut(rest, "=")
 		if !ok {
-			return p, fmt.Errorf("a plan has words like name=value, and not %q", rest)
+			return p, fmt.Errorf("invalid plan: got %q, want name=value", rest)
 		}
 		var value string
 		var err error
@@ -71,7 +70,7 @@ func ParsePlan(text string) (Plan, error) {
 			err = p.set(name, value)
 		}
 		if err != nil {
-			return p, fmt.Errorf("%s of a plan: %w", name, err)
+			return p, fmt.Errorf("invalid %s in plan: %w", name, err)
 		}
 	}
 	if p.Workload == "" {
@@ -80,7 +79,7 @@ func ParsePlan(text string) (Plan, error) {
 	return p, nil
 }
 
-// valueOf cuts the value off that the text begins with.
+// valueOf splits text into its leading value, which may be quoted, and the rest.
 func valueOf(text string) (value, rest string, err error) {
 	if !strings.HasPrefix(text, `"`) {
 		value, rest, _ = strings.Cut(text, " ")
@@ -95,8 +94,8 @@ func valueOf(text string) (value, rest string, err error) {
 }
 
 func (p *Plan) set(name, value string) (err error) {
-	if name != "workload" && name != "only" && strings.ContainsFunc(value, unfit) {
-		return fmt.Errorf("%q has characters that it cannot have", value)
+	if name != "workload" && name != "only" && strings.ContainsFunc(value, invalidRune) {
+		return fmt.Errorf("%q must be printable ASCII without spaces or quotes", value)
 	}
 	switch name {
 	case "seed":
@@ -107,8 +106,8 @@ func (p *Plan) set(name, value string) (err error) {
 		p.Workload = value
 	case "chaos":
 		p.Chaos, err = strconv.ParseFloat(value, 64)
-		if !(p.Chaos >= 0 && p.Chaos < 1e6) { // so that it is a number
-			return fmt.Errorf("%s is no multiple", value)
+		if !(p.Chaos >= 0 && p.Chaos < 1e6) { // also rejects NaN
+			return fmt.Errorf("%s must be at least 0 and less than 1e6", value)
 		}
 	case "only":
 		if p.Only == nil {
@@ -124,12 +123,12 @@ func (p *Plan) set(name, value string) (err error) {
 	case "unseen":
 		p.MissedEvent, err = parseUnseen(value)
 	default:
-		return fmt.Errorf("there is no such thing")
+		return fmt.Errorf("unknown key; use seed, workload, chaos, only, crash, stale or unseen")
 	}
 	return err
 }
 
-func unfit(c rune) bool { return c <= ' ' || c > '~' || c == '"' || c == '\'' }
+func invalidRune(c rune) bool { return c <= ' ' || c > '~' || c == '"' || c == '\'' }
 
 func parseCrash(value string) (*Crash, error) {
 	write, when, _ := strings.Cut(value, ":")
@@ -137,12 +136,12 @@ func parseCrash(value string) (*Crash, error) {
 	if err != nil {
 		return nil, err
 	}
-	for moment, word := range moments() {
+	for moment, word := range phaseNames() {
 		if word == when {
 			return &Crash{Write: n, When: moment}, nil
 		}
 	}
-	return nil, fmt.Errorf("%q is none of unsent, unanswered, answered", when)
+	return nil, fmt.Errorf("%q must be unsent, unanswered or answered", when)
 }
 
 func parseStale(value string) (*StaleRestart, error) {

@@ -24,7 +24,7 @@ func somePlans() []Plan {
 	}
 }
 
-func TestAPlansTextIsThePlan(t *testing.T) {
+func TestPlanTextRoundTrips(t *testing.T) {
 	for _, p := range somePlans() {
 		again, err := ParsePlan(p.String())
 		if err != nil {
@@ -34,24 +34,24 @@ func TestAPlansTextIsThePlan(t *testing.T) {
 			t.Errorf("%s: %s", p, diff)
 		}
 		if strings.ContainsAny(p.String(), "'\n") {
-			t.Errorf("%s cannot stand between apostrophes", p)
+			t.Errorf("%s cannot be single-quoted in a shell", p)
 		}
 	}
 }
 
-func TestWhatIsNoPlanIsRefusedInWords(t *testing.T) {
+func TestParsePlanExplainsInvalidInput(t *testing.T) {
 	for text, want := range map[string]string{
 		``:                                    `names no workload`,
 		`seed=7`:                              `names no workload`,
 		`storm`:                               `name=value`,
-		`seed=x workload="storm"`:             `seed of a plan`,
-		`workload="storm`:                     `workload of a plan`,
-		`workload="storm" chaos=NaN`:          `no multiple`,
-		`workload="storm" crash=2:later`:      `none of unsent`,
+		`seed=x workload="storm"`:             `invalid seed in plan`,
+		`workload="storm`:                     `invalid workload in plan`,
+		`workload="storm" chaos=NaN`:          `must be at least 0`,
+		`workload="storm" crash=2:later`:      `must be unsent`,
 		`workload="storm" stale=pods`:         `RESOURCE:SEEN:LOST`,
 		`workload="storm" unseen=a:pods/x#1`:  `PROCESS:CHANGE:CHANGE`,
 		`workload="storm" unseen=a:pods#1:b`:  `RESOURCE/NAMESPACE/NAME#NTH`,
-		`workload="storm" weather="changing"`: `no such thing`,
+		`workload="storm" weather="changing"`: `unknown key`,
 	} {
 		if _, err := ParsePlan(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

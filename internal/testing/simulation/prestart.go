@@ -17,7 +17,7 @@ import (
 // Prestart is the randomized workload of pipelines that create their pods early.
 const Prestart = "prestart"
 
-// prestartDuration is how long the faults of that workload last.
+// prestartDuration is the length of the fault period in the Prestart workload.
 const prestartDuration = 15 * time.Minute
 
 // prestartUsers create opted-in PipelineRuns, and combine them with one other feature.
@@ -45,10 +45,10 @@ func prestartUsers(w *World) {
 	case 3:
 		w.account(expiring)
 		w.expiresRuns()
-		w.prestarts(at("expires"), expiring, "expires", cleanedUp)
+		w.prestarts(at("expires"), expiring, "expires", failsWithFinally)
 	}
 	limit := []func(*World) scarcity{(*World).limitsQuota, (*World).limitsNode}[seed.Below(2, "scarcity")](w)
-	for i, what := range []pipelineRecipe{fanIn, passedOver} {
+	for i, what := range []pipelineTemplate{fanIn, withSkippedTask} {
 		w.prestarts(at("tight")+time.Duration(i)*3*time.Second, tight, fmt.Sprint("t-", i), limit.apply(what))
 	}
 	w.competesWithWaitingPod(prestartDuration-time.Second, limit)
@@ -56,16 +56,16 @@ func prestartUsers(w *World) {
 	w.crashesNearWaitingPod(at("failover")/2, time.Minute)
 }
 
-// expiresRuns sets a cleanup policy for the namespace expiring.
+// expiresRuns sets a cleanup TTL for the namespace "expiring".
 func (w *World) expiresRuns() {
 	w.configMap(namespace, "tekton-pruner-default-spec", map[string]string{
 		"global-config": fmt.Sprintf("namespaces: {%s: {ttlSecondsAfterFinished: %d}}", expiring, cleanupTTL/time.Second),
 	})
 }
 
-// prestartWorkloads are short enough for a fault at every write.
+// prestartWorkloads returns prestart workloads that are short enough to inject a fault at every write.
 func prestartWorkloads() []Workload {
-	one := func(what pipelineRecipe) func(*World) {
+	one := func(what pipelineTemplate) func(*World) {
 		return func(w *World) {
 			w.account("blue")
 			w.prestarts(soon, "blue", "p", what)
@@ -80,25 +80,25 @@ func prestartWorkloads() []Workload {
 	}
 }
 
-// optedIn returns the annotations and the one that enables prestart.
+// optedIn returns a copy of the annotations with prestart enabled.
 func optedIn(annotations map[string]string) map[string]string {
 	all := map[string]string{crds.AnnotationPrestart: "true"}
 	maps.Copy(all, annotations)
 	return all
 }
 
-func (w *World) prestarts(at time.Duration, ns, name string, what pipelineRecipe) {
+func (w *World) prestarts(at time.Duration, ns, name string, what pipelineTemplate) {
 	w.does(at, "user run", ns+"/"+name, func() { w.createOptedIn(ns, name, what) })
 }
 
-func (w *World) createOptedIn(ns, name string, what pipelineRecipe) {
+func (w *World) createOptedIn(ns, name string, what pipelineTemplate) {
 	spec, expect := what(drawer(w.Plan.Seed, ns+"/"+name))
 	_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, optedIn(nil)), Spec: spec})
 }
 
 // prestartsAndInterferes creates a PipelineRun, and often cancels, deletes or recreates it.
 func (w *World) prestartsAndInterferes(at time.Duration, ns, name string) {
-	seed, kinds := w.Plan.Seed, prestartRecipes()
+	seed, kinds := w.Plan.Seed, prestartTemplates()
 	what := kinds[seed.Below(len(kinds), "kind", name)]
 	w.prestarts(at, ns, name, what)
 	at += seed.Between(time.Second, 12*time.Second, "soon", name)
@@ -111,7 +111,7 @@ func (w *World) prestartsAndInterferes(at time.Duration, ns, name string) {
 		w.cancelsPipeline(at, ns, name, crds.PipelineRunSpecStatusStoppedRunFinally)
 	case 3:
 		w.deletesA("pipelineruns", at, ns, name)
-	case 4: // the new run finds the waiting pods of the old one under the names of its own
+	case 4: // the old run's prestarted pods occupy the names that the new run needs
 		w.does(at, "user recreates a run", ns+"/"+name, func() {
 			if _, err := w.user.Delete("pipelineruns", types.NamespacedName{Namespace: ns, Name: name}, metav1.DeleteOptions{}); err == nil {
 				w.createOptedIn(ns, name, what)
@@ -128,20 +128,20 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 	const kind = "killed near a waiting pod"
 	name := "down for " + downtime.String()
 	written := func(e apiserver.Exchange) bool {
-		return e.Resource == "pods" && program(e.Actor) && e.Committed() && (isWaiting(e.Before) || isWaiting(e.After))
+		return e.Resource == "pods" && isController(e.Actor) && e.Committed() && (isWaiting(e.Before) || isWaiting(e.After))
 	}
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 3*time.Second, kind, name), kind, downtime)
 }
 
-// killsAfter may kill the process that makes the first matching write from a time on, after a delay.
+// killsAfter waits for the first matching write after the time at. It then may kill the writer, after the given delay.
 func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time.Duration, kind string, downtime time.Duration) {
 	name := "down for " + downtime.String()
 	w.Agenda.After(at, func() {
 		w.afterNext(written, delay, func(e apiserver.Exchange) {
 			pod, _, _ := strings.Cut(e.Actor, ".")
-			if p := w.alive[pod]; p != nil && time.Since(w.begun)+downtime < w.workload.Duration && w.ledger.happens(kind, 0.7, name) {
+			if p := w.alive[pod]; p != nil && time.Since(w.begun)+downtime < w.workload.Duration && w.draws.happens(kind, 0.7, name) {
 				p.downtime = downtime
-				w.hit(kind)
+				w.countFault(kind)
 				w.kill(p)
 			}
 		})
@@ -151,7 +151,8 @@ func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time
 // tight is the namespace in which only two pods can run at once.
 const tight = "tight"
 
-// A scarcity is what limits the namespace tight: a quota, or the node that the template selects.
+// A scarcity limits the pods in the namespace "tight", either by a quota or by a pod template that selects a small
+// node.
 type scarcity struct{ template *crds.PodTemplate }
 
 func (w *World) limitsQuota() scarcity {
@@ -165,8 +166,8 @@ func (w *World) limitsNode() scarcity {
 	return scarcity{&crds.PodTemplate{NodeSelector: map[string]string{kubelet.SmallNode: "true"}}}
 }
 
-func (s scarcity) apply(what pipelineRecipe) pipelineRecipe {
-	const others = time.Minute // for which other runs may hold the room
+func (s scarcity) apply(what pipelineTemplate) pipelineTemplate {
+	const others = time.Minute // how long other runs may use up the capacity
 	return func(draw draw) (crds.PipelineRunSpec, Expect) {
 		spec, expect := what(draw)
 		spec.TaskRunTemplate.PodTemplate = s.template
@@ -175,8 +176,8 @@ func (s scarcity) apply(what pipelineRecipe) pipelineRecipe {
 	}
 }
 
-// competesWithWaitingPod fills the namespace tight with a long task and its successor's waiting
-// pod. When the controller has recovered from the faults, a TaskRun needs the waiting pod's place.
+// competesWithWaitingPod fills the namespace "tight" with a long task and the next task's prestarted pod. After the
+// faults, it creates a TaskRun that can start only if the controller deletes the prestarted pod.
 func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 	const long = 6 * time.Minute
 	w.prestarts(at, tight, "long", limit.apply(func(draw) (crds.PipelineRunSpec, Expect) {
@@ -184,16 +185,16 @@ func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 			Expect{Reason: succeeded, Work: long, TaskWork: long, Runs: map[string]int{"a": 1, "b": 1}}
 	}))
 	w.Agenda.After(w.workload.Duration+time.Second, w.deleteOrphanedPods)
-	w.creates(w.workload.Duration+healing+5*time.Second, tight, "urgent", func(draw draw) (crds.TaskRunSpec, Expect) {
+	w.creates(w.workload.Duration+recoveryTime+5*time.Second, tight, "urgent", func(draw draw) (crds.TaskRunSpec, Expect) {
 		spec, expect := oneStep(draw)
 		spec.PodTemplate = limit.template
 		return spec, expect
 	})
 }
 
-// deleteOrphanedPods frees the room of the pods in the namespace tight that a fault took from their
-// TaskRuns. The controller must leave such a pod alone, and it may never complete. Waiting pods
-// stay, because the controller must delete those.
+// deleteOrphanedPods deletes the pods in the namespace "tight" whose owner reference a fault removed. The controller
+// must not touch them, so they could use up the capacity forever. Prestarted pods are left for the controller to
+// delete.
 func (w *World) deleteOrphanedPods() {
 	for _, pod := range w.Server.Objects("pods") {
 		if pod.GetNamespace() == tight && controllerUID(pod) == "" && !isWaiting(pod) {

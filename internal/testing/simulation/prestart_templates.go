@@ -9,10 +9,10 @@ import (
 	"millrace/crds"
 )
 
-func prestartRecipes() []pipelineRecipe { //nolint:ireturn // functions
-	return []pipelineRecipe{
+func prestartTemplates() []pipelineTemplate { //nolint:ireturn // the elements are functions
+	return []pipelineTemplate{
 		chainOfResults, resultWithReference, fanIn, failureBeforeTwoTasks, retriedSuccessor, matrixSuccessor, successorTimesOut,
-		released, cleanedUp, passedOver, outOfTime,
+		fromPipeline, failsWithFinally, withSkippedTask, outOfTime,
 	}
 }
 
@@ -31,7 +31,8 @@ func resultOf(task string) []crds.PipelineResult {
 	return []crds.PipelineResult{{Name: "r", Value: crds.NewString("$(tasks." + task + ".results.r)")}}
 }
 
-// chainOfResults passes on a value with "$$", which a kubelet changes everywhere but in a script.
+// chainOfResults passes a result containing "$$" through three tasks. The kubelet unescapes "$$" everywhere except in
+// scripts.
 func chainOfResults(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{
@@ -62,7 +63,7 @@ func fanIn(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: succeeded, Work: left + right, Runs: map[string]int{"left": 1, "right": 1, "join": 1}, Results: "r=lrjoin"}
 }
 
-// failureBeforeTwoTasks completes while two pods wait.
+// failureBeforeTwoTasks fails in its first task, while two later tasks have prestarted pods.
 func failureBeforeTwoTasks(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{Tasks: []crds.PipelineTask{
@@ -80,7 +81,7 @@ func retriedSuccessor(draw draw) (crds.PipelineRunSpec, Expect) {
 }
 
 func matrixSuccessor(draw draw) (crds.PipelineRunSpec, Expect) {
-	spec, expect := eachOfTwo(draw)
+	spec, expect := smallMatrix(draw)
 	each := after(spec.PipelineSpec.Tasks[0], "top")
 	spec.PipelineSpec.Tasks = []crds.PipelineTask{pipelineTask("top", "sleep=2s"), each, after(pipelineTask("last"), "each")}
 	expect.Runs["top"], expect.Runs["last"] = 1, 1

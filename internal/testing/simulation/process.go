@@ -21,35 +21,35 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Program is what is simulated: it runs until ctx ends, and uses nothing of the
-// machine but what it is given.
+// Program is the controller under test. It runs until ctx is cancelled, and takes all I/O and randomness from the
+// Machine.
 type Program func(ctx context.Context, on Machine) error
 
-// Machine is what a process of the program has.
+// Machine is the simulated environment of one controller process.
 type Machine struct {
 	PodName    string
 	RestConfig *rest.Config
 	Listener   net.Listener
 	Random     func(use string) rand.Source
-	// Handling is to be called before a change of a resource is handled.
+	// Handling must be called before the event handlers of a resource run, so that the simulation can stall them.
 	Handling func(resource string)
 }
 
-// process is one life of a replica.
+// process is one execution of a replica, from its start to its exit.
 type process struct {
 	downtime time.Duration // delays its restart
 
 	pod, actor string
 	link       *apiserver.Link
 	transport  *http.Transport
-	door       *door
+	listener   *pipeListener
 	stop       context.CancelFunc
-	told       time.Time // when it was told to stop; zero: it was not
+	terminated time.Time // when it received SIGTERM, or zero
 	dead       bool
-	stall      *stall // nil: its handlers work; the world's lock guards it
+	stall      *stall // nil unless its handlers are stalled; guarded by World.mu
 }
 
-// start begins a process of a pod. Only the agenda calls it.
+// start starts a controller process in a pod. It must run on the agenda's goroutine.
 func (w *World) start(pod string) {
 	if w.ending || w.alive[pod] != nil {
 		return
@@ -57,12 +57,12 @@ func (w *World) start(pod string) {
 	w.lives[pod]++
 	actor := fmt.Sprintf("%s.%d", pod, w.lives[pod])
 	ctx, stop := context.WithCancel(context.Background())
-	p := &process{pod: pod, actor: actor, link: w.connect(actor), door: newDoor(), stop: stop}
+	p := &process{pod: pod, actor: actor, link: w.connect(actor), listener: newPipeListener(), stop: stop}
 	p.transport = &http.Transport{DialContext: p.link.Dial, DisableCompression: true, DisableKeepAlives: true}
 	w.alive[pod] = p
 	w.notef("%s starts", actor)
 	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(w.log()), textlogger.Verbosity(w.workload.verbosity))))
-	var transport http.RoundTripper = newOldConnections(p.transport, w.Plan.Seed, actor)
+	var transport http.RoundTripper = newReusedConnections(p.transport, w.Plan.Seed, actor)
 	if w.setting.Stagger {
 		ctx, transport = withCallers(ctx), staggered{transport, w.Plan.Seed}
 	}
@@ -70,26 +70,24 @@ func (w *World) start(pod string) {
 		err := w.setting.Program(ctx, Machine{
 			PodName:    pod,
 			RestConfig: &rest.Config{Host: "http://apiserver", Transport: transport},
-			Listener:   p.door,
+			Listener:   p.listener,
 			Random:     func(use string) rand.Source { return w.Plan.Seed.Source("random", actor, use) },
 			Handling:   func(resource string) { w.handling(ctx, p, resource) },
 		})
 		stop()
-		_ = p.door.Close() // it may have ended before it came to its listener
+		_ = p.listener.Close() // the program may have exited before using its listener
 		p.link.Disconnect()
 		p.transport.CloseIdleConnections()
-		w.Agenda.After(0, func() { w.ended(p, err) })
-		w.Agenda.After(time.Microsecond, func() { w.shuffle(actor) })
+		w.Agenda.After(0, func() { w.onExit(p, err) })
+		w.Agenda.After(time.Microsecond, func() { w.reseedJitter(actor) })
 	})
 }
 
-// shuffle begins client-go's source of jitter anew, which is shared by all who live.
-// A recorder of events that is shut down has a select between its end and the next
-// event, and draws for each that it cannot send any more: so how much the dead has
-// drawn is chance, and the next process would go on from there. When time has passed
-// its goroutines are at rest.
-func (w *World) shuffle(dead string) {
-	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // there is no other way to it
+// reseedJitter reseeds client-go's global source of jitter after a process has exited. An event recorder that is
+// shutting down draws a nondeterministic number of values, which would affect later processes. The caller lets virtual
+// time pass first, so that the recorder has finished.
+func (w *World) reseedJitter(dead string) {
+	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // the only way to control the global source
 }
 
 func (w *World) connect(actor string) *apiserver.Link {
@@ -108,33 +106,33 @@ func (w *World) dialsLocked() int {
 	return n
 }
 
-// ended is a process that has returned.
-func (w *World) ended(p *process, err error) {
+// onExit records that a process has returned, and schedules its restart.
+func (w *World) onExit(p *process, err error) {
 	if p.dead {
-		return // nobody hears of it
+		return // onKill has already handled it
 	}
 	w.notef("%s has ended: %v", p.actor, err)
 	w.mu.Lock()
 	w.facts.exited[p.actor] = true
-	if p.told.IsZero() {
+	if p.terminated.IsZero() {
 		w.facts.Exits = append(w.facts.Exits, UnexpectedExit{p.actor, time.Now(), err})
 	} else {
-		w.facts.Shutdowns = append(w.facts.Shutdowns, Shutdown{p.actor, time.Since(p.told), err})
+		w.facts.Shutdowns = append(w.facts.Shutdowns, Shutdown{p.actor, time.Since(p.terminated), err})
 	}
 	w.mu.Unlock()
-	w.again(p)
+	w.scheduleRestart(p)
 }
 
-// again starts a pod's next process, as a kubelet would.
-func (w *World) again(p *process) {
+// scheduleRestart starts the pod's next process after a delay, as a kubelet would.
+func (w *World) scheduleRestart(p *process) {
 	if w.alive[p.pod] == p {
 		delete(w.alive, p.pod)
 	}
 	w.Agenda.After(p.downtime+w.Plan.Seed.Between(500*time.Millisecond, 8*time.Second, "again", p.actor), func() { w.start(p.pod) })
 }
 
-// bury is for a process that was killed: its link is cut already.
-func (w *World) bury(actor string) {
+// onKill cleans up after a killed process, whose link is already disconnected, and schedules its restart.
+func (w *World) onKill(actor string) {
 	for _, p := range w.alive {
 		if p.actor == actor && !p.dead {
 			p.dead = true
@@ -142,8 +140,8 @@ func (w *World) bury(actor string) {
 			w.facts.dead[actor] = true
 			w.mu.Unlock()
 			w.notef("%s is dead", actor)
-			p.stop() // its goroutines have to go, though they can tell nobody anything
-			w.again(p)
+			p.stop() // its goroutines must exit, but they can no longer reach the server
+			w.scheduleRestart(p)
 			if w.Plan.StaleRestart != nil {
 				w.interference.freeze()
 				w.Agenda.After(30*time.Second, w.interference.thaw)
@@ -155,15 +153,15 @@ func (w *World) bury(actor string) {
 
 func (w *World) kill(p *process) {
 	p.link.Disconnect()
-	w.bury(p.actor)
+	w.onKill(p.actor)
 }
 
-// tellToStop is SIGTERM.
-func (w *World) tellToStop(actor string) {
+// terminate simulates sending SIGTERM to a process.
+func (w *World) terminate(actor string) {
 	for _, p := range w.alive {
-		if p.actor == actor && p.told.IsZero() {
+		if p.actor == actor && p.terminated.IsZero() {
 			w.notef("%s is told to stop", actor)
-			p.told = time.Now()
+			p.terminated = time.Now()
 			p.stop()
 		}
 	}
@@ -184,25 +182,25 @@ func (w *World) anyLink(name string) *apiserver.Link {
 	return nil
 }
 
-// stopAll has every process stop, and waits for it.
+// stopAll terminates all processes and waits for them to exit.
 func (w *World) stopAll() {
 	done := make(chan struct{})
 	w.Agenda.After(0, func() {
 		defer close(done)
 		w.ending = true
 		for _, pod := range slices.Sorted(maps.Keys(w.alive)) {
-			w.tellToStop(w.alive[pod].actor)
+			w.terminate(w.alive[pod].actor)
 		}
 	})
 	<-done
 	w.processes.Wait()
-	pass(time.Second) // for what they leave on the agenda
+	sleep(time.Second) // let their scheduled exit callbacks run
 }
 
-// log is where the programs write to.
+// log returns the log destination of all processes.
 func (w *World) log() io.Writer { return &w.facts.logs }
 
-// lockedBuffer is a buffer that many may write to.
+// lockedBuffer is a buffer that is safe for concurrent use.
 type lockedBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -220,38 +218,40 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-// door is a listener of pipes.
-type door struct {
-	knock chan net.Conn
-	shut  chan struct{}
-	once  sync.Once
+// pipeListener is an in-memory net.Listener.
+type pipeListener struct {
+	conns  chan net.Conn
+	closed chan struct{}
+	once   sync.Once
 }
 
-func newDoor() *door { return &door{knock: make(chan net.Conn), shut: make(chan struct{})} }
+func newPipeListener() *pipeListener {
+	return &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
+}
 
-// Accept, Close and Addr are those of a net.Listener.
-func (d *door) Accept() (net.Conn, error) {
+// Accept implements net.Listener.
+func (d *pipeListener) Accept() (net.Conn, error) {
 	select {
-	case c := <-d.knock:
+	case c := <-d.conns:
 		return c, nil
-	case <-d.shut:
+	case <-d.closed:
 		return nil, net.ErrClosed
 	}
 }
 
-func (d *door) Close() error {
-	d.once.Do(func() { close(d.shut) })
+func (d *pipeListener) Close() error {
+	d.once.Do(func() { close(d.closed) })
 	return nil
 }
 
-func (d *door) Addr() net.Addr { return &net.UnixAddr{Name: "metrics"} }
+func (d *pipeListener) Addr() net.Addr { return &net.UnixAddr{Name: "metrics"} }
 
-func (d *door) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+func (d *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
-	case d.knock <- far:
+	case d.conns <- far:
 		return near, nil
-	case <-d.shut:
+	case <-d.closed:
 		return nil, net.ErrClosed
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
@@ -264,15 +264,15 @@ func (w *World) scrape() {
 	w.Agenda.After(0, func() {
 		texts := map[string]string{}
 		for pod, p := range w.alive {
-			texts[pod] = p.door.get("/metrics")
+			texts[pod] = p.listener.get("/metrics")
 		}
 		got <- texts
 	})
 	w.facts.Metrics = <-got
-	w.facts.final(w.Server)
+	w.facts.countObjects(w.Server)
 }
 
-func (d *door) get(path string) string {
+func (d *pipeListener) get(path string) string {
 	transport := &http.Transport{DialContext: d.dial, DisableKeepAlives: true}
 	client := &http.Client{Transport: transport, Timeout: time.Minute}
 	response, err := client.Get("http://metrics" + path) //nolint:noctx // it has a timeout

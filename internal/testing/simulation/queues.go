@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// slowResolver answers each request as the slowRun in its param specifies.
+	// slowResolver reads the delay and the outcome of each request from its param, which encodes a slowRun.
 	slowResolver = "slow"
-	// queueing is the time allowed for the runs ahead of a run. I18 limits the gaps between them.
+	// queueing is how long a run may wait in a concurrency group. I18 separately checks that no slot stays idle.
 	queueing = 8 * time.Minute
 )
 
@@ -54,7 +54,7 @@ func mixedQueueUsers(w *World) {
 	for i := range 15 {
 		burst, name := i/5, fmt.Sprint("m-", i)
 		policy, pipeline := policies[burst%2], seed.Happens(0.6, "pipelines", strconv.Itoa(burst))
-		at := seed.Between(0, storm-4*time.Minute, "mixed burst", strconv.Itoa(burst)) + seed.Between(0, 12*time.Second, "created", name)
+		at := seed.Between(0, faultPeriod-4*time.Minute, "mixed burst", strconv.Itoa(burst)) + seed.Between(0, 12*time.Second, "created", name)
 		switch kind := seed.Below(8, "kind", name); {
 		case kind < 4:
 			w.joinsAfterResolving(at, ns, name, slowRun{
@@ -70,12 +70,12 @@ func mixedQueueUsers(w *World) {
 			w.copiesWhenQueued(ns, name)
 		}
 	}
-	w.createsPipeline(seed.Between(0, storm-time.Minute, "matrix in a group"), ns, "matrix", matrixInGroup)
+	w.createsPipeline(seed.Between(0, faultPeriod-time.Minute, "matrix in a group"), ns, "matrix", matrixInGroup)
 }
 
 // matrixInGroup has a matrix whose combinations share a group with cancel-in-progress.
 func matrixInGroup(draw draw) (crds.PipelineRunSpec, Expect) {
-	spec, expect := eachOfTwo(draw)
+	spec, expect := smallMatrix(draw)
 	spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = map[string]string{
 		crds.AnnotationConcurrencyGroup: "combinations", crds.AnnotationConcurrencyPolicy: crds.ConcurrencyCancel,
 	}
@@ -103,7 +103,8 @@ func (w *World) joinsAfterResolving(at time.Duration, ns, name string, r slowRun
 	w.does(at, "user run", ns+"/"+name, func() {
 		meta := runMeta(ns, name, Expect{Work: queueing}, annotations)
 		if r.pipeline {
-			_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{ResolverRef: ref}}})
+			_, _ = w.user.Create("pipelineruns",
+				&crds.PipelineRun{ObjectMeta: meta, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{ResolverRef: ref}}})
 		} else {
 			_, _ = w.user.Create("taskruns", &crds.TaskRun{ObjectMeta: meta, Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{ResolverRef: ref}}})
 		}
@@ -131,17 +132,20 @@ func (r slowRun) answer() string {
 	meta, task := metav1.ObjectMeta{Name: "fetched", Annotations: group(1, r.policy)}, pipelineTask("a", "sleep=2s")
 	var definition any = crds.Task{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTask}, ObjectMeta: meta, Spec: task.TaskSpec.TaskSpec}
 	if r.pipeline {
-		definition = crds.Pipeline{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline}, ObjectMeta: meta, Spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{task}}}
+		definition = crds.Pipeline{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline},
+			ObjectMeta: meta, Spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{task}}}
 	}
 	return fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(text(definition))))
 }
 
-// joinsWithFinalizer creates a PipelineRun and soon deletes it. Its finalizer outlasts the queue.
+// joinsWithFinalizer creates a PipelineRun in a concurrency group and soon deletes it. A finalizer keeps it for three
+// minutes.
 func (w *World) joinsWithFinalizer(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		meta := runMeta(ns, name, Expect{Work: queueing}, annotations)
 		meta.Finalizers = []string{"example.com/archive"}
-		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta, Spec: executes(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=8s")}})})
+		_, _ = w.user.Create("pipelineruns",
+			&crds.PipelineRun{ObjectMeta: meta, Spec: executes(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=8s")}})})
 		key := types.NamespacedName{Namespace: ns, Name: name}
 		w.Agenda.After(w.Plan.Seed.Between(0, 15*time.Second, "deleted", name), func() { _, _ = w.user.Delete("pipelineruns", key, metav1.DeleteOptions{}) })
 		w.Agenda.After(3*time.Minute, func() { _, _ = w.user.Patch("pipelineruns", "", key, `{"metadata":{"finalizers":null}}`) })
@@ -160,13 +164,14 @@ func (w *World) joinsNested(at time.Duration, ns, name string, annotations map[s
 	})
 }
 
-// copiesWhenQueued copies a run with the labels and annotations that joining gave it.
+// copiesWhenQueued copies a run once it is queued, including the labels and annotations that the controller added.
 func (w *World) copiesWhenQueued(ns, name string) {
 	queued := func(e apiserver.Exchange) bool {
 		return e.Key.Namespace == ns && e.Key.Name == name && e.Committed() && asGroupRun(e.Resource, e.After).waiting
 	}
 	w.afterNext(queued, 2*time.Second, func(e apiserver.Exchange) {
-		meta := metav1.ObjectMeta{Namespace: ns, Name: name + "-copy", Labels: maps.Clone(e.After.GetLabels()), Annotations: maps.Clone(e.After.GetAnnotations())}
+		meta := metav1.ObjectMeta{Namespace: ns, Name: name + "-copy", Labels: maps.Clone(e.After.GetLabels()),
+			Annotations: maps.Clone(e.After.GetAnnotations())}
 		if e.Resource == "pipelineruns" {
 			_, _ = w.user.Create(e.Resource, &crds.PipelineRun{ObjectMeta: meta, Spec: apiserver.As[crds.PipelineRun](e.After).Spec})
 		} else {

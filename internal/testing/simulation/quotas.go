@@ -21,7 +21,7 @@ const ampleQuota = 100
 
 func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Duration: d} }
 
-// quotaWorkloads are short enough for a fault at every write.
+// quotaWorkloads returns ResourceQuota workloads that are short enough to inject a fault at every write.
 func quotaWorkloads() []Workload {
 	one := func(resource string, limit int, spec crds.PipelineRunSpec, expect Expect) func(*World) {
 		return func(w *World) {
@@ -38,8 +38,9 @@ func quotaWorkloads() []Workload {
 		{Name: PartialMatrix, Users: one("taskruns", 2, partial,
 			Expect{Reason: string(crds.PipelineRunReasonTimedOut), Work: 2 * time.Minute, Runs: map[string]int{matrixTask: 2}})},
 		{Name: "quota: finally is blocked", Users: one("taskruns", 1, blocked, Expect{Work: time.Minute, Runs: map[string]int{firstTask: 1}})},
-		{Name: "quota: room for one PVC", Users: one("persistentvolumeclaims", 1, withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask(firstTask)}}),
-			Expect{Reason: succeeded, Runs: map[string]int{firstTask: 1}})},
+		{Name: "quota: room for one PVC",
+			Users: one("persistentvolumeclaims", 1, withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask(firstTask)}}),
+				Expect{Reason: succeeded, Runs: map[string]int{firstTask: 1}})},
 	}
 }
 
@@ -66,7 +67,7 @@ func (w *World) createsUnderQuota(at time.Duration, ns string) {
 		if how := p.drawInterruption(d, wait); how != "" {
 			w.cancelsPipeline(at+wait, ns, name, how)
 		}
-		wait += d.seed.Between(time.Second, 15*time.Second, "lifted after", ns) // in time for finally
+		wait += d.seed.Between(time.Second, 15*time.Second, "lifted after", ns) // early enough for the finally tasks to run
 		if d.happens(0.25, "rerun") {
 			w.rerunsControlled(ns, name, p)
 		}
@@ -149,7 +150,7 @@ func (p *controlledPipeline) drawInterruption(d dice, wait time.Duration) crds.P
 func (w *World) conflictsOnQuota(ns, resource string) {
 	const kind = "conflict on a ResourceQuota"
 	conflicts := func(r apiserver.Request) bool {
-		return r.Verb == "create" && r.Resource == resource && r.Key.Namespace == ns && w.ledger.happens(kind, 0.05, r.String())
+		return r.Verb == "create" && r.Resource == resource && r.Key.Namespace == ns && w.draws.happens(kind, 0.05, r.String())
 	}
 	w.forbid(kind, conflicts, apiserver.Verdict{Reject: apierrors.NewConflict(schema.GroupResource{Resource: "resourcequotas"}, resource, errModified)})
 }

@@ -14,15 +14,14 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A Grant is one verb on one resource that the program may use. What is empty is
-// any.
+// A Grant is an RBAC permission for one verb on one resource. An empty Name or Namespace matches any.
 type Grant struct {
-	Verb, Group, Resource string // of a subresource "taskruns/status"
+	Verb, Group, Resource string // Resource may include a subresource, as in "taskruns/status"
 	Name                  string
 	Namespace             string
 }
 
-// String is the grant as people say it.
+// String formats the grant like "get taskruns.tekton.dev".
 func (g Grant) String() string {
 	s := g.Verb + " " + g.Resource
 	if g.Group != "" {
@@ -34,8 +33,7 @@ func (g Grant) String() string {
 	return s
 }
 
-// ReadGrants takes the ClusterRoles and Roles out of manifests, each rule in as
-// many grants as it makes.
+// ReadGrants expands the rules of the ClusterRoles and Roles in manifests into individual grants.
 func ReadGrants(manifests []byte) ([]Grant, error) {
 	var grants []Grant
 	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(manifests), 4096)
@@ -78,7 +76,7 @@ func grantsOf(rule rbacv1.PolicyRule, namespace string) (grants []Grant) {
 	return grants
 }
 
-// Allows tells whether a request needs no more than the grant.
+// Allows reports whether the grant permits a request.
 func (g Grant) Allows(r apiserver.Request) bool {
 	resource := r.Resource
 	if r.Subresource != "" {
@@ -89,13 +87,12 @@ func (g Grant) Allows(r apiserver.Request) bool {
 		(g.Name == "" || g.Name == cmp.Or(r.Key.Name, r.OnlyName))
 }
 
-// onlyWhatIsGranted is the first half of I13: the program asks for nothing that it
-// may not have. The other half, that it may have nothing that it does not ask for,
-// is a matter of many plans: see Facts.Used.
-func onlyWhatIsGranted(f *Facts, report report) Check {
+// requestsArePermitted checks I13: the RBAC rules permit every request of the controller. It also fills Facts.Used,
+// with which tests find unused permissions across many plans.
+func requestsArePermitted(f *Facts, report report) Check {
 	told := map[Grant]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
-		if !program(e.Actor) || f.Grants == nil {
+		if !isController(e.Actor) || f.Grants == nil {
 			return
 		}
 		granted := false
@@ -107,7 +104,7 @@ func onlyWhatIsGranted(f *Facts, report report) Check {
 		}
 		if this := (Grant{Verb: e.Verb, Group: e.Group, Resource: e.Resource + e.Subresource}); !granted && !told[this] {
 			told[this] = true
-			report("%s: the manifests grant nobody that", e.Request)
+			report("%s: no RBAC rule in the manifests permits this request", e.Request)
 		}
 	}}
 }

@@ -8,14 +8,12 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A right to one name allows to watch that name, and neither another nor all, as on a
-// real server.
-func TestARightToANameIsOneToWatchIt(t *testing.T) {
+func TestGrantWithResourceNameAllowsWatchingOnlyThatName(t *testing.T) {
 	grant := Grant{Verb: "watch", Resource: "configmaps", Namespace: "here", Name: "mine"}
 	for only, want := range map[string]bool{"mine": true, "yours": false, "": false} {
 		r := apiserver.Request{Verb: "watch", Resource: "configmaps", Key: types.NamespacedName{Namespace: "here"}, OnlyName: only}
 		if got := grant.Allows(r); got != want {
-			t.Errorf("watch of %q: %v", only, got)
+			t.Errorf("watch of %q: allowed = %v, want the opposite", only, got)
 		}
 	}
 }

@@ -9,10 +9,7 @@ import (
 	"testing"
 )
 
-// docs/contribute/reliability.md counts the workloads, and README.md lists the faults.
-const reliability = "../../../docs/contribute/reliability.md"
-
-// faultRows are the rows of the page's table of faults, by number: their columns.
+// faultRows returns the columns of each row of the fault table in README.md, by fault number.
 func faultRows(t *testing.T) map[int][]string {
 	t.Helper()
 	page, err := os.ReadFile("README.md")
@@ -30,7 +27,7 @@ func faultRows(t *testing.T) map[int][]string {
 	return rows
 }
 
-func TestThePageTellsWhereEachFaultIsTried(t *testing.T) {
+func TestReadmeListsEverySimulatedFault(t *testing.T) {
 	rows := faultRows(t)
 	code := regexp.MustCompile("`([^`]*)`")
 	var named []string
@@ -44,27 +41,26 @@ func TestThePageTellsWhereEachFaultIsTried(t *testing.T) {
 			named = append(named, kind[1])
 		}
 		if strings.TrimSpace(row[1]) == "" && strings.TrimSpace(row[2]) == "0" {
-			t.Errorf("fault %d is tried nowhere", n)
+			t.Errorf("fault %d has neither a simulated nor an end-to-end test", n)
 		}
 	}
 	for _, kind := range FaultKinds() {
 		if !slices.Contains(named, kind) {
-			t.Errorf("the simulation has %q, and the page does not", kind)
+			t.Errorf("README.md does not list the simulated fault %q", kind)
 		}
 	}
 	for i, kind := range named {
 		if !slices.Contains(FaultKinds(), kind) {
-			t.Errorf("the page has %q, and the simulation does not", kind)
+			t.Errorf("README.md lists the unknown fault %q", kind)
 		}
 		if slices.Contains(named[:i], kind) {
-			t.Errorf("the page has %q twice", kind)
+			t.Errorf("README.md lists %q twice", kind)
 		}
 	}
 }
 
-// scenarios.txt is the list of what is tried with a real server, and of which
-// faults each is.
-func TestThePageCountsTheScenariosOfEachFault(t *testing.T) {
+// Each line of scenarios.txt names an end-to-end scenario and the numbers of the faults that it covers.
+func TestReadmeCountsEndToEndScenariosPerFault(t *testing.T) {
 	list, err := os.ReadFile("../../../test/e2efaults/testdata/scenarios.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -81,14 +77,14 @@ func TestThePageCountsTheScenariosOfEachFault(t *testing.T) {
 	}
 	for n, row := range faultRows(t) {
 		if told := strings.TrimSpace(row[2]); told != strconv.Itoa(count[n]) {
-			t.Errorf("fault %d has %d scenarios, and the page says %s", n, count[n], told)
+			t.Errorf("fault %d has %d scenarios, but README.md says %s", n, count[n], told)
 		}
 	}
 }
 
-func TestThereAreAtMostTenExceptions(t *testing.T) {
+func TestOutcomeExceptionsAreFewAndJustified(t *testing.T) {
 	if n := len(exceptions()); n > 10 {
-		t.Errorf("%d differences from plays without faults are let pass", n)
+		t.Errorf("got %d exceptions to the fault-free outcomes, want at most 10", n)
 	}
 	for _, x := range exceptions() {
 		if x.because == "" || !slices.ContainsFunc(Workloads(), func(w Workload) bool { return w.Name == x.workload }) {
@@ -97,13 +93,13 @@ func TestThereAreAtMostTenExceptions(t *testing.T) {
 	}
 }
 
-func TestThePageCountsTheWorkloads(t *testing.T) {
-	raw, err := os.ReadFile(reliability)
+func TestDocsStateTheNumberOfWorkloads(t *testing.T) {
+	raw, err := os.ReadFile("../../../docs/contribute/reliability.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	told := regexp.MustCompile(`(\d+)\s+workloads`).FindSubmatch(raw)
-	if n := strconv.Itoa(len(Workloads())); told == nil || string(told[1]) != n {
-		t.Errorf("there are %s workloads, and it says %q", n, told)
+	got := regexp.MustCompile(`(\d+)\s+workloads`).FindSubmatch(raw)
+	if want := strconv.Itoa(len(Workloads())); got == nil || string(got[1]) != want {
+		t.Errorf("reliability.md says %q, want %s workloads", got, want)
 	}
 }

@@ -17,16 +17,16 @@ import (
 func rerunUsers(w *World) {
 	w.account("reruns")
 	for _, name := range []string{"a", "b", "c"} {
-		w.reruns(w.Plan.Seed.Between(0, storm-5*time.Minute, "rerun", name), "reruns", name, nil)
+		w.reruns(w.Plan.Seed.Between(0, faultPeriod-5*time.Minute, "rerun", name), "reruns", name, nil)
 	}
-	w.cleansUp(w.Plan.Seed.Between(0, storm-time.Minute, "cleanup"), "reruns", "tidy", nil)
+	w.cleansUp(w.Plan.Seed.Between(0, faultPeriod-time.Minute, "cleanup"), "reruns", "tidy", nil)
 	w.flags(map[string]string{"enable-api-fields": "alpha"}) // for nested pipelines
 	w.resolvesUnsteadily()
 	seed := w.Plan.Seed
 	for i, m := range []mixedRerun{{resolverFails: seed.Happens(0.5, "unsteady")}, {deletesRecord: true}} {
 		name := "mixed-" + strconv.Itoa(i)
 		m.finalizer = seed.Happens(0.5, "finalizer", name)
-		w.rerunsMixed(seed.Between(0, storm-6*time.Minute, "rerun", name), "reruns", name, m)
+		w.rerunsMixed(seed.Between(0, faultPeriod-6*time.Minute, "rerun", name), "reruns", name, m)
 	}
 }
 
@@ -35,15 +35,16 @@ func withVolume(spec crds.PipelineSpec) crds.PipelineRunSpec {
 		spec.Tasks[i].Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
 	}
 	run := executes(spec)
-	run.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: aGibibyte()}}}
+	run.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}}}
 	return run
 }
 
 func (w *World) cleansUp(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{
-			ObjectMeta: runMeta(ns, name, Expect{Reason: succeeded, Runs: map[string]int{"a": 1, "b": 1}}, map[string]string{crds.AnnotationAutoCleanupPVC: "true"}, annotations),
-			Spec:       withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a"), after(pipelineTask("b"), "a")}}),
+			ObjectMeta: runMeta(ns, name, Expect{Reason: succeeded, Runs: map[string]int{"a": 1, "b": 1}},
+				map[string]string{crds.AnnotationAutoCleanupPVC: "true"}, annotations),
+			Spec: withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a"), after(pipelineTask("b"), "a")}}),
 		})
 	})
 }
@@ -61,14 +62,15 @@ func (w *World) reruns(at time.Duration, ns, name string, annotations map[string
 	})
 	expect := Expect{Reason: "Failed", Work: 2 * time.Minute, Runs: map[string]int{"top": 1, "each": 2, "clean": 1}, Results: "told=t " + failed}
 	written := func(e apiserver.Exchange, name string) bool {
-		_, run, ok := changesOf(e)
+		_, run, ok := pipelineRunUpdate(e)
 		return ok && e.Key.Namespace == ns && e.Key.Name == name && len(run.Status.Annotations)+len(run.Status.Conditions) > 0
 	}
 	w.does(at, "user run", ns+"/"+name, func() {
 		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, annotations), Spec: spec})
 	})
 	w.afterNext(func(e apiserver.Exchange) bool { return written(e, name) && isDone[crds.PipelineRun](e.After) }, 7*time.Second, func(e apiserver.Exchange) {
-		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name+"-again", w.expectOfRerun(expect), map[string]string{crds.AnnotationRerunOf: name}, annotations), Spec: spec})
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name+"-again", w.expectOfRerun(expect),
+			map[string]string{crds.AnnotationRerunOf: name}, annotations), Spec: spec})
 		w.afterNext(func(e apiserver.Exchange) bool { return written(e, name+"-again") }, time.Millisecond, func(apiserver.Exchange) {
 			_, _ = w.user.Delete("pipelineruns", e.Key, metav1.DeleteOptions{})
 		})
@@ -90,11 +92,11 @@ const (
 	labelCopy = "example.com/copy"
 )
 
-// A mixedRerun is a series of reruns of mixedPipeline, and what else happens to it.
+// A mixedRerun holds the options for a series of reruns of mixedPipeline.
 type mixedRerun struct {
-	deletesRecord bool // of a succeeded task, before the first rerun
+	deletesRecord bool // delete a succeeded TaskRun before the first rerun
 	resolverFails bool
-	finalizer     bool // holds the source for a while after its deletion
+	finalizer     bool // a finalizer delays the deletion of the original run
 }
 
 // mixedPipeline fails in its last task and in a nested pipeline, after an ignored failure,
@@ -126,7 +128,7 @@ func (w *World) rerunsMixed(at time.Duration, ns, name string, m mixedRerun) {
 	}
 	whenDone := func(name string, do func(apiserver.Exchange)) {
 		w.afterNext(func(e apiserver.Exchange) bool {
-			_, run, ok := changesOf(e)
+			_, run, ok := pipelineRunUpdate(e)
 			return ok && run.Namespace == ns && run.Name == name && run.IsDone()
 		}, w.Plan.Seed.Between(0, 5*time.Second, "after", name), do)
 	}
@@ -147,7 +149,8 @@ func (w *World) rerunsMixed(at time.Duration, ns, name string, m mixedRerun) {
 	whenDone(name+"-again", func(e apiserver.Exchange) {
 		_, _ = w.user.Delete("pipelineruns", source, metav1.DeleteOptions{})
 		w.Agenda.After(20*time.Second, func() { _, _ = w.user.Patch("pipelineruns", "", source, `{"metadata":{"finalizers":null}}`) })
-		create(metav1.ObjectMeta{Namespace: ns, Name: name + "-copy", Labels: map[string]string{labelCopy: "true"}, Annotations: maps.Clone(e.After.GetAnnotations())})
+		create(metav1.ObjectMeta{Namespace: ns, Name: name + "-copy", Labels: map[string]string{labelCopy: "true"},
+			Annotations: maps.Clone(e.After.GetAnnotations())})
 		create(runMeta(ns, name+"-third", expect, map[string]string{crds.AnnotationRerunOf: e.Key.Name}))
 	})
 }
@@ -157,7 +160,8 @@ func (w *World) resolvesUnsteadily() {
 		if e.Resource != "resolutionrequests" || !e.Committed() || e.Before != nil || e.After.GetLabels()[crds.LabelResolver] != unsteadyResolver {
 			return
 		}
-		mayFail := slices.ContainsFunc(apiserver.As[crds.ResolutionRequest](e.After).Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == "true" })
+		mayFail := slices.ContainsFunc(apiserver.As[crds.ResolutionRequest](e.After).Spec.Params,
+			func(p crds.Param) bool { return p.Value.StringVal == "true" })
 		w.Agenda.After(w.Plan.Seed.Between(0, 15*time.Second, "resolves", e.Key.Name), func() {
 			if !mayFail || !w.Plan.Seed.Happens(0.3, "resolver fails", e.Key.Name) {
 				w.answer(e)

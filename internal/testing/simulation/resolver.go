@@ -12,11 +12,10 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// resolverName is that of the resolver which every cluster here has: of a repository
-// with one Pipeline and one Task in it, which it refers to.
+// resolverName is the simulated resolver. Its repository holds one Pipeline and the Task that this Pipeline uses.
 const resolverName = "git"
 
-// resolves has the resolver answer each request some time after it was made.
+// resolves makes the resolver answer each ResolutionRequest after the given delay.
 func (w *World) resolves(wait time.Duration) {
 	w.listen(func(e apiserver.Exchange) {
 		created := e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil
@@ -32,7 +31,7 @@ func (w *World) answer(e apiserver.Exchange) {
 	_, _ = w.Server.Actor("resolver").Patch("resolutionrequests", "status", e.Key, fmt.Sprintf(status, base64.StdEncoding.EncodeToString([]byte(found))))
 }
 
-// inRepository is the object that a request asks for.
+// inRepository returns the Task or Pipeline that the params of a ResolutionRequest select.
 func inRepository(params crds.Params) any {
 	if slices.ContainsFunc(params, func(p crds.Param) bool { return p.Value.StringVal == "task.yaml" }) {
 		return crds.Task{

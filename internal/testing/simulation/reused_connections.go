@@ -12,16 +12,12 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// oldConnections does in place of net/http what that does when a connection breaks
-// before an answer came: a read that went by a connection that had been used before
-// is sent again, at once, and nobody hears of it; whoever asked by a new one has the
-// error.
+// reusedConnections imitates how net/http handles a connection that breaks before the response: it silently retries a
+// GET on a reused connection, and returns the error on a new one.
 //
-// Which connection a request finds free depends on which of the goroutines that
-// want one at an instant is the first. So here each has a connection of its own
-// (DisableKeepAlives, with which net/http repeats nothing), and the seed says
-// whether it is an old one.
-type oldConnections struct {
+// Real connection reuse depends on goroutine scheduling. The simulation therefore sets DisableKeepAlives, which turns
+// off net/http's retries, and draws from the seed whether a connection counts as reused.
+type reusedConnections struct {
 	next  http.RoundTripper
 	seed  schedule.Seed
 	actor string
@@ -30,12 +26,12 @@ type oldConnections struct {
 	sent map[string]int // by method and URL
 }
 
-func newOldConnections(next http.RoundTripper, seed schedule.Seed, actor string) *oldConnections {
-	return &oldConnections{next: next, seed: seed, actor: actor, sent: map[string]int{}}
+func newReusedConnections(next http.RoundTripper, seed schedule.Seed, actor string) *reusedConnections {
+	return &reusedConnections{next: next, seed: seed, actor: actor, sent: map[string]int{}}
 }
 
-// RoundTrip sends a request, and a read perhaps once more.
-func (o *oldConnections) RoundTrip(req *http.Request) (*http.Response, error) {
+// RoundTrip sends a request, and may retry a failed GET once.
+func (o *reusedConnections) RoundTrip(req *http.Request) (*http.Response, error) {
 	defer o.reseedJitter()
 	url, nth := req.URL.String(), o.count(req)
 	old := req.Method == http.MethodGet && o.seed.Happens(0.5, "by an old connection", o.actor, url, nth)
@@ -58,12 +54,12 @@ func (o *oldConnections) RoundTrip(req *http.Request) (*http.Response, error) {
 // recorder and leader elector draw from the global source after a request, and the number
 // of earlier draws varies: a recorder that shuts down picks at random between its next
 // event and stopping.
-func (o *oldConnections) reseedJitter() {
+func (o *reusedConnections) reseedJitter() {
 	jitter.Seed(int64(o.seed.Draw("jitter", fmt.Sprint(time.Now().UnixNano())))) //nolint:staticcheck // the only way to control the global source
 }
 
 // count numbers the requests that have the same method and URL.
-func (o *oldConnections) count(req *http.Request) string {
+func (o *reusedConnections) count(req *http.Request) string {
 	key := req.Method + " " + req.URL.String()
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -71,7 +67,7 @@ func (o *oldConnections) count(req *http.Request) string {
 	return fmt.Sprint(o.sent[key])
 }
 
-// neverSent tells whether there was no connection to break.
+// neverSent reports whether the request failed while dialing.
 func neverSent(err error) bool {
 	dial, ok := errors.AsType[*net.OpError](err)
 	return ok && dial.Op == "dial"

@@ -11,24 +11,23 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// tripper answers every request with an error, and counts them.
-type tripper struct {
+// failingTransport counts requests and fails each of them.
+type failingTransport struct {
 	err  error
 	sent int
 }
 
-func (t *tripper) RoundTrip(*http.Request) (*http.Response, error) {
+func (t *failingTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	t.sent++
 	return nil, t.err
 }
 
-// A read is sent twice if its connection is an old one, which is so of about half
-// of them, and of the same ones each time; a write never, nor what was not sent.
-func TestAReadByAnOldConnectionIsSentAgain(t *testing.T) {
+// About half of the GETs are retried, always the same ones for a seed. Writes and dial errors are never retried.
+func TestFailedGetOnReusedConnectionIsRetried(t *testing.T) {
 	const requests = 200
 	sent := func(method string, err error) (each [requests]int) {
-		next := &tripper{err: err}
-		o := newOldConnections(next, schedule.Seed(7), "millrace-0.1")
+		next := &failingTransport{err: err}
+		o := newReusedConnections(next, schedule.Seed(7), "millrace-0.1")
 		for i := range requests {
 			req, _ := http.NewRequestWithContext(t.Context(), method, fmt.Sprint("http://apiserver/api/v1/pods/", i%20), nil)
 			if resp, got := o.RoundTrip(req); got == nil {
@@ -51,13 +50,13 @@ func TestAReadByAnOldConnectionIsSentAgain(t *testing.T) {
 		t.Errorf("%d of %d reads are sent twice", n, requests)
 	}
 	if reads != sent(http.MethodGet, lost) {
-		t.Error("others the next time")
+		t.Error("the same seed retried different reads")
 	}
 	if n := twice(sent(http.MethodPatch, lost)); n != 0 {
 		t.Errorf("%d writes are sent twice", n)
 	}
 	refused := &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded}
 	if n := twice(sent(http.MethodGet, refused)); n != 0 {
-		t.Errorf("%d reads are sent again where nobody can be dialed", n)
+		t.Errorf("%d reads were retried after a dial error, want 0", n)
 	}
 }

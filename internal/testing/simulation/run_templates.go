@@ -13,13 +13,12 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// canary is a value that is to be found in pods, specs and results, and nowhere
-// else.
+// canary stands for a secret value. It may appear only in pods, specs and results.
 const canary = "canary-5ecr3t"
 
-// A recipe is a kind of TaskRun: what it runs, and what comes of it. The words of
-// its steps are the kubelet's (see there). To add one, add a function to recipes.
-type recipe func(draw func(low, high time.Duration, what string) time.Duration) (crds.TaskRunSpec, Expect)
+// A runTemplate returns the spec and the expected outcome of one kind of TaskRun. To add one, list it in runTemplates.
+// Package kubelet documents the arguments of simulated steps.
+type runTemplate func(draw func(low, high time.Duration, what string) time.Duration) (crds.TaskRunSpec, Expect)
 
 type draw = func(low, high time.Duration, what string) time.Duration
 
@@ -40,10 +39,10 @@ func embedded(steps ...crds.Step) crds.TaskRunSpec {
 
 func sleeping(d time.Duration) string { return "sleep=" + d.Round(time.Millisecond).String() }
 
-func recipes() []recipe { //nolint:ireturn // functions
-	return []recipe{
-		oneStep, failingMiddle, withResults, fromTask, tooSlow, carriesOn, slowStep, scripted, stepResults, fromAction,
-		thirdTime, inVain, twiceTooSlow, secondTimeInTime,
+func runTemplates() []runTemplate { //nolint:ireturn // the elements are functions
+	return []runTemplate{
+		oneStep, failingMiddle, withResults, fromTask, tooSlow, continuesOnError, slowStep, scripted, stepResults, fromAction,
+		succeedsOnThirdAttempt, exhaustsRetries, twiceTooSlow, stepTimesOutOnce,
 		withSidecar, sidecarThatRecovers, sidecarThatNeverComes, sidecarOutOfMemory, stubbornSidecar,
 		ownClaim, sharedClaim,
 	}
@@ -80,14 +79,14 @@ func tooSlow(draw draw) (crds.TaskRunSpec, Expect) {
 	return endless(draw(3*time.Second, 9*time.Second, "limit").Round(time.Second))
 }
 
-// endless is what has so much time, and would take an hour.
+// endless returns a run with the given timeout, whose step would take an hour.
 func endless(limit time.Duration) (crds.TaskRunSpec, Expect) {
 	spec := embedded(stepOf("endless", sleeping(time.Hour)))
 	spec.Timeout = &metav1.Duration{Duration: limit}
 	return spec, Expect{Reason: timedOut, Work: limit}
 }
 
-func carriesOn(draw draw) (crds.TaskRunSpec, Expect) {
+func continuesOnError(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
 	first := stepOf("first", sleeping(work), "exit=7")
 	first.OnError = crds.OnErrorContinue
@@ -107,7 +106,7 @@ func scripted(draw draw) (crds.TaskRunSpec, Expect) {
 		Expect{Reason: succeeded, Work: work}
 }
 
-// stepResults have one step begin with what another has found, and the task tell of it.
+// stepResults passes the results of one step to the next step and to the Task's results.
 func stepResults(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	look := stepOf("look", sleeping(work), "step-result=colour=green", "step-result=token="+canary)
@@ -121,7 +120,8 @@ func stepResults(draw draw) (crds.TaskRunSpec, Expect) {
 // fromAction runs the StepAction "greet" of the namespace.
 func fromAction(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
-	ref := crds.Step{Name: "greet", Ref: &crds.Ref{Name: "greet"}, Params: crds.Params{{Name: "whom", Value: crds.NewString("world")}, {Name: "words", Value: crds.NewString(sleeping(work))}}}
+	ref := crds.Step{Name: "greet", Ref: &crds.Ref{Name: "greet"},
+		Params: crds.Params{{Name: "whom", Value: crds.NewString("world")}, {Name: "words", Value: crds.NewString(sleeping(work))}}}
 	spec := embedded(ref, stepOf("after"))
 	from := crds.NewString("$(steps.greet.results.greeting)")
 	spec.TaskSpec.Results = []crds.TaskResult{{Name: "greeting", Value: &from}}
@@ -139,9 +139,8 @@ func greet(ns string) *crds.StepAction {
 	return a
 }
 
-// again has a run tried again, up to so many times. Its steps do badly in attempts
-// before until.
-func again(spec crds.TaskRunSpec, retries, until int) crds.TaskRunSpec {
+// withRetries sets spec.retries. The first step misbehaves only while the retry count is less than until.
+func withRetries(spec crds.TaskRunSpec, retries, until int) crds.TaskRunSpec {
 	spec.Retries = retries
 	first := &spec.TaskSpec.Steps[0]
 	first.Args = append(first.Args, "attempt=$(context.task.retry-count)", "result=attempt=$(context.task.retry-count)", fmt.Sprint("until=", until))
@@ -149,115 +148,115 @@ func again(spec crds.TaskRunSpec, retries, until int) crds.TaskRunSpec {
 	return spec
 }
 
-func thirdTime(draw draw) (crds.TaskRunSpec, Expect) {
+func succeedsOnThirdAttempt(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
-	return again(embedded(stepOf("try", sleeping(work), "exit=5"), stepOf("rest", sleeping(work))), 2, 2),
+	return withRetries(embedded(stepOf("try", sleeping(work), "exit=5"), stepOf("rest", sleeping(work))), 2, 2),
 		Expect{Reason: succeeded, Work: 6 * work, Attempts: 3, Results: "attempt=2"}
 }
 
-func inVain(draw draw) (crds.TaskRunSpec, Expect) {
+func exhaustsRetries(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 3*time.Second, "work")
-	return again(embedded(stepOf("try", sleeping(work), "exit=5")), 1, 9), Expect{Reason: failed, Work: 2 * work, Attempts: 2, Results: "attempt=1"}
+	return withRetries(embedded(stepOf("try", sleeping(work), "exit=5")), 1, 9), Expect{Reason: failed, Work: 2 * work, Attempts: 2, Results: "attempt=1"}
 }
 
-// twiceTooSlow has a time for each attempt.
+// twiceTooSlow times out in both attempts. Each attempt gets the full timeout.
 func twiceTooSlow(draw draw) (crds.TaskRunSpec, Expect) {
 	spec, expect := tooSlow(draw)
 	spec.Retries = 1
 	return spec, Expect{Reason: expect.Reason, Work: 2 * expect.Work, Attempts: 2}
 }
 
-// secondTimeInTime is too slow for its step's own time-out once. A run's time-out
-// would not do here: faults alone may make an attempt too slow for it.
-func secondTimeInTime(draw draw) (crds.TaskRunSpec, Expect) {
+// stepTimesOutOnce exceeds a step timeout in the first attempt and then succeeds. It uses no TaskRun timeout, because
+// injected faults could make the second attempt exceed that too.
+func stepTimesOutOnce(draw draw) (crds.TaskRunSpec, Expect) {
 	limit := draw(time.Second, 4*time.Second, "limit").Round(time.Second)
 	step := stepOf("try", "hang")
 	step.Timeout = &metav1.Duration{Duration: limit}
-	return again(embedded(step), 2, 1), Expect{Reason: succeeded, Work: 3 * limit, Attempts: 2, Results: "attempt=1"}
+	return withRetries(embedded(step), 2, 1), Expect{Reason: succeeded, Work: 3 * limit, Attempts: 2, Results: "attempt=1"}
 }
 
-// beside adds a sidecar that is ready when it says so.
-func beside(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
+// addSidecar adds a sidecar with a readiness probe.
+func addSidecar(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
 	spec.TaskSpec.Sidecars = append(spec.TaskSpec.Sidecars, crds.Sidecar{
 		Name: "server", Image: "registry.example.com/server", Command: []string{"sim"}, Args: words, ReadinessProbe: &corev1.Probe{PeriodSeconds: 1},
 	})
 	return spec
 }
 
-// restarting adds a native sidecar, which the kubelet restarts.
-func restarting(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
-	spec = beside(spec, words...)
+// addNativeSidecar adds a native sidecar, which the kubelet restarts.
+func addNativeSidecar(spec crds.TaskRunSpec, words ...string) crds.TaskRunSpec {
+	spec = addSidecar(spec, words...)
 	spec.TaskSpec.Sidecars[0].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 	return spec
 }
 
 func withSidecar(draw draw) (crds.TaskRunSpec, Expect) {
 	work, ready := draw(0, 4*time.Second, "work"), draw(0, 4*time.Second, "ready")
-	spec := beside(embedded(stepOf("first", sleeping(work)), stepOf("second", sleeping(work))), "ready="+ready.String())
-	// Another one, of which nobody asks whether it is ready.
+	spec := addSidecar(embedded(stepOf("first", sleeping(work)), stepOf("second", sleeping(work))), "ready="+ready.String())
+	// The second sidecar has no readiness probe.
 	spec.TaskSpec.Sidecars = append(spec.TaskSpec.Sidecars, crds.Sidecar{Name: "logger", Image: "registry.example.com/logger", Script: "exit=0"})
 	return spec, Expect{Reason: succeeded, Work: 2*work + ready + 2*time.Second}
 }
 
-// sidecarThatRecovers fails twice before its steps start.
+// sidecarThatRecovers has a sidecar that fails twice before the steps start.
 func sidecarThatRecovers(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
-	return restarting(embedded(stepOf("only", sleeping(work))), "exit=1", "until=2", "ready=500ms"), Expect{Reason: succeeded, Work: work + 20*time.Second}
+	return addNativeSidecar(embedded(stepOf("only", sleeping(work))), "exit=1", "until=2", "ready=500ms"),
+		Expect{Reason: succeeded, Work: work + 20*time.Second}
 }
 
 func sidecarOutOfMemory(draw draw) (crds.TaskRunSpec, Expect) {
-	return restarting(embedded(stepOf("never")), "oom", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarOOM), Work: 45 * time.Second}
+	return addNativeSidecar(embedded(stepOf("never")), "oom", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarOOM), Work: 45 * time.Second}
 }
 
 func sidecarThatNeverComes(draw draw) (crds.TaskRunSpec, Expect) {
-	return restarting(embedded(stepOf("never")), "exit=4", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarFailed), Work: 45 * time.Second}
+	return addNativeSidecar(embedded(stepOf("never")), "exit=4", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarFailed), Work: 45 * time.Second}
 }
 
-// stubbornSidecar does not stop when it is told to: that keeps its pod for half a
-// minute, and nobody else.
+// stubbornSidecar has a sidecar that ignores SIGTERM. That delays the pod's end by 30 s, but must not delay the run.
 func stubbornSidecar(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
-	return again(beside(embedded(stepOf("try", sleeping(work), "exit=2")), "stubborn", "ready=100ms"), 1, 1),
+	return withRetries(addSidecar(embedded(stepOf("try", sleeping(work), "exit=2")), "stubborn", "ready=100ms"), 1, 1),
 		Expect{Reason: succeeded, Work: 2*work + 4*time.Second, Attempts: 2, Results: "attempt=1"}
 }
 
-// bound gives a workspace to all steps.
-func bound(spec crds.TaskRunSpec, to crds.WorkspaceBinding) crds.TaskRunSpec {
+// withWorkspace declares a workspace and binds it.
+func withWorkspace(spec crds.TaskRunSpec, to crds.WorkspaceBinding) crds.TaskRunSpec {
 	to.Name = "source"
 	spec.TaskSpec.Workspaces = append(spec.TaskSpec.Workspaces, crds.WorkspaceDeclaration{Name: to.Name})
 	spec.Workspaces = append(spec.Workspaces, to)
 	return spec
 }
 
-// ownClaim has a claim made for the run, which both of its attempts use.
+// ownClaim uses a volumeClaimTemplate. Both attempts of the run share the PVC.
 func ownClaim(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
-	template := &corev1.PersistentVolumeClaim{Spec: aGibibyte()}
+	template := &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}
 	if draw(0, 2, "class") == 1 {
 		class := kubelet.FirstConsumer
 		template.Spec.StorageClassName = &class
 	}
-	return bound(again(embedded(stepOf("try", sleeping(work), "exit=1")), 1, 1), crds.WorkspaceBinding{VolumeClaimTemplate: template}),
+	return withWorkspace(withRetries(embedded(stepOf("try", sleeping(work), "exit=1")), 1, 1), crds.WorkspaceBinding{VolumeClaimTemplate: template}),
 		Expect{Reason: succeeded, Work: 2*work + 6*time.Second, Attempts: 2, Results: "attempt=1", Claims: 1}
 }
 
-// aGibibyte is the least that a claim must say.
-func aGibibyte() corev1.PersistentVolumeClaimSpec {
+// minimalPVCSpec returns a PVC spec with only the required fields.
+func minimalPVCSpec() corev1.PersistentVolumeClaimSpec {
 	return corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
 	}
 }
 
-// sharedClaim uses the claim "shared" of the namespace.
+// sharedClaim uses the existing PVC "shared".
 func sharedClaim(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	to := crds.WorkspaceBinding{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "shared"}, SubPath: "here"}
-	return bound(embedded(stepOf("only", sleeping(work))), to), Expect{Reason: succeeded, Work: work + 6*time.Second}
+	return withWorkspace(embedded(stepOf("only", sleeping(work))), to), Expect{Reason: succeeded, Work: work + 6*time.Second}
 }
 
-// build is the Task that fromTask refers to; its words change with each edition.
-func build(ns string, edition int) *crds.Task {
+// buildTask returns the Task that fromTask refers to. Each edition has different step arguments.
+func buildTask(ns string, edition int) *crds.Task {
 	t := &crds.Task{Spec: crds.TaskSpec{
 		Params: crds.ParamSpecs{{Name: "words"}, {Name: "token"}},
 		Steps:  []crds.Step{stepOf("build", "$(params.words)", fmt.Sprint("edition=", edition), "--token=$(params.token)"), stepOf("pack")},
@@ -266,7 +265,7 @@ func build(ns string, edition int) *crds.Task {
 	return t
 }
 
-// drawer draws for one thing.
+// drawer returns a function that draws random durations for the named run.
 func drawer(seed schedule.Seed, name string) draw {
 	return func(low, high time.Duration, what string) time.Duration {
 		return seed.Between(low, high, "recipe", name, what)

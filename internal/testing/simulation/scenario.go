@@ -12,8 +12,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Scenarios are workloads that ask one question each, beside the invariants. What
-// goes wrong in them is in them; they are no ground for systematic plans.
+// Scenarios returns workloads that inject their own faults and check one property in addition to the invariants. No
+// systematic plans are derived from them.
 func Scenarios() []Workload {
 	refusals := []struct {
 		kind, says string
@@ -21,42 +21,43 @@ func Scenarios() []Workload {
 	}{
 		{"quota", "exceeded quota", quotaExceeded()},
 		{"LimitRange", "maximum cpu", limitRange()},
-		{"webhook", "denied the request", webhookSaysNo()},
-		{"webhook away", "failed calling webhook", webhookAway()},
+		{"webhook", "denied the request", webhookDenied()},
+		{"webhook away", "failed calling webhook", webhookUnavailable()},
 		{"ServiceAccount", "service account", noServiceAccount()},
-		{"namespace", "being terminated", namespaceGoes("blue")},
+		{"namespace", "being terminated", namespaceTerminating("blue")},
 	}
 	all := make([]Workload, 0, len(refusals)+7)
 	for _, r := range refusals {
-		judge, lasts := waitsAndSaysWhy(r.says), time.Minute
+		check, lasts := waitsAndSaysWhy(r.says), time.Minute
 		switch r.kind {
 		case "ServiceAccount": // lifted within the grace period
 			lasts = 45 * time.Second
 		case "LimitRange", "webhook":
-			judge, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
+			check, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
 		case "namespace":
-			judge = failsAndSaysWhy(r.says, 0)
+			check = failsAndSaysWhy(r.says, 0)
 		}
-		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err, lasts), judge: judge})
+		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err, lasts), check: check})
 	}
 	return append(all,
-		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, judge: fairToTheSmall},
-		Workload{Name: "refers to what is not there", Duration: time.Minute, Users: refersToNothing},
-		Workload{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingsGoWrong, judge: waitsForSense("1 minute", 0)},
-		Workload{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: startsWithNonsense, judge: waitsForSense("soon", startsMakingSense)},
-		Workload{Name: "calls for one run hang", Duration: 12 * time.Minute, Users: oneHangs, judge: othersFlow},
-		Workload{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, judge: stopsWhatIsLate},
-		Workload{Name: stalls, Duration: stallsFor + time.Minute, Users: oneStalls, judge: goesOnWithoutPods},
+		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
+		Workload{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
+		Workload{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingBecomesInvalid, check: reportsInvalidSetting("1 minute", 0)},
+		Workload{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: invalidSettingAtStartup,
+			check: reportsInvalidSetting("soon", settingFixedAt)},
+		Workload{Name: "calls for one run hang", Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
+		Workload{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
+		Workload{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
 	)
 }
 
 // FloodScenario is the scenario of two namespaces, one with FloodSize runs and one with one.
 const FloodScenario = "flood"
 
-// soon is when the program has its caches and its Lease.
+// soon is a time by which the controller has synced its caches and acquired its Lease.
 const soon = 5 * time.Second
 
-// FloodSize is how many runs one namespace has created before another's only one.
+// FloodSize is the number of runs in the busy namespace of FloodScenario.
 const FloodSize = 10_000
 
 const floodBegins = soon
@@ -72,12 +73,12 @@ func flood(w *World) {
 	w.creates(floodBegins+time.Second, "brook", "only", oneStep)
 }
 
-// fairToTheSmall is I14.
-func fairToTheSmall(f *Facts, report report) Check {
+// namespacesAreFair checks I14: a backlog of runs in one namespace does not delay a run in another.
+func namespacesAreFair(f *Facts, report report) Check {
 	const namespaces = 2
-	began := map[types.NamespacedName]time.Time{} // first requests for runs
+	began := map[types.NamespacedName]time.Time{} // when the controller first wrote for each run
 	var told, started time.Time
-	var service time.Duration // of all that were served
+	var service time.Duration // total time from first write to pod creation
 	made, served, waiting := 0, 0, 0
 	only := types.NamespacedName{Namespace: "brook", Name: "only"}
 	return Check{
@@ -90,9 +91,9 @@ func fairToTheSmall(f *Facts, report report) Check {
 			run := e.Key
 			run.Name, _, _ = strings.Cut(run.Name, "-pod")
 			switch {
-			case runMade(e):
+			case runCreated(e):
 				made++
-			case !program(e.Actor) || run.Namespace != "flood" && run.Namespace != "brook":
+			case !isController(e.Actor) || run.Namespace != "flood" && run.Namespace != "brook":
 			case createsPod(e.Request):
 				if run == only {
 					started = e.At
@@ -106,29 +107,29 @@ func fairToTheSmall(f *Facts, report report) Check {
 		},
 		OnEnd: func() {
 			if served == 0 || waiting < FloodSize/2 || told.IsZero() {
-				report("%d runs were served and %d waited: that is no flood", served, waiting)
+				report("the backlog is too small for this check: %d runs got pods and %d were waiting", served, waiting)
 				return
 			}
 			each := service / time.Duration(served)
 			f.Flood = Flood{Waiting: waiting, Service: each, Wait: started.Sub(told)}
 			if started.IsZero() || f.Flood.Wait > 2*namespaces*each {
-				report("the only run of its namespace began %s after it was told of, behind %d of another; service takes %s", f.Flood.Wait, waiting, each)
+				report("the run in the idle namespace got its pod after %s, behind %d runs of another namespace that take %s each", f.Flood.Wait, waiting, each)
 			}
 		},
 	}
 }
 
-// Flood is what came of one.
+// Flood holds the measurements of FloodScenario.
 type Flood struct {
-	Waiting       int           // runs of another namespace that were there before
-	Service, Wait time.Duration // how long one takes a worker; how long the only one waited
+	Waiting       int           // backlog of the busy namespace when the single run arrived
+	Service, Wait time.Duration // mean worker time per run, and the single run's wait for its pod
 }
 
-// oneHangs creates a run, for which no call is answered for ten minutes, and others.
+// oneHangs creates a run whose API requests hang for ten minutes, and 40 normal runs.
 func oneHangs(w *World) {
 	w.tasks("blue", "green")
-	w.afterNext(runMade, 50*time.Millisecond, func(e apiserver.Exchange) {
-		end := w.forbid("calls for one run hang", about(e.Key), apiserver.Verdict{Lose: apiserver.BeforeActing, Hang: true})
+	w.afterNext(runCreated, 50*time.Millisecond, func(e apiserver.Exchange) {
+		end := w.forbid("calls for one run hang", requestsFor(e.Key), apiserver.Verdict{Lose: apiserver.BeforeActing, Hang: true})
 		w.Agenda.After(10*time.Minute, end)
 	})
 	w.creates(soon, "blue", "stuck", oneStep)
@@ -137,12 +138,12 @@ func oneHangs(w *World) {
 	}
 }
 
-// othersFlow is of fault 24.
-func othersFlow(f *Facts, report report) Check {
+// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24).
+func othersAreNotDelayed(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		hung := f.Faults["calls for one run hang"]
 		if hung < 5 {
-			report("%d calls hung", hung)
+			report("only %d requests hung, want at least 5", hung)
 		}
 		for _, run := range f.Runs {
 			if took := run.Completed.Sub(run.Created); run.Key.Name != "stuck" && (run.Completed.IsZero() || took > run.allowance()) {
@@ -152,9 +153,9 @@ func othersFlow(f *Facts, report report) Check {
 	}}
 }
 
-// refersToNothing creates runs of a Task and of a StepAction that nobody has made: the
-// server is asked before they fail.
-func refersToNothing(w *World) {
+// missingReferences creates runs that refer to a missing Task and a missing StepAction. The controller reads from the
+// API server before it fails them.
+func missingReferences(w *World) {
 	w.account("blue")
 	unresolved := Expect{Reason: string(crds.TaskRunReasonFailedResolution)}
 	w.creates(soon, "blue", "task", func(draw) (crds.TaskRunSpec, Expect) {
@@ -175,17 +176,17 @@ func refusedFor(err *apierrors.StatusError, lasts time.Duration) func(*World) {
 	}
 }
 
-// waitsAndSaysWhy is of fault 17.
+// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod (fault 17).
 func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		return Check{OnExchange: func(e apiserver.Exchange) {
-			if !podMade(e) {
+			if !podCreated(e) {
 				return
 			}
 			for _, run := range f.Runs {
 				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
 				if c.Reason == "" || c.Reason == string(crds.TaskRunReasonStarted) || !strings.Contains(c.Message, why) {
-					report("a minute was waited for the pod, and the run said %s: %s", c.Reason, c.Message)
+					report("the run did not report why its pod was rejected; got %s: %s", c.Reason, c.Message)
 				}
 			}
 		}}
@@ -199,7 +200,8 @@ func failsAndSaysWhy(why string, grace time.Duration) func(*Facts, report) Check
 		return Check{OnEnd: func() {
 			for _, run := range f.Runs {
 				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
-				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took < grace || took > grace+10*time.Second {
+				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) ||
+					!strings.Contains(c.Message, why) || took < grace || took > grace+10*time.Second {
 					report("the pod was rejected, and after %s the run reported %s: %s", took, c.Reason, c.Message)
 				}
 			}

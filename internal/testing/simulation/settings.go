@@ -14,8 +14,8 @@ import (
 
 const settingsConfigMap = "config-defaults"
 
-// setsDefaults has an administrator write the ConfigMap config-defaults with that
-// default time-out alone, or delete it if there is none.
+// setsDefaults schedules a write of config-defaults with only default-timeout-minutes. An empty value deletes the
+// ConfigMap.
 func (w *World) setsDefaults(at time.Duration, minutes string) {
 	w.does(at, "user changes a setting", "default-timeout-minutes "+minutes, func() {
 		key := types.NamespacedName{Namespace: namespace, Name: settingsConfigMap}
@@ -32,68 +32,68 @@ func (w *World) setsDefaults(at time.Duration, minutes string) {
 	})
 }
 
-// flags are what the administrator has said before the program starts.
+// flags creates the ConfigMap feature-flags before the controller starts.
 func (w *World) flags(data map[string]string) {
 	flags := &corev1.ConfigMap{Data: data}
 	flags.Namespace, flags.Name = namespace, "feature-flags"
 	_, _ = w.Server.Actor("cluster").Create("configmaps", flags)
 }
 
-// forAnHour is a run that says nothing of a time-out, and ends when a default one does.
-func forAnHour(after time.Duration) recipe {
+// hitsDefaultTimeout returns an hour-long run without a timeout, which the default timeout must end after the given
+// time.
+func hitsDefaultTimeout(after time.Duration) runTemplate {
 	return func(draw) (crds.TaskRunSpec, Expect) {
 		return embedded(stepOf("endless", sleeping(time.Hour))), Expect{Reason: timedOut, Work: after}
 	}
 }
 
-func lasting(work time.Duration) recipe {
+func lasting(work time.Duration) runTemplate {
 	return func(draw) (crds.TaskRunSpec, Expect) {
 		return embedded(stepOf("only", sleeping(work))), Expect{Reason: succeeded, Work: work}
 	}
 }
 
-// aShorterTimeout is a workload: a run is at work when the default time-out becomes one
-// that it has exceeded already. It has what it began with, and the next run has a
-// minute. A restart, and what it has missed, are over by the change.
+// aShorterTimeout lowers the default timeout to one minute while a run has already taken longer. That run keeps its
+// original timeout, and the next run gets the new one. The change comes late enough for a crashed controller to have
+// recovered.
 func aShorterTimeout(w *World) {
 	w.account("blue")
 	w.creates(soon, "blue", "before", lasting(2*time.Minute+30*time.Second))
 	w.setsDefaults(soon+65*time.Second, "1")
-	w.creates(soon+70*time.Second, "blue", "after", forAnHour(time.Minute))
+	w.creates(soon+70*time.Second, "blue", "after", hitsDefaultTimeout(time.Minute))
 }
 
-// settingsGoWrong is a scenario: a default is mistyped, and the last good one holds; the
-// ConfigMap is deleted, and Tekton's default holds.
-func settingsGoWrong(w *World) {
+// settingBecomesInvalid mistypes the default timeout, so the last valid value applies. It then deletes the ConfigMap,
+// so Tekton's default applies.
+func settingBecomesInvalid(w *World) {
 	w.account("blue")
 	w.setsDefaults(soon, "1")
 	w.setsDefaults(soon+10*time.Second, "1 minute")
-	w.creates(soon+20*time.Second, "blue", "mistyped", forAnHour(time.Minute))
+	w.creates(soon+20*time.Second, "blue", "mistyped", hitsDefaultTimeout(time.Minute))
 	w.setsDefaults(soon+2*time.Minute, "")
 	w.creates(soon+2*time.Minute+10*time.Second, "blue", "deleted", lasting(3*time.Minute))
 }
 
-// startsWithNonsense is a scenario: a setting says nothing that anybody could go by,
-// from before the start until a minute after it.
-func startsWithNonsense(w *World) {
+// invalidSettingAtStartup starts the controller with an invalid default timeout, and corrects it a minute later.
+func invalidSettingAtStartup(w *World) {
 	w.account("blue")
 	w.setsDefaults(0, "soon")
 	w.creates(soon, "blue", "waits", lasting(2*time.Second))
-	w.setsDefaults(startsMakingSense, "5")
+	w.setsDefaults(settingFixedAt, "5")
 }
 
-const startsMakingSense = soon + time.Minute
+const settingFixedAt = soon + time.Minute
 
-// waitsForSense is about both: what is wrong is told in an event of the ConfigMap, which
-// names the key and the value; and without a good value nothing is worked on.
-func waitsForSense(wrong string, until time.Duration) func(*Facts, report) Check {
+// reportsInvalidSetting checks that an Event on the ConfigMap names the invalid key and value, and that no pod is
+// created before the time until.
+func reportsInvalidSetting(wrong string, until time.Duration) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		told := false
 		return Check{
 			OnExchange: func(e apiserver.Exchange) {
 				switch {
-				case podMade(e) && e.At.Sub(f.Start) < until:
-					report("a pod was made, and nobody knew by which time-out")
+				case podCreated(e) && e.At.Sub(f.Start) < until:
+					report("a pod was created before the default timeout had a valid value")
 				case e.Verb == "create" && e.Resource == "events" && e.Committed() && e.Key.Namespace == namespace:
 					event := apiserver.As[corev1.Event](e.After)
 					told = told || event.Reason == "InvalidSetting" && event.InvolvedObject.Name == settingsConfigMap &&
@@ -102,7 +102,7 @@ func waitsForSense(wrong string, until time.Duration) func(*Facts, report) Check
 			},
 			OnEnd: func() {
 				if !told {
-					report("no event says that %q is no time-out", wrong)
+					report("no Event reports the invalid timeout %q", wrong)
 				}
 			},
 		}

@@ -6,64 +6,60 @@ import (
 	"strings"
 )
 
-// Reproducer says which of some plans is the first that still breaks an invariant, and
-// what happened in it (Result.Fired); -1 if none does. It may play them at once.
+// A Reproducer runs plans, possibly in parallel. It returns the index and Result.Fired of the first plan that still
+// violates the invariant, or -1.
 type Reproducer func([]Plan) (first int, fired []string)
 
-// Shrink makes a failing plan smaller, as long as it breaks the same invariant:
-// faults and users' doings that are not needed for it are left out, which changes
-// nothing of the rest. When ctx ends, it returns the smallest that it has found.
+// Shrink minimizes a failing plan by removing the faults and user actions that the violation does not need. If ctx is
+// cancelled, it returns the smallest plan found so far.
 //
-// It is delta debugging (Zeller and Hildebrandt, 2002): of whole kinds of faults
-// first, then of one thing after the other; after a few guesses, which often are
-// all that is needed.
-func Shrink(ctx context.Context, failing *Result, breach Violation, breaks Reproducer) Plan {
+// It first tries a few likely subsets. It then applies delta debugging (Zeller and Hildebrandt, 2002) to whole kinds of
+// faults, and finally to single faults.
+func Shrink(ctx context.Context, failing *Result, violation Violation, breaks Reproducer) Plan {
 	s := &shrinking{ctx: ctx, plan: failing.Plan, breaks: breaks, needed: slices.Clone(failing.Fired)}
-	s.try(s.guesses(failing, breach))
-	s.minimize(kinds(s.needed))
+	s.try(s.guesses(failing, violation))
+	s.minimize(groupByKind(s.needed))
 	s.minimize(singly(s.needed))
 	return restricted(s.plan, s.needed)
 }
 
-// guesses are cases that are likely to do, the smallest first: what users did to the
-// runs that the breach names, all that names these runs, and what does not name
-// others, or came before the breach.
-func (s *shrinking) guesses(failing *Result, breach Violation) [][]string {
-	about := failing.about(breach)
+// guesses returns subsets that are likely to reproduce the violation, smallest first. They select faults and user
+// actions by the runs that they name, and by whether they precede the violation.
+func (s *shrinking) guesses(failing *Result, violation Violation) [][]string {
+	about := failing.runsNamedBy(violation)
 	others := slices.DeleteFunc(failing.runs(), func(run string) bool { return slices.Contains(about, run) })
 	if len(about) == 0 {
-		others = nil // it may be about any of them
+		others = nil // the violation names no run, so any run may be involved
 	}
 	user := func(name string) bool { return strings.HasPrefix(name, "user ") }
-	early := func(name string) bool { return failing.FirstFired[name] <= breach.At }
+	early := func(name string) bool { return failing.FirstFired[name] <= violation.At }
 	its := func(name string) bool { return namesAny(name, about) }
 	general := func(name string) bool { return !namesAny(name, others) }
 	return [][]string{
-		those(failing.Fired, its, user), those(failing.Fired, its),
-		those(failing.Fired, general, early), those(failing.Fired, early), those(failing.Fired, general),
+		matchingAll(failing.Fired, its, user), matchingAll(failing.Fired, its),
+		matchingAll(failing.Fired, general, early), matchingAll(failing.Fired, early), matchingAll(failing.Fired, general),
 	}
 }
 
-// those are the names that all conditions are true for.
-func those(names []string, conditions ...func(string) bool) []string {
+// matchingAll returns the names that satisfy all conditions.
+func matchingAll(names []string, conditions ...func(string) bool) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return slices.ContainsFunc(conditions, func(is func(string) bool) bool { return !is(name) })
 	})
 }
 
 func namesAny(text string, runs []string) bool {
-	return slices.ContainsFunc(runs, func(run string) bool { return names(text, run) })
+	return slices.ContainsFunc(runs, func(run string) bool { return namesRun(text, run) })
 }
 
 type shrinking struct {
-	ctx    context.Context //nolint:containedctx // of one call
+	ctx    context.Context //nolint:containedctx // lives only for one call of Shrink
 	plan   Plan
 	breaks Reproducer
 	needed []string
 }
 
-// try plays what is left of the plan in each case, and takes the first that still
-// breaks. What did not happen in it is not needed, either.
+// try runs the plan with each subset and keeps the first subset that still fails, minus the faults that did not fire.
 func (s *shrinking) try(cases [][]string) (first int) {
 	plans := make([]Plan, len(cases))
 	for i, names := range cases {
@@ -81,12 +77,12 @@ func (s *shrinking) minimize(units [][]string) {
 	for parts := min(2, len(units)); parts > 0 && s.ctx.Err() == nil; {
 		var cases [][][]string
 		for part := range slices.Chunk(units, (len(units)+parts-1)/parts) {
-			cases = append(cases, less(units, part))
+			cases = append(cases, withoutChunk(units, part))
 		}
 		first := s.try(flat(cases))
 		switch {
 		case first >= 0:
-			units = s.still(cases[first])
+			units = s.prune(cases[first])
 			parts = min(max(parts-1, 2), len(units))
 		case parts == len(units):
 			return
@@ -96,15 +92,15 @@ func (s *shrinking) minimize(units [][]string) {
 	}
 }
 
-// less is what there is besides a part, which is one of the units' chunks.
-func less(units, part [][]string) [][]string {
+// withoutChunk returns units without part, which must be a subslice of units.
+func withoutChunk(units, part [][]string) [][]string {
 	return slices.DeleteFunc(slices.Clone(units), func(unit []string) bool {
 		return slices.ContainsFunc(part, func(p []string) bool { return &p[0] == &unit[0] })
 	})
 }
 
-// still are units without what is not needed any more.
-func (s *shrinking) still(units [][]string) [][]string {
+// prune removes the names that are no longer needed from units, and drops empty units.
+func (s *shrinking) prune(units [][]string) [][]string {
 	var left [][]string
 	for _, unit := range units {
 		if unit = slices.DeleteFunc(slices.Clone(unit), func(name string) bool { return !slices.Contains(s.needed, name) }); len(unit) > 0 {
@@ -122,8 +118,8 @@ func flat(cases [][][]string) [][]string {
 	return names
 }
 
-// kinds has one unit for each kind of fault.
-func kinds(names []string) [][]string {
+// groupByKind groups fault names by their kind.
+func groupByKind(names []string) [][]string {
 	var units [][]string
 	at := map[string]int{}
 	for _, name := range names {

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// A history is what happened in a plan that breaks if some of it happens.
+// A history fakes the faults and user actions of a failing plan, and counts how often Shrink replays it.
 type history struct {
 	fired []string
 	first map[string]time.Duration
 	plays int
 }
 
-// storms of n runs, each with some faults of nine kinds, one a second.
-func stormyHistory(n int) *history {
+// newHistory returns a history of n runs, each with four or five of nine fault kinds. Entries are one second apart.
+func newHistory(n int) *history {
 	h := &history{first: map[string]time.Duration{}}
 	for i := range n {
 		h.happens(fmt.Sprintf("user run: blue/run-%d", i))
@@ -58,60 +58,60 @@ func (h *history) breaksIf(these ...string) Reproducer {
 	}
 }
 
-func TestShrinkLeavesWhatMattersAlone(t *testing.T) {
+func TestShrinkKeepsOnlyNecessaryFaults(t *testing.T) {
 	for name, matters := range map[string][]string{
-		"one run and its fault":     {"user run: blue/run-31", "fault 7: millrace-0.1 patch taskruns/blue/run-31/status #1"},
-		"two runs, of which one is": {"user run: blue/run-3", "user run: blue/run-31", "fault 1: millrace-0.1 patch taskruns/blue/run-3/status #1"},
-		"nothing at all":            {},
-		"six things": {
+		"one run and its fault":                {"user run: blue/run-31", "fault 7: millrace-0.1 patch taskruns/blue/run-31/status #1"},
+		"two runs, one named by the violation": {"user run: blue/run-3", "user run: blue/run-31", "fault 1: millrace-0.1 patch taskruns/blue/run-3/status #1"},
+		"no fault needed":                      {},
+		"three runs and three faults": {
 			"user run: blue/run-30", "user run: blue/run-31", "user run: blue/run-32",
-			"fault 0: millrace-0.1 patch taskruns/blue/run-30/status #1", "fault 1: millrace-0.1 patch taskruns/blue/run-31/status #1", "fault 2: millrace-0.1 patch taskruns/blue/run-32/status #1",
+			"fault 0: millrace-0.1 patch taskruns/blue/run-30/status #1", "fault 1: millrace-0.1 patch taskruns/blue/run-31/status #1",
+			"fault 2: millrace-0.1 patch taskruns/blue/run-32/status #1",
 		},
 	} {
-		h := stormyHistory(60) // 330 things
-		breach := Violation{Invariant: "I3", At: h.first["user run: blue/run-40"], Message: "blue/run-31-pod is made again"}
-		smallest := Shrink(t.Context(), h.result(), breach, h.breaksIf(matters...))
+		h := newHistory(60) // 330 faults and user actions
+		violation := Violation{Invariant: "I3", At: h.first["user run: blue/run-40"], Message: "blue/run-31-pod is made again"}
+		smallest := Shrink(t.Context(), h.result(), violation, h.breaksIf(matters...))
 		if got := slices.Sorted(maps.Keys(smallest.Only)); !slices.Equal(got, slices.Sorted(slices.Values(matters))) {
-			t.Errorf("%s: %d plays leave %q", name, h.plays, got)
+			t.Errorf("%s: wrong plan after %d replays: %q", name, h.plays, got)
 		}
 		if h.plays > 120 {
-			t.Errorf("%s: %d plays", name, h.plays)
+			t.Errorf("%s: got %d replays, want at most 120", name, h.plays)
 		}
 	}
 }
 
-// What did not happen when the rest was left out needs no play to be left out.
-func TestShrinkDropsWhatDoesNotHappenAnyMore(t *testing.T) {
-	h := stormyHistory(60)
+func TestShrinkDropsFaultsThatNoLongerFire(t *testing.T) {
+	h := newHistory(60)
 	needed := "user run: blue/run-5"
 	breaks := h.breaksIf(needed)
-	breach := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
-	smallest := Shrink(t.Context(), h.result(), breach, func(plans []Plan) (int, []string) {
+	violation := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
+	smallest := Shrink(t.Context(), h.result(), violation, func(plans []Plan) (int, []string) {
 		first, _ := breaks(plans)
-		return first, []string{needed} // the others come of something that is gone
+		return first, []string{needed} // no other fault fires in the reduced plan
 	})
 	if len(smallest.Only) != 1 || h.plays > 10 {
-		t.Errorf("%d plays leave %d things", h.plays, len(smallest.Only))
+		t.Errorf("got %d replays and %d remaining faults, want at most 10 and exactly 1", h.plays, len(smallest.Only))
 	}
 }
 
-func TestShrinkKeepsWhatItHasWhenItsTimeIsUp(t *testing.T) {
-	h := stormyHistory(60)
+func TestCancelledShrinkReturnsSmallestPlanSoFar(t *testing.T) {
+	h := newHistory(60)
 	ctx, cancel := context.WithCancel(t.Context())
 	breaks := h.breaksIf("user run: blue/run-5")
-	breach := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
-	smallest := Shrink(ctx, h.result(), breach, func(plans []Plan) (int, []string) {
+	violation := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
+	smallest := Shrink(ctx, h.result(), violation, func(plans []Plan) (int, []string) {
 		if h.plays > 4 {
 			cancel()
 		}
 		return breaks(plans)
 	})
 	if n := len(smallest.Only); n == 1 || n >= len(h.fired) || !smallest.Only["user run: blue/run-5"] {
-		t.Errorf("%d of %d things are left", n, len(h.fired))
+		t.Errorf("%d of %d faults remain, want a partly minimized plan that still fails", n, len(h.fired))
 	}
 }
 
-func TestARunIsNamedByItsOwnNameAlone(t *testing.T) {
+func TestNamesRunMatchesOnlyWholeNames(t *testing.T) {
 	for text, want := range map[string]bool{
 		"blue/run-3 has not ended":                           true,
 		"blue/run-3: step-only had ended":                    true,
@@ -123,7 +123,7 @@ func TestARunIsNamedByItsOwnNameAlone(t *testing.T) {
 		"green/run-3 has not ended":                          false,
 		"nothing":                                            false,
 	} {
-		if names(text, "blue/run-3") != want {
+		if namesRun(text, "blue/run-3") != want {
 			t.Errorf("%q names blue/run-3: %t", text, !want)
 		}
 	}

@@ -39,8 +39,8 @@ func (s staggered) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// eventBody returns the body of a request for an Event. Its senders have no key, and two
-// Events that one reconcile records at one instant have the same name.
+// eventBody returns the body of a request for an Event. Only the body distinguishes two Events that one reconcile
+// records at the same instant, because they have the same name and no caller values.
 func eventBody(req *http.Request) string {
 	if req.GetBody == nil || !strings.Contains(req.URL.Path, "/events") {
 		return ""
@@ -61,7 +61,7 @@ type callerSink struct {
 	values string
 }
 
-// withCallers returns a context whose requests tell staggered who sends them.
+// withCallers returns a context whose logger lets the staggered transport identify the sender of each request.
 func withCallers(ctx context.Context) context.Context {
 	log := klog.FromContext(ctx)
 	return klog.NewContext(ctx, log.WithSink(callerSink{LogSink: log.GetSink()}))

@@ -11,9 +11,9 @@ import (
 	"k8s.io/klog/v2"
 )
 
-func TestStaggeredRequests(t *testing.T) {
+func TestStaggeredDelayIsDeterministicPerCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		next := &tripper{err: io.EOF}
+		next := &failingTransport{err: io.EOF}
 		delay := func(ctx context.Context, key string) time.Duration {
 			ctx = withCallers(ctx)
 			ctx = klog.NewContext(ctx, klog.FromContext(ctx).WithValues("key", key))

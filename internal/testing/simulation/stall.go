@@ -10,9 +10,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A stall is of the handlers of one resource in one process: who handles a change of it
-// does not come back. It is of fault 24, and nobody but the process feels it: its watch
-// is told all there is.
+// A stall blocks the event handlers of one resource in one process (fault 24). The server keeps sending watch events.
 type stall struct {
 	resource string
 	over     chan struct{}
@@ -20,7 +18,7 @@ type stall struct {
 
 const stalls = "a handler stalls"
 
-// stallHandlers has the handlers of a resource stall in a process from now on.
+// stallHandlers blocks a process's handlers for a resource until end is called.
 func (w *World) stallHandlers(p *process, resource string) (end func()) {
 	s := &stall{resource, make(chan struct{})}
 	w.mu.Lock()
@@ -34,8 +32,7 @@ func (w *World) stallHandlers(p *process, resource string) (end func()) {
 	}
 }
 
-// handling is called by a process before it handles a change. A process that is told to
-// stop is done with its handlers, as one that has really gone is.
+// handling runs before a process handles a change. During a stall, it blocks until the stall ends or the process stops.
 func (w *World) handling(ctx context.Context, p *process, resource string) {
 	w.mu.Lock()
 	s := p.stall
@@ -51,11 +48,11 @@ func (w *World) handling(ctx context.Context, p *process, resource string) {
 	}
 }
 
-// stallsFor is how long they stall in the scenario.
+// stallsFor is how long the scenario blocks the handlers.
 const stallsFor = 10 * time.Minute
 
-// oneStalls has the handlers of pods stall for ten minutes, while runs are created.
-func oneStalls(w *World) {
+// stallsPodHandlers blocks the pod event handlers for ten minutes while users create runs.
+func stallsPodHandlers(w *World) {
 	w.tasks("blue", "green")
 	w.Agenda.After(soon, func() {
 		for _, pod := range slices.Sorted(maps.Keys(w.alive)) {
@@ -68,30 +65,29 @@ func oneStalls(w *World) {
 	}
 }
 
-// goesOnWithoutPods is of fault 24, too. Each run gets its pod as soon as ever, since the
-// chain of runs flows. A run as short as these ends within a minute though nobody hears of
-// its pod, for a worker that does not find in the cache what it wrote asks the server
-// after half a minute. That includes the run whose pod the stalled handler holds, because
-// the cache lacks its ready annotation.
-func goesOnWithoutPods(f *Facts, report report) Check {
+// progressesWithoutPodEvents checks that stalled pod handlers do not block runs (fault 24). Pods are created promptly
+// because the TaskRun informer still works. Runs complete within a minute because a worker whose write is missing from
+// the cache for 30 s reads from the API server. That includes the run whose pod event is stuck in the handler, because
+// the cached pod lacks its ready annotation.
+func progressesWithoutPodEvents(f *Facts, report report) Check {
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
-			if run, ok := born(e, "pods"); ok && f.Runs[run] != nil {
+			if run, ok := createdFor(e, "pods"); ok && f.Runs[run] != nil {
 				if took := e.At.Sub(f.Runs[run].Created); took > 5*time.Second {
-					report("%s was made %s after its run, while handlers of pods stalled", e.Key, took)
+					report("pod %s was created %s after its run while pod handlers were stalled", e.Key, took)
 				}
 			}
 		},
 		OnEnd: func() {
 			if f.Faults[stalls] != 1 || len(f.Samples) == 0 {
-				report("handlers have stalled %d times, which once for all is meant to be, and a process was asked %d times what it holds", f.Faults[stalls], len(f.Samples))
+				report("got %d handler stalls and %d metric samples, want exactly 1 and at least 1", f.Faults[stalls], len(f.Samples))
 			}
 			held := 0
 			for _, run := range f.Runs {
 				switch took := run.Completed.Sub(run.Created); {
-				case run.Completed.IsZero(): // I2 says so
+				case run.Completed.IsZero(): // I2 reports this
 				case run.Completed.After(f.Start.Add(soon + stallsFor + 30*time.Second)):
-					report("%s ended %s after its creation, when handlers had gone on", run.Key, took)
+					report("%s took %s and completed over 30 s after the stall ended", run.Key, took)
 				case took > run.allowance()+time.Minute:
 					held++
 				}

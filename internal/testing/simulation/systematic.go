@@ -7,24 +7,21 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Systematic are the plans that follow from a simulation without faults, after
-// Sieve (Sun and others, OSDI 2022):
+// Systematic derives single-fault plans from a fault-free simulation, following Sieve (Sun and others, OSDI 2022):
 //
 //   - a crash at every write, in three variants;
-//   - for every write, a restart after it that is shown a resource as it was when an
-//     earlier write for the same run came in, if for that run it has changed since;
-//   - for every two changes that a process was told of before a write, and that
-//     concern the write's run, the first unseen until the second.
+//   - a restart after every write, with a stale view of one resource as of an earlier write for the same run;
+//   - for every two events about a run that precede a write for it, the first is withheld until the second.
 func Systematic(clean *Result, most Limits) []Plan {
 	base := Plan{Seed: clean.Plan.Seed, Workload: clean.Plan.Workload}
 	return slices.Concat(
-		some(crashes(base, clean.Trace), most.Crash),
-		some(timeTravels(base, clean.Trace), most.StaleRestart),
-		some(unobserved(base, clean.Trace), most.MissedEvent),
+		samplePlans(crashes(base, clean.Trace), most.Crash),
+		samplePlans(timeTravels(base, clean.Trace), most.StaleRestart),
+		samplePlans(unobserved(base, clean.Trace), most.MissedEvent),
 	)
 }
 
-// Limits are how many plans there are at most of each kind.
+// Limits holds the maximum number of plans of each kind.
 type Limits struct{ Crash, StaleRestart, MissedEvent int }
 
 func crashes(base Plan, t *Trace) []Plan {
@@ -42,7 +39,7 @@ func crashes(base Plan, t *Trace) []Plan {
 func timeTravels(base Plan, t *Trace) []Plan {
 	var plans []Plan
 	for lost, w := range t.Writes {
-		next := map[string]time.Time{} // by resource: the write that was looked at last
+		next := map[string]time.Time{} // by resource: the time of the last stale view chosen
 		for seen := lost; seen > 0; seen-- {
 			earlier := t.Writes[seen-1]
 			if !t.related(w, earlier.object) {
@@ -54,7 +51,7 @@ func timeTravels(base Plan, t *Trace) []Plan {
 					to = w.At
 				}
 				if t.between(earlier.At, to, w, resource) == 0 {
-					continue // it looks the same
+					continue // the stale view would be identical
 				}
 				next[resource] = earlier.At
 				p := base
@@ -87,8 +84,8 @@ func unobserved(base Plan, t *Trace) []Plan {
 	return plans
 }
 
-// some picks a few, spread over all, others for another seed.
-func some(plans []Plan, most int) []Plan {
+// samplePlans picks a limited number of evenly spaced plans. The seed determines the offset.
+func samplePlans(plans []Plan, most int) []Plan {
 	if len(plans) <= most {
 		return plans
 	}

@@ -13,22 +13,22 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A Line is one of the timeline.
+// A Line is one entry of the timeline.
 type Line struct {
 	At     time.Duration
 	Text   string
-	Actor  string // who asked, or was told; empty: nobody
-	Run    string // the run that it is about, as namespace/name; empty: none
-	Parent string // the PipelineRun that this run is of, likewise
+	Actor  string // the sender of the request or the receiver of the event, if any
+	Run    string // namespace/name of the run concerned, if any
+	Parent string // namespace/name of that run's PipelineRun, if any
 }
 
-// IsFault tells whether something goes wrong here.
+// IsFault reports whether the line records an injected fault.
 func (l Line) IsFault() bool { return strings.Contains(l.Text, "⚡") }
 
-// IsViolation tells whether an invariant is broken here.
+// IsViolation reports whether the line records a violated invariant.
 func (l Line) IsViolation() bool { return strings.HasPrefix(l.Text, "✗") }
 
-// lines are the timeline while it grows, and its hash.
+// lines accumulates the timeline and its hash.
 type lines struct {
 	all  []Line
 	hash uint64
@@ -48,7 +48,7 @@ func (l *lines) add(line Line) {
 	l.hash = h.Sum64()
 }
 
-// exchange is the line of one.
+// exchange adds a line for a request and its response.
 func (l *lines) exchange(at time.Duration, e apiserver.Exchange) {
 	o := e.After
 	if o == nil {
@@ -57,7 +57,7 @@ func (l *lines) exchange(at time.Duration, e apiserver.Exchange) {
 	l.add(Line{At: at, Text: e.String(), Actor: e.Actor, Run: l.runOf(object{e.Resource, e.Key}, o)})
 }
 
-// event is the line of what a watch is told.
+// event adds a line for a delivered watch event.
 func (l *lines) event(at time.Duration, e apiserver.Event, fault string) {
 	if fault != "" {
 		fault = "  ⚡ " + fault
@@ -68,17 +68,17 @@ func (l *lines) event(at time.Duration, e apiserver.Event, fault string) {
 	l.add(Line{At: at, Text: text, Actor: e.Watch.Actor, Run: l.runOf(o, e.Object)})
 }
 
-// note is the line of what is neither.
+// note adds a line of free text.
 func (l *lines) note(at time.Duration, text string) {
 	line := Line{At: at, Text: text}
-	if first, _, _ := strings.Cut(text, " "); program(first) {
+	if first, _, _ := strings.Cut(text, " "); isController(first) {
 		line.Actor = first
 	}
 	l.add(line)
 }
 
-// mishap is the line of what is going to happen to a pod.
-func (l *lines) mishap(at time.Duration, pod *corev1.Pod, kind string) {
+// podFault adds a line for the fault that was chosen for a pod.
+func (l *lines) podFault(at time.Duration, pod *corev1.Pod, kind string) {
 	o := object{resource: "pods"}
 	o.key.Namespace, o.key.Name = pod.Namespace, pod.Name
 	l.add(Line{At: at, Text: fmt.Sprintf("⚡ pods/%s is in for: %s", o.key, kind), Actor: "kubelet", Run: l.runOf(o, nil)})
@@ -95,7 +95,7 @@ func (l *lines) runOf(o object, is *apiserver.Object) string {
 		return ""
 	case o.resource == "taskruns" || o.resource == "pipelineruns":
 		return o.key.String()
-	case o.resource == "events": // named for what they tell of
+	case o.resource == "events": // an Event's name starts with that of its involved object
 		return o.key.Namespace + "/" + o.key.Name[:max(0, strings.LastIndex(o.key.Name, "."))]
 	}
 	if is != nil && is.Unstructured != nil {
@@ -106,14 +106,14 @@ func (l *lines) runOf(o object, is *apiserver.Object) string {
 	return l.runs[o]
 }
 
-// notef puts a line into the timeline that is about no request.
+// notef adds a line of free text to the timeline.
 func (w *World) notef(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.lines.note(time.Since(w.begun), fmt.Sprintf(format, args...))
 }
 
-// Timeline writes the lines for people.
+// Timeline prints the lines that match the filter only, or all lines if it is nil.
 func (r *Result) Timeline(out io.Writer, only func(Line) bool) {
 	for _, l := range r.Lines {
 		if only == nil || only(l) {

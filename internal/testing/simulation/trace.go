@@ -12,14 +12,13 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A Trace is what systematic plans are made from: what the processes wrote in a
-// simulation, and what they had been told.
+// A Trace records the controller's writes and the watch events that it received. Systematic derives plans from it.
 type Trace struct {
-	Writes     []Write    // as they came in: the first is write 1
-	Deliveries []Delivery // as they were told, without what was there when a watch began
+	Writes     []Write    // in order of arrival; plans number them from 1
+	Deliveries []Delivery // in order of delivery, without the initial events of watches
 
 	changes []changed
-	runs    map[object][]object // whom an object concerns: TaskRuns and PipelineRuns
+	runs    map[object][]object // the TaskRuns and PipelineRuns that each object relates to
 }
 
 type object struct {
@@ -30,19 +29,19 @@ type object struct {
 // Write is one write of a process, whether it was committed or not.
 type Write struct {
 	Actor string
-	At    time.Time // when it came in
+	At    time.Time // when the server received it
 
 	object  object
 	creates bool
 }
 
-// changed is an object that was changed.
+// changed records when an object was modified.
 type changed struct {
 	object object
 	at     time.Time
 }
 
-// Delivery is one change that a process was told of.
+// Delivery is one change that a watch delivered to a process.
 type Delivery struct {
 	Change
 
@@ -52,20 +51,20 @@ type Delivery struct {
 
 func newTrace() *Trace { return &Trace{runs: map[object][]object{}} }
 
-// wrote takes note of a write that came in.
+// wrote records a write that the server received.
 func (t *Trace) wrote(r apiserver.Request, at time.Time) {
 	t.Writes = append(t.Writes, Write{r.Actor, at, object{r.Resource, r.Key}, r.Verb == "create"})
 }
 
-// told takes note of an event.
-func (t *Trace) told(e apiserver.Event, c Change, at time.Time) {
+// seeEvent records a delivered watch event.
+func (t *Trace) seeEvent(e apiserver.Event, c Change, at time.Time) {
 	if !e.Initial && c.Nth > 0 {
 		t.Deliveries = append(t.Deliveries, Delivery{c, e.Watch.Actor, at})
 	}
 }
 
-// changed learns whom an object concerns: a run itself, its Task or Pipeline, its
-// ServiceAccount, and whatever it owns.
+// changed records a change, and relates each run to itself, its Task or Pipeline, its ServiceAccount and the objects it
+// owns.
 func (t *Trace) changed(e apiserver.Exchange) {
 	o := object{e.Resource, e.Key}
 	if e.Committed() {
@@ -96,7 +95,7 @@ func (t *Trace) changed(e apiserver.Exchange) {
 	}
 }
 
-// of is an object of an exchange's namespace.
+// of identifies an object in the namespace of the exchange.
 func (t *Trace) of(e apiserver.Exchange, resource, name string) object {
 	return object{resource, types.NamespacedName{Namespace: e.Key.Namespace, Name: name}}
 }
@@ -107,8 +106,7 @@ func (t *Trace) concerns(o, run object) {
 	}
 }
 
-// between counts the changes of a resource for the run of a write from one moment
-// until another.
+// between counts the changes to a resource between from and to that relate to the run of the write w.
 func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	for _, c := range t.changes {
 		if c.object.resource == resource && c.at.After(from) && c.at.Before(to) && t.related(w, c.object) {
@@ -118,8 +116,7 @@ func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	return n
 }
 
-// before are the changes that a write can have come of: those that its process had
-// been told of by then that concern the write's run.
+// before returns the changes that may have caused a write: those about the same run that the writer had received.
 func (t *Trace) before(w Write) []Delivery {
 	var told []Delivery
 	for _, c := range t.Deliveries {
@@ -130,9 +127,8 @@ func (t *Trace) before(w Write) []Delivery {
 	return told
 }
 
-// related tells whether an object concerns the run of a write. A TaskRun is its own
-// run, and that of its PipelineRun only when it is made: who writes its status has
-// not looked at its siblings.
+// related reports whether an object relates to the run of a write. Creating a TaskRun also counts as a write for its
+// PipelineRun. Updating it does not, because the TaskRun reconciler does not read siblings.
 func (t *Trace) related(w Write, o object) bool {
 	runs := t.runs[w.object]
 	if w.object.resource == "taskruns" && !w.creates {
@@ -156,7 +152,7 @@ type version struct {
 
 func newNumbering() numbering { return numbering{count: map[object]int{}, nth: map[version]int{}} }
 
-// see counts what an exchange changed, if it changed anything.
+// see numbers the change that an exchange committed, if any.
 func (c numbering) see(e apiserver.Exchange) (Change, bool) {
 	if !e.Committed() {
 		return Change{}, false
@@ -173,11 +169,11 @@ func (c numbering) see(e apiserver.Exchange) (Change, bool) {
 	return Change{o.resource, o.key, c.count[o]}, true
 }
 
-// of is the change that an event tells of.
+// of returns the change that a watch event carries.
 func (c numbering) of(e apiserver.Event) Change {
 	key := e.Object.Key()
 	v := version{object{e.Watch.Resource, key}, e.Object.GetUID(), e.Object.Version()}
-	if e.Type == "DELETED" && c.nth[v] == 0 { // else it is gone from what is watched, and not from the store
+	if e.Type == "DELETED" && c.nth[v] == 0 { // with a known version, the object only stopped matching the selector
 		v.version = 0
 	}
 	return Change{e.Watch.Resource, key, c.nth[v]}

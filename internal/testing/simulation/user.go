@@ -12,88 +12,87 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// creates has a user create a run, at a time.
-func (w *World) creates(at time.Duration, ns, name string, what recipe) {
+// creates schedules the creation of a TaskRun by a user.
+func (w *World) creates(at time.Duration, ns, name string, what runTemplate) {
 	w.does(at, "user run", ns+"/"+name, func() { w.create(ns, name, what) })
 }
 
-func (w *World) create(ns, name string, what recipe) {
+func (w *World) create(ns, name string, what runTemplate) {
 	spec, expect := what(drawer(w.Plan.Seed, ns+"/"+name))
 	run := &crds.TaskRun{Spec: spec}
 	run.Namespace, run.Name, run.Annotations = ns, name, expect.annotation()
 	_, _ = w.user.Create("taskruns", run)
 }
 
-// createsPipeline has a user create a PipelineRun, at a time.
-func (w *World) createsPipeline(at time.Duration, ns, name string, what pipelineRecipe) {
+// createsPipeline schedules the creation of a PipelineRun by a user.
+func (w *World) createsPipeline(at time.Duration, ns, name string, what pipelineTemplate) {
 	w.does(at, "user run", ns+"/"+name, func() { w.createPipeline(ns, name, ns+"/"+name, what) })
 }
 
-func (w *World) createPipeline(ns, name, drawn string, what pipelineRecipe) {
+func (w *World) createPipeline(ns, name, drawn string, what pipelineTemplate) {
 	spec, expect := what(drawer(w.Plan.Seed, drawn))
 	run := &crds.PipelineRun{Spec: spec}
 	run.Namespace, run.Name, run.Annotations = ns, name, expect.annotation()
 	_, _ = w.user.Create("pipelineruns", run)
 }
 
-// does has a user do something, unless the plan was restricted to other things.
-// The time is drawn to the nanosecond within a millisecond.
+// does schedules a user action, unless Plan.Only excludes it. It adds up to a millisecond of jitter to avoid ties.
 func (w *World) does(at time.Duration, kind, name string, do func()) {
 	w.Agenda.After(at+w.Plan.Seed.Between(0, time.Millisecond, kind, name), func() {
 		if w.Plan.Only != nil && !w.Plan.Only[kind+": "+name] {
 			return
 		}
-		w.ledger.fires(kind, kind+": "+name)
+		w.draws.fires(kind, kind+": "+name)
 		do()
 	})
 }
 
-// account is what the cluster gives every namespace.
+// account creates the default ServiceAccount of a namespace.
 func (w *World) account(ns string) {
 	account := &corev1.ServiceAccount{}
 	account.Namespace, account.Name = ns, "default"
 	_, _ = w.Server.Actor("cluster").Create("serviceaccounts", account)
 }
 
-// tasks has a user keep what runs of a namespace refer to: a Task, a StepAction, a
-// Pipeline, a claim.
+// tasks creates the ServiceAccount, Task, StepAction, Pipeline and PVC that runs in these namespaces refer to.
 func (w *World) tasks(namespaces ...string) {
 	for _, ns := range namespaces {
 		w.account(ns)
 		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "action", ns), func() { _, _ = w.user.Create("stepactions", greet(ns)) })
 		w.claims(0, ns)
-		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "pipeline", ns), func() { _, _ = w.user.Create("pipelines", release(ns)) })
-		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "task", ns), func() { _, _ = w.user.Create("tasks", build(ns, 1)) })
+		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "pipeline", ns), func() { _, _ = w.user.Create("pipelines", releasePipeline(ns)) })
+		w.Agenda.After(w.Plan.Seed.Between(0, time.Millisecond, "task", ns), func() { _, _ = w.user.Create("tasks", buildTask(ns, 1)) })
 	}
 }
 
 func (w *World) editsTask(at time.Duration, ns string, edition int) {
 	w.does(at, "user edits a Task", fmt.Sprint(ns, " edition ", edition), func() {
 		key := types.NamespacedName{Namespace: ns, Name: "build"}
-		_, err := apiserver.Change(w.user, "tasks", "", key, func(t *crds.Task) { t.Spec = build(ns, edition).Spec })
+		_, err := apiserver.Change(w.user, "tasks", "", key, func(t *crds.Task) { t.Spec = buildTask(ns, edition).Spec })
 		if err != nil {
-			_, _ = w.user.Create("tasks", build(ns, edition))
+			_, _ = w.user.Create("tasks", buildTask(ns, edition))
 		}
 	})
 }
 
-// claims has a user make the claim that runs of the namespace share.
+// claims schedules the creation of the PVC "shared" in a namespace.
 func (w *World) claims(at time.Duration, ns string) {
 	w.Agenda.After(at+w.Plan.Seed.Between(0, time.Millisecond, "claim", ns), func() {
-		claim := &corev1.PersistentVolumeClaim{Spec: aGibibyte()}
+		claim := &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}
 		claim.Namespace, claim.Name = ns, "shared"
 		_, _ = w.user.Create("persistentvolumeclaims", claim)
 	})
 }
 
-// fullQuota has each claim use its namespace's quota up. The server asks the quota
-// before it looks whether there is a claim of that name already.
+// fullQuota answers a duplicate PVC create with a quota error instead of AlreadyExists. A real server does that when
+// the quota is full, because it checks the quota first.
 func (w *World) fullQuota() {
 	again := func(r apiserver.Request) bool {
 		return r.Verb == "create" && r.Resource == "persistentvolumeclaims" && w.facts.claims[r.Key]
 	}
-	w.forbid("the quota is used up", again, apiserver.Verdict{Reject: answerOf(403, metav1.StatusReasonForbidden,
-		`persistentvolumeclaims "x" is forbidden: exceeded quota: claims, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`)})
+	w.forbid("the quota is used up", again, apiserver.Verdict{Reject: statusError(403, metav1.StatusReasonForbidden,
+		`persistentvolumeclaims "x" is forbidden: exceeded quota: claims, requested: persistentvolumeclaims=1, `+
+			`used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`)})
 }
 
 func (w *World) cancels(at time.Duration, ns, name string) {
@@ -116,9 +115,8 @@ func (w *World) deletesA(resource string, at time.Duration, ns, name string) {
 	})
 }
 
-// recreatesPipeline deletes a PipelineRun and makes another one of its name at once,
-// while TaskRuns of the first are there yet.
-func (w *World) recreatesPipeline(at time.Duration, ns, name string, what pipelineRecipe) {
+// recreatesPipeline deletes a PipelineRun and immediately recreates it, while the old TaskRuns still exist.
+func (w *World) recreatesPipeline(at time.Duration, ns, name string, what pipelineTemplate) {
 	w.does(at, "user recreates a run", ns+"/"+name, func() {
 		if _, err := w.user.Delete("pipelineruns", types.NamespacedName{Namespace: ns, Name: name}, metav1.DeleteOptions{}); err == nil {
 			w.createPipeline(ns, name, ns+"/"+name+"/again", what)
@@ -126,7 +124,7 @@ func (w *World) recreatesPipeline(at time.Duration, ns, name string, what pipeli
 	})
 }
 
-// orphans deletes a run and leaves its pod, which then belongs to nobody.
+// orphans deletes a TaskRun and leaves its pod without an owner.
 func (w *World) orphans(at time.Duration, ns, name string) {
 	w.does(at, "user orphans a pod", ns+"/"+name, func() {
 		key := types.NamespacedName{Namespace: ns, Name: name}
@@ -139,8 +137,8 @@ func (w *World) orphans(at time.Duration, ns, name string) {
 	})
 }
 
-// recreates deletes a run and makes another one of its name at once.
-func (w *World) recreates(at time.Duration, ns, name string, what recipe) {
+// recreates deletes a TaskRun and immediately recreates it with the same name.
+func (w *World) recreates(at time.Duration, ns, name string, what runTemplate) {
 	w.does(at, "user recreates a run", ns+"/"+name, func() {
 		key := types.NamespacedName{Namespace: ns, Name: name}
 		if _, err := w.user.Delete("taskruns", key, metav1.DeleteOptions{}); err != nil {

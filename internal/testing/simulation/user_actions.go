@@ -11,29 +11,28 @@ import (
 
 // A UserAction is one API write by a user.
 type UserAction struct {
-	At        time.Duration // after the beginning
+	At        time.Duration // since the start of the simulation
 	Verb      string        // create, update, patch, delete
 	Resource  string
 	Namespace string
 	Name      string
-	Body      []byte // what is created, as JSON; the patch; what the object is then
-	Expect    Expect // of a run that is created
+	Body      []byte // JSON of the created or updated object, or the patch
+	Expect    Expect // the expected outcome, if the action creates a run
 }
 
-// UserActions are what the users of a plan's workload do while nobody works, so that the
-// same can be done on a real server. What else a workload has happen, refusals and
-// restarts, is not among them; one that has several replicas or mishaps of pods is
-// refused. It has to be called in a bubble of testing/synctest.
+// UserActions returns the writes that a workload's users make without a controller, so that a test can replay them on a
+// real cluster. It omits injected rejections and restarts, and fails for a workload with several replicas or pod
+// faults. It must be called in a testing/synctest bubble.
 func UserActions(p Plan) ([]UserAction, error) {
 	p.Chaos, p.Crash, p.StaleRestart, p.MissedEvent = 0, nil, nil, nil
 	w := newWorld(p, Config{Invariants: []Invariant{}})
 	if w.workload.Replicas > 1 || len(w.workload.PodFaults) > 0 {
-		return nil, fmt.Errorf("workload %q: there is more to it than what users do", p.Workload)
+		return nil, fmt.Errorf("workload %q needs several replicas or pod faults, which user actions cannot reproduce", p.Workload)
 	}
-	var deeds []UserAction
+	var actions []UserAction
 	w.listen(func(e apiserver.Exchange) {
 		if e.Actor == "user" && e.Committed() {
-			deeds = append(deeds, deedOf(e, time.Since(w.begun)))
+			actions = append(actions, actionOf(e, time.Since(w.begun)))
 		}
 	})
 	ctx, stop := context.WithCancel(context.Background())
@@ -41,13 +40,13 @@ func UserActions(p Plan) ([]UserAction, error) {
 	parts.Go(func() { w.Agenda.Run(ctx) })
 	parts.Go(func() { _ = w.Server.Run(ctx) })
 	w.workload.Users(w)
-	pass(w.workload.Duration)
+	sleep(w.workload.Duration)
 	stop()
 	parts.Wait()
-	return deeds, nil
+	return actions, nil
 }
 
-func deedOf(e apiserver.Exchange, at time.Duration) UserAction {
+func actionOf(e apiserver.Exchange, at time.Duration) UserAction {
 	d := UserAction{At: at, Verb: e.Verb, Resource: e.Resource, Namespace: e.Key.Namespace, Name: e.Key.Name, Body: e.Body}
 	if e.Verb == "create" || e.Verb == "update" {
 		d.Body = e.After.JSON()

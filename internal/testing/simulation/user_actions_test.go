@@ -7,22 +7,22 @@ import (
 	"testing/synctest"
 )
 
-// What the users of a workload do is the same with and without the program, in the
-// same order.
-func TestDeedsAreWhatUsersDo(t *testing.T) {
+func TestUserActionsListsWorkloadWrites(t *testing.T) {
 	for workload, want := range map[string]string{
-		"one step":                          "0s create stepactions blue/greet; 0s create persistentvolumeclaims blue/shared; 0s create pipelines blue/release; 0s create tasks blue/build; 5s create taskruns blue/a Succeeded",
+		"one step": "0s create stepactions blue/greet; 0s create persistentvolumeclaims blue/shared; " +
+			"0s create pipelines blue/release; 0s create tasks blue/build; 5s create taskruns blue/a Succeeded",
 		"cancel":                            "5s create taskruns blue/a Succeeded; 9s patch taskruns blue/a",
 		"pipeline: finally after a failure": "5s create pipelineruns blue/p Failed",
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			deeds, err := UserActions(Plan{Seed: 1, Workload: workload, Crash: &Crash{Write: 1}})
+			actions, err := UserActions(Plan{Seed: 1, Workload: workload, Crash: &Crash{Write: 1}})
 			if err != nil {
 				t.Fatal(err)
 			}
 			var told []string
-			for _, d := range deeds {
-				told = append(told, strings.TrimSpace(fmt.Sprintf("%ds %s %s %s/%s %s", int(d.At.Seconds()), d.Verb, d.Resource, d.Namespace, d.Name, d.Expect.Reason)))
+			for _, d := range actions {
+				told = append(told,
+					strings.TrimSpace(fmt.Sprintf("%ds %s %s %s/%s %s", int(d.At.Seconds()), d.Verb, d.Resource, d.Namespace, d.Name, d.Expect.Reason)))
 				if len(d.Body) == 0 {
 					t.Errorf("%s %s has no body", d.Verb, d.Name)
 				}
@@ -39,7 +39,7 @@ func TestDeedsAreWhatUsersDo(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		if _, err := UserActions(Plan{Workload: "two replicas"}); err == nil {
-			t.Error("one of two replicas can be had")
+			t.Error("got no error for a workload with two replicas")
 		}
 	})
 }

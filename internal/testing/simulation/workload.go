@@ -11,24 +11,24 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// A Workload is what users do. To add one, add it to Workloads.
+// A Workload is a named set of user actions. To add one, list it in Workloads.
 type Workload struct {
 	Name string
-	// Duration is how long it goes on, and how long things go wrong.
+	// Duration is the length of the period in which users act and faults are injected.
 	Duration time.Duration
-	// Users puts on the agenda what they do.
+	// Users schedules the user actions.
 	Users func(*World)
-	// PodFaults are what happens to a pod, by its name.
+	// PodFaults are fixed faults, by pod name.
 	PodFaults map[string]kubelet.PodFault
-	// Replicas of the program. Default: 1.
+	// Replicas is the number of controller replicas. Default: 1.
 	Replicas int
 
-	verbosity int // of the log
+	verbosity int // klog level
 
-	// Of a scenario:
-	brief bool                       // it ends as soon as it has lasted, with nobody settled
-	quick bool                       // watches tell all at once
-	judge func(*Facts, report) Check // what it is about
+	// The remaining fields are mainly for Scenarios.
+	brief bool                       // stop after Duration, without waiting for runs to complete
+	quick bool                       // deliver watch events with almost no latency
+	check func(*Facts, report) Check // runs in addition to the invariants
 }
 
 func (l Workload) replicas(p Plan) int {
@@ -42,22 +42,22 @@ func (l Workload) replicas(p Plan) int {
 	}
 }
 
-func (l Workload) mishap(pod *corev1.Pod) (kubelet.PodFault, bool) {
+func (l Workload) podFault(pod *corev1.Pod) (kubelet.PodFault, bool) {
 	m, ok := l.PodFaults[pod.Name]
 	return m, ok
 }
 
-// Random is the workload in which everything happens.
+// Random is the default randomized workload, which mixes all kinds of runs and user actions.
 const Random = "storm"
 
-const storm = 50 * time.Minute
+const faultPeriod = 50 * time.Minute
 
 func workload(name string) Workload {
 	if name == Random {
-		return Workload{Name: Random, Duration: storm, Users: stormUsers}
+		return Workload{Name: Random, Duration: faultPeriod, Users: randomUsers}
 	}
 	if name == Features {
-		return Workload{Name: Features, Duration: storm, Users: featureUsers}
+		return Workload{Name: Features, Duration: faultPeriod, Users: featureUsers}
 	}
 	if name == Prestart {
 		return Workload{Name: Prestart, Duration: prestartDuration, Users: prestartUsers}
@@ -79,8 +79,8 @@ func workload(name string) Workload {
 	panic(fmt.Sprintf("there is no workload %q", name))
 }
 
-// stormUsers create runs all the time, and often do something to them.
-func stormUsers(w *World) {
+// randomUsers creates runs throughout the fault period, and edits Tasks and settings.
+func randomUsers(w *World) {
 	namespaces := []string{"blue", "green", "red"}
 	w.tasks(namespaces...)
 	seed := w.Plan.Seed
@@ -88,26 +88,25 @@ func stormUsers(w *World) {
 		w.fullQuota()
 	}
 	for i := range 30 {
-		w.stormRun(fmt.Sprint("run-", i), namespaces)
+		w.randomTaskRun(fmt.Sprint("run-", i), namespaces)
 	}
 	for i := range 5 {
-		w.stormPipeline(fmt.Sprint("pipe-", i), namespaces)
+		w.randomPipelineRun(fmt.Sprint("pipe-", i), namespaces)
 	}
 	for i := range 8 {
-		w.editsTask(seed.Between(0, storm, "edit", fmt.Sprint(i)), namespaces[i%3], i+2)
+		w.editsTask(seed.Between(0, faultPeriod, "edit", fmt.Sprint(i)), namespaces[i%3], i+2)
 	}
-	for _, minutes := range []string{"45", "0", "", "90"} { // more than any run of a storm takes
-		w.setsDefaults(seed.Between(0, storm, "setting", minutes), minutes)
+	for _, minutes := range []string{"45", "0", "", "90"} { // no run of this workload reaches these timeouts
+		w.setsDefaults(seed.Between(0, faultPeriod, "setting", minutes), minutes)
 	}
 }
 
-// stormRun has a TaskRun of some kind created at some time, and often something done
-// to it soon.
-func (w *World) stormRun(name string, namespaces []string) {
+// randomTaskRun schedules a random TaskRun, and may cancel, delete or otherwise disturb it soon afterwards.
+func (w *World) randomTaskRun(name string, namespaces []string) {
 	seed := w.Plan.Seed
 	ns := namespaces[seed.Below(len(namespaces), "namespace", name)]
-	at := seed.Between(0, storm-time.Minute, "created", name)
-	kinds := recipes()
+	at := seed.Between(0, faultPeriod-time.Minute, "created", name)
+	kinds := runTemplates()
 	what := kinds[seed.Below(len(kinds), "kind", name)]
 	w.creates(at, ns, name, what)
 	soon := at + seed.Between(0, 12*time.Second, "soon", name)
@@ -125,12 +124,12 @@ func (w *World) stormRun(name string, namespaces []string) {
 	}
 }
 
-// stormPipeline does so with a PipelineRun.
-func (w *World) stormPipeline(name string, namespaces []string) {
+// randomPipelineRun schedules a random PipelineRun, and may cancel, delete or recreate it soon afterwards.
+func (w *World) randomPipelineRun(name string, namespaces []string) {
 	seed := w.Plan.Seed
 	ns := namespaces[seed.Below(len(namespaces), "namespace", name)]
-	at := seed.Between(0, storm-time.Minute, "created", name)
-	kinds := pipelineRecipes()
+	at := seed.Between(0, faultPeriod-time.Minute, "created", name)
+	kinds := pipelineTemplates()
 	what := kinds[seed.Below(len(kinds), "kind", name)]
 	w.createsPipeline(at, ns, name, what)
 	soon := at + seed.Between(0, 20*time.Second, "soon", name)
@@ -148,10 +147,10 @@ func (w *World) stormPipeline(name string, namespaces []string) {
 	}
 }
 
-// Workloads are those that plans are made for.
+// Workloads returns the workloads from which systematic plans are derived.
 func Workloads() []Workload {
-	const first = 5 * time.Second // the program has its caches and its Lease by then
-	one := func(what recipe) func(*World) {
+	const first = 5 * time.Second // the controller has synced its caches and holds the Lease by then
+	one := func(what runTemplate) func(*World) {
 		return func(w *World) {
 			w.tasks("blue")
 			w.creates(first, "blue", "a", what)
@@ -160,7 +159,7 @@ func Workloads() []Workload {
 	slow := func(draw) (crds.TaskRunSpec, Expect) {
 		return embedded(stepOf("first", "sleep=5s"), stepOf("second", "sleep=5s")), Expect{Reason: succeeded, Work: 10 * time.Second}
 	}
-	// Its time is not up before a program that was killed is back, or there may be no pod.
+	// The timeout must outlast a controller restart, or the run might never get a pod.
 	late := func(draw) (crds.TaskRunSpec, Expect) { return endless(30 * time.Second) }
 	return append([]Workload{
 		{Name: "one step", Users: one(oneStep)},
@@ -173,8 +172,10 @@ func Workloads() []Workload {
 			w.creates(first, "blue", "a", slow)
 			w.cancels(first+4*time.Second, "blue", "a")
 		}},
-		{Name: "pod deleted before its first step", Users: one(slow), PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted before it starts", After: time.Millisecond}}},
-		{Name: "pod deleted after its first step", Users: one(slow), PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted", After: 8 * time.Second}}},
+		{Name: "pod deleted before its first step", Users: one(slow),
+			PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted before it starts", After: time.Millisecond}}},
+		{Name: "pod deleted after its first step", Users: one(slow),
+			PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted", After: 8 * time.Second}}},
 		{Name: "burst of 50", Users: func(w *World) {
 			w.account("blue")
 			for i := range 50 {
@@ -196,17 +197,18 @@ func Workloads() []Workload {
 			w.creates(first, "blue", "a", slow)
 			w.Agenda.After(first+time.Second, func() {
 				if p := w.anyProcess("restart"); p != nil {
-					w.tellToStop(p.actor)
+					w.terminate(p.actor)
 				}
 			})
 		}, PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "image pull fails once", After: time.Millisecond}}},
-		{Name: "retries", Users: one(thirdTime)},
-		{Name: "retries in vain", Users: one(inVain)},
+		{Name: "retries", Users: one(succeedsOnThirdAttempt)},
+		{Name: "retries in vain", Users: one(exhaustsRetries)},
 		{Name: "a time for each attempt", Users: one(twiceTooSlow)},
 		{Name: "cancel during a retry", Users: func(w *World) {
 			w.account("blue")
 			w.creates(first, "blue", "a", func(draw) (crds.TaskRunSpec, Expect) {
-				return again(embedded(stepOf("first", "exit=1"), stepOf("second", "sleep=15s")), 3, 1), Expect{Reason: succeeded, Work: 15 * time.Second, Attempts: 2, Results: "attempt=1"}
+				return withRetries(embedded(stepOf("first", "exit=1"), stepOf("second", "sleep=15s")), 3, 1),
+					Expect{Reason: succeeded, Work: 15 * time.Second, Attempts: 2, Results: "attempt=1"}
 			})
 			w.cancels(first+12*time.Second, "blue", "a")
 		}},
@@ -234,5 +236,5 @@ func Workloads() []Workload {
 				w.creates(first, "green", fmt.Sprint("a", i), withResults)
 			}
 		}},
-	}, slices.Concat(adversities(), pipelines(), featureWorkloads(), prestartWorkloads(), controlWorkloads(), quotaWorkloads())...)
+	}, slices.Concat(singleFaultWorkloads(), pipelineWorkloads(), featureWorkloads(), prestartWorkloads(), controlWorkloads(), quotaWorkloads())...)
 }

@@ -10,24 +10,23 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// keptPod is a workload: a run is cancelled where the administrator wants the pods of
-// cancelled runs kept, for their logs.
+// keptPod returns a workload that cancels a run while keep-pod-on-cancel is enabled.
 func keptPod() Workload {
-	return Workload{Name: "cancel of a run whose pod is kept", judge: isStoppedAndKept, Users: func(w *World) {
+	return Workload{Name: "cancel of a run whose pod is kept", check: isStoppedAndKept, Users: func(w *World) {
 		w.account("blue")
 		w.flags(map[string]string{"keep-pod-on-cancel": "true"})
 		w.creates(soon, "blue", "a", longRun)
-		w.cancels(soon+45*time.Second, "blue", "a") // a restart and what it has missed are over
+		w.cancels(soon+45*time.Second, "blue", "a") // late enough for a crashed controller to have recovered
 	}}
 }
 
-// longRun is one that only a user ends.
+// longRun returns a run that keeps running until a user cancels it.
 func longRun(draw) (crds.TaskRunSpec, Expect) {
 	return embedded(stepOf("long", sleeping(30*time.Minute))), Expect{Reason: cancelled, Work: 5 * time.Second}
 }
 
-// isStoppedAndKept asks for both in the end: the run is cancelled, and its pod is there,
-// which the kubelet has ended since its time was cut to nothing.
+// isStoppedAndKept checks that the run is cancelled, and that its pod still exists and was stopped by
+// activeDeadlineSeconds.
 func isStoppedAndKept(f *Facts, report report) Check {
 	key := types.NamespacedName{Namespace: "blue", Name: "a-pod"}
 	var last *apiserver.Object
@@ -44,14 +43,14 @@ func isStoppedAndKept(f *Facts, report report) Check {
 				}
 			}
 			if len(f.Runs) > 0 && last == nil {
-				report("%s was to be kept, and is not there", key)
+				report("pod %s was deleted despite keep-pod-on-cancel", key)
 			}
 			if last == nil {
 				return
 			}
 			pod := apiserver.As[corev1.Pod](last)
 			if s := pod.Status; s.Phase != corev1.PodFailed || s.Reason != "DeadlineExceeded" || pod.DeletionTimestamp != nil {
-				report("%s was to be stopped and kept, and is %s (%s)", key, s.Phase, s.Reason)
+				report("pod %s should be stopped and kept, but is %s (%s)", key, s.Phase, s.Reason)
 			}
 		},
 	}

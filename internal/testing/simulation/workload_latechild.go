@@ -7,14 +7,13 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// childComesLate has the process die that was to make the TaskRun of a PipelineRun, which
-// is cancelled then. The server comes to make that TaskRun when the next process, which
-// could not know of it, has ended the PipelineRun.
+// childComesLate kills the controller while it creates a TaskRun, and then cancels the PipelineRun. The server commits
+// the create only after the next process has completed the PipelineRun.
 func childComesLate(w *World) {
 	const kind = "killed, and what it sent is done later"
 	w.account("blue")
 	makes := func(r apiserver.Request) bool {
-		return program(r.Actor) && r.Verb == "create" && r.Resource == "taskruns"
+		return isController(r.Actor) && r.Verb == "create" && r.Resource == "taskruns"
 	}
 	over := w.forbid(kind, makes, apiserver.Verdict{Kill: apiserver.BeforeActing, Late: 30 * time.Second})
 	w.afterNext(func(e apiserver.Exchange) bool { return makes(e.Request) }, 0, func(apiserver.Exchange) {
@@ -27,8 +26,8 @@ func childComesLate(w *World) {
 	})
 }
 
-// stopsWhatIsLate is of I2: nothing goes on for a PipelineRun that has ended.
-func stopsWhatIsLate(f *Facts, report report) Check {
+// lateChildIsStopped checks that a TaskRun created after its PipelineRun completed is stopped within a minute.
+func lateChildIsStopped(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		late := 0
 		for _, p := range f.PipelineRuns {
@@ -39,12 +38,12 @@ func stopsWhatIsLate(f *Facts, report report) Check {
 				}
 				late++
 				if took := run.Completed.Sub(run.Created); run.Completed.IsZero() || took > time.Minute {
-					report("%s, which was made %s after the end of %s, took %s", c.Key, run.Created.Sub(p.Completed), p.Key, took)
+					report("%s was created %s after %s completed, and took %s to stop", c.Key, run.Created.Sub(p.Completed), p.Key, took)
 				}
 			}
 		}
 		if late == 0 {
-			report("no child has come late")
+			report("the scenario created no child after the PipelineRun completed")
 		}
 	}}
 }

@@ -15,9 +15,8 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// adversities are workloads with one trouble each, always the same: what a storm
-// has by chance, so that it can be seen alone.
-func adversities() []Workload {
+// singleFaultWorkloads returns workloads that each inject one fixed fault, to test it in isolation.
+func singleFaultWorkloads() []Workload {
 	const first = 5 * time.Second
 	slow := func(draw) (crds.TaskRunSpec, Expect) {
 		return embedded(stepOf("first", "sleep=5s"), stepOf("second", "sleep=5s")), Expect{Reason: succeeded, Work: 10 * time.Second}
@@ -36,7 +35,7 @@ func adversities() []Workload {
 		{Name: "quota refuses at first", Users: func(w *World) {
 			w.account("blue")
 			w.creates(first, "blue", "a", patient)
-			w.forbidden(0, 70*time.Second, "quota exceeded", createsPod, answerOf(403, metav1.StatusReasonForbidden,
+			w.forbidden(0, 70*time.Second, "quota exceeded", createsPod, statusError(403, metav1.StatusReasonForbidden,
 				`pods "x" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=10, limited: pods=10`))
 		}},
 		{Name: "server in trouble", Users: func(w *World) {
@@ -45,17 +44,17 @@ func adversities() []Workload {
 				w.creates(first, "blue", fmt.Sprint("a", i), slow)
 			}
 			w.Agenda.After(first+time.Second, func() { w.Server.EndWatches(apiserver.Close) })
-			w.forbidden(first+time.Millisecond, 40*time.Second, "500", all, answerOf(500, metav1.StatusReasonInternalError, "Internal error occurred"))
+			w.forbidden(first+time.Millisecond, 40*time.Second, "500", all, statusError(500, metav1.StatusReasonInternalError, "Internal error occurred"))
 		}},
 		{Name: "no pod can be made for a while", Users: func(w *World) {
 			w.account("blue")
 			w.creates(first, "blue", "a", slow)
-			w.forbidden(0, 20*time.Second, "500", createsPod, answerOf(500, metav1.StatusReasonInternalError, "Internal error occurred"))
+			w.forbidden(0, 20*time.Second, "500", createsPod, statusError(500, metav1.StatusReasonInternalError, "Internal error occurred"))
 		}},
 		{Name: "cancel of a long run", Users: func(w *World) {
 			w.account("blue")
 			w.creates(first, "blue", "a", longRun)
-			w.cancels(first+45*time.Second, "blue", "a") // a restart and what it has missed are over
+			w.cancels(first+45*time.Second, "blue", "a") // late enough for a crashed controller to have recovered
 		}},
 		keptPod(),
 		{Name: "a shorter default time-out", Users: aShorterTimeout},
@@ -65,7 +64,8 @@ func adversities() []Workload {
 			w.creates(first, "blue", "b", slow)
 			cut := first + 20*time.Second
 			w.Agenda.After(cut, func() { w.Server.EndWatches(apiserver.Reset) })
-			w.forbidden(cut-time.Millisecond, 5*time.Second, "503", watches, answerOf(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down"))
+			w.forbidden(cut-time.Millisecond, 5*time.Second, "503", watches,
+				statusError(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down"))
 			w.deletes(cut+time.Second, "blue", "b")
 			w.creates(cut+2*time.Second, "blue", "c", slow)
 			w.Agenda.After(cut+4*time.Second, w.Server.Compact)
@@ -78,7 +78,7 @@ func adversities() []Workload {
 		{Name: "Lease cannot be renewed", Replicas: 2, Users: func(w *World) {
 			w.account("blue")
 			w.forbidden(first, time.Minute, "Lease cannot be renewed", func(r apiserver.Request) bool { return r.Resource == "leases" && r.Verb == "update" },
-				answerOf(503, metav1.StatusReasonServiceUnavailable, "etcdserver: request timed out"))
+				statusError(503, metav1.StatusReasonServiceUnavailable, "etcdserver: request timed out"))
 			w.creates(first+45*time.Second, "blue", "a", slow)
 		}},
 		{Name: "two replicas", Replicas: 2, Users: func(w *World) {
@@ -98,7 +98,7 @@ func adversities() []Workload {
 			w.account("blue")
 			w.creates(first, "blue", "a", slow)
 			w.forbidden(first+200*time.Millisecond, 15*time.Second, "503", func(r apiserver.Request) bool { return updates(r) && r.Resource == "taskruns" },
-				answerOf(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down"))
+				statusError(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down"))
 		}, PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted", After: 3 * time.Second}}},
 		{Name: "pod loses its labels", Users: func(w *World) {
 			w.account("blue")
@@ -110,7 +110,7 @@ func adversities() []Workload {
 		{Name: "pod gets another owner", Users: func(w *World) {
 			w.account("blue")
 			w.creates(first, "blue", "a", slow)
-			w.ownsToo(first+4*time.Second, "blue", "a-pod")
+			w.addsOwner(first+4*time.Second, "blue", "a-pod")
 		}},
 		{Name: "a claim that is lost", Users: func(w *World) {
 			w.account("blue")
@@ -120,7 +120,7 @@ func adversities() []Workload {
 	}
 }
 
-// forbidden has the server refuse requests for a while.
+// forbidden schedules a period in which the server rejects the matching requests.
 func (w *World) forbidden(at, lasts time.Duration, kind string, which func(apiserver.Request) bool, answer *apierrors.StatusError) {
 	w.Agenda.After(at, func() {
 		end := w.forbid(kind, which, apiserver.Verdict{Reject: answer})
@@ -128,10 +128,11 @@ func (w *World) forbidden(at, lasts time.Duration, kind string, which func(apise
 	})
 }
 
-// losesClaim has somebody delete the claim of a pod when its first step has begun.
+// losesClaim deletes a pod's PVC as soon as the first step has started.
 func (w *World) losesClaim(ns, pod string) {
 	begins := func(e apiserver.Exchange) bool {
-		return e.Resource == "pods" && e.Committed() && e.After != nil && e.Key == types.NamespacedName{Namespace: ns, Name: pod} && firstStepRan(apiserver.As[corev1.Pod](e.After))
+		return e.Resource == "pods" && e.Committed() && e.After != nil && e.Key == types.NamespacedName{Namespace: ns, Name: pod} &&
+			firstStepRan(apiserver.As[corev1.Pod](e.After))
 	}
 	w.afterNext(begins, time.Millisecond, func(e apiserver.Exchange) {
 		for _, v := range apiserver.As[corev1.Pod](e.After).Spec.Volumes {
@@ -142,9 +143,8 @@ func (w *World) losesClaim(ns, pod string) {
 	})
 }
 
-// ownsToo puts another owner before those that a pod has, as tools do that collect
-// what belongs together.
-func (w *World) ownsToo(at time.Duration, ns, pod string) {
+// addsOwner prepends an owner reference to a pod, as tools that group the objects of an application do.
+func (w *World) addsOwner(at time.Duration, ns, pod string) {
 	w.does(at, "user owns a pod, too", ns+"/"+pod, func() {
 		_, _ = apiserver.Change(w.user, "pods", "", types.NamespacedName{Namespace: ns, Name: pod}, func(p *corev1.Pod) {
 			another := metav1.OwnerReference{APIVersion: "example.com/v1", Kind: "Application", Name: "shop", UID: "of-a-shop"}

@@ -18,55 +18,55 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// The program's own namespace and Lease.
+// The controller's namespace and the name of its leader Lease.
 const (
 	namespace = "tekton-pipelines"
 	leaseName = "millrace-controller"
 )
 
-// How long the parts of a simulation are.
+// The phases of a simulation that follow the fault period.
 const (
-	// healing is how long after the last fault every run must have ended, apart
-	// from its own work.
-	healing = 2 * time.Minute
-	// quiet is how long nothing may be written then.
-	quiet = 10 * time.Minute
+	// recoveryTime is how long runs may take to complete after the last fault, in addition to their own duration.
+	recoveryTime = 2 * time.Minute
+	// idlePeriod is the final phase, in which the controller must not write.
+	idlePeriod = 10 * time.Minute
 )
 
-// Config is what does not change from plan to plan.
+// Config holds the settings that all plans of a test share.
 type Config struct {
-	// Program is what is simulated.
+	// Program is the controller under test.
 	Program Program
-	// LeaseDuration, RenewDeadline and RetryPeriod are those that Program uses.
+	// LeaseDuration, RenewDeadline and RetryPeriod must match the leader election settings of Program.
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
-	// Grants are what the program is granted. Default: everything.
+	// Grants are the controller's RBAC permissions. Default: everything is allowed.
 	Grants []Grant
-	// Invariants are checked. Default: Invariants().
+	// Invariants are the properties to check. Default: Invariants().
 	Invariants []Invariant
-	// Replicas are at work. Default: as many as the workload has.
+	// Replicas overrides the workload's number of controller replicas.
 	Replicas int
-	// Stagger gives an order to the requests that a process sends at one instant. Shards need it to replay.
+	// Stagger orders the requests that a process sends at the same instant. Sharded simulations need it to be
+	// deterministic.
 	Stagger bool
 }
 
-// World is one simulation while it runs.
+// World is the state of a running simulation.
 type World struct {
 	Plan   Plan
 	Server *apiserver.Server
 	Agenda *schedule.Agenda
 
 	setting      Config
-	ledger       *ledger
+	draws        *faultDraws
 	interference *interference
-	trace        *Trace // for systematic plans; nil in a storm
+	trace        *Trace // for systematic plans; nil with random faults
 	kubelet      *kubelet.Kubelet
 	user         apiserver.Actor
 	begun        time.Time
 	workload     Workload
 
 	processes sync.WaitGroup
-	alive     map[string]*process // by pod name; the agenda's
-	lives     map[string]int      // incarnations, by pod name
+	alive     map[string]*process // by pod name; used only on the agenda's goroutine
+	lives     map[string]int      // number of process starts, by pod name
 	ending    bool
 
 	mu       sync.Mutex
@@ -74,29 +74,29 @@ type World struct {
 	facts    *Facts
 	checks   []Check
 	requests int
-	writes   int  // of work, committed by the program
-	owners   int  // changes of what may be an owner, or be owned
-	busy     bool // since watchForWork
+	writes   int  // committed workload writes by the controller
+	owners   int  // committed changes that may concern the garbage collector
+	busy     bool // a workload object has changed since watchForWork
 	bans     []*ban
-	downs    int // how many keep the server away
+	downs    int // number of active disruptions that keep the server down
 
 	listeners []*listener
 }
 
-// Simulate plays a plan. It has to be called in a bubble of testing/synctest.
+// Simulate runs a plan. It must be called in a testing/synctest bubble.
 func Simulate(p Plan, s Config) *Result {
 	w := newWorld(p, s)
 	ctx, stop := context.WithCancel(context.Background())
 	var parts sync.WaitGroup
 	parts.Go(func() { w.Agenda.Run(ctx) })
 	parts.Go(func() { _ = w.Server.Run(ctx) })
-	w.unfold()
+	w.runPhases()
 	w.stopAll()
 	stop()
 	parts.Wait()
-	pass(time.Millisecond) // time passes only when who is about to go has gone
+	sleep(time.Millisecond) // virtual time advances only after exiting goroutines have finished
 	if w.leaks(); w.facts.Leaks != "" {
-		pass(24 * time.Hour) // what only sleeps goes in the end, and the bubble with it
+		sleep(24 * time.Hour) // let sleeping goroutines exit, so that the bubble can end
 	}
 	return w.result()
 }
@@ -104,26 +104,26 @@ func Simulate(p Plan, s Config) *Result {
 func newWorld(p Plan, s Config) *World {
 	w := &World{
 		Plan: p, Agenda: schedule.NewAgenda(), setting: s, begun: time.Now(), workload: workload(p.Workload),
-		alive: map[string]*process{}, lives: map[string]int{}, ledger: newLedger(p), lines: newLines(),
+		alive: map[string]*process{}, lives: map[string]int{}, draws: newFaultDraws(p), lines: newLines(),
 	}
-	w.interference = newInterference(p, w.ledger)
-	w.interference.blindfold = newBlindfold(p, w.keptf)
+	w.interference = newInterference(p, w.draws)
+	w.interference.withholder = newWithholder(p, w.noteWithheldf)
 	if p.Chaos == 0 {
 		w.trace = newTrace()
 		w.interference.trace = w.trace
 	}
 	w.Server = apiserver.New(apiserver.Config{
-		Interference: w.interference, OnExchange: w.saw, OnEvent: w.told,
-		OnKill:        func(actor string) { w.Agenda.After(0, func() { w.bury(actor) }) },
-		OnUnknownPath: w.unknown,
-		OnSilentWatch: w.silent,
+		Interference: w.interference, OnExchange: w.onExchange, OnEvent: w.onEvent,
+		OnKill:        func(actor string) { w.Agenda.After(0, func() { w.onKill(actor) }) },
+		OnUnknownPath: w.onUnknownPath,
+		OnSilentWatch: w.onSilentWatch,
 		PageCap:       5,
 		NoWatchList:   p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
 	})
 	w.interference.now, w.interference.quick = w.Server.Version, w.workload.quick
 	w.interference.ban = w.banned
-	w.interference.terms = func(actor string) { w.Agenda.After(0, func() { w.tellToStop(actor) }) }
-	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.mishap, Clock: w.clockOf, OnStep: w.stepStarted})
+	w.interference.terminate = func(actor string) { w.Agenda.After(0, func() { w.terminate(actor) }) }
+	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf, OnStep: w.stepStarted})
 	w.user = w.Server.Actor("user")
 	w.facts = newFacts(w)
 	invariants := s.Invariants
@@ -133,14 +133,14 @@ func newWorld(p Plan, s Config) *World {
 	for _, i := range invariants {
 		w.checks = append(w.checks, i.New(w.facts, w.violated(i)))
 	}
-	if w.workload.judge != nil {
-		w.checks = append(w.checks, w.workload.judge(w.facts, w.violated(Invariant{ID: w.workload.Name})))
+	if w.workload.check != nil {
+		w.checks = append(w.checks, w.workload.check(w.facts, w.violated(Invariant{ID: w.workload.Name})))
 	}
 	return w
 }
 
-// unfold lets everything happen, and returns when it has.
-func (w *World) unfold() {
+// runPhases runs the fault period, the recovery and the idle period.
+func (w *World) runPhases() {
 	for i := range cmp.Or(w.setting.Replicas, w.workload.replicas(w.Plan)) {
 		w.Agenda.After(w.Plan.Seed.Between(0, time.Second, "start", fmt.Sprint(i)), func() { w.start(fmt.Sprint("millrace-", i)) })
 	}
@@ -150,15 +150,15 @@ func (w *World) unfold() {
 		w.sample(w.workload.Duration)
 	}
 	w.collectOrphans()
-	pass(w.workload.Duration)
+	sleep(w.workload.Duration)
 	if w.workload.brief {
 		return
 	}
-	w.calm()
-	pass(healing + w.ownWork())
-	pass(time.Minute) // for what events and Leases there may still be
+	w.endFaults()
+	sleep(recoveryTime + w.longestAllowance())
+	sleep(time.Minute) // allow for delayed Events and Lease writes
 	w.mark(&w.facts.QuietStart)
-	pass(quiet)
+	sleep(idlePeriod)
 	w.mark(&w.facts.End)
 	w.scrape()
 }
@@ -170,27 +170,27 @@ func (w *World) mark(at *time.Time) {
 	*at = time.Now()
 }
 
-func (w *World) ownWork() time.Duration {
+func (w *World) longestAllowance() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.facts.ownWork()
+	return w.facts.longestAllowance()
 }
 
-// pass lets time pass.
-func pass(d time.Duration) { <-time.After(d) }
+// sleep waits for d of virtual time.
+func sleep(d time.Duration) { <-time.After(d) }
 
-// calm lets nothing go wrong from now on.
-func (w *World) calm() {
-	w.ledger.settle()
+// endFaults ends the fault period.
+func (w *World) endFaults() {
+	w.draws.stop()
 	w.interference.thaw()
 	w.mark(&w.facts.FaultsEnd)
 	w.notef("nothing goes wrong from now on")
 }
 
-// saw is told of each exchange, under the server's lock.
-func (w *World) saw(e apiserver.Exchange) {
+// onExchange is called for each exchange, with the server's lock held.
+func (w *World) onExchange(e apiserver.Exchange) {
 	w.kubelet.OnExchange(e)
-	w.interference.blindfold.see(e)
+	w.interference.withholder.see(e)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.lines.exchange(time.Since(w.begun), e)
@@ -200,7 +200,7 @@ func (w *World) saw(e apiserver.Exchange) {
 	if e.Committed() && e.Resource != "leases" && e.Resource != "events" {
 		w.owners++
 	}
-	if program(e.Actor) {
+	if isController(e.Actor) {
 		w.requests++
 		if e.Committed() && work(e.Request) {
 			w.writes++
@@ -211,7 +211,7 @@ func (w *World) saw(e apiserver.Exchange) {
 	}
 	w.facts.see(e)
 	for _, l := range slices.Clone(w.listeners) {
-		l.hear(e)
+		l.notify(e)
 	}
 	if w.trace != nil {
 		w.trace.changed(e)
@@ -223,9 +223,9 @@ func (w *World) saw(e apiserver.Exchange) {
 	}
 }
 
-// told is told of each event of a watch.
-func (w *World) told(e apiserver.Event, v apiserver.EventVerdict) {
-	change := w.interference.blindfold.told(e)
+// onEvent is called for each watch event.
+func (w *World) onEvent(e apiserver.Event, v apiserver.EventVerdict) {
+	change := w.interference.withholder.seeEvent(e)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if v.Fault != "" {
@@ -235,7 +235,7 @@ func (w *World) told(e apiserver.Event, v apiserver.EventVerdict) {
 		return
 	}
 	if v.Arrives() {
-		w.facts.told(e)
+		w.facts.seeEvent(e)
 		for _, c := range w.checks {
 			if c.OnEvent != nil {
 				c.OnEvent(e)
@@ -243,7 +243,7 @@ func (w *World) told(e apiserver.Event, v apiserver.EventVerdict) {
 		}
 	}
 	if w.trace != nil {
-		w.trace.told(e, change, time.Now())
+		w.trace.seeEvent(e, change, time.Now())
 	}
 	w.lines.event(time.Since(w.begun), e, v.Fault)
 }
@@ -259,27 +259,26 @@ func (w *World) stepStarted(s kubelet.StepStart) {
 	}
 }
 
-// unknown is a resource that the program has come to use and the model lacks:
-// what follows says nothing about the program.
-func (w *World) unknown(path string) {
+// onUnknownPath fails the simulation if the controller uses a resource that the model API server lacks.
+func (w *World) onUnknownPath(path string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.violated(Invariant{ID: "the model"})("%s is not modelled: apiserver/resources.go", path)
+	w.violated(Invariant{ID: "the model"})("%s is not modelled; add it to apiserver/resources.go", path)
 }
 
-// program tells whether an actor is the program.
-func program(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
+// isController reports whether an actor is a process of the controller under test.
+func isController(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
 
-// mishap is what happens to a pod, if anything does.
-func (w *World) mishap(pod *corev1.Pod) kubelet.PodFault {
+// podFault chooses the fault, if any, for a pod.
+func (w *World) podFault(pod *corev1.Pod) kubelet.PodFault {
 	name := pod.Namespace + "/" + pod.Name
-	planned, isPlanned := w.workload.mishap(pod)
+	planned, isPlanned := w.workload.podFault(pod)
 	for _, risk := range kubelet.FaultChances(pod) {
 		switch {
 		case isPlanned && planned.Kind == risk.Kind:
 			w.disturbed(pod, planned.Kind)
 			return planned
-		case !isPlanned && w.ledger.happens("pod "+risk.Kind, risk.Chance, name+" "+string(pod.UID)):
+		case !isPlanned && w.draws.happens("pod "+risk.Kind, risk.Chance, name+" "+string(pod.UID)):
 			w.disturbed(pod, risk.Kind)
 			return kubelet.PodFault{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", name)}
 		}
@@ -292,10 +291,10 @@ func (w *World) disturbed(pod *corev1.Pod, kind string) {
 	defer w.mu.Unlock()
 	w.facts.disturbPod(pod, kind)
 	w.facts.Faults["pod "+kind]++
-	w.lines.mishap(time.Since(w.begun), pod, kind)
+	w.lines.podFault(time.Since(w.begun), pod, kind)
 }
 
-// collectOrphans is the garbage collector.
+// collectOrphans simulates the Kubernetes garbage collector.
 func (w *World) collectOrphans() {
 	collector := w.Server.Actor("garbage collector")
 	n, looked := 0, -1
@@ -313,14 +312,14 @@ func (w *World) collectOrphans() {
 	w.Agenda.After(time.Second, look)
 }
 
-// changed counts what was done to objects that have owners, or are some.
+// changed returns the number of changes so far that may concern the garbage collector.
 func (w *World) changed() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.owners
 }
 
-// A ban refuses requests for a while.
+// A ban applies a fault to all matching requests until it is removed.
 type ban struct {
 	kind string
 	of   func(apiserver.Request) bool
@@ -351,7 +350,7 @@ func (w *World) banned(r apiserver.Request) (string, *apiserver.Verdict) {
 	return "", nil
 }
 
-func (w *World) deafLocked(l *listener) {
+func (w *World) removeListenerLocked(l *listener) {
 	w.listeners = slices.DeleteFunc(slices.Clone(w.listeners), func(other *listener) bool { return other == l })
 }
 
@@ -383,8 +382,8 @@ func (w *World) worked() bool {
 	return w.busy
 }
 
-// takeDown takes the server away until everybody who has taken it away has let it
-// come back: an outage is one, however many cause it.
+// takeDown makes the server unavailable until every caller has called its up function. Overlapping calls form one
+// Outage.
 func (w *World) takeDown() (up func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -418,7 +417,7 @@ func (w *World) violated(i Invariant) func(format string, args ...any) {
 	}
 }
 
-// Result is what became of a plan.
+// Result is the outcome of simulating a plan.
 type Result struct {
 	Plan       Plan
 	Violations []Violation
@@ -426,12 +425,12 @@ type Result struct {
 	Hash       uint64
 	Duration   time.Duration
 	Requests   int
-	Writes     int                      // of TaskRuns and pods, by the program
+	Writes     int                      // committed workload writes by the controller
 	Faults     map[string]int           // by kind
-	Fired      []string                 // names of what could be left out of the plan
-	FirstFired map[string]time.Duration // when each of them happened first
+	Fired      []string                 // the faults and user actions that happened, named as in Plan.Only
+	FirstFired map[string]time.Duration // first occurrence of each entry of Fired
 	Facts      *Facts
-	Trace      *Trace // nil if anything was to go wrong by chance
+	Trace      *Trace // nil if the plan has random faults
 }
 
 func (w *World) result() *Result {
@@ -444,14 +443,14 @@ func (w *World) result() *Result {
 	}
 	r := &Result{
 		Plan: w.Plan, Violations: w.facts.Violations, Lines: w.lines.all, Hash: w.lines.hash, Duration: time.Since(w.begun),
-		Requests: w.requests, Writes: w.writes, Faults: w.facts.Faults, Facts: w.facts, Trace: w.trace, FirstFired: w.ledger.first,
+		Requests: w.requests, Writes: w.writes, Faults: w.facts.Faults, Facts: w.facts, Trace: w.trace, FirstFired: w.draws.first,
 	}
-	for name := range w.ledger.fired {
+	for name := range w.draws.fired {
 		r.Fired = append(r.Fired, name)
 	}
 	slices.Sort(r.Fired)
 	for _, name := range r.Fired {
-		if kind := w.ledger.fired[name]; strings.HasPrefix(kind, "user ") { // no exchange tells of it
+		if kind := w.draws.fired[name]; strings.HasPrefix(kind, "user ") { // onExchange does not count user actions
 			r.Faults[kind]++
 		}
 	}

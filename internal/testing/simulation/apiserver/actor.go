@@ -13,18 +13,17 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// An Actor does things to the store by no network: nothing goes wrong with that,
-// and it takes no time. The kubelet is one, and users are. Errors are those of
-// apimachinery's api/errors.
+// An Actor writes to the store directly, without HTTP, latency or faults. Simulated kubelets and users are Actors. Its
+// methods return apimachinery status errors.
 type Actor struct {
 	server *Server
 	name   string
 }
 
-// Actor makes one. It is safe for use from many goroutines.
+// Actor returns an Actor with the given name. It is safe for concurrent use.
 func (s *Server) Actor(name string) Actor { return Actor{s, name} }
 
-// Create makes an object.
+// Create stores a new object.
 func (a Actor) Create(resource string, object any) (*Object, error) {
 	r := a.server.resources[resource]
 	u, err := r.untyped(object)
@@ -39,15 +38,14 @@ func (a Actor) Create(resource string, object any) (*Object, error) {
 	})
 }
 
-// Change reads an object, has change change it, and writes it. Nobody can get in
-// between.
+// Change reads an object, applies change and updates the object. It retries on conflict.
 func Change[T any](a Actor, resource, subresource string, key types.NamespacedName, change func(*T)) (*Object, error) {
 	for {
 		before, ok := a.server.Object(resource, key)
 		if !ok {
 			return nil, apierrors.NewNotFound(a.server.resources[resource].GroupResource(), key.Name)
 		}
-		object := into[T](before)
+		object := mutableCopy[T](before)
 		change(object)
 		u, err := a.server.resources[resource].untyped(object)
 		if err != nil {
@@ -63,7 +61,7 @@ func Change[T any](a Actor, resource, subresource string, key types.NamespacedNa
 	}
 }
 
-// untyped is an object in Go as it is stored.
+// untyped converts a Go object to the unstructured form in which it is stored.
 func (r *Resource) untyped(object any) (*unstructured.Unstructured, error) {
 	if o, ok := object.(runtime.Object); ok && r.builtIn() {
 		return untype(r, o), nil
@@ -84,7 +82,7 @@ func (a Actor) Patch(resource, subresource string, key types.NamespacedName, pat
 	})
 }
 
-// Delete asks for the deletion of an object.
+// Delete deletes an object, honouring finalizers and grace periods.
 func (a Actor) Delete(resource string, key types.NamespacedName, options metav1.DeleteOptions) (*Object, error) {
 	return a.apply(write{
 		Request:  Request{Verb: "delete", Resource: resource, Key: key},
@@ -110,7 +108,7 @@ type Orphan struct {
 	UID      types.UID
 }
 
-// Orphans are what the garbage collector would delete.
+// Orphans returns the objects that the garbage collector would delete.
 func (s *Server) Orphans() []Orphan {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -145,8 +143,7 @@ func orphaned(o *Object, alive map[types.UID]bool) bool {
 	return len(owners) > 0
 }
 
-// Release takes the owner references to an owner out of an object, as the
-// garbage collector does for a deletion that orphans.
+// Release removes an owner reference from an object, as the garbage collector does for the Orphan propagation policy.
 func (a Actor) Release(resource string, key types.NamespacedName, owner types.UID) error {
 	_, err := Change(a, resource, "", key, func(m *map[string]any) {
 		u := &unstructured.Unstructured{Object: *m}
@@ -164,7 +161,7 @@ func (a Actor) Release(resource string, key types.NamespacedName, owner types.UI
 	return err
 }
 
-// Reason is an error's, for people.
+// Reason returns the status reason of an API error, or "" for other errors.
 func Reason(err error) string {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {

@@ -23,16 +23,16 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A body is an object as somebody wants it.
+// A body is the decoded object of a write request.
 type body struct {
 	*unstructured.Unstructured
 
-	typed   runtime.Object  // of a built-in kind
-	unknown []string        // fields that nobody knows, and that are gone
-	invalid field.ErrorList // what the schema does not allow
+	typed   runtime.Object  // set only for built-in kinds
+	unknown []string        // warnings for the unknown fields that were pruned
+	invalid field.ErrorList // schema violations
 }
 
-// bodies reads objects out of requests.
+// bodies decodes request bodies.
 type bodies struct {
 	strict, proto runtime.Decoder
 	shapes        map[*Resource]func() *shape
@@ -40,7 +40,8 @@ type bodies struct {
 
 func newBodies(all map[string]*Resource) *bodies {
 	b := &bodies{
-		strict: serializerjson.NewSerializerWithOptions(serializerjson.DefaultMetaFactory, scheme.Scheme, scheme.Scheme, serializerjson.SerializerOptions{Strict: true}),
+		strict: serializerjson.NewSerializerWithOptions(serializerjson.DefaultMetaFactory, scheme.Scheme, scheme.Scheme,
+			serializerjson.SerializerOptions{Strict: true}),
 		proto:  protobuf.NewSerializer(scheme.Scheme, scheme.Scheme),
 		shapes: map[*Resource]func() *shape{},
 	}
@@ -52,8 +53,8 @@ func newBodies(all map[string]*Resource) *bodies {
 	return b
 }
 
-// read reads the body of a request.
-func (b *bodies) read(a ask, contentType string, raw []byte) (*body, *apierrors.StatusError) {
+// read decodes a request body according to its content type.
+func (b *bodies) read(a call, contentType string, raw []byte) (*body, *apierrors.StatusError) {
 	media, _, _ := mime.ParseMediaType(contentType)
 	switch {
 	case media == "application/yaml":
@@ -71,18 +72,19 @@ func (b *bodies) read(a ask, contentType string, raw []byte) (*body, *apierrors.
 }
 
 func unsupported(accepted string) *apierrors.StatusError {
-	return status(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, "the body of the request was in an unknown format - accepted media types include: "+accepted)
+	return status(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType,
+		"the body of the request was in an unknown format - accepted media types include: "+accepted)
 }
 
-func (b *bodies) readJSON(a ask, raw []byte) (*body, *apierrors.StatusError) {
+func (b *bodies) readJSON(a call, raw []byte) (*body, *apierrors.StatusError) {
 	if a.resource.builtIn() {
 		return b.typed(a, b.strict, raw)
 	}
 	return b.custom(a, raw)
 }
 
-// typed reads a built-in kind, and fills in what is left out.
-func (b *bodies) typed(a ask, from runtime.Decoder, raw []byte) (*body, *apierrors.StatusError) {
+// typed decodes a built-in kind and applies its defaults.
+func (b *bodies) typed(a call, from runtime.Decoder, raw []byte) (*body, *apierrors.StatusError) {
 	r, gvk := a.resource, a.resource.gvk()
 	object, is, err := from.Decode(raw, &gvk, nil)
 	strict, lenient := runtime.AsStrictDecodingError(err)
@@ -102,7 +104,7 @@ func (b *bodies) typed(a ask, from runtime.Decoder, raw []byte) (*body, *apierro
 		r.rules.fill(object)
 	}
 	to.Unstructured = untype(r, object)
-	return to, a.tolerates(to.unknown)
+	return to, a.checkUnknownFields(to.unknown)
 }
 
 func untype(r *Resource, object runtime.Object) *unstructured.Unstructured {
@@ -112,8 +114,8 @@ func untype(r *Resource, object runtime.Object) *unstructured.Unstructured {
 	return u
 }
 
-// custom reads a custom resource, and takes out what its schema does not know.
-func (b *bodies) custom(a ask, raw []byte) (*body, *apierrors.StatusError) {
+// custom decodes a custom resource and prunes unknown fields.
+func (b *bodies) custom(a call, raw []byte) (*body, *apierrors.StatusError) {
 	u := &unstructured.Unstructured{}
 	gvk, err := serializerjson.DefaultMetaFactory.Interpret(raw)
 	if err == nil && gvk.Kind == "" {
@@ -127,7 +129,8 @@ func (b *bodies) custom(a ask, raw []byte) (*body, *apierrors.StatusError) {
 		return nil, undecodable(a.resource, gvk, err, raw)
 	}
 	if want := a.gv.String(); u.GetAPIVersion() != want {
-		return nil, apierrors.NewBadRequest(fmt.Sprintf("the API version in the data (%s) does not match the expected API version (%s)", u.GetAPIVersion(), want))
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("the API version in the data (%s) does not match the expected API version (%s)",
+			u.GetAPIVersion(), want))
 	}
 	to := &body{Unstructured: u}
 	if gvk.Kind != a.resource.Kind {
@@ -140,11 +143,11 @@ func (b *bodies) custom(a ask, raw []byte) (*body, *apierrors.StatusError) {
 		to.unknown[i] = fmt.Sprintf("unknown field %q", path)
 	}
 	slices.Sort(to.unknown)
-	return to, a.tolerates(to.unknown)
+	return to, a.checkUnknownFields(to.unknown)
 }
 
-// tolerates refuses fields that nobody knows, where whoever asks wants that.
-func (a ask) tolerates(unknown []string) *apierrors.StatusError {
+// checkUnknownFields rejects unknown fields if the request has fieldValidation=Strict.
+func (a call) checkUnknownFields(unknown []string) *apierrors.StatusError {
 	if len(unknown) == 0 || a.query.Get("fieldValidation") != metav1.FieldValidationStrict {
 		return nil
 	}
@@ -152,7 +155,7 @@ func (a ask) tolerates(unknown []string) *apierrors.StatusError {
 		a.resource.Kind, a.resource.Version, a.resource.Kind, strings.Join(unknown, ", ")))
 }
 
-// undecodable says why something is no object of a kind.
+// undecodable returns the error for a body that cannot be decoded as the resource's kind.
 func undecodable(r *Resource, is *schema.GroupVersionKind, err error, raw []byte) *apierrors.StatusError {
 	if is != nil && is.Kind != "" {
 		return apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", is.Kind, is.Version, r.Kind, err))
@@ -168,9 +171,8 @@ func undecodable(r *Resource, is *schema.GroupVersionKind, err error, raw []byte
 	return apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized (must be of type %s): %v (%s)", r.Kind, err, summary))
 }
 
-// agrees tells whether an object is the one of the path. A new one need not have
-// a name yet, and takes the path's namespace.
-func (b *body) agrees(a ask) *apierrors.StatusError {
+// matchPath checks the object's name and namespace against the URL, and defaults the namespace. A create needs no name.
+func (b *body) matchPath(a call) *apierrors.StatusError {
 	ns := b.GetNamespace()
 	switch name := b.GetName(); {
 	case a.Verb == "create":
@@ -200,7 +202,7 @@ func decodeOptions(raw []byte) (metav1.DeleteOptions, error) {
 	}
 	options, ok := decoded.(*metav1.DeleteOptions)
 	if !ok {
-		return o, fmt.Errorf("the body of a deletion is a %T", decoded)
+		return o, fmt.Errorf("got a %T in the body of a delete request, want DeleteOptions", decoded)
 	}
 	return *options, nil
 }

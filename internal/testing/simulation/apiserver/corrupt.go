@@ -15,41 +15,39 @@ import (
 // A Corruption damages an object in a response. The stored object is unchanged.
 type Corruption int
 
-// What can be made of an object. The first four nobody can use; the others mean
-// what they did before, in more words.
+// The kinds of corruption. Truncated to WrongKind make the object unusable. The later ones preserve its meaning.
 const (
 	Intact        Corruption = iota
 	Truncated                // its second half is missing
-	Malformed                // a field of it is of another type; its name can be read
-	Nameless                 // its metadata are no metadata
+	Malformed                // one field is invalid, but the name is readable
+	Nameless                 // metadata is a number instead of an object
 	WrongKind                // a ConfigMap that has the object's metadata
-	UnknownFields            // members that no client knows
-	NullMaps                 // null, or nothing, where there are no labels, annotations, owners, status
-	Huge                     // 1.5 MB of what no client knows
+	UnknownFields            // extra fields that no client knows
+	NullMaps                 // absent labels, annotations, owners and status are sent as null or empty
+	Huge                     // an unknown field of 1.5 MB
 	ManyManagers             // 10,000 entries of managedFields
 )
 
-// How much too much is.
+// The sizes for the corruptions Huge and ManyManagers.
 const (
 	hugeBytes    = 1_500_000
 	manyManagers = 10_000
 )
 
-// spoiled is the object as the watch sends it.
-func (f *follower) spoiled(o *Object, how Corruption) []byte {
+// corrupted encodes an object for this watch with the given corruption.
+func (f *watcher) corrupted(o *Object, how Corruption) []byte {
 	switch {
 	case how == Intact:
 		return f.encoded(o)
 	case f.binary():
-		return sealed(o, how)
+		return corruptProtobuf(o, how)
 	default:
-		return spoilJSON(o, how)
+		return corruptJSON(o, how)
 	}
 }
 
-// felt takes the name of what goes wrong from a list that shows the same with it
-// as without: nobody is to count that.
-func (s *Server) felt(a ask, p page) ask {
+// dropIneffectiveFault clears a fault that does not change the list response, so that it is not counted.
+func (s *Server) dropIneffectiveFault(a call, p page) call {
 	v := &a.verdict
 	switch {
 	case v.Corrupt != Intact && len(p.objects) == 0:
@@ -60,36 +58,37 @@ func (s *Server) felt(a ask, p page) ask {
 	return a
 }
 
-// spoilList is a list, one item of which is spoiled.
-func spoilList(a ask, p page) []byte {
+// corruptList encodes a list with one corrupted item.
+func corruptList(a call, p page) []byte {
 	item := a.verdict.Item % len(p.objects)
 	if !a.binary() {
 		items := make([][]byte, len(p.objects))
 		for i, o := range p.objects {
 			items[i] = bytes.TrimSpace(o.JSON())
 		}
-		items[item] = spoilJSON(p.objects[item], a.verdict.Corrupt)
-		head := fmt.Sprintf(`{"kind":"%sList","apiVersion":%q,"metadata":%s,"items":[`, a.resource.Kind, a.resource.apiVersion(), must(json.Marshal(p.ListMeta)))
+		items[item] = corruptJSON(p.objects[item], a.verdict.Corrupt)
+		head := fmt.Sprintf(`{"kind":"%sList","apiVersion":%q,"metadata":%s,"items":[`, a.resource.Kind,
+			a.resource.apiVersion(), must(json.Marshal(p.ListMeta)))
 		return fmt.Appendf(nil, "%s%s]}\n", head, bytes.Join(items, []byte(",")))
 	}
-	list := block(nil, 1, must(p.Marshal()))
+	list := appendField(nil, 1, must(p.Marshal()))
 	for i, o := range p.objects {
 		body := bodyOf(o)
 		if i == item {
-			_, body = spoilBody(o, a.verdict.Corrupt)
+			_, body = corruptBody(o, a.verdict.Corrupt)
 		}
-		list = block(list, 2, body)
+		list = appendField(list, 2, body)
 	}
-	return seal(metav1.TypeMeta{APIVersion: a.resource.apiVersion(), Kind: a.resource.Kind + "List"}, list)
+	return envelope(metav1.TypeMeta{APIVersion: a.resource.apiVersion(), Kind: a.resource.Kind + "List"}, list)
 }
 
-func spoilJSON(o *Object, how Corruption) []byte {
+func corruptJSON(o *Object, how Corruption) []byte {
 	raw := bytes.TrimSpace(o.JSON())
 	switch how {
 	case Truncated:
 		return raw[:len(raw)/2]
 	case Malformed:
-		return with(raw, `"labels":["none"]`)
+		return appendToMetadata(raw, `"labels":["none"]`)
 	case Nameless:
 		return bytes.Replace(raw, []byte(`"metadata":{`), []byte(`"metadata":7,"was":{`), 1)
 	case WrongKind:
@@ -102,16 +101,17 @@ func spoilJSON(o *Object, how Corruption) []byte {
 	case Huge:
 		return fmt.Appendf(nil, `%s,"huge":%q}`, raw[:len(raw)-1], strings.Repeat("x", hugeBytes))
 	case ManyManagers:
-		entry := `{"manager":"m","operation":"Update","apiVersion":"v1","time":"2000-01-01T00:00:00Z","fieldsType":"FieldsV1","fieldsV1":{"f:metadata":{"f:labels":{".":{}}}}}`
-		return with(raw, `"managedFields":[`+strings.Repeat(entry+",", manyManagers-1)+entry+`]`)
+		entry := `{"manager":"m","operation":"Update","apiVersion":"v1","time":"2000-01-01T00:00:00Z",` +
+			`"fieldsType":"FieldsV1","fieldsV1":{"f:metadata":{"f:labels":{".":{}}}}}`
+		return appendToMetadata(raw, `"managedFields":[`+strings.Repeat(entry+",", manyManagers-1)+entry+`]`)
 	default:
 		return raw
 	}
 }
 
-// with puts a member behind all others of the metadata, so that it is the one that
-// counts, and what stands before it was read.
-func with(raw []byte, member string) []byte {
+// appendToMetadata adds a JSON member at the end of metadata. It overrides any duplicate, and decoders read the name
+// first.
+func appendToMetadata(raw []byte, member string) []byte {
 	at := bytes.Index(raw, []byte(`"metadata":{`)) + len(`"metadata":`)
 	d := json.NewDecoder(bytes.NewReader(raw[at:]))
 	var metadata json.RawMessage
@@ -126,7 +126,7 @@ func nulls(o *Object, raw []byte) []byte {
 	metadata, _ := o.Object["metadata"].(map[string]any)
 	for _, name := range []string{"labels", "annotations", "ownerReferences", "finalizers", "managedFields"} {
 		if _, ok := metadata[name]; !ok {
-			raw = with(raw, fmt.Sprintf("%q:null", name))
+			raw = appendToMetadata(raw, fmt.Sprintf("%q:null", name))
 		}
 	}
 	if _, ok := o.Object["status"]; !ok {
@@ -135,31 +135,31 @@ func nulls(o *Object, raw []byte) []byte {
 	return raw
 }
 
-// sealed is an object in protobuf, spoiled.
-func sealed(o *Object, how Corruption) []byte {
-	about, body := spoilBody(o, how)
-	return seal(about, body)
+// corruptProtobuf encodes a corrupted object as protobuf.
+func corruptProtobuf(o *Object, how Corruption) []byte {
+	about, body := corruptBody(o, how)
+	return envelope(about, body)
 }
 
-func spoilBody(o *Object, how Corruption) (about metav1.TypeMeta, body []byte) {
+func corruptBody(o *Object, how Corruption) (about metav1.TypeMeta, body []byte) {
 	about = metav1.TypeMeta{APIVersion: o.resource.apiVersion(), Kind: o.resource.Kind}
 	body = bodyOf(o)
 	switch how {
 	case Truncated:
 		return about, body[:len(body)/2]
 	case Malformed:
-		return about, append(bytes.Clone(body), 3<<3|2, 0xff, 0x7f) // a status that is longer than what is left
+		return about, append(bytes.Clone(body), 3<<3|2, 0xff, 0x7f) // a status field whose length exceeds the remaining bytes
 	case Nameless:
-		return about, append([]byte{1 << 3, 7}, body...) // metadata that are a number
+		return about, append([]byte{1 << 3, 7}, body...) // metadata encoded as a varint
 	case WrongKind:
 		metadata := must(metadataOf(o))
-		return metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, block(nil, 1, metadata)
+		return metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, appendField(nil, 1, metadata)
 	case UnknownFields:
-		return about, block(bytes.Clone(body), 999, []byte("from the future"))
+		return about, appendField(bytes.Clone(body), 999, []byte("from the future"))
 	case NullMaps:
-		return about, block(bytes.Clone(body), 3, nil) // a status with nothing in it, behind the one that counts
+		return about, appendField(bytes.Clone(body), 3, nil) // a second, empty status field
 	case Huge:
-		return about, block(bytes.Clone(body), 999, bytes.Repeat([]byte("x"), hugeBytes))
+		return about, appendField(bytes.Clone(body), 999, bytes.Repeat([]byte("x"), hugeBytes))
 	case ManyManagers:
 		return about, bodyOf(managed(o))
 	default:
@@ -185,14 +185,14 @@ func managed(o *Object) *Object {
 			FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{}}`),
 		}
 	}
-	// Not into the unstructured: that would decode them one by one.
+	// Set the entries on the typed object only, because converting each of them to unstructured is slow.
 	object := newObject(o.resource, u, o.version)
 	typed := object.typed()
-	typed.(metav1.Object).SetManagedFields(entries) //nolint:forcetypeassert // each kind is one
+	typed.(metav1.Object).SetManagedFields(entries) //nolint:forcetypeassert // every kind implements metav1.Object
 	return object
 }
 
-// bodyOf is an object in protobuf, bare.
+// bodyOf returns an object's protobuf encoding without the Kubernetes envelope.
 func bodyOf(o *Object) []byte {
 	m, ok := o.typed().(interface{ Marshal() ([]byte, error) })
 	if !ok {
@@ -201,14 +201,14 @@ func bodyOf(o *Object) []byte {
 	return must(m.Marshal())
 }
 
-// seal puts a body into the envelope of Kubernetes.
-func seal(about metav1.TypeMeta, body []byte) []byte {
+// envelope wraps a protobuf message in the Kubernetes envelope.
+func envelope(about metav1.TypeMeta, body []byte) []byte {
 	u := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: about.APIVersion, Kind: about.Kind}, Raw: body}
 	return append([]byte("k8s\x00"), must(u.Marshal())...)
 }
 
-// block appends a field of protobuf that has a length.
-func block(to []byte, number uint64, value []byte) []byte {
+// appendField appends a length-delimited protobuf field.
+func appendField(to []byte, number uint64, value []byte) []byte {
 	to = binary.AppendUvarint(to, number<<3|2)
 	to = binary.AppendUvarint(to, uint64(len(value)))
 	return append(to, value...)

@@ -21,60 +21,58 @@ import (
 	"millrace/wire"
 )
 
-// spoiling spoils each list and each event of pods in one way.
-type spoiling struct {
+// corrupter corrupts the pod "b" in every list and watch.
+type corrupter struct {
 	apiserver.NoFaults
 
 	how apiserver.Corruption
 }
 
-func (s spoiling) Request(r apiserver.Request) apiserver.Verdict {
+func (s corrupter) Request(r apiserver.Request) apiserver.Verdict {
 	if r.Verb != "list" {
 		return apiserver.Verdict{}
 	}
 	return apiserver.Verdict{Corrupt: s.how, Item: 1}
 }
 
-func (s spoiling) Event(e apiserver.Event) apiserver.EventVerdict {
+func (s corrupter) Event(e apiserver.Event) apiserver.EventVerdict {
 	if e.Object.GetName() != "b" {
 		return apiserver.EventVerdict{}
 	}
 	return apiserver.EventVerdict{Corrupt: s.how}
 }
 
-// What is spoiled is one object: those before and behind it are read, and what is
-// stored is whole.
-func TestASpoiledObjectSpoilsNoOther(t *testing.T) {
+func TestCorruptionAffectsOnlyOneObjectInTheResponse(t *testing.T) {
 	unreadable := map[apiserver.Corruption]bool{apiserver.Truncated: true, apiserver.Malformed: true, apiserver.Nameless: true}
 	for how := apiserver.Truncated; how <= apiserver.ManyManagers; how++ {
 		for _, encoding := range encodings {
-			bubble(t, encoding, spoiling{how: how}, func(ctx context.Context, r *rig) {
+			withServer(t, encoding, corrupter{how: how}, func(ctx context.Context, r *fixture) {
 				for _, name := range []string{"a", "b", "c"} {
 					if _, err := r.Actor("user").Create("pods", pod(name)); err != nil {
 						r.Fatal(err)
 					}
 				}
 				listed, refused, err := r.scanList(ctx, encoding)
-				inList := encoding == runtime.ContentTypeProtobuf || how != apiserver.Truncated // of a cut object of JSON the list is cut as well
+				inList := encoding == runtime.ContentTypeProtobuf || how != apiserver.Truncated // a truncated JSON item breaks the whole list
 				if want := 3; inList && (err != nil || len(listed)+refused != want || (refused == 1) != unreadable[how]) {
-					r.Errorf("%s, spoiled as %d: a list of %v, %d unreadable: %v", encoding, how, listed, refused, err)
+					r.Errorf("%s, corruption %d: the list returned %v and %d unreadable items: %v", encoding, how, listed, refused, err)
 				} else if !inList && err == nil {
-					r.Errorf("%s: the list was read", encoding)
+					r.Errorf("%s: got no error for a list with a truncated item", encoding)
 				}
-				told, refused := r.scanWatch(ctx, encoding, 3)
-				if len(told)+refused != 3 || (refused == 1) != unreadable[how] || told[len(told)-1] != "c" {
-					r.Errorf("%s, spoiled as %d: a watch of %v, %d unreadable", encoding, how, told, refused)
+				events, refused := r.scanWatch(ctx, encoding, 3)
+				if len(events)+refused != 3 || (refused == 1) != unreadable[how] || events[len(events)-1] != "c" {
+					r.Errorf("%s, corruption %d: the watch returned %v and %d unreadable events", encoding, how, events, refused)
 				}
 				if o, ok := r.Object("pods", types.NamespacedName{Namespace: "default", Name: "b"}); !ok || len(o.JSON()) > 1000 || !json.Valid(o.JSON()) {
-					r.Errorf("stored is %.100s", o.JSON())
+					r.Errorf("the stored object is corrupted: %.100s", o.JSON())
 				}
 			})
 		}
 	}
 }
 
-// rest is a client that hands out bytes.
-func (r *rig) rest(encoding string) rest.Interface {
+// rest returns a REST client for reading raw responses.
+func (r *fixture) rest(encoding string) rest.Interface {
 	cfg := &rest.Config{Host: "http://apiserver", QPS: -1, Transport: &http.Transport{DialContext: r.link.Dial, DisableKeepAlives: true}}
 	cfg.ContentType, cfg.AcceptContentTypes = encoding, encoding
 	client, err := typedcorev1.NewForConfig(cfg)
@@ -84,7 +82,7 @@ func (r *rig) rest(encoding string) rest.Interface {
 	return client.RESTClient()
 }
 
-func (r *rig) scanList(ctx context.Context, encoding string) (names []string, refused int, err error) {
+func (r *fixture) scanList(ctx context.Context, encoding string) (names []string, refused int, err error) {
 	raw, err := r.rest(encoding).Get().Namespace("default").Resource("pods").SetHeader("Accept", encoding).Do(ctx).Raw()
 	if err != nil {
 		return nil, 0, err
@@ -101,8 +99,8 @@ func (r *rig) scanList(ctx context.Context, encoding string) (names []string, re
 	return names, refused, err
 }
 
-// scanWatch reads the first events of a watch from the beginning.
-func (r *rig) scanWatch(ctx context.Context, encoding string, n int) (names []string, refused int) {
+// scanWatch opens a watch and reads its first n events.
+func (r *fixture) scanWatch(ctx context.Context, encoding string, n int) (names []string, refused int) {
 	body, err := r.rest(encoding).Get().Namespace("default").Resource("pods").SetHeader("Accept", encoding).
 		VersionedParams(&metav1.ListOptions{Watch: true}, metav1.ParameterCodec).Timeout(time.Minute).Stream(ctx)
 	if err != nil {

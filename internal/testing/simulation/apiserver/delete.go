@@ -11,10 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// deleted is what the asking for a deletion comes to: the object goes, or is marked
-// while its grace or its finalizers last. A pod is marked in any case, and a watch
-// hears of that before it hears that the pod has gone.
-func (s *Server) deleted(w write, e *Exchange, before *Object) (steps, *apierrors.StatusError) {
+// planDelete removes an object, or sets its deletionTimestamp if it has finalizers or a grace period. A pod always gets
+// a deletionTimestamp first, so watches see MODIFIED before DELETED.
+func (s *Server) planDelete(w write, e *Exchange, before *Object) (writePlan, *apierrors.StatusError) {
 	if p := w.options.Preconditions; p != nil {
 		if p.UID != nil {
 			e.UID = *p.UID
@@ -22,12 +21,12 @@ func (s *Server) deleted(w write, e *Exchange, before *Object) (steps, *apierror
 		if p.ResourceVersion != nil {
 			e.ResourceVersion = *p.ResourceVersion
 		}
-		if err := another(w, e, before); err != nil {
-			return steps{}, err
+		if err := checkDeletePreconditions(w, e, before); err != nil {
+			return writePlan{}, err
 		}
 	}
 	u := before.withOwnMetadata()
-	s.mark(w, before, u)
+	s.markDeleted(w, before, u)
 	finalizers := withPolicy(w.options, u.GetFinalizers())
 	if !slices.Equal(finalizers, u.GetFinalizers()) {
 		u.SetFinalizers(finalizers)
@@ -35,13 +34,13 @@ func (s *Server) deleted(w write, e *Exchange, before *Object) (steps, *apierror
 	pod := w.Resource == "pods"
 	gone := len(finalizers) == 0 && (!pod || *u.GetDeletionGracePeriodSeconds() == 0)
 	if gone && !pod {
-		return steps{gone: true}, nil
+		return writePlan{gone: true}, nil
 	}
 	after := before
 	if unlike(u, before) {
 		after = newObject(w.resource, u, before.version)
 	}
-	return steps{after: after, gone: gone}, nil
+	return writePlan{after: after, gone: gone}, nil
 }
 
 func unlike(u *unstructured.Unstructured, before *Object) bool {
@@ -49,22 +48,23 @@ func unlike(u *unstructured.Unstructured, before *Object) bool {
 	return was == nil || *was != *is || !slices.Equal(before.GetFinalizers(), u.GetFinalizers())
 }
 
-// another refuses the deletion of another object than the one that is meant.
-func another(w write, e *Exchange, before *Object) *apierrors.StatusError {
+// checkDeletePreconditions returns a conflict if the UID or resourceVersion precondition does not match.
+func checkDeletePreconditions(w write, e *Exchange, before *Object) *apierrors.StatusError {
 	kind := schema.GroupResource{Group: w.resource.Group, Resource: w.resource.Kind}
 	switch {
 	case e.UID != "" && e.UID != before.GetUID():
-		return apierrors.NewConflict(kind, w.Key.Name, fmt.Errorf("the UID in the precondition (%s) does not match the UID in record (%s). The object might have been deleted and then recreated", e.UID, before.GetUID()))
+		return apierrors.NewConflict(kind, w.Key.Name, fmt.Errorf("the UID in the precondition (%s) does not match the UID in record (%s). "+
+			"The object might have been deleted and then recreated", e.UID, before.GetUID()))
 	case e.ResourceVersion != "" && e.ResourceVersion != before.GetResourceVersion():
-		return apierrors.NewConflict(kind, w.Key.Name, fmt.Errorf("the ResourceVersion in the precondition (%s) does not match the ResourceVersion in record (%s). The object might have been modified", e.ResourceVersion, before.GetResourceVersion()))
+		return apierrors.NewConflict(kind, w.Key.Name, fmt.Errorf("the ResourceVersion in the precondition (%s) "+
+			"does not match the ResourceVersion in record (%s). The object might have been modified", e.ResourceVersion, before.GetResourceVersion()))
 	default:
 		return nil
 	}
 }
 
-// mark says in an object when it is to go. A later time than one that is there
-// already is not taken.
-func (s *Server) mark(w write, before *Object, u *unstructured.Unstructured) {
+// markDeleted sets deletionTimestamp and the grace period. A repeated delete can only shorten the grace period.
+func (s *Server) markDeleted(w write, before *Object, u *unstructured.Unstructured) {
 	old, grace := before.GetDeletionTimestamp(), graceOf(w, before)
 	if old == nil {
 		at := metav1.NewTime(time.Now().Add(s.clock + time.Duration(grace)*time.Second).Truncate(time.Second))
@@ -84,8 +84,7 @@ func (s *Server) mark(w write, before *Object, u *unstructured.Unstructured) {
 	u.SetDeletionGracePeriodSeconds(&grace)
 }
 
-// graceOf is how long the object may take to go. A pod that is on no node, or
-// has ended, goes at once.
+// graceOf returns the deletion grace period in seconds. It is zero except for a scheduled pod that has not terminated.
 func graceOf(w write, before *Object) int64 {
 	if w.Resource != "pods" {
 		return 0
@@ -104,8 +103,7 @@ func graceOf(w write, before *Object) int64 {
 	return 30
 }
 
-// withPolicy are the finalizers by which the garbage collector knows what is to
-// become of what the object owns.
+// withPolicy returns the finalizers, updated for the request's propagation policy.
 func withPolicy(o metav1.DeleteOptions, finalizers []string) []string {
 	if o.PropagationPolicy == nil {
 		return finalizers

@@ -11,13 +11,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// A form is how an answer is encoded, and whether it is metadata alone.
+// A form is the encoding of a response: JSON or protobuf, and full object or metadata only.
 type form struct {
 	binary, partial bool
 }
 
-// negotiate takes the first form of those that a client accepts. Custom resources
-// have none in protobuf, but their metadata has, and so have refusals.
+// negotiate picks the first supported form in an Accept header. For custom resources, only PartialObjectMetadata and
+// Status responses support protobuf.
 func negotiate(accept string, builtIn bool) (f form, ok bool) {
 	if accept == "" {
 		return f, true
@@ -41,8 +41,8 @@ func negotiate(accept string, builtIn bool) (f form, ok bool) {
 
 const accepted = "application/json, application/yaml, application/vnd.kubernetes.protobuf"
 
-// notAcceptable has two wordings: that of the library that takes paths apart, which
-// knows media types alone, and that of the handlers behind it.
+// notAcceptable returns a 406 error. A real server has two messages for it: one from the router, which checks only
+// media types, and one from the handlers.
 func notAcceptable(accept string, builtIn bool) *apierrors.StatusError {
 	if _, ok := negotiate(accept, true); builtIn && !ok && !strings.Contains(accept, "as=") {
 		err := status(http.StatusNotAcceptable, metav1.StatusReasonNotAcceptable, "406: Not Acceptable\n\nAvailable representations: "+accepted)
@@ -52,12 +52,11 @@ func notAcceptable(accept string, builtIn bool) *apierrors.StatusError {
 	return status(http.StatusNotAcceptable, metav1.StatusReasonNotAcceptable, "only the following media types are accepted: "+accepted)
 }
 
-// status is a refusal without details.
+// status returns a StatusError without details.
 func status(code int32, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
-// contentType of an object in a form.
 func (f form) contentType() string {
 	if f.binary {
 		return runtime.ContentTypeProtobuf
@@ -65,7 +64,6 @@ func (f form) contentType() string {
 	return runtime.ContentTypeJSON
 }
 
-// encoded is one object in a form.
 func (f form) encoded(o *Object) []byte {
 	switch {
 	case f.partial && f.binary:
@@ -79,7 +77,7 @@ func (f form) encoded(o *Object) []byte {
 	}
 }
 
-// status in a form.
+// status encodes a Status response.
 func (f form) status(s metav1.Status) []byte {
 	s.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	if f.binary {

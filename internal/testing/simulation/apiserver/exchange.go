@@ -9,22 +9,22 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A Request is what somebody asks, by name: no two of a simulation are equal.
+// A Request identifies an API request uniquely within a simulation.
 type Request struct {
-	Actor       string // who asks; a process that was started again is somebody else
+	Actor       string // the sender; a restarted process has a new name
 	Verb        string // get, list, watch, create, update, patch, delete
 	Group       string
 	Resource    string
 	Subresource string
 	Key         types.NamespacedName
-	OnlyName    string // a list or a watch: the one name that it asks for
-	Labels      string // a list in one namespace: its label selector
-	Continues   bool   // a list: it asks for another page
-	Initial     bool   // a watch: it asks for the present objects first
-	Nth         int    // of those that are otherwise equal, from 1
+	OnlyName    string // for a list or watch: the metadata.name field selector
+	Labels      string // for a namespaced list: the label selector
+	Continues   bool   // for a list: it has a continue token
+	Initial     bool   // for a watch: it sets sendInitialEvents
+	Nth         int    // numbers otherwise equal requests, from 1
 }
 
-// String names the request, for people and for draws.
+// String names the request. The name appears in timelines and seeds random draws, so changing it changes every replay.
 func (r Request) String() string {
 	path := r.Resource
 	if r.Key.Namespace != "" {
@@ -49,7 +49,7 @@ func (r Request) String() string {
 	return r.Actor + " " + verb + " " + path + " #" + strconv.Itoa(r.Nth)
 }
 
-// IsWrite tells whether the request is to change something.
+// IsWrite reports whether the verb is create, update, patch or delete.
 func (r Request) IsWrite() bool {
 	switch r.Verb {
 	case "create", "update", "patch", "delete":
@@ -59,35 +59,35 @@ func (r Request) IsWrite() bool {
 	}
 }
 
-// An Exchange is a request and what came of it. For a write it is told when it
-// is committed or refused, for the rest when it is answered.
+// An Exchange is a request and its outcome. The server reports a write when it commits or rejects it, and a read when
+// it responds.
 type Exchange struct {
 	Request
 
-	Sent   time.Time // when the request had come in
+	Sent   time.Time // when the server received the request
 	At     time.Time // when the server acted
-	Code   int       // of the answer that the server gave, or would have given; 0: it never acted
-	Reason string    // the reason in that answer, if it is a refusal
-	// Message is that of a rejected write.
+	Code   int       // HTTP status, even if the response was lost; 0 if the server never acted
+	Reason string    // status reason of an error response
+	// Message is the error message of a rejected write.
 	Message string
-	// Owner is the controller of the object in a create that the store rejected.
+	// Owner is the UID of the controller owner of an object whose create the store rejected.
 	Owner types.UID
-	// Fault is what went wrong, in the words of who made it go wrong.
+	// Fault names the injected fault, if any.
 	Fault string
-	// Lost: the answer never reached whoever had asked.
+	// Lost is true if the response never reached the client.
 	Lost bool
 
-	// Body is of a patch.
+	// Body is the body of a patch request.
 	Body []byte
-	// UID and ResourceVersion are what the write insists on.
+	// UID and ResourceVersion are the write's preconditions.
 	UID             types.UID
 	ResourceVersion string
 
-	// Before and After are of a write that was committed: nil for nothing.
+	// Before and After are the object around a committed write. Before is nil for a create, and After for a removal.
 	Before, After *Object
 }
 
-// Committed tells whether something was changed.
+// Committed reports whether the request changed the store.
 func (e Exchange) Committed() bool { return e.Before != e.After }
 
 // String is one line of a timeline, without the time.

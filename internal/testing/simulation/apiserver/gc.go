@@ -7,9 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Collect does what there is to do for a garbage collector, once: it deletes what
-// its owners have left behind, and lets go of owners that wait for what they own,
-// or for its being left alone.
+// Collect runs one pass of garbage collection. It deletes objects whose owners are gone, and processes the orphan and
+// foregroundDeletion finalizers.
 func (a Actor) Collect() {
 	for _, o := range a.server.Orphans() {
 		_, _ = a.Delete(o.Resource, o.Key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &o.UID}})
@@ -43,7 +42,7 @@ func owns(owner, o *Object) bool {
 	return slices.ContainsFunc(o.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.UID == owner.GetUID() })
 }
 
-// all objects of which something is true, in an order that does not change.
+// all returns the matching objects of all resources in a deterministic order.
 func (s *Server) all(which func(*Object) bool) (found []*Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

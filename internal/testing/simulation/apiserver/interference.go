@@ -6,19 +6,19 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// Interference decides what goes wrong, and how long all takes. It is called
-// without the server's lock, from many goroutines.
+// Interference chooses the latencies and faults of requests and watch events. The server calls it concurrently, without
+// holding its lock.
 type Interference interface {
-	// Request is asked once about each request.
+	// Request is called once for each request.
 	Request(Request) Verdict
-	// Event is asked once about each event of a watch.
+	// Event is called once for each watch event.
 	Event(Event) EventVerdict
 }
 
 // A Phase is a point in the handling of a request.
 type Phase int
 
-// The moments at which an answer can be lost, or a process killed.
+// The phases at which a connection can be lost or the client killed.
 const (
 	Never Phase = iota
 	BeforeActing
@@ -26,83 +26,79 @@ const (
 	AfterResponse
 )
 
-// A Verdict says what becomes of a request. The zero Verdict lets it pass.
+// A Verdict specifies the latency and faults of a request. The zero value means no delay and no fault.
 type Verdict struct {
-	// Fault names what goes wrong, for people; empty if nothing does.
+	// Fault is the fault's name in timelines and counts, or empty.
 	Fault string
-	// RequestDelay is the way to the server, Linger the way back.
+	// RequestDelay and ResponseDelay are the network latencies to and from the server.
 	RequestDelay, ResponseDelay time.Duration
-	// Reject is an answer in place of acting.
+	// Reject, if set, is returned instead of executing the request.
 	Reject *apierrors.StatusError
-	// Lose is when the connection breaks; with Hang it does not break, and
-	// nothing more comes, until whoever had asked goes away.
+	// Lose is the phase at which the connection breaks. With Hang, it instead stays silent until the client gives up.
 	Lose Phase
 	Hang bool
-	// Kill is when the process that asked dies: it is told nothing any more, and
-	// nothing that it sends arrives.
+	// Kill is the phase at which the client process is killed. It sends and receives nothing afterwards.
 	Kill Phase
-	// Late is for who dies before the server acts: what it had sent was under way, and
-	// the server acts that much later. 0: it never does.
+	// Late makes the server execute the request this long after a Kill at BeforeActing. If zero, the request is
+	// dropped.
 	Late time.Duration
-	// BytesPerSecond is how fast the answer is, as long as Slow returns true; 0 for
-	// at once.
+	// BytesPerSecond throttles the response while Slow returns true. Zero means no limit.
 	BytesPerSecond int
 	Slow           func() bool
-	// Lag shows a list that need not be of now as of that many versions ago.
+	// Lag serves a list from this many resourceVersions ago, if the request allows stale data.
 	Lag int
-	// AsOf shows any list as of that version, whatever it asked for: a server that
-	// does not keep its word. 0: it does.
+	// AsOf, if not zero, serves a list at this resourceVersion even if the request requires newer data.
 	AsOf uint64
 	// End ends a watch as soon as it is open.
 	End WatchEnd
-	// Mute accepts a watch, and never says anything.
+	// Mute accepts a watch but never sends an event.
 	Mute bool
-	// Bookmarks: how the watch's are.
+	// Bookmarks selects the watch's bookmark behaviour.
 	Bookmarks Bookmarks
-	// Corrupt spoils one item of a list, as it is sent: the one that Item picks.
+	// Corrupt damages one item of a list response. Item is its index, modulo the list's length.
 	Corrupt Corruption
 	Item    int
 }
 
-// Bookmarks are what a watch says once a minute.
+// Bookmarks specifies how a watch sends bookmark events. Normally it sends one per minute.
 type Bookmarks int
 
-// How bookmarks can be.
+// The bookmark behaviours of a watch.
 const (
 	NormalBookmarks Bookmarks = iota
 	NoBookmarks
-	OldBookmarks  // of where the watch began
-	LateBookmarks // up to so late that whoever waits gives up
+	OldBookmarks  // always carry the resourceVersion at which the watch started
+	LateBookmarks // delayed, sometimes beyond the client's timeout
 )
 
-// An Event is one that a watch is about to tell.
+// An Event is a watch event that the server is about to send.
 type Event struct {
 	Watch   Request
-	N       int    // of this watch, from 1
+	N       int    // 1-based position in this watch
 	Type    string // ADDED, MODIFIED, DELETED, BOOKMARK
 	Object  *Object
-	Before  *Object // of MODIFIED: the version before
-	Initial bool    // of the initial events, or the bookmark that ends them
+	Before  *Object // for MODIFIED: the previous version
+	Initial bool    // an initial event, or the bookmark that ends them
 }
 
-// An EventVerdict says what becomes of an event. The zero one lets it pass.
+// An EventVerdict specifies the latency and faults of a watch event. The zero value means no delay and no fault.
 type EventVerdict struct {
 	Fault string
 	Delay time.Duration
-	// Skip does not tell it, if the object has another version when the wait is
-	// over: then that one is told, as ADDED if none was before.
+	// Skip drops the event if the object has a newer version after Delay. If it drops an ADDED, the next event becomes
+	// ADDED.
 	Skip bool
-	// Twice tells it twice.
+	// Twice sends the event twice.
 	Twice bool
-	// Older tells an older version of the object after it.
+	// Older sends the object's previous version after the event.
 	Older bool
-	// Corrupt spoils the object, as it is sent.
+	// Corrupt damages the object in the event.
 	Corrupt Corruption
-	// End ends the watch in its place.
+	// End ends the watch instead of sending the event.
 	End WatchEnd
 }
 
-// Arrives tells whether the watcher gets an object that it can read.
+// Arrives reports whether the client receives a readable object.
 func (v EventVerdict) Arrives() bool {
 	return v.End == StayOpen && (v.Corrupt == Intact || v.Corrupt >= UnknownFields)
 }
@@ -110,17 +106,17 @@ func (v EventVerdict) Arrives() bool {
 // WatchEnd is how a watch ends.
 type WatchEnd int
 
-// How a watch can end.
+// The ways in which the server can end a watch.
 const (
 	StayOpen WatchEnd = iota
 	Close
-	CloseMidEvent // in the middle of the event
+	CloseMidEvent // drop the connection after half of an event
 	Reset
 	Expire // an ERROR event with 410
 	StopSending
 )
 
-// NoFaults is no interference at all, and takes no time; for tests.
+// NoFaults is an Interference without latency or faults.
 type NoFaults struct{}
 
 // Request lets every request pass.

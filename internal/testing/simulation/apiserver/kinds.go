@@ -11,41 +11,40 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// rules are what servers do to objects of one built-in kind: what they fill in
-// and what they refuse, as far as the program can come upon it.
+// rules holds the defaulting and validation of one built-in kind, as far as it affects the controller.
 type rules struct {
 	global, status bool
 	fields         []string
-	// insists on a version in each update.
-	insists bool
-	// upserts: an update makes what is not there.
+	// requiresVersion is true if an update must specify a resourceVersion.
+	requiresVersion bool
+	// upserts is true if an update creates a missing object.
 	upserts bool
-	// counts its generations.
-	counts bool
-	// fill in what was left out, of any body.
+	// hasGeneration is true if the server maintains metadata.generation.
+	hasGeneration bool
+	// fill applies defaults on every write.
 	fill func(runtime.Object)
-	// begin fills in what belongs to a new object alone.
-	begin func(runtime.Object)
-	// check an object. Before is nil for a new one.
+	// onCreate sets the fields that only a new object gets.
+	onCreate func(runtime.Object)
+	// check validates an object. For a create, before is nil.
 	check func(before, after runtime.Object) field.ErrorList
 }
 
-// ruled gives functions of one type the type that rules have.
+// ruled adapts a function on *T to a function on runtime.Object.
 func ruled[T any](f func(*T)) func(runtime.Object) {
-	return func(o runtime.Object) { f(any(o).(*T)) } //nolint:forcetypeassert // the rules of a kind meet that kind
+	return func(o runtime.Object) { f(any(o).(*T)) } //nolint:forcetypeassert // rules get only objects of their kind
 }
 
 func checked[T any](f func(before, after *T) field.ErrorList) func(before, after runtime.Object) field.ErrorList {
 	return func(before, after runtime.Object) field.ErrorList {
 		var b *T
 		if before != nil {
-			b = any(before).(*T) //nolint:forcetypeassert // the rules of a kind meet that kind
+			b = any(before).(*T) //nolint:forcetypeassert // rules get only objects of their kind
 		}
-		return f(b, any(after).(*T)) //nolint:forcetypeassert // the rules of a kind meet that kind
+		return f(b, any(after).(*T)) //nolint:forcetypeassert // rules get only objects of their kind
 	}
 }
 
-// orElse sets what is not set.
+// orElse assigns value if the target has its zero value.
 func orElse[T comparable](at *T, value T) {
 	var zero T
 	if *at == zero {
@@ -92,7 +91,7 @@ func secretRules() rules {
 }
 
 func leaseRules() rules {
-	return rules{insists: true, upserts: true, check: checked(func(_, after *coordinationv1.Lease) (errs field.ErrorList) {
+	return rules{requiresVersion: true, upserts: true, check: checked(func(_, after *coordinationv1.Lease) (errs field.ErrorList) {
 		if d := after.Spec.LeaseDurationSeconds; d != nil && *d <= 0 {
 			errs = append(errs, field.Invalid(field.NewPath("spec", "leaseDurationSeconds"), *d, "must be greater than 0"))
 		}
@@ -166,11 +165,12 @@ func claimRules() rules {
 
 func podRules() rules {
 	return rules{
-		status: true, counts: true,
-		fields: []string{"spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName", "spec.hostNetwork", "status.phase", "status.podIP", "status.nominatedNodeName"},
-		fill:   ruled(fillPod),
-		begin:  ruled(beginPod),
-		check:  checked(checkPod),
+		status: true, hasGeneration: true,
+		fields: []string{"spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName",
+			"spec.hostNetwork", "status.phase", "status.podIP", "status.nominatedNodeName"},
+		fill:     ruled(fillPod),
+		onCreate: ruled(admitPod),
+		check:    checked(checkPod),
 	}
 }
 
@@ -245,8 +245,8 @@ func fillPaths(files []corev1.DownwardAPIVolumeFile) {
 	}
 }
 
-// beginPod is what admission does, and a new pod's status.
-func beginPod(p *corev1.Pod) {
+// admitPod applies the default admission plugins to a new pod and sets its initial status.
+func admitPod(p *corev1.Pod) {
 	s := &p.Spec
 	orElse(&s.ServiceAccountName, "default")
 	s.DeprecatedServiceAccount = s.ServiceAccountName
@@ -255,14 +255,15 @@ func beginPod(p *corev1.Pod) {
 	for _, key := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
 		if !slices.ContainsFunc(s.Tolerations, func(t corev1.Toleration) bool { return t.Key == key }) {
 			seconds := int64(300)
-			s.Tolerations = append(s.Tolerations, corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: &seconds})
+			s.Tolerations = append(s.Tolerations, corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists,
+				Effect: corev1.TaintEffectNoExecute, TolerationSeconds: &seconds})
 		}
 	}
-	p.Status = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: qualityOf(s)}
+	p.Status = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: qosClass(s)}
 }
 
-// qualityOf is the class of a pod: all limited, none, or something between.
-func qualityOf(s *corev1.PodSpec) corev1.PodQOSClass {
+// qosClass returns the QoS class of a pod.
+func qosClass(s *corev1.PodSpec) corev1.PodQOSClass {
 	best, guaranteed := true, true
 	for _, c := range slices.Concat(s.InitContainers, s.Containers) {
 		for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
@@ -317,7 +318,7 @@ func checkContainer(path *field.Path, c corev1.Container, volumes map[string]boo
 	return errs
 }
 
-// checkPodUpdate lets little of a pod change. Servers show the difference, too.
+// checkPodUpdate rejects changes to immutable pod fields. Unlike a real server, it omits the diff from the message.
 func checkPodUpdate(spec *field.Path, before, after *corev1.Pod) field.ErrorList {
 	was, is := before.Spec.DeepCopy(), after.Spec.DeepCopy()
 	// A deadline can only be lowered.
@@ -338,5 +339,8 @@ func checkPodUpdate(spec *field.Path, before, after *corev1.Pod) field.ErrorList
 	if equality.Semantic.DeepEqual(was, is) {
 		return nil
 	}
-	return field.ErrorList{field.Forbidden(spec, "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)")}
+	return field.ErrorList{field.Forbidden(spec,
+		"pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,"+
+			"`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` "+
+			"(allow it to be set to 1 if it was previously negative)")}
 }

@@ -15,26 +15,26 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// list shows the present, or what is left of a list that was begun.
-func (s *Server) list(w http.ResponseWriter, r *http.Request, a ask) {
+// list serves one page of a list request.
+func (s *Server) list(w http.ResponseWriter, r *http.Request, a call) {
 	p, refused := s.page(a)
 	if refused != nil {
 		s.reply(w, r, a, nil, refused)
 		return
 	}
-	a = s.felt(a, p)
+	a = s.dropIneffectiveFault(a, p)
 	s.note(a, http.StatusOK, "")
-	s.wayBack(r, a)
+	s.delayResponse(r, a)
 	raw := p.encoded(a)
 	if a.verdict.Corrupt != Intact {
-		raw = spoilList(a, p)
+		raw = corruptList(a, p)
 	}
 	w.Header().Set("Content-Type", a.form.contentType())
-	dribble(w, r, raw, a.verdict)
+	writeThrottled(w, r, raw, a.verdict)
 }
 
-// dribble sends as slowly as it is told to.
-func dribble(w http.ResponseWriter, r *http.Request, raw []byte, v Verdict) {
+// writeThrottled writes a response at the rate that the verdict specifies.
+func writeThrottled(w http.ResponseWriter, r *http.Request, raw []byte, v Verdict) {
 	bytesPerSecond := v.BytesPerSecond
 	for bytesPerSecond > 0 && len(raw) > bytesPerSecond && v.Slow() {
 		_, _ = w.Write(raw[:bytesPerSecond])
@@ -47,9 +47,8 @@ func dribble(w http.ResponseWriter, r *http.Request, raw []byte, v Verdict) {
 	_, _ = w.Write(raw)
 }
 
-// page is what a list shows: of now, of a state not older than it says, of a version
-// exactly, or of the version of the page before.
-func (s *Server) page(a ask) (page, *apierrors.StatusError) {
+// page returns the objects for a list request, honouring its resourceVersion, selectors, limit and continue token.
+func (s *Server) page(a call) (page, *apierrors.StatusError) {
 	o, refused := s.listOptions(a)
 	if refused != nil {
 		return page{}, refused
@@ -65,24 +64,24 @@ func (s *Server) page(a ask) (page, *apierrors.StatusError) {
 	}
 	which := selected(a, o)
 	limit := int(min(o.Limit, int64(s.cfg.PageCap)))
-	if o.ResourceVersion == "0" { // the watch cache has no pages
+	if o.ResourceVersion == "0" { // the watch cache does not paginate
 		limit = 0
 	}
-	if _, one := which.fields.RequiresExactMatch("metadata.name"); one { // that is a look-up, in one page
+	if _, one := which.fields.RequiresExactMatch("metadata.name"); one { // a lookup by name is not paginated
 		limit, start = 0, ""
 	}
-	return cut(s.sortedAsOfLocked(a.resource, a.Key.Namespace, version), which, version, start, limit), nil
+	return paginate(s.sortedAsOfLocked(a.resource, a.Key.Namespace, version), which, version, start, limit), nil
 }
 
-// beginLocked is the version that is shown, and from which key on.
-func (s *Server) beginLocked(a ask, o internalversion.ListOptions) (version uint64, start string, refused *apierrors.StatusError) {
+// beginLocked returns the resourceVersion and the first key of a list page.
+func (s *Server) beginLocked(a call, o internalversion.ListOptions) (version uint64, start string, refused *apierrors.StatusError) {
 	switch {
 	case o.Continue != "":
 		return s.resumeLocked(o)
-	case exactly(o):
+	case wantsExactVersion(o):
 		version, refused = parseVersion(o.ResourceVersion)
 		if refused == nil {
-			refused = s.keptLocked(version, "The resourceVersion for the provided list is too old.")
+			refused = s.checkVersionLocked(version, "The resourceVersion for the provided list is too old.")
 		}
 		return version, "", refused
 	}
@@ -93,14 +92,14 @@ func (s *Server) beginLocked(a ask, o internalversion.ListOptions) (version uint
 	return s.lagLocked(a, floor), "", nil
 }
 
-// exactly tells whether a list is to be of one version: because it says so, or
-// because it is in pages and names a version without saying how it is meant.
-func exactly(o internalversion.ListOptions) bool {
+// wantsExactVersion reports whether a list needs one exact resourceVersion. A limit with a resourceVersion but no
+// resourceVersionMatch implies that.
+func wantsExactVersion(o internalversion.ListOptions) bool {
 	return o.ResourceVersionMatch == metav1.ResourceVersionMatchExact ||
 		o.ResourceVersionMatch == "" && o.Limit > 0 && o.ResourceVersion != "" && o.ResourceVersion != "0"
 }
 
-// resumeLocked is where a list goes on.
+// resumeLocked returns the resourceVersion and the first key for a continue token.
 func (s *Server) resumeLocked(o internalversion.ListOptions) (uint64, string, *apierrors.StatusError) {
 	if o.ResourceVersion != "" && o.ResourceVersion != "0" {
 		return 0, "", apierrors.NewBadRequest("specifying resource version is not allowed when using continue")
@@ -112,7 +111,7 @@ func (s *Server) resumeLocked(o internalversion.ListOptions) (uint64, string, *a
 	if c.Version < 0 {
 		return s.version, c.Start, nil
 	}
-	refused = s.keptLocked(uint64(c.Version), inconsistent)
+	refused = s.checkVersionLocked(uint64(c.Version), inconsistent)
 	if refused != nil && refused.ErrStatus.Reason == metav1.StatusReasonExpired {
 		refused.ErrStatus.Continue = continuation{Version: -1, Start: c.Start}.String()
 	}
@@ -121,10 +120,11 @@ func (s *Server) resumeLocked(o internalversion.ListOptions) (uint64, string, *a
 
 const inconsistent = "The provided continue parameter is too old to display a consistent list result. " +
 	"You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. " +
-	"Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list."
+	"Continuing with the provided token results in an inconsistent list - objects that were created, modified, " +
+	"or deleted between the time the first chunk was returned and now may show up in the list."
 
-// keptLocked refuses a version that is not there: not yet, or not any more.
-func (s *Server) keptLocked(version uint64, expired string) *apierrors.StatusError {
+// checkVersionLocked rejects a resourceVersion that is in the future or has been compacted.
+func (s *Server) checkVersionLocked(version uint64, expired string) *apierrors.StatusError {
 	switch {
 	case version > s.version:
 		return tooLarge(version, s.version)
@@ -142,10 +142,9 @@ type page struct {
 	objects []*Object
 }
 
-// cut takes a page out of the objects of a version, which are in the order of
-// their keys. More is to come if any object is left, selected or not: a server
-// does not look at them before somebody asks.
-func cut(all []*Object, which selection, version uint64, start string, limit int) page {
+// paginate takes one page from objects sorted by key. Like a real server, it sets a continue token whenever objects
+// remain, even if none of them matches the selector.
+func paginate(all []*Object, which selection, version uint64, start string, limit int) page {
 	p := page{ListMeta: metav1.ListMeta{ResourceVersion: fmt.Sprint(version)}}
 	for i, o := range all {
 		key := "/" + o.GetName()
@@ -167,8 +166,7 @@ func cut(all []*Object, which selection, version uint64, start string, limit int
 	return p
 }
 
-// floorLocked is the oldest state that may be shown. A list that names none is
-// of now.
+// floorLocked returns the oldest resourceVersion that a list may be served from. Without one, the list must be current.
 func (s *Server) floorLocked(o internalversion.ListOptions) (uint64, *apierrors.StatusError) {
 	floor, refused := parseVersion(o.ResourceVersion)
 	switch {
@@ -183,8 +181,8 @@ func (s *Server) floorLocked(o internalversion.ListOptions) (uint64, *apierrors.
 	}
 }
 
-// lagLocked is the version that is shown: now, or what a lagging server has.
-func (s *Server) lagLocked(a ask, floor uint64) uint64 {
+// lagLocked returns the resourceVersion to serve, after applying Verdict.AsOf or Verdict.Lag.
+func (s *Server) lagLocked(a call, floor uint64) uint64 {
 	if a.verdict.AsOf > 0 {
 		return min(max(a.verdict.AsOf, s.compacted), s.version)
 	}
@@ -192,8 +190,7 @@ func (s *Server) lagLocked(a ask, floor uint64) uint64 {
 	return min(max(floor, s.compacted, lagging), s.version)
 }
 
-// sortedAsOfLocked is the state at a version that is not compacted, in the order
-// of keys.
+// sortedAsOfLocked returns the objects at an uncompacted resourceVersion, sorted by key.
 func (s *Server) sortedAsOfLocked(r *Resource, namespace string, version uint64) []*Object {
 	objects := s.objects[r.Resource]
 	if version < s.version {
@@ -202,7 +199,7 @@ func (s *Server) sortedAsOfLocked(r *Resource, namespace string, version uint64)
 	return sorted(objects, namespace)
 }
 
-// rewoundLocked undoes the history, down to a version.
+// rewoundLocked reconstructs the objects at an earlier resourceVersion by undoing later changes.
 func (s *Server) rewoundLocked(resource string, version uint64) map[types.NamespacedName]*Object {
 	then := maps.Clone(s.objects[resource])
 	for i := len(s.history) - 1; i >= 0 && s.history[i].version > version; i-- {
@@ -226,8 +223,8 @@ func tooLarge(asked, version uint64) *apierrors.StatusError {
 	return err
 }
 
-// encoded is the page in the form that was asked for.
-func (p page) encoded(a ask) []byte {
+// encoded encodes the page in the negotiated form.
+func (p page) encoded(a call) []byte {
 	switch {
 	case a.form.partial:
 		return p.metadata(a.form)
@@ -253,9 +250,9 @@ func (p page) metadata(f form) []byte {
 	return must(json.Marshal(list))
 }
 
-// jsonList writes items of built-in kinds without their type, as servers do, and
-// lists of custom resources with a continuation even at their end.
-func jsonList(a ask, p page) []byte {
+// jsonList encodes a page as a real server does: built-in items omit kind and apiVersion, and a list of custom
+// resources always has a continue field.
+func jsonList(a call, p page) []byte {
 	r := a.resource
 	meta := must(json.Marshal(p.ListMeta))
 	if !r.builtIn() && p.Continue == "" {
@@ -267,7 +264,7 @@ func jsonList(a ask, p page) []byte {
 		if i > 0 {
 			out.WriteByte(',')
 		}
-		raw := a.inItsVersion(o).JSON()
+		raw := a.inRequestedVersion(o).JSON()
 		if r.builtIn() {
 			bare := o.DeepCopy()
 			delete(bare.Object, "kind")
@@ -283,7 +280,7 @@ func jsonList(a ask, p page) []byte {
 func protoList(r *Resource, p page) []byte {
 	items := make([]runtime.Object, len(p.objects))
 	for i, o := range p.objects {
-		items[i] = o.builtIn() // its type is in no protobuf
+		items[i] = o.builtIn() // protobuf items carry no TypeMeta
 	}
 	list := r.list(p.ListMeta, items)
 	list.GetObjectKind().SetGroupVersionKind(r.GroupVersion().WithKind(r.Kind + "List"))

@@ -10,12 +10,10 @@ import (
 	"time"
 )
 
-// dialTimeout is how long the way to a server is looked for that does not
-// answer, as in client-go's own dialer.
+// dialTimeout matches the timeout of client-go's dialer.
 const dialTimeout = 30 * time.Second
 
-// network is the pipes between clients and the server. It is the listener of
-// the server's HTTP.
+// network is the server's in-memory net.Listener. It tracks all open connections.
 type network struct {
 	accept chan net.Conn
 	over   chan struct{}
@@ -33,7 +31,7 @@ func newNetwork() network {
 	}
 }
 
-// Accept, Close and Addr are those of a net.Listener.
+// Accept implements net.Listener.
 func (n network) Accept() (net.Conn, error) {
 	select {
 	case c := <-n.accept:
@@ -50,7 +48,7 @@ func (n network) Close() error {
 
 func (n network) Addr() net.Addr { return &net.UnixAddr{Name: "apiserver"} }
 
-// Down refuses connections and breaks those that are there, until Up.
+// Down closes all connections and refuses new ones until Up is called.
 func (s *Server) Down() {
 	s.pipes.mu.Lock()
 	*s.pipes.down = true
@@ -59,14 +57,14 @@ func (s *Server) Down() {
 	shut(broken)
 }
 
-// Up ends Down.
+// Up makes the server accept connections again.
 func (s *Server) Up() {
 	s.pipes.mu.Lock()
 	defer s.pipes.mu.Unlock()
 	*s.pipes.down = false
 }
 
-// takeLocked takes the connections out of the list, for somebody to close.
+// takeLocked removes and returns the matching connections. The caller must close them.
 func (n network) takeLocked(which func(*conn) bool) []*conn {
 	var taken []*conn
 	for c := range n.conns {
@@ -85,34 +83,34 @@ func shut(conns []*conn) {
 	}
 }
 
-// A Link is how one process reaches the server.
+// A Link is the network path between one process and the server.
 type Link struct {
 	Actor string
 
 	server *Server
 
-	mu      sync.Mutex
-	cut     bool
-	severed chan struct{} // closed with cut
-	apart   chan struct{} // while the network is partitioned; closed when it is whole again
-	stalled chan struct{} // while it only stands still; closed when it goes on
-	trouble time.Time     // when either last began or ended
-	dials   int
+	mu          sync.Mutex
+	cut         bool
+	severed     chan struct{} // closed by Disconnect
+	partitioned chan struct{} // non-nil during a partition; closed by Heal
+	stalled     chan struct{} // non-nil during a stall; closed by Resume
+	trouble     time.Time     // when a partition or stall last started or ended
+	dials       int
 }
 
-// Connect makes a link for an actor, whose name no other process has had.
+// Connect returns a new Link. The actor name must be unique to the process.
 func (s *Server) Connect(actor string) *Link {
 	return &Link{Actor: actor, server: s, severed: make(chan struct{})}
 }
 
-// Dial is for rest.Config.
+// Dial opens a connection to the server. Use it as the DialContext of an http.Transport.
 func (l *Link) Dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	l.mu.Lock()
 	l.dials++
 	l.mu.Unlock()
-	if err := l.whole(ctx); err != nil {
+	if err := l.awaitReachable(ctx); err != nil {
 		return nil, err
 	}
 	n := l.server.pipes
@@ -137,26 +135,26 @@ func (l *Link) Dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// Dials is how often a connection was asked for.
+// Dials returns the number of connection attempts.
 func (l *Link) Dials() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.dials
 }
 
-// whole waits while the network is partitioned, or stands still.
-func (l *Link) whole(ctx context.Context) error {
+// awaitReachable blocks while the link is partitioned or stalled.
+func (l *Link) awaitReachable(ctx context.Context) error {
 	l.mu.Lock()
-	apart := l.apart
-	if apart == nil {
-		apart = l.stalled
+	partitioned := l.partitioned
+	if partitioned == nil {
+		partitioned = l.stalled
 	}
 	l.mu.Unlock()
-	if apart == nil {
+	if partitioned == nil {
 		return nil
 	}
 	select {
-	case <-apart:
+	case <-partitioned:
 		return nil
 	case <-l.severed:
 		return net.ErrClosed
@@ -165,30 +163,28 @@ func (l *Link) whole(ctx context.Context) error {
 	}
 }
 
-// Partition lets nothing through in either direction until Heal, and tells
-// nobody. What was on its way is lost.
+// Partition silently drops all traffic in both directions until Heal is called.
 func (l *Link) Partition() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.trouble = time.Now()
-	if l.apart == nil {
-		l.apart = make(chan struct{})
+	if l.partitioned == nil {
+		l.partitioned = make(chan struct{})
 	}
 }
 
-// Heal ends Partition. Connections that had something to say meanwhile break.
+// Heal ends a partition. Connections that carried data during it break.
 func (l *Link) Heal() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.trouble = time.Now()
-	if l.apart != nil {
-		close(l.apart)
-		l.apart = nil
+	if l.partitioned != nil {
+		close(l.partitioned)
+		l.partitioned = nil
 	}
 }
 
-// Stall lets nothing through until StayOpen, and loses nothing: what was sent arrives
-// then, if anybody is left to whom it matters.
+// Stall delays all traffic until Resume is called. No data is lost.
 func (l *Link) Stall() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -209,15 +205,15 @@ func (l *Link) Resume() {
 	}
 }
 
-// troubledSince tells whether the way was not free all the time.
-func (l *Link) troubledSince(t time.Time) bool {
+// disruptedSince reports whether the link was disconnected, partitioned or stalled at any time since t.
+func (l *Link) disruptedSince(t time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.cut || l.apart != nil || l.stalled != nil || l.trouble.After(t)
+	return l.cut || l.partitioned != nil || l.stalled != nil || l.trouble.After(t)
 }
 
-// stands waits while the network stands still.
-func (l *Link) stands() {
+// awaitResume blocks while the link is stalled.
+func (l *Link) awaitResume() {
 	l.mu.Lock()
 	stalled := l.stalled
 	l.mu.Unlock()
@@ -230,7 +226,7 @@ func (l *Link) stands() {
 	}
 }
 
-// Disconnect ends all connections, for good: the process is dead.
+// Disconnect permanently closes all connections of the link, as if the process had been killed.
 func (l *Link) Disconnect() {
 	l.mu.Lock()
 	if !l.cut {
@@ -259,37 +255,37 @@ type conn struct {
 	link *Link
 }
 
-var errLost = errors.New("what was sent was lost")
+var errLost = errors.New("data lost in a network partition")
 
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if err == nil { // that the other end is closed is known at once
-		c.link.stands()
+	if err == nil { // a stall delays data, but not EOF
+		c.link.awaitResume()
 	}
-	if c.held() {
+	if c.awaitHeal() {
 		return 0, errLost
 	}
 	return n, err
 }
 
 func (c *conn) Write(p []byte) (int, error) {
-	c.link.stands()
-	if c.held() {
+	c.link.awaitResume()
+	if c.awaitHeal() {
 		return 0, errLost
 	}
 	return c.Conn.Write(p)
 }
 
-// held waits for the end of a partition, and tells whether there was one.
-func (c *conn) held() bool {
+// awaitHeal blocks during a partition, and reports whether there was one.
+func (c *conn) awaitHeal() bool {
 	c.link.mu.Lock()
-	apart := c.link.apart
+	partitioned := c.link.partitioned
 	c.link.mu.Unlock()
-	if apart == nil {
+	if partitioned == nil {
 		return false
 	}
 	select {
-	case <-apart:
+	case <-partitioned:
 	case <-c.link.severed:
 	}
 	return true

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-func TestANetworkThatStandsStillLosesNothing(t *testing.T) {
-	bubble(t, runtime.ContentTypeJSON, nil, func(ctx context.Context, r *rig) {
+func TestStalledLinkDelaysRequestsWithoutLosingThem(t *testing.T) {
+	withServer(t, runtime.ContentTypeJSON, nil, func(ctx context.Context, r *fixture) {
 		if _, err := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{}); err != nil {
 			r.Fatal(err)
 		}
@@ -25,7 +25,7 @@ func TestANetworkThatStandsStillLosesNothing(t *testing.T) {
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		if _, err := r.pods.Create(ctx, pod("b"), metav1.CreateOptions{}); err == nil {
-			r.Error("an answer came through")
+			r.Error("a request succeeded over a stalled link")
 		}
 	})
 }

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// An Object is one version of an object. It never changes; its encodings, and what
-// it is in Go, are made when somebody asks, and once.
+// An Object is one immutable version of a stored object. Its encodings and its typed form are computed lazily and
+// cached.
 type Object struct {
 	*unstructured.Unstructured
 
@@ -25,7 +25,7 @@ type Object struct {
 	uid      types.UID
 	owners   func() []metav1.OwnerReference
 	json     func() []byte
-	typed    func() any // of the type that its resource has
+	typed    func() any // returns a pointer to the resource's Go type
 	proto    func() []byte
 }
 
@@ -45,33 +45,33 @@ func newObject(r *Resource, u *unstructured.Unstructured, version uint64) *Objec
 	return o
 }
 
-// Key is the object's namespace and name. It and the three that follow are asked for
-// so often that the fields of an unstructured object are too far away.
+// Key returns the object's namespace and name. It and the following getters are cached, because unstructured lookups
+// are slow.
 func (o *Object) Key() types.NamespacedName { return o.key }
 
-// GetNamespace is that of metav1.Object.
+// GetNamespace implements metav1.Object.
 func (o *Object) GetNamespace() string { return o.key.Namespace }
 
-// GetName is that of metav1.Object.
+// GetName implements metav1.Object.
 func (o *Object) GetName() string { return o.key.Name }
 
-// GetUID is that of metav1.Object.
+// GetUID implements metav1.Object.
 func (o *Object) GetUID() types.UID { return o.uid }
 
-// GetOwnerReferences is that of metav1.Object. What it returns is not to be changed.
+// GetOwnerReferences implements metav1.Object. The caller must not modify the result.
 func (o *Object) GetOwnerReferences() []metav1.OwnerReference { return o.owners() }
 
 func typed(r *Resource, u *unstructured.Unstructured) runtime.Object {
 	object := r.object()
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, object); err != nil {
-		panic(fmt.Sprintf("a %s that is none: %v", r.Kind, err))
+		panic(fmt.Sprintf("convert %s from unstructured: %v", r.Kind, err))
 	}
 	return object
 }
 
-// builtIn is the object in Go, not to be changed, if its kind is a built-in one.
+// builtIn returns the shared typed form of a built-in object. The caller must not modify it.
 func (o *Object) builtIn() runtime.Object {
-	return o.typed().(runtime.Object) //nolint:forcetypeassert // each built-in kind is one
+	return o.typed().(runtime.Object) //nolint:forcetypeassert // every built-in kind implements runtime.Object
 }
 
 func encodeProto(object runtime.Object) []byte {
@@ -82,40 +82,38 @@ func encodeProto(object runtime.Object) []byte {
 	return out.Bytes()
 }
 
-// As is the object in Go, as the type of its kind. It is one for all who ask, and not
-// to be changed: half of a storm's time went into decoding it for each of them.
+// As returns the object as its Go type. The result is shared, because decoding is expensive, and must not be modified.
 func As[T any](o *Object) *T {
-	return o.typed().(*T) //nolint:forcetypeassert // who asks for a pod has looked at the resource
+	return o.typed().(*T) //nolint:forcetypeassert // the caller has checked the resource
 }
 
-// into is the object in Go for who wants to change it, as any type.
-func into[T any](o *Object) *T {
+// mutableCopy returns a copy of the object as a T, which the caller may modify.
+func mutableCopy[T any](o *Object) *T {
 	if shared, ok := o.typed().(*T); ok && o.resource.builtIn() {
 		return any(any(shared).(runtime.Object).DeepCopyObject()).(*T) //nolint:forcetypeassert // a copy is of the same type
 	}
 	return decoded(o, new(T))
 }
 
-// decoded decodes the object.
 func decoded[T any](o *Object, into T) T {
 	if err := json.Unmarshal(o.json(), into); err != nil {
-		panic(fmt.Sprintf("a %s that is no %T: %v", o.resource.Kind, into, err))
+		panic(fmt.Sprintf("decode %s into %T: %v", o.resource.Kind, into, err))
 	}
 	return into
 }
 
-// withOwnMetadata is a copy of which the metadata and the fields beside them may be
-// changed, but not what is in those.
+// withOwnMetadata returns a shallow copy with deep-copied metadata. Other top-level fields may be replaced, but not
+// modified.
 func (o *Object) withOwnMetadata() *unstructured.Unstructured {
 	fields := maps.Clone(o.Object)
 	fields["metadata"] = runtime.DeepCopyJSONValue(fields["metadata"])
 	return &unstructured.Unstructured{Object: fields}
 }
 
-// JSON is the object's encoding, not to be changed.
+// JSON returns the object's JSON encoding. The caller must not modify it.
 func (o *Object) JSON() []byte { return o.json() }
 
-// Version is its resource version, as a number.
+// Version returns the object's resourceVersion as a number.
 func (o *Object) Version() uint64 { return o.version }
 
 // metadata is the object without spec and status.
@@ -128,7 +126,7 @@ func decodedAs[T any](raw []byte) (*T, error) {
 	return into, json.Unmarshal(raw, into)
 }
 
-// partial is the same in JSON.
+// partial returns the object's PartialObjectMetadata as JSON.
 func (o *Object) partial() []byte {
 	return must(json.Marshal(map[string]any{
 		"kind": "PartialObjectMetadata", "apiVersion": metav1.SchemeGroupVersion.String(), "metadata": o.Object["metadata"],

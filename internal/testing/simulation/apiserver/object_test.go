@@ -13,9 +13,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Versions share what a write did not touch, and all who ask for one in Go share it,
-// too: no later write may show in an earlier version.
-func TestAVersionStaysWhatItWasWhateverComesAfterIt(t *testing.T) {
+// Versions of an object share their unchanged fields, and callers share the typed form, so aliasing bugs are possible.
+func TestLaterWritesDoNotMutateEarlierVersions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := apiserver.New(apiserver.Config{})
 		key := types.NamespacedName{Namespace: "default", Name: "a"}
@@ -28,9 +27,9 @@ func TestAVersionStaysWhatItWasWhateverComesAfterIt(t *testing.T) {
 				t.Fatal(err)
 			}
 			if one, other := apiserver.As[corev1.Pod](o), apiserver.As[corev1.Pod](o); one != other {
-				t.Error("two who ask get two pods")
+				t.Error("two calls of As returned different pointers")
 			}
-			versions, were = append(versions, o), append(were, inGo(t, o))
+			versions, were = append(versions, o), append(were, snapshot(t, o))
 		}
 		keep(user.Create("pods", pod("a")))
 		keep(apiserver.Change(user, "pods", "", key, func(p *corev1.Pod) { p.Spec.Containers[0].Image, p.Labels["of"] = "alpine", "nobody" }))
@@ -39,21 +38,21 @@ func TestAVersionStaysWhatItWasWhateverComesAfterIt(t *testing.T) {
 		keep(user.Delete("pods", key, metav1.DeleteOptions{}))
 		keep(apiserver.Change(user, "pods", "", key, func(p *corev1.Pod) { p.Finalizers = nil }))
 		if _, there := s.Object("pods", key); there {
-			t.Error("the pod has not gone")
+			t.Error("the pod still exists")
 		}
 		for i, o := range versions {
-			if diff := cmp.Diff(were[i], inGo(t, o)); diff != "" {
+			if diff := cmp.Diff(were[i], snapshot(t, o)); diff != "" {
 				t.Errorf("version %d has changed since (-was +is):\n%s", i, diff)
 			}
 			if !json.Valid(o.JSON()) || o.GetName() != "a" || o.GetUID() != versions[0].GetUID() {
-				t.Errorf("version %d is of %s, %s: %s", i, o.GetName(), o.GetUID(), o.JSON())
+				t.Errorf("version %d has the wrong name %s, UID %s or JSON %s", i, o.GetName(), o.GetUID(), o.JSON())
 			}
 		}
 	})
 }
 
-// inGo is all of a version that can be seen: its fields, and the object in Go.
-func inGo(t *testing.T, o *apiserver.Object) string {
+// snapshot serializes both the unstructured and the typed form of an object.
+func snapshot(t *testing.T, o *apiserver.Object) string {
 	t.Helper()
 	raw, err := json.MarshalIndent([]any{o.Object, apiserver.As[corev1.Pod](o)}, "", " ")
 	if err != nil {

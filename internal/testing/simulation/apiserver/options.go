@@ -23,8 +23,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// listOptions reads the query of a list or a watch, and refuses what servers refuse.
-func (s *Server) listOptions(a ask) (o internalversion.ListOptions, refused *apierrors.StatusError) {
+// listOptions parses and validates the query of a list or watch.
+func (s *Server) listOptions(a call) (o internalversion.ListOptions, refused *apierrors.StatusError) {
 	if err := scheme.ParameterCodec.DecodeParameters(a.query, metav1.SchemeGroupVersion, &o); err != nil {
 		return o, apierrors.NewBadRequest(err.Error())
 	}
@@ -35,7 +35,7 @@ func (s *Server) listOptions(a ask) (o internalversion.ListOptions, refused *api
 	return o, selectable(a.resource, o.FieldSelector)
 }
 
-// selectable refuses a selection by fields that servers do not select by.
+// selectable rejects a field selector that uses unsupported fields.
 func selectable(r *Resource, by fields.Selector) *apierrors.StatusError {
 	if by == nil {
 		return nil
@@ -52,9 +52,9 @@ func selectable(r *Resource, by fields.Selector) *apierrors.StatusError {
 	return nil
 }
 
-// writeOptions reads the options of a write, which stand in the query, and of a
-// deletion in the body, too.
-func (s *Server) writeOptions(w *write, a ask, contentType string) *apierrors.StatusError {
+// writeOptions parses and validates the options of a write. They are in the query, or for a delete possibly in the
+// body.
+func (s *Server) writeOptions(w *write, a call, contentType string) *apierrors.StatusError {
 	var kind string
 	var errs field.ErrorList
 	var err error
@@ -96,8 +96,8 @@ func (s *Server) writeOptions(w *write, a ask, contentType string) *apierrors.St
 	}
 }
 
-// patchable tells whether there are patches of that type: of built-in kinds also
-// the strategic ones. Of server-side apply the model knows nothing.
+// patchable rejects unsupported patch types. Strategic merge patch needs a built-in kind; server-side apply is not
+// modelled.
 func patchable(r *Resource, contentType string) *apierrors.StatusError {
 	switch types.PatchType(contentType) {
 	case types.MergePatchType, types.JSONPatchType:
@@ -115,14 +115,14 @@ func patchable(r *Resource, contentType string) *apierrors.StatusError {
 	return unsupported("application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml")
 }
 
-// a selection is which objects a request is about.
+// A selection is the namespace and the selectors of a list or watch.
 type selection struct {
 	namespace string
 	labels    labels.Selector
 	fields    fields.Selector
 }
 
-func selected(a ask, o internalversion.ListOptions) selection {
+func selected(a call, o internalversion.ListOptions) selection {
 	s := selection{namespace: a.Key.Namespace, labels: labels.Everything(), fields: fields.Everything()}
 	if o.LabelSelector != nil {
 		s.labels = o.LabelSelector
@@ -140,7 +140,7 @@ func (s selection) has(o *Object) bool {
 		s.labels.Matches(labels.Set(o.GetLabels())) && (s.fields.Empty() || s.fields.Matches(fieldsOf{o}))
 }
 
-// fieldsOf finds the fields of an object by their paths.
+// fieldsOf implements fields.Fields for an Object.
 type fieldsOf struct{ *Object }
 
 func (f fieldsOf) Has(path string) bool { return f.Get(path) != "" }
@@ -169,12 +169,12 @@ func parseVersion(text string) (uint64, *apierrors.StatusError) {
 	return version, nil
 }
 
-// A continuation is where the next page begins, and of which version it is: -1
-// is that of now, for who takes an inconsistent list over none.
+// A continuation is a decoded continue token. Version -1 continues at the latest resourceVersion, giving up
+// consistency.
 type continuation struct {
 	APIVersion string `json:"v"`
 	Version    int64  `json:"rv"`
-	Start      string `json:"start"` // below the prefix of all keys of the list
+	Start      string `json:"start"` // first key of the next page, relative to the list's key prefix
 }
 
 func (c continuation) String() string {

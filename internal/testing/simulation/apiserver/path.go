@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// parse takes a request apart. It returns nil for what is no resource of the model.
-// What is to be created has its name in the body.
-func (s *Server) parse(r *http.Request, a ask) *ask {
+// parse extracts the verb, resource and name from a request, or returns nil for an unknown resource. The name for a
+// create is read later, from the body.
+func (s *Server) parse(r *http.Request, a call) *call {
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
 	case len(parts) > 2 && parts[0] == "api":
@@ -22,7 +22,7 @@ func (s *Server) parse(r *http.Request, a ask) *ask {
 	default:
 		return nil
 	}
-	watch := parts[0] == "watch" // as one asked for watches in earlier times
+	watch := parts[0] == "watch" // the deprecated /watch/ path prefix
 	if watch {
 		parts = parts[1:]
 	}
@@ -57,8 +57,7 @@ func (s *Server) parse(r *http.Request, a ask) *ask {
 	return &a
 }
 
-// onlyName is the name that a selection by fields narrows to, if it does. Servers ask
-// the authorizer for that name then, so that a right to it alone will do.
+// onlyName returns the metadata.name that a field selector requires, if any. RBAC matches it against resourceNames.
 func onlyName(selector string) string {
 	by, err := fields.ParseSelector(selector)
 	if err != nil {
@@ -68,7 +67,7 @@ func onlyName(selector string) string {
 	return name
 }
 
-func verb(r *http.Request, a ask) string {
+func verb(r *http.Request, a call) string {
 	switch r.Method {
 	case http.MethodPost:
 		return "create"
@@ -92,8 +91,8 @@ func verb(r *http.Request, a ask) string {
 	}
 }
 
-// served tells whether the path has that verb.
-func (a ask) served() *apierrors.StatusError {
+// checkVerb rejects a verb or subresource that the path does not support.
+func (a call) checkVerb() *apierrors.StatusError {
 	builtIn := a.resource.builtIn()
 	named := a.Key.Name != ""
 	switch {
@@ -129,8 +128,7 @@ func noResource() *apierrors.StatusError {
 	return err
 }
 
-// noPath is what is said of a path in a group that knows nothing of it. It goes
-// without a Status.
+// noPath returns the 404 for an unknown path. It is sent as plain text instead of a Status.
 func noPath() *apierrors.StatusError {
 	err := status(http.StatusNotFound, metav1.StatusReasonNotFound, "404 page not found")
 	err.ErrStatus.Status = ""

@@ -27,9 +27,11 @@ func TestQuotaRejectsCreatesUntilItIsRaised(t *testing.T) {
 				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 				Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
 			}}
-		}, `persistentvolumeclaims "a" is forbidden: exceeded quota: persistentvolumeclaims, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`},
+		}, `persistentvolumeclaims "a" is forbidden: exceeded quota: persistentvolumeclaims, requested: ` +
+			`persistentvolumeclaims=1, used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`},
 		{"taskruns", func(name string) any { return &crds.TaskRun{ObjectMeta: meta(name)} },
-			`taskruns.tekton.dev "a" is forbidden: exceeded quota: taskruns, requested: count/taskruns.tekton.dev=1, used: count/taskruns.tekton.dev=1, limited: count/taskruns.tekton.dev=1`},
+			`taskruns.tekton.dev "a" is forbidden: exceeded quota: taskruns, requested: count/taskruns.tekton.dev=1, ` +
+				`used: count/taskruns.tekton.dev=1, limited: count/taskruns.tekton.dev=1`},
 	} {
 		server := apiserver.New(apiserver.Config{})
 		server.SetQuota("default", test.resource, 1)

@@ -2,31 +2,30 @@ package apiserver
 
 import "sync"
 
-// answers are those that are being given. A connection that has been accepted may still
-// have a request when the server is closed: whoever came while Run waits would be waited
-// for by nobody, or have its WaitGroup panic.
-type answers struct {
-	mu    sync.Mutex
-	over  bool // nobody enters any more
-	given sync.WaitGroup
+// inFlight counts running handlers. An accepted connection may deliver a request after the server has closed. Adding it
+// to the WaitGroup while Run waits could panic, or leave the handler running after Run returns.
+type inFlight struct {
+	mu       sync.Mutex
+	over     bool // no new handler may start
+	handlers sync.WaitGroup
 }
 
-// enter counts one that begins, which is to leave; it reports whether it may.
-func (a *answers) enter() bool {
+// enter registers a handler, or returns false after shutdown. A registered handler must call leave.
+func (a *inFlight) enter() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !a.over {
-		a.given.Add(1)
+		a.handlers.Add(1)
 	}
 	return !a.over
 }
 
-func (a *answers) leave() { a.given.Done() }
+func (a *inFlight) leave() { a.handlers.Done() }
 
-// end lets nobody in any more, and waits for those who are.
-func (a *answers) end() {
+// end rejects new handlers and waits for the running ones.
+func (a *inFlight) end() {
 	a.mu.Lock()
 	a.over = true
 	a.mu.Unlock()
-	a.given.Wait()
+	a.handlers.Wait()
 }

@@ -9,8 +9,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A request of a connection that was accepted before the end may come after it.
-func TestWhoComesWhenItIsOverIsTurnedAway(t *testing.T) {
+// A connection that was accepted before shutdown may deliver a request afterwards.
+func TestRequestAfterShutdownIsAborted(t *testing.T) {
 	s := apiserver.New(apiserver.Config{})
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
@@ -18,10 +18,10 @@ func TestWhoComesWhenItIsOverIsTurnedAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() {
-		if broken := recover(); broken != http.ErrAbortHandler { //nolint:errorlint // the very value that a server knows
-			t.Errorf("its connection is not broken off: %v", broken)
+		if broken := recover(); broken != http.ErrAbortHandler { //nolint:errorlint // net/http compares this exact value
+			t.Errorf("got the panic %v, want http.ErrAbortHandler", broken)
 		}
 	}()
 	s.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/version", nil))
-	t.Error("it is served")
+	t.Error("the request was served after shutdown")
 }

@@ -11,18 +11,17 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// A shape is what a schema that is made from a Go type says of a value. What
-// decodes itself may be anything.
+// A shape is a simplified OpenAPI schema derived from a Go type. A type with its own UnmarshalJSON accepts any value.
 type shape struct {
 	kind     string // object, array, string, boolean, integer, number; empty: anything
 	fields   map[string]*shape
-	required []string // fields without which there is no object
-	elements *shape   // of a list, or of an object whose fields are not named
+	required []string // names of required fields
+	elements *shape   // schema of array items or map values
 }
 
 type shapes map[reflect.Type]*shape
 
-// of finds the shape of a type. A type that holds itself finds itself.
+// of returns the shape of a type. The cache makes recursive types terminate.
 func (known shapes) of(t reflect.Type) *shape {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -79,8 +78,7 @@ func (known shapes) addFields(s *shape, t reflect.Type) {
 	}
 }
 
-// prune takes out of a value what its schema does not know, and says what that
-// was, and what of the rest is not as it should be.
+// prune removes unknown fields from a value. It returns their paths, and the validation errors of the remaining fields.
 func (s *shape) prune(value any, at *field.Path) (unknown []string, errs field.ErrorList) {
 	if is := kindOf(value); s.kind != "" && is != "null" && is != s.kind && (s.kind != "number" || is != "integer") {
 		return nil, field.ErrorList{field.TypeInvalid(at, is, fmt.Sprintf("%s in body must be of type %s: %q", at, s.kind, is))}

@@ -22,60 +22,60 @@ import (
 
 type linkKey struct{}
 
-// Run serves until ctx ends, and returns when nothing of it is left.
+// Run serves until ctx is cancelled, and then waits for all handlers to return.
 func (s *Server) Run(ctx context.Context) error {
-	h := &http.Server{ //nolint:gosec // its clients are a simulation's: the slow ones are meant
+	h := &http.Server{ //nolint:gosec // no timeouts, because simulated clients are slow on purpose
 		Handler:  s,
 		ErrorLog: log.New(io.Discard, "", 0),
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
-			return context.WithValue(ctx, linkKey{}, c.(*conn).link) //nolint:forcetypeassert // Accept made it
+			return context.WithValue(ctx, linkKey{}, c.(*conn).link) //nolint:forcetypeassert // Accept returns only *conn
 		},
 	}
 	defer context.AfterFunc(ctx, func() { _ = h.Close() })()
 	err := h.Serve(s.pipes)
-	s.answers.end()
+	s.inFlight.end()
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil
 	}
 	return err
 }
 
-// ask is one HTTP request, taken apart.
-type ask struct {
+// call is a parsed HTTP request.
+type call struct {
 	Request
 
 	link     *Link
 	resource *Resource
-	gv       schema.GroupVersion // of the path: a resource may be served in several
+	gv       schema.GroupVersion // from the URL; a resource may have several versions
 	query    url.Values
 	accept   string
-	form     form // of the answer
+	form     form // encoding of the response
 	sent     time.Time
 	verdict  Verdict
 
 	body []byte
-	made *body                  // what is to be created
-	bad  *apierrors.StatusError // why that is none
+	made *body                  // the decoded object of a create
+	bad  *apierrors.StatusError // the error from decoding that object
 }
 
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !s.answers.enter() {
+	if !s.inFlight.enter() {
 		panic(http.ErrAbortHandler)
 	}
-	defer s.answers.leave()
+	defer s.inFlight.leave()
 	link := r.Context().Value(linkKey{}).(*Link) //nolint:forcetypeassert // ConnContext put it there
 	if r.URL.Path == "/version" {
-		s.sayVersion(w)
+		s.serveVersion(w)
 		return
 	}
 	raw, err := io.ReadAll(r.Body)
 	if err != nil {
 		return
 	}
-	a := ask{link: link, query: r.URL.Query(), accept: r.Header.Get("Accept"), sent: time.Now(), body: raw}
+	a := call{link: link, query: r.URL.Query(), accept: r.Header.Get("Accept"), sent: time.Now(), body: raw}
 	a.Actor = link.Actor
-	refused := s.understand(r, &a)
+	refused := s.decodeRequest(r, &a)
 	if refused != nil {
 		refuse(w, a, refused)
 		return
@@ -84,12 +84,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !sleep(r.Context(), a.verdict.RequestDelay) || link.isCut() {
 		return
 	}
-	s.passThrough(w, r, a)
+	s.dispatch(w, r, a)
 }
 
-// understand takes the request apart, and refuses what no server of these resources
-// would take on.
-func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
+// decodeRequest parses a request, and rejects unsupported paths, verbs and encodings.
+func (s *Server) decodeRequest(r *http.Request, a *call) *apierrors.StatusError {
 	parsed := s.parse(r, *a)
 	if parsed == nil {
 		s.cfg.OnUnknownPath(r.URL.Path)
@@ -99,7 +98,7 @@ func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
 		return noPath()
 	}
 	*a = *parsed
-	if refused := a.served(); refused != nil {
+	if refused := a.checkVerb(); refused != nil {
 		if a.Subresource != "" {
 			s.cfg.OnUnknownPath(r.URL.Path)
 		}
@@ -118,9 +117,9 @@ func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
 	return nil
 }
 
-// passThrough has the request live through its moments.
-func (s *Server) passThrough(w http.ResponseWriter, r *http.Request, a ask) {
-	s.at(BeforeActing, r, a)
+// dispatch executes a request and injects its faults at each phase.
+func (s *Server) dispatch(w http.ResponseWriter, r *http.Request, a call) {
+	s.injectAt(BeforeActing, r, a)
 	if a.verdict.Reject != nil {
 		s.note(a, int(a.verdict.Reject.ErrStatus.Code), string(a.verdict.Reject.ErrStatus.Reason))
 		refuse(w, a, a.verdict.Reject)
@@ -140,11 +139,11 @@ func (s *Server) passThrough(w http.ResponseWriter, r *http.Request, a ask) {
 		s.write(w, r, a)
 	}
 	_ = http.NewResponseController(w).Flush()
-	s.at(AfterResponse, r, a)
+	s.injectAt(AfterResponse, r, a)
 }
 
-// at does what is to happen at that moment, if anything is.
-func (s *Server) at(m Phase, r *http.Request, a ask) {
+// injectAt kills the client or drops the connection, if the verdict specifies that for this phase.
+func (s *Server) injectAt(m Phase, r *http.Request, a call) {
 	if a.verdict.Kill == m {
 		if m == BeforeActing {
 			s.note(a, 0, "")
@@ -171,8 +170,8 @@ func (s *Server) at(m Phase, r *http.Request, a ask) {
 	panic(http.ErrAbortHandler)
 }
 
-// note tells of an exchange in which nothing was written.
-func (s *Server) note(a ask, code int, why string) {
+// note reports an exchange that did not change the store.
+func (s *Server) note(a call, code int, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := Exchange{Request: a.Request, Sent: a.sent, At: time.Now(), Code: code, Reason: why, Fault: a.verdict.Fault, Lost: a.lost()}
@@ -182,12 +181,12 @@ func (s *Server) note(a ask, code int, why string) {
 	s.seenLocked(e)
 }
 
-func (a ask) lost() bool {
+func (a call) lost() bool {
 	v := a.verdict
 	return v.Lose == BeforeActing || v.Lose == BeforeResponse || v.Kill == BeforeActing || v.Kill == BeforeResponse
 }
 
-func (s *Server) get(w http.ResponseWriter, r *http.Request, a ask) {
+func (s *Server) get(w http.ResponseWriter, r *http.Request, a call) {
 	version, refused := parseVersion(a.query.Get("resourceVersion"))
 	s.mu.Lock()
 	o := s.objects[a.Resource][a.Key]
@@ -195,7 +194,7 @@ func (s *Server) get(w http.ResponseWriter, r *http.Request, a ask) {
 	case s.removed[a.Resource]:
 		refused = noResource()
 	case refused != nil:
-		refused = unprepared(refused)
+		refused = asInternalError(refused)
 	case version > s.version:
 		refused = tooLarge(version, s.version)
 	case o == nil:
@@ -205,31 +204,31 @@ func (s *Server) get(w http.ResponseWriter, r *http.Request, a ask) {
 	s.reply(w, r, a, o, refused)
 }
 
-// unprepared is how a version that is none is refused where nobody looked at it in
-// time: by 500.
-func unprepared(refused *apierrors.StatusError) *apierrors.StatusError {
+// asInternalError turns the error for an unparsable resourceVersion into the 500 that a real server returns for get and
+// watch.
+func asInternalError(refused *apierrors.StatusError) *apierrors.StatusError {
 	return status(http.StatusInternalServerError, "", strings.TrimPrefix(refused.ErrStatus.Message, "invalid resource version: "))
 }
 
-// reply answers a read, and tells of it.
-func (s *Server) reply(w http.ResponseWriter, r *http.Request, a ask, o *Object, refused *apierrors.StatusError) {
+// reply reports the exchange of a read and sends the response.
+func (s *Server) reply(w http.ResponseWriter, r *http.Request, a call, o *Object, refused *apierrors.StatusError) {
 	if refused != nil {
 		s.note(a, int(refused.ErrStatus.Code), string(refused.ErrStatus.Reason))
 	} else {
 		s.note(a, http.StatusOK, "")
 	}
-	s.wayBack(r, a)
-	answer(w, a, outcome{object: o}, nil, refused)
+	s.delayResponse(r, a)
+	respond(w, a, outcome{object: o}, nil, refused)
 }
 
-func (s *Server) wayBack(r *http.Request, a ask) {
+func (s *Server) delayResponse(r *http.Request, a call) {
 	if !sleep(r.Context(), a.verdict.ResponseDelay) {
 		panic(http.ErrAbortHandler)
 	}
-	s.at(BeforeResponse, r, a)
+	s.injectAt(BeforeResponse, r, a)
 }
 
-func (s *Server) write(w http.ResponseWriter, r *http.Request, a ask) {
+func (s *Server) write(w http.ResponseWriter, r *http.Request, a call) {
 	act, unknown, refused := s.toWrite(r, a)
 	var out outcome
 	if refused != nil {
@@ -237,13 +236,12 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, a ask) {
 	} else {
 		out, refused = s.apply(act)
 	}
-	s.wayBack(r, a)
-	answer(w, a, out, *unknown, refused)
+	s.delayResponse(r, a)
+	respond(w, a, out, *unknown, refused)
 }
 
-// toWrite is the write that a request asks for. Of a patch it is known only later
-// which fields nobody knows.
-func (s *Server) toWrite(r *http.Request, a ask) (act write, unknown *[]string, refused *apierrors.StatusError) {
+// toWrite converts a request to a write. For a patch, unknown is filled in later, when the patch is applied.
+func (s *Server) toWrite(r *http.Request, a call) (act write, unknown *[]string, refused *apierrors.StatusError) {
 	act = write{
 		Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost(),
 		dryRun: a.query.Get("dryRun") == metav1.DryRunAll,
@@ -254,7 +252,7 @@ func (s *Server) toWrite(r *http.Request, a ask) (act write, unknown *[]string, 
 			return nil, refused
 		}
 		*unknown = b.unknown
-		return b, b.agrees(a)
+		return b, b.matchPath(a)
 	}
 	if refused := s.writeOptions(&act, a, r.Header.Get("Content-Type")); refused != nil {
 		return act, unknown, refused
@@ -276,9 +274,8 @@ func (s *Server) toWrite(r *http.Request, a ask) (act write, unknown *[]string, 
 	return act, unknown, refused
 }
 
-// deleteAll deletes what a list shows, one after the other, and answers with the
-// list.
-func (s *Server) deleteAll(w http.ResponseWriter, r *http.Request, a ask) {
+// deleteAll serves deletecollection. It deletes the matching objects one by one and responds with their list.
+func (s *Server) deleteAll(w http.ResponseWriter, r *http.Request, a call) {
 	act := write{Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost()}
 	act.Verb = "delete"
 	refused := s.writeOptions(&act, a, r.Header.Get("Content-Type"))
@@ -297,13 +294,13 @@ func (s *Server) deleteAll(w http.ResponseWriter, r *http.Request, a ask) {
 		s.reply(w, r, a, nil, refused)
 		return
 	}
-	s.wayBack(r, a)
+	s.delayResponse(r, a)
 	w.Header().Set("Content-Type", a.form.contentType())
 	_, _ = w.Write(p.encoded(a))
 }
 
-// answer writes an object, or a refusal, in the encoding that was asked for.
-func answer(w http.ResponseWriter, a ask, out outcome, unknown []string, refused *apierrors.StatusError) {
+// respond writes an object or an error in the negotiated encoding.
+func respond(w http.ResponseWriter, a call, out outcome, unknown []string, refused *apierrors.StatusError) {
 	if refused != nil {
 		refuse(w, a, refused)
 		return
@@ -318,21 +315,21 @@ func answer(w http.ResponseWriter, a ask, out outcome, unknown []string, refused
 		w.WriteHeader(http.StatusCreated)
 	}
 	if out.gone && a.Verb == "delete" && a.Resource != "pods" {
-		_, _ = w.Write(a.form.status(farewell(a, out.object)))
+		_, _ = w.Write(a.form.status(deletedStatus(a, out.object)))
 		return
 	}
-	_, _ = w.Write(a.form.encoded(a.inItsVersion(out.object)))
+	_, _ = w.Write(a.form.encoded(a.inRequestedVersion(out.object)))
 }
 
-// farewell is the answer for what has gone. Pods are answered with themselves.
-func farewell(a ask, o *Object) metav1.Status {
+// deletedStatus returns the response to a completed delete. A pod delete returns the pod instead.
+func deletedStatus(a call, o *Object) metav1.Status {
 	return metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{
 		Name: o.GetName(), Group: a.resource.Group, Kind: a.Resource, UID: o.GetUID(),
 	}}
 }
 
-// inItsVersion is the object as it is called in the version that was asked for.
-func (a ask) inItsVersion(o *Object) *Object {
+// inRequestedVersion returns the object with the apiVersion of the request's URL.
+func (a call) inRequestedVersion(o *Object) *Object {
 	if a.gv == a.resource.GroupVersion() {
 		return o
 	}
@@ -341,7 +338,7 @@ func (a ask) inItsVersion(o *Object) *Object {
 	return newObject(o.resource, u, o.version)
 }
 
-func refuse(w http.ResponseWriter, a ask, refused *apierrors.StatusError) {
+func refuse(w http.ResponseWriter, a call, refused *apierrors.StatusError) {
 	if refused.ErrStatus.Status == "" && refused.ErrStatus.Code == http.StatusNotFound {
 		http.Error(w, refused.ErrStatus.Message, http.StatusNotFound)
 		return
@@ -355,12 +352,12 @@ func refuse(w http.ResponseWriter, a ask, refused *apierrors.StatusError) {
 	_, _ = w.Write(f.status(refused.ErrStatus)) //nolint:gosec // no browser reads it
 }
 
-func (s *Server) sayVersion(w http.ResponseWriter) {
+func (s *Server) serveVersion(w http.ResponseWriter) {
 	w.Header().Set("Content-Type", runtime.ContentTypeJSON)
 	_, _ = fmt.Fprintf(w, `{"major":"1","minor":"%d","gitVersion":"v1.%d.2"}`, s.cfg.Minor, s.cfg.Minor)
 }
 
-// sleep waits, and tells whether whoever had asked is still there.
+// sleep waits for d, and returns false if ctx is cancelled.
 func sleep(ctx context.Context, d time.Duration) bool {
 	if d > 0 {
 		timer := time.NewTimer(d)
@@ -373,4 +370,4 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-func (a ask) binary() bool { return a.form.binary }
+func (a call) binary() bool { return a.form.binary }

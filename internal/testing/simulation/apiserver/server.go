@@ -11,32 +11,27 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Config of a Server. Its zero value works.
+// Config configures a Server. All fields are optional.
 type Config struct {
-	// Interference decides what goes wrong. Default: Calm.
+	// Interference injects latency and faults. Default: NoFaults.
 	Interference Interference
-	// OnExchange is told of each exchange, under the server's lock. Default: nobody.
+	// OnExchange is called for each exchange, with the server's lock held.
 	OnExchange func(Exchange)
-	// OnEvent is told of each event of a watch that is not skipped, when it is sent or
-	// the watch ends in its place. Default: nobody.
+	// OnEvent is called for each watch event that is sent, or that is replaced by the end of the watch.
 	OnEvent func(Event, EventVerdict)
-	// OnSilentWatch is told that a watch that says nothing was given up, and since when it
-	// had said nothing. Default: nobody.
+	// OnSilentWatch is called when a client closes a watch that has been silent since the given time.
 	OnSilentWatch func(watch Request, since time.Time)
-	// OnUnknownPath is told the path of a request for what is not modelled. It is
-	// answered with 404. Default: nobody.
+	// OnUnknownPath is called for a request to a path that is not modelled. The response is 404.
 	OnUnknownPath func(path string)
-	// OnKill is told that Interference killed the process of an actor: its Link
-	// is cut already. Default: nobody.
+	// OnKill is called after Verdict.Kill has disconnected an actor's Link.
 	OnKill func(actor string)
-	// PageCap is how many objects a page has at most, whatever the client asks
-	// for. Default: 500.
+	// PageCap is the maximum page size of a paginated list. Default: 500.
 	PageCap int
-	// Custom are resources beside those of the model. Default: none.
+	// Custom lists additional custom resources.
 	Custom []*Resource
-	// NoWatchList refuses lists as streams.
+	// NoWatchList rejects streaming lists (sendInitialEvents).
 	NoWatchList bool
-	// Minor is what /version says. Default: 37.
+	// Minor is the Kubernetes minor version that /version reports. Default: 37.
 	Minor int
 }
 
@@ -47,27 +42,27 @@ type Server struct {
 	bodies    *bodies
 	pipes     network
 
-	answers answers
+	inFlight inFlight
 
 	mu        sync.Mutex
-	clock     time.Duration // what the server's clock is ahead of the time
+	clock     time.Duration // offset of the server's clock
 	version   uint64
 	uids      int
-	objects   map[string]map[types.NamespacedName]*Object // by resource; each resource is there
-	removed   map[string]bool                             // resources whose CRD is not there
+	objects   map[string]map[types.NamespacedName]*Object // has an entry for every resource
+	removed   map[string]bool                             // resources whose CRD is removed
 	quotas    map[quotaKey]int
 	history   []change
-	compacted uint64          // watches and lists from before that version are refused
-	asked     map[Request]int // how often, for Request.Nth
-	watches   map[*follower]bool
-	news      map[*Resource]chan struct{} // closed when its watches have something to look at; none: nobody waits
+	compacted uint64          // older resourceVersions get 410 Gone
+	asked     map[Request]int // request counts, for Request.Nth
+	watches   map[*watcher]bool
+	changed   map[*Resource]chan struct{} // closed to wake a resource's watches; absent if none is waiting
 }
 
-// change is what one version did to one object.
+// change is one entry of the store's history.
 type change struct {
 	version       uint64
-	before, after *Object // nil: it was not, or is no more
-	last          *Object // of a deletion: the object at the version of the deletion
+	before, after *Object // before is nil for a create, after for a deletion
+	last          *Object // for a deletion: the final state, with the deletion's resourceVersion
 }
 
 func (c change) object() *Object {
@@ -107,7 +102,7 @@ func New(cfg Config) *Server {
 		cfg: cfg, resources: resources(), pipes: newNetwork(),
 		version: 1000, compacted: 1000,
 		objects: map[string]map[types.NamespacedName]*Object{}, removed: map[string]bool{},
-		asked: map[Request]int{}, watches: map[*follower]bool{}, news: map[*Resource]chan struct{}{},
+		asked: map[Request]int{}, watches: map[*watcher]bool{}, changed: map[*Resource]chan struct{}{},
 	}
 	for _, also := range cfg.Custom {
 		s.resources[also.Resource] = also
@@ -119,7 +114,7 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// numbered gives a request its number.
+// numbered fills in Request.Nth and Request.Group.
 func (s *Server) numbered(r Request) Request {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -128,14 +123,14 @@ func (s *Server) numbered(r Request) Request {
 		r.Group = resource.Group
 	}
 	named := r
-	named.Labels = "" // not part of its name
+	named.Labels = "" // Request.String omits the label selector
 	s.asked[named]++
 	r.Nth = s.asked[named]
 	return r
 }
 
-// commitLocked makes after the present version of an object; nil removes it. It
-// returns the object as watches are told of it.
+// commitLocked stores after under a new resourceVersion, or removes the object if after is nil. It returns the object
+// for the watch event.
 func (s *Server) commitLocked(r *Resource, key types.NamespacedName, before, after *Object) (committed *Object) {
 	s.version++
 	c := change{version: s.version, before: before}
@@ -150,60 +145,58 @@ func (s *Server) commitLocked(r *Resource, key types.NamespacedName, before, aft
 		s.objects[r.Resource][key] = c.after
 	}
 	s.history = append(s.history, c)
-	s.tellLocked(r)
+	s.notifyLocked(r)
 	return c.object()
 }
 
-// tellLocked has the watches of a resource look. Those of others need not: a Lease is
-// renewed more often than all else happens, and there are twenty watches.
-func (s *Server) tellLocked(r *Resource) {
-	if news := s.news[r]; news != nil {
-		close(news)
-		delete(s.news, r)
+// notifyLocked wakes the watches of one resource. Waking all watches on every Lease renewal would be slow.
+func (s *Server) notifyLocked(r *Resource) {
+	if changed := s.changed[r]; changed != nil {
+		close(changed)
+		delete(s.changed, r)
 	}
 }
 
-// tellAllLocked has every watch look.
-func (s *Server) tellAllLocked() {
-	for _, name := range s.Resources() { // who looks first must not be left to a map
-		s.tellLocked(s.resources[name])
+// notifyAllLocked wakes every watch.
+func (s *Server) notifyAllLocked() {
+	for _, name := range s.Resources() { // sorted, for determinism
+		s.notifyLocked(s.resources[name])
 	}
 }
 
-// newsLocked is closed when a watch of a resource is to look again.
-func (s *Server) newsLocked(r *Resource) <-chan struct{} {
-	if s.news[r] == nil {
-		s.news[r] = make(chan struct{})
+// changedLocked returns a channel that is closed when the watches of a resource must check for changes.
+func (s *Server) changedLocked(r *Resource) <-chan struct{} {
+	if s.changed[r] == nil {
+		s.changed[r] = make(chan struct{})
 	}
-	return s.news[r]
+	return s.changed[r]
 }
 
-// SetClock has the server's clock be ahead of the time, or behind it: what it
-// writes into objects. Nothing else of it goes by that clock.
+// SetClock sets the offset of the server's clock. It affects the timestamps in objects, but no timers.
 func (s *Server) SetClock(ahead time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.clock = ahead
 }
 
-// Version is the present resource version.
+// Version returns the latest resourceVersion.
 func (s *Server) Version() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.version
 }
 
-// Resources are those that the server has, by their plural names, sorted.
+// Resources returns the sorted plural names of all resources.
 func (s *Server) Resources() []string { return slices.Sorted(maps.Keys(s.resources)) }
 
-// Objects are those of a resource, sorted by namespace and name.
+// Objects returns all objects of a resource, sorted by namespace and name.
 func (s *Server) Objects(resource string) []*Object {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.sortedLocked(resource)
 }
 
-// Object is the present version of one.
+// Object returns the current version of an object.
 func (s *Server) Object(resource string, key types.NamespacedName) (*Object, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -215,8 +208,8 @@ func (s *Server) sortedLocked(resource string) []*Object {
 	return sorted(s.objects[resource], "")
 }
 
-// sorted are the objects of a namespace, or of all, in the order of their keys in
-// etcd: those of "a-b" stand before those of "a", since "-" is less than "/".
+// sorted returns the objects of one or all namespaces in etcd key order. The namespace "a-b" precedes "a", because "-"
+// sorts before "/".
 func sorted(objects map[types.NamespacedName]*Object, namespace string) []*Object {
 	all := make([]*Object, 0, len(objects))
 	for key, o := range objects {
@@ -233,7 +226,7 @@ func sorted(objects map[types.NamespacedName]*Object, namespace string) []*Objec
 	return all
 }
 
-// Compact forgets the history: who has not seen all of it has to list again.
+// Compact discards the history. Clients that resume from an older resourceVersion must relist.
 func (s *Server) Compact() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -256,16 +249,16 @@ func (s *Server) EndWatches(how WatchEnd) {
 	for f := range s.watches {
 		f.end = how
 	}
-	s.tellAllLocked()
+	s.notifyAllLocked()
 }
 
-// A Backup is a state of the store.
+// A Backup is a snapshot of the store.
 type Backup struct {
 	version uint64
 	objects map[string]map[types.NamespacedName]*Object
 }
 
-// Backup makes one.
+// Backup takes a snapshot for Restore.
 func (s *Server) Backup() Backup {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -276,11 +269,11 @@ func (s *Server) Backup() Backup {
 	return b
 }
 
-// Restore makes a backup the present: the objects, and the resource version, raised
-// by bump. What is before that is forgotten, and watches end.
+// Restore replaces the store with a backup, and adds bump to its resourceVersion. It discards the history and ends all
+// watches.
 //
-// Kubernetes' documentation wants a bump (etcdutl snapshot restore --bump-revision
-// --mark-compacted), beyond every number that anybody was told.
+// Kubernetes recommends a bump beyond every resourceVersion that clients have seen (etcdutl snapshot restore
+// --bump-revision --mark-compacted).
 func (s *Server) Restore(b Backup, bump uint64) {
 	s.EndWatches(Reset)
 	s.mu.Lock()
@@ -293,20 +286,20 @@ func (s *Server) Restore(b Backup, bump uint64) {
 	s.history = nil
 	s.compacted = s.version
 	for f := range s.watches {
-		f.old = true // one that is slow to tell what was before must not go on with what is after
+		f.old = true // a watch that is still sending old events must not continue with the restored history
 	}
-	s.tellAllLocked()
+	s.notifyAllLocked()
 }
 
-// RemoveCRD takes a resource away, and all objects of it; RestoreCRD brings the
-// resource back.
+// RemoveCRD deletes all objects of a resource and stops serving it until RestoreCRD is called.
 func (s *Server) RemoveCRD(resource string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.resources[resource]
 	for _, o := range s.sortedLocked(resource) {
 		key := o.Key()
-		s.seenLocked(Exchange{Request: Request{Actor: "apiserver", Verb: "delete", Resource: resource, Key: key}, Code: 200, Before: o, At: time.Now(), Sent: time.Now()})
+		s.seenLocked(Exchange{Request: Request{Actor: "apiserver", Verb: "delete", Resource: resource, Key: key},
+			Code: 200, Before: o, At: time.Now(), Sent: time.Now()})
 		s.commitLocked(r, key, o, nil)
 	}
 	s.removed[resource] = true
@@ -315,7 +308,7 @@ func (s *Server) RemoveCRD(resource string) {
 			f.end = Close
 		}
 	}
-	s.tellLocked(r)
+	s.notifyLocked(r)
 }
 
 // RestoreCRD undoes RemoveCRD, without the objects.

@@ -24,13 +24,13 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// The handlers after the first keep the time of the process, not of a bubble.
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // there is no other door
+	// Keep only the logging handler. The others use real time, which does not work in a synctest bubble.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
 
-// rig is a server in a bubble, and a client of it.
-type rig struct {
+// fixture is a server and a client in a synctest bubble.
+type fixture struct {
 	*testing.T
 	*apiserver.Server
 
@@ -39,11 +39,12 @@ type rig struct {
 	seen []apiserver.Exchange
 }
 
-func bubble(t *testing.T, contentType string, interference apiserver.Interference, story func(context.Context, *rig)) {
+func withServer(t *testing.T, contentType string, interference apiserver.Interference, test func(context.Context, *fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{T: t}
-		r.Server = apiserver.New(apiserver.Config{Interference: interference, PageCap: 2, OnExchange: func(e apiserver.Exchange) { r.seen = append(r.seen, e) }})
+		r := &fixture{T: t}
+		r.Server = apiserver.New(apiserver.Config{Interference: interference, PageCap: 2,
+			OnExchange: func(e apiserver.Exchange) { r.seen = append(r.seen, e) }})
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- r.Server.Run(ctx) }()
@@ -56,7 +57,7 @@ func bubble(t *testing.T, contentType string, interference apiserver.Interferenc
 			t.Fatal(err)
 		}
 		r.pods = client.Pods("default")
-		story(ctx, r)
+		test(ctx, r)
 		stop()
 		if err := <-done; err != nil {
 			t.Error(err)
@@ -74,15 +75,15 @@ func pod(name string) *corev1.Pod {
 
 var encodings = []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf}
 
-func TestAPodIsWrittenAndReadInBothEncodings(t *testing.T) {
+func TestPodCreateAndUpdateWorkInJSONAndProtobuf(t *testing.T) {
 	for _, encoding := range encodings {
-		bubble(t, encoding, nil, func(ctx context.Context, r *rig) {
+		withServer(t, encoding, nil, func(ctx context.Context, r *fixture) {
 			made, err := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 			if err != nil || made.UID == "" || made.ResourceVersion == "" || made.Status.Phase != corev1.PodPending {
 				r.Fatalf("%s: %v, %+v", encoding, err, made)
 			}
 			if _, err := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{}); !apierrors.IsAlreadyExists(err) {
-				r.Errorf("a second pod of the name: %v", err)
+				r.Errorf("duplicate create: got %v, want AlreadyExists", err)
 			}
 			made.Spec.NodeName = "n"
 			changed, err := r.pods.Update(ctx, made, metav1.UpdateOptions{})
@@ -93,45 +94,50 @@ func TestAPodIsWrittenAndReadInBothEncodings(t *testing.T) {
 				r.Errorf("update of an old version: %v", err)
 			}
 			changed.Status.Phase = corev1.PodRunning
-			if got, err := r.pods.Update(ctx, changed, metav1.UpdateOptions{}); err != nil || got.Status.Phase != corev1.PodPending || got.ResourceVersion != changed.ResourceVersion {
-				r.Errorf("the status was changed from beside its subresource: %v, %+v", err, got)
+			if got, err := r.pods.Update(ctx, changed, metav1.UpdateOptions{}); err != nil || got.Status.Phase != corev1.PodPending ||
+				got.ResourceVersion != changed.ResourceVersion {
+				r.Errorf("an update of the main resource changed the status: %v, %+v", err, got)
 			}
-			if got, err := r.pods.UpdateStatus(ctx, changed, metav1.UpdateOptions{}); err != nil || got.Status.Phase != corev1.PodRunning || got.Generation != 2 {
+			if got, err := r.pods.UpdateStatus(ctx, changed, metav1.UpdateOptions{}); err != nil ||
+				got.Status.Phase != corev1.PodRunning || got.Generation != 2 {
 				r.Errorf("status: %v, %+v", err, got)
 			}
 		})
 	}
 }
 
-func TestAPatchInsistsOnWhatItNames(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestPatchHonoursPreconditionsDryRunAndPatchTypes(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		patch := func(kind types.PatchType, text string, options metav1.PatchOptions) (*corev1.Pod, error) {
 			return r.pods.Patch(ctx, "a", kind, []byte(text), options)
 		}
-		if _, err := patch(types.MergePatchType, `{"metadata":{"uid":"another"}}`, metav1.PatchOptions{}); !apierrors.IsInvalid(err) { // no conflict, as one might think
+		if _, err := patch(types.MergePatchType, `{"metadata":{"uid":"another"}}`, metav1.PatchOptions{}); !apierrors.IsInvalid(err) { // Invalid, not Conflict
 			r.Errorf("patch of another UID: %v", err)
 		}
 		if _, err := patch(types.MergePatchType, `{"metadata":{"resourceVersion":"1","labels":{"a":"b"}}}`, metav1.PatchOptions{}); !apierrors.IsConflict(err) {
 			r.Errorf("patch of another version: %v", err)
 		}
-		if got, err := patch(types.MergePatchType, `{"metadata":{"labels":{"a":"b"}}}`, metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}}); err != nil || got.Labels["a"] != "b" {
+		if got, err := patch(types.MergePatchType, `{"metadata":{"labels":{"a":"b"}}}`,
+			metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}}); err != nil || got.Labels["a"] != "b" {
 			r.Errorf("dry run: %v, %v", err, got.Labels)
 		}
 		if got, _ := r.pods.Get(ctx, "a", metav1.GetOptions{}); got.ResourceVersion != made.ResourceVersion {
 			r.Error("a dry run changed the pod")
 		}
-		if got, err := patch(types.JSONPatchType, `[{"op":"add","path":"/metadata/labels/j","value":"p"}]`, metav1.PatchOptions{}); err != nil || got.Labels["j"] != "p" {
+		if got, err := patch(types.JSONPatchType, `[{"op":"add","path":"/metadata/labels/j","value":"p"}]`, metav1.PatchOptions{}); err != nil ||
+			got.Labels["j"] != "p" {
 			r.Errorf("JSON patch: %v", err)
 		}
-		if got, err := patch(types.StrategicMergePatchType, `{"spec":{"containers":[{"name":"step-one","image":"alpine"}]}}`, metav1.PatchOptions{}); err != nil || got.Spec.Containers[0].Image != "alpine" {
+		if got, err := patch(types.StrategicMergePatchType, `{"spec":{"containers":[{"name":"step-one","image":"alpine"}]}}`,
+			metav1.PatchOptions{}); err != nil || got.Spec.Containers[0].Image != "alpine" {
 			r.Errorf("strategic merge patch: %v", err)
 		}
 	})
 }
 
-func TestAPodThatRunsTakesItsTimeToGo(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestScheduledPodIsDeletedGracefully(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		made.Spec.NodeName = "n"
 		_, _ = r.pods.Update(ctx, made, metav1.UpdateOptions{})
@@ -155,9 +161,9 @@ func TestAPodThatRunsTakesItsTimeToGo(t *testing.T) {
 	})
 }
 
-func TestAListInPagesIsOfOneVersionUntilItExpires(t *testing.T) {
+func TestPaginatedListIsConsistentUntilCompaction(t *testing.T) {
 	for _, encoding := range encodings {
-		bubble(t, encoding, nil, func(ctx context.Context, r *rig) {
+		withServer(t, encoding, nil, func(ctx context.Context, r *fixture) {
 			for i := range 5 {
 				_, _ = r.pods.Create(ctx, pod(fmt.Sprint("p", i)), metav1.CreateOptions{})
 			}
@@ -168,7 +174,7 @@ func TestAListInPagesIsOfOneVersionUntilItExpires(t *testing.T) {
 			_ = r.pods.Delete(ctx, "p3", metav1.DeleteOptions{})
 			second, err := r.pods.List(ctx, metav1.ListOptions{Limit: 100, Continue: first.Continue})
 			if err != nil || second.Items[1].Name != "p3" || second.ResourceVersion != first.ResourceVersion {
-				r.Errorf("%v: the second page is not of the first one's version", err)
+				r.Errorf("the second page does not show the first page's snapshot (error: %v)", err)
 			}
 			r.Compact()
 			if _, err := r.pods.List(ctx, metav1.ListOptions{Limit: 100, Continue: second.Continue}); !apierrors.IsResourceExpired(err) {
@@ -178,8 +184,8 @@ func TestAListInPagesIsOfOneVersionUntilItExpires(t *testing.T) {
 	}
 }
 
-func TestAListIsOfExactlyTheVersionThatItNames(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestListAtExactResourceVersionReturnsThatSnapshot(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		at := made.ResourceVersion
 		made.Labels["of"] = "others"
@@ -187,7 +193,7 @@ func TestAListIsOfExactlyTheVersionThatItNames(t *testing.T) {
 		_, _ = r.pods.Create(ctx, pod("b"), metav1.CreateOptions{})
 		for _, o := range []metav1.ListOptions{
 			{ResourceVersion: at, ResourceVersionMatch: metav1.ResourceVersionMatchExact},
-			{ResourceVersion: at, Limit: 2}, // which means the same
+			{ResourceVersion: at, Limit: 2}, // a limit implies an exact match
 		} {
 			then, err := r.pods.List(ctx, o)
 			if err != nil || then.ResourceVersion != at || len(then.Items) != 1 || then.Items[0].ResourceVersion != at || then.Items[0].Labels["of"] != "ours" {
@@ -206,9 +212,9 @@ func TestAListIsOfExactlyTheVersionThatItNames(t *testing.T) {
 	})
 }
 
-func TestAWatchTellsAllThatHappensToWhatItSelects(t *testing.T) {
+func TestWatchSendsEventsForMatchingObjects(t *testing.T) {
 	for _, encoding := range encodings {
-		bubble(t, encoding, nil, func(ctx context.Context, r *rig) {
+		withServer(t, encoding, nil, func(ctx context.Context, r *fixture) {
 			made, _ := r.pods.Create(ctx, pod("old"), metav1.CreateOptions{})
 			yes := true
 			w, err := r.pods.Watch(ctx, metav1.ListOptions{
@@ -223,13 +229,13 @@ func TestAWatchTellsAllThatHappensToWhatItSelects(t *testing.T) {
 			_, _ = r.pods.Create(ctx, pod("new"), metav1.CreateOptions{})
 			_ = r.pods.Delete(ctx, "new", metav1.DeleteOptions{})
 			time.Sleep(90 * time.Second)
-			var told []string
+			var events []string
 			for range 7 {
 				e := <-w.ResultChan()
-				told = append(told, strings.TrimSpace(fmt.Sprint(e.Type, " ", e.Object.(*corev1.Pod).Name)))
+				events = append(events, strings.TrimSpace(fmt.Sprint(e.Type, " ", e.Object.(*corev1.Pod).Name)))
 			}
 			want := "ADDED old, BOOKMARK, DELETED old, ADDED new, MODIFIED new, DELETED new, BOOKMARK"
-			if got := strings.Join(told, ", "); got != want {
+			if got := strings.Join(events, ", "); got != want {
 				r.Errorf("%s: %s\nwant %s", encoding, got, want)
 			}
 			w.Stop()
@@ -237,7 +243,7 @@ func TestAWatchTellsAllThatHappensToWhatItSelects(t *testing.T) {
 	}
 }
 
-// expired tells whether the first thing that a watch says is that it came too late.
+// expired reports whether the first event of a watch is a 410 Expired error.
 func expired(t *testing.T, w watch.Interface, err error) bool {
 	t.Helper()
 	if err != nil {
@@ -248,20 +254,20 @@ func expired(t *testing.T, w watch.Interface, err error) bool {
 	return e.Type == watch.Error && apierrors.IsResourceExpired(apierrors.FromObject(e.Object))
 }
 
-func TestAWatchFromWhatIsForgottenOpensAndFails(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestWatchFromCompactedVersionSendsExpiredEvent(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		_, _ = r.pods.Create(ctx, pod("b"), metav1.CreateOptions{})
 		r.Compact()
 		w, err := r.pods.Watch(ctx, metav1.ListOptions{ResourceVersion: made.ResourceVersion})
 		if !expired(r.T, w, err) {
-			r.Error("it is not said that this is too long ago")
+			r.Error("the first event is not an Expired error")
 		}
 	})
 }
 
-func TestARestoreTakesVersionsBack(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestRestoreRollsBackObjectsAndResourceVersion(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		backup := r.Backup()
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		r.Restore(backup, 0)
@@ -275,25 +281,24 @@ func TestARestoreTakesVersionsBack(t *testing.T) {
 	})
 }
 
-func TestARestoreThatIsBumpedHasForgottenWhereEverybodyWas(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestRestoreWithBumpExpiresOldResourceVersions(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		backup := r.Backup()
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		r.Restore(backup, 1_000_000)
 		w, err := r.pods.Watch(ctx, metav1.ListOptions{ResourceVersion: made.ResourceVersion})
 		if !expired(r.T, w, err) {
-			r.Error("a watch from before the restore goes on")
+			r.Error("a watch from before the restore did not expire")
 		}
 	})
 }
 
-// A client that was told the new world by an old watch would go on from there, and never
-// hear of what the restore has lost on its way to it.
-func TestAWatchThatIsSlowTellsNothingOfWhatIsAfterARestore(t *testing.T) {
+// Otherwise the client would resume from a new resourceVersion without relisting, and miss what the restore changed.
+func TestSlowWatchSendsNoEventsFromAfterRestore(t *testing.T) {
 	slow := script{event: func(apiserver.Event) apiserver.EventVerdict {
 		return apiserver.EventVerdict{Delay: 10 * time.Second}
 	}}
-	bubble(t, runtime.ContentTypeProtobuf, slow, func(ctx context.Context, r *rig) {
+	withServer(t, runtime.ContentTypeProtobuf, slow, func(ctx context.Context, r *fixture) {
 		w, err := r.pods.Watch(ctx, metav1.ListOptions{})
 		if err != nil {
 			r.Fatal(err)
@@ -305,13 +310,13 @@ func TestAWatchThatIsSlowTellsNothingOfWhatIsAfterARestore(t *testing.T) {
 		_, _ = r.pods.Create(ctx, pod("c"), metav1.CreateOptions{})
 		for e := range w.ResultChan() {
 			if p, ok := e.Object.(*corev1.Pod); ok && p.Name != "a" {
-				r.Errorf("the old watch tells of %s", p.Name)
+				r.Errorf("the old watch sent an event for %s", p.Name)
 			}
 		}
 	})
 }
 
-// script answers each request and event by what it is told.
+// script is an Interference made of optional functions.
 type script struct {
 	request func(apiserver.Request) apiserver.Verdict
 	event   func(apiserver.Event) apiserver.EventVerdict
@@ -331,7 +336,7 @@ func (s script) Event(e apiserver.Event) apiserver.EventVerdict {
 	return s.event(e)
 }
 
-func TestAWriteIsLostBeforeOrAfterItIsDone(t *testing.T) {
+func TestLostWriteIsCommittedOnlyIfServerActed(t *testing.T) {
 	for _, when := range []apiserver.Phase{apiserver.BeforeActing, apiserver.BeforeResponse} {
 		lose := script{request: func(r apiserver.Request) (v apiserver.Verdict) {
 			if r.Verb == "create" {
@@ -339,36 +344,36 @@ func TestAWriteIsLostBeforeOrAfterItIsDone(t *testing.T) {
 			}
 			return v
 		}}
-		bubble(t, runtime.ContentTypeProtobuf, lose, func(ctx context.Context, r *rig) {
+		withServer(t, runtime.ContentTypeProtobuf, lose, func(ctx context.Context, r *fixture) {
 			if _, err := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{}); err == nil {
 				r.Error("no error")
 			}
 			_, err := r.pods.Get(ctx, "a", metav1.GetOptions{})
 			if done := err == nil; done != (when == apiserver.BeforeResponse) {
-				r.Errorf("lost at moment %d: %v", when, err)
+				r.Errorf("connection lost in phase %d: unexpected result of get: %v", when, err)
 			}
 			if e := r.seen[0]; !e.Lost || e.Committed() != (when == apiserver.BeforeResponse) {
-				r.Errorf("told as %s", e)
+				r.Errorf("unexpected exchange %s", e)
 			}
 		})
 	}
 }
 
-func TestADeadProcessSendsNothing(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestDisconnectedLinkRejectsRequests(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		_, _ = r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		r.link.Disconnect()
 		if _, err := r.pods.Create(ctx, pod("b"), metav1.CreateOptions{}); err == nil {
 			r.Error("no error")
 		}
 		if n := len(r.Objects("pods")); n != 1 {
-			r.Errorf("%d pods", n)
+			r.Errorf("got %d pods, want 1", n)
 		}
 	})
 }
 
-func TestAPartitionLetsNothingThroughAndTellsNobody(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestPartitionSilentlyDropsTraffic(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		w, err := r.pods.Watch(ctx, metav1.ListOptions{})
 		if err != nil {
 			r.Fatal(err)
@@ -382,7 +387,7 @@ func TestAPartitionLetsNothingThroughAndTellsNobody(t *testing.T) {
 		}
 		select {
 		case e := <-w.ResultChan():
-			r.Errorf("the watch said %v", e)
+			r.Errorf("got the watch event %v during the partition", e)
 		default:
 		}
 		r.link.Heal()
@@ -390,7 +395,7 @@ func TestAPartitionLetsNothingThroughAndTellsNobody(t *testing.T) {
 			r.Error(err)
 		}
 		if _, ok := r.Object("pods", types.NamespacedName{Namespace: "default", Name: "a"}); ok {
-			r.Error("what was sent into the partition arrived")
+			r.Error("a create that was sent during the partition was committed")
 		}
 		w.Stop()
 	})
@@ -398,10 +403,10 @@ func TestAPartitionLetsNothingThroughAndTellsNobody(t *testing.T) {
 
 const dialed = 30 * time.Second
 
-func TestAWatchEndsInEachWay(t *testing.T) {
+func TestWatchEndFaultsTerminateTheWatch(t *testing.T) {
 	for _, end := range []apiserver.WatchEnd{apiserver.Close, apiserver.CloseMidEvent, apiserver.Reset, apiserver.Expire} {
 		s := script{event: func(apiserver.Event) apiserver.EventVerdict { return apiserver.EventVerdict{End: end} }}
-		bubble(t, runtime.ContentTypeProtobuf, s, func(ctx context.Context, r *rig) {
+		withServer(t, runtime.ContentTypeProtobuf, s, func(ctx context.Context, r *fixture) {
 			w, err := r.pods.Watch(ctx, metav1.ListOptions{})
 			if err != nil {
 				r.Fatal(err)
@@ -413,15 +418,15 @@ func TestAWatchEndsInEachWay(t *testing.T) {
 					r.Errorf("%+v", e)
 				}
 			} else if open && e.Type != watch.Error {
-				r.Errorf("ended by %d, the watch said %+v", end, e)
+				r.Errorf("WatchEnd %d: got the event %+v, want an error or a closed watch", end, e)
 			}
 			w.Stop()
 		})
 	}
 }
 
-func TestOrphansAreWhatNoOwnerIsLeftOf(t *testing.T) {
-	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
+func TestOrphansListsObjectsWhoseOwnersAreDeleted(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		owner, _ := r.pods.Create(ctx, pod("owner"), metav1.CreateOptions{})
 		child := pod("child")
 		child.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "owner", UID: owner.UID}}

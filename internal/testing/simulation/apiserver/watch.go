@@ -17,36 +17,36 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// bookmarkEvery is how often a watch hears that all is well.
+// bookmarkEvery is the interval between bookmark events.
 const bookmarkEvery = time.Minute
 
-// bookmarkBeforeEnd is how long before a watch's time is up it says for the last
-// time how far it has come, so that the next one need not begin much earlier.
+// bookmarkBeforeEnd is how long before its timeout a watch sends a final bookmark, so that the client can resume from
+// there.
 const bookmarkBeforeEnd = 2 * time.Second
 
-// follower is one watch.
-type follower struct {
-	ask
+// watcher serves one watch request.
+type watcher struct {
+	call
 
-	server *Server
-	which  selection
-	w      http.ResponseWriter
-	r      *http.Request
-	n      int // events told
-	began  uint64
-	marks  bool                          // bookmarks were asked for
-	broken *apierrors.StatusError        // why the watch ends as soon as it is open
-	untold map[types.NamespacedName]bool // objects that it was to be told of, and was not yet
+	server  *Server
+	which   selection
+	w       http.ResponseWriter
+	r       *http.Request
+	n       int // number of events so far
+	began   uint64
+	marks   bool                          // allowWatchBookmarks is set
+	broken  *apierrors.StatusError        // if set, sent as the only event
+	skipped map[types.NamespacedName]bool // objects whose ADDED event was skipped
 
 	// Guarded by the server's lock:
-	position uint64   // all up to that version is told
-	end      WatchEnd // what the watch is to come to; StayOpen while it is to go on
-	old      bool     // the store is another one by now: there is no news for this watch
+	position uint64   // the last resourceVersion read from the history
+	end      WatchEnd // how the watch must end, or StayOpen
+	old      bool     // the store was restored, so this watch gets no more events
 }
 
-// watch opens a watch and follows it to its end.
-func (s *Server) watch(w http.ResponseWriter, r *http.Request, a ask) {
-	f := &follower{ask: a, server: s, w: w, r: r, untold: map[types.NamespacedName]bool{}}
+// watch serves a watch request until it ends.
+func (s *Server) watch(w http.ResponseWriter, r *http.Request, a call) {
+	f := &watcher{call: a, server: s, w: w, r: r, skipped: map[types.NamespacedName]bool{}}
 	initial, version, refused := f.open()
 	if refused != nil {
 		s.reply(w, r, a, nil, refused)
@@ -54,7 +54,7 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a ask) {
 	}
 	defer f.close()
 	s.note(a, http.StatusOK, "")
-	s.wayBack(r, a)
+	s.delayResponse(r, a)
 	contentType := a.form.contentType()
 	if a.form.binary {
 		contentType += ";stream=watch"
@@ -70,29 +70,28 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a ask) {
 		return
 	}
 	if a.verdict.Mute {
-		f.sayNothing()
+		f.staySilent()
 		return
 	}
 	for _, o := range initial {
-		if !f.tell(Event{Type: "ADDED", Object: o, Initial: true}) {
+		if !f.sendEvent(Event{Type: "ADDED", Object: o, Initial: true}) {
 			return
 		}
 	}
 	if a.Initial && !f.bookmark(version, true) {
 		return
 	}
-	f.follow()
+	f.stream()
 }
 
-// open finds where the watch begins, and puts it on the list of watches. What it
-// returns is there at the beginning, as of which version.
-func (f *follower) open() (initial []*Object, version uint64, refused *apierrors.StatusError) {
+// open registers the watch. It returns the objects for the initial events and the starting resourceVersion.
+func (f *watcher) open() (initial []*Object, version uint64, refused *apierrors.StatusError) {
 	s := f.server
-	o, refused := s.listOptions(f.ask)
+	o, refused := s.listOptions(f.call)
 	if refused != nil {
 		return nil, 0, refused
 	}
-	f.which, f.marks = selected(f.ask, o), o.AllowWatchBookmarks
+	f.which, f.marks = selected(f.call, o), o.AllowWatchBookmarks
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.removed[f.Resource] {
@@ -101,16 +100,16 @@ func (f *follower) open() (initial []*Object, version uint64, refused *apierrors
 	from, refused := parseVersion(o.ResourceVersion)
 	switch {
 	case refused != nil:
-		return nil, 0, unprepared(refused)
+		return nil, 0, asInternalError(refused)
 	case from == 0 || f.Initial:
 		floor, refused := s.floorLocked(o)
 		if refused != nil {
 			f.broken = refused
 			return nil, 0, nil
 		}
-		from = s.lagLocked(f.ask, floor)
+		from = s.lagLocked(f.call, floor)
 		if f.verdict.Lag > 0 && from == s.version {
-			f.verdict.Fault = "" // as it would have been
+			f.verdict.Fault = "" // the lag had no effect, so do not count it
 		}
 		initial = slices.DeleteFunc(s.sortedAsOfLocked(f.resource, f.Key.Namespace, from), func(o *Object) bool { return !f.which.has(o) })
 	case from < s.compacted:
@@ -122,19 +121,19 @@ func (f *follower) open() (initial []*Object, version uint64, refused *apierrors
 	return initial, from, nil
 }
 
-func (f *follower) close() {
+func (f *watcher) close() {
 	f.server.mu.Lock()
 	defer f.server.mu.Unlock()
 	delete(f.server.watches, f)
 }
 
-// follow tells what happens until the watch comes to an end.
-func (f *follower) follow() {
-	due := f.appointments()
+// stream sends events and bookmarks until the watch ends.
+func (f *watcher) stream() {
+	due := f.deadlines()
 	for {
-		missed, news, end := f.missed()
+		missed, changed, end := f.pending()
 		for _, c := range missed {
-			if !f.pass(c) {
+			if !f.sendChange(c) {
 				return
 			}
 		}
@@ -143,43 +142,42 @@ func (f *follower) follow() {
 			return
 		}
 		if len(missed) > 0 {
-			continue // there may be more by now
+			continue // more changes may have arrived while sending
 		}
 		if over, bookmark := due.take(time.Now(), f.pause()); over || bookmark && !f.bookmark(f.bookmarked(), false) {
 			return
 		} else if bookmark {
 			continue
 		}
-		if !await(f.r.Context(), news, due.next()) {
+		if !await(f.r.Context(), changed, due.next()) {
 			return
 		}
 	}
 }
 
-// appointments are when a watch has something to say, or to end, though nothing
-// happens. Where telling takes long, several are past by the time that anybody
-// looks, and then the order is that of this type, not a select's.
-type appointments struct {
-	minute, last, over time.Time // last is zero when it was
+// deadlines holds when a watch must send bookmarks and time out. If several have passed, take orders them
+// deterministically, which a select over timers would not.
+type deadlines struct {
+	minute, last, over time.Time // periodic bookmark, final bookmark (zero once sent) and timeout
 }
 
-func (f *follower) appointments() *appointments {
+func (f *watcher) deadlines() *deadlines {
 	seconds, _ := strconv.Atoi(f.query.Get("timeoutSeconds"))
 	if seconds == 0 {
 		seconds = 1800
 	}
-	// Neither is on the second, as nothing here is, and both are never at once.
+	// Adding the request's random delays keeps the deadlines from coinciding with each other or with other timers.
 	now, lasts := time.Now(), time.Duration(seconds)*time.Second+f.verdict.RequestDelay+f.verdict.ResponseDelay
-	return &appointments{
+	return &deadlines{
 		minute: now.Add(f.pause() + f.verdict.RequestDelay),
 		last:   now.Add(max(0, lasts-bookmarkBeforeEnd)),
 		over:   now.Add(lasts),
 	}
 }
 
-// take takes what is due: the end before any bookmark, and one bookmark for both
-// if both are. The next one of a minute is due after a pause.
-func (a *appointments) take(now time.Time, pause time.Duration) (over, bookmark bool) {
+// take consumes the deadlines that have passed. The timeout takes precedence, and two due bookmarks become one. The
+// next periodic bookmark is due after pause.
+func (a *deadlines) take(now time.Time, pause time.Duration) (over, bookmark bool) {
 	if !now.Before(a.over) {
 		return true, false
 	}
@@ -192,8 +190,8 @@ func (a *appointments) take(now time.Time, pause time.Duration) (over, bookmark 
 	return false, bookmark
 }
 
-// next is when take finds something again.
-func (a *appointments) next() time.Time {
+// next returns the earliest remaining deadline.
+func (a *deadlines) next() time.Time {
 	first := a.over
 	for _, t := range []time.Time{a.minute, a.last} {
 		if !t.IsZero() && t.Before(first) {
@@ -203,26 +201,25 @@ func (a *appointments) next() time.Time {
 	return first
 }
 
-// await waits for news, or until then, and tells whether whoever had asked is
-// still there.
-func await(ctx context.Context, news <-chan struct{}, then time.Time) bool {
+// await waits for a change or the deadline. It returns false if ctx is cancelled.
+func await(ctx context.Context, changed <-chan struct{}, then time.Time) bool {
 	timer := time.NewTimer(time.Until(then))
 	defer timer.Stop()
 	select {
-	case <-news:
+	case <-changed:
 	case <-timer.C:
 	case <-ctx.Done():
 	}
 	return ctx.Err() == nil
 }
 
-// missed is what happened after the watch's position, which becomes now.
-func (f *follower) missed() (missed []change, news <-chan struct{}, end WatchEnd) {
+// pending returns the changes after the watch's position, and advances the position to the latest resourceVersion.
+func (f *watcher) pending() (missed []change, changed <-chan struct{}, end WatchEnd) {
 	s := f.server
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f.old {
-		return nil, s.newsLocked(f.resource), f.end
+		return nil, s.changedLocked(f.resource), f.end
 	}
 	i, _ := slices.BinarySearchFunc(s.history, f.position+1, func(c change, v uint64) int {
 		return int(int64(c.version) - int64(v))
@@ -233,27 +230,27 @@ func (f *follower) missed() (missed []change, news <-chan struct{}, end WatchEnd
 		}
 	}
 	f.position = max(f.position, s.version)
-	return missed, s.newsLocked(f.resource), f.end
+	return missed, s.changedLocked(f.resource), f.end
 }
 
-// pause is how long it is to the next bookmark.
-func (f *follower) pause() time.Duration {
+// pause returns the interval until the next periodic bookmark.
+func (f *watcher) pause() time.Duration {
 	if f.verdict.Bookmarks == LateBookmarks {
 		return bookmarkEvery + 20*time.Second + 1600*f.verdict.RequestDelay
 	}
 	return bookmarkEvery
 }
 
-// sayNothing keeps the connection open until whoever waits gives up.
-func (f *follower) sayNothing() {
+// staySilent keeps the connection open without sending anything until the client closes it.
+func (f *watcher) staySilent() {
 	since := time.Now()
 	<-f.r.Context().Done()
-	if !f.link.troubledSince(since) { // else nobody could tell us sooner
+	if !f.link.disruptedSince(since) { // a network fault may have delayed the close
 		f.server.cfg.OnSilentWatch(f.Request, since)
 	}
 }
 
-func (f *follower) bookmarked() uint64 {
+func (f *watcher) bookmarked() uint64 {
 	if f.verdict.Bookmarks == OldBookmarks {
 		return f.began
 	}
@@ -262,33 +259,32 @@ func (f *follower) bookmarked() uint64 {
 	return f.position
 }
 
-// pass tells one change, as far as this watch is to hear of it. It returns false
-// when the watch is over.
-func (f *follower) pass(c change) bool {
+// sendChange sends the event, if any, that a change causes under this watch's selectors. It returns false if the watch
+// ends.
+func (f *watcher) sendChange(c change) bool {
 	had, has := f.which.has(c.before), f.which.has(c.after)
 	switch {
 	case has && had:
-		return f.tell(Event{Type: "MODIFIED", Object: c.after, Before: c.before})
+		return f.sendEvent(Event{Type: "MODIFIED", Object: c.after, Before: c.before})
 	case has:
-		return f.tell(Event{Type: "ADDED", Object: c.after})
+		return f.sendEvent(Event{Type: "ADDED", Object: c.after})
 	case had && c.after == nil:
-		return f.tell(Event{Type: "DELETED", Object: c.last})
-	case had: // it is not selected any more
+		return f.sendEvent(Event{Type: "DELETED", Object: c.last})
+	case had: // the object no longer matches the selectors
 		last := c.before.withOwnMetadata()
 		last.SetResourceVersion(fmt.Sprint(c.version))
-		return f.tell(Event{Type: "DELETED", Object: newObject(f.resource, last, c.version)})
+		return f.sendEvent(Event{Type: "DELETED", Object: newObject(f.resource, last, c.version)})
 	default:
 		return true
 	}
 }
 
-// tell has Interference say what becomes of the event, and does it. It returns
-// false when that is the end of the watch.
-func (f *follower) tell(e Event) bool {
+// sendEvent sends an event with the delay and fault that Interference chooses. It returns false if the watch ends.
+func (f *watcher) sendEvent(e Event) bool {
 	f.n++
 	e.Watch, e.N = f.Request, f.n
 	key := e.Object.Key()
-	if f.untold[key] && e.Type == "MODIFIED" {
+	if f.skipped[key] && e.Type == "MODIFIED" {
 		e.Type = "ADDED"
 	}
 	v := f.server.cfg.Interference.Event(e)
@@ -296,13 +292,13 @@ func (f *follower) tell(e Event) bool {
 		return false
 	}
 	skipped := v.Skip && (e.Type == "ADDED" || e.Type == "MODIFIED") && f.server.superseded(e.Object)
-	if skipped || f.untold[key] && e.Type == "DELETED" {
-		f.untold[key] = e.Type == "ADDED"
+	if skipped || f.skipped[key] && e.Type == "DELETED" {
+		f.skipped[key] = e.Type == "ADDED"
 		return true
 	}
-	delete(f.untold, key)
+	delete(f.skipped, key)
 	f.server.cfg.OnEvent(e, v)
-	raw := f.spoiled(e.Object, v.Corrupt)
+	raw := f.corrupted(e.Object, v.Corrupt)
 	if v.End != StayOpen {
 		f.endBy(v.End, f.framed(e.Type, raw))
 		return false
@@ -317,7 +313,7 @@ func (f *follower) tell(e Event) bool {
 	return true
 }
 
-// superseded tells whether there is a newer version of an object.
+// superseded reports whether the object has since been updated or deleted.
 func (s *Server) superseded(o *Object) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -325,9 +321,8 @@ func (s *Server) superseded(o *Object) bool {
 	return now == nil || now.version > o.version
 }
 
-// bookmark tells how far the watch has come. It returns false when that is the
-// end of the watch.
-func (f *follower) bookmark(version uint64, initialEventsEnd bool) bool {
+// bookmark sends a bookmark event if the client allows them. It returns false if the watch ends.
+func (f *watcher) bookmark(version uint64, initialEventsEnd bool) bool {
 	if !f.marks || f.verdict.Bookmarks == NoBookmarks && !initialEventsEnd {
 		return true
 	}
@@ -338,11 +333,11 @@ func (f *follower) bookmark(version uint64, initialEventsEnd bool) bool {
 	if initialEventsEnd {
 		u.SetAnnotations(map[string]string{metav1.InitialEventsAnnotationKey: "true"})
 	}
-	return f.tell(Event{Type: "BOOKMARK", Object: newObject(f.resource, u, version), Initial: initialEventsEnd})
+	return f.sendEvent(Event{Type: "BOOKMARK", Object: newObject(f.resource, u, version), Initial: initialEventsEnd})
 }
 
-// endBy ends the watch; what is torn is the event that was due.
-func (f *follower) endBy(how WatchEnd, due []byte) {
+// endBy ends the watch in the given way. CloseMidEvent first sends half of the event due.
+func (f *watcher) endBy(how WatchEnd, due []byte) {
 	switch how {
 	case Expire:
 		f.send(f.framed("ERROR", f.form.status(apierrors.NewResourceExpired("too old resource version").ErrStatus)))
@@ -352,15 +347,15 @@ func (f *follower) endBy(how WatchEnd, due []byte) {
 	case Reset:
 		panic(http.ErrAbortHandler)
 	case StopSending:
-		f.sayNothing()
+		f.staySilent()
 	case StayOpen, Close:
 	}
 }
 
-func (f *follower) encoded(o *Object) []byte { return f.form.encoded(f.inItsVersion(o)) }
+func (f *watcher) encoded(o *Object) []byte { return f.form.encoded(f.inRequestedVersion(o)) }
 
-// framed is an event as it goes over the wire.
-func (f *follower) framed(kind string, object []byte) []byte {
+// framed returns the wire encoding of a watch event.
+func (f *watcher) framed(kind string, object []byte) []byte {
 	if !f.form.binary {
 		return fmt.Appendf(nil, `{"type":%q,"object":%s}`+"\n", kind, bytes.TrimSpace(object))
 	}
@@ -369,9 +364,9 @@ func (f *follower) framed(kind string, object []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(raw))), raw...)
 }
 
-func (f *follower) send(frame []byte) {
-	dribble(f.w, f.r, frame, f.verdict)
+func (f *watcher) send(frame []byte) {
+	writeThrottled(f.w, f.r, frame, f.verdict)
 	f.flush()
 }
 
-func (f *follower) flush() { _ = http.NewResponseController(f.w).Flush() }
+func (f *watcher) flush() { _ = http.NewResponseController(f.w).Flush() }

@@ -5,11 +5,9 @@ import (
 	"time"
 )
 
-// Where telling has taken so long that all is due, a watch comes to its end each
-// time, and not, as a select has it, sometimes to a bookmark first.
-func TestOfWhatIsDueAWatchsEndIsFirst(t *testing.T) {
+func TestWatchTimeoutTakesPrecedenceOverDueBookmarks(t *testing.T) {
 	begun := time.Unix(0, 0)
-	a := appointments{minute: begun.Add(time.Minute), last: begun.Add(298 * time.Second), over: begun.Add(300 * time.Second)}
+	a := deadlines{minute: begun.Add(time.Minute), last: begun.Add(298 * time.Second), over: begun.Add(300 * time.Second)}
 	for _, step := range []struct {
 		at             time.Duration
 		over, bookmark bool
@@ -17,7 +15,7 @@ func TestOfWhatIsDueAWatchsEndIsFirst(t *testing.T) {
 	}{
 		{at: 59 * time.Second, next: time.Minute},
 		{at: 61 * time.Second, bookmark: true, next: 121 * time.Second},
-		{at: 299 * time.Second, bookmark: true, next: 300 * time.Second}, // one for both
+		{at: 299 * time.Second, bookmark: true, next: 300 * time.Second}, // the periodic and final bookmarks merge
 		{at: 299 * time.Second, next: 300 * time.Second},
 		{at: time.Hour, over: true, next: 300 * time.Second},
 	} {

@@ -21,41 +21,41 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// A write is a change that somebody asks for.
+// A write is a requested create, update, patch or delete.
 type write struct {
 	Request
 
 	resource *Resource
 	dryRun   bool
-	trusted  bool // of an actor: nobody checks what it writes
+	trusted  bool // sent by an Actor, so validation is skipped
 	sent     time.Time
 	fault    string
 	lost     bool
 
-	object    *unstructured.Unstructured // of create and update
-	invalid   field.ErrorList            // what its schema does not allow
+	object    *unstructured.Unstructured // for create and update
+	invalid   field.ErrorList            // schema violations of object
 	patchType types.PatchType
 	patch     []byte
-	// read reads what a patch has made of an object. Nil: it is taken as it is.
+	// read decodes and defaults the patched object. If it is nil, the result of the patch is stored as is.
 	read    func([]byte) (*body, *apierrors.StatusError)
 	options metav1.DeleteOptions
 }
 
-// An outcome is what a write came to.
+// An outcome is the result of a successful write.
 type outcome struct {
-	object  *Object // as it is now, or as it was last
+	object  *Object // the new state, or the final state of a removed object
 	created bool
 	gone    bool
 }
 
-// apply does a write, or says why not, and tells of it.
+// apply commits or rejects a write, and reports the exchange.
 func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := Exchange{Request: w.Request, Sent: w.sent, At: time.Now(), Fault: w.fault, Lost: w.lost, Body: w.patch, Code: http.StatusOK}
 	before := s.objects[w.resource.Resource][w.Key]
-	steps, err := s.stepsLocked(w, &e, before)
-	out := outcome{object: before, created: before == nil, gone: err == nil && steps.gone}
+	plan, err := s.planWriteLocked(w, &e, before)
+	out := outcome{object: before, created: before == nil, gone: err == nil && plan.gone}
 	switch {
 	case err != nil:
 		e.Code, e.Reason, e.Message = int(err.ErrStatus.Code), string(err.ErrStatus.Reason), err.ErrStatus.Message
@@ -65,36 +65,36 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 			}
 		}
 	case w.dryRun:
-		if steps.after != nil {
-			out.object = steps.after
+		if plan.after != nil {
+			out.object = plan.after
 		}
 	default:
 		e.Before = before
-		out.object, e.After = s.commitStepsLocked(w, before, steps)
+		out.object, e.After = s.commitPlanLocked(w, before, plan)
 	}
 	s.seenLocked(e)
 	return out, err
 }
 
-// steps are what a write does to an object.
-type steps struct {
-	after *Object // the object changed; before itself if nothing changes
-	gone  bool    // and then it goes
-	// bare: the change is not stored, but only answered.
-	bare bool
+// writePlan describes the effect of a write before it is committed.
+type writePlan struct {
+	after *Object // the new state; the same pointer as before for a no-op
+	gone  bool    // remove the object after the update
+	// responseOnly is true if after is returned to the client but not stored.
+	responseOnly bool
 }
 
-// commitStepsLocked returns the answer, and what there is now: nil if it has gone.
-func (s *Server) commitStepsLocked(w write, before *Object, do steps) (answer, after *Object) {
+// commitPlanLocked commits a write. It returns the response object and the stored object, which is nil after a removal.
+func (s *Server) commitPlanLocked(w write, before *Object, do writePlan) (answer, after *Object) {
 	last := before
-	if do.after != nil && do.after != before && !do.bare {
+	if do.after != nil && do.after != before && !do.responseOnly {
 		key := do.after.Key()
 		last = s.commitLocked(w.resource, key, before, do.after)
 	}
 	switch {
 	case !do.gone:
 		return last, last
-	case do.bare:
+	case do.responseOnly:
 		s.commitLocked(w.resource, w.Key, last, nil)
 		return do.after, nil
 	default:
@@ -102,43 +102,43 @@ func (s *Server) commitStepsLocked(w write, before *Object, do steps) (answer, a
 	}
 }
 
-// stepsLocked is what a write comes to.
-func (s *Server) stepsLocked(w write, e *Exchange, before *Object) (steps, *apierrors.StatusError) {
+// planWriteLocked validates a write and computes its effect.
+func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePlan, *apierrors.StatusError) {
 	group := w.resource.GroupResource()
 	switch {
 	case s.removed[w.resource.Resource]:
-		return steps{}, noResource()
+		return writePlan{}, noResource()
 	case w.Verb == "create" || w.Verb == "update" && before == nil && w.resource.rules.upserts:
-		after, err := s.bornLocked(w)
-		return steps{after: after}, err
+		after, err := s.planCreateLocked(w)
+		return writePlan{after: after}, err
 	case before == nil:
-		return steps{}, apierrors.NewNotFound(group, w.Key.Name)
+		return writePlan{}, apierrors.NewNotFound(group, w.Key.Name)
 	case w.Verb == "delete":
-		return s.deleted(w, e, before)
+		return s.planDelete(w, e, before)
 	}
 	changed, err := changedBy(&w, before)
 	if err != nil {
-		return steps{}, err
+		return writePlan{}, err
 	}
 	if fields := changed.GetManagedFields(); len(fields) == 1 && fields[0] == (metav1.ManagedFieldsEntry{}) {
 		changed.SetManagedFields(nil) // [{}] asks the API server to clear them
 	}
 	e.UID, e.ResourceVersion = changed.GetUID(), changed.GetResourceVersion()
 	if w.Verb == "patch" {
-		e.UID, e.ResourceVersion = insistence(w.patch)
+		e.UID, e.ResourceVersion = patchPreconditions(w.patch)
 	}
-	if err := conflicting(w, before, changed); err != nil {
-		return steps{}, err
+	if err := checkConflict(w, before, changed); err != nil {
+		return writePlan{}, err
 	}
-	return settled(w, before, changed)
+	return planUpdate(w, before, changed)
 }
 
-// conflicting refuses a change to another object than the present one: to one of
-// another UID, if it is an update, or of another version.
-func conflicting(w write, before *Object, changed *unstructured.Unstructured) *apierrors.StatusError {
+// checkConflict rejects a write with a stale or missing resourceVersion, and an update with a different UID.
+func checkConflict(w write, before *Object, changed *unstructured.Unstructured) *apierrors.StatusError {
 	group := w.resource.GroupResource()
 	if uid := changed.GetUID(); w.Verb == "update" && uid != "" && uid != before.GetUID() {
-		return apierrors.NewConflict(group, w.Key.Name, fmt.Errorf("StorageError: invalid object, Code: 4, Key: %s, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: %s, UID in object meta: %s",
+		return apierrors.NewConflict(group, w.Key.Name, fmt.Errorf("StorageError: invalid object, Code: 4, Key: "+
+			"%s, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: %s, UID in object meta: %s",
 			keyInStore(w), uid, before.GetUID()))
 	}
 	version := changed.GetResourceVersion()
@@ -148,12 +148,13 @@ func conflicting(w write, before *Object, changed *unstructured.Unstructured) *a
 		}
 	}
 	switch {
-	case version == "" && (!w.resource.builtIn() || w.resource.rules.insists):
+	case version == "" && (!w.resource.builtIn() || w.resource.rules.requiresVersion):
 		return apierrors.NewInvalid(schema.GroupKind{Group: group.Group, Kind: group.Resource}, w.Key.Name, field.ErrorList{
 			field.Invalid(field.NewPath("metadata", "resourceVersion"), 0, "must be specified for an update"),
 		})
 	case version != "" && version != before.GetResourceVersion():
-		return apierrors.NewConflict(group, w.Key.Name, fmt.Errorf("the object has been modified; please apply your changes to the latest version and try again"))
+		return apierrors.NewConflict(group, w.Key.Name,
+			fmt.Errorf("the object has been modified; please apply your changes to the latest version and try again"))
 	}
 	return nil
 }
@@ -166,8 +167,8 @@ func keyInStore(w write) string {
 	return prefix + w.Resource + "/" + w.Key.String()
 }
 
-// bornLocked is a new object.
-func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
+// planCreateLocked defaults and validates a new object.
+func (s *Server) planCreateLocked(w write) (*Object, *apierrors.StatusError) {
 	r := w.resource
 	u := w.object
 	u.SetNamespace(w.Key.Namespace)
@@ -176,7 +177,7 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 		base := u.GetGenerateName()
 		u.SetName(fmt.Sprintf("%s%05x", base[:min(len(base), 58)], s.uids))
 	}
-	if err := s.admittedLocked(w, u); err != nil {
+	if err := s.admitLocked(w, u); err != nil {
 		return nil, err
 	}
 	s.uids++
@@ -185,7 +186,7 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 	u.SetDeletionTimestamp(nil)
 	u.SetDeletionGracePeriodSeconds(nil)
 	u.SetGeneration(0)
-	if r.counts() {
+	if r.hasGeneration() {
 		u.SetGeneration(1)
 	}
 	if r.status && !r.builtIn() {
@@ -193,13 +194,13 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 	}
 	if r.builtIn() {
 		object := typed(r, u)
-		if r.rules.begin != nil {
-			r.rules.begin(object)
+		if r.rules.onCreate != nil {
+			r.rules.onCreate(object)
 		}
-		w.invalid = append(w.invalid, r.checked(nil, u, object)...)
+		w.invalid = append(w.invalid, r.validate(nil, u, object)...)
 		u = untype(r, object)
 	}
-	if err := wellBorn(w, u); err != nil {
+	if err := validateCreate(w, u); err != nil {
 		return nil, err
 	}
 	if err := s.checkQuotaLocked(w); err != nil {
@@ -218,15 +219,15 @@ func (s *Server) bornLocked(w write) (*Object, *apierrors.StatusError) {
 	return newObject(r, u, 0), nil
 }
 
-// counts tells whether the kind counts the generations of its spec.
-func (r *Resource) counts() bool { return !r.builtIn() || r.rules.counts }
+// hasGeneration reports whether the server maintains metadata.generation for the kind.
+func (r *Resource) hasGeneration() bool { return !r.builtIn() || r.rules.hasGeneration }
 
-// checked are the errors of an object of a built-in kind. Before is nil for a new
-// one.
-func (r *Resource) checked(before *Object, u *unstructured.Unstructured, after runtime.Object) (errs field.ErrorList) {
+// validate returns the validation errors of a built-in object. For a create, before is nil.
+func (r *Resource) validate(before *Object, u *unstructured.Unstructured, after runtime.Object) (errs field.ErrorList) {
 	for i, name := range u.GetFinalizers() {
 		if !strings.Contains(name, "/") && name != metav1.FinalizerOrphanDependents && name != metav1.FinalizerDeleteDependents {
-			errs = append(errs, field.Invalid(field.NewPath("metadata", "finalizers").Index(i), name, "name is neither a standard finalizer name nor is it fully qualified"))
+			errs = append(errs, field.Invalid(field.NewPath("metadata", "finalizers").Index(i), name,
+				"name is neither a standard finalizer name nor is it fully qualified"))
 		}
 	}
 	switch {
@@ -239,8 +240,8 @@ func (r *Resource) checked(before *Object, u *unstructured.Unstructured, after r
 	}
 }
 
-// wellBorn refuses a new object whose metadata or fields cannot be.
-func wellBorn(w write, u *unstructured.Unstructured) *apierrors.StatusError {
+// validateCreate rejects a new object with invalid metadata or fields.
+func validateCreate(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	var errs field.ErrorList
 	if len(w.invalid) == 0 || w.resource.builtIn() {
 		errs = validation.ValidateObjectMetaAccessor(u, !w.resource.global, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
@@ -248,7 +249,8 @@ func wellBorn(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	return invalid(w, u, append(errs, w.invalid...))
 }
 
-// invalid is the refusal of an object, by the kind that it says it has.
+// invalid returns an Invalid error for errs, using the kind that the object declares. It returns nil for an Actor's
+// write.
 func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apierrors.StatusError {
 	if len(errs) == 0 || w.trusted {
 		return nil
@@ -257,9 +259,9 @@ func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apier
 	return apierrors.NewInvalid(kind, u.GetName(), errs)
 }
 
-// admittedLocked refuses what needs things that are not there: a namespace, or a
-// pod's account. Where nobody has made any namespace, all of both are there.
-func (s *Server) admittedLocked(w write, u *unstructured.Unstructured) *apierrors.StatusError {
+// admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. It is skipped if the store has no
+// Namespace objects.
+func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	if len(s.objects["namespaces"]) == 0 || w.resource.global || w.trusted {
 		return nil
 	}
@@ -274,7 +276,7 @@ func (s *Server) admittedLocked(w write, u *unstructured.Unstructured) *apierror
 		fmt.Errorf("error looking up service account %s/%s: serviceaccount %[2]q not found", w.Key.Namespace, account))
 }
 
-// changedBy is the object as the body of the request wants it.
+// changedBy returns the object that an update or patch requests.
 func changedBy(w *write, before *Object) (*unstructured.Unstructured, *apierrors.StatusError) {
 	if w.Verb == "update" {
 		return w.object, nil
@@ -298,7 +300,7 @@ func changedBy(w *write, before *Object) (*unstructured.Unstructured, *apierrors
 	return u, nil
 }
 
-// jsonPatchOp has the name that it has in a server's refusals.
+// jsonPatchOp must keep its name, which appears in decoding errors as it does on a real server.
 type jsonPatchOp struct {
 	Op string `json:"op"`
 }
@@ -327,7 +329,7 @@ func patched(w write, before *Object) ([]byte, *apierrors.StatusError) {
 			return nil, apierrors.NewBadRequest(err.Error())
 		}
 		raw, err := p.Apply(before.JSON())
-		if err != nil { // a test that fails is one of those: no conflict, as one might think
+		if err != nil { // a failed test operation also returns 422, not 409
 			return nil, apierrors.NewGenericServerResponse(http.StatusUnprocessableEntity, "", schema.GroupResource{}, "", err.Error(), 0, false)
 		}
 		return raw, nil
@@ -340,9 +342,8 @@ func patched(w write, before *Object) ([]byte, *apierrors.StatusError) {
 	}
 }
 
-// insistence is what a patch says that the object has to be: a merge patch by what it
-// has, a JSON patch by what it tests.
-func insistence(patch []byte) (uid types.UID, resourceVersion string) {
+// patchPreconditions returns the UID and resourceVersion that a merge patch sets or a JSON patch tests.
+func patchPreconditions(patch []byte) (uid types.UID, resourceVersion string) {
 	var p struct {
 		Metadata struct {
 			UID             types.UID `json:"uid"`
@@ -373,13 +374,13 @@ func insistence(patch []byte) (uid types.UID, resourceVersion string) {
 	return uid, resourceVersion
 }
 
-// settled keeps what a write cannot change, and refuses what cannot be.
-func settled(w write, before *Object, changed *unstructured.Unstructured) (steps, *apierrors.StatusError) {
+// planUpdate restores the server-managed fields of an updated object and validates it.
+func planUpdate(w write, before *Object, changed *unstructured.Unstructured) (writePlan, *apierrors.StatusError) {
 	r := w.resource
 	if len(w.invalid) > 0 {
-		return steps{}, invalid(w, changed, w.invalid)
+		return writePlan{}, invalid(w, changed, w.invalid)
 	}
-	u := divided(w, before, changed)
+	u := applySubresource(w, before, changed)
 	if u.GetUID() == "" {
 		u.SetUID(before.GetUID())
 	}
@@ -389,20 +390,20 @@ func settled(w write, before *Object, changed *unstructured.Unstructured) (steps
 	u.SetResourceVersion(before.GetResourceVersion())
 	u.SetGeneration(before.GetGeneration())
 	if reflect.DeepEqual(u.Object, before.Object) {
-		return steps{after: before}, nil
+		return writePlan{after: before}, nil
 	}
-	if err := wellChanged(w, before, u); err != nil {
-		return steps{}, err
+	if err := validateUpdate(w, before, u); err != nil {
+		return writePlan{}, err
 	}
-	if r.counts() && !reflect.DeepEqual(content(u), content(before.Unstructured)) {
+	if r.hasGeneration() && !reflect.DeepEqual(content(u), content(before.Unstructured)) {
 		u.SetGeneration(before.GetGeneration() + 1)
 	}
 	grace := u.GetDeletionGracePeriodSeconds()
 	over := u.GetDeletionTimestamp() != nil && len(u.GetFinalizers()) == 0 && (grace == nil || *grace == 0)
-	return steps{after: newObject(r, u, before.version), gone: over, bare: over}, nil
+	return writePlan{after: newObject(r, u, before.version), gone: over, responseOnly: over}, nil
 }
 
-// content is what generations are counted of: all but metadata and status.
+// content returns the fields whose changes increment the generation: everything except metadata and status.
 func content(u *unstructured.Unstructured) map[string]any {
 	of := map[string]any{}
 	for name, value := range u.Object {
@@ -413,9 +414,9 @@ func content(u *unstructured.Unstructured) map[string]any {
 	return of
 }
 
-// wellChanged refuses metadata or fields that cannot be changed so. Servers check
-// the metadata of custom resources at three places, and tell of each.
-func wellChanged(w write, before *Object, u *unstructured.Unstructured) *apierrors.StatusError {
+// validateUpdate rejects invalid changes. A real server validates the metadata of a custom resource three times and
+// reports duplicate errors, so the model does too.
+func validateUpdate(w write, before *Object, u *unstructured.Unstructured) *apierrors.StatusError {
 	if w.trusted {
 		return nil
 	}
@@ -423,16 +424,16 @@ func wellChanged(w write, before *Object, u *unstructured.Unstructured) *apierro
 	errs := validation.ValidateObjectMetaAccessorUpdate(u, before.Unstructured, meta)
 	if w.resource.builtIn() {
 		object := typed(w.resource, u)
-		return invalid(w, u, append(errs, w.resource.checked(before, u, object)...))
+		return invalid(w, u, append(errs, w.resource.validate(before, u, object)...))
 	}
 	errs = append(errs, errs...)
 	errs = append(errs, validation.ValidateObjectMetaAccessor(u, !w.resource.global, validation.NameIsDNSSubdomain, meta)...)
 	return invalid(w, u, errs)
 }
 
-// divided takes the status from the change, or all else. Of built-in kinds the
-// metadata comes with the status.
-func divided(w write, before *Object, changed *unstructured.Unstructured) *unstructured.Unstructured {
+// applySubresource keeps only the status of a write to /status, and everything but the status of other writes. For
+// built-in kinds, a write to /status may also change metadata.
+func applySubresource(w write, before *Object, changed *unstructured.Unstructured) *unstructured.Unstructured {
 	switch {
 	case !w.resource.status:
 		return changed

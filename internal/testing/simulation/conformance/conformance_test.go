@@ -17,8 +17,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// The handlers after the first keep the time of the process, not of a bubble.
-	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // there is no other door
+	// Keep only the logging handler. The others use real time, which does not work in a synctest bubble.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
 
@@ -42,11 +42,10 @@ func scripts(t *testing.T) (all []*conformance.Script) {
 	return all
 }
 
-// namespace is like no other text in an answer.
+// namespace must not occur in any other text of a response, because masking replaces it everywhere.
 const namespace = "dialogue-of-the-model"
 
-// model is the model API server as one that scripts are played against. Call it
-// in a bubble.
+// model runs a function against a new model API server. It must be called in a synctest bubble.
 func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	t.Helper()
 	s := apiserver.New(apiserver.Config{})
@@ -61,7 +60,7 @@ func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	transport := &http.Transport{DialContext: s.Connect("dialogue").Dial}
 	play(&conformance.Server{
 		URL: "http://apiserver", Client: &http.Client{Transport: transport},
-		Compact: func(context.Context) error { return nil }, // what was before the first version never was there
+		Compact: func(context.Context) error { return nil }, // the model starts with its early history compacted
 		Pause: func(ctx context.Context) error {
 			s.Actor("collector").Collect()
 			time.Sleep(time.Second)
@@ -75,7 +74,7 @@ func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	}
 }
 
-func TestTheModelAnswersAsTheServerDid(t *testing.T) {
+func TestModelMatchesRecordedResponses(t *testing.T) {
 	exchanges, equal := 0, 0
 	for _, script := range scripts(t) {
 		t.Run(script.Name, func(t *testing.T) {

@@ -17,8 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// read takes the body of an answer apart. Protobuf becomes what JSON would be,
-// and a watch the list of its events.
+// read decodes a response body into generic JSON values, even if it is protobuf. A watch becomes a list of events.
 func read(response *http.Response, watch bool, take int) (any, error) {
 	contentType := response.Header.Get("Content-Type")
 	binary := strings.HasPrefix(contentType, runtime.ContentTypeProtobuf)
@@ -62,18 +61,18 @@ func encodeProtobuf(object runtime.Object) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// codecs know the built-in kinds, and metadata on its own.
+// codecs returns codecs for the built-in kinds and PartialObjectMetadata.
 func codecs() serializer.CodecFactory {
 	kinds := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{scheme.AddToScheme, metav1.AddMetaToScheme} {
 		if err := add(kinds); err != nil {
-			panic(err) // two types of one kind
+			panic(err) // only a duplicate registration can fail
 		}
 	}
 	return serializer.NewCodecFactory(kinds)
 }
 
-// readEvents reads a watch to its end, or until it has told so many events.
+// readEvents reads take events from a watch, or all of them if take is 0.
 func readEvents(body io.Reader, binary bool, take int) (any, error) {
 	next := nextJSON(body)
 	if binary {
@@ -99,7 +98,7 @@ func nextJSON(body io.Reader) func() (any, error) {
 	return func() (event any, err error) { return event, d.Decode(&event) }
 }
 
-// nextFrame reads events that have their length before them.
+// nextFrame returns a reader of length-prefixed protobuf events.
 func nextFrame(body io.Reader) func() (any, error) {
 	return func() (any, error) {
 		var length uint32

@@ -6,7 +6,6 @@ import (
 	"millrace/internal/testing/simulation/conformance"
 )
 
-// A script is read, and each of its exchanges says what it shows.
 func ExampleParse() {
 	script, err := conformance.Parse("deletion", `# A ConfigMap goes.
 
@@ -27,7 +26,8 @@ GET configmaps/a until 404
 	for _, e := range script.Exchanges {
 		fmt.Println(e.Title)
 	}
-	fmt.Println(script.Exchanges[1].Compare("→ 404 application/json\n{apiVersion: v1, code: 404, kind: Status, metadata: {}, reason: NotFound, status: Failure}") == "")
+	fmt.Println(script.Exchanges[1].Compare("→ 404 application/json\n{apiVersion: v1, code: 404, kind: Status, "+
+		"metadata: {}, reason: NotFound, status: Failure}") == "")
 	// Output:
 	// It goes.
 	// It has gone.

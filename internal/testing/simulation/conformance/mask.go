@@ -11,27 +11,27 @@ import (
 	"strings"
 )
 
-// mask has a name for everything that no two servers have in common: an equal one
-// for what is equal, and a greater one for a version that is later.
+// mask replaces server-specific values with stable placeholders. It preserves equality, and the order of
+// resourceVersions.
 type mask struct {
 	namespace string
-	names     map[string]string // of UIDs, and of what the server named
-	versions  []uint64          // of objects, in their order
-	drawn     []*regexp.Regexp  // names that the server drew
-	own       map[string]bool   // numbers that the script writes itself
+	names     map[string]string // placeholders for UIDs and generated names
+	versions  []uint64          // sorted resourceVersions of objects
+	generated []*regexp.Regexp  // patterns for names made from generateName
+	own       map[string]bool   // numbers that appear in requests, which are not masked
 }
 
-var drawing = regexp.MustCompile(`generateName: ([^,}]+)`)
+var generateName = regexp.MustCompile(`generateName: ([^,}]+)`)
 
-// masked are the answers as they are recorded.
+// masked returns the responses in their recorded form.
 func masked(namespace string, answers []*answer) []string {
 	m := &mask{namespace: namespace, names: map[string]string{}, own: map[string]bool{}}
 	for _, a := range answers {
 		for _, n := range numeral.FindAllString(a.asked, -1) {
 			m.own[n] = true
 		}
-		for _, drawn := range drawing.FindAllStringSubmatch(a.asked, -1) {
-			m.drawn = append(m.drawn, regexp.MustCompile(regexp.QuoteMeta(drawn[1])+`[a-z0-9]{5}\b`))
+		for _, generated := range generateName.FindAllStringSubmatch(a.asked, -1) {
+			m.generated = append(m.generated, regexp.MustCompile(regexp.QuoteMeta(generated[1])+`[a-z0-9]{5}\b`))
 		}
 		m.learn(a.body)
 	}
@@ -44,7 +44,7 @@ func masked(namespace string, answers []*answer) []string {
 	return lines
 }
 
-// learn collects what is to have names.
+// learn collects the values that need placeholders.
 func (m *mask) learn(value any) {
 	switch x := value.(type) {
 	case []any:
@@ -57,7 +57,7 @@ func (m *mask) learn(value any) {
 		}
 		m.learnMeta(x)
 	case string:
-		for _, names := range m.drawn {
+		for _, names := range m.generated {
 			for _, name := range names.FindAllString(x, -1) {
 				m.name(name, name[:len(name)-5]+"…")
 			}
@@ -70,14 +70,14 @@ func (m *mask) learnMeta(x map[string]any) {
 	if uid, ok := meta["uid"].(string); ok {
 		m.name(uid, "uid")
 	}
-	if version, ok := number(meta["resourceVersion"]); ok && !ofTheServer(x) {
+	if version, ok := number(meta["resourceVersion"]); ok && !hasStoreVersion(x) {
 		m.versions = append(m.versions, version)
 	}
 }
 
-// name gives one of a kind its number.
-func (m *mask) name(drawn, kind string) {
-	if m.names[drawn] != "" {
+// name assigns a value the next placeholder of its kind, such as uid2.
+func (m *mask) name(generated, kind string) {
+	if m.names[generated] != "" {
 		return
 	}
 	n := 1
@@ -86,7 +86,7 @@ func (m *mask) name(drawn, kind string) {
 			n++
 		}
 	}
-	m.names[drawn] = fmt.Sprint(kind, n)
+	m.names[generated] = fmt.Sprint(kind, n)
 }
 
 func number(value any) (uint64, bool) {
@@ -95,9 +95,9 @@ func number(value any) (uint64, bool) {
 	return n, err == nil
 }
 
-// ofTheServer tells whether the version is that of lists and bookmarks: one of
-// the whole server, on which others may be at work.
-func ofTheServer(x map[string]any) bool {
+// hasStoreVersion reports whether x is a list, table or bookmark. Its resourceVersion also reflects other clients'
+// writes.
+func hasStoreVersion(x map[string]any) bool {
 	_, list := x["items"]
 	_, table := x["rows"]
 	meta, _ := x["metadata"].(map[string]any)
@@ -105,7 +105,7 @@ func ofTheServer(x map[string]any) bool {
 	return list || table || !named
 }
 
-// record is one answer: the status, what matters of the header, the body.
+// record formats the status, relevant headers and masked body of a response.
 func (m *mask) record(a *answer) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s%d %s", answerMark, a.code, a.header.Get("Content-Type"))
@@ -120,7 +120,7 @@ func (m *mask) record(a *answer) string {
 	return strings.TrimSpace(out.String())
 }
 
-// value masks what stands in a field.
+// value masks the value of a field recursively.
 func (m *mask) value(field string, value any) any {
 	switch x := value.(type) {
 	case []any:
@@ -151,8 +151,8 @@ func (m *mask) value(field string, value any) any {
 	}
 }
 
-// isBookmark tells of an event that it is one. A server says twice how far it has come
-// where its clock, which goes by whole seconds there, comes to the end of a watch early.
+// isBookmark reports whether an event is a bookmark. A real server may send the final bookmark of a watch twice,
+// because it schedules bookmarks in whole seconds.
 func isBookmark(event any) bool {
 	x, _ := event.(map[string]any)
 	return x["type"] == "BOOKMARK"
@@ -161,7 +161,7 @@ func isBookmark(event any) bool {
 func (m *mask) object(field string, x map[string]any) map[string]any {
 	all := make(map[string]any, len(x))
 	for key, each := range x {
-		// Which manager owns which field is a matter of server-side apply.
+		// The model does not track managedFields.
 		if key == "managedFields" && field == "metadata" {
 			continue
 		}
@@ -169,13 +169,13 @@ func (m *mask) object(field string, x map[string]any) map[string]any {
 	}
 	meta, ok := all["metadata"].(map[string]any)
 	if version, is := number(meta["resourceVersion"]); ok && is {
-		meta["resourceVersion"] = m.version(version, ofTheServer(x))
+		meta["resourceVersion"] = m.version(version, hasStoreVersion(x))
 	}
 	return all
 }
 
-// version is the number of a version among those that objects of the script had.
-// One of the server is named by the last of those that it has seen.
+// version returns the placeholder for a resourceVersion: its rank among the script's objects, such as v3. A list or
+// bookmark gets the rank of the latest object version that it includes, followed by "+".
 func (m *mask) version(v uint64, ofServer bool) string {
 	i, found := slices.BinarySearch(m.versions, v)
 	switch {
@@ -188,20 +188,20 @@ func (m *mask) version(v uint64, ofServer bool) string {
 	}
 }
 
-// text masks what is drawn within a text.
+// text masks UIDs, generated names and the namespace in a string.
 func (m *mask) text(text string) string {
-	for _, drawn := range slices.Sorted(maps.Keys(m.names)) {
-		text = strings.ReplaceAll(text, drawn, m.names[drawn])
+	for _, generated := range slices.Sorted(maps.Keys(m.names)) {
+		text = strings.ReplaceAll(text, generated, m.names[generated])
 	}
 	return strings.ReplaceAll(text, m.namespace, "NS")
 }
 
 var (
 	numeral = regexp.MustCompile(`\b[0-9]{2,}\b`)
-	record  = regexp.MustCompile(`in record \(([0-9]+)\)`) // of the object
+	record  = regexp.MustCompile(`in record \(([0-9]+)\)`) // the stored resourceVersion in a precondition error
 )
 
-// message masks the numbers of a text too, but for the script's own.
+// message masks an error message, including the numbers that do not come from a request.
 func (m *mask) message(text string) string {
 	text = record.ReplaceAllStringFunc(m.text(text), func(found string) string {
 		v, _ := number(record.FindStringSubmatch(found)[1])

@@ -9,17 +9,17 @@ import (
 	"strings"
 )
 
-// width is what fits on a line.
+// width is the maximum line length for YAML flow style.
 const width = 110
 
-// printed is a value in YAML, as much on a line as fits.
+// printed formats a value as YAML, using flow style where it fits on a line.
 func printed(value any) string {
 	var out strings.Builder
 	printTo(&out, "", value)
 	return strings.TrimSpace(out.String())
 }
 
-// printTo goes on after a key or a dash.
+// printTo writes the value that follows a YAML key or list dash.
 func printTo(out *strings.Builder, indent string, value any) {
 	flat := inline(value)
 	object, isObject := value.(map[string]any)
@@ -59,7 +59,7 @@ func inline(value any) string {
 	case nil:
 		return "null"
 	default:
-		return fmt.Sprint(value) // a number, true, false
+		return fmt.Sprint(value) // a number or a boolean
 	}
 }
 

@@ -9,8 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A Script is a file of exchanges that follow from each other, in a namespace of
-// their own.
+// A Script is a sequence of exchanges that run in order in their own namespace.
 type Script struct {
 	Name      string
 	Exchanges []*Exchange
@@ -18,22 +17,22 @@ type Script struct {
 	preamble string
 }
 
-// An Exchange is one request, and the answer that is on record.
+// An Exchange is one request and its recorded response.
 type Exchange struct {
-	// Title says what the exchange shows.
+	// Title describes the behaviour that the exchange checks.
 	Title string
-	// Differs is why the model's answer may be another one. Then it has to be.
+	// Differs, if set, explains why the model's response differs. The responses are then required to differ.
 	Differs string
-	// Answer is on record: of the real server, masked. Empty: none yet.
+	// Answer is the masked response of a real server, or empty if none is recorded yet.
 	Answer string
 
 	method, path string
-	name         string // by which later requests speak of the answer
-	until        int    // asked again until the status is this; 0: asked once
-	take         int    // how many events of a watch are awaited; 0: all until it ends
+	name         string // lets later requests refer to the response
+	until        int    // if not 0, repeat the request until it gets this status
+	take         int    // number of watch events to read; 0 reads until the watch ends
 	header       [][2]string
 	body         string
-	text         string // the request as it stands in the file
+	text         string // the request as written in the file
 }
 
 const (
@@ -74,7 +73,7 @@ func parseExchange(text string) (*Exchange, error) {
 		}
 	}
 	if len(lines) == 0 {
-		return nil, fmt.Errorf("%q asks nothing", e.Title)
+		return nil, fmt.Errorf("%q has no request line", e.Title)
 	}
 	if err := e.parseRequest(lines[0]); err != nil {
 		return nil, fmt.Errorf("%q: %w", e.Title, err)
@@ -96,7 +95,7 @@ func parseExchange(text string) (*Exchange, error) {
 func (e *Exchange) parseRequest(line string) error {
 	words := strings.Fields(line)
 	if len(words) < 2 || len(words)%2 != 0 {
-		return fmt.Errorf("%q is no request", line)
+		return fmt.Errorf("invalid request line %q: want METHOD PATH [OPTION VALUE]...", line)
 	}
 	e.method, e.path = words[0], words[1]
 	for words = words[2:]; len(words) > 0; words = words[2:] {
@@ -109,7 +108,7 @@ func (e *Exchange) parseRequest(line string) error {
 		case "take":
 			e.take, err = strconv.Atoi(words[1])
 		default:
-			err = fmt.Errorf("what is %q?", words[0])
+			err = fmt.Errorf("unknown option %q: use as, until or take", words[0])
 		}
 		if err != nil {
 			return err
@@ -118,7 +117,7 @@ func (e *Exchange) parseRequest(line string) error {
 	return nil
 }
 
-// String is the script as it stands in its file.
+// String returns the script in its file format.
 func (s *Script) String() string {
 	var out strings.Builder
 	out.WriteString(strings.TrimSpace(s.preamble) + "\n")
@@ -131,21 +130,20 @@ func (s *Script) String() string {
 	return out.String()
 }
 
-// Compare says how a model's answer differs from the one on record, if it may
-// not, and that it does not differ, if it should: an allowance that nobody needs
-// any more is to go.
+// Compare returns "" if the model's response is as expected. Otherwise it describes the difference from the recording,
+// or reports that Differs is obsolete.
 func (e *Exchange) Compare(answer string) string {
 	switch {
 	case e.Differs == "" && answer != e.Answer:
 		return fmt.Sprintf("%s\n%s", e.Title, diff(e.Answer, answer))
 	case e.Differs != "" && answer == e.Answer:
-		return fmt.Sprintf("%s\nit is said that the answers differ, and they are equal", e.Title)
+		return fmt.Sprintf("%s\nthe responses are equal; remove the line that starts with differs:", e.Title)
 	default:
 		return ""
 	}
 }
 
-// diff shows two texts by their lines: what is wanted, what came instead.
+// diff returns a line-by-line diff (-want +got).
 func diff(want, got string) string {
 	return cmp.Diff(strings.Split(want, "\n"), strings.Split(got, "\n"))
 }

@@ -35,20 +35,21 @@ func parse(t *testing.T, text string) *conformance.Script {
 	return s
 }
 
-func TestAScriptIsWrittenAsItWasRead(t *testing.T) {
+func TestParseRoundTripsAndRejectsInvalidScripts(t *testing.T) {
 	if got := parse(t, small).String(); got != small {
 		t.Errorf("got\n%s", got)
 	}
-	for _, bad := range []string{"", "## Nothing is asked.\n", "## A word too many.\nGET pods as\n", "## Never.\nGET pods until when\n", "## What?\nGET pods how many\n"} {
+	for _, bad := range []string{"", "## Nothing is asked.\n", "## A word too many.\nGET pods as\n",
+		"## Never.\nGET pods until when\n", "## What?\nGET pods how many\n"} {
 		if _, err := conformance.Parse("bad", bad); err == nil {
-			t.Errorf("%q is taken for a script", bad)
+			t.Errorf("Parse accepted the invalid script %q", bad)
 		}
 	}
 }
 
-func TestAnAllowanceIsForADifference(t *testing.T) {
+func TestCompareRequiresDeclaredDifferencesOnly(t *testing.T) {
 	both := parse(t, small).Exchanges
-	for i, want := range []struct{ equal, different string }{{"", "201"}, {"they are equal", ""}} {
+	for i, want := range []struct{ equal, different string }{{"", "201"}, {"responses are equal", ""}} {
 		e := both[i]
 		if got := e.Compare(e.Answer); want.equal == "" && got != "" || !strings.Contains(got, want.equal) {
 			t.Errorf("%s, equal: %q", e.Title, got)
@@ -59,8 +60,8 @@ func TestAnAllowanceIsForADifference(t *testing.T) {
 	}
 }
 
-// played asks two exchanges of a server that answers so.
-func played(t *testing.T, first, second string) []string {
+// runAgainst runs the script small against a server with two canned responses, and returns them masked.
+func runAgainst(t *testing.T, first, second string) []string {
 	t.Helper()
 	answers := []string{first, second}
 	var asked []string
@@ -76,14 +77,14 @@ func played(t *testing.T, first, second string) []string {
 		t.Fatal(err)
 	}
 	if want := "GET /api/v1/namespaces/here/configmaps/a?uid="; len(asked) != 2 || !strings.HasPrefix(asked[1], want) {
-		t.Errorf("asked %q", asked)
+		t.Errorf("unexpected requests %q", asked)
 	}
 	return got
 }
 
-func TestWhatIsDrawnKeepsItsEqualityAndItsOrder(t *testing.T) {
+func TestMaskingPreservesEqualityAndVersionOrder(t *testing.T) {
 	one, other := "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
-	got := played(t,
+	got := runAgainst(t,
 		`{"metadata":{"name":"a","namespace":"here","uid":"`+one+`","resourceVersion":"7000","creationTimestamp":"2026-01-01T00:00:00Z","managedFields":[{}]}}`,
 		`{"metadata":{"resourceVersion":"6999"},"items":[`+
 			`{"metadata":{"name":"b","uid":"`+other+`","resourceVersion":"6998"}},`+
@@ -105,13 +106,14 @@ metadata: {resourceVersion: v1+}`,
 	}
 }
 
-func TestABookmarkThatIsSaidTwiceIsOne(t *testing.T) {
+func TestMaskingCollapsesRepeatedBookmarks(t *testing.T) {
 	const (
 		event    = `{"type":"MODIFIED","object":{"metadata":{"name":"a","resourceVersion":"7"}}}`
 		bookmark = `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7"}}}`
 		end      = `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}}}}`
 	)
-	got := played(t, `{"metadata":{"name":"a","uid":"11111111","resourceVersion":"7"}}`, "["+strings.Join([]string{event, event, bookmark, bookmark, end, bookmark}, ",")+"]")
+	got := runAgainst(t, `{"metadata":{"name":"a","uid":"11111111","resourceVersion":"7"}}`,
+		"["+strings.Join([]string{event, event, bookmark, bookmark, end, bookmark}, ",")+"]")
 	const want = `→ 200 application/json
 - {object: {metadata: {name: a, resourceVersion: v1}}, type: MODIFIED}
 - {object: {metadata: {name: a, resourceVersion: v1}}, type: MODIFIED}

@@ -29,18 +29,17 @@ import (
 	"millrace/internal/testing/simulation/conformance"
 )
 
-var update = flag.Bool("update", false, "record the dialogue anew")
+var update = flag.Bool("update", false, "record the responses again")
 
-const dialogues = "testdata"
+const scriptDir = "testdata"
 
-// TestTheServerAnswersAsRecorded keeps the record that the model API server is
-// held to from going stale. It puts the CRDs there itself; of Millrace, nothing may be
-// there: admission and rules in schemas are not modelled. The scripts are played at
-// once, since in most of the time a server waits.
+// TestTheServerAnswersAsRecorded checks that the recorded responses still match a real API server. It applies the CRDs
+// itself. Millrace must not be installed, because the model has no webhooks or CEL rules. The scripts run in parallel,
+// because they mostly wait.
 func TestTheServerAnswersAsRecorded(t *testing.T) {
-	server := theServer(t)
+	server := connect(t)
 	applyCRDs(t, server)
-	files, err := filepath.Glob(dialogues + "/*.txt")
+	files, err := filepath.Glob(scriptDir + "/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
@@ -48,7 +47,7 @@ func TestTheServerAnswersAsRecorded(t *testing.T) {
 	var all sync.WaitGroup
 	for _, file := range files {
 		all.Go(func() {
-			n, same, err := speak(t, server, file)
+			n, same, err := runScript(t, server, file)
 			if err != nil {
 				t.Error(err)
 			}
@@ -60,8 +59,8 @@ func TestTheServerAnswersAsRecorded(t *testing.T) {
 	fmt.Printf("exchanges=%d equal=%d\n", exchanges.Load(), equal.Load())
 }
 
-// speak plays a script, and compares or records the answers.
-func speak(t *testing.T, server talk, file string) (exchanges, equal int, err error) {
+// runScript runs a script, and compares or records the responses.
+func runScript(t *testing.T, server realServer, file string) (exchanges, equal int, err error) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -96,9 +95,8 @@ func speak(t *testing.T, server talk, file string) (exchanges, equal int, err er
 	return len(answers), equal, err
 }
 
-// applyCRDs applies the project's CRDs as the model has them: v1 as it is stored, types
-// and required fields, and no rules.
-func applyCRDs(t *testing.T, server talk) {
+// applyCRDs applies the project's CRDs, reduced to what the model supports: no conversion and no CEL rules.
+func applyCRDs(t *testing.T, server realServer) {
 	t.Helper()
 	files, err := filepath.Glob("../../../../crds/*.dev_*.yaml")
 	if err != nil || len(files) == 0 {
@@ -129,14 +127,14 @@ func applyCRDs(t *testing.T, server talk) {
 	}
 }
 
-// storedFirst tells a CRD of which v1 is stored, and v1beta1 converted.
+// storedFirst reports whether a CRD's first version is v1, in which case the others need conversion.
 func storedFirst(versions []any) bool {
 	first := versions[0].(map[string]any)
 	return first["name"] == "v1"
 }
 
-// withoutRules takes the rules out of a schema, wherever they stand. It also turns pruning
-// back on, because the model has no webhook to handle the unknown fields of a spec.
+// withoutRules removes all CEL rules from a schema. It also turns pruning back on, because the model has no webhook to
+// handle the unknown fields of a spec.
 func withoutRules(node any) {
 	switch node := node.(type) {
 	case map[string]any:
@@ -154,11 +152,11 @@ func withoutRules(node any) {
 	}
 }
 
-func (s talk) applyCRD(t *testing.T, name string, body []byte) {
+func (s realServer) applyCRD(t *testing.T, name string, body []byte) {
 	t.Helper()
 	crds := s.core.RESTClient()
 	at := "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + name
-	t.Cleanup(func() { // for who installs the whole ones next
+	t.Cleanup(func() { // later tests install the complete CRDs
 		_ = crds.Delete().AbsPath(at).Do(context.WithoutCancel(t.Context())).Error()
 	})
 	err := crds.Patch(types.ApplyPatchType).AbsPath(at).Param("fieldManager", "dialogue").Param("force", "true").Body(body).Do(t.Context()).Error()
@@ -174,9 +172,8 @@ func (s talk) applyCRD(t *testing.T, name string, body []byte) {
 	}
 }
 
-// untilWatched waits until a server that is slow has filled the cache of a CRD that it serves
-// since just now: it turns watches away before, with 429.
-func (s talk) untilWatched(t *testing.T, spec map[string]any) {
+// untilWatched waits until a new CRD can be watched. The server returns 429 until its watch cache is ready.
+func (s realServer) untilWatched(t *testing.T, spec map[string]any) {
 	t.Helper()
 	first, names := spec["versions"].([]any)[0].(map[string]any), spec["names"].(map[string]any)
 	at := fmt.Sprintf("/apis/%s/%s/%s", spec["group"], first["name"], names["plural"])
@@ -189,21 +186,20 @@ func (s talk) untilWatched(t *testing.T, spec map[string]any) {
 	}
 }
 
-// until waits for what others do in their own time; five minutes are for a slow machine.
+// until polls a condition for up to five minutes, which allows for slow machines.
 func until(ctx context.Context, is func(context.Context) bool) error {
 	return wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, 5*time.Minute, true, func(ctx context.Context) (bool, error) { return is(ctx), nil })
 }
 
-// A talk is a real server, and a client for what is beside the script.
-type talk struct {
+// A realServer is a cluster's API server, with a client for test setup.
+type realServer struct {
 	*conformance.Server
 
 	core typedcorev1.CoreV1Interface
 }
 
-// newNamespace makes one that is like no other text in an answer, and waits for
-// what controllers put into it.
-func (s talk) newNamespace(t *testing.T, script string) (string, error) {
+// newNamespace creates a namespace with a unique name, and waits for its default ServiceAccount and CA ConfigMap.
+func (s realServer) newNamespace(t *testing.T, script string) (string, error) {
 	t.Helper()
 	name := fmt.Sprintf("dialogue-%s-%x", script, time.Now().UnixNano()&0xffffff)
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
@@ -220,7 +216,7 @@ func (s talk) newNamespace(t *testing.T, script string) (string, error) {
 	})
 }
 
-func theServer(t *testing.T) talk {
+func connect(t *testing.T) realServer {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
 	if err != nil {
@@ -235,7 +231,7 @@ func theServer(t *testing.T) talk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return talk{core: core, Server: &conformance.Server{
+	return realServer{core: core, Server: &conformance.Server{
 		URL: config.Host, Client: client, Compact: compact,
 		Pause: func(ctx context.Context) error {
 			select {
@@ -248,8 +244,8 @@ func theServer(t *testing.T) talk {
 	}}
 }
 
-// compact has etcd forget the first version of all, which nobody misses. Only
-// in the node's network can etcd be reached.
+// compact compacts only etcd's first revision, which affects no other client. etcd is reachable only from the node's
+// network namespace.
 func compact(ctx context.Context) error {
 	file := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), "pid", "node")
 	pid, err := os.ReadFile(file)

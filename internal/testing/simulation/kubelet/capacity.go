@@ -17,7 +17,7 @@ const NoRoom = "0/1 nodes are available: 1 Too many pods."
 
 // fits reports whether the pod's node has room. If not, it marks the pod as unschedulable and
 // schedules another attempt.
-func (k *Kubelet) fits(m *machine) bool {
+func (k *Kubelet) fits(m *podState) bool {
 	if m.spec.NodeSelector[SmallNode] == "" || k.podsOnSmallNode() < SmallNodePods {
 		return true
 	}
@@ -32,7 +32,7 @@ func (k *Kubelet) fits(m *machine) bool {
 func (k *Kubelet) podsOnSmallNode() (n int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	for _, m := range k.machines {
+	for _, m := range k.pods {
 		if m.spec.NodeSelector[SmallNode] != "" && !m.started.IsZero() && !m.ended {
 			n++
 		}

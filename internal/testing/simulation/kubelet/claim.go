@@ -13,22 +13,19 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// FirstConsumer is the storage class whose volumes are made when a pod wants them;
-// those of any other class are made as soon as there is a claim.
+// FirstConsumer is a storage class with WaitForFirstConsumer binding. All other classes bind immediately.
 const FirstConsumer = "first-consumer"
 
-// claim is what the provisioner and the scheduler know of one. A name that is used
-// again is another claim.
+// claim is the state of a PVC. It is reset when the PVC is recreated.
 type claim struct {
-	lives int // claims that had the name
-	there bool
-	bound bool
-	asked bool // a volume is being made for it
-	waits bool // for its first consumer
+	lives        int // number of PVCs that have had this name
+	exists       bool
+	bound        bool
+	provisioning bool // provisioning has started
+	waits        bool // uses WaitForFirstConsumer binding
 }
 
-// sawClaim has volumes made for claims, and pods be looked at again that may wait
-// for one.
+// sawClaim handles a PVC write. It starts provisioning, and retries the scheduling of pods that wait for a PVC.
 func (k *Kubelet) sawClaim(e apiserver.Exchange) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -38,13 +35,13 @@ func (k *Kubelet) sawClaim(e apiserver.Exchange) {
 		k.claims[e.Key] = c
 	}
 	if e.After == nil {
-		c.there = false
+		c.exists = false
 		return
 	}
 	object := apiserver.As[corev1.PersistentVolumeClaim](e.After)
 	if e.Before == nil {
 		class := object.Spec.StorageClassName
-		*c = claim{lives: c.lives + 1, there: true, waits: class != nil && *class == FirstConsumer}
+		*c = claim{lives: c.lives + 1, exists: true, waits: class != nil && *class == FirstConsumer}
 		if !c.waits {
 			k.provisionLocked(e.Key, c)
 		}
@@ -57,36 +54,37 @@ func (k *Kubelet) sawClaim(e apiserver.Exchange) {
 	}
 }
 
-func (k *Kubelet) sortedLocked() []*machine {
-	return slices.SortedFunc(maps.Values(k.machines), func(a, b *machine) int { return strings.Compare(a.name, b.name) })
+func (k *Kubelet) sortedLocked() []*podState {
+	return slices.SortedFunc(maps.Values(k.pods), func(a, b *podState) int { return strings.Compare(a.name, b.name) })
 }
 
-// provisionLocked has a volume made and bound.
+// provisionLocked binds a PVC to a new volume after a delay.
 func (k *Kubelet) provisionLocked(key types.NamespacedName, c *claim) {
-	if c.asked {
+	if c.provisioning {
 		return
 	}
-	c.asked = true
+	c.provisioning = true
 	life := c.lives
 	wait := k.cfg.Seed.Between(100*time.Millisecond, 5*time.Second, "provisioner", key.String(), fmt.Sprint(life))
 	k.cfg.Agenda.After(wait, func() {
 		k.mu.Lock()
-		same := c.there && c.lives == life
+		same := c.exists && c.lives == life
 		k.mu.Unlock()
 		if !same {
 			return
 		}
-		// A claim that was deleted meanwhile has nothing to write; that is no error.
+		// Ignore errors, because the PVC may have been deleted.
 		provisioner := k.cfg.Server.Actor("provisioner")
-		_, _ = apiserver.Change(provisioner, "persistentvolumeclaims", "", key, func(p *corev1.PersistentVolumeClaim) { p.Spec.VolumeName = "pv-" + string(p.UID) })
-		_, _ = apiserver.Change(provisioner, "persistentvolumeclaims", "status", key, func(p *corev1.PersistentVolumeClaim) { p.Status.Phase = corev1.ClaimBound })
+		_, _ = apiserver.Change(provisioner, "persistentvolumeclaims", "", key,
+			func(p *corev1.PersistentVolumeClaim) { p.Spec.VolumeName = "pv-" + string(p.UID) })
+		_, _ = apiserver.Change(provisioner, "persistentvolumeclaims", "status", key,
+			func(p *corev1.PersistentVolumeClaim) { p.Status.Phase = corev1.ClaimBound })
 	})
 }
 
-// claimsBound is the scheduler's look at the claims of a pod. Of a claim that is
-// not there, or has no volume, the pod's condition tells; of one whose volume is
-// being made for this very pod it does not.
-func (k *Kubelet) claimsBound(m *machine) bool {
+// claimsBound reports whether all PVCs of a pod are bound. A missing or unbound PVC marks the pod Unschedulable, unless
+// the PVC was waiting for its first consumer.
+func (k *Kubelet) claimsBound(m *podState) bool {
 	k.mu.Lock()
 	var why string
 	ready := true
@@ -97,7 +95,7 @@ func (k *Kubelet) claimsBound(m *machine) bool {
 		key := types.NamespacedName{Namespace: m.key.Namespace, Name: v.PersistentVolumeClaim.ClaimName}
 		c := k.claims[key]
 		switch {
-		case c == nil || !c.there:
+		case c == nil || !c.exists:
 			ready, why = false, fmt.Sprintf("0/1 nodes are available: persistentvolumeclaim %q not found.", key.Name)
 		case c.bound:
 		case c.waits:

@@ -8,10 +8,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A clock that is off shows in what the kubelet tells, and in what the entrypoint
-// leaves behind: nothing that happens in the pod happens sooner or later for it.
+// Clock skew changes the timestamps in pod statuses and termination messages, but not when things happen.
 
-// skew moves every time in a status.
+// skew shifts every timestamp in a pod status.
 func skew(s *corev1.PodStatus, by time.Duration) {
 	if by == 0 {
 		return
@@ -27,7 +26,7 @@ func skew(s *corev1.PodStatus, by time.Duration) {
 	}
 }
 
-// skewed leaves the state alone that it is made of: that is the truth.
+// skewed returns a copy of a container state with shifted timestamps.
 func skewed(s corev1.ContainerState, by time.Duration) corev1.ContainerState {
 	s = *s.DeepCopy()
 	if r := s.Running; r != nil {
@@ -52,7 +51,7 @@ func skewedMessage(message string, by time.Duration) string {
 	}
 	raw, err := json.Marshal(entries)
 	if err != nil {
-		panic(err) // it was unmarshalled
+		panic(err) // cannot fail, because entries came from JSON
 	}
 	return string(raw)
 }

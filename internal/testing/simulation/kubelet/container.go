@@ -7,45 +7,45 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// container is one container in truth: waiting, running or ended.
+// container is the actual state of a container, which the pod status may lag.
 type container struct {
-	spec    corev1.Container
-	goesOn  bool // an init container that runs beside the others: a sidecar
-	sidecar bool // native or regular
-	step    step // what it is to do; of other init containers, nothing
-	running *metav1.Time
-	ended   *corev1.ContainerStateTerminated
-	holdup  *corev1.ContainerStateWaiting // why it does not start
+	spec       corev1.Container
+	native     bool // a native sidecar: an init container with restartPolicy Always
+	sidecar    bool // native or regular
+	step       step // the parsed command line; unused for ordinary init containers
+	running    *metav1.Time
+	ended      *corev1.ContainerStateTerminated
+	waitReason *corev1.ContainerStateWaiting // why it does not start
 
-	turn  bool              // its program has begun
-	began metav1.Time       // when
-	left  map[string]string // the step's own results
+	commandStarted bool              // the entrypoint has started the step's command
+	began          metav1.Time       // when the command started
+	results        map[string]string // the step's own results
 
-	// Of a sidecar:
-	started  bool // once it was; those after it need not wait
+	// The remaining fields apply to sidecars.
+	started  bool // it has started at least once, so later containers may start
 	up       bool // it runs, and its startup probe has succeeded
 	ready    bool // its readiness probe has succeeded
 	restarts int32
-	last     *corev1.ContainerStateTerminated // how it ended before
+	last     *corev1.ContainerStateTerminated // the previous termination
 }
 
 func containers(specs []corev1.Container) []*container {
 	all := make([]*container, 0, len(specs))
 	for _, spec := range specs {
 		c := &container{spec: spec, step: parseStep(spec)}
-		c.goesOn = spec.RestartPolicy != nil && *spec.RestartPolicy == corev1.ContainerRestartPolicyAlways
-		c.sidecar = c.goesOn || strings.HasPrefix(spec.Name, "sidecar-")
+		c.native = spec.RestartPolicy != nil && *spec.RestartPolicy == corev1.ContainerRestartPolicyAlways
+		c.sidecar = c.native || strings.HasPrefix(spec.Name, "sidecar-")
 		all = append(all, c)
 	}
 	return all
 }
 
-// waiting: it has neither started nor ended.
+// waiting reports whether the container is neither running nor terminated.
 func (c *container) waiting() bool { return c.running == nil && c.ended == nil }
 
 func (c *container) begin() {
 	at := now()
-	c.running, c.ended, c.holdup = &at, nil, nil
+	c.running, c.ended, c.waitReason = &at, nil, nil
 }
 
 func (c *container) end(code int32, reason, message string) {
@@ -56,8 +56,8 @@ func (c *container) end(code int32, reason, message string) {
 	c.running, c.ended, c.up, c.ready = nil, &t, false, false
 }
 
-// lose is what a kubelet says of a container that its pod will never have.
-func (c *container) lose() {
+// markUnknown sets the state that a kubelet reports for a container that had not started when its pod terminated.
+func (c *container) markUnknown() {
 	c.ended = &corev1.ContainerStateTerminated{
 		ExitCode: 137, Reason: "ContainerStatusUnknown", Message: "The container could not be located when the pod was terminated",
 	}
@@ -76,8 +76,8 @@ func (c *container) status() corev1.ContainerStatus {
 	case c.running != nil:
 		s.State.Running = &corev1.ContainerStateRunning{StartedAt: *c.running}
 		s.Ready = started && (c.ready || c.spec.ReadinessProbe == nil)
-	case c.holdup != nil:
-		s.State.Waiting = c.holdup
+	case c.waitReason != nil:
+		s.State.Waiting = c.waitReason
 	default:
 		s.State.Waiting = &corev1.ContainerStateWaiting{Reason: "PodInitializing"}
 	}
@@ -87,17 +87,16 @@ func (c *container) status() corev1.ContainerStatus {
 	return s
 }
 
-// kill ends all containers that run. If the entrypoint of a step has time to, it
-// tells of it.
-func (m *machine) kill(code int32, tells bool) {
+// kill terminates all running containers. If graceful is set, the entrypoints write termination messages.
+func (m *podState) kill(code int32, graceful bool) {
 	for i, c := range m.main {
 		switch {
 		case c.running == nil:
-		case !tells || c.sidecar:
+		case !graceful || c.sidecar:
 			c.end(code, "Error", "")
-		case c.turn && c.step.onError == "continue":
+		case c.commandStarted && c.step.onError == "continue":
 			c.end(0, "Completed", c.step.message(c.began, outcome{ran: true, code: int(code), signalled: true}))
-		case c.turn:
+		case c.commandStarted:
 			c.end(code, "Error", c.step.message(c.began, outcome{ran: true, code: int(code), signalled: true}))
 			m.posted[i] = failed
 		default:
@@ -111,10 +110,9 @@ func (m *machine) kill(code int32, tells bool) {
 	}
 }
 
-// close ends a pod of which nothing runs any more. What has not started never
-// will; a kubelet says so of each container that was to start next, but not of
-// steps behind an init container that has not ended well.
-func (m *machine) close() {
+// close sets the final phase of a pod whose containers have stopped. Containers that never started get
+// ContainerStatusUnknown, unless an init container blocked them.
+func (m *podState) close() {
 	m.ended = true
 	m.phase = corev1.PodSucceeded
 	initialized := m.initialized()
@@ -123,23 +121,23 @@ func (m *machine) close() {
 			m.phase = corev1.PodFailed
 		}
 		if c.ended == nil && initialized {
-			c.lose()
+			c.markUnknown()
 		}
 	}
 }
 
-// initialized: the steps could start.
-func (m *machine) initialized() bool {
+// initialized reports whether all init containers have succeeded and all native sidecars have started.
+func (m *podState) initialized() bool {
 	for _, c := range m.init {
-		if c.goesOn && !c.started || !c.goesOn && (c.ended == nil || c.ended.ExitCode != 0) {
+		if c.native && !c.started || !c.native && (c.ended == nil || c.ended.ExitCode != 0) {
 			return false
 		}
 	}
 	return true
 }
 
-// present is the phase that the pod is in.
-func (m *machine) present() corev1.PodPhase {
+// currentPhase computes the pod's phase.
+func (m *podState) currentPhase() corev1.PodPhase {
 	switch {
 	case m.ended:
 		return m.phase
@@ -148,7 +146,7 @@ func (m *machine) present() corev1.PodPhase {
 	}
 	for _, c := range m.main {
 		if c.waiting() {
-			return corev1.PodPending // though others run
+			return corev1.PodPending // even if other containers are running
 		}
 	}
 	return corev1.PodRunning

@@ -10,7 +10,7 @@ import (
 
 // A PodFault is a disruption of one pod, such as an eviction.
 type PodFault struct {
-	Kind  string        // one of Mishaps(); empty: nothing
+	Kind  string        // one of PodFaultKinds, or empty for no fault
 	After time.Duration // since the pod was bound to its node
 }
 
@@ -21,9 +21,9 @@ type FaultChance struct {
 	Within time.Duration
 }
 
-// PodFaultKinds are the kinds that there are.
+// PodFaultKinds returns the names of all pod faults.
 func PodFaultKinds() []string {
-	all := mishaps()
+	all := faultTypes()
 	kinds := make([]string, len(all))
 	for i, m := range all {
 		kinds[i] = m.kind
@@ -31,10 +31,10 @@ func PodFaultKinds() []string {
 	return kinds
 }
 
-// FaultChances are what may happen to a pod like this.
+// FaultChances returns the faults that can apply to this pod.
 func FaultChances(pod *corev1.Pod) []FaultChance {
 	var risks []FaultChance
-	for _, m := range mishaps() {
+	for _, m := range faultTypes() {
 		if m.fits == nil || m.fits(pod) {
 			risks = append(risks, FaultChance{m.kind, m.chance, m.within})
 		}
@@ -54,76 +54,77 @@ const (
 	overStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
 
-// A mishap is done by the agenda, to a machine that is there.
-type mishap struct {
+// A faultType defines one kind of pod fault. Its do function runs on the agenda's goroutine, if the pod still exists.
+type faultType struct {
 	kind   string
 	chance float64
 	within time.Duration
-	fits   func(*corev1.Pod) bool // pods that it can happen to; nil: all
-	do     func(*Kubelet, *machine)
+	fits   func(*corev1.Pod) bool // selects the eligible pods; nil selects all
+	do     func(*Kubelet, *podState)
 }
 
-func mishaps() []mishap {
+func faultTypes() []faultType {
 	const (
-		common, rare   = 0.03, 0.3 // rare are the pods that it can happen to
+		common, rare   = 0.03, 0.3 // faults that apply to few pods get the higher probability
 		anyTime, early = 12 * time.Second, 50 * time.Millisecond
 	)
-	return []mishap{
-		{"deleted", common, anyTime, nil, func(k *Kubelet, m *machine) { k.delete(m) }},
-		{"deleted before it starts", common, early, nil, func(k *Kubelet, m *machine) {
+	return []faultType{
+		{"deleted", common, anyTime, nil, func(k *Kubelet, m *podState) { k.delete(m) }},
+		{"deleted before it starts", common, early, nil, func(k *Kubelet, m *podState) {
 			if k.firstOf(m) && m.main[0].waiting() {
-				m.main[0].holdup = &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
+				m.main[0].waitReason = &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
 				k.delete(m)
 			}
 		}},
 		{"evicted", common, anyTime, nil, (*Kubelet).evict},
-		{"image pull backs off", common, early, nil, func(k *Kubelet, m *machine) {
+		{"image pull backs off", common, early, nil, func(k *Kubelet, m *podState) {
 			k.failPull(m, "failed to pull and unpack image", 5*time.Second, 10*time.Second, func(c *container) {
-				c.holdup = &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: "Back-off pulling image"}
+				c.waitReason = &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: "Back-off pulling image"}
 				k.report(m)
 			})
 		}},
-		{"image pull fails once", common, early, nil, func(k *Kubelet, m *machine) {
+		{"image pull fails once", common, early, nil, func(k *Kubelet, m *podState) {
 			k.failPull(m, "registry: 503", 2*time.Second, 8*time.Second, func(c *container) {
-				c.holdup = nil
+				c.waitReason = nil
 				k.startNext(m)
 			})
 		}},
-		{"init container fails", rare, early, prepares, func(k *Kubelet, m *machine) { k.endInitBadly(m, 1, "Error") }},
-		{"init container out of memory", rare, early, prepares, func(k *Kubelet, m *machine) { k.endInitBadly(m, 137, oomKilled) }},
-		{"node knows no image volumes", common, early, mountsImage, func(k *Kubelet, m *machine) {
+		{"init container fails", rare, early, hasInitContainer, func(k *Kubelet, m *podState) { k.failInit(m, 1, "Error") }},
+		{"init container out of memory", rare, early, hasInitContainer, func(k *Kubelet, m *podState) { k.failInit(m, 137, oomKilled) }},
+		{"node knows no image volumes", common, early, mountsImage, func(k *Kubelet, m *podState) {
 			for _, c := range m.main {
 				if c.waiting() {
-					c.holdup = &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "failed to generate container spec: mount has no source"}
+					c.waitReason = &corev1.ContainerStateWaiting{Reason: "CreateContainerError",
+						Message: "failed to generate container spec: mount has no source"}
 				}
 			}
 			k.report(m)
 		}},
 		{NodeLost, common, anyTime, nil, (*Kubelet).loseNode},
-		{"out of memory", common, anyTime, nil, (*Kubelet).runOut},
-		{"phase unknown for a while", common, anyTime, nil, (*Kubelet).loseSight},
+		{"out of memory", common, anyTime, nil, (*Kubelet).oomKillStep},
+		{"phase unknown for a while", common, anyTime, nil, (*Kubelet).reportUnknownPhase},
 		{"preempted", common, anyTime, nil, deleteFor(corev1.PodReasonPreemptionByScheduler, "preempting to accommodate a higher priority pod")},
-		{"refused by the node", common, early, nil, func(k *Kubelet, m *machine) {
+		{"refused by the node", common, early, nil, func(k *Kubelet, m *podState) {
 			if m.over() || !m.untouched() {
 				return
 			}
 			k.fail(m, admissionReason, "Allocate failed due to no healthy devices present; cannot allocate unhealthy devices, which is unexpected")
 		}},
-		{"sidecar out of memory", rare, anyTime, hasSidecar, (*Kubelet).runOutBeside},
-		{"told to end at once", common, anyTime, nil, func(k *Kubelet, m *machine) {
-			// What an administrator does that wants the logs.
+		{"sidecar out of memory", rare, anyTime, hasSidecar, (*Kubelet).oomKillSidecar},
+		{"told to end at once", common, anyTime, nil, func(k *Kubelet, m *podState) {
+			// An administrator stops a pod this way to keep its logs.
 			_, _ = k.cfg.Server.Actor("cluster").Patch("pods", "", m.key, `{"spec":{"activeDeadlineSeconds":1}}`)
 		}},
 		{NodeDeleted, common / 2, anyTime, nil, (*Kubelet).deleteNode},
 		{NodeRebooted, common / 2, anyTime, nil, (*Kubelet).rebootNode},
 		{NodePartitioned, common / 2, anyTime, nil, (*Kubelet).partitionNode},
 		{"drained", common / 2, anyTime, nil, deleteFor("EvictionByEvictionAPI", "Eviction API: evicting")},
-		{"rejected during a shutdown", common / 2, early, nil, func(k *Kubelet, m *machine) {
+		{"rejected during a shutdown", common / 2, early, nil, func(k *Kubelet, m *podState) {
 			if !m.over() && m.untouched() {
 				k.fail(m, shutdownReason, "Pod was rejected: "+ShuttingDown)
 			}
 		}},
-		{"over its storage limit", common / 2, anyTime, nil, func(k *Kubelet, m *machine) {
+		{"over its storage limit", common / 2, anyTime, nil, func(k *Kubelet, m *podState) {
 			if !m.over() {
 				m.kill(137, false)
 				k.fail(m, "Evicted", overStorageLimit)
@@ -133,20 +134,20 @@ func mishaps() []mishap {
 }
 
 // deleteFor returns a fault that marks a pod as a disruption target and deletes it.
-func deleteFor(reason, message string) func(*Kubelet, *machine) {
-	return func(k *Kubelet, m *machine) {
+func deleteFor(reason, message string) func(*Kubelet, *podState) {
+	return func(k *Kubelet, m *podState) {
 		if !m.over() {
 			m.set(corev1.DisruptionTarget, reason, message)
-			k.tell(m)
+			k.writeStatus(m)
 			k.delete(m)
 		}
 	}
 }
 
-// runOut kills the entrypoint of the step that is at work: nothing tells the next one.
-func (k *Kubelet) runOut(m *machine) {
+// oomKillStep kills the running step together with its entrypoint, so the next step is never signalled.
+func (k *Kubelet) oomKillStep(m *podState) {
 	for _, c := range m.main {
-		if c.turn && c.running != nil && !m.over() {
+		if c.commandStarted && c.running != nil && !m.over() {
 			c.end(137, oomKilled, "")
 			k.settle(m)
 			k.report(m)
@@ -155,7 +156,7 @@ func (k *Kubelet) runOut(m *machine) {
 	}
 }
 
-func (k *Kubelet) runOutBeside(m *machine) {
+func (k *Kubelet) oomKillSidecar(m *podState) {
 	for _, c := range slices.Concat(m.init, m.main) {
 		if c.sidecar && c.running != nil && !m.over() {
 			k.endSidecar(m, c, 137, oomKilled)
@@ -164,20 +165,20 @@ func (k *Kubelet) runOutBeside(m *machine) {
 	}
 }
 
-// loseSight: the kubelet cannot tell what the pod is at.
-func (k *Kubelet) loseSight(m *machine) {
-	if m.over() || m.present() != corev1.PodRunning {
+// reportUnknownPhase puts a running pod into the Unknown phase for up to 20 s.
+func (k *Kubelet) reportUnknownPhase(m *podState) {
+	if m.over() || m.currentPhase() != corev1.PodRunning {
 		return
 	}
 	m.unknown = true
-	k.tell(m)
-	k.later(m, 2*time.Second, 20*time.Second, "known", func(m *machine) {
+	k.writeStatus(m)
+	k.later(m, 2*time.Second, 20*time.Second, "known", func(m *podState) {
 		m.unknown = false
 		k.report(m)
 	})
 }
 
-func prepares(pod *corev1.Pod) bool {
+func hasInitContainer(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy == nil })
 }
 
@@ -189,8 +190,8 @@ func mountsImage(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Image != nil })
 }
 
-// untouched: no container has ever run.
-func (m *machine) untouched() bool {
+// untouched reports whether no container of the pod has ever started.
+func (m *podState) untouched() bool {
 	for _, c := range slices.Concat(m.init, m.main) {
 		if !c.waiting() || c.restarts > 0 {
 			return false
@@ -199,7 +200,7 @@ func (m *machine) untouched() bool {
 	return true
 }
 
-func (k *Kubelet) evict(m *machine) {
+func (k *Kubelet) evict(m *podState) {
 	if m.over() {
 		return
 	}
@@ -208,24 +209,24 @@ func (k *Kubelet) evict(m *machine) {
 	k.fail(m, "Evicted", "The node was low on resource: memory.")
 }
 
-// failPull has the image of the first step not come, and lets then happen what does.
-func (k *Kubelet) failPull(m *machine, why string, low, high time.Duration, then func(*container)) {
+// failPull fails the image pull of the first step, and calls then after a delay.
+func (k *Kubelet) failPull(m *podState, why string, low, high time.Duration, then func(*container)) {
 	c := m.main[0]
-	if m.over() || !c.waiting() || c.holdup != nil {
+	if m.over() || !c.waiting() || c.waitReason != nil {
 		return
 	}
-	c.holdup = &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: why}
+	c.waitReason = &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: why}
 	k.report(m)
-	k.later(m, low, high, "pull again", func(m *machine) {
+	k.later(m, low, high, "pull again", func(m *podState) {
 		if !m.over() {
 			then(c)
 		}
 	})
 }
 
-func (k *Kubelet) endInitBadly(m *machine, code int32, reason string) {
+func (k *Kubelet) failInit(m *podState, code int32, reason string) {
 	for _, c := range m.init {
-		if !c.goesOn && c.ended == nil && !m.over() {
+		if !c.native && c.ended == nil && !m.over() {
 			if c.running == nil {
 				c.begin()
 			}
@@ -235,22 +236,22 @@ func (k *Kubelet) endInitBadly(m *machine, code int32, reason string) {
 	}
 }
 
-// firstOf tells whether no other pod has had the name.
-func (k *Kubelet) firstOf(m *machine) bool {
+// firstOf reports whether this is the first pod with its name.
+func (k *Kubelet) firstOf(m *podState) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.lives[m.key] == 1
 }
 
-// delete is somebody's deletion of the pod; the kubelet hears of it as of any.
-func (k *Kubelet) delete(m *machine) {
+// delete deletes the pod as another actor, so the kubelet handles it like any other deletion.
+func (k *Kubelet) delete(m *podState) {
 	user := k.cfg.Server.Actor("cluster")
 	_, _ = user.Delete("pods", m.key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &m.uid}})
 }
 
-// addCondition tells of conditions alone: of a lost node nobody knows more, and a
-// pod that is on no node has nothing else to tell.
-func (k *Kubelet) addCondition(m *machine) {
+// addCondition writes only the pod's conditions. It is for unscheduled pods and lost nodes, which report no container
+// states.
+func (k *Kubelet) addCondition(m *podState) {
 	conditions := slices.Clone(m.conditions)
 	k.changeStatus(m, func(s *corev1.PodStatus) { s.Conditions = conditions })
 }

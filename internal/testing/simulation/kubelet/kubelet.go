@@ -13,16 +13,14 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// Config of a Kubelet. Server and Agenda are needed.
+// Config configures a Kubelet. Server and Agenda are required.
 type Config struct {
 	Server *apiserver.Server
 	Agenda *schedule.Agenda
 	Seed   schedule.Seed
-	// PodFault says what happens to a pod besides its work, when it is bound to a
-	// node. Default: nothing.
+	// PodFault chooses a pod's fault when the pod is scheduled. Default: no fault.
 	PodFault func(*corev1.Pod) PodFault
-	// Clock says what the clock of a pod's node is ahead of the time. Default: it is
-	// right.
+	// Clock returns the clock offset of a pod's node. Default: zero.
 	Clock func(*corev1.Pod) time.Duration
 	// OnStep is called when a step's command starts. Optional.
 	OnStep func(StepStart)
@@ -39,19 +37,18 @@ type StepStart struct {
 
 const actorName = "kubelet"
 
-// Kubelet is the scheduler and all kubelets. Its methods may be called from
-// anywhere; its work is done by the agenda.
+// Kubelet simulates the scheduler and all kubelets. It is safe for concurrent use, and works on the agenda's goroutine.
 type Kubelet struct {
 	cfg   Config
 	actor apiserver.Actor
 
-	mu       sync.Mutex
-	machines map[types.UID]*machine
-	lives    map[types.NamespacedName]int // pods that had the name
-	claims   map[types.NamespacedName]*claim
+	mu     sync.Mutex
+	pods   map[types.UID]*podState
+	lives  map[types.NamespacedName]int // number of pods that have had each name
+	claims map[types.NamespacedName]*claim
 }
 
-// New makes a kubelet that knows no pods.
+// New returns a Kubelet without pods.
 func New(cfg Config) *Kubelet {
 	if cfg.PodFault == nil {
 		cfg.PodFault = func(*corev1.Pod) PodFault { return PodFault{} }
@@ -64,45 +61,45 @@ func New(cfg Config) *Kubelet {
 	}
 	k := &Kubelet{
 		cfg: cfg, actor: cfg.Server.Actor(actorName),
-		machines: map[types.UID]*machine{}, lives: map[types.NamespacedName]int{}, claims: map[types.NamespacedName]*claim{},
+		pods: map[types.UID]*podState{}, lives: map[types.NamespacedName]int{}, claims: map[types.NamespacedName]*claim{},
 	}
 	// The delay orders this write after the caller's setup, which runs in another goroutine at time zero.
 	cfg.Agenda.After(time.Nanosecond, func() { k.registerNode(sharedNode) })
 	return k
 }
 
-// machine is one pod, as it is in truth. It belongs to the agenda's goroutine
-// once it is bound.
-type machine struct {
+// podState is the actual state of a pod, which its status may lag. Once the pod is scheduled, only the agenda's
+// goroutine uses it.
+type podState struct {
 	key  types.NamespacedName
 	uid  types.UID
-	name string // for draws: no other pod has it
+	name string // unique label for random draws
 	spec corev1.PodSpec
 
-	unbound    bool // it waits for a claim
+	unbound    bool // the pod is waiting for a PVC
 	started    metav1.Time
 	init, main []*container
-	phase      corev1.PodPhase // once it has ended
-	unknown    bool            // the phase is, for now
+	phase      corev1.PodPhase // the final phase, once ended is set
+	unknown    bool            // the phase is temporarily Unknown
 	reason     string
 	message    string
 	conditions []corev1.PodCondition
-	posted     []post // what each step has told the next one
+	posted     []post // the post file that each step has written for the next one
 
-	ended    bool // nothing more happens in it
+	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
 	killing  bool
-	stopping bool          // its steps have ended, and its sidecars are told to
-	lost     bool          // its node is: nobody is told, nothing happens
-	clock    time.Duration // what its node's is ahead
-	reported bool          // a report is on its way
+	stopping bool          // the steps have finished, and the sidecars have received SIGTERM
+	lost     bool          // the node is down, so nothing runs or is reported
+	clock    time.Duration // offset of the node's clock
+	reported bool          // a status update is already scheduled
 	draws    int
 
 	node        string
 	partitioned bool // its containers run, but the kubelet and the API server cannot reach each other
 }
 
-// OnExchange is to be called with each exchange of the server. It does nothing itself.
+// OnExchange must be called for each exchange of the server. It only schedules work, and never calls the server.
 func (k *Kubelet) OnExchange(e apiserver.Exchange) {
 	if e.Resource == "persistentvolumeclaims" && e.Committed() {
 		k.sawClaim(e)
@@ -112,21 +109,21 @@ func (k *Kubelet) OnExchange(e apiserver.Exchange) {
 	}
 	switch {
 	case e.Before == nil:
-		k.bear(e.After)
+		k.addPod(e.After)
 	case e.After == nil:
 		k.forget(e.Before.GetUID())
 	case e.After.GetDeletionTimestamp() != nil && e.Before.GetDeletionTimestamp() == nil:
-		k.with(e.After.GetUID(), func(m *machine) { k.later(m, 5*time.Millisecond, 400*time.Millisecond, "terminate", k.terminate) })
+		k.with(e.After.GetUID(), func(m *podState) { k.later(m, 5*time.Millisecond, 400*time.Millisecond, "terminate", k.terminate) })
 	default:
 		if markedReady(e.After) && !markedReady(e.Before) {
 			k.with(e.After.GetUID(), k.projectReady)
 		}
 		if values := lateValues(e.After); values != lateValues(e.Before) {
-			k.with(e.After.GetUID(), func(m *machine) { k.projectLateValues(m, values) })
+			k.with(e.After.GetUID(), func(m *podState) { k.projectLateValues(m, values) })
 		}
 		before, after := deadline(e.Before), deadline(e.After)
 		if before != after && after > 0 {
-			k.with(e.After.GetUID(), func(m *machine) { k.awaitDeadline(m, after) })
+			k.with(e.After.GetUID(), func(m *podState) { k.awaitDeadline(m, after) })
 		}
 	}
 }
@@ -139,26 +136,26 @@ func deadline(o *apiserver.Object) time.Duration {
 	return 0
 }
 
-func (k *Kubelet) bear(o *apiserver.Object) {
+func (k *Kubelet) addPod(o *apiserver.Object) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	pod := apiserver.As[corev1.Pod](o)
 	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}
 	k.lives[key]++
-	m := &machine{
+	m := &podState{
 		key: key, uid: pod.UID, name: fmt.Sprint(key, "/", k.lives[key]), spec: pod.Spec,
 		posted: make([]post, len(pod.Spec.Containers)), ready: markedReady(o),
 	}
 	m.init, m.main = containers(pod.Spec.InitContainers), containers(pod.Spec.Containers)
-	k.machines[pod.UID] = m
+	k.pods[pod.UID] = m
 	m.release(lateValues(o))
 	k.laterLocked(m, 10*time.Millisecond, 300*time.Millisecond, "bind", k.bind)
 }
 
-// with does something with a machine that is there.
-func (k *Kubelet) with(uid types.UID, do func(*machine)) {
+// with calls do if the pod still exists.
+func (k *Kubelet) with(uid types.UID, do func(*podState)) {
 	k.mu.Lock()
-	m := k.machines[uid]
+	m := k.pods[uid]
 	k.mu.Unlock()
 	if m != nil {
 		do(m)
@@ -168,24 +165,24 @@ func (k *Kubelet) with(uid types.UID, do func(*machine)) {
 func (k *Kubelet) forget(uid types.UID) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	delete(k.machines, uid)
+	delete(k.pods, uid)
 }
 
-// later has a machine do something after a while, if it is still there.
-func (k *Kubelet) later(m *machine, low, high time.Duration, what string, do func(*machine)) {
+// later calls do after a random delay, if the pod still exists by then.
+func (k *Kubelet) later(m *podState, low, high time.Duration, what string, do func(*podState)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.laterLocked(m, low, high, what, do)
 }
 
-func (k *Kubelet) laterLocked(m *machine, low, high time.Duration, what string, do func(*machine)) {
+func (k *Kubelet) laterLocked(m *podState, low, high time.Duration, what string, do func(*podState)) {
 	m.draws++
 	wait := k.cfg.Seed.Between(low, high, "kubelet", m.name, what, fmt.Sprint(m.draws))
 	k.cfg.Agenda.After(wait, func() { k.with(m.uid, do) })
 }
 
-// bind puts the pod on a node, if its claims are bound.
-func (k *Kubelet) bind(m *machine) {
+// bind schedules the pod to a node, if its PVCs are bound and the node has room.
+func (k *Kubelet) bind(m *podState) {
 	if !m.started.IsZero() || !k.claimsBound(m) || !k.fits(m) {
 		return
 	}
@@ -193,8 +190,8 @@ func (k *Kubelet) bind(m *machine) {
 	if !ok || stored.GetUID() != m.uid || stored.GetDeletionTimestamp() != nil {
 		return
 	}
-	mishap := k.cfg.PodFault(apiserver.As[corev1.Pod](stored))
-	m.clock, m.node = k.cfg.Clock(apiserver.As[corev1.Pod](stored)), k.nodeFor(m, mishap)
+	fault := k.cfg.PodFault(apiserver.As[corev1.Pod](stored))
+	m.clock, m.node = k.cfg.Clock(apiserver.As[corev1.Pod](stored)), k.nodeFor(m, fault)
 	gone := false
 	_, err := apiserver.Change(k.actor, "pods", "", m.key, func(pod *corev1.Pod) {
 		if gone = pod.UID != m.uid || pod.DeletionTimestamp != nil; !gone {
@@ -206,8 +203,8 @@ func (k *Kubelet) bind(m *machine) {
 	}
 	m.started = now()
 	m.set(corev1.PodScheduled, "", "")
-	if mishap.Kind != "" {
-		k.befall(m, mishap)
+	if fault.Kind != "" {
+		k.scheduleFault(m, fault)
 	}
 	k.report(m)
 	if d := m.spec.ActiveDeadlineSeconds; d != nil {
@@ -216,41 +213,41 @@ func (k *Kubelet) bind(m *machine) {
 	k.later(m, 50*time.Millisecond, 900*time.Millisecond, "pull", k.startNext)
 }
 
-func (k *Kubelet) befall(m *machine, what PodFault) {
-	for _, known := range mishaps() {
+func (k *Kubelet) scheduleFault(m *podState, what PodFault) {
+	for _, known := range faultTypes() {
 		if known.kind == what.Kind {
-			k.later(m, what.After, what.After+time.Millisecond, what.Kind, func(m *machine) { known.do(k, m) })
+			k.later(m, what.After, what.After+time.Millisecond, what.Kind, func(m *podState) { known.do(k, m) })
 		}
 	}
 }
 
 func now() metav1.Time { return metav1.NewTime(time.Now().Truncate(time.Second)) }
 
-// startNext starts the next container: the init containers one after the end of
-// the other, or after the start of one that goes on; then all others.
-func (k *Kubelet) startNext(m *machine) {
+// startNext starts the pod's next container. An init container must complete, and a native sidecar must start, before
+// the next container starts.
+func (k *Kubelet) startNext(m *podState) {
 	if m.over() {
 		return
 	}
 	for _, c := range m.init {
 		switch {
 		case c.started:
-		case c.goesOn:
-			if c.waiting() && c.holdup == nil {
+		case c.native:
+			if c.waiting() && c.waitReason == nil {
 				k.startSidecar(m, c)
 			}
 			return
 		case c.ended == nil || c.ended.ExitCode != 0:
-			if c.waiting() && c.holdup == nil {
+			if c.waiting() && c.waitReason == nil {
 				c.begin()
 				k.report(m)
-				k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *machine) { k.endInit(m, c, 0, "Completed") })
+				k.later(m, 20*time.Millisecond, 300*time.Millisecond, "init", func(m *podState) { k.endInit(m, c, 0, "Completed") })
 			}
 			return
 		}
 	}
 	for i, c := range m.main {
-		if c.waiting() && c.holdup == nil {
+		if c.waiting() && c.waitReason == nil {
 			k.startMain(m, i)
 			k.later(m, 5*time.Millisecond, 80*time.Millisecond, "start", k.startNext)
 			return
@@ -258,7 +255,7 @@ func (k *Kubelet) startNext(m *machine) {
 	}
 }
 
-func (k *Kubelet) startMain(m *machine, i int) {
+func (k *Kubelet) startMain(m *podState, i int) {
 	c := m.main[i]
 	if c.sidecar {
 		k.startSidecar(m, c)
@@ -266,12 +263,12 @@ func (k *Kubelet) startMain(m *machine, i int) {
 	}
 	c.begin()
 	k.report(m)
-	k.awaitTurn(m, 0) // it may have waited for this container
+	k.awaitTurn(m, 0) // the first step may have been waiting for this container
 	k.awaitTurn(m, i)
 }
 
-// endInit ends an init container; one that fails is the end of the pod.
-func (k *Kubelet) endInit(m *machine, c *container, code int32, reason string) {
+// endInit terminates an init container. A non-zero exit code fails the pod.
+func (k *Kubelet) endInit(m *podState, c *container, code int32, reason string) {
 	if m.over() || c.running == nil {
 		return
 	}
@@ -283,16 +280,16 @@ func (k *Kubelet) endInit(m *machine, c *container, code int32, reason string) {
 	k.startNext(m)
 }
 
-// over: nothing more happens in it by itself.
-func (m *machine) over() bool { return m.ended || m.killing || m.lost }
+// over reports whether the pod has terminated, is being killed or is on a lost node.
+func (m *podState) over() bool { return m.ended || m.killing || m.lost }
 
-// awaitDeadline kills the pod when its time is over.
-func (k *Kubelet) awaitDeadline(m *machine, d time.Duration) {
+// awaitDeadline kills the pod when its activeDeadlineSeconds expires.
+func (k *Kubelet) awaitDeadline(m *podState, d time.Duration) {
 	wait := max(0, d)
 	if !m.started.IsZero() {
 		wait = max(0, d-time.Since(m.started.Time))
 	}
-	k.later(m, wait+5*time.Millisecond, wait+900*time.Millisecond, "deadline", func(m *machine) {
+	k.later(m, wait+5*time.Millisecond, wait+900*time.Millisecond, "deadline", func(m *podState) {
 		if pod, ok := k.cfg.Server.Object("pods", m.key); !ok || deadline(pod) > d || m.over() || m.partitioned {
 			return
 		}
@@ -301,15 +298,15 @@ func (k *Kubelet) awaitDeadline(m *machine, d time.Duration) {
 	})
 }
 
-// fail ends a pod for a reason of its own.
-func (k *Kubelet) fail(m *machine, reason, message string) {
+// fail moves a pod to the Failed phase with a pod-level reason, such as Evicted.
+func (k *Kubelet) fail(m *podState, reason, message string) {
 	m.close()
 	m.phase, m.reason, m.message = corev1.PodFailed, reason, message
 	k.report(m)
 }
 
-// terminate ends a pod that somebody has deleted, and then takes it away.
-func (k *Kubelet) terminate(m *machine) {
+// terminate stops the containers of a deleted pod, and then removes the pod.
+func (k *Kubelet) terminate(m *podState) {
 	if m.killing || m.lost || m.partitioned {
 		return
 	}
@@ -322,7 +319,7 @@ func (k *Kubelet) terminate(m *machine) {
 	k.later(m, 500*time.Millisecond, 2*time.Second, "remove", k.remove)
 }
 
-func (k *Kubelet) remove(m *machine) {
+func (k *Kubelet) remove(m *podState) {
 	grace := int64(0)
 	_, err := k.actor.Delete("pods", m.key, metav1.DeleteOptions{GracePeriodSeconds: &grace, Preconditions: &metav1.Preconditions{UID: &m.uid}})
 	if err == nil {
@@ -330,8 +327,8 @@ func (k *Kubelet) remove(m *machine) {
 	}
 }
 
-// settle ends a pod whose steps all have, once its sidecars have, too.
-func (k *Kubelet) settle(m *machine) {
+// settle completes a pod once all its regular containers have terminated. It first stops any native sidecars.
+func (k *Kubelet) settle(m *podState) {
 	for _, c := range m.main {
 		if c.ended == nil {
 			return

@@ -19,14 +19,14 @@ import (
 
 var key = types.NamespacedName{Namespace: "default", Name: "p"}
 
-// live has a pod live for a time, and returns what was left of it, and how its
-// phase and its steps went.
-func live(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), steps ...[]string) (pod *corev1.Pod, went string) {
+// runSteps simulates a pod with the given steps, and calls do after five seconds. It returns the final pod and the
+// history of its states.
+func runSteps(t *testing.T, fault kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), steps ...[]string) (pod *corev1.Pod, history string) {
 	t.Helper()
-	return lives(t, mishap, lasts, do, podOf(steps))
+	return runPod(t, fault, lasts, do, podOf(steps))
 }
 
-func lives(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), it *corev1.Pod) (pod *corev1.Pod, went string) {
+func runPod(t *testing.T, fault kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), it *corev1.Pod) (pod *corev1.Pod, history string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		var k *kubelet.Kubelet
@@ -45,7 +45,7 @@ func lives(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(a
 			}
 		}})
 		agenda := schedule.NewAgenda()
-		k = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: 3, PodFault: func(*corev1.Pod) kubelet.PodFault { return mishap }})
+		k = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: 3, PodFault: func(*corev1.Pod) kubelet.PodFault { return fault }})
 		ctx, stop := context.WithTimeout(t.Context(), lasts)
 		defer stop()
 		user := server.Actor("user")
@@ -59,9 +59,9 @@ func lives(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(a
 		if o, ok := server.Object("pods", key); ok {
 			pod = apiserver.As[corev1.Pod](o)
 		}
-		went = strings.Join(seen, ", ")
+		history = strings.Join(seen, ", ")
 	})
-	return pod, went
+	return pod, history
 }
 
 func podOf(steps [][]string) *corev1.Pod {
@@ -85,8 +85,7 @@ func withSidecar(pod *corev1.Pod, words ...string) *corev1.Pod {
 	return pod
 }
 
-// describe is the phase, and a letter for each init container and each step:
-// waiting, running, ended with a code.
+// describe returns the pod's phase and, for each container, "w" (waiting), "r" (running) or the exit code.
 func describe(pod *corev1.Pod) string {
 	s := string(pod.Status.Phase) + " "
 	if init := letters(pod.Status.InitContainerStatuses); init != "" {
@@ -109,50 +108,51 @@ func letters(statuses []corev1.ContainerStatus) (s string) {
 	return s
 }
 
-func TestStepsRunOneAfterTheOther(t *testing.T) {
-	pod, went := live(t, kubelet.PodFault{}, time.Minute, nil, []string{"sleep=5s", "result=colour=red", "result=other=x"}, []string{"sleep=5s"})
-	if !strings.HasSuffix(went, "Running rr, Running 0r, Succeeded 00") {
-		t.Errorf("it went %s", went)
+func TestStepsRunSequentially(t *testing.T) {
+	pod, history := runSteps(t, kubelet.PodFault{}, time.Minute, nil, []string{"sleep=5s", "result=colour=red", "result=other=x"}, []string{"sleep=5s"})
+	if !strings.HasSuffix(history, "Running rr, Running 0r, Succeeded 00") {
+		t.Errorf("pod states: %s", history)
 	}
 	message := pod.Status.ContainerStatuses[0].State.Terminated.Message
-	if !strings.HasPrefix(message, `[{"key":"colour","value":"red","type":1},{"key":"StartedAt","value":"2000-01-01T00:00:0`) || strings.Contains(message, "other") {
-		t.Errorf("the first step left %s", message)
+	if !strings.HasPrefix(message, `[{"key":"colour","value":"red","type":1},{"key":"StartedAt","value":"2000-01-01T00:00:0`) ||
+		strings.Contains(message, "other") {
+		t.Errorf("termination message of the first step: %s", message)
 	}
 }
 
-func TestAStepThatFailsHasTheOthersSkipped(t *testing.T) {
-	pod, went := live(t, kubelet.PodFault{}, time.Minute, nil, []string{"exit=3"}, []string{"sleep=5s"})
-	if !strings.HasSuffix(went, "Failed 31") {
-		t.Errorf("it went %s", went)
+func TestFailedStepSkipsLaterSteps(t *testing.T) {
+	pod, history := runSteps(t, kubelet.PodFault{}, time.Minute, nil, []string{"exit=3"}, []string{"sleep=5s"})
+	if !strings.HasSuffix(history, "Failed 31") {
+		t.Errorf("pod states: %s", history)
 	}
 	if m := pod.Status.ContainerStatuses[1].State.Terminated.Message; !strings.Contains(m, `{"key":"Reason","value":"Skipped","type":3}`) {
-		t.Errorf("the second step left %s", m)
+		t.Errorf("termination message of the second step: %s", m)
 	}
 }
 
-func TestADeletedPodEndsAndGoes(t *testing.T) {
-	_, went := live(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
+func TestDeletedPodTerminatesAndIsRemoved(t *testing.T) {
+	_, history := runSteps(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 		if _, err := user.Delete("pods", key, metav1.DeleteOptions{}); err != nil {
 			t.Error(err)
 		}
 	}, []string{"sleep=1h"})
-	if !strings.HasSuffix(went, "Running r, Failed 143, gone") {
-		t.Errorf("it went %s", went)
+	if !strings.HasSuffix(history, "Running r, Failed 143, gone") {
+		t.Errorf("pod states: %s", history)
 	}
 }
 
-func TestADeadlineThatIsBroughtForwardEndsThePod(t *testing.T) {
-	pod, went := live(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
+func TestLoweringActiveDeadlineFailsThePod(t *testing.T) {
+	pod, history := runSteps(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 		if _, err := user.Patch("pods", "", key, `{"spec":{"activeDeadlineSeconds":1}}`); err != nil {
 			t.Error(err)
 		}
 	}, []string{"sleep=1h"})
-	if !strings.HasSuffix(went, "Failed 137") || pod.Status.Reason != "DeadlineExceeded" {
-		t.Errorf("it went %s, reason %s", went, pod.Status.Reason)
+	if !strings.HasSuffix(history, "Failed 137") || pod.Status.Reason != "DeadlineExceeded" {
+		t.Errorf("pod states: %s, reason %s", history, pod.Status.Reason)
 	}
 }
 
-func TestMishapsHappen(t *testing.T) {
+func TestEachPodFaultLeadsToItsExpectedState(t *testing.T) {
 	ends := map[string]string{
 		"deleted":                      "gone",
 		"deleted before it starts":     "gone",
@@ -179,10 +179,11 @@ func TestMishapsHappen(t *testing.T) {
 	for _, kind := range kubelet.PodFaultKinds() {
 		want, ok := ends[kind]
 		if !ok {
-			t.Errorf("no test says how %q ends", kind)
+			t.Errorf("add the expected final state of the fault %q", kind)
 		}
 		after := 5 * time.Second
-		if strings.HasPrefix(kind, "image") || strings.HasPrefix(kind, "init") || strings.HasPrefix(kind, "re") || strings.HasSuffix(kind, "starts") || strings.HasSuffix(kind, "volumes") {
+		if strings.HasPrefix(kind, "image") || strings.HasPrefix(kind, "init") || strings.HasPrefix(kind, "re") ||
+			strings.HasSuffix(kind, "starts") || strings.HasSuffix(kind, "volumes") {
 			after = 0
 		}
 		pod := podOf([][]string{{"sleep=20s"}})
@@ -192,87 +193,88 @@ func TestMishapsHappen(t *testing.T) {
 		if strings.HasPrefix(kind, "sidecar") {
 			pod = withSidecar(pod)
 		}
-		if _, went := lives(t, kubelet.PodFault{Kind: kind, After: after}, 10*time.Minute, nil, pod); !strings.HasSuffix(went, want) {
-			t.Errorf("%s: it went %s, want %s", kind, went, want)
+		if _, history := runPod(t, kubelet.PodFault{Kind: kind, After: after}, 10*time.Minute, nil, pod); !strings.HasSuffix(history, want) {
+			t.Errorf("%s: pod states: %s, want %s", kind, history, want)
 		}
 	}
 }
 
-func TestStepsWaitForASidecarAndItIsStoppedAfterThem(t *testing.T) {
-	_, went := lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "ready=3s"))
-	if !strings.HasSuffix(went, "Pending r/w, Running r/r, Succeeded 143/0") {
-		t.Errorf("it went %s", went)
+func TestNativeSidecarStartsBeforeStepsAndStopsAfterThem(t *testing.T) {
+	_, history := runPod(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "ready=3s"))
+	if !strings.HasSuffix(history, "Pending r/w, Running r/r, Succeeded 143/0") {
+		t.Errorf("pod states: %s", history)
 	}
 }
 
-// The first restart comes at once, the next after 10 and 20 seconds.
-func TestASidecarThatEndsIsStartedAgain(t *testing.T) {
-	pod, went := lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "exit=3", "until=2"))
-	if !strings.Contains(went, "Running r/r") || !strings.HasSuffix(went, "Succeeded 143/0") {
-		t.Errorf("it went %s", went)
+// The first restart is immediate. Later ones back off for 10 and then 20 seconds.
+func TestFailedNativeSidecarIsRestarted(t *testing.T) {
+	pod, history := runPod(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "exit=3", "until=2"))
+	if !strings.Contains(history, "Running r/r") || !strings.HasSuffix(history, "Succeeded 143/0") {
+		t.Errorf("pod states: %s", history)
 	}
 	if s := pod.Status.InitContainerStatuses[0]; s.RestartCount != 2 || s.LastTerminationState.Terminated.ExitCode != 3 {
-		t.Errorf("the sidecar was left as %+v", s)
+		t.Errorf("unexpected sidecar status %+v", s)
 	}
-	pod, went = lives(t, kubelet.PodFault{}, 30*time.Second, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "oom"))
-	if s := pod.Status.InitContainerStatuses[0]; s.State.Waiting == nil || s.State.Waiting.Reason != "CrashLoopBackOff" || s.LastTerminationState.Terminated.Reason != "OOMKilled" {
-		t.Errorf("the sidecar was left as %+v; it went %s", s, went)
-	}
-}
-
-func TestAStubbornSidecarKeepsThePodFromEnding(t *testing.T) {
-	_, went := lives(t, kubelet.PodFault{}, 20*time.Second, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
-	if !strings.HasSuffix(went, "Running r/3") {
-		t.Errorf("it went %s", went)
-	}
-	_, went = lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
-	if !strings.HasSuffix(went, "Failed 137/3") {
-		t.Errorf("it went %s", went)
+	pod, history = runPod(t, kubelet.PodFault{}, 30*time.Second, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "oom"))
+	if s := pod.Status.InitContainerStatuses[0]; s.State.Waiting == nil || s.State.Waiting.Reason != "CrashLoopBackOff" ||
+		s.LastTerminationState.Terminated.Reason != "OOMKilled" {
+		t.Errorf("unexpected sidecar status %+v; pod states: %s", s, history)
 	}
 }
 
-func TestAPodThatIsDeletedBeforeItStartsLosesItsSteps(t *testing.T) {
+func TestSidecarIgnoringSIGTERMDelaysPodCompletion(t *testing.T) {
+	_, history := runPod(t, kubelet.PodFault{}, 20*time.Second, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
+	if !strings.HasSuffix(history, "Running r/3") {
+		t.Errorf("pod states: %s", history)
+	}
+	_, history = runPod(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
+	if !strings.HasSuffix(history, "Failed 137/3") {
+		t.Errorf("pod states: %s", history)
+	}
+}
+
+func TestDeletingPendingPodFailsItsUnstartedSteps(t *testing.T) {
 	unpullable := kubelet.PodFault{Kind: "image pull backs off"}
-	_, went := live(t, unpullable, time.Minute, func(user apiserver.Actor) {
+	_, history := runSteps(t, unpullable, time.Minute, func(user apiserver.Actor) {
 		_, _ = user.Delete("pods", key, metav1.DeleteOptions{})
 	}, []string{})
-	if !strings.HasSuffix(went, "Pending w, Failed 137, gone") {
-		t.Errorf("it went %s", went)
+	if !strings.HasSuffix(history, "Pending w, Failed 137, gone") {
+		t.Errorf("pod states: %s", history)
 	}
 }
 
-func TestAPodWaitsForItsClaim(t *testing.T) {
+func TestPodIsUnschedulableUntilItsPVCExists(t *testing.T) {
 	pod := podOf([][]string{{}})
 	pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}}
-	left, went := lives(t, kubelet.PodFault{}, time.Minute, nil, pod)
+	left, history := runPod(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if c := left.Status.Conditions[0]; c.Message != `0/1 nodes are available: persistentvolumeclaim "c" not found.` || c.Reason != "Unschedulable" {
-		t.Errorf("it waits with %+v, and went %s", c, went)
+		t.Errorf("unexpected condition %+v; pod states: %s", c, history)
 	}
 	for _, class := range []string{"any", kubelet.FirstConsumer} {
-		_, went = lives(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
+		_, history = runPod(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "c"}}
 			claim.Spec.StorageClassName = &class
 			if _, err := user.Create("persistentvolumeclaims", claim); err != nil {
 				t.Error(err)
 			}
 		}, pod)
-		if !strings.HasSuffix(went, "Running r, Succeeded 0") {
-			t.Errorf("with the claim (%s) it went %s", class, went)
+		if !strings.HasSuffix(history, "Running r, Succeeded 0") {
+			t.Errorf("with a PVC of class %s, pod states: %s", class, history)
 		}
 	}
 }
 
-func TestAStepGetsWhatAnEarlierOneHasLeft(t *testing.T) {
+func TestStepReceivesResultOfEarlierStep(t *testing.T) {
 	pod := podOf([][]string{{"step-result=colour=red"}, {"result=colour=$(m=step-0/colour)"}})
 	pod.Spec.Containers[0].Args = append([]string{"-step_results", "colour"}, pod.Spec.Containers[0].Args...)
 	pod.Spec.Containers[1].Args = append([]string{"-marker", "m"}, pod.Spec.Containers[1].Args...)
-	left, went := lives(t, kubelet.PodFault{}, time.Minute, nil, pod)
+	left, history := runPod(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if m := left.Status.ContainerStatuses[1].State.Terminated.Message; !strings.Contains(m, `{"key":"colour","value":"red","type":1}`) {
-		t.Errorf("the second step left %s; it went %s", m, went)
+		t.Errorf("termination message of the second step: %s; pod states: %s", m, history)
 	}
 }
 
-func TestANodesClockShowsInWhatItTells(t *testing.T) {
+func TestNodeClockSkewShiftsReportedTimestamps(t *testing.T) {
 	pods := map[time.Duration]*corev1.Pod{}
 	for _, ahead := range []time.Duration{0, time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
@@ -295,7 +297,7 @@ func TestANodesClockShowsInWhatItTells(t *testing.T) {
 		t.Errorf("the container ended %s later", got)
 	}
 	if want := strings.Replace(right.Message, "T00:00", "T01:00", 1); wrong.Message != want {
-		t.Errorf("the step left %s, and not %s", wrong.Message, want)
+		t.Errorf("got the termination message %s, want %s", wrong.Message, want)
 	}
 	if got := pods[time.Hour].Status.StartTime.Sub(pods[0].Status.StartTime.Time); got != time.Hour {
 		t.Errorf("the pod started %s later", got)

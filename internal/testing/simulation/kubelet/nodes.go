@@ -33,7 +33,7 @@ func IsNodeFault(kind string) bool {
 }
 
 // nodeFor returns the node of a pod with this fault, and registers it if it is new.
-func (k *Kubelet) nodeFor(m *machine, fault PodFault) string {
+func (k *Kubelet) nodeFor(m *podState, fault PodFault) string {
 	if !IsNodeFault(fault.Kind) {
 		return sharedNode
 	}
@@ -53,17 +53,17 @@ func (k *Kubelet) setNodeReady(name string, status corev1.ConditionStatus) {
 	})
 }
 
-func (k *Kubelet) markUnreachable(m *machine) { k.setNodeReady(m.node, corev1.ConditionUnknown) }
+func (k *Kubelet) markUnreachable(m *podState) { k.setNodeReady(m.node, corev1.ConditionUnknown) }
 
 // loseNode powers the node off. Its pod is evicted, and stays terminating until the Node is deleted.
-func (k *Kubelet) loseNode(m *machine) {
+func (k *Kubelet) loseNode(m *podState) {
 	if m.over() {
 		return
 	}
 	m.lost = true
-	k.later(m, heartbeatGrace, heartbeatGrace+5*time.Second, "unreachable", func(m *machine) {
+	k.later(m, heartbeatGrace, heartbeatGrace+5*time.Second, "unreachable", func(m *podState) {
 		k.markUnreachable(m)
-		k.later(m, 5*time.Second, 20*time.Second, "taint", func(m *machine) {
+		k.later(m, 5*time.Second, 20*time.Second, "taint", func(m *podState) {
 			m.set(corev1.DisruptionTarget, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
 			k.addCondition(m)
 			k.delete(m)
@@ -72,7 +72,7 @@ func (k *Kubelet) loseNode(m *machine) {
 	})
 }
 
-func (k *Kubelet) deleteNode(m *machine) {
+func (k *Kubelet) deleteNode(m *podState) {
 	if !m.over() {
 		m.lost = true
 		k.collectOrphan(m)
@@ -81,9 +81,9 @@ func (k *Kubelet) deleteNode(m *machine) {
 
 // collectOrphan deletes the Node. The pod garbage collector then fails the pod, without changing the
 // states of its containers, and deletes it.
-func (k *Kubelet) collectOrphan(m *machine) {
+func (k *Kubelet) collectOrphan(m *podState) {
 	_, _ = k.actor.Delete("nodes", types.NamespacedName{Name: m.node}, metav1.DeleteOptions{})
-	k.later(m, 40*time.Second, 60*time.Second, "collect", func(m *machine) {
+	k.later(m, 40*time.Second, 60*time.Second, "collect", func(m *podState) {
 		m.set(corev1.DisruptionTarget, "DeletionByPodGC", "PodGC: node no longer exists")
 		k.changeStatus(m, func(s *corev1.PodStatus) { s.Phase, s.Conditions = corev1.PodFailed, slices.Clone(m.conditions) })
 		k.later(m, time.Millisecond, 300*time.Millisecond, "remove", k.remove)
@@ -91,12 +91,12 @@ func (k *Kubelet) collectOrphan(m *machine) {
 }
 
 // rebootNode restarts the node. Its container runtime then reports that it lost the containers.
-func (k *Kubelet) rebootNode(m *machine) {
+func (k *Kubelet) rebootNode(m *podState) {
 	if m.over() {
 		return
 	}
 	m.lost = true
-	k.later(m, 5*time.Second, 40*time.Second, "boot", func(m *machine) {
+	k.later(m, 5*time.Second, 40*time.Second, "boot", func(m *podState) {
 		m.lost = false
 		for _, c := range slices.Concat(m.init, m.main) {
 			if c.running != nil {
@@ -113,13 +113,13 @@ func (k *Kubelet) rebootNode(m *machine) {
 }
 
 // partitionNode cuts the node off for 100 s. Its containers keep running.
-func (k *Kubelet) partitionNode(m *machine) {
+func (k *Kubelet) partitionNode(m *podState) {
 	if m.over() {
 		return
 	}
 	m.partitioned = true
 	k.later(m, heartbeatGrace, heartbeatGrace+5*time.Second, "unreachable", k.markUnreachable)
-	k.later(m, 100*time.Second, 101*time.Second, "reconnect", func(m *machine) {
+	k.later(m, 100*time.Second, 101*time.Second, "reconnect", func(m *podState) {
 		m.partitioned = false
 		k.setNodeReady(m.node, corev1.ConditionTrue)
 		k.reconnect(m)
@@ -127,7 +127,7 @@ func (k *Kubelet) partitionNode(m *machine) {
 }
 
 // reconnect reports the pod's state, and acts on what happened to the pod in the meantime.
-func (k *Kubelet) reconnect(m *machine) {
+func (k *Kubelet) reconnect(m *podState) {
 	k.report(m)
 	switch pod, ok := k.cfg.Server.Object("pods", m.key); {
 	case !ok:

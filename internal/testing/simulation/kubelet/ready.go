@@ -10,8 +10,8 @@ import (
 func markedReady(pod *apiserver.Object) bool { return pod.GetAnnotations()["tekton.dev/ready"] != "" }
 
 // projectReady updates the downward API volume at the pod's next sync.
-func (k *Kubelet) projectReady(m *machine) {
-	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "ready", func(m *machine) {
+func (k *Kubelet) projectReady(m *podState) {
+	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "ready", func(m *podState) {
 		m.ready = true
 		k.awaitTurn(m, 0)
 	})
@@ -19,7 +19,7 @@ func (k *Kubelet) projectReady(m *machine) {
 
 // gated reports whether a step still waits for its release, for the ready annotation or for the
 // container of another step.
-func (m *machine) gated(s step) bool {
+func (m *podState) gated(s step) bool {
 	return s.held || s.awaitsReady && !m.ready || slices.ContainsFunc(m.main, func(c *container) bool {
 		return c.waiting() && slices.Contains(s.steps, c.spec.Name)
 	})

@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// lateValues returns the annotation that releases the steps of a waiting pod.
+// lateValues returns the annotation that gives a prestarted pod its final arguments and lets its steps run.
 func lateValues(pod *apiserver.Object) string {
 	return pod.GetAnnotations()["millrace.dev/late-values"]
 }
@@ -22,15 +22,15 @@ func awaitsRelease(c corev1.Container) bool {
 }
 
 // projectLateValues updates the downward API volume at the pod's next sync.
-func (k *Kubelet) projectLateValues(m *machine, values string) {
-	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *machine) {
+func (k *Kubelet) projectLateValues(m *podState, values string) {
+	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *podState) {
 		m.release(values)
 		k.awaitTurn(m, 0)
 	})
 }
 
-// release lets the held steps read the annotation. They keep waiting while it is empty.
-func (m *machine) release(values string) {
+// release applies the late-values annotation to the steps of a prestarted pod. They keep waiting while it is empty.
+func (m *podState) release(values string) {
 	for _, c := range m.main {
 		if c.step.held && values != "" {
 			c.step = releasedStep(c.spec, values)
@@ -38,8 +38,8 @@ func (m *machine) release(values string) {
 	}
 }
 
-// releasedStep applies a container's late values. A number among the arguments selects one of the
-// container's own, and text is used as it is.
+// releasedStep applies a container's late values. A number in args is an index into the container's original arguments,
+// and a string is used literally.
 func releasedStep(c corev1.Container, values string) step {
 	var steps []struct {
 		Args []any             `json:"args"`

@@ -18,11 +18,12 @@ func TestWaitingPodRunsItsStepOnlyAfterRelease(t *testing.T) {
 		pod.Spec.Containers[0].Command = []string{"/tekton/bin/entrypoint", "await", "/tekton/late/values", "0"}
 		return pod
 	}
-	if pod, _ := lives(t, kubelet.PodFault{}, time.Hour, nil, waiting()); describe(pod) != "Running r" {
+	if pod, _ := runPod(t, kubelet.PodFault{}, time.Hour, nil, waiting()); describe(pod) != "Running r" {
 		t.Errorf("without a release the pod is %q, want a running container", describe(pod))
 	}
-	pod, _ := lives(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
-		if _, err := user.Patch("pods", "", key, `{"metadata":{"annotations":{"millrace.dev/late-values":"[{\"args\":[0,1,2,3,4,5,6,\"result=colour=$$red\"]}]"}}}`); err != nil {
+	pod, _ := runPod(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
+		if _, err := user.Patch("pods", "", key,
+			`{"metadata":{"annotations":{"millrace.dev/late-values":"[{\"args\":[0,1,2,3,4,5,6,\"result=colour=$$red\"]}]"}}}`); err != nil {
 			t.Error(err)
 		}
 	}, waiting())

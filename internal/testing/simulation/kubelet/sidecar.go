@@ -6,12 +6,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A regular sidecar runs once, next to the steps, and keeps the pod running.
-// A native sidecar is an init container that goes on (KEP-753): what comes after it waits
-// until it has started, it is started again whenever it ends, and it is stopped
-// when the steps have ended.
+// A regular sidecar runs once, next to the steps, and keeps the pod running. A native sidecar (KEP-753) is a
+// restartable init container: later containers wait for it to start, and the kubelet stops it after the steps.
 
-func (k *Kubelet) startSidecar(m *machine, c *container) {
+func (k *Kubelet) startSidecar(m *podState, c *container) {
 	if m.over() || m.stopping || c.running != nil {
 		return
 	}
@@ -19,8 +17,8 @@ func (k *Kubelet) startSidecar(m *machine, c *container) {
 	c.begin()
 	k.report(m)
 	run := c.restarts
-	same := func(do func()) func(*machine) {
-		return func(m *machine) {
+	same := func(do func()) func(*podState) {
+		return func(m *podState) {
 			if !m.over() && c.running != nil && c.restarts == run {
 				do()
 			}
@@ -41,25 +39,25 @@ func (k *Kubelet) startSidecar(m *machine, c *container) {
 	}
 	switch {
 	case c.spec.StartupProbe == nil:
-		k.later(m, 2*time.Millisecond, 15*time.Millisecond, "sidecar starts", same(func() { k.rise(m, c) }))
+		k.later(m, 2*time.Millisecond, 15*time.Millisecond, "sidecar starts", same(func() { k.markStarted(m, c) }))
 	case !p.never:
-		// It is asked once a second.
-		k.later(m, p.ready+50*time.Millisecond, p.ready+time.Second, "sidecar is ready", same(func() { k.rise(m, c) }))
+		// The startup probe runs once per second.
+		k.later(m, p.ready+50*time.Millisecond, p.ready+time.Second, "sidecar is ready", same(func() { k.markStarted(m, c) }))
 	}
 }
 
-// rise is the success of a startup probe.
-func (k *Kubelet) rise(m *machine, c *container) {
+// markStarted records that a sidecar's startup probe has succeeded.
+func (k *Kubelet) markStarted(m *podState, c *container) {
 	c.started, c.up = true, true
 	k.report(m)
 	k.startNext(m)
 }
 
-// endSidecar ends one by itself. It is started again, at once for the first time,
-// and then with ever longer pauses.
-func (k *Kubelet) endSidecar(m *machine, c *container, code int32, reason string) {
+// endSidecar terminates a sidecar. A native sidecar restarts immediately the first time, and then with exponential
+// backoff.
+func (k *Kubelet) endSidecar(m *podState, c *container, code int32, reason string) {
 	c.end(code, reason, "")
-	if m.stopping || !c.goesOn {
+	if m.stopping || !c.native {
 		k.settle(m)
 		k.report(m)
 		return
@@ -69,16 +67,17 @@ func (k *Kubelet) endSidecar(m *machine, c *container, code int32, reason string
 	if c.restarts > 0 {
 		pause = min(10*time.Second<<(c.restarts-1), 5*time.Minute)
 	}
-	k.later(m, 500*time.Millisecond, time.Second, "sidecar waits", func(m *machine) {
+	k.later(m, 500*time.Millisecond, time.Second, "sidecar waits", func(m *podState) {
 		if m.over() || m.stopping || c.ended == nil {
 			return
 		}
 		if pause > 0 {
 			c.last, c.ended = c.ended, nil
-			c.holdup = &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff", Message: "back-off " + pause.String() + " restarting failed container=" + c.spec.Name}
+			c.waitReason = &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff",
+				Message: "back-off " + pause.String() + " restarting failed container=" + c.spec.Name}
 			k.report(m)
 		}
-		k.later(m, pause, pause+time.Second, "sidecar again", func(m *machine) {
+		k.later(m, pause, pause+time.Second, "sidecar again", func(m *podState) {
 			if m.over() || m.stopping {
 				return
 			}
@@ -91,9 +90,8 @@ func (k *Kubelet) endSidecar(m *machine, c *container, code int32, reason string
 	})
 }
 
-// stopSidecars has those that run end. One that does not listen is killed when its
-// grace is over.
-func (k *Kubelet) stopSidecars(m *machine) {
+// stopSidecars sends SIGTERM to the native sidecars. One that ignores it is killed after the grace period.
+func (k *Kubelet) stopSidecars(m *podState) {
 	if m.stopping {
 		return
 	}
@@ -106,7 +104,7 @@ func (k *Kubelet) stopSidecars(m *machine) {
 		if c.step.program.stubborn {
 			low, high, code = 30*time.Second, 31*time.Second, 137
 		}
-		k.later(m, low, high, "sidecar stops", func(m *machine) {
+		k.later(m, low, high, "sidecar stops", func(m *podState) {
 			if !m.over() && c.running != nil {
 				k.endSidecar(m, c, code, "Error")
 			}

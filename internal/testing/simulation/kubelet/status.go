@@ -9,27 +9,26 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// report has the API server told of the machine soon: of all that has happened by
-// then.
-func (k *Kubelet) report(m *machine) {
+// report schedules a status update, which will include all changes up to the time it is sent.
+func (k *Kubelet) report(m *podState) {
 	if m.reported {
 		return
 	}
 	m.reported = true
-	k.later(m, 2*time.Millisecond, 150*time.Millisecond, "report", func(m *machine) {
+	k.later(m, 2*time.Millisecond, 150*time.Millisecond, "report", func(m *podState) {
 		m.reported = false
 		if !m.lost && !m.partitioned {
-			k.tell(m)
+			k.writeStatus(m)
 		}
 	})
 }
 
-func (k *Kubelet) tell(m *machine) {
+func (k *Kubelet) writeStatus(m *podState) {
 	k.changeStatus(m, m.describe)
 }
 
-func (k *Kubelet) changeStatus(m *machine, change func(*corev1.PodStatus)) {
-	// A pod that was deleted has no status to write; that is no error.
+func (k *Kubelet) changeStatus(m *podState, change func(*corev1.PodStatus)) {
+	// Ignore errors, because the pod may have been deleted.
 	_, _ = apiserver.Change(k.actor, "pods", "status", m.key, func(pod *corev1.Pod) {
 		if pod.UID == m.uid {
 			change(&pod.Status)
@@ -37,9 +36,9 @@ func (k *Kubelet) changeStatus(m *machine, change func(*corev1.PodStatus)) {
 	})
 }
 
-// describe writes the truth into a status.
-func (m *machine) describe(s *corev1.PodStatus) {
-	s.Phase, s.Reason, s.Message = m.present(), m.reason, m.message
+// describe copies the pod's actual state into a status.
+func (m *podState) describe(s *corev1.PodStatus) {
+	s.Phase, s.Reason, s.Message = m.currentPhase(), m.reason, m.message
 	if !m.started.IsZero() {
 		s.StartTime = &m.started
 	}
@@ -51,7 +50,7 @@ func (m *machine) describe(s *corev1.PodStatus) {
 	for _, c := range m.init {
 		s.InitContainerStatuses = append(s.InitContainerStatuses, c.status())
 	}
-	// Sorted by name: the kubelet has an order of its own.
+	// A real kubelet sorts container statuses by name, not in spec order.
 	for _, c := range m.main {
 		s.ContainerStatuses = append(s.ContainerStatuses, c.status())
 	}
@@ -68,11 +67,11 @@ func (m *machine) describe(s *corev1.PodStatus) {
 }
 
 // set makes a condition of the pod true.
-func (m *machine) set(kind corev1.PodConditionType, reason, message string) {
+func (m *podState) set(kind corev1.PodConditionType, reason, message string) {
 	m.put(corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, Reason: reason, Message: message, LastTransitionTime: now()})
 }
 
-func (m *machine) put(c corev1.PodCondition) {
+func (m *podState) put(c corev1.PodCondition) {
 	i := slices.IndexFunc(m.conditions, func(old corev1.PodCondition) bool { return old.Type == c.Type })
 	if i < 0 {
 		m.conditions = append(m.conditions, c)

@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// post is what a step tells the next one.
+// post models the post file with which a step signals its outcome to the next step.
 type post int
 
 const (
@@ -24,26 +24,26 @@ const (
 	failed
 )
 
-// step is what the arguments of a step's container tell its entrypoint.
+// step holds the parsed entrypoint arguments of a step container.
 type step struct {
-	bad      bool // they make no sense
-	waits    bool // for the step before
+	bad      bool // the arguments are invalid
+	waits    bool // waits for the previous step
 	results  []string
 	own      []string // names of the step's own results
 	onError  string
 	timeout  time.Duration
-	words    []string // of the command and its script
+	words    []string // the command, its arguments and the words of the script
 	env      map[string]string
-	marker   string  // of the references to results of earlier steps
-	program  program // what they say, once earlier steps have left what they are to
+	marker   string  // prefix of references to the results of earlier steps
+	program  program // parsed from words, and again after step results are substituted
 	maxBytes int
 
-	held        bool     // until its waiting pod is released
-	awaitsReady bool     // for the ready annotation
+	held        bool     // waits for the release of its prestarted pod
+	awaitsReady bool     // waits for the ready annotation
 	steps       []string // containers that must have started
 }
 
-// program is what the command of a container does.
+// program is the simulated behaviour of a container's command.
 type program struct {
 	sleep   time.Duration
 	exit    int
@@ -52,22 +52,21 @@ type program struct {
 	own     [][2]string
 	oom     bool
 
-	attempt, until int // exit, hang and oom are of attempts before until, if that is not 0
+	attempt, until int // if until is set, exit, hang and oom apply only while attempt < until
 
-	// Of sidecars:
+	// The remaining fields apply to sidecars.
 	ready    time.Duration
-	never    bool // it is ready
-	stubborn bool // it does not listen to SIGTERM
+	never    bool // never becomes ready
+	stubborn bool // ignores SIGTERM
 }
 
-// fails tells whether this time the program does what it does badly.
+// fails reports whether exit, hang and oom apply in this attempt.
 func (p program) fails(attempt int) bool { return p.until == 0 || attempt < p.until }
 
-// entrypointPath is the command of whatever the entrypoint runs.
+// entrypointPath is the command of every container that the entrypoint wraps.
 const entrypointPath = "/tekton/bin/entrypoint"
 
-// parseStep reads the command line of a container: that of the entrypoint, or of a
-// program that runs by itself.
+// parseStep parses a container's command line, with or without the entrypoint wrapper.
 func parseStep(c corev1.Container) step {
 	if len(c.Command) > 0 && c.Command[0] != entrypointPath {
 		return step{program: parseProgram(c.Args)}
@@ -85,7 +84,8 @@ func parseFlags(args []string, env map[string]string) step {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
-	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "links_dir", "workspace", "env"} {
+	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path",
+		"stderr_path", "script_file", "links_dir", "workspace", "env"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	index := f.Int("step", 0, "")
@@ -136,7 +136,7 @@ func names(list string) []string {
 }
 
 // fill substitutes the results of earlier steps into the words. It returns false if one is missing.
-func (m *machine) fill(s *step) bool {
+func (m *podState) fill(s *step) bool {
 	for i, word := range s.words {
 		parts := strings.Split(word, "$("+s.marker+"=")
 		for j, part := range parts[1:] {
@@ -153,19 +153,19 @@ func (m *machine) fill(s *step) bool {
 	return true
 }
 
-// result is what a step has left under a name: step-a/result.
-func (m *machine) result(ref string) (string, bool) {
+// result looks up a step result by a reference of the form CONTAINER/NAME.
+func (m *podState) result(ref string) (string, bool) {
 	container, name, _ := strings.Cut(ref, "/")
 	for _, c := range m.main {
 		if c.spec.Name == container {
-			value, ok := c.left[name]
+			value, ok := c.results[name]
 			return value, ok
 		}
 	}
 	return "", false
 }
 
-// parseProgram takes the words that mean something.
+// parseProgram parses words such as sleep=5s, and ignores unknown ones.
 func parseProgram(words []string) program {
 	var p program
 	for _, word := range words {
@@ -198,7 +198,7 @@ func parseProgram(words []string) program {
 	return p
 }
 
-// outcome is how a step came to its end.
+// outcome describes how a step terminated.
 type outcome struct {
 	ran    bool
 	code   int
@@ -207,17 +207,17 @@ type outcome struct {
 	signalled bool
 }
 
-// An entry is one of a termination message.
+// An entry is one element of the JSON array in a termination message.
 type entry struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	Type  int    `json:"type"`
 }
 
-// startedAt is how the entrypoint writes times.
+// startedAt is the entrypoint's timestamp format.
 const startedAt = "2006-01-02T15:04:05.000Z07:00"
 
-// message is the termination message that the entrypoint leaves.
+// message returns the termination message that the entrypoint would write.
 func (s step) message(began metav1.Time, o outcome) string {
 	var entries []entry
 	if o.ran {
@@ -244,35 +244,35 @@ func (s step) message(began metav1.Time, o outcome) string {
 	}
 	raw, err := json.Marshal(entries)
 	if err != nil {
-		panic(err) // strings and numbers
+		panic(err) // cannot fail for strings and numbers
 	}
 	return string(raw)
 }
 
-// awaitTurn begins the program of a step if the one before has ended.
-func (k *Kubelet) awaitTurn(m *machine, i int) {
+// awaitTurn starts a step's command if the previous step has succeeded, and skips it if that step has failed.
+func (k *Kubelet) awaitTurn(m *podState, i int) {
 	c := m.main[i]
 	before := succeeded
 	if c.step.waits && i > 0 {
 		before = m.posted[i-1]
 	}
-	if m.over() || c.running == nil || c.turn || c.sidecar || m.gated(c.step) {
+	if m.over() || c.running == nil || c.commandStarted || c.sidecar || m.gated(c.step) {
 		return
 	}
 	switch before {
 	case failed:
-		k.later(m, time.Millisecond, 20*time.Millisecond, "skip", func(m *machine) {
+		k.later(m, time.Millisecond, 20*time.Millisecond, "skip", func(m *podState) {
 			k.endStep(m, i, 1, "Error", outcome{code: 1, reason: "Skipped"})
 		})
 	case nothing:
 	default:
-		c.turn, c.began = true, metav1.NewTime(time.Now())
+		c.commandStarted, c.began = true, metav1.NewTime(time.Now())
 		k.runProgram(m, i)
 	}
 }
 
-// runProgram has the program of a step end when it has done its work.
-func (k *Kubelet) runProgram(m *machine, i int) {
+// runProgram starts a step's command and schedules its exit.
+func (k *Kubelet) runProgram(m *podState, i int) {
 	c := m.main[i]
 	filled := m.fill(&c.step)
 	k.cfg.OnStep(StepStart{Pod: m.key, UID: m.uid, Container: c.spec.Name, Words: c.step.words, Env: c.step.env})
@@ -305,33 +305,33 @@ func (k *Kubelet) runProgram(m *machine, i int) {
 	case exit != 0:
 		reason = "Error"
 	}
-	k.later(m, work+time.Millisecond, work+200*time.Millisecond, "work", func(m *machine) { k.endStep(m, i, int32(exit), reason, o) })
+	k.later(m, work+time.Millisecond, work+200*time.Millisecond, "work", func(m *podState) { k.endStep(m, i, int32(exit), reason, o) })
 }
 
-// leave keeps the step's own results for the steps after it.
-func (c *container) leave(o outcome) {
+// saveResults stores the step's results for later steps.
+func (c *container) saveResults(o outcome) {
 	if !o.ran {
 		return
 	}
-	c.left = map[string]string{}
+	c.results = map[string]string{}
 	for _, r := range c.step.program.own {
 		if slices.Contains(c.step.own, r[0]) {
-			c.left[r[0]] = r[1]
+			c.results[r[0]] = r[1]
 		}
 	}
 }
 
-// endStep ends a step's container, and tells the next one.
-func (k *Kubelet) endStep(m *machine, i int, exit int32, reason string, o outcome) {
+// endStep terminates a step's container and signals the next step.
+func (k *Kubelet) endStep(m *podState, i int, exit int32, reason string, o outcome) {
 	c := m.main[i]
 	if m.over() || c.running == nil {
 		return
 	}
 	began := c.began
-	if !c.turn {
+	if !c.commandStarted {
 		began = metav1.NewTime(time.Now())
 	}
-	c.leave(o)
+	c.saveResults(o)
 	c.end(exit, reason, c.step.message(began, o))
 	m.posted[i] = succeeded
 	if exit != 0 {

@@ -7,44 +7,43 @@ import (
 	"time"
 )
 
-// Agenda is what the actors of a simulation are going to do. After may be called
-// from anywhere, also from what the agenda does, and with locks held: it calls
-// nobody.
+// Agenda is a queue of timed functions. After never runs a callback itself, so it is safe to call from any goroutine,
+// from a scheduled function, and with locks held.
 type Agenda struct {
-	mu    sync.Mutex
-	items items
-	given int
-	news  chan struct{} // has room for one: something was put before all else
+	mu       sync.Mutex
+	items    items
+	sequence int
+	wake     chan struct{} // capacity 1; signals a new earliest item
 }
 
-// item is one thing to do.
+// item is a scheduled function.
 type item struct {
-	at    time.Time
-	given int // breaks ties
-	do    func()
+	at       time.Time
+	sequence int // breaks ties
+	do       func()
 }
 
-// NewAgenda makes an empty agenda, on which nothing happens until Run.
+// NewAgenda returns an empty Agenda. Scheduled functions run only during Run.
 func NewAgenda() *Agenda {
-	return &Agenda{news: make(chan struct{}, 1)}
+	return &Agenda{wake: make(chan struct{}, 1)}
 }
 
-// After has do called once, after d.
+// After schedules do to run once, after d.
 func (a *Agenda) After(d time.Duration, do func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.given++
-	heap.Push(&a.items, item{time.Now().Add(d), a.given, do})
-	if a.items[0].given != a.given {
+	a.sequence++
+	heap.Push(&a.items, item{time.Now().Add(d), a.sequence, do})
+	if a.items[0].sequence != a.sequence {
 		return
 	}
 	select {
-	case a.news <- struct{}{}:
+	case a.wake <- struct{}{}:
 	default:
 	}
 }
 
-// Run does what comes due until ctx ends.
+// Run calls the scheduled functions as they become due, until ctx is cancelled.
 func (a *Agenda) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		do, wait := a.next()
@@ -55,14 +54,14 @@ func (a *Agenda) Run(ctx context.Context) {
 		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
-		case <-a.news:
+		case <-a.wake:
 		case <-ctx.Done():
 		}
 		timer.Stop()
 	}
 }
 
-// next takes what is due, or says how long nothing will be.
+// next pops a function that is due, or returns the time until the next one is.
 func (a *Agenda) next() (do func(), wait time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -75,7 +74,7 @@ func (a *Agenda) next() (do func(), wait time.Duration) {
 	return heap.Pop(&a.items).(item).do, 0 //nolint:forcetypeassert // a heap of items
 }
 
-// items is a heap by time.
+// items is a min-heap ordered by due time.
 type items []item
 
 func (h items) Len() int { return len(h) }
@@ -83,7 +82,7 @@ func (h items) Less(i, j int) bool {
 	if !h[i].at.Equal(h[j].at) {
 		return h[i].at.Before(h[j].at)
 	}
-	return h[i].given < h[j].given
+	return h[i].sequence < h[j].sequence
 }
 func (h items) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 func (h *items) Push(x any)   { *h = append(*h, x.(item)) } //nolint:forcetypeassert // a heap of items

@@ -20,7 +20,7 @@ func ExampleSeed() {
 	// Output: true false
 }
 
-func TestWordsAreNotRunTogether(t *testing.T) {
+func TestDrawDependsOnLabelBoundaries(t *testing.T) {
 	if schedule.Seed(1).Draw("ab", "c") == schedule.Seed(1).Draw("a", "bc") {
 		t.Error(`("ab", "c") and ("a", "bc") give the same draw`)
 	}
@@ -44,11 +44,11 @@ func TestDrawsAreSpreadEvenly(t *testing.T) {
 		}
 	}
 	if happened < 400 || happened > 560 {
-		t.Errorf("what has a chance of 3%% happened %d of %d times", happened, draws)
+		t.Errorf("an event with probability 3%% happened %d of %d times", happened, draws)
 	}
 }
 
-func TestAnAgendaIsDoneInTheOrderOfTheTimes(t *testing.T) {
+func TestAgendaRunsFunctionsInTimeOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := schedule.NewAgenda()
 		var done []string
@@ -69,7 +69,7 @@ func TestAnAgendaIsDoneInTheOrderOfTheTimes(t *testing.T) {
 	})
 }
 
-func TestAnAgendaHearsOfWhatComesBeforeAllElse(t *testing.T) {
+func TestAgendaWakesForNewEarliestItem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := schedule.NewAgenda()
 		begun, at := time.Now(), time.Time{}

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// A Seed decides everything that is left to chance.
+// A Seed determines every random choice of a simulation.
 type Seed uint64
 
-// Draw is a number that follows from the seed and the words.
+// Draw returns a pseudo-random number that depends only on the seed and the labels in words.
 func (s Seed) Draw(words ...string) uint64 {
-	// FNV-1a, with a byte between the words that no word has, and the finalizer of
-	// splitmix64, since FNV's high bits hardly depend on the last bytes.
+	// This is FNV-1a with 0xff as a separator. The splitmix64 finalizer is needed because the high bits of FNV hardly
+	// depend on the last bytes.
 	const prime = 1099511628211
 	h := uint64(14695981039346656037) ^ mixed(uint64(s))
 	for _, word := range words {
@@ -30,22 +30,22 @@ func mixed(h uint64) uint64 {
 	return h ^ h>>31
 }
 
-// Happens is true with probability p.
+// Happens returns true with probability p.
 func (s Seed) Happens(p float64, words ...string) bool {
 	return float64(s.Draw(words...)>>11)/(1<<53) < p
 }
 
-// Below is a number in [0, n).
+// Below returns a pseudo-random number in [0, n).
 func (s Seed) Below(n int, words ...string) int {
 	return int(s.Draw(words...) % uint64(n))
 }
 
-// Between is a duration in [low, high), to the nanosecond.
+// Between returns a pseudo-random duration in [low, high).
 func (s Seed) Between(low, high time.Duration, words ...string) time.Duration {
 	return low + time.Duration(s.Draw(words...)%uint64(high-low))
 }
 
-// Source is a source of random numbers of its own.
+// Source returns an independent random source for the given labels.
 func (s Seed) Source(words ...string) rand.Source {
 	return rand.NewPCG(s.Draw(words...), uint64(s))
 }

@@ -16,30 +16,27 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A Server is one that scripts are played against.
+// A Server is a real or model API server that scripts run against.
 type Server struct {
-	// URL is where it is, without a path; Client knows how to get there, and who asks.
+	// URL is the server's base URL. Client provides the transport and credentials.
 	URL    string
 	Client *http.Client
-	// Compact has the server forget its oldest versions.
+	// Compact makes the server discard its oldest resourceVersions.
 	Compact func(context.Context) error
-	// Pause passes the time until an exchange is tried again: what controllers do
-	// comes in their own time.
+	// Pause waits before a request is repeated, to give the cluster's controllers time to act.
 	Pause func(context.Context) error
 }
 
-// patience is how long an exchange may wait for others to act. The garbage collector
-// looks for new resources each half a minute only, so what is owned by an object of a CRD
-// that was applied just now goes when it has; and a slow machine has much else to do.
-const patience = 5 * time.Minute
+// exchangeTimeout limits how long one exchange is retried. The garbage collector discovers new CRDs only every 30 s,
+// and a slow machine takes longer.
+const exchangeTimeout = 5 * time.Minute
 
-// Run asks what the script asks, and returns the answers as they are recorded,
-// in the order of the exchanges. The namespace has to be there.
+// Run sends the script's requests and returns the masked responses in order. The namespace must exist.
 func (s *Server) Run(ctx context.Context, script *Script, namespace string) ([]string, error) {
-	p := &player{Server: s, namespace: namespace, named: map[string]any{}}
+	p := &runner{Server: s, namespace: namespace, named: map[string]any{}}
 	var all []*answer
 	for _, e := range script.Exchanges {
-		a, err := p.play(ctx, e)
+		a, err := p.exchange(ctx, e)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %q: %w", script.Name, e.Title, err)
 		}
@@ -48,26 +45,26 @@ func (s *Server) Run(ctx context.Context, script *Script, namespace string) ([]s
 	return masked(namespace, all), nil
 }
 
-type player struct {
+type runner struct {
 	*Server
 
 	namespace string
 	named     map[string]any
 }
 
-// answer is what came back.
+// answer is a decoded HTTP response.
 type answer struct {
-	asked  string // the request as it is written
+	asked  string // the request's path and body, as written in the script
 	code   int
 	header http.Header
-	body   any // as encoding/json knows it; for a watch its events
+	body   any // generic JSON values; for a watch, the list of events
 }
 
-func (p *player) play(ctx context.Context, e *Exchange) (*answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (p *runner) exchange(ctx context.Context, e *Exchange) (*answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 	defer cancel()
 	for {
-		a, err := p.ask(ctx, e)
+		a, err := p.send(ctx, e)
 		if err != nil {
 			return nil, err
 		}
@@ -76,20 +73,20 @@ func (p *player) play(ctx context.Context, e *Exchange) (*answer, error) {
 			return a, nil
 		}
 		if err := p.Pause(ctx); err != nil {
-			return nil, fmt.Errorf("the answer is still %d: %w", a.code, err)
+			return nil, fmt.Errorf("the response status is still %d: %w", a.code, err)
 		}
 	}
 }
 
-func (p *player) ask(ctx context.Context, e *Exchange) (*answer, error) {
+func (p *runner) send(ctx context.Context, e *Exchange) (*answer, error) {
 	if e.method == "COMPACT" {
 		return &answer{code: http.StatusOK}, p.Compact(ctx)
 	}
-	path, err := p.filledIn(e.path)
+	path, err := p.expand(e.path)
 	if err != nil {
 		return nil, err
 	}
-	text, err := p.filledIn(e.body)
+	text, err := p.expand(e.body)
 	if err != nil {
 		return nil, err
 	}
@@ -113,8 +110,8 @@ func (p *player) ask(ctx context.Context, e *Exchange) (*answer, error) {
 	return a, err
 }
 
-// absolute puts what is in no path of its own below the script's namespace.
-func (p *player) absolute(path string) string {
+// absolute expands a relative path, such as pods/a, to a URL path in the script's namespace.
+func (p *runner) absolute(path string) string {
 	if strings.HasPrefix(path, "/") {
 		return path
 	}
@@ -136,9 +133,8 @@ func (p *player) absolute(path string) string {
 
 var reference = regexp.MustCompile(`\$\{([^}]+)\}`)
 
-// filledIn puts in what the text speaks of: ${NS}, and parts of answers that have
-// a name, as ${made.metadata.uid} or ${list.items.0}.
-func (p *player) filledIn(text string) (string, error) {
+// expand substitutes ${NS} and references to named responses, such as ${made.metadata.uid} or ${list.items.0}.
+func (p *runner) expand(text string) (string, error) {
 	var failed error
 	return reference.ReplaceAllStringFunc(text, func(ref string) string {
 		what := ref[2 : len(ref)-1]
@@ -167,8 +163,8 @@ func (p *player) filledIn(text string) (string, error) {
 	}), failed
 }
 
-// setBody gives a request its body: what is YAML is sent as JSON, or as protobuf
-// where the header says so, and all else as it is.
+// setBody sets a request's body. It converts valid YAML to JSON or protobuf, depending on Content-Type, and sends other
+// text unchanged.
 func setBody(r *http.Request, text string) error {
 	if text == "" {
 		return nil
