@@ -18,9 +18,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite each chapter's output.txt")
 
-// The docs quote output.txt. With the fake clock, a wait for something that a program is
-// unable to do ends only when every goroutine is blocked, which proves the inability.
-func TestOutputIsCurrent(t *testing.T) {
+// The course quotes each output.txt. With the fake clock, a timeout fires only when every goroutine
+// is blocked, which proves that a chapter's demonstrated failure is not caused by a slow machine.
+func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 	for i := range chapters() {
 		number := strconv.Itoa(i + 1)
 		check := func(t *testing.T) {
@@ -40,7 +40,7 @@ func TestOutputIsCurrent(t *testing.T) {
 	}
 }
 
-func TestEachFailureAndItsFix(t *testing.T) {
+func TestEachChapterShowsAFailureAndItsFix(t *testing.T) {
 	// The last line of each scenario, alternating between failure and fix.
 	for number, want := range map[string][]string{
 		"1": {"poll: downloads web at 1001", "handler: DELETED job at 1004"},
@@ -102,7 +102,7 @@ func TestLastProgramHasAtMost400Lines(t *testing.T) {
 	}
 }
 
-// Package lint compares a block with the file that it names.
+// test/lint can compare a quoted block with its source only if the block names the source file.
 func TestEveryQuoteNamesItsFile(t *testing.T) {
 	for i, block := range strings.Split(read(t, "../../docs/learn/course.md"), "```") {
 		info, _, _ := strings.Cut(block, "\n")

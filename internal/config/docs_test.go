@@ -12,15 +12,14 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the tables in docs/operate/configuration.md")
 
-// The tables of docs/operate/configuration.md are those of the program, row by row.
 func TestDocsTablesMatchOptions(t *testing.T) {
 	const page = "../../docs/operate/configuration.md"
 	raw, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := inPlace(t, string(raw), "options", optionsTable())
-	text = inPlace(t, text, "settings", settingsTable())
+	text := replaceTable(t, string(raw), "options", optionsTable())
+	text = replaceTable(t, text, "settings", settingsTable())
 	if text == string(raw) {
 		return
 	}
@@ -30,17 +29,17 @@ func TestDocsTablesMatchOptions(t *testing.T) {
 		}
 		return
 	}
-	t.Errorf("%s has other tables than the program (go test -update writes them)", page)
+	t.Errorf("the tables in %s are out of date; run go test -update", page)
 }
 
-// inPlace puts a table between the marks of its name.
-func inPlace(t *testing.T, text, name, table string) string {
+// replaceTable replaces the text between the HTML comment markers for name with table.
+func replaceTable(t *testing.T, text, name, table string) string {
 	t.Helper()
 	begin, end := "<!-- "+name+" -->\n", "<!-- end -->"
 	before, rest, found := strings.Cut(text, begin)
 	_, after, closed := strings.Cut(rest, end)
 	if !found || !closed {
-		t.Fatalf("there is no place for %s", name)
+		t.Fatalf("the page has no markers for the %s table", name)
 	}
 	return before + begin + table + end + after
 }

@@ -15,8 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// own are the families that this package makes, those of the runtime and the process
-// left out.
+// own returns Millrace's metric families, without the Go runtime and process metrics.
 func own(t *testing.T) []*dto.MetricFamily {
 	t.Helper()
 	families, err := wired(t).registry.Gather()
@@ -30,7 +29,7 @@ func ours(name string) bool {
 	return !strings.HasPrefix(name, "go_") && !strings.HasPrefix(name, "process_")
 }
 
-// labelsOf are the names of the labels of a family.
+// labelsOf returns the sorted label names of a metric family.
 func labelsOf(family *dto.MetricFamily) []string {
 	names := map[string]bool{}
 	for _, series := range family.GetMetric() {
@@ -68,8 +67,6 @@ func tableOf(families []*dto.MetricFamily) string {
 
 var page = filepath.Join("..", "..", "docs", "operate", "telemetry.md")
 
-// The reference is what is exposed: no metric is missing in it, and none is there that
-// is no more.
 func TestDocsTableMatchesRegistry(t *testing.T) {
 	const begin, end = "<!-- metrics: go test ./internal/metrics -update -->\n", "<!-- end -->"
 	raw, err := os.ReadFile(page)
@@ -79,22 +76,22 @@ func TestDocsTableMatchesRegistry(t *testing.T) {
 	before, rest, found := strings.Cut(string(raw), begin)
 	table, after, closed := strings.Cut(rest, end)
 	if !found || !closed {
-		t.Fatalf("%s has no place for the table", page)
+		t.Fatalf("%s has no markers for the table", page)
 	}
 	want := tableOf(own(t))
 	if table == want {
 		return
 	}
 	if !*update {
-		t.Fatalf("%s has another table than the registry (go test -update writes it)", page)
+		t.Fatalf("the table in %s is out of date; run go test -update", page)
 	}
 	if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// What each label can be is written by hand.
-func TestEachLabelIsExplained(t *testing.T) {
+// The table of label values is not generated, so it is compared with the labels that the metrics have.
+func TestEachMetricLabelIsDocumented(t *testing.T) {
 	raw, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -122,10 +119,9 @@ func TestEachLabelIsExplained(t *testing.T) {
 	}
 }
 
-// A registry is asked for what it has. A vector in which nothing has happened has
-// nothing, and a method that was not called has made nothing: such a metric would be
-// missing in the golden file and in the table, and in whatever goes by them.
-func TestTheWiredRegistryHasEveryMetric(t *testing.T) {
+// Gather omits vectors without series, and metrics that were never registered. The test registry must
+// therefore exercise every metric, or the golden file and the documentation would silently omit some.
+func TestFixtureRegistryExposesEveryMetric(t *testing.T) {
 	source, err := os.ReadFile("metrics_test.go")
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 // pageBlock matches a fenced block, and the file name that ends the paragraph before it, if any.
 var pageBlock = regexp.MustCompile("(?s)(?:`([\\w.]+)`:\n\n)?```(\\w*)\n(.*?)```\n")
 
-// TestGettingStarted follows the page. It saves yaml blocks, runs sh blocks, and compares the
+// TestGettingStarted runs the tutorial. It saves yaml blocks, runs sh blocks, and compares the
 // output of console blocks. The page's indented setup block is left to the caller, who provides
 // the cluster. The page creates its own namespace.
 func TestGettingStarted(t *testing.T) {

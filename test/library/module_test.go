@@ -30,7 +30,7 @@ import (
 )
 
 // TestDocumentedController builds the module in docs/learn/library.md, and runs its binary against the
-// model API server in both formats.
+// model API server in both JSON and protobuf.
 func TestDocumentedController(t *testing.T) {
 	binary := buildDocumentedModule(t)
 	for contentType, flag := range map[string]string{"application/json": "-protobuf=false", "application/vnd.kubernetes.protobuf": "-protobuf"} {
@@ -94,8 +94,10 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 	expect("no configmap; no secret", "delete secrets", "patch configmaps")
 
 	// A Secret that the ConfigMap does not own is neither changed nor deleted.
-	must(user.Create("secrets", &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Data: map[string][]byte{"token": []byte("mine")}}))
-	must(user.Create("configmaps", &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Finalizers: []string{"example.com/mirror"}}}))
+	meta := metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}
+	must(user.Create("secrets", &corev1.Secret{ObjectMeta: meta, Data: map[string][]byte{"token": []byte("mine")}}))
+	meta.Finalizers = []string{"example.com/mirror"}
+	must(user.Create("configmaps", &corev1.ConfigMap{ObjectMeta: meta}))
 	expect("finalizers []; foreign token mine", "patch configmaps")
 }
 
@@ -110,7 +112,7 @@ type mirrorCluster struct {
 
 func (*mirrorCluster) Request(apiserver.Request) apiserver.Verdict { return apiserver.Verdict{} }
 
-// Event delays Secret events, so that the controller is faster than that watch.
+// Event delays Secret events, so that the controller's Secret cache lags behind its writes.
 func (*mirrorCluster) Event(e apiserver.Event) apiserver.EventVerdict {
 	if e.Watch.Resource == "secrets" {
 		return apiserver.EventVerdict{Delay: 50 * time.Millisecond}
@@ -122,8 +124,8 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 	t.Helper()
 	c := &mirrorCluster{kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	c.server = apiserver.New(apiserver.Config{Interference: c, OnExchange: func(e apiserver.Exchange) {
-		// A rejected create shows that the gate failed. A rejected patch only shows a slow watch: the
-		// gate cannot wait for the deletion that the removal of the last finalizer causes.
+		// Record rejected creates, which mean that the read-your-writes gate failed. Ignore rejected patches:
+		// removing the last finalizer deletes the object, and the gate cannot wait for that deletion.
 		if e.Actor == "mirror" && (e.Committed() || e.Verb == "create") {
 			c.record(&c.writes, e.Verb+" "+e.Resource)
 		}

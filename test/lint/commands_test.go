@@ -8,11 +8,10 @@ import (
 	"testing"
 )
 
-// What a page says to type can be typed: in a block, or in a line of text. Targets of make
-// in a line of text are looked at in TestGoNamesInDocsExist.
+// These patterns find the commands in a page's code blocks and inline code.
 var (
 	block      = regexp.MustCompile(`(?m)^ {4,}(\S.*)$`)
-	target     = regexp.MustCompile(`(?:^|&& |… |[A-Z_]+=\S+ )make(?: +[A-Z_]+=\S+)* +([a-z][a-z0-9-]*)`)
+	target     = regexp.MustCompile(`(?:^|&& |… |[A-Z_]+=\S+ )make(?: +[A-Z_]+=\S+)* +([a-z][a-z0-9-]*)(?: WHAT=([a-z0-9-]+))?`)
 	folder     = regexp.MustCompile(`\bgo (?:(?:run|test|build|vet) )?-C (\S+)|\bgo (?:run|test|build|vet) (?:-\S+ )*\./(\S+)`)
 	applied    = regexp.MustCompile(`\bkubectl (?:apply|create|delete|diff) -[fk] ([^\s.-][^\s:]*)(?:\s|$)`)
 	subcommand = regexp.MustCompile(`(?:^|&& )millrace ([a-z]+)(?:\s|$)`)
@@ -24,7 +23,7 @@ func TestCommandsInDocsExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	subcommands := map[string]bool{"completion": true, "help": true} // cobra's own
+	subcommands := map[string]bool{"completion": true, "help": true} // cobra adds these commands
 	for name, text := range sources(t, ".go") {
 		if filepath.Dir(name) == "internal/cli" {
 			for _, m := range defined.FindAllStringSubmatch(text, -1) {
@@ -34,20 +33,22 @@ func TestCommandsInDocsExist(t *testing.T) {
 	}
 	found := map[string]int{}
 	for name, text := range sources(t, ".md") {
-		for _, line := range typed(text) {
+		for _, line := range commandLines(text) {
 			for _, m := range target.FindAllStringSubmatch(line, -1) {
 				found["make"]++
 				if !strings.Contains(string(makefile), "\n"+m[1]+":") {
-					t.Errorf("%s: make has no %s", name, m[1])
+					t.Errorf("%s: the Makefile has no target %s", name, m[1])
+				} else if m[2] != "" && m[1] != "help" && !strings.Contains(string(makefile), " ### "+m[1]+" "+m[2]+":") {
+					t.Errorf("%s: make %s has no variant WHAT=%s", name, m[1], m[2])
 				}
 			}
 			for _, m := range folder.FindAllStringSubmatch(line, -1) {
 				found["go"]++
-				there(t, name, strings.TrimSuffix(m[1]+m[2], "/..."))
+				checkPathExists(t, name, strings.TrimSuffix(m[1]+m[2], "/..."))
 			}
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++
-				there(t, name, m[1])
+				checkPathExists(t, name, m[1])
 			}
 			for _, m := range subcommand.FindAllStringSubmatch(line, -1) {
 				found["millrace"]++
@@ -59,13 +60,13 @@ func TestCommandsInDocsExist(t *testing.T) {
 	}
 	for _, program := range []string{"make", "go", "kubectl", "millrace"} {
 		if found[program] == 0 {
-			t.Errorf("no command of %s was found", program)
+			t.Errorf("found no %s command in the docs; check the pattern", program)
 		}
 	}
 }
 
-// typed are the lines of a page that somebody may type: of blocks, and code in text.
-func typed(page string) []string {
+// commandLines returns the text of a page that may hold commands: shell blocks and inline code.
+func commandLines(page string) []string {
 	var lines []string
 	for _, m := range block.FindAllStringSubmatch(page, -1) {
 		lines = append(lines, m[1])
@@ -81,23 +82,23 @@ func typed(page string) []string {
 	return lines
 }
 
-// there reports a path of this repository that is not.
-func there(t *testing.T, page, path string) {
+// checkPathExists fails the test if a path that page mentions is not in the repository.
+func checkPathExists(t *testing.T, page, path string) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join("../..", path)); err != nil {
-		t.Errorf("%s: there is no %s", page, path)
+		t.Errorf("%s: the path %s does not exist", page, path)
 	}
 }
 
-// A pattern that finds nothing would pass.
-func TestCommandsAreFound(t *testing.T) {
+// TestCommandsInDocsExist would miss errors if one of its patterns stopped matching.
+func TestCommandPatternsMatchSamplePage(t *testing.T) {
 	page := "Type `millrace why ci/x`:\n\n    KUBECONFIG=… make demo IMAGE=x\n    make image && go -C internal/image run . push\n\n" +
 		"```sh\ngo test ./examples/foo/...\nkubectl apply -k crds\n```\n"
 	for pattern, want := range map[*regexp.Regexp]string{
 		target: "demo image", folder: "internal/image examples/foo/...", applied: "crds", subcommand: "why",
 	} {
 		var got []string
-		for _, line := range typed(page) {
+		for _, line := range commandLines(page) {
 			for _, m := range pattern.FindAllStringSubmatch(line, -1) {
 				got = append(got, strings.Join(m[1:], ""))
 			}

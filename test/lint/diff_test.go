@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// The page that shows how a resource is added shows it as a diff. It applies to the
-// main.go of today, and what comes of it compiles.
+// The diff in the manual's "Adding a resource" section must apply to the current main.go and compile.
 func TestAddResourceDiffCompiles(t *testing.T) {
 	page, err := os.ReadFile("../../docs/contribute/architecture.md")
 	if err != nil {
@@ -29,7 +28,7 @@ func TestAddResourceDiffCompiles(t *testing.T) {
 		}
 	}
 	if added == 0 || added >= 30 {
-		t.Errorf("the diff adds %d lines: want some, and fewer than 30", added)
+		t.Errorf("the diff adds %d lines: want 1 to 29", added)
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -55,7 +54,7 @@ func TestAddResourceDiffCompiles(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "overlay.json"), overlay, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	vet := exec.CommandContext(t.Context(), "go", "vet", "-overlay", filepath.Join(dir, "overlay.json"), ".") // which compiles, and does not link
+	vet := exec.CommandContext(t.Context(), "go", "vet", "-overlay", filepath.Join(dir, "overlay.json"), ".") // type-checks without the cost of linking
 	vet.Dir = root
 	if out, err := vet.CombinedOutput(); err != nil {
 		t.Fatalf("go vet: %v\n%s", err, out)

@@ -14,13 +14,12 @@ import (
 	"millrace/crds"
 )
 
-// A row of the table in testdata/fields.md: fields of one type, and what shows what
-// becomes of them.
+// A row of testdata/fields.md lists fields of one API type, their support status and the test that covers them.
 type row struct {
-	kind    string
-	fields  []string
-	verdict string
-	shownBy string
+	kind      string
+	fields    []string
+	verdict   string
+	coveredBy string
 }
 
 var rowPattern = regexp.MustCompile("(?m)^\\| ([A-Z]\\w+): ((?:`\\w+` ?)+) \\| ([^|]+) \\| `([^`]+)` \\|$")
@@ -38,9 +37,8 @@ func rowsOfDocs(t *testing.T) []row {
 	return rows
 }
 
-// Every field of the API has one row in testdata/fields.md, and a row has no field
-// that is not there: the table cannot go stale.
-func TestEveryFieldHasARow(t *testing.T) {
+// testdata/fields.md must list every API field exactly once, and no field that does not exist.
+func TestFieldTableListsEveryAPIFieldOnce(t *testing.T) {
 	want := map[string]bool{}
 	for _, kind := range []reflect.Type{
 		reflect.TypeFor[crds.Task](), reflect.TypeFor[crds.TaskRun](), reflect.TypeFor[crds.StepAction](),
@@ -56,9 +54,9 @@ func TestEveryFieldHasARow(t *testing.T) {
 			case got[name]:
 				t.Errorf("%s has two rows", name)
 			case !want[name]:
-				t.Errorf("%s has a row and is no field", name)
+				t.Errorf("%s has a row but is not an API field", name)
 			case !slices.Contains([]string{"supported", "differs", "unsupported", "not written"}, r.verdict):
-				t.Errorf("%s: %q", name, r.verdict)
+				t.Errorf("%s has the unknown status %q", name, r.verdict)
 			}
 			got[name] = true
 		}
@@ -70,33 +68,31 @@ func TestEveryFieldHasARow(t *testing.T) {
 	}
 }
 
-// What a row says shows its fields does: the story has them in what goes in or in
-// what comes out, and the test exists.
-func TestRowsAreShown(t *testing.T) {
+// Each row must name an existing test, or a golden-file case whose input or output contains the row's fields.
+func TestFieldTableNamesTestsThatCoverTheFields(t *testing.T) {
 	tests := testNames(t)
 	for _, r := range rowsOfDocs(t) {
-		if strings.HasPrefix(r.shownBy, "Test") {
-			if !tests[r.shownBy] {
-				t.Errorf("%s %v: there is no %s", r.kind, r.fields, r.shownBy)
+		if strings.HasPrefix(r.coveredBy, "Test") {
+			if !tests[r.coveredBy] {
+				t.Errorf("%s %v: the test %s does not exist", r.kind, r.fields, r.coveredBy)
 			}
 			continue
 		}
-		story, err := readStory(r.shownBy)
+		golden, err := readGoldenCase(r.coveredBy)
 		if err != nil {
 			t.Errorf("%s %v: %v", r.kind, r.fields, err)
 			continue
 		}
 		for _, field := range r.fields {
-			if !regexp.MustCompile(`(?m)\b`+field+`\b:`).Match(story) && field != "status" {
-				t.Errorf("%s.%s: the story %s does not have it", r.kind, field, r.shownBy)
+			if !regexp.MustCompile(`(?m)\b`+field+`\b:`).Match(golden) && field != "status" {
+				t.Errorf("%s.%s: the golden-file case %s does not contain the field", r.kind, field, r.coveredBy)
 			}
 		}
 	}
 }
 
-// readStory is what goes into a story and what comes out: of a TaskRun, or of a
-// PipelineRun.
-func readStory(name string) (text []byte, err error) {
+// readGoldenCase returns the input and expected output of a TaskRun or PipelineRun golden-file case.
+func readGoldenCase(name string) (text []byte, err error) {
 	for _, dir := range []string{"reconcile/taskrun/testdata/stories", "reconcile/pipelinerun/testdata/plans"} {
 		in, errIn := os.ReadFile(filepath.Join("../..", dir, name+".yaml"))
 		out, errOut := os.ReadFile(filepath.Join("../..", dir, name+".golden"))
@@ -117,7 +113,7 @@ func collectFields(goType reflect.Type, fields map[string]bool) {
 	collectFieldsAs(goType.Name(), goType, fields)
 }
 
-// collectFieldsAs counts the fields of embedded structs as those of the outer one.
+// collectFieldsAs records goType's JSON fields under name, including the fields of embedded structs.
 func collectFieldsAs(name string, goType reflect.Type, fields map[string]bool) {
 	for field := range goType.Fields() {
 		jsonName, _, _ := strings.Cut(field.Tag.Get("json"), ",")
@@ -133,7 +129,7 @@ func collectFieldsAs(name string, goType reflect.Type, fields map[string]bool) {
 	}
 }
 
-// testNames are the tests by which fields are shown.
+// testNames returns the names of all tests in the repository.
 func testNames(t *testing.T) map[string]bool {
 	t.Helper()
 	names := map[string]bool{}

@@ -37,8 +37,8 @@ func TestManualStaysUnderWordLimit(t *testing.T) {
 		}
 	}
 	t.Logf("%d words in %d pages", words, pages)
-	if pages < 2 {
-		t.Fatal("found no pages under docs/")
+	if pages < 10 {
+		t.Fatalf("found only %d pages; the subfolders of docs/ must be included", pages)
 	}
 	if words >= manualWordLimit {
 		t.Errorf("README.md and docs/ have %d words, want fewer than %d: remove repeated or outdated text", words, manualWordLimit)

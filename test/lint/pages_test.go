@@ -11,9 +11,7 @@ import (
 	"testing"
 )
 
-// Pages are read by people who then look for what they have read about. So what a page
-// names is there: files that it links, headings, names of Go, metrics, and commands;
-// and what it quotes is what stands there.
+// These tests check that the links, Go names, metrics and quoted code in Markdown files match the repository.
 
 var (
 	fenced   = regexp.MustCompile("(?ms)^```([^\n]*)\n(.*?)^```$")
@@ -21,18 +19,17 @@ var (
 	ticked   = regexp.MustCompile("`([^`\n]+)`")
 	goName   = regexp.MustCompile(`^([a-z]+)\.([A-Z]\w*)(?:\[\w+\])?(?:\.([A-Z]\w*))?$`)
 	snake    = regexp.MustCompile(`\b([a-z]+)_[a-z_]*\*?`)
-	makes    = regexp.MustCompile(`^make(?: [A-Z]+=\S+)* ([a-z][a-z0-9-]*)`)
 	isHeader = regexp.MustCompile(`(?m)^#+ (.*)$`)
 )
 
-// prose is a page without its blocks of code.
+// prose returns a page without its fenced code blocks.
 func prose(text string) string { return fenced.ReplaceAllString(text, "") }
 
 func TestDocLinksResolve(t *testing.T) {
 	pages := sources(t, ".md")
 	n := 0
 	for name, text := range pages {
-		for _, link := range linked.FindAllStringSubmatch(ticked.ReplaceAllStringFunc(prose(text), unlinked), -1) {
+		for _, link := range linked.FindAllStringSubmatch(ticked.ReplaceAllStringFunc(prose(text), escapeLinks), -1) {
 			file, anchor, _ := strings.Cut(link[1], "#")
 			if strings.Contains(file, "://") {
 				continue
@@ -43,7 +40,7 @@ func TestDocLinksResolve(t *testing.T) {
 				target = path.Join(path.Dir(name), file)
 			}
 			if _, err := os.Stat("../../" + target); err != nil {
-				t.Errorf("%s: there is no %s", name, link[1])
+				t.Errorf("%s: the link target %s does not exist", name, link[1])
 			}
 			if anchor != "" && strings.HasSuffix(target, ".md") && !anchors(pages[target])[anchor] {
 				t.Errorf("%s: %s has no heading #%s", name, target, anchor)
@@ -55,10 +52,10 @@ func TestDocLinksResolve(t *testing.T) {
 	}
 }
 
-// unlinked is a code span without what would be a link in it: Read[T](x).
-func unlinked(span string) string { return strings.ReplaceAll(span, "](", "] (") }
+// escapeLinks keeps inline code such as Read[T](x) from matching as a Markdown link.
+func escapeLinks(span string) string { return strings.ReplaceAll(span, "](", "] (") }
 
-// anchors are those that headings have on the web.
+// anchors returns the URL fragments that GitHub generates for a page's headings.
 func anchors(page string) map[string]bool {
 	found := map[string]bool{}
 	for _, heading := range isHeader.FindAllStringSubmatch(prose(page), -1) {
@@ -76,8 +73,8 @@ func anchors(page string) map[string]bool {
 	return found
 }
 
-// A block whose first line names a file, as ```go fifo/pop.go, quotes it. A line with
-// nothing but … stands for what is left out.
+// A code block whose opening fence names a file, such as ```go fifo/pop.go, must match text in that file.
+// A line that contains only … marks omitted text.
 func TestQuotedCodeIsCurrent(t *testing.T) {
 	n := 0
 	for name, text := range sources(t, ".md") {
@@ -96,7 +93,7 @@ func TestQuotedCodeIsCurrent(t *testing.T) {
 			for part := range strings.SplitSeq(block[2], "\n…\n") {
 				_, after, found := strings.Cut(rest, strings.Trim(part, "\n"))
 				if !found {
-					t.Errorf("%s quotes %s, which does not say (any more):\n%s", name, words[1], part)
+					t.Errorf("%s quotes %s, which does not contain:\n%s", name, words[1], part)
 				}
 				rest = after
 			}
@@ -107,8 +104,7 @@ func TestQuotedCodeIsCurrent(t *testing.T) {
 	}
 }
 
-// declarations are the exported names of each package, by the package's own name:
-// New, Queue, Queue.Add, Config.Name.
+// declarations maps each package name to the names that it declares, such as New, Queue and Queue.Add.
 func declarations(t *testing.T) map[string]map[string]bool {
 	t.Helper()
 	of := map[string]map[string]bool{}
@@ -180,7 +176,7 @@ func members(names map[string]bool, s *ast.TypeSpec) {
 		for _, n := range f.Names {
 			names[s.Name.Name+"."+n.Name] = true
 		}
-		if len(f.Names) == 0 { // embedded: what it brings is not looked at
+		if len(f.Names) == 0 { // promoted members are not resolved, so accept any member name
 			names[s.Name.Name+".*"] = true
 		}
 	}
@@ -188,10 +184,6 @@ func members(names map[string]bool, s *ast.TypeSpec) {
 
 func TestGoNamesInDocsExist(t *testing.T) {
 	of := declarations(t)
-	makefile, err := os.ReadFile("../../Makefile")
-	if err != nil {
-		t.Fatal(err)
-	}
 	found := 0
 	for name, text := range sources(t, ".md") {
 		for _, tick := range ticked.FindAllStringSubmatch(prose(text), -1) {
@@ -202,39 +194,34 @@ func TestGoNamesInDocsExist(t *testing.T) {
 					t.Errorf("%s: package %s has no %s", name, m[1], whole)
 				}
 			}
-			if m := makes.FindStringSubmatch(word); m != nil && !strings.Contains(string(makefile), "\n"+m[1]+":") {
-				t.Errorf("%s: make has no %s", name, m[1])
-			}
 		}
 	}
 	if found < 50 {
-		t.Errorf("only %d names of Go were found", found)
+		t.Errorf("only %d Go names were found", found)
 	}
 }
 
-// exposed are the names of all metrics, from the golden file that they are held to, and
-// with what they begin: informer, workqueue.
-func exposed(t *testing.T) (names, beginnings map[string]bool) {
+// exposedMetrics returns the metric names in the metrics golden file, and their prefixes, such as workqueue.
+func exposedMetrics(t *testing.T) (names, prefixes map[string]bool) {
 	t.Helper()
 	golden, err := os.ReadFile("../../internal/metrics/testdata/series.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	names, beginnings = map[string]bool{}, map[string]bool{}
+	names, prefixes = map[string]bool{}, map[string]bool{}
 	for line := range strings.Lines(string(golden)) {
 		name := snake.FindStringSubmatch(line)
-		names[name[0]], beginnings[name[1]] = true, true
+		names[name[0]], prefixes[name[1]] = true, true
 		if histogram, is := strings.CutSuffix(name[0], "_sum"); is {
 			names[histogram], names[histogram+"_bucket"] = true, true
 		}
 	}
-	return names, beginnings
+	return names, prefixes
 }
 
-// What a page calls as a metric is called is one: workqueue_depth, wherever in the line
-// and in what query. With a star it stands for those that begin so.
+// Every metric that the docs mention must exist, and every metric must be documented. A trailing * matches any suffix.
 func TestMetricsInPagesAreExposed(t *testing.T) {
-	names, beginnings := exposed(t)
+	names, prefixes := exposedMetrics(t)
 	is := func(word string) bool {
 		if begin, many := strings.CutSuffix(word, "*"); many {
 			for name := range names {
@@ -249,7 +236,7 @@ func TestMetricsInPagesAreExposed(t *testing.T) {
 	for page, text := range sources(t, ".md") {
 		for _, tick := range ticked.FindAllStringSubmatch(prose(text), -1) {
 			for _, word := range snake.FindAllStringSubmatch(tick[1], -1) {
-				if !beginnings[word[1]] {
+				if !prefixes[word[1]] {
 					continue
 				}
 				if found[word[0]] = true; !is(word[0]) {
@@ -261,7 +248,7 @@ func TestMetricsInPagesAreExposed(t *testing.T) {
 	for name := range names {
 		family := strings.TrimSuffix(strings.TrimSuffix(strings.TrimSuffix(name, "_bucket"), "_sum"), "_count")
 		if !found[name] && !found[family] {
-			t.Errorf("no page has %s", name)
+			t.Errorf("the metric %s is not documented", name)
 		}
 	}
 }

@@ -13,12 +13,11 @@ import (
 
 var (
 	declared = regexp.MustCompile(`(?m)^func ((?:Test|Example|Fuzz|Benchmark)\w*)\(`)
-	// A claim names a test of its own package, or package.TestName, where the
-	// package is a path below the module.
-	claimed = regexp.MustCompile(`(?:\b([a-z][a-z/-]*)\.)?\b((?:Test|Fuzz|Benchmark)[A-Z]\w*|Example[A-Z_]\w*)`)
+	// testReference matches TestName or package.TestName, where package is a path relative to the module root.
+	testReference = regexp.MustCompile(`(?:\b([a-z][a-z/-]*)\.)?\b((?:Test|Fuzz|Benchmark)[A-Z]\w*|Example[A-Z_]\w*)`)
 )
 
-// sources are the files of this repository whose names end so, by their paths.
+// sources returns the contents of the repository's files with the given suffix, by path. It skips testdata and hidden folders.
 func sources(t *testing.T, suffix string) map[string]string {
 	t.Helper()
 	repository := os.DirFS("../..")
@@ -42,7 +41,7 @@ func sources(t *testing.T, suffix string) map[string]string {
 	return found
 }
 
-// tests are those of each package.
+// tests returns the test names of each package, by directory.
 func tests(t *testing.T) map[string]map[string]bool {
 	t.Helper()
 	of := map[string]map[string]bool{}
@@ -61,17 +60,17 @@ func tests(t *testing.T) map[string]map[string]bool {
 func TestTestsNamedInPackageDocsExist(t *testing.T) {
 	of := tests(t)
 	for name, text := range sources(t, "doc.go") {
-		for _, claim := range claimed.FindAllStringSubmatch(text, -1) {
+		for _, reference := range testReference.FindAllStringSubmatch(text, -1) {
 			in := path.Dir(name)
-			switch claim[1] {
+			switch reference[1] {
 			case "":
 			case "main":
 				in = "."
 			default:
-				in = claim[1]
+				in = reference[1]
 			}
-			if !of[in][claim[2]] {
-				t.Errorf("%s: there is no %s in %s", name, claim[2], in)
+			if !of[in][reference[2]] {
+				t.Errorf("%s: there is no %s in %s", name, reference[2], in)
 			}
 		}
 	}
@@ -86,31 +85,31 @@ func TestTestsNamedInDocsExist(t *testing.T) {
 		}
 	}
 	for name, text := range sources(t, ".md") {
-		for _, claim := range claimed.FindAllStringSubmatch(text, -1) {
-			in, test := claim[1], claim[2]
+		for _, reference := range testReference.FindAllStringSubmatch(text, -1) {
+			in, test := reference[1], reference[2]
 			if in == "" && !anywhere[test] || in != "" && !of[in][test] {
-				t.Errorf("%s: there is no %s", name, claim[0])
+				t.Errorf("%s: the test %s does not exist", name, reference[0])
 			}
 		}
 	}
 }
 
-// A pattern that finds nothing would pass.
-func TestClaimsAreFound(t *testing.T) {
+// The checks of test names in docs would pass trivially if their pattern matched nothing.
+func TestReferencePatternMatchesOnlyTestNames(t *testing.T) {
 	of := tests(t)
 	n := 0
 	for _, text := range sources(t, ".md") {
-		n += len(claimed.FindAllString(text, -1))
+		n += len(testReference.FindAllString(text, -1))
 	}
-	if n < 20 || !of["test/lint"]["TestClaimsAreFound"] {
-		t.Errorf("the docs name %d tests, of %d packages with tests", n, len(of))
+	if n < 20 || !of["test/lint"][t.Name()] {
+		t.Errorf("found %d test names in the docs and %d packages with tests; want at least 20 names, and this test", n, len(of))
 	}
 	for text, want := range map[string]string{
 		"(TestOne, FuzzTwo)": "TestOne FuzzTwo", "`a/b-c.TestThree`": "a/b-c.TestThree",
 		"Test… is a test; Testing; testing.T": "", "ExampleQueue_Drain": "ExampleQueue_Drain", "one Example": "",
 	} {
-		if got := strings.Join(claimed.FindAllString(text, -1), " "); got != want {
-			t.Errorf("%q claims %q, want %q", text, got, want)
+		if got := strings.Join(testReference.FindAllString(text, -1), " "); got != want {
+			t.Errorf("matches in %q: got %q, want %q", text, got, want)
 		}
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// A block is code that a page shows, under a heading.
+// A block is a Markdown code block, with its page and the heading above it.
 type block struct{ page, heading, text string }
 
-// blocks are those of a page, in order: lines between fences, or indented by four after an
-// empty line. What is indented within a list is no block of ours.
+// blocks returns a page's code blocks in order: fenced blocks, and lines indented by four spaces
+// after an empty line. Indented continuation lines of a paragraph or list item are not code.
 func blocks(page, text string) (found []block) {
 	var heading string
 	var code []string
@@ -35,7 +35,7 @@ func blocks(page, text string) (found []block) {
 		case indented && (after || len(code) > 0):
 			code = append(code, inner)
 		case line == "" && len(code) > 0:
-			code = append(code, "") // it may go on after it
+			code = append(code, "") // an indented block can continue after an empty line
 		default:
 			end()
 			if title, is := strings.CutPrefix(strings.TrimLeft(line, "#"), " "); is && strings.HasPrefix(line, "#") {
@@ -48,7 +48,7 @@ func blocks(page, text string) (found []block) {
 	return found
 }
 
-func TestBlocksOfAPage(t *testing.T) {
+func TestBlocksFindsFencedAndIndentedCode(t *testing.T) {
 	got := blocks("p", "# One\n\ntext\n\n    a\n\n      b\n\nmore\n    not code, but a line that goes on\n\n## Two\n```sh\nc\n```\n")
 	want := []block{{"p", "One", "a\n\n  b"}, {"p", "Two", "c"}}
 	if !slices.Equal(got, want) {
@@ -64,14 +64,14 @@ const (
 	releasePage  = "hack/dist/README.md" // make release copies it to dist/
 )
 
-// chapters are the headings under which everything is played.
+// chapters lists, for each page, the sections whose commands the install test must run.
 var chapters = map[string][]string{
 	readme:       {"Try it", "Install it"},
 	installPage:  {"Install", "Upgrade", "Roll back", "Uninstall"},
 	shardingPage: {"Enable or disable sharding", "Shard assignments", "Change the replica count"},
 }
 
-// commands are the blocks of those chapters.
+// commands returns the code blocks of the sections listed in chapters.
 func commands(t *testing.T) (all []block) {
 	t.Helper()
 	for _, page := range slices.Sorted(maps.Keys(chapters)) {
@@ -88,18 +88,18 @@ func commands(t *testing.T) (all []block) {
 	return all
 }
 
-func TestEachChapterHasCommands(t *testing.T) {
+func TestEachTestedSectionHasCommands(t *testing.T) {
 	all := commands(t)
 	for page, headings := range chapters {
 		for _, heading := range headings {
 			if !slices.ContainsFunc(all, func(b block) bool { return b.page == page && b.heading == heading }) {
-				t.Errorf("%s: there is nothing to be played under %q", page, heading)
+				t.Errorf("%s: found no commands under %q", page, heading)
 			}
 		}
 	}
 }
 
-// The release test runs the commands of the release's README, so the manual must have the same.
+// The release test runs only the commands in the release's README, so the manual's copies must be identical.
 func TestReleaseReadmeMatchesTheManual(t *testing.T) {
 	for _, c := range []struct{ page, heading, releaseHeading string }{
 		{installPage, "From a release", "Install"},

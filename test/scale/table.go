@@ -11,23 +11,23 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// A row is one quantity, of each part that measures it.
+// A row is one measured quantity. It has a value for each part of the benchmark that measures it.
 type row struct {
 	id, title string
 	show      func(float64) string
 	target    target
 }
 
-// A target is a bound that a number must keep, of the parts that it is for.
+// A target is the limit that a row's values should meet.
 type target struct {
-	text  string // empty: none
-	parts string // a part whose name begins so
+	text  string // empty if the row has no target
+	parts string // name prefix of the benchmark parts that the target applies to
 	met   func(float64) bool
 }
 
 func none() target { return target{} }
 
-// most is a target beside many completed runs.
+// most returns an upper limit for the part of the benchmark that uses completed runs.
 func most(n float64, text string) target {
 	return target{"≤ " + text, "completed", func(got float64) bool { return got <= n }}
 }
@@ -40,7 +40,7 @@ func atMost(n float64, parts string) target {
 	return target{"≤ " + short(n), parts, func(got float64) bool { return got <= n }}
 }
 
-// rows are all that there are, in the order of the table.
+// rows returns all rows in table order.
 func rows() []row {
 	seconds := func(n float64) string { return short(n) + " s" }
 	milliseconds := func(n float64) string { return short(n) + " ms" }
@@ -50,7 +50,7 @@ func rows() []row {
 		{"rate-to-few", "Rate relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
 		{"api-cpu-each", "API server CPU per TaskRun", milliseconds, none()},
 		{"api-cpu-to-bare", "API server CPU relative to bare pods", short, atMost(2, "taskruns")},
-		{"api-cpu-to-few", "… relative to the small flood", short, atMost(1.2, "taskruns")},
+		{"api-cpu-to-few", "… relative to the smaller TaskRun batch", short, atMost(1.2, "taskruns")},
 		{"cpu", "Controller CPU time", seconds, none()},
 		{"cpu-each", "Controller CPU per TaskRun", milliseconds, none()},
 		{"rss-peak", "Peak memory", mebibytes, none()},
@@ -71,10 +71,10 @@ func rows() []row {
 		{"start-steady", "Startup to all runs reconciled", seconds, none()},
 		{"rss-rest", "Idle memory", mebibytes, most(160<<20, "160 MiB")},
 		{"rest-after", "Time to idle", seconds, none()},
-		{"after-crash", "Recovery from SIGKILL", seconds, most(20, "20 s")},
-		{"after-stop", "Recovery from SIGTERM", seconds, most(5, "5 s")},
-		{"standby-crash", "Recovery from SIGKILL, with standby", seconds, most(20, "20 s")},
-		{"standby-stop", "Recovery from SIGTERM, with standby", seconds, most(5, "5 s")},
+		{"after-crash", "Cold restart after SIGKILL", seconds, most(20, "20 s")},
+		{"after-stop", "Cold restart after SIGTERM", seconds, most(5, "5 s")},
+		{"standby-crash", "Failover after SIGKILL", seconds, most(20, "20 s")},
+		{"standby-stop", "Failover after SIGTERM", seconds, most(5, "5 s")},
 		{"reconverted", "v1beta1 cache rebuilt after a restart", seconds, none()},
 		{"api-restart", "Recovery from an API server restart", seconds, none()},
 		{"api-restart-converted", "… until the v1beta1 cache is built", seconds, none()},
@@ -84,17 +84,17 @@ func rows() []row {
 	}
 }
 
-// pageRows returns the rows for bench/README.md. It omits the breakdowns, and the failover
-// times, which docs/operate/scaling.md reports.
+// pageRows returns the rows for bench/README.md. It omits the detailed breakdowns, and the failover
+// times, which have their own section on that page.
 func pageRows() []row {
 	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*)$`)
 	return slices.DeleteFunc(rows(), func(r row) bool { return omitted.MatchString(r.id) })
 }
 
-// count is a whole number.
+// count formats n as an integer with thousands separators.
 func count(n float64) string { return thousands(int(n)) }
 
-// short has three digits that count.
+// short formats n with three significant digits, or as an integer from 100 up.
 func short(n float64) string {
 	if n >= 100 {
 		return thousands(int(math.Round(n)))
@@ -102,7 +102,7 @@ func short(n float64) string {
 	return strconv.FormatFloat(n, 'g', 3, 64)
 }
 
-// within is a bound of a histogram, in seconds.
+// within formats the upper bound of a histogram bucket, given in seconds.
 func within(n float64) string {
 	switch {
 	case n < 0.001:
@@ -113,8 +113,7 @@ func within(n float64) string {
 	return fmt.Sprintf("≤ %s s", short(n))
 }
 
-// cells are the table as text: a line for the head, and one for each row that a part
-// has measured.
+// cells builds the results table: a header, and each row that has at least one measured value.
 func cells(measured []result, rows []row) benchreport.Table {
 	head := append(make([]string, 0, len(measured)+3), "")
 	for _, r := range measured {

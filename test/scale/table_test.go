@@ -11,33 +11,34 @@ import (
 
 func someResults() []result {
 	return []result{
-		{"taskruns-few", "1,000 TaskRuns", 2, 61, numbers{"rate": 41.27, "cpu": 3, "rss-peak": 70 << 20, "requests-post": 12345, "wait-p50": 0.0001, "wait-p99": 10}},
+		{"taskruns-few", "1,000 TaskRuns", 2, 61, numbers{
+			"rate": 41.27, "cpu": 3, "rss-peak": 70 << 20, "requests-post": 12345, "wait-p50": 0.0001, "wait-p99": 10,
+		}},
 		{"completed", "50,000 completed", 2, 59, numbers{"cpu": 123.4, "rss-rest": 161 << 20, "after-stop": 4.2}},
 	}
 }
 
-func TestTheTableIsAligned(t *testing.T) {
+func TestResultsTableColumnsAreAligned(t *testing.T) {
 	got := cells(someResults(), rows()).String()
 	want := strings.TrimPrefix(`
-                         1,000 TaskRuns  50,000 completed  target
-TaskRuns per second                41.3                 –  ≥ 30       met
-Controller CPU time                 3 s             123 s
-Peak memory                      70 MiB                 –
-POST requests                    12,345                 –
-TaskRun queue wait, p50        ≤ 100 µs                 –
-… p99                            ≤ 10 s                 –
-Idle memory                           –           161 MiB  ≤ 160 MiB  missed
-Recovery from SIGTERM                 –             4.2 s  ≤ 5 s      met
+                            1,000 TaskRuns  50,000 completed  target
+TaskRuns per second                   41.3                 –  ≥ 30       met
+Controller CPU time                    3 s             123 s
+Peak memory                         70 MiB                 –
+POST requests                       12,345                 –
+TaskRun queue wait, p50           ≤ 100 µs                 –
+… p99                               ≤ 10 s                 –
+Idle memory                              –           161 MiB  ≤ 160 MiB  missed
+Cold restart after SIGTERM               –             4.2 s  ≤ 5 s      met
 `, "\n")
 	if got != want {
 		t.Errorf("the table is\n%s", got)
 	}
 }
 
-// What was not measured this time stays as it was.
-func TestPartsThatWereNotMeasuredKeepTheirNumbers(t *testing.T) {
+func TestPartialRunKeepsEarlierResults(t *testing.T) {
 	path, page := filepath.Join(t.TempDir(), "results.json"), filepath.Join(t.TempDir(), "page.md")
-	if err := os.WriteFile(page, []byte("before\n"+beginTable+"\nold\n"+endTable+"\nbehind\n"), 0o600); err != nil {
+	if err := os.WriteFile(page, []byte("before\n"+beginTable+"\nstale\n"+endTable+"\nbehind\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	o := options{results: path, page: page}
@@ -56,18 +57,20 @@ func TestPartsThatWereNotMeasuredKeepTheirNumbers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range []string{"before\n", "\nMeasured on 2 cores, in 3 minutes.\n", "| TaskRuns per second | 29 | – | ≥ 30 | missed |\n", "| --- | --: | --: | --- | --- |\n", "\nbehind\n"} {
+	for _, line := range []string{
+		"before\n", "\nMeasured on 2 cores, in 3 minutes.\n", "| TaskRuns per second | 29 | – | ≥ 30 | missed |\n",
+		"| --- | --: | --: | --- | --- |\n", "\nbehind\n",
+	} {
 		if !strings.Contains(string(text), line) {
 			t.Errorf("the page has no line %q:\n%s", line, text)
 		}
 	}
-	if strings.Contains(string(text), "old") {
+	if strings.Contains(string(text), "stale") {
 		t.Error("the old table is still there")
 	}
 }
 
-// As long as there are no results it has none, and the place for it.
-func TestThePageHasTheTableOfTheResults(t *testing.T) {
+func TestDocumentedTableMatchesRecordedResults(t *testing.T) {
 	all, err := readResults("results.json")
 	if err != nil {
 		t.Fatal(err)
@@ -81,13 +84,13 @@ func TestThePageHasTheTableOfTheResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(page, want) {
-		t.Error("bench/README.md has another table than results.json: WRITE=1 make bench-scale writes both")
+		t.Error("bench/README.md differs from results.json; make bench WHAT=scale WRITE=1 writes both")
 	}
 	other, err := withTable(page, someResults())
 	if err != nil || !bytes.Contains(other, []byte("| Idle memory | – | 161 MiB |")) {
-		t.Errorf("the table of other results does not come into the page: %v", err)
+		t.Errorf("withTable did not write the new results to the page: %v", err)
 	}
 	if back, err := withTable(other, all); err != nil || !bytes.Equal(back, page) {
-		t.Errorf("a table does not take the place of another: %v", err)
+		t.Errorf("writing the original results did not restore the page: %v", err)
 	}
 }

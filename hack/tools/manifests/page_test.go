@@ -27,8 +27,7 @@ func manual(t *testing.T) string {
 	return text.String()
 }
 
-// Each kustomization that the manual shows can be built, as a user's would be: in a folder
-// beside the one of this repository.
+// Each kustomization in the manual is built where a user would put it: in a folder next to the checkout.
 func TestDocumentedKustomizationsBuild(t *testing.T) {
 	folder := t.TempDir()
 	if err := os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(manifestsDir)); err != nil {
@@ -58,19 +57,19 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 		}
 		decoded(t, "a kustomization of the page", built)
 		if !bytes.Contains(built, []byte("image: REGISTRY/millrace:TAG")) {
-			t.Errorf("the image is not the one of the page:\n%s", text)
+			t.Errorf("the output does not use the kustomization's image:\n%s", text)
 		}
 		if strings.Contains(text, "managed-by") {
-			besideTekton(t, built)
+			checkAlongsideTekton(t, built)
 		}
 		if strings.Contains(text, "tracing") {
-			withACollector(t, built)
+			checkTracingOptions(t, built)
 		}
 		if strings.Contains(text, "namespaced") {
-			inItsNamespace(t, built)
+			checkNamespaceOverride(t, built)
 		}
 		if strings.Contains(text, "runbooks") {
-			withLinks(t, built)
+			checkRunbookLinks(t, built)
 		}
 	}
 	if n != 6 {
@@ -78,51 +77,47 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 	}
 }
 
-// withLinks is told of alerts whose link leads nowhere, and of what was needed for them
-// and is nothing to install.
-func withLinks(t *testing.T, built []byte) {
+// checkRunbookLinks checks that every alert has the full runbook URL, and that the helper ConfigMap is not in the output.
+func checkRunbookLinks(t *testing.T, built []byte) {
 	t.Helper()
-	all, links := bytes.Count(built, []byte(" runbook_url: ")), bytes.Count(built, []byte(" runbook_url: https://GIT/millrace/docs/operate/monitoring.md#millrace"))
+	all := bytes.Count(built, []byte(" runbook_url: "))
+	links := bytes.Count(built, []byte(" runbook_url: https://GIT/millrace/docs/operate/monitoring.md#millrace"))
 	if all == 0 || links != all || bytes.Contains(built, []byte("name: runbooks")) {
-		t.Errorf("of %d alerts %d have a link, or something else is left over", all, links)
+		t.Errorf("%d of %d alerts have the runbook URL; want all, and no runbooks ConfigMap", links, all)
 	}
 }
 
-// withACollector is told of what the component of tracing says in vain: variables of that
-// name nobody reads, or one that was there is lost.
-func withACollector(t *testing.T, built []byte) {
+// checkTracingOptions checks that the tracing component sets documented options and keeps the base's POD_NAME variable.
+func checkTracingOptions(t *testing.T, built []byte) {
 	t.Helper()
-	options, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "operate", "configuration.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	options := []byte(read(t, "docs", "operate", "configuration.md"))
 	for _, name := range []string{"OTEL_EXPORTER_OTLP_ENDPOINT", "TRACING_SAMPLING_RATE_PER_MILLION", "POD_NAME"} {
 		if !bytes.Contains(built, []byte("- name: "+name+"\n")) || !bytes.Contains(options, []byte("`"+name+"`")) {
-			t.Errorf("%s is not told, or not read", name)
+			t.Errorf("%s is missing from the Deployment or from the documented options", name)
 		}
 	}
 	if !bytes.Contains(built, []byte("- --tracing-endpoint=http://tempo.tracing:4318\n")) || !bytes.Contains(options, []byte("`--tracing-endpoint`")) {
-		t.Error("the argument is not told, or not read")
+		t.Error("--tracing-endpoint is missing from the Deployment or from the documented options")
 	}
 }
 
-// inItsNamespace is told of what stays behind when an install is given another namespace: a
-// Role that is bound to nobody there, for one.
-func inItsNamespace(t *testing.T, built []byte) {
+// checkNamespaceOverride checks that every object and RoleBinding subject moved to the kustomization's namespace.
+func checkNamespaceOverride(t *testing.T, built []byte) {
 	t.Helper()
-	objects, there := bytes.Count(built, []byte("\nkind: ")), bytes.Count(built, []byte("\n  namespace: team-a\n"))
-	if subjects := bytes.Count(built, []byte("\nsubjects:\n")); there != objects+subjects || bytes.Contains(built, []byte("tekton-pipelines")) {
-		t.Errorf("of %d objects and %d subjects %d are of the namespace", objects, subjects, there)
+	objects, moved := bytes.Count(built, []byte("\nkind: ")), bytes.Count(built, []byte("\n  namespace: team-a\n"))
+	if subjects := bytes.Count(built, []byte("\nsubjects:\n")); moved != objects+subjects || bytes.Contains(built, []byte("tekton-pipelines")) {
+		t.Errorf("want %d objects and %d subjects in team-a, and no mention of tekton-pipelines; got %d in team-a", objects, subjects, moved)
 	}
 }
 
-// besideTekton is told of what stays out of a cluster that is Tekton's, since it is there
-// already, and would be gone with us.
-func besideTekton(t *testing.T, built []byte) {
+// checkAlongsideTekton checks that the output omits objects that Tekton owns, which uninstalling Millrace would delete.
+func checkAlongsideTekton(t *testing.T, built []byte) {
 	t.Helper()
-	for _, kind := range []string{"CustomResourceDefinition", "Namespace", "ConfigMap", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy"} {
+	for _, kind := range []string{
+		"CustomResourceDefinition", "Namespace", "ConfigMap", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy",
+	} {
 		if bytes.Contains(built, []byte("\nkind: "+kind+"\n")) {
-			t.Errorf("beside Tekton there is a %s", kind)
+			t.Errorf("the installation alongside Tekton contains a %s", kind)
 		}
 	}
 	if bytes.Contains(built, []byte("name: tekton-aggregate-")) {
@@ -130,12 +125,12 @@ func besideTekton(t *testing.T, built []byte) {
 	}
 	for _, arg := range []string{"--managed-by=millrace.dev/controller", "--webhook-bind-address="} {
 		if !bytes.Contains(built, []byte("- "+arg+"\n")) {
-			t.Errorf("beside Tekton the controller is not told %s", arg)
+			t.Errorf("the installation alongside Tekton lacks the argument %s", arg)
 		}
 	}
 }
 
-// The memory formula names rows of the benchmark, and its example follows from their values.
+// The sizing example must match the memory formula applied to the benchmark's measured object sizes.
 func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
 	measured, page := read(t, "bench", "README.md"), read(t, "docs", "operate", "scaling.md")
 	size := map[string]float64{}
@@ -144,21 +139,20 @@ func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
 		if found == nil {
 			t.Fatalf("bench/README.md has no row %s", row[1])
 		}
-		size[row[1]], _ = strconv.ParseFloat(found[1], 64) // digits only
+		size[row[1]], _ = strconv.ParseFloat(found[1], 64) // cannot fail: the pattern matches only digits
 	}
 	example := regexp.MustCompile(`512Mi covers about (\d+),000 `).FindStringSubmatch(page)
 	if example == nil || !strings.Contains(page, "limit = 2.5 × (60 MB + total bytes of all objects) ÷ 0.9") {
 		t.Fatal("docs/operate/scaling.md has another formula or example than this test")
 	}
-	thousands, _ := strconv.ParseFloat(example[1], 64) // digits only
+	thousands, _ := strconv.ParseFloat(example[1], 64) // cannot fail: the pattern matches only digits
 	want := (512<<20*0.9/2.5 - 60e6) / (size["heap-packed-pod"] + size["heap-packed-taskrun"])
 	if ratio := thousands * 1000 / want; ratio < 0.95 || ratio > 1.05 {
 		t.Errorf("docs/operate/scaling.md says that 512Mi covers %s,000 runs, but the formula gives %.0f", example[1], want)
 	}
 }
 
-// The formula for CPU refers to rows by their titles in the table of make bench-scale, and
-// to what the Deployment asks for.
+// The CPU sizing section must name existing rows of the scale benchmark, and the Deployment's actual CPU request.
 func TestCPUFormulaNamesExistingRows(t *testing.T) {
 	_, chapter, _ := strings.Cut(read(t, "docs", "operate", "scaling.md"), "\n### CPU\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
@@ -166,16 +160,16 @@ func TestCPUFormulaNamesExistingRows(t *testing.T) {
 	rows := read(t, "test", "scale", "table.go")
 	for _, title := range []string{"Controller CPU per TaskRun", "TaskRuns per second", "Controller CPU time"} {
 		if !strings.Contains(rows, `"`+title+`"`) || !strings.Contains(chapter, "*"+title+"*") {
-			t.Errorf("no row is called %q, or the page refers to none", title)
+			t.Errorf("the row %q is missing from the scale benchmark or from the sizing page", title)
 		}
 	}
-	asked := regexp.MustCompile(`requests: \{cpu: (\w+),`).FindStringSubmatch(read(t, "manifests", "base", "deployment.yaml"))
-	if asked == nil || !strings.Contains(chapter, "requests "+asked[1]+",") {
-		t.Errorf("the Deployment asks for %v of CPU, and the page says something else", asked)
+	request := regexp.MustCompile(`requests: \{cpu: (\w+),`).FindStringSubmatch(read(t, "manifests", "base", "deployment.yaml"))
+	if request == nil || !strings.Contains(chapter, "requests "+request[1]+",") {
+		t.Errorf("the sizing page does not give the Deployment's CPU request, %v", request)
 	}
 }
 
-// read is a file of the repository.
+// read returns the contents of a file, given its path from the repository root.
 func read(t *testing.T, path ...string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(append([]string{"..", "..", ".."}, path...)...))

@@ -18,7 +18,7 @@ func writeRules(out string, monitoring []byte, release Release) ([]string, error
 	}
 	tests, err := os.ReadFile(filepath.Join("testdata", "rules.yaml"))
 	if err != nil {
-		return nil, fmt.Errorf("read the tests of the rules: %w", err)
+		return nil, fmt.Errorf("read the alert rule tests: %w", err)
 	}
 	if release.Runbooks != "" {
 		tests = bytes.ReplaceAll(tests, []byte(" docs/operate/monitoring.md#"), []byte(" "+release.Runbooks+"#"))
@@ -45,14 +45,14 @@ func ruleSpec(rendered []byte) ([]byte, error) {
 			Spec any    `json:"spec"`
 		}
 		if err := yaml.Unmarshal(doc, &object); err != nil {
-			return nil, fmt.Errorf("read what was rendered: %w", err)
+			return nil, fmt.Errorf("parse the rendered manifests: %w", err)
 		}
 		if object.Kind != "PrometheusRule" {
 			continue
 		}
 		spec, err := yaml.Marshal(object.Spec)
 		if err != nil {
-			return nil, fmt.Errorf("write the rules: %w", err)
+			return nil, fmt.Errorf("encode the alert rules: %w", err)
 		}
 		return spec, nil
 	}

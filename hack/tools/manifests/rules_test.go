@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// The format of a file for `promtool test rules`, as far as ours go.
+// These types describe the parts of the `promtool test rules` file format that testdata/rules.yaml uses.
 type (
 	ruleTests struct {
 		RuleFiles          []string `json:"rule_files"`
@@ -40,7 +40,7 @@ type (
 	}
 )
 
-// rules are the installed alerts, by name.
+// rules returns the installed alerts, by name.
 func rules(t *testing.T) map[string]rulefmt.Rule {
 	t.Helper()
 	alerts := allRules(t)
@@ -48,7 +48,7 @@ func rules(t *testing.T) map[string]rulefmt.Rule {
 	return alerts
 }
 
-// allRules are the installed alerts and recording rules, by name.
+// allRules returns the installed alerts and recording rules, by name.
 func allRules(t *testing.T) map[string]rulefmt.Rule {
 	t.Helper()
 	roots, err := Overlays(manifestsDir)
@@ -72,7 +72,7 @@ func allRules(t *testing.T) map[string]rulefmt.Rule {
 		for _, rule := range group.Rules {
 			name := rule.Alert + rule.Record
 			if _, twice := found[name]; twice {
-				t.Errorf("%q is there twice", name)
+				t.Errorf("the rule %q is defined twice", name)
 			}
 			found[name] = rule
 		}
@@ -93,7 +93,7 @@ func tests(t *testing.T) ruleTests {
 	return all
 }
 
-// Whoever renders with links tests with links.
+// If the rules are rendered with a runbook URL, the promtool tests must expect the same URL.
 func TestRuleTestsUseTheRunbookURL(t *testing.T) {
 	out := t.TempDir()
 	files, err := writeRules(out, []byte("kind: PrometheusRule\nspec: {groups: []}\n"), Release{Runbooks: runbooks})
@@ -106,57 +106,56 @@ func TestRuleTestsUseTheRunbookURL(t *testing.T) {
 	}
 	n := strings.Count(string(text), " runbook_url: ")
 	if links := strings.Count(string(text), " runbook_url: "+runbooks+"#millrace"); n == 0 || links != n {
-		t.Errorf("of %d links expected %d are those", n, links)
+		t.Errorf("%d of %d runbook links use the URL, want all", links, n)
 	}
 	if _, err := ruleSpec([]byte("kind: Secret\n")); err == nil {
-		t.Error("rules were found where there are none")
+		t.Error("ruleSpec accepted input without a PrometheusRule")
 	}
 }
 
-// A rule that never fired in a test may have a typing error; one that was never seen to
-// keep still may fire always.
+// An alert needs both tests: a wrong expression could make it never fire, or always fire.
 func TestEachAlertHasFiringAndSilentTests(t *testing.T) {
-	fired, still := map[string]bool{}, map[string]bool{}
+	fired, silent := map[string]bool{}, map[string]bool{}
 	for _, test := range tests(t).Tests {
 		for _, check := range test.AlertRuleTest {
 			for _, alarm := range check.ExpAlerts {
-				whole(t, check.Alertname, alarm.ExpAnnotations)
+				checkLabelsExpanded(t, check.Alertname, alarm.ExpAnnotations)
 			}
 			if len(check.ExpAlerts) > 0 {
 				fired[check.Alertname] = true
 			} else {
-				still[check.Alertname] = true
+				silent[check.Alertname] = true
 			}
 		}
 	}
 	for name := range rules(t) {
-		if !fired[name] || !still[name] {
-			t.Errorf("%s: fires in a test: %v; keeps still in one: %v", name, fired[name], still[name])
+		if !fired[name] || !silent[name] {
+			t.Errorf("%s: has a firing test: %v, has a silent test: %v; want both", name, fired[name], silent[name])
 		}
 	}
 }
 
-// whole tells of a text with holes: a label that an alert has not is expanded to nothing,
-// and promtool is content if that is what is expected.
-func whole(t *testing.T, name string, texts map[string]string) {
+// checkLabelsExpanded detects gaps in an alert's text. A missing label expands to an empty string,
+// which promtool accepts if the expected text has the same gap.
+func checkLabelsExpanded(t *testing.T, name string, texts map[string]string) {
 	t.Helper()
 	holes := regexp.MustCompile(`  |^ | [.,]|<no value>|''`)
 	for k, text := range texts {
 		if holes.MatchString(text) {
-			t.Errorf("%s: %s has a hole: %q", name, k, text)
+			t.Errorf("%s: %s has a gap where a label should be: %q", name, k, text)
 		}
 	}
 }
 
 func TestEachAlertHasARunbook(t *testing.T) {
-	headings := map[string]string{} // and what is said to be their severity
+	headings := map[string]string{} // the documented severity, by alert name
 	for _, found := range regexp.MustCompile(`(?m)^#### (\w+)$(?:\n\n\*(\w+)\.\* )?`).FindAllStringSubmatch(read(t, "docs", "operate", "monitoring.md"), -1) {
 		headings[found[1]] = found[2]
 	}
 	installed := rules(t)
 	source, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "rules.yaml"))
 	if err != nil || strings.Count(string(source), " runbook_url: docs/operate/monitoring.md#millrace") != len(installed) {
-		t.Errorf("without an URL of the page, an alert has something else than its path: %v", err)
+		t.Errorf("an alert's default runbook_url is not the runbook page's path: %v", err)
 	}
 	for name, rule := range installed {
 		if severity := rule.Labels["severity"]; !slices.Contains([]string{"critical", "warning", "info"}, severity) {
@@ -164,19 +163,19 @@ func TestEachAlertHasARunbook(t *testing.T) {
 		}
 		for _, k := range []string{"summary", "description"} {
 			if text := rule.Annotations[k]; !strings.HasSuffix(text, ".") {
-				t.Errorf("%s: its %s is no sentence: %q", name, k, text)
+				t.Errorf("%s: its %s does not end with a full stop: %q", name, k, text)
 			}
 		}
 		if want := runbooks + "#" + strings.ToLower(name); rule.Annotations["runbook_url"] != want {
 			t.Errorf("%s: its runbook is at %q, want %q", name, rule.Annotations["runbook_url"], want)
 		}
-		if told, is := headings[name]; !is || told != rule.Labels["severity"] {
-			t.Errorf("docs/operate/monitoring.md has a heading #### %s: %v; its severity is %q, and told as %q", name, is, rule.Labels["severity"], told)
+		if documented, is := headings[name]; !is || documented != rule.Labels["severity"] {
+			t.Errorf("%s has a runbook: %v; its severity is %q, documented as %q", name, is, rule.Labels["severity"], documented)
 		}
 	}
 	for heading := range headings {
 		if _, is := installed[heading]; strings.HasPrefix(heading, "Millrace") && !is {
-			t.Errorf("docs/operate/monitoring.md has a heading for %s, which is no alert", heading)
+			t.Errorf("docs/operate/monitoring.md has a heading for %s, which is not an alert", heading)
 		}
 	}
 }

@@ -15,14 +15,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Their number is said in three places, and no server complains if one is forgotten: a
-// replica that may not hold the last shard's Lease stands by for ever.
+// The replica count, SHARDS and the Role's Lease names must agree. A mismatch causes no error at
+// install time, but a replica without permission for its Lease stays on standby forever.
 func replicasThatShareHaveAShardEach(t *testing.T, in overlays) {
 	t.Helper()
-	haveAShardEach(t, in["sharded"], 4)
+	checkShardCount(t, in["sharded"], 4)
 }
 
-func haveAShardEach(t *testing.T, objects []runtime.Object, n int) {
+func checkShardCount(t *testing.T, objects []runtime.Object, n int) {
 	t.Helper()
 	deployment := the[appsv1.Deployment](t, objects)
 	if got := int(*deployment.Spec.Replicas); got != n {
@@ -30,7 +30,7 @@ func haveAShardEach(t *testing.T, objects []runtime.Object, n int) {
 	}
 	env := deployment.Spec.Template.Spec.Containers[0].Env
 	if at := slices.IndexFunc(env, func(e corev1.EnvVar) bool { return e.Name == "SHARDS" }); at < 0 || env[at].Value != strconv.Itoa(n) {
-		t.Errorf("%d replicas have other shards, or none: %v", n, env)
+		t.Errorf("want SHARDS=%d, got the variables %v", n, env)
 	}
 	want := make([]string, n)
 	for i := range want {
@@ -38,14 +38,13 @@ func haveAShardEach(t *testing.T, objects []runtime.Object, n int) {
 	}
 	role := named(t, of[rbacv1.Role](objects), "millrace-sharding")
 	if !slices.ContainsFunc(role.Rules, func(r rbacv1.PolicyRule) bool { return slices.Equal(r.ResourceNames, want) }) {
-		t.Errorf("no rule is for %v: %v", want, role.Rules)
+		t.Errorf("no rule grants access to the Leases %v: %v", want, role.Rules)
 	}
 	if strategy := deployment.Spec.Strategy.RollingUpdate; strategy.MaxUnavailable.IntValue() != 0 || strategy.MaxSurge.IntValue() != 1 {
-		t.Errorf("an update takes more than one replica at a time: %v", strategy)
+		t.Errorf("a rolling update replaces more than one replica at a time: %v", strategy)
 	}
 }
 
-// What docs/operate/scaling.md says is written for another number does what it says there.
 func TestDocumentedShardCountOverrideWorks(t *testing.T) {
 	block := ""
 	for part := range strings.SplitSeq(read(t, "docs", "operate", "scaling.md"), "\n\n") {
@@ -73,5 +72,5 @@ func TestDocumentedShardCountOverrideWorks(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, block)
 	}
-	haveAShardEach(t, decoded(t, mine, out), 6)
+	checkShardCount(t, decoded(t, mine, out), 6)
 }

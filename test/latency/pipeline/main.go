@@ -1,6 +1,6 @@
-// Pipeline measures what a pipeline waits for and what it writes to etcd. It runs the same
-// workloads on several sides: bare pods, a release, this checkout with and without prestart, and
-// optionally Tekton. The sides alternate, and only one works at a time.
+// Pipeline measures a pipeline's overhead and the bytes that it writes to etcd. It runs the same
+// workloads in several setups, called sides: bare pods, a release, this checkout with and without
+// prestart, and optionally Tekton. The sides take turns, so only one runs at a time.
 //
 // Each controller has its own devcluster; pipeline.sh starts them. A test checks that the tables in
 // bench/README.md match results.json.
@@ -37,7 +37,7 @@ const (
 	prestart = "With prestart"
 )
 
-// A side is one way to run a workload.
+// A side is one of the compared setups, such as bare pods or Tekton, with the cluster that it runs on.
 type side struct {
 	*cluster
 
@@ -59,7 +59,7 @@ func parse(args []string) (o options, err error) {
 	flags.StringVar(&o.results, "results", "", "file to merge the samples into")
 	flags.StringVar(&o.page, "write-docs", "", "page to write the tables of -results into")
 	only := flags.String("only", "", "pattern that selects workloads: noop, chain, pull, etcd")
-	rounds := flags.Int("rounds", 3, "samples of chain; noop takes three times as many, pull half, and etcd a third")
+	rounds := flags.Int("rounds", 3, "samples of the chain workload; noop gets three times as many, pull half as many, and etcd a third")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
@@ -74,7 +74,7 @@ func parse(args []string) (o options, err error) {
 	case *rounds < 1:
 		return o, fmt.Errorf("-rounds=%d must be at least 1", *rounds)
 	case o.current == "" || o.released == "":
-		return o, errors.New("-current and -released are required; make bench-pipeline starts both clusters")
+		return o, errors.New("-current and -released are required; make bench WHAT=pipeline starts both clusters")
 	case (o.results == "") != (o.page == ""):
 		return o, errors.New("set both -results and -write-docs, or neither")
 	}

@@ -55,7 +55,7 @@ func TestSaveReplacesOnlyTheMeasuredWorkloads(t *testing.T) {
 	}
 }
 
-func TestPageMatchesResults(t *testing.T) {
+func TestDocumentedTablesMatchRecordedResults(t *testing.T) {
 	all, err := readResults("results.json")
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestPageMatchesResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want, err := withTables(page, all); err != nil || string(page) != string(want) {
-		t.Errorf("bench/README.md differs from results.json (%v); make bench-pipeline WRITE=1 writes both", err)
+		t.Errorf("bench/README.md differs from results.json (%v); make bench WHAT=pipeline WRITE=1 writes both", err)
 	}
 }
 
@@ -75,7 +75,7 @@ func TestSumWritesCountsPutsUpToTheLastRevision(t *testing.T) {
 	}
 	var history strings.Builder
 	for _, events := range [][]object{
-		nil, // confirms the watch
+		nil, // etcd's first response confirms the watch and has no events
 		{event("", "/registry/pods/n/a", 1000, "2"), event("", "/registry/tekton.dev/taskruns/n/a", 2000, "3")},
 		{event("DELETE", "/registry/pods/n/a", 1000, "4"), event("", "/registry/events/n/a", 500, "5"), event("", "/registry/pods/n/b", 1000, "6")},
 	} {

@@ -1,5 +1,5 @@
-# For `promtool test rules`, beside millrace.rules: `make rules` puts them there and runs it.
-# What an alert says is here in whole, so that it is read once by whoever changes it.
+# Tests for `promtool test rules`. `make lint WHAT=alerts` copies this file next to millrace.rules and runs it.
+# Each test spells out the alert's expanded text, so that a change to a template shows up in review.
 rule_files: [millrace.rules]
 evaluation_interval: 1m
 tests:
@@ -27,7 +27,7 @@ tests:
   - {eval_time: 7m, alertname: MillraceNoLeader, exp_alerts: []}
   - {eval_time: 20m, alertname: MillraceNoLeader, exp_alerts: []}
   - {eval_time: 20m, alertname: MillraceTwoLeaders, exp_alerts: []}
-- name: the leader is killed, and nobody takes over
+- name: the leader is killed, and no replica takes over
   interval: 1m
   input_series:
   - {series: 'leader_election_master_status{job="millrace",namespace="tekton-pipelines",pod="a",name="millrace-controller"}', values: '1x5 stale'}
@@ -42,7 +42,7 @@ tests:
         summary: Millrace has no leader, so no run is reconciled.
         description: Replicas in tekton-pipelines are up, but none has been an active leader for two minutes. Check the millrace-controller Lease, then its holder's log and /readyz.
         runbook_url: docs/operate/monitoring.md#millracenoleader
-- name: a share changes hands within a minute, and another one is never taken
+- name: one shard range is reassigned within a minute, and another stays unassigned
   interval: 1m
   input_series:
   - {series: 'sharding_share_ratio{job="millrace",namespace="tekton-pipelines",pod="a"}', values: '1 1 0 0.5x20'}
@@ -58,7 +58,7 @@ tests:
         summary: Some namespaces have no shard.
         description: The shards in tekton-pipelines have covered only 50% of the namespace hash range for five minutes. Check the millrace-shard-* Leases and each replica's log.
         runbook_url: docs/operate/monitoring.md#millracenamespacesunserved
-- name: two lead
+- name: two replicas report leadership
   interval: 1m
   input_series:
   - {series: 'leader_election_master_status{job="millrace",namespace="tekton-pipelines",pod="a",name="millrace-controller"}', values: '1x20'}
@@ -90,7 +90,7 @@ tests:
         summary: a uses 91.8% of its memory limit.
         description: Near the limit, garbage collection uses more CPU and the process may be OOM-killed. Check the cache size by resource and raise the limit.
         runbook_url: docs/operate/monitoring.md#millracememorynearlimit
-- name: a watch falls silent, another is heard each minute
+- name: one watch stops receiving events, another receives one each minute
   interval: 1m
   input_series:
   - {series: 'informer_last_event_age_seconds{job="millrace",namespace="tekton-pipelines",pod="a",resource="pods"}', values: '0+60x30'}
@@ -105,7 +105,7 @@ tests:
         summary: a has received no watch event for pods in 11m 0s.
         description: A healthy watch receives a bookmark every minute. Check the reflector state on /debug/pipeline and the log for watch errors.
         runbook_url: docs/operate/monitoring.md#millracewatchsilent
-- name: a list now and then, and many starts
+- name: occasional relists and many initial lists
   interval: 1m
   input_series:
   - {series: 'informer_relists_total{job="millrace",namespace="tekton-pipelines",pod="a",resource="pods",cause="expired"}', values: '0x20 1x20 2x40'}
@@ -126,7 +126,7 @@ tests:
         summary: a relisted pods 12.2 times in an hour.
         description: A relist means that a watch could not resume. Check the cause label of informer_relists_total.
         runbook_url: docs/operate/monitoring.md#millracelistsagain
-- name: a right is missing
+- name: an RBAC permission is missing
   interval: 1m
   input_series:
   - {series: 'informer_failures_total{job="millrace",namespace="tekton-pipelines",pod="a",resource="pods",state="watch-listing"}', values: '0+2x60'}
@@ -147,7 +147,7 @@ tests:
   alert_rule_test:
   - {eval_time: 20m, alertname: MillraceWatchFails, exp_alerts: []}
   - {eval_time: 40m, alertname: MillraceWatchFails, exp_alerts: []}
-- name: an object cannot be taken in, and then it can
+- name: an object is quarantined and then recovers
   interval: 1m
   input_series:
   - {series: 'quarantined_keys{job="millrace",namespace="tekton-pipelines",pod="a",resource="pods"}', values: '0x2 1x20 0x20'}
@@ -198,7 +198,7 @@ tests:
   alert_rule_test:
   - {eval_time: 19m, alertname: MillraceCacheLags, exp_alerts: []}
   - {eval_time: 40m, alertname: MillraceCacheLags, exp_alerts: []}
-- name: keys wait, and nothing is done
+- name: keys wait, and no reconcile completes
   interval: 1m
   input_series:
   - {series: 'workqueue_depth{job="millrace",namespace="tekton-pipelines",pod="a",name="taskrun"}', values: '3x60'}
@@ -213,7 +213,7 @@ tests:
         summary: 3 keys are waiting in the taskrun queue, and none is being processed.
         description: No reconcile has completed for ten minutes. Check /debug/pipeline and /healthz on a.
         runbook_url: docs/operate/monitoring.md#millracequeuestuck
-- name: keys wait, and work goes on
+- name: keys wait, and reconciles complete
   interval: 1m
   input_series:
   - {series: 'workqueue_depth{job="millrace",namespace="tekton-pipelines",pod="a",name="taskrun"}', values: '3x60'}
@@ -272,7 +272,7 @@ tests:
   - {series: 'controller_runtime_active_workers{job="millrace",namespace="tekton-pipelines",pod="a",controller="taskrun"}', values: '8x60'}
   alert_rule_test:
   - {eval_time: 40m, alertname: MillraceWorkersBusy, exp_alerts: []}
-- name: a worker does not come back
+- name: a reconcile never returns
   interval: 1m
   input_series:
   - {series: 'workqueue_longest_running_processor_seconds{job="millrace",namespace="tekton-pipelines",pod="a",name="taskrun"}', values: '0+60x30'}
@@ -333,7 +333,7 @@ tests:
         summary: 1 taskrun keys panic on every reconcile.
         description: Other keys are unaffected. Report this bug with the run's YAML and the stack from the log of a.
         runbook_url: docs/operate/monitoring.md#millracekeypanics
-- name: a key runs by itself
+- name: a key is in a hot loop
   interval: 1m
   input_series:
   - {series: 'reconcile_hot_loop_keys{job="millrace",namespace="tekton-pipelines",pod="a",controller="taskrun"}', values: '0x2 1x60'}
@@ -373,7 +373,7 @@ tests:
   alert_rule_test:
   - {eval_time: 30m, alertname: MillraceServerErrors, exp_alerts: []}
   - {eval_time: 30m, alertname: MillraceServerThrottles, exp_alerts: []}
-- name: requests are turned away
+- name: requests are throttled
   interval: 1m
   input_series:
   - {series: 'rest_client_requests_total{job="millrace",namespace="tekton-pipelines",pod="a",host="s",method="GET",code="200"}', values: '0+90x60'}
@@ -483,7 +483,7 @@ tests:
         summary: TLS handshakes with the webhook on a are failing.
         description: The API server probably does not trust the certificate. Compare each caBundle with the millrace-webhook-certs Secret, and check whether another controller overwrites it.
         runbook_url: docs/operate/monitoring.md#millracewebhookdistrusted
-- name: somebody has scanned the ports
+- name: a port scan causes a few handshake errors
   interval: 1m
   input_series:
   - {series: 'webhook_tls_handshake_errors_total{job="millrace",namespace="tekton-pipelines",pod="a"}', values: '0x5 20x60'}
@@ -568,7 +568,7 @@ tests:
   - {series: 'tekton_pipelines_controller_pipelinerun_total{job="millrace",namespace="tekton-pipelines",pod="a",status="cancelled"}', values: '0x120'}
   alert_rule_test:
   - {eval_time: 60m, alertname: MillracePipelineRunsFail, exp_alerts: []}
-- name: Tekton's names have the values and labels of ours
+- name: metrics recorded under Tekton's names keep their values and labels
   interval: 1m
   input_series:
   - {series: 'workqueue_depth{job="millrace",name="taskrun"}', values: '7x5'}

@@ -12,15 +12,13 @@ import (
 	"testing"
 )
 
-// `merge` in [workqueue/state.go](workqueue/state.go): a name, and where it is. Whoever
-// has never seen the code finds it by these, or does not. In the README that is where it
-// is declared.
-var pointed = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
+// codeReference matches a Go name followed by a link to its file: `merge` in [workqueue/state.go](workqueue/state.go).
+var codeReference = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
 
-func TestPathsInDocsExist(t *testing.T) {
+func TestLinkedFilesContainTheNamedIdentifiers(t *testing.T) {
 	inReadme, code := 0, sources(t, ".go")
 	for name, text := range sources(t, ".md") {
-		for _, at := range pointed.FindAllStringSubmatch(prose(text), -1) {
+		for _, at := range codeReference.FindAllStringSubmatch(prose(text), -1) {
 			file := path.Join(path.Dir(name), at[2])
 			if !regexp.MustCompile(`\b` + at[1] + `\b`).MatchString(code[file]) {
 				t.Errorf("%s: %s has no %s", name, file, at[1])
@@ -34,11 +32,11 @@ func TestPathsInDocsExist(t *testing.T) {
 		}
 	}
 	if inReadme < 10 {
-		t.Errorf("the README points at %d places", inReadme)
+		t.Errorf("found %d code references in the README, want at least 10", inReadme)
 	}
 }
 
-// declaredIn are the functions, methods and types of a file, a method by its bare name.
+// declaredIn returns the names that a file declares. Methods are listed without their receiver.
 func declaredIn(t *testing.T, file string) map[string]bool {
 	t.Helper()
 	parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join("../..", file), nil, parser.SkipObjectResolution)
@@ -55,16 +53,14 @@ func declaredIn(t *testing.T, file string) map[string]bool {
 	return names
 }
 
-// docs/learn/client-go.md names functions, fields and gates of client-go. Each of them is in
-// the version that go.mod has, or is ours, or is one of these, of modules that it does
-// not have.
-var elsewhere = map[string]string{
+// externalNames lists identifiers in docs/learn/client-go.md that cannot be checked, because their module is not in go.mod.
+var externalNames = map[string]string{
 	"EnqueueRequestForObject": "controller-runtime", "GenericEvent": "controller-runtime", "MaxConcurrentReconciles": "controller-runtime",
 	"RecoverPanic": "controller-runtime", "TerminalError": "controller-runtime", "EnableReadYourWritesConsistency": "controller-runtime",
 	"Predicate": "controller-runtime", "MatchEveryOwner": "controller-runtime", "EnqueueRequestForOwner": "controller-runtime",
 }
 
-func TestNamesOfClientGoAreThere(t *testing.T) {
+func TestClientGoComparisonNamesExistingIdentifiers(t *testing.T) {
 	page, err := os.ReadFile("../../docs/learn/client-go.md")
 	if err != nil {
 		t.Fatal(err)
@@ -77,8 +73,8 @@ func TestNamesOfClientGoAreThere(t *testing.T) {
 			continue
 		}
 		found++
-		if !known[m[1]] && elsewhere[m[1]] == "" {
-			t.Errorf("docs/learn/client-go.md speaks of %s, which nobody has (any more)", m[1])
+		if !known[m[1]] && externalNames[m[1]] == "" {
+			t.Errorf("docs/learn/client-go.md mentions %s, which is not in client-go, apimachinery or Millrace", m[1])
 		}
 	}
 	if found < 60 {
@@ -86,7 +82,7 @@ func TestNamesOfClientGoAreThere(t *testing.T) {
 	}
 }
 
-// words are all words of client-go's and apimachinery's sources that the page is about, and of ours.
+// words returns every word in Millrace's Go source and in the client-go and apimachinery packages that the page compares.
 func words(t *testing.T) map[string]bool {
 	t.Helper()
 	known, word := map[string]bool{}, regexp.MustCompile(`\w+`)

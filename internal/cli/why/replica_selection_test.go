@@ -24,12 +24,12 @@ import (
 	"millrace/shard"
 )
 
-// Guarantee 1, on Leases as replicas write them: two have come, each has its share, and one
-// question for each of the shares goes to whose it is.
+// Guarantee 1: a query goes only to the replica whose shard owns the run's namespace.
+// Two real shard members write the Leases.
 func TestOwningShardIsQueried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, rc := newCluster(t)
-		c.leads("") // who led has given the Lease back
+		c.leads("") // the former leader has released its Lease
 		client, err := coordination.NewForConfig(rc)
 		if err != nil {
 			t.Fatal(err)
@@ -37,17 +37,17 @@ func TestOwningShardIsQueried(t *testing.T) {
 		var mu sync.Mutex
 		at := map[string]shard.Range{}
 		for _, name := range []string{"millrace-a", "millrace-b"} {
-			share(t, client.Leases("tekton-pipelines"), name, func(r shard.Range) {
+			startShardMember(t, client.Leases("tekton-pipelines"), name, func(r shard.Range) {
 				mu.Lock()
 				defer mu.Unlock()
 				at[name] = r
 			})
 		}
-		synctest.Wait() // both replicas look at the Leases each second, and at this very moment too
+		synctest.Wait() // let both replicas finish the Lease poll that is due now
 		mu.Lock()
 		defer mu.Unlock()
 		if len(at) != 2 || at["millrace-a"].Overlaps(at["millrace-b"]) {
-			t.Fatalf("they work on %v", at)
+			t.Fatalf("got the ranges %v, want two that do not overlap", at)
 		}
 		for name, r := range at {
 			namespace := ""
@@ -55,20 +55,21 @@ func TestOwningShardIsQueried(t *testing.T) {
 				namespace = strings.Repeat("n", i+1)
 			}
 			c.asked = nil
-			err := In(t.Context(), rc, install(), Question{Key: types.NamespacedName{Namespace: namespace, Name: "build"}, Controllers: []string{"taskrun"}}, io.Discard)
+			q := Question{Key: types.NamespacedName{Namespace: namespace, Name: "build"}, Controllers: []string{"taskrun"}}
+			err := In(t.Context(), rc, install(), q, io.Discard)
 			if err == nil || !slices.Equal(c.whoWasAsked(), []string{name}) {
-				t.Errorf("asked for %s, which is %s's, was %v: %v", namespace, name, c.whoWasAsked(), err)
+				t.Errorf("namespace %s: want a query to %s, got queries to %v: %v", namespace, name, c.whoWasAsked(), err)
 			}
 		}
 	})
 }
 
-// share has a replica take its part of the work, as far as its first one that stays.
-func share(t *testing.T, leases coordination.LeaseInterface, name string, works func(shard.Range)) {
+// startShardMember starts a replica's shard member, and renews its Lease until the assignment has settled.
+func startShardMember(t *testing.T, leases coordination.LeaseInterface, name string, works func(shard.Range)) {
 	t.Helper()
 	lock := shard.NewLeases(leases, shard.Config{Shards: 2, Identity: name, LeaseDuration: time.Hour})
 	if _, _, err := lock.Get(t.Context()); err == nil {
-		t.Fatal("there is a Lease that is free")
+		t.Fatal("found a free shard Lease, want none")
 	}
 	record := resourcelock.LeaderElectionRecord{HolderIdentity: name, LeaseDurationSeconds: 3600}
 	if err := lock.Create(t.Context(), record); err != nil {
@@ -91,7 +92,7 @@ func share(t *testing.T, leases coordination.LeaseInterface, name string, works 
 		}
 	})
 	for range 30 {
-		time.Sleep(time.Second) // of the bubble's
+		time.Sleep(time.Second) // virtual time
 		if err := lock.Update(t.Context(), record); err != nil {
 			t.Fatal(err)
 		}
@@ -104,36 +105,37 @@ func TestUnassignedNamespaceQueriesAllPods(t *testing.T) {
 	c.leads("")
 	for lease, claim := range map[string]string{
 		"millrace-shard-0": shard.Range{From: shard.Hash("ci") + 1}.String(),
-		"millrace-shard-1": "what nobody can read",
-		"millrace-shard-2": shard.Range{}.String(), // of one that was killed
+		"millrace-shard-1": "not a range",
+		"millrace-shard-2": shard.Range{}.String(), // left by a killed replica
 	} {
 		c.claims(lease, map[string]string{"millrace-shard-2": "millrace-c"}[lease], claim)
 	}
-	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err != nil || !slices.Equal(c.whoWasAsked(), []string{"millrace-a", "millrace-b"}) {
-		t.Errorf("asked was %v: %v", c.whoWasAsked(), err)
+	err := In(t.Context(), rc, install(), question("build"), io.Discard)
+	if err != nil || !slices.Equal(c.whoWasAsked(), []string{"millrace-a", "millrace-b"}) {
+		t.Errorf("queried %v, want both pods: %v", c.whoWasAsked(), err)
 	}
 }
 
 const report = "pipelinerun   ci/build, at now\n"
 
-func says(code int, text string) http.Handler {
+func respondWith(code int, text string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(code)
-		io.WriteString(w, text) //nolint:errcheck // a recorder's
+		io.WriteString(w, text) //nolint:errcheck // writes to a response recorder cannot fail
 	})
 }
 
-// inCache is a replica that stands by, noShare one that works on nothing of the kind.
-func inCache() http.Handler {
-	return says(http.StatusOK, report+"replica       does not lead: query the leader for the queue state\n")
+// standbyReplica responds like a replica that has the run in its cache but is not the leader.
+func standbyReplica() http.Handler {
+	return respondWith(http.StatusOK, report+"replica       does not lead: query the leader for the queue state\n")
 }
 
-func noShare() http.Handler {
-	return says(http.StatusNotFound, "parameter controller=taskrun: there is none of that name; there are: \n")
+func unassignedReplica() http.Handler {
+	return respondWith(http.StatusNotFound, "parameter controller=taskrun: there is none of that name; there are: \n")
 }
 
-// Guarantee 1: an install goes back to one leader, millrace-a, which waits for the claim of
-// millrace-b to end; that does the work until then.
+// Guarantee 1: while sharding is being disabled, the new leader (millrace-a) waits for the shard of
+// millrace-b to stop. Until then, millrace-b reconciles the run, so the report must come from it.
 func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
 	for name, s := range map[string]struct {
 		leader http.Handler
@@ -141,18 +143,18 @@ func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
 		asked  []string
 		want   string
 	}{
-		"it has the key in its cache":       {inCache(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
-		"its caches are empty yet":          {noShare(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
-		"nobody may see who claims":         {inCache(), []string{"/leases"}, []string{"millrace-a", "millrace-c", "millrace-b"}, "create →7"},
-		"nobody may see who leads":          {inCache(), []string{"/leases/millrace-controller"}, []string{"millrace-b"}, "create →7"},
-		"it works, and nobody else is next": {says(http.StatusOK, report), nil, []string{"millrace-a"}, report},
+		"waiting leader has the run cached": {standbyReplica(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
+		"waiting leader has empty caches":   {unassignedReplica(), nil, []string{"millrace-a", "millrace-b"}, "create →7"},
+		"shard Leases are forbidden":        {standbyReplica(), []string{"/leases"}, []string{"millrace-a", "millrace-c", "millrace-b"}, "create →7"},
+		"leader Lease is forbidden":         {standbyReplica(), []string{"/leases/millrace-controller"}, []string{"millrace-b"}, "create →7"},
+		"only the active leader is queried": {respondWith(http.StatusOK, report), nil, []string{"millrace-a"}, report},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, rc := newCluster(t)
 			c.behind("millrace-a", s.leader)
-			c.behind("millrace-c", inCache())
+			c.behind("millrace-c", standbyReplica())
 			third := c.pods[0]
-			third.Name = "millrace-c" // which has another share
+			third.Name = "millrace-c" // owns a different namespace range
 			c.pods = []corev1.Pod{third, c.pods[0], c.pods[1]}
 			c.leads("millrace-a")
 			c.claims("millrace-shard-0", "millrace-b", shard.Range{To: shard.Hash("ci") + 1}.String())
@@ -160,27 +162,28 @@ func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
 			c.forbidden = s.hidden
 			var out bytes.Buffer
 			err := In(t.Context(), rc, install(), question("build"), &out)
-			if asked := c.whoWasAsked(); err != nil || !strings.Contains(out.String(), s.want) || strings.Contains(out.String(), "does not lead") || !slices.Equal(asked, s.asked) {
-				t.Errorf("asked was %v, want %v: %v\n%s", asked, s.asked, err, out.String())
+			asked := c.whoWasAsked()
+			if err != nil || !strings.Contains(out.String(), s.want) || strings.Contains(out.String(), "does not lead") || !slices.Equal(asked, s.asked) {
+				t.Errorf("queried %v, want %v: %v\n%s", asked, s.asked, err, out.String())
 			}
 		})
 	}
 }
 
-// Guarantee 2.
+// Guarantee 2: a user who may not read the Leases still gets the best report that any pod has.
 func TestForbiddenLeasesQueryAllPods(t *testing.T) {
-	broken := says(http.StatusInternalServerError, "encode the report: no\n")
+	broken := respondWith(http.StatusInternalServerError, "encode the report: no\n")
 	for name, s := range map[string]struct {
-		a, b  http.Handler
-		want  string
-		wrong string
+		a, b    http.Handler
+		want    string
+		wantErr string
 	}{
-		"the second works on it":             {noShare(), says(http.StatusOK, report), report, ""},
-		"the first has it in its cache":      {inCache(), says(http.StatusOK, report), report, ""},
-		"nobody has more than that":          {inCache(), noShare(), "does not lead", ""},
-		"the first does not answer":          {broken, says(http.StatusOK, report), report, ""},
-		"nobody knows it, and one is broken": {broken, noShare(), "", "ask pod millrace-a: "},
-		"nobody has a share":                 {noShare(), noShare(), "", "no taskrun or pipelinerun of that name is known: ci/build"},
+		"second pod reconciles the run":    {unassignedReplica(), respondWith(http.StatusOK, report), report, ""},
+		"first pod is a standby":           {standbyReplica(), respondWith(http.StatusOK, report), report, ""},
+		"only a standby knows the run":     {standbyReplica(), unassignedReplica(), "does not lead", ""},
+		"first pod returns an error":       {broken, respondWith(http.StatusOK, report), report, ""},
+		"run is unknown and one pod fails": {broken, unassignedReplica(), "", "ask pod millrace-a: "},
+		"no pod has a shard":               {unassignedReplica(), unassignedReplica(), "", "no taskrun or pipelinerun of that name is known: ci/build"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, rc := newCluster(t)
@@ -189,26 +192,25 @@ func TestForbiddenLeasesQueryAllPods(t *testing.T) {
 			c.behind("millrace-b", s.b)
 			var out bytes.Buffer
 			err := In(t.Context(), rc, install(), question("build"), &out)
-			if (err != nil) != (s.wrong != "") || err != nil && !strings.Contains(err.Error(), s.wrong) || !strings.Contains(out.String(), s.want) {
-				t.Errorf("%v\n%s\nwant %s%s", err, out.String(), s.wrong, s.want)
+			if (err != nil) != (s.wantErr != "") || err != nil && !strings.Contains(err.Error(), s.wantErr) || !strings.Contains(out.String(), s.want) {
+				t.Errorf("%v\n%s\nwant %s%s", err, out.String(), s.wantErr, s.want)
 			}
 		})
 	}
 }
 
-// What may not be looked at with anybody is told once, and nobody else is asked.
+// A missing pods/proxy permission applies to every pod, so the command stops after the first one.
 func TestForbiddenIsReportedOnce(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
 	c.forbidden = []string{"/proxy/debug/key"}
 	err := In(t.Context(), rc, install(), question("build"), io.Discard)
 	if err == nil || strings.Count(err.Error(), "you need permission to get pods/proxy") != 1 || len(c.whoWasAsked()) != 1 {
-		t.Errorf("%v, asked was %v", err, c.whoWasAsked())
+		t.Errorf("got %v after querying %v, want one permission error from one pod", err, c.whoWasAsked())
 	}
 }
 
-// The Role that docs/operate/security.md has for who asks is what is asked for, and no more:
-// with a leader and with shares.
+// The Role in docs/operate/security.md must allow exactly the requests that millrace why sends, with and without sharding.
 func TestDocumentedRoleMatchesRequests(t *testing.T) {
 	rules := roleInTheDocs(t).Rules
 	used := make([]bool, len(rules))
@@ -222,14 +224,14 @@ func TestDocumentedRoleMatchesRequests(t *testing.T) {
 	for _, asked := range c.asked {
 		i := slices.IndexFunc(rules, func(r rbac.PolicyRule) bool { return allows(r, asked) })
 		if i < 0 {
-			t.Errorf("no rule of the docs has %s", asked)
+			t.Errorf("the documented Role does not allow %s", asked)
 			continue
 		}
 		used[i] = true
 	}
 	for i, was := range used {
 		if !was {
-			t.Errorf("nothing is asked for that needs %v", rules[i])
+			t.Errorf("no request needs the documented rule %v", rules[i])
 		}
 	}
 }
@@ -248,7 +250,7 @@ func roleInTheDocs(t *testing.T) (role rbac.Role) {
 	return role
 }
 
-// allows tells whether the rule has a request, by its path: …/RESOURCE[/NAME[/SUBRESOURCE]].
+// allows reports whether the rule permits a request of the form "METHOD …/RESOURCE[/NAME[/SUBRESOURCE]]".
 func allows(r rbac.PolicyRule, asked string) bool {
 	method, path, _ := strings.Cut(asked, " ")
 	group, after, _ := strings.Cut(strings.TrimPrefix(path, "/apis/"), "/v1/namespaces/tekton-pipelines/")

@@ -35,8 +35,8 @@ func TestPlanningPackagesDependOnNoClient(t *testing.T) {
 	}
 }
 
-// The folders of internal that the reconcilers use must not use the reconcilers.
-func TestNoFolderImportsTheReconcilersBack(t *testing.T) {
+// If the reconcilers import a folder under internal, no package in that folder may depend on the reconcilers.
+func TestReconcilersHaveNoImportCycleBetweenFolders(t *testing.T) {
 	folder := func(importPath string) string {
 		parts := strings.Split(importPath, "/")
 		return path.Join(parts[:min(len(parts), 3)]...)
