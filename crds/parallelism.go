@@ -9,16 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// These annotations on a Pipeline or PipelineRun control which of its tasks run at the same time.
-const (
-	// AnnotationFailFast set to "true" cancels the running tasks when one task fails.
-	AnnotationFailFast = "millrace.dev/fail-fast"
-	// AnnotationMaxParallel limits the number of the run's unfinished children.
-	AnnotationMaxParallel = "millrace.dev/max-parallel"
-	// AnnotationMatrixMaxParallel limits the number of unfinished combinations of a matrix.
-	AnnotationMatrixMaxParallel = "millrace.dev/matrix-max-parallel"
-)
-
 // ParseFailFast parses a value of AnnotationFailFast.
 func ParseFailFast(value string) (bool, error) {
 	if value != "true" && value != "false" {
@@ -86,4 +76,14 @@ func (l *MatrixLimits) add(item string) error {
 		l.ByTask[task] = n
 	}
 	return nil
+}
+
+// StoredMatrixSize returns the value of a task's StatusCombinations, or 0 if it has none.
+func (pr *PipelineRun) StoredMatrixSize(task string) int {
+	value, ok := pr.Status.Annotations[StatusCombinations+task]
+	if !ok {
+		return 0
+	}
+	n, _ := strconv.ParseUint(value, 10, 31) // 0 if another client has replaced it with text
+	return int(n)
 }

@@ -8,15 +8,6 @@ import (
 	"time"
 )
 
-// These annotations set the retry policy of a TaskRun. spec.retries still gives the number of
-// retries. A TaskRun inherits them from its Task and its PipelineRun.
-const (
-	// AnnotationRetryOn lists the failure reasons and step exit codes that are retried.
-	AnnotationRetryOn = "millrace.dev/retry-on"
-	// AnnotationRetryBackoff is the delay before the first retry. See RetryDelay.
-	AnnotationRetryBackoff = "millrace.dev/retry-backoff"
-)
-
 // MaxRetryBackoff is the longest delay before a retry.
 const MaxRetryBackoff = time.Hour
 

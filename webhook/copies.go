@@ -25,10 +25,10 @@ func dropCopiedState(object any) {
 		}
 	case *crds.PipelineRun:
 		if run.Spec.Status == "" || run.IsPending() {
-			delete(run.Annotations, "millrace.dev/status-message")
+			delete(run.Annotations, crds.AnnotationStatusMessage)
 		}
 		if len(run.OwnerReferences) == 0 { // its nested runs would inherit the annotation
-			delete(run.Annotations, "millrace.dev/legacy-params")
+			delete(run.Annotations, crds.AnnotationLegacyParams)
 		}
 	}
 }

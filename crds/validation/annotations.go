@@ -15,10 +15,7 @@ import (
 	"millrace/crds/fields"
 )
 
-const (
-	annotationDomain         = "millrace.dev/"
-	maxConcurrencyGroupBytes = 1024
-)
+const maxConcurrencyGroupBytes = 1024
 
 // Annotations validates the concurrency, rerun, prestart and control annotations of an object of
 // the given kind. An unknown annotation is not an error.
@@ -42,8 +39,8 @@ func ValidAnnotations(kind string, annotations map[string]string) map[string]str
 
 // ChecksAnnotation reports whether an annotation is one that users set for Millrace, or resembles one.
 func ChecksAnnotation(name string) bool {
-	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") || resemblesPrestart(name) || resemblesControl(name) ||
-		strings.HasPrefix(name, annotationDomain) && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
+	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) ||
+		strings.HasPrefix(name, crds.KeyPrefix) && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
 }
 
 type runWithCondition interface {
@@ -75,8 +72,9 @@ func knownAnnotations() []string {
 // copies and exports of a run have it too.
 func writtenByController(name string) bool {
 	return slices.Contains([]string{
-		"binding-defaults", "legacy-params", "literals", "parent-queues", "pipeline-claims", "queue-ticket", "reuse-request", "several-pvcs", "status-message",
-	}, strings.TrimPrefix(name, annotationDomain))
+		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
+		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage,
+	}, name)
 }
 
 // validateAnnotations checks the annotations that Annotations does. parent is the path of the
@@ -84,7 +82,7 @@ func writtenByController(name string) bool {
 func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
-		if ChecksAnnotation(name) || strings.HasPrefix(name, annotationDomain) && !writtenByController(name) {
+		if ChecksAnnotation(name) || strings.HasPrefix(name, crds.KeyPrefix) && !writtenByController(name) {
 			names = append(names, name)
 		}
 	}
@@ -133,7 +131,7 @@ func annotationPath(parent *field.Path, name string) *field.Path {
 }
 
 func resemblesPrestart(name string) bool {
-	return strings.HasPrefix(name, "millrace.dev/pre") || name == crds.Group+"/prestart" || fields.Resembles(name, crds.AnnotationPrestart)
+	return strings.HasPrefix(name, crds.KeyPrefix+"pre") || name == crds.Group+"/prestart" || fields.Resembles(name, crds.AnnotationPrestart)
 }
 
 func (r *validationReport) validateAnnotation(kind, name, value string, fldPath *field.Path) {

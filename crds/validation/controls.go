@@ -32,7 +32,7 @@ func resemblesControl(annotation string) bool {
 		return true
 	}
 	return slices.ContainsFunc(controls(), func(control string) bool {
-		return fields.Resembles(name, strings.ReplaceAll(strings.TrimPrefix(control, "millrace.dev/"), "-", ""))
+		return fields.Resembles(name, strings.ReplaceAll(strings.TrimPrefix(control, crds.KeyPrefix), "-", ""))
 	})
 }
 

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"millrace/crds"
 )
 
 const (
@@ -87,7 +89,7 @@ func (g *Groups) waitForCaches(ctx context.Context, group groupKey) error {
 		}
 	}
 	if g.podClient != nil {
-		if err := g.podClient.waitForCache(ctx, group.namespace, g.podSelector+","+slotLabelPrefix+group.nameHash); err != nil {
+		if err := g.podClient.waitForCache(ctx, group.namespace, g.podSelector+","+crds.LabelSlot+group.nameHash); err != nil {
 			return fmt.Errorf("list the pods of the concurrency group: %w", err)
 		}
 	}

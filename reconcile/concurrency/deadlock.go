@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
 )
 
 const deadlockMessagePrefix = "Deadlock: "
@@ -71,7 +73,7 @@ func (g *Groups) blockedHoldersLocked(group groupKey, queues map[groupKey]queue)
 			if !grouped {
 				continue
 			}
-			uid, _ := descendant.Label(slotLabelPrefix + group.nameHash)
+			uid, _ := descendant.Label(crds.LabelSlot + group.nameHash)
 			holder, waiter := memberOf(group, types.UID(uid)), memberOf(waitsIn, descendant.UID())
 			if holder != nil && holder.holdsSlot() && waiter != nil && waiter.isWaiting() && waiter.rootRunUID == holder.rootRunUID {
 				all = append(all, blockedHolder{holder, waiter, waitsIn})

@@ -21,18 +21,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-const (
-	// Label is the key of the label that holds a hash of a run's group name.
-	Label = "millrace.dev/queue"
-
-	// slotLabelPrefix plus a group's hash is the key of a label whose value is a member's UID. The
-	// member's child runs and pods inherit that label.
-	slotLabelPrefix = "slot.millrace.dev/"
-
-	annotationMembership     = "millrace.dev/queue-ticket"
-	annotationAncestorGroups = "millrace.dev/parent-queues"  // the group hashes of a child run's ancestors
-	annotationStatusMessage  = "millrace.dev/status-message" // why a PipelineRun was cancelled
-)
+// Label is the key of the label that holds a hash of a run's group name.
+const Label = crds.LabelQueue
 
 // A membership records a run's group and its place in the queue. It is stored in an annotation.
 type membership struct {
@@ -52,7 +42,7 @@ func hashGroupName(group string) string {
 
 func membershipOf(run metav1.Object) (t membership, ok bool) {
 	label := run.GetLabels()[Label]
-	ok = label != "" && json.Unmarshal([]byte(run.GetAnnotations()[annotationMembership]), &t) == nil
+	ok = label != "" && json.Unmarshal([]byte(run.GetAnnotations()[crds.AnnotationQueueTicket]), &t) == nil
 	return t, ok && t.UID == run.GetUID() && t.Limit > 0 && label == hashGroupName(t.Group)
 }
 
@@ -92,12 +82,12 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: runAnnotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
 		Joined: now.UTC(), Version: cmp.Or(arrival, run.GetResourceVersion()),
 	})
-	labels = map[string]string{Label: hashGroupName(group), slotLabelPrefix + hashGroupName(group): string(run.GetUID())}
-	annotations = map[string]string{annotationMembership: string(raw)}
+	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
+	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
 	// Only a parent cancels a run before it joins, so this message was copied from another run.
 	// Admission removes it, unless the webhook is unavailable.
-	if runAnnotations[annotationStatusMessage] != "" && !hasParent(run) {
-		annotations[annotationStatusMessage] = ""
+	if runAnnotations[crds.AnnotationStatusMessage] != "" && !hasParent(run) {
+		annotations[crds.AnnotationStatusMessage] = ""
 	}
 	return labels, annotations, err
 }
@@ -131,7 +121,7 @@ func ancestorGroupHashes(run metav1.Object) []string {
 	if metav1.GetControllerOfNoCopy(run) == nil {
 		return nil
 	}
-	return strings.Fields(run.GetAnnotations()[annotationAncestorGroups])
+	return strings.Fields(run.GetAnnotations()[crds.AnnotationParentQueues])
 }
 
 // Inherit copies a run's labels and annotations to a child, except for the run's group membership.
@@ -149,18 +139,18 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 		ancestorGroups = append(ancestorGroups, parent.GetLabels()[Label])
 	}
 	for _, label := range ancestorGroups {
-		if holder := parent.GetLabels()[slotLabelPrefix+label]; holder != "" {
-			labels[slotLabelPrefix+label] = holder
+		if holder := parent.GetLabels()[crds.LabelSlot+label]; holder != "" {
+			labels[crds.LabelSlot+label] = holder
 		}
 	}
 	if len(ancestorGroups) > 0 {
-		annotations[annotationAncestorGroups] = strings.Join(ancestorGroups, " ")
+		annotations[crds.AnnotationParentQueues] = strings.Join(ancestorGroups, " ")
 	}
 }
 
 // Strip removes the metadata that this package writes.
 func Strip(labels, annotations map[string]string) {
-	maps.DeleteFunc(labels, func(name, _ string) bool { return name == Label || strings.HasPrefix(name, slotLabelPrefix) })
-	delete(annotations, annotationMembership)
-	delete(annotations, annotationAncestorGroups)
+	maps.DeleteFunc(labels, func(name, _ string) bool { return name == Label || strings.HasPrefix(name, crds.LabelSlot) })
+	delete(annotations, crds.AnnotationQueueTicket)
+	delete(annotations, crds.AnnotationParentQueues)
 }

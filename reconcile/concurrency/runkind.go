@@ -158,7 +158,7 @@ func (s *runKind) cancelRun(ctx context.Context, m member, supersededBy string) 
 	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.resourceVersion}
 	spec := map[string]any{"status": crds.TaskRunSpecStatusCancelled, "statusMessage": message}
 	if s.cache.Name() == crds.ResourcePipelineRuns {
-		metadata["annotations"] = map[string]string{annotationStatusMessage: message}
+		metadata["annotations"] = map[string]string{crds.AnnotationStatusMessage: message}
 		spec = map[string]any{"status": crds.PipelineRunSpecStatusCancelledRunFinally}
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})

@@ -28,7 +28,7 @@ func ancestorSlots(o *wire.Object) (slots []slot) {
 		return nil
 	}
 	for name, holder := range o.Labels() {
-		if label, ok := strings.CutPrefix(name, slotLabelPrefix); ok && label != "" && holder != string(o.UID()) {
+		if label, ok := strings.CutPrefix(name, crds.LabelSlot); ok && label != "" && holder != string(o.UID()) {
 			slots = append(slots, slot{groupKey{strings.Clone(o.Key().Namespace), strings.Clone(label)}, types.UID(strings.Clone(holder))})
 		}
 	}
@@ -68,7 +68,7 @@ func (g *Groups) WatchPods(cache *indexer.Indexer, api rest.Interface, selector 
 }
 
 // mayRunSteps reports whether a step of the pod is running or has yet to run. A pod that
-// is being deleted counts, because its steps have a grace period. A prestarted pod does not count
+// is being deleted counts, because its steps have a grace period. A waiting pod does not count
 // until a TaskRun adopts it.
 func mayRunSteps(o *wire.Object) bool {
 	if owner, _ := o.Controller(); owner.Kind == crds.KindPipelineRun {
@@ -143,7 +143,7 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 	holders := map[types.UID]formerSlotHolder{}
 	for _, descendants := range g.descendantIndexes {
 		for _, o := range descendants.byGroup.Objects(group) {
-			uid, _ := o.Label(slotLabelPrefix + group.nameHash)
+			uid, _ := o.Label(crds.LabelSlot + group.nameHash)
 			s := slot{group, types.UID(uid)}
 			if _, found := holders[s.holderUID]; found || g.isSlotHeldLocked(s) {
 				continue
@@ -173,7 +173,7 @@ func (g *Groups) findSlotHolder(s slot, o *wire.Object) (holder formerSlotHolder
 	}
 	var t membership
 	label, _ := o.Label(Label)
-	raw, _ := o.Annotation(annotationMembership)
+	raw, _ := o.Annotation(crds.AnnotationQueueTicket)
 	taken = label == s.group.nameHash && json.Unmarshal([]byte(raw), &t) == nil && t.Limit > 0
 	holder.concurrencyLimit = t.Limit
 	return holder, taken

@@ -18,7 +18,7 @@ import (
 
 // AnnotationArrival is a status annotation that stores [Groups.Arrival] while a run waits
 // for a resolver, so that the run keeps its place after a restart.
-const AnnotationArrival = "millrace.dev/arrival"
+const AnnotationArrival = crds.StatusArrival
 
 // An unjoinedRun has neither joined a group nor started. A Task or Pipeline that it has not
 // resolved yet may name its group, so newer runs of that group must wait for it.
@@ -54,7 +54,7 @@ func (s *runKind) mayJoinGroupLater(run *wire.Object) bool {
 		return false
 	}
 	label, _ := run.Label(Label)
-	if holder, _ := run.Label(slotLabelPrefix + label); label != "" && holder == string(run.UID()) {
+	if holder, _ := run.Label(crds.LabelSlot + label); label != "" && holder == string(run.UID()) {
 		return false // the run has joined; a copy of the run would have the same labels but another UID
 	}
 	reason, _ := run.Facet(s.reasonField)

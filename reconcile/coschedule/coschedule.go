@@ -17,6 +17,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
 )
 
 // The values of the coschedule feature flag.
@@ -29,14 +31,14 @@ const (
 
 // These keys assign a child run and its pod to a coscheduling group or to an affinity assistant.
 const (
-	LabelGroup          = "millrace.dev/coschedule"
+	LabelGroup          = crds.LabelCoschedule
 	AnnotationAssistant = "pipeline.tekton.dev/affinity-assistant"
 )
 
 // AnnotationSeveralPVCs is neither set nor read.
 //
 // Deprecated: A TaskRun may bind several PVCs without it.
-const AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
+const AnnotationSeveralPVCs = crds.AnnotationSeveralPVCs
 
 // Group returns the value of LabelGroup for the pods of a run that mount claim.
 func Group(run types.UID, claim string) string { return shortHash(string(run) + "/" + claim) }

@@ -13,7 +13,7 @@ import (
 // PreviousNodes adds an index to the pod cache. It returns a function that finds the node
 // of a group's most recently updated pod, where the group's disk is probably still
 // attached. The function returns "" if no pod of the group has been scheduled. It ignores a
-// prestarted pod that its PipelineRun still owns.
+// waiting pod that its PipelineRun still owns.
 func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 	byGroup := indexer.AddIndex(pods, "coschedule", indexer.Label(LabelGroup))
 	return func(namespace, group string) string {

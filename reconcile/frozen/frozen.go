@@ -7,10 +7,12 @@ package frozen
 import (
 	"maps"
 	"time"
+
+	"millrace/crds"
 )
 
 // Annotation is the status annotation that holds the recorded timeout as a Go duration.
-const Annotation = "millrace.dev/default-timeout"
+const Annotation = crds.StatusDefaultTimeout
 
 // Common is Tekton's default timeout, which applies to a started run without the annotation.
 const Common = time.Hour

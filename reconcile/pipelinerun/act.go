@@ -86,15 +86,17 @@ func (o *observation) recordRejectedCreate(name string, err error) {
 }
 
 func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error)) (replan bool, _ error) {
-	r.unrecordedChildren.recordCreateAttempt(key, o.Run.UID, c) // record the attempt first, because the watch event can arrive before the response
+	// Record the attempt first, because the watch event can arrive before the response.
+	r.runStates.with(key, func(record *runRecord) { record.addChild(o.Run.UID, c) })
 	version, err := create()
 	if err != nil && !call.InDoubt(err) {
-		r.unrecordedChildren.dropCreateAttempt(key, c.ID())
+		rejected := func(attempt createdChild) bool { return !attempt.createConfirmed && attempt.ID() == c.ID() }
+		r.runStates.with(key, func(record *runRecord) { record.dropChildren(rejected) })
 	}
 	switch {
 	case err == nil:
 		r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(c.Kind), version)
-		r.unrecordedChildren.confirmCreated(key, o.Run.UID, c.ID())
+		r.runStates.with(key, func(record *runRecord) { record.confirmChild(o.Run.UID, c.ID()) })
 		o.Children = append(o.Children, &c) // keeps the next plan from creating the child again
 		o.ChildrenListed = false            // the new child's UID is unknown, so the children must be listed again before it can be cancelled
 		return false, nil

@@ -162,7 +162,7 @@ func summarizeCustomRun(run *crds.CustomRun) dag.Child {
 }
 
 func summarizePipelineRun(run *crds.PipelineRun) dag.Child {
-	return summarizeRun(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[runinfo.AnnotationStatusMessage])
+	return summarizeRun(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[crds.AnnotationStatusMessage])
 }
 
 func summarizeRun(kind string, run metav1.Object, succeeded crds.Condition, specStatus, message string) dag.Child {
@@ -229,7 +229,7 @@ func CustomRunFacets() Facets { return TaskRunFacets() }
 // InnerFacets returns the fields to extract from nested PipelineRuns.
 func InnerFacets() Facets {
 	list := TaskRunFacets().fields
-	list[fieldStatusMessage] = wire.NewFacet(`metadata.annotations["` + runinfo.AnnotationStatusMessage + `"]`)
+	list[fieldStatusMessage] = wire.NewFacet(`metadata.annotations["` + crds.AnnotationStatusMessage + `"]`)
 	return Facets{list}
 }
 

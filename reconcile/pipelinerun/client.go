@@ -201,7 +201,7 @@ func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedNam
 // EndPipelineRun sets a PipelineRun's spec.status, and stores the message in an annotation.
 func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (string, error) {
 	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": uid, "resourceVersion": version, "annotations": map[string]string{runinfo.AnnotationStatusMessage: message}},
+		"metadata": map[string]any{"uid": uid, "resourceVersion": version, "annotations": map[string]string{crds.AnnotationStatusMessage: message}},
 		"spec":     map[string]any{"status": as},
 	})
 	if err != nil {

@@ -37,11 +37,8 @@
 //  9. A nested pipeline is a PipelineRun that ends with its parent. A cycle fails the run.
 //  10. Prestart never changes what a run creates or reports. An upcoming TaskRun equals the
 //     real one, apart from the values that running tasks have yet to produce.
-//  11. With fail fast, the first failure that is not ignored is stored in the status, and then
-//     every unfinished child is cancelled, except those of finally tasks.
-//  12. A child is created only while a parallelism limit has a free slot, counting the children
-//     of a previous leader. A matrix with unstarted combinations never succeeds and has no results,
-//     whether a limit, a quota or a crash held them back.
+//  11. A matrix with unstarted combinations never succeeds and has no results, whether a limit,
+//     a quota or a crash held them back.
 //
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.

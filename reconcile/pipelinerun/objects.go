@@ -14,12 +14,9 @@ import (
 	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
-	"millrace/reconcile/call"
 	"millrace/reconcile/coschedule"
-	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/planner"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 )
 
 // pvcProtectionFinalizer keeps a deleted PVC while any pod refers to it, even a completed pod.
@@ -98,17 +95,6 @@ func (m pvcAndAssistantManager) createAssistant(ctx context.Context, o *observat
 	return o.handleCreateResult(set.Name, err)
 }
 
-func (m pvcAndAssistantManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
-	self := runinfo.OwnerReference(o.Run)
-	self.Controller = nil
-	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
-	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
-		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v", crds.AnnotationRerunOf, claim.Name, err)
-		return true, nil
-	}
-	return false, err
-}
-
 // observeTektonObjects finds the PVCs and affinity assistants of a run that Tekton started.
 func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *observation) error {
 	run := o.Run
@@ -128,7 +114,7 @@ func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *obs
 	}
 	annotations := map[string]string{}
 	if len(assistants) > 0 {
-		annotations[runinfo.AnnotationAssistants] = strings.Join(assistants, ",")
+		annotations[crds.StatusAssistants] = strings.Join(assistants, ",")
 	}
 	for _, b := range run.Spec.Workspaces {
 		if b.VolumeClaimTemplate == nil {
@@ -139,13 +125,13 @@ func (m pvcAndAssistantManager) observeTektonObjects(ctx context.Context, o *obs
 		case err != nil:
 			return err
 		case found:
-			annotations[rerun.AnnotationClaimOf+b.Name] = claim.Name
+			annotations[crds.StatusClaimOf+b.Name] = claim.Name
 		case slices.Contains(assistants, coschedule.AssistantName(run.Name, "")): // the StatefulSet will create the PVC
-			annotations[rerun.AnnotationClaimOf+b.Name] = assistantClaim
+			annotations[crds.StatusClaimOf+b.Name] = assistantClaim
 		}
 	}
 	if len(flags)+len(annotations) > 0 {
-		annotations[runinfo.AnnotationSubstituted] = "true"
+		annotations[crds.StatusSubstituted] = "true"
 		o.Takeover = annotations
 	}
 	return nil

@@ -30,10 +30,6 @@ type observation struct {
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
 
-func (o *observation) failsFast() bool {
-	return o.Run.Status.Annotations[runinfo.AnnotationFailedFirst] != ""
-}
-
 // updateIndex matches the run's children to its tasks, if the run is in progress.
 func (o *observation) updateIndex() {
 	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
@@ -45,7 +41,7 @@ func (o *observation) updateIndex() {
 // may be stale, it reads from the API server, so that a cancelled run misses no running child.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	last := r.decodedRuns.take(key, uid, version)
+	last := r.runStates.takeDecoded(key, uid, version)
 	untrusted := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig(), childSnapshots: last.childSnapshots, Observation: planner.Observation{
 		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
@@ -60,8 +56,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	}
 	if err := r.observeRun(ctx, key, untrusted, o); err != nil || o.Run == nil {
 		if err == nil {
-			r.unrecordedChildren.prune(key, nil)
-			r.decodedRuns.setControlled(key, false)
+			r.runStates.save(key, o)
 		}
 		return nil, err
 	}
@@ -83,7 +78,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 
 func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
 	if o.Run != nil && !fromServer {
-		return nil // o.Run was taken from decodedRunCache
+		return nil // o.Run was decoded by an earlier reconcile
 	}
 	o.Run, o.Unreadable, err = r.runClient.Read(ctx, key, fromServer)
 	o.Confirmed = o.Confirmed || fromServer && o.Run != nil && o.Unreadable == nil
@@ -151,7 +146,7 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	}
 	setDefaultResolver(o.Run, o.config)
 	if rerun.Requested(o.Run) {
-		return r.rerunSources.observe(ctx, o)
+		return rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}.observe(ctx, o)
 	}
 	if o.Definitions.Ancestors, err = r.definitions.ancestorPipelines(ctx, o.Run); err != nil {
 		return err

@@ -94,19 +94,14 @@ type Reconciler struct {
 
 	definitions       definitionLoader
 	pvcsAndAssistants pvcAndAssistantManager
-	rerunSources      rerunSourceLoader
-
-	decodedRuns        decodedRunCache
-	completedRuns      reconcile.Settled
-	unrecordedChildren unrecordedChildren
+	runStates         runStore
 }
 
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
 	r.definitions, r.pvcsAndAssistants = definitionLoader{&r.parts, r.runClient.Event}, pvcAndAssistantManager{&r.parts}
-	r.rerunSources = rerunSourceLoader{&r.parts, r.definitions, r.pvcsAndAssistants}
-	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
+	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.runStates}
 	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
 		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readPartialRun,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceDone,
@@ -135,7 +130,7 @@ const maxPlansPerReconcile = 10
 // An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.runAndChildrenCompleted(key, uid, version) && !r.hasWaitingPods(uid) {
+	if r.runStates.completedAt(key, version) && !r.HasUnended(uid) && !r.hasWaitingPods(uid) {
 		return result, nil
 	}
 	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
@@ -145,7 +140,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	if o == nil || err != nil {
 		return r.runClient.NotObserved(key, uid), err
 	}
-	defer r.saveStateForNextReconcile(key, o)
+	defer r.runStates.save(key, o)
 	if result, err = r.planAndAct(ctx, key, o); err == nil && !result.Requeue {
 		result.RequeueAfter = pure.Soonest(result.RequeueAfter, r.syncWaitingPods(ctx, key, o))
 	}
@@ -169,7 +164,7 @@ func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, 
 	uid := o.Run.UID
 	for i, action := range p.Actions {
 		if replan, err = r.performAction(ctx, key, o, action); err != nil {
-			if _, cancels := action.(planner.CancelChild); cancels && apierrors.IsConflict(err) && o.failsFast() {
+			if _, cancels := action.(planner.CancelChild); cancels && apierrors.IsConflict(err) && o.Run.Status.Annotations[crds.StatusFailedFirst] != "" {
 				r.cancelRemainingChildren(ctx, key, p.Actions[i+1:])
 			}
 			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
@@ -183,15 +178,6 @@ func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, 
 		return r.performLookups(ctx, key, o, p)
 	}
 	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
-}
-
-func (r *Reconciler) saveStateForNextReconcile(key types.NamespacedName, o *observation) {
-	r.unrecordedChildren.prune(key, o.Run)
-	r.decodedRuns.put(key, o)
-}
-
-func (r *Reconciler) runAndChildrenCompleted(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
-	return r.completedRuns.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
 // HasUnended reports whether a run has a cached child that has not completed, such as one that a
@@ -224,7 +210,7 @@ func (r *Reconciler) computePlan(ctx context.Context, key types.NamespacedName, 
 	p := planner.Next(o.Observation, time.Now(), config)
 	noop := len(p.Actions) == 0 && !p.HasLookups()
 	if noop && p.Requeue == 0 && o.Run.IsDone() && !o.HasRunningChildren() {
-		r.completedRuns.Add(key, o.Run.ResourceVersion)
+		r.runStates.with(key, func(record *runRecord) { record.completedVersion = o.Run.ResourceVersion })
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
 	if r.parts.Trace.Planned != nil {

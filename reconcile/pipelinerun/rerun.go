@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -166,7 +167,7 @@ func (r rerunSourceLoader) findSourcePVCs(ctx context.Context, source *crds.Pipe
 		case !found || claim.DeletionTimestamp != nil:
 			return fmt.Sprintf("PVC %q of workspace %q has been deleted", name, b.Name) + rerun.RerunAll, nil
 		case b.VolumeClaimTemplate != nil:
-			s.Annotations[rerun.AnnotationClaimOf+b.Name], s.Claims = claim.Name, append(s.Claims, claim)
+			s.Annotations[crds.StatusClaimOf+b.Name], s.Claims = claim.Name, append(s.Claims, claim)
 		}
 	}
 	return "", nil
@@ -176,8 +177,8 @@ func (r rerunSourceLoader) findSourcePVCs(ctx context.Context, source *crds.Pipe
 // signature, so the original Pipeline is also loaded and verified with the current policies.
 func (r rerunSourceLoader) loadSourcePipeline(ctx context.Context, o *observation) error {
 	var copied rerun.SourcePipeline
-	if err := json.Unmarshal([]byte(o.Run.Status.Annotations[rerun.AnnotationPipeline]), &copied); err != nil {
-		o.Lookup.Err = fmt.Errorf("status.annotations[%s] was modified: %w; create the rerun again", rerun.AnnotationPipeline, err)
+	if err := json.Unmarshal([]byte(o.Run.Status.Annotations[crds.StatusSourcePipeline]), &copied); err != nil {
+		o.Lookup.Err = fmt.Errorf("status.annotations[%s] was modified: %w; create the rerun again", crds.StatusSourcePipeline, err)
 		return nil
 	}
 	if err := r.definitions.loadPipeline(ctx, o); err != nil {
@@ -227,4 +228,15 @@ func (r rerunSourceLoader) verifyCopiedPipeline(ctx context.Context, o *observat
 		o.Lookup.Rejected = fmt.Errorf("the version of the Pipeline that the source ran is no longer available for verification%s: %w", rerun.RerunAll, o.Lookup.Rejected)
 	}
 	return err
+}
+
+func (m pvcAndAssistantManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
+	self := runinfo.OwnerReference(o.Run)
+	self.Controller = nil
+	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
+	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
+		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v", crds.AnnotationRerunOf, claim.Name, err)
+		return true, nil
+	}
+	return false, err
 }

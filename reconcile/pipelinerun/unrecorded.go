@@ -3,7 +3,6 @@ package pipelinerun
 import (
 	"context"
 	"slices"
-	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -13,14 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// unrecordedChildren holds the children that this process created or saw deleted, and that
-// status.childReferences may not list yet. Without this record, deleting such a child would run its
-// task twice.
-type unrecordedChildren struct {
-	mu       sync.Mutex
-	byParent map[types.NamespacedName][]createdChild
-}
-
+// A createdChild is a child that this process created or saw deleted. Without this record, deleting
+// a child before status.childReferences lists it would run its task twice.
 type createdChild struct {
 	dag.Child
 
@@ -29,79 +22,53 @@ type createdChild struct {
 	createConfirmed bool
 }
 
-func (u *unrecordedChildren) recordCreateAttempt(key types.NamespacedName, parent types.UID, c dag.Child) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.byParent == nil {
-		u.byParent = map[types.NamespacedName][]createdChild{}
-	}
-	if u.findLocked(key, parent, c.ID()) == nil {
-		u.byParent[key] = append(u.byParent[key], createdChild{Child: c, parentUID: parent})
+func (r *runRecord) addChild(parent types.UID, child dag.Child) {
+	if !slices.ContainsFunc(r.unrecorded, func(c createdChild) bool { return c.parentUID == parent && c.ID() == child.ID() }) {
+		r.unrecorded = append(r.unrecorded, createdChild{Child: child, parentUID: parent})
 	}
 }
 
-func (u *unrecordedChildren) confirmCreated(key types.NamespacedName, parent types.UID, id dag.ChildID) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if c := u.findLocked(key, parent, id); c != nil {
-		c.createConfirmed = true
-	}
-}
-
-// dropCreateAttempt forgets a child whose create request the API server rejected.
-func (u *unrecordedChildren) dropCreateAttempt(key types.NamespacedName, id dag.ChildID) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.dropLocked(key, func(c createdChild) bool { return !c.createConfirmed && c.ID() == id })
-}
-
-func (u *unrecordedChildren) findLocked(key types.NamespacedName, parent types.UID, id dag.ChildID) *createdChild {
-	for i := range u.byParent[key] {
-		if c := &u.byParent[key][i]; c.parentUID == parent && c.ID() == id {
-			return c
+func (r *runRecord) confirmChild(parent types.UID, id dag.ChildID) {
+	for i := range r.unrecorded {
+		if c := &r.unrecorded[i]; c.parentUID == parent && c.ID() == id {
+			c.createConfirmed = true
 		}
 	}
-	return nil
 }
 
-func (u *unrecordedChildren) dropLocked(key types.NamespacedName, drop func(createdChild) bool) {
-	if left := slices.DeleteFunc(u.byParent[key], drop); len(left) > 0 {
-		u.byParent[key] = left
-	} else {
-		delete(u.byParent, key)
+func (r *runRecord) dropChildren(drop func(createdChild) bool) {
+	if r.unrecorded = slices.DeleteFunc(r.unrecorded, drop); len(r.unrecorded) == 0 {
+		r.unrecorded = nil // frees the array
 	}
 }
 
-// prune forgets the children that the run's status now lists, or all children if run is nil. It
-// returns the remaining children that are known to have been created.
-func (u *unrecordedChildren) prune(key types.NamespacedName, run *crds.PipelineRun) []createdChild {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.dropLocked(key, func(c createdChild) bool {
+// dropRecordedChildren forgets the children that the run's status now lists, or all children if run is nil.
+func (r *runRecord) dropRecordedChildren(run *crds.PipelineRun) {
+	r.dropChildren(func(c createdChild) bool {
 		return run == nil || run.UID != c.parentUID || run.IsDone() ||
 			slices.ContainsFunc(run.Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == c.Name })
 	})
-	return slices.DeleteFunc(slices.Clone(u.byParent[key]), func(c createdChild) bool { return !c.createConfirmed })
 }
 
 // ChildSeen records a child's watch event. The event proves that the child was created, even if the
 // create response is lost. ChildSeen is safe for concurrent use and does not block.
 func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
-		r.unrecordedChildren.confirmCreated(keyInSameNamespace(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
+		id := dag.ChildID{Kind: kind, Name: run.Key().Name}
+		r.runStates.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) { record.confirmChild(owner.UID, id) })
 	}
 }
 
 // DeletedChildren tells a Reconciler about deleted children, in case their creator stopped before it
 // wrote the reference. Its methods are safe for concurrent use and do not block.
 type DeletedChildren struct {
-	records *unrecordedChildren
+	records *runStore
 	kinds   []Children
 }
 
 // NewDeletedChildren returns the DeletedChildren of r.
 func NewDeletedChildren(r *Reconciler) DeletedChildren {
-	return DeletedChildren{&r.unrecordedChildren, r.parts.Caches.Children}
+	return DeletedChildren{&r.runStates, r.parts.Caches.Children}
 }
 
 // Record records a child's deletion. It ignores a child that cannot be decoded.
@@ -112,25 +79,29 @@ func (d DeletedChildren) Record(kind string, run *wire.Object) {
 		return
 	}
 	if child, err := d.kinds[i].decodeSummary(run); err == nil {
-		key := keyInSameNamespace(run.Key(), owner.Name)
-		d.records.recordCreateAttempt(key, owner.UID, dag.Child{Kind: kind, Name: child.Name, PipelineTask: child.PipelineTask})
-		d.records.confirmCreated(key, owner.UID, child.ID())
+		d.records.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) {
+			record.addChild(owner.UID, dag.Child{Kind: kind, Name: child.Name, PipelineTask: child.PipelineTask})
+			record.confirmChild(owner.UID, child.ID())
+		})
 	}
 }
 
 // Forget frees the records of a run that has completed or is deleted. A reconcile frees them too,
 // but a standby does not reconcile.
 func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
-	d.records.mu.Lock()
-	defer d.records.mu.Unlock()
-	d.records.dropLocked(key, func(c createdChild) bool { return c.parentUID == run })
+	d.records.with(key, func(record *runRecord) { record.dropChildren(func(c createdChild) bool { return c.parentUID == run }) })
 }
 
 // observeUnrecordedChildren looks up created children that neither the status nor the cache shows. A child
 // that has been deleted counts as failed.
 func (r *Reconciler) observeUnrecordedChildren(ctx context.Context, key types.NamespacedName, o *observation) error {
-	for _, c := range r.unrecordedChildren.prune(key, o.Run) {
-		if slices.ContainsFunc(o.Children, func(known *dag.Child) bool { return known.ID() == c.ID() }) {
+	var unrecorded []createdChild
+	r.runStates.with(key, func(record *runRecord) {
+		record.dropRecordedChildren(o.Run)
+		unrecorded = slices.Clone(record.unrecorded)
+	})
+	for _, c := range unrecorded {
+		if !c.createConfirmed || slices.ContainsFunc(o.Children, func(known *dag.Child) bool { return known.ID() == c.ID() }) {
 			continue
 		}
 		if err := r.readChild(ctx, key, o, c.Kind, c.Name); err != nil {

@@ -11,17 +11,14 @@ import (
 // AnnotationWithheld is a status annotation that holds the artifact results that a rerun omits from
 // status.results if [ChainsWatches] it. Tekton Chains would sign them with incomplete provenance,
 // because it reads only childReferences, which omit the reused tasks.
-const AnnotationWithheld = "millrace.dev/withheld-results"
-
-// annotationChains is a status annotation of a rerun whose source run Tekton Chains watched.
-const annotationChains = "millrace.dev/source-had-chains"
+const AnnotationWithheld = crds.StatusWithheld
 
 // ChainsWatches reports whether Tekton Chains handles a run. Chains adds a finalizer to each run in
 // the namespaces that it watches, so detection needs no RBAC permission. A rerun also relies on its
 // source run, in case Chains is behind.
 func ChainsWatches(run *crds.PipelineRun) bool {
 	return slices.ContainsFunc(run.Finalizers, func(name string) bool { return strings.HasPrefix(name, "chains.tekton.dev") }) ||
-		run.Annotations["chains.tekton.dev/signed"] == "true" || run.Status.Annotations[annotationChains] != ""
+		run.Annotations["chains.tekton.dev/signed"] == "true" || run.Status.Annotations[crds.StatusSourceHadChains] != ""
 }
 
 var chainsArtifactResultPattern = regexp.MustCompile(`^IMAGES$|(IMAGE_URL|IMAGE_DIGEST|ARTIFACT_URI|ARTIFACT_DIGEST|ARTIFACT_OUTPUTS)$`)

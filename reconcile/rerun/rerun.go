@@ -1,5 +1,6 @@
 // Package rerun decides which tasks of a completed PipelineRun, the source run, a rerun reuses. The
 // controller and `millrace rerun` both use it, so they agree. It makes no API calls itself.
+// Package pipelinerun and its planner, dag and runstatus apply the decision, each in its rerun.go.
 package rerun
 
 import (

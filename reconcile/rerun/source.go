@@ -31,7 +31,7 @@ func Annotations(source *crds.PipelineRun, plan Plan, leaveGroup func(labels, an
 	name, uid := Origin(source)
 	annotations := map[string]string{AnnotationOrigin: name + "/" + string(uid)}
 	if ChainsWatches(source) {
-		annotations[annotationChains] = "true"
+		annotations[crds.StatusSourceHadChains] = "true"
 	}
 	values := map[string]any{AnnotationPipeline: stored, AnnotationReused: plan.Reused}
 	if repeats := plan.Repeats(); len(repeats) > 0 {

@@ -3,7 +3,6 @@ package rerun
 import (
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -11,32 +10,15 @@ import (
 	"millrace/crds"
 )
 
-// A rerun stores what it took from its source in these status annotations.
+// These status annotations hold what a rerun took from its source. Package crds describes each.
 const (
-	AnnotationOrigin   = "millrace.dev/origin"          // NAME/UID of the first run in a series of reruns
-	AnnotationReused   = "millrace.dev/reused"          // Plan.Reused, encoded as JSON
-	AnnotationRepeated = "millrace.dev/repeated"        // Plan.Repeats as JSON, if there are any
-	AnnotationPipeline = "millrace.dev/source-pipeline" // a SourcePipeline as JSON; removed when the rerun starts
+	AnnotationOrigin       = crds.StatusOrigin
+	AnnotationReused       = crds.StatusReused
+	AnnotationRepeated     = crds.StatusRepeated
+	AnnotationPipeline     = crds.StatusSourcePipeline
+	AnnotationClaimOf      = crds.StatusClaimOf
+	AnnotationCombinations = crds.StatusCombinations
 )
-
-// AnnotationClaimOf plus a workspace name is the key of a status annotation. Its value is the PVC
-// of the workspace's volumeClaimTemplate, if Tekton or another run created that PVC.
-const AnnotationClaimOf = "millrace.dev/pvc."
-
-// AnnotationCombinations plus a task name is the key of a status annotation. Its value is the number
-// of combinations of a matrix, including those that never started. It is set if the matrix has a
-// parallelism limit, or if the run stopped while the matrix was being created.
-const AnnotationCombinations = "millrace.dev/combinations."
-
-// Combinations returns the value of a task's AnnotationCombinations, or 0 if it has none.
-func Combinations(run *crds.PipelineRun, task string) int {
-	value, ok := run.Status.Annotations[AnnotationCombinations+task]
-	if !ok {
-		return 0
-	}
-	n, _ := strconv.ParseUint(value, 10, 31) // 0 if another client has replaced it with text
-	return int(n)
-}
 
 // Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
 // childReferences, because tools fail on a reference to a deleted run.
@@ -87,3 +69,6 @@ const reuseReasonPrefix = "Reused from PipelineRun "
 func ReuseReason(children []Child) crds.SkippingReason {
 	return crds.SkippingReason(reuseReasonPrefix + children[len(children)-1].PipelineRun)
 }
+
+// Combinations returns run.StoredMatrixSize(task).
+func Combinations(run *crds.PipelineRun, task string) int { return run.StoredMatrixSize(task) }

@@ -5,7 +5,7 @@
 // retriesStatus when the wait ends. tkn needs that: it finds no logs without podName and
 // startTime, and stops waiting for another pod once retriesStatus has an entry for every retry.
 //
-// A release that does not read the annotation sees an attempt whose pod has failed, and retries it.
+// A release that does not read crds.StatusFailedAttempt sees an attempt whose pod has failed, and retries it.
 package retrywait
 
 import (
@@ -17,10 +17,6 @@ import (
 	"millrace/internal/pure"
 )
 
-// annotation is the status annotation that holds the failed attempt's condition as JSON. The
-// condition's lastTransitionTime is the attempt's completionTime.
-const annotation = "millrace.dev/failed-attempt"
-
 // Hold returns the status of a run that waits after the completed attempt failed. conditions are
 // the run's, with the reason ToBeRetried.
 func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
@@ -30,7 +26,7 @@ func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunSta
 	if err != nil {
 		panic(err) // unreachable: a condition has only strings and a time
 	}
-	failed.Annotations = pure.Merged(failed.Annotations, map[string]string{annotation: string(raw)})
+	failed.Annotations = pure.Merged(failed.Annotations, map[string]string{crds.StatusFailedAttempt: string(raw)})
 	failed.Conditions, failed.CompletionTime = conditions, nil
 	return failed
 }
@@ -41,7 +37,7 @@ func FailedAttempt(status crds.TaskRunStatus) (failed crds.TaskRunStatus, ok boo
 	var condition crds.Condition
 	waiting, _ := status.Conditions.Get(crds.ConditionSucceeded)
 	if waiting.Reason != string(crds.TaskRunReasonToBeRetried) || status.StartTime == nil ||
-		json.Unmarshal([]byte(status.Annotations[annotation]), &condition) != nil {
+		json.Unmarshal([]byte(status.Annotations[crds.StatusFailedAttempt]), &condition) != nil {
 		return failed, false
 	}
 	failed = Release(status)
@@ -52,9 +48,9 @@ func FailedAttempt(status crds.TaskRunStatus) (failed crds.TaskRunStatus, ok boo
 
 // Release returns the status without the annotation that [Hold] added.
 func Release(status crds.TaskRunStatus) crds.TaskRunStatus {
-	if _, held := status.Annotations[annotation]; held {
+	if _, held := status.Annotations[crds.StatusFailedAttempt]; held {
 		status.Annotations = maps.Clone(status.Annotations)
-		delete(status.Annotations, annotation)
+		delete(status.Annotations, crds.StatusFailedAttempt)
 	}
 	return status
 }

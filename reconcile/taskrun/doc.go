@@ -28,8 +28,6 @@
 //  10. Secret data never appears in a plan, log, event or status.
 //  11. A waiting pod (see [Reconciler.WaitingPod]) runs nothing until one patch adopts it. It is
 //     adopted only if its steps then get what an ordinary pod would give them, and otherwise replaced.
-//  12. With crds.AnnotationRetryOn, only a listed failure is retried. With crds.AnnotationRetryBackoff,
-//     a retry gets no pod and no startTime until its delay has passed, even after a restart.
 //
 // In ModeAuto, an unstarted pod may be replaced. The status may skip short-lived step states.
 // Reconcile runs on the calling worker; only image lookups use other goroutines.

@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile"
+	"millrace/reconcile/internal/shell"
 	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/plan"
 	"millrace/reconcile/taskrun/internal/pod"
@@ -41,6 +42,7 @@ type runStore struct {
 type runRecord struct {
 	active   *activeRun // nil after the run completes
 	finished finishedRun
+	deletion *shell.Deletion
 }
 
 // activeRun holds the memory-only state of a TaskRun that has not completed.
@@ -96,6 +98,18 @@ func (m *runStore) putLocked(key types.NamespacedName, r runRecord) {
 	}
 }
 
+func (m *runStore) Deletion(key types.NamespacedName) *shell.Deletion {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.records[key].deletion
+}
+
+func (m *runStore) SetDeletion(key types.NamespacedName, d *shell.Deletion) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.putLocked(key, runRecord{m.records[key].active, m.records[key].finished, d})
+}
+
 func (m *runStore) getActiveState(key types.NamespacedName) (state activeRun) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -131,14 +145,14 @@ func (m *runStore) freeActiveState(key types.NamespacedName, uid types.UID) {
 func (m *runStore) markRunUncached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, runRecord{active: m.records[key].active})
+	m.putLocked(key, runRecord{active: m.records[key].active, deletion: m.records[key].deletion})
 	m.keepOnlyStartedAttemptsLocked(key)
 }
 
 func (m *runStore) keepOnlyStartedAttemptsLocked(key types.NamespacedName) {
 	active := m.records[key].active
 	if active == nil || len(active.startedAttempts) == 0 {
-		m.putLocked(key, runRecord{finished: m.records[key].finished})
+		m.putLocked(key, runRecord{finished: m.records[key].finished, deletion: m.records[key].deletion})
 		return
 	}
 	if active.missingFromRunCache {
@@ -148,7 +162,7 @@ func (m *runStore) keepOnlyStartedAttemptsLocked(key types.NamespacedName) {
 	m.uncachedRuns = append(slices.DeleteFunc(m.uncachedRuns, func(k types.NamespacedName) bool { return k == key }), key)
 	if len(m.uncachedRuns) > maxUncachedRuns {
 		if oldest := m.records[m.uncachedRuns[0]].active; oldest != nil && oldest.missingFromRunCache {
-			delete(m.records, m.uncachedRuns[0])
+			m.putLocked(m.uncachedRuns[0], runRecord{deletion: m.records[m.uncachedRuns[0]].deletion})
 		}
 		m.uncachedRuns = slices.Delete(m.uncachedRuns, 0, 1)
 	}
@@ -207,7 +221,7 @@ func (m *runStore) markFinished(key types.NamespacedName, o *observation) {
 	m.freeActiveState(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, runRecord{m.records[key].active, finishedRun{o.Run.ResourceVersion, missing, foreign}})
+	m.putLocked(key, runRecord{m.records[key].active, finishedRun{o.Run.ResourceVersion, missing, foreign}, m.records[key].deletion})
 }
 
 // finishedAtVersion reports whether the run needed no more work at this resource version.
@@ -217,7 +231,7 @@ func (m *runStore) finishedAtVersion(key types.NamespacedName, resourceVersion s
 	r := m.records[key]
 	ok := resourceVersion != "" && r.finished.resourceVersion == resourceVersion
 	if !ok {
-		m.putLocked(key, runRecord{active: r.active})
+		m.putLocked(key, runRecord{active: r.active, deletion: r.deletion})
 	}
 	return r.finished, ok
 }

@@ -115,7 +115,7 @@ type Reconciler struct {
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, deps: parts}
-	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known}
+	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known, Store: &r.runStates}
 	r.runClient = shell.Runs[crds.TaskRun, *crds.TaskRun]{
 		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readPartialRun,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,

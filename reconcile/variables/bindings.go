@@ -7,14 +7,9 @@ import (
 	"millrace/crds"
 )
 
-// annotationBindingDefaults maps references in a child's workspace bindings to the defaults of the
-// enclosing Pipelines, as a JSON object. A parent sets it if it cannot tell whether the child has
-// its own values.
-const annotationBindingDefaults = "millrace.dev/binding-defaults"
-
 // readBindingDefaults returns no defaults for a missing or edited annotation, so the references stay.
 func readBindingDefaults(annotations map[string]string) (defaults map[string]string) {
-	if raw := annotations[annotationBindingDefaults]; raw == "" || json.Unmarshal([]byte(raw), &defaults) != nil {
+	if raw := annotations[crds.AnnotationBindingDefaults]; raw == "" || json.Unmarshal([]byte(raw), &defaults) != nil {
 		return nil
 	}
 	return defaults
@@ -29,7 +24,7 @@ func SetBindingDefaults(child, parent, own map[string]string) {
 		return
 	}
 	if raw, err := json.Marshal(defaults); err == nil {
-		child[annotationBindingDefaults] = string(raw)
+		child[crds.AnnotationBindingDefaults] = string(raw)
 	}
 }
 

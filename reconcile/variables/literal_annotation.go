@@ -19,7 +19,7 @@ var ErrTooManyLiterals = errors.New("results are used in too many places")
 
 // LiteralsAnnotation records which text in a child run's spec came from results, and so must not be
 // expanded. It must not be copied to another object.
-const LiteralsAnnotation = "millrace.dev/literals"
+const LiteralsAnnotation = crds.AnnotationLiterals
 
 // maxLiteralsAnnotationBytes is half of the size that Kubernetes allows for all annotations.
 const maxLiteralsAnnotationBytes = 128 << 10

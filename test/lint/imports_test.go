@@ -182,13 +182,13 @@ var forbidden = []string{
 
 type pkg struct {
 	ImportPath                                                      string
-	Imports, TestImportsOnlyStandardLibraryWithoutNet, XTestImports []string
+	Imports, TestImports, XTestImports []string
 	Deps                                                            []string
 }
 
 func packages(t *testing.T) (all []pkg) {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-tags", "e2e", "-json=ImportPath,Deps,Imports,TestImportsOnlyStandardLibraryWithoutNet,XTestImports", "./...")
+	cmd := exec.Command("go", "list", "-tags", "e2e", "-json=ImportPath,Deps,Imports,TestImports,XTestImports", "./...")
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
 	if err != nil {
@@ -206,7 +206,7 @@ func packages(t *testing.T) (all []pkg) {
 }
 
 func (p pkg) imports() []string {
-	all := slices.Concat(p.Imports, p.TestImportsOnlyStandardLibraryWithoutNet, p.XTestImports)
+	all := slices.Concat(p.Imports, p.TestImports, p.XTestImports)
 	slices.Sort(all)
 	return slices.Compact(all)
 }

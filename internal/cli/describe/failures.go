@@ -54,7 +54,7 @@ func collectFailures(root *Task) []*Failure {
 		return []*Failure{root.failure}
 	}
 	var all []*Failure
-	followed := map[*Failure]bool{} // the failures that did not trigger fail fast
+	followed := map[*Failure]bool{} // the failures outside the task that failed first
 	for _, top := range root.Tasks {
 		ignored := map[*Task]bool{} // the tasks inside an ignored nested pipeline
 		walk(&Task{Tasks: []*Task{top}}, "", func(path string, t *Task) {

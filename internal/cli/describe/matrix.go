@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/graph"
-	"millrace/reconcile/rerun"
 )
 
 // matrix describes a matrix task that has at least one combination with a run.
@@ -22,9 +21,7 @@ func (p *pipeline) matrix(node *graph.Node, needs []*Task, ready time.Time) *Tas
 		t.Tasks = append(t.Tasks, combination)
 	}
 	for _, c := range p.runs[node.Name] {
-		combination := p.childTask(node, c, ready)
-		combination.Matrix = rerun.MatrixValues(node.Matrix, paramsOf(c))
-		t.Tasks = append(t.Tasks, combination)
+		t.Tasks = append(t.Tasks, p.childTask(node, c, ready))
 	}
 	slices.SortFunc(t.Tasks, func(a, b *Task) int {
 		return cmp.Or(cmp.Compare(matrixIndex(a), matrixIndex(b)), cmp.Compare(a.RunName, b.RunName))
@@ -91,7 +88,7 @@ func nameCombinations(combinations []*Task) {
 // countCombinations returns the size of a matrix. The controller records it if a limit applies.
 // Otherwise all combinations start together, and a lower bound is enough.
 func (p *pipeline) countCombinations(node *graph.Node) int {
-	if n := rerun.Combinations(p.run, node.Name); n > 0 {
+	if n := p.run.StoredMatrixSize(node.Name); n > 0 {
 		return n
 	}
 	const limit = 1 << 20 // far above any allowed size; prevents overflow

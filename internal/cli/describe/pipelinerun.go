@@ -16,12 +16,6 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// The controller sets these annotations. Tekton does not.
-const (
-	annotationFailedFirst   = "millrace.dev/failed-first"   // in the status: the task that triggered fail fast
-	annotationStatusMessage = "millrace.dev/status-message" // why a nested run was cancelled
-)
-
 // A pipeline builds the tasks of one PipelineRun.
 type pipeline struct {
 	*builder
@@ -44,7 +38,7 @@ type child struct {
 
 func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task {
 	t := newRunTask(crds.KindPipelineRun, pr.Succeeded())
-	t.failedFirst = pr.Status.Annotations[annotationFailedFirst]
+	t.failedFirst = pr.Status.Annotations[crds.StatusFailedFirst]
 	t.begin(ready, pr)
 	// A child that outlives its run, such as an abandoned CustomRun, does not stretch the timeline.
 	end := latest(t.end, endOf(pr.Succeeded(), pr.Status.CompletionTime, now))
@@ -69,7 +63,7 @@ func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task 
 	case t.State == Failed && !hasFailure(t):
 		t.failure = newFailure(t)
 	case t.State == Cancelled:
-		t.Detail = cancelDetail(pr.Annotations[annotationStatusMessage])
+		t.Detail = cancelDetail(pr.Annotations[crds.AnnotationStatusMessage])
 	}
 	for _, result := range pr.Status.Results {
 		t.results = append(t.results, crds.TaskRunResult{Name: result.Name, Value: result.Value})
@@ -167,7 +161,7 @@ func readyAt(needs []*Task, start time.Time) time.Time {
 // criticalCandidates omits the tasks that fail fast cancelled. They complete last, but it was the
 // failure that determined when.
 func (p *pipeline) criticalCandidates(tasks []*Task) []*Task {
-	if p.run.Status.Annotations[annotationFailedFirst] == "" || !slices.ContainsFunc(tasks, func(t *Task) bool { return t.State == Failed }) {
+	if p.run.Status.Annotations[crds.StatusFailedFirst] == "" || !slices.ContainsFunc(tasks, func(t *Task) bool { return t.State == Failed }) {
 		return tasks
 	}
 	return slices.DeleteFunc(slices.Clone(tasks), func(t *Task) bool { return t.State == Cancelled || t.State == Skipped })
@@ -203,6 +197,9 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 		t.State = Ignored // only some failures get the reason FailureIgnored
 	}
 	t.DisplayName = c.DisplayName
+	if node.Matrix != nil {
+		t.Matrix = rerun.MatrixValues(node.Matrix, paramsOf(c))
+	}
 	return t
 }
 

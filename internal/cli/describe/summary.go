@@ -61,7 +61,7 @@ type Task struct {
 	needs       []*Task   // the tasks that it depends on
 	critical    []*Task   // the critical path through Tasks
 	failure     *Failure
-	failedFirst string // the task that triggered fail fast
+	failedFirst string // the value of crds.StatusFailedFirst
 	results     []crds.TaskRunResult
 }
 
@@ -86,7 +86,7 @@ const (
 	Ignored   State = "ignored" // it failed with onError: continue
 	Cancelled State = "cancelled"
 	Skipped   State = "skipped"
-	Reused    State = "reused"  // a rerun took its outcome from an earlier run
+	Reused    State = "reused"  // the task did not run; its outcome comes from an earlier run
 	Deleted   State = "deleted" // its run no longer exists, so the outcome is unknown
 	NotRun    State = "notRun"  // the run completed without starting or skipping it
 )

@@ -87,7 +87,7 @@ func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStat
 	pod := b.pods[attempt.PodName]
 	commandStart := firstCommandStart(tr, attempt, pod)
 
-	// A prestarted pod is older than its TaskRun. The task did not wait for that part of its start.
+	// An adopted pod is older than its TaskRun. The task did not wait for that part of its start.
 	scheduled := scheduledAt(attempt, pod)
 	if scheduled.IsZero() && commandStart.IsZero() {
 		t.extend(Queueing, end)

@@ -16,11 +16,6 @@ const (
 	firstRelease = "0.1.0"
 	// releaseWithoutControls takes any matrix that status.childReferences lists for complete.
 	releaseWithoutControls = "0.2.0"
-
-	// annotationRejected starts the key of a status annotation for a task whose children cannot be created.
-	annotationRejected = "millrace.dev/rejected."
-	// annotationBindingDefaults is the key on a child, and starts the key in its parent's status.
-	annotationBindingDefaults = "millrace.dev/binding-defaults"
 )
 
 // RollbackReleases returns the values of Options.RollbackTo, oldest first.
@@ -84,12 +79,13 @@ func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
 	}
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool {
 		return key == crds.AnnotationMaxParallel || key == crds.AnnotationMatrixMaxParallel ||
-			strings.HasPrefix(key, rerun.AnnotationCombinations) || strings.HasPrefix(key, annotationRejected)
+			strings.HasPrefix(key, crds.StatusCombinations) || strings.HasPrefix(key, crds.StatusRejected)
 	})
 }
 
+// hasBindingDefaults matches the key on a child, and the keys in its parent's status, which start with it.
 func (r *rollbackRun) hasBindingDefaults() bool {
-	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, annotationBindingDefaults) })
+	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool { return strings.HasPrefix(key, crds.AnnotationBindingDefaults) })
 }
 
 func (r *rollbackRun) annotationKeys() []string {

@@ -27,7 +27,7 @@ func hasVariables(s string) bool { return strings.Contains(s, "$(") }
 func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	switch {
 	case b.VolumeClaimTemplate != nil:
-		return []string{cmp.Or(source.Status.Annotations[rerun.AnnotationClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
+		return []string{cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
 	case b.PersistentVolumeClaim != nil:
 		v := variables.New()
 		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))
@@ -100,7 +100,7 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	name, uid := rerun.Origin(source)
 	originalAndReruns, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
 	for _, r := range runs {
-		if r.Metadata.UID != uid && r.Status.Annotations[rerun.AnnotationOrigin] != name+"/"+string(uid) {
+		if r.Metadata.UID != uid && r.Status.Annotations[crds.StatusOrigin] != name+"/"+string(uid) {
 			continue
 		}
 		originalAndReruns[r.Metadata.UID] = true

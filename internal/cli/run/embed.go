@@ -240,14 +240,12 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 // checkNestedMetadata reports the labels and annotations that a nested Pipeline loses, because
 // pipelineSpec has no metadata. Losing one that controls the run is an error.
 func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
-	// A nested run inherits these annotations from the top-level run, whose values take precedence.
-	inheritedByNestedRuns := []string{crds.AnnotationPrestart, crds.AnnotationFailFast, crds.AnnotationRetryOn, crds.AnnotationRetryBackoff}
 	labels, annotations := resolution.Inherited(local.Typed, &metav1.ObjectMeta{})
 	lost := slices.Sorted(maps.Keys(labels))
 	for _, name := range slices.Sorted(maps.Keys(annotations)) {
 		switch _, onRun := s.annotations[name]; {
-		case onRun && slices.Contains(inheritedByNestedRuns, name):
-		case strings.HasPrefix(name, "millrace.dev/"):
+		case onRun && crds.AppliesToNestedRuns(name):
+		case strings.HasPrefix(name, crds.KeyPrefix):
 			return fmt.Errorf("nested %s would lose its annotation %s when embedded; apply that Pipeline to the cluster and leave its file out", describe(local), name)
 		default:
 			lost = append(lost, name)

@@ -11,7 +11,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/yamlread"
-	"millrace/reconcile/rerun"
 	"millrace/wire"
 )
 
@@ -29,8 +28,8 @@ type runAnnotations struct {
 	nameLabel, nameLabelValue string
 	// invalidMessage describes the first invalid pruner label or annotation, if any.
 	invalidMessage string
-	// pendingRerunOf names the original PipelineRun of a rerun that has not yet read the original.
-	pendingRerunOf string
+	// neededRun names the original PipelineRun of a rerun that has not yet read the original.
+	neededRun string
 }
 
 func (m *runAnnotations) exemptFromCleanup() bool { return m.limits.TTL != nil && *m.limits.TTL == -1 }
@@ -58,8 +57,8 @@ func parseAnnotations(o *wire.Object) *runAnnotations {
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
 	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation]}
 	m.nameLabelValue = labels[m.nameLabel]
-	if run.Status.Annotations[rerun.AnnotationOrigin] == "" { // set once a rerun has read the original run
-		m.pendingRerunOf = annotations[crds.AnnotationRerunOf]
+	if run.Status.Annotations[crds.StatusOrigin] == "" { // set once a rerun has read the original run
+		m.neededRun = annotations[crds.AnnotationRerunOf]
 	}
 	parse := func(s limitName, least int64) *int32 {
 		text, ok := annotations[annotationPrefix+string(s)]

@@ -64,7 +64,7 @@ type planner struct {
 	runsByHistoryKey          map[historyGroupKey][]*Deletion
 	parentByUID               map[types.UID]types.UID // maps each nested PipelineRun to its parent
 	children                  []childRun
-	neededByRerun             map[types.NamespacedName]bool // PipelineRuns that a rerun still has to read
+	stillNeeded               map[types.NamespacedName]bool // PipelineRuns that another run still has to read
 	ignoredAnnotationsByRun   map[types.UID][]Problem       // ignored annotations that might have protected each run
 	problems, ignoredSettings []Problem
 }
@@ -82,7 +82,7 @@ func newPlanner(p *policy, now time.Time) *planner {
 		policy: p, now: now, problems: slices.Clone(p.problems), ignoredSettings: slices.Concat(slices.Collect(maps.Values(p.ignoredSettingsByNamespace))...),
 		facetsByResource: map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
 		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyGroupKey][]*Deletion{},
-		parentByUID: map[types.UID]types.UID{}, neededByRerun: map[types.NamespacedName]bool{}, ignoredAnnotationsByRun: map[types.UID][]Problem{},
+		parentByUID: map[types.UID]types.UID{}, stillNeeded: map[types.NamespacedName]bool{}, ignoredAnnotationsByRun: map[types.UID][]Problem{},
 	}
 }
 
@@ -103,8 +103,8 @@ func (p *planner) addRun(resource string, o runObject) {
 	p.annotationsByUID[o.UID()], r.annotations = annotationCacheEntry{o.ResourceVersion(), entry.annotations}, cmp.Or(entry.annotations, &p.emptyAnnotations)
 
 	finished, parent := r.fieldValues[fieldSucceeded] == "True" || r.fieldValues[fieldSucceeded] == "False", types.UID(r.fieldValues[fieldParentUID])
-	if name := r.annotations.pendingRerunOf; name != "" && !finished && resource == crds.ResourcePipelineRuns {
-		p.neededByRerun[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
+	if name := r.annotations.neededRun; name != "" && !finished && resource == crds.ResourcePipelineRuns {
+		p.stillNeeded[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
 	}
 	switch {
 	case parent != "":
@@ -212,7 +212,7 @@ func (p *planner) buildPlan() Plan {
 	plan := Plan{Deletions: []*Deletion{}, Problems: sortProblems(p.problems), Ignored: sortProblems(p.ignoredSettings)}
 	remove := func(runs []*Deletion, reason string) {
 		for _, d := range runs {
-			if hasRunningChild[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.neededByRerun[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
+			if hasRunningChild[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.stillNeeded[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
 				continue
 			}
 			d.Reason, d.ignoredSettings = reason, slices.Concat(p.policy.ignoredSettingsByNamespace[d.Namespace], p.ignoredAnnotationsByRun[d.uid])

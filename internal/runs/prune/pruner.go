@@ -99,7 +99,7 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 			if current, err := p.Cluster.readPolicy(ctx); err != nil || !reflect.DeepEqual(current, policy) {
 				return cmp.Or(firstErr, err)
 			}
-			// Plan again, because a new rerun or a child's new annotation may now protect a run.
+			// Plan again, because a new run or a child's new annotation may now protect a run.
 			selected = p.deletableResourceVersions(p.planFromCaches(policy, time.Now()))
 			if checked = time.Now(); selected[d.uid] != d.resourceVersion {
 				continue

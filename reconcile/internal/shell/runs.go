@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -59,14 +58,14 @@ func (s *Runs[T, R]) Read(ctx context.Context, key types.NamespacedName, fromSer
 	case apierrors.IsNotFound(err):
 		s.Gate.Clear(key)
 		uid, _, _ := s.Known(key)
-		s.deletedRuns.Note(key, uid, time.Now())
+		s.markDeleted(key, uid)
 		return nil, nil, nil
 	case undecodable:
 		return s.readUndecodable(key, err)
 	case err != nil:
 		return nil, nil, fmt.Errorf("get %s: %w", s.Kind, err)
 	}
-	s.deletedRuns.Found(key)
+	s.Store.SetDeletion(key, nil)
 	s.Gate.Wrote(key, s.Cache, run.GetResourceVersion()) // the next reconcile waits for the cache to catch up
 	return run, nil, nil
 }

@@ -5,6 +5,7 @@ package shell
 import (
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile"
@@ -16,28 +17,60 @@ type Tracker struct {
 	Gate  call.Gate
 	Cache reconcile.Cache
 	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
+	Store Store
+}
 
-	deletedRuns call.Absent
+// A Deletion records that the API server returned NotFound for a run that is still cached.
+// Reconciling such a run would recreate its children.
+type Deletion struct {
+	uid       types.UID
+	skipUntil time.Time
+}
+
+// A Store keeps a run's Deletion, or nil, with all else that a reconciler remembers about the run.
+type Store interface {
+	Deletion(types.NamespacedName) *Deletion
+	SetDeletion(types.NamespacedName, *Deletion)
+}
+
+func (t *Tracker) markDeleted(key types.NamespacedName, uid types.UID) {
+	if uid != "" { // otherwise the run is not cached, so there is nothing to skip
+		t.Store.SetDeletion(key, &Deletion{uid, time.Now().Add(call.AbsentFor)})
+	}
 }
 
 // DeferIfDeleted returns how long to skip a run that is still cached although the API server
 // reported it as deleted. After that time, it makes the reconcile bypass the cache.
 func (t *Tracker) DeferIfDeleted(key types.NamespacedName, uid types.UID) time.Duration {
-	wait, recheck := t.deletedRuns.Look(key, uid, time.Now())
-	if recheck {
+	wait, deleted := t.remainingSkip(key, uid)
+	if deleted && wait == 0 {
 		t.Gate.Doubt(key)
 	}
 	return wait
 }
 
+func (t *Tracker) remainingSkip(key types.NamespacedName, uid types.UID) (wait time.Duration, deleted bool) {
+	switch d := t.Store.Deletion(key); {
+	case d == nil:
+	case d.uid == uid:
+		return max(time.Until(d.skipUntil), 0), true
+	default:
+		t.Store.SetDeletion(key, nil)
+	}
+	return 0, false
+}
+
 // NotObserved returns the result of a reconcile that could not read its run. It requeues a run that
 // is deleted on the API server but still cached.
 func (t *Tracker) NotObserved(key types.NamespacedName, uid types.UID) reconcile.Result {
-	wait, _ := t.deletedRuns.Look(key, uid, time.Now())
+	wait, _ := t.remainingSkip(key, uid)
 	return reconcile.Result{RequeueAfter: wait}
 }
 
 // WriteFailed returns the result of a reconcile whose write failed. verb names the write.
 func (t *Tracker) WriteFailed(key types.NamespacedName, uid types.UID, verb string, err error) (reconcile.Result, error) {
-	return call.Stopped(t.Gate, &t.deletedRuns, key, uid, verb, err)
+	if apierrors.IsNotFound(err) {
+		t.markDeleted(key, uid)
+	}
+	return call.Stopped(t.Gate, new(call.Absent), key, uid, verb, err) // the Store has the deletion, so the Absent is discarded
 }

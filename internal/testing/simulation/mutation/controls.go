@@ -41,20 +41,21 @@ func controlMutations() []Mutation {
 		{
 			Name: "run-limit-exceeded", Description: "a run gets one child more than max-parallel", CaughtBy: "I27",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
-			Old: "free = limit - s.used\n",
-			New: "free = limit - s.used\nif mutated(\"run-limit-exceeded\") { free++ }\n",
+			Old: `t.PipelineTask, d.usedSlots,`,
+			New: `t.PipelineTask, d.usedSlots-map[bool]int{true: 1}[mutated("run-limit-exceeded")],`,
 		},
 		{
 			Name: "matrix-limit-exceeded", Description: "the limit of a matrix ignores its running combinations", CaughtBy: "I27",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
-			Old: `left := limit - t.unfinishedChildren();`,
-			New: `left := limit - map[bool]int{false: t.unfinishedChildren()}[mutated("matrix-limit-exceeded")];`,
+			Old: `t.unfinishedChildren())`,
+			New: `map[bool]int{false: t.unfinishedChildren()}[mutated("matrix-limit-exceeded")])`,
 		},
 		{
 			Name: "idle-slot", Description: "a limited run starts no child while another is unfinished", CaughtBy: "I27b",
 			Dir: "reconcile/pipelinerun", Plans: workloadOnly("controls: parallelism"),
-			Old: `return max(free, 0), byMatrixLimit`,
-			New: "if mutated(\"idle-slot\") && s.limits.MaxParallel > 0 { free = min(free, 1-s.used) }\nreturn max(free, 0), byMatrixLimit",
+			Old: `return d.Controls.FreeSlots(`,
+			New: `if mutated("idle-slot") && d.Controls.MaxParallel > 0 { defer func() { free = max(min(free, 1-d.usedSlots), 0) }() }
+	return d.Controls.FreeSlots(`,
 		},
 		{
 			Name: "partial-matrix-succeeds", Description: "a limited matrix succeeds when its started combinations have", CaughtBy: "I27c",
@@ -65,14 +66,14 @@ func controlMutations() []Mutation {
 		{
 			Name: "retry-on-ignored", Description: "a failure is retried although retry-on does not list it", CaughtBy: "I28",
 			Dir: "reconcile/taskrun", Plans: controlPlans(),
-			Old: `case slices.Contains(on.Reasons, cause.Reason),`,
-			New: `case mutated("retry-on-ignored"), slices.Contains(on.Reasons, cause.Reason),`,
+			Old: `cause := status.CauseOf(`,
+			New: `if mutated("retry-on-ignored") { return "" }; cause := status.CauseOf(`,
 		},
 		{
 			Name: "retry-on-no-codes", Description: "retry-on never matches an exit code", CaughtBy: "I28",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: retry policy"),
-			Old: `slices.Contains(on.ExitCodes, cause.ExitCode)`,
-			New: `slices.Contains(on.ExitCodes, cause.ExitCode) && !mutated("retry-on-no-codes")`,
+			Old: `return r.settings().Rejection(cause)`,
+			New: `if mutated("retry-on-no-codes") { cause.ExitCode = 0 }; return r.settings().Rejection(cause)`,
 		},
 		{
 			Name: "retry-beside-lost-pod", Description: "a retry starts while the pod on an unreachable node may still run", CaughtBy: "I1b",
@@ -83,8 +84,8 @@ func controlMutations() []Mutation {
 		{
 			Name: "backoff-constant", Description: "the backoff does not double", CaughtBy: "I28b",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("controls: retry policy"),
-			Old: `crds.RetryDelay(backoff, n)`,
-			New: `crds.RetryDelay(backoff, map[bool]int{false: n, true: 1}[mutated("backoff-constant")])`,
+			Old: `.Delay(n)`,
+			New: `.Delay(map[bool]int{false: n, true: 1}[mutated("backoff-constant")])`,
 		},
 	}
 }

@@ -21,7 +21,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/pipelinerun/internal/scope"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
 
@@ -93,8 +92,8 @@ func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 }
 
 func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
-	if rerun.IsRerun(c.run) {
-		return nil // a rerun copies its source run's pipeline, which is already validated
+	if runinfo.HasCopiedPipeline(c.run) {
+		return nil
 	}
 	rules := c.options.Rules
 	if c.run.Spec.PipelineSpec == nil { // a release that did not know an annotation may have stored the Pipeline

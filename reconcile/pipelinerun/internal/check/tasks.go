@@ -264,7 +264,7 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 			}
 			i := slices.IndexFunc(spec.Params, func(p crds.ParamSpec) bool { return p.Name == param.Name })
 			if i >= 0 && defaulting.ParamType(spec.Params[i]) != got {
-				annotations[runinfo.AnnotationMistyped+t.Name] = fmt.Sprintf("invalid input params for task %s: param types don't match the user-specified type: [%s]; %s has the type %s",
+				annotations[crds.StatusMistyped+t.Name] = fmt.Sprintf("invalid input params for task %s: param types don't match the user-specified type: [%s]; %s has the type %s",
 					cmp.Or(runinfo.LocalTaskName(t.PipelineTask), t.Name), param.Name, param.Value.StringVal, got)
 			}
 		}

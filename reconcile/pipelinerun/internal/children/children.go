@@ -13,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/graph"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
@@ -190,7 +191,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	b.annotatePipelinePVCs(pr.Annotations, pr.Spec.Workspaces)
 	variables.SetBindingDefaults(pr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	if runinfo.HasLegacyParams(b.scope.Run) {
-		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"
+		pr.Annotations[crds.AnnotationLegacyParams] = "true"
 	}
 	if spec := t.PipelineSpec; spec != nil {
 		defaults := variables.Values(spec.Params, nil) // a nested pipeline's defaults override the outer pipeline's params, unlike a task's defaults
@@ -224,7 +225,7 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	if kind != crds.KindPipelineRun { // only a pipeline can be prestarted
 		delete(annotations, crds.AnnotationPrestart)
 	}
-	runinfo.InheritControls(annotations, kind, run)
+	controls.Inherit(annotations, kind, run)
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
 	labels[runinfo.LabelPipelineRun] = run.Name
 	labels[labelPipelineRunUID] = string(run.UID)
@@ -245,7 +246,7 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnlyAnnotation(annotation string) bool {
-	return !resolution.IsInheritable(annotation) || annotation == runinfo.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
+	return !resolution.IsInheritable(annotation) || annotation == crds.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
 }
 
 // mergedRunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.

@@ -18,12 +18,8 @@ import (
 	"millrace/crds/reference"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
-
-// annotationPipelinePVCs is a comma-separated list of the child's PVCs that its pipeline created.
-const annotationPipelinePVCs = "millrace.dev/pipeline-claims"
 
 // Coschedule holds values from package coschedule. The planner does no I/O, so it must not import
 // that package, which makes API calls.
@@ -40,14 +36,14 @@ type Coschedule struct {
 
 // TemplateClaimName returns the name of the PVC that backs a run's volumeClaimTemplate.
 func (c *Coschedule) TemplateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
-	return cmp.Or(run.Status.Annotations[rerun.AnnotationClaimOf+b.Name], c.ClaimName(run.UID, b))
+	return cmp.Or(run.Status.Annotations[crds.StatusClaimOf+b.Name], c.ClaimName(run.UID, b))
 }
 
 // Claims returns the PVCs to create before the run's first child.
 func (c *Coschedule) Claims(run *crds.PipelineRun) (claims []*corev1.PersistentVolumeClaim) {
 	for _, b := range run.Spec.Workspaces {
 		template := b.VolumeClaimTemplate
-		if template == nil || run.Status.Annotations[rerun.AnnotationClaimOf+b.Name] != "" {
+		if template == nil || run.Status.Annotations[crds.StatusClaimOf+b.Name] != "" {
 			continue
 		}
 		claims = append(claims, &corev1.PersistentVolumeClaim{
@@ -96,8 +92,7 @@ func (b *Builder) setCoschedulingMetadata(child *metav1.ObjectMeta, workspaces [
 			child.Annotations[c.AnnotationAssistant] = name
 		}
 	}
-	claims := b.ClaimNames(workspaces)
-	_, uid := rerun.Origin(run) // use the original run's UID, because its reruns share its PVCs
+	claims, uid := b.ClaimNames(workspaces), runinfo.PVCOwnerUID(run)
 	switch inherited := run.Labels[c.LabelGroup]; {
 	case len(claims) == 0, c.Disabled, child.Annotations[c.AnnotationAssistant] != "":
 	case inherited != "" && runinfo.IsNested(run):
@@ -225,7 +220,7 @@ func (b *Builder) annotatePipelinePVCs(annotations map[string]string, bound []cr
 			return binding.PersistentVolumeClaim != nil && binding.PersistentVolumeClaim.ClaimName == name
 		}
 		if slices.ContainsFunc(bound, uses) {
-			annotations[annotationPipelinePVCs] = strings.TrimPrefix(annotations[annotationPipelinePVCs]+","+name, ",")
+			annotations[crds.AnnotationPipelineClaims] = strings.TrimPrefix(annotations[crds.AnnotationPipelineClaims]+","+name, ",")
 		}
 	}
 }

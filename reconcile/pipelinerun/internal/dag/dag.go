@@ -7,11 +7,11 @@ package dag
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
 	"millrace/crds"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
@@ -35,14 +35,14 @@ type DAG struct {
 	Order []*Task    // non-finally tasks in dependency order
 	Rerun rerun.Plan // empty unless the run is a rerun
 
-	Controls    runinfo.Controls
+	Controls    controls.Scheduling
 	FailedFirst string // the task that made the run fail fast, or ""
 
 	index              *Index
 	neededResults      map[string]bool // children whose results are missing from Results
 	runIsStopping      bool            // a task has failed, so only finally tasks may start
 	statusVariablesSet bool            // the $(tasks.*.status) variables have been defined
-	slots              slots           // set by Restore
+	usedSlots          int             // the run's unfinished children, including those that Start has planned
 }
 
 // Load applies in to the DAG. Until then, task states reflect only the child runs.
@@ -56,17 +56,8 @@ func (d *DAG) Load(in Input) *failure.Failure {
 			}
 		}
 	}
-	d.Controls = runinfo.ControlsOf(d.Scope.Run)
-	loadFailedFirst(d)
-	if !rerun.IsRerun(d.Scope.Run) {
-		return nil
-	}
-	plan, err := rerun.Stored(d.Scope.Run)
-	if err != nil {
-		return failure.Invalid("%v; create the rerun again", err)
-	}
-	d.Rerun, d.Results = plan, maps.Clone(d.Results) // clone Results, because the results of reused children are added to it
-	return nil
+	loadControls(d)
+	return loadRerun(d)
 }
 
 // Task returns the named task, or nil.
@@ -136,7 +127,7 @@ type CreateFunc func(name string, combination crds.Params) (planned bool, _ *fai
 // waits for a slot, the task becomes Running, or done if all its children already exist and have
 // completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
-	if mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]; mistyped != "" {
+	if mistyped := d.Scope.Run.Status.Annotations[crds.StatusMistyped+t.Name]; mistyped != "" {
 		return t.Reject(failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, mistyped))
 	}
 	if t.size > 0 {
@@ -146,7 +137,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		if !d.loadInputsAgain(t) {
 			return nil
 		}
-	} else if free, _ := d.slots.free(t); free == 0 {
+	} else if free, _ := freeSlots(d, t); free == 0 {
 		t.Hold = Hold{Children: 1}
 		return nil
 	}
@@ -169,7 +160,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		if existing[name].Child != nil {
 			continue
 		}
-		d.slots.used++
+		d.usedSlots++
 		planned, f := create(name, combination)
 		if f != nil {
 			return f
@@ -241,17 +232,4 @@ func (d *DAG) SortReferences(refs []crds.ChildStatusReference) []crds.ChildStatu
 		j, _ := d.index.graph.Find(b.PipelineTaskName)
 		return cmp.Or(cmp.Compare(i, j), strings.Compare(a.Name, b.Name))
 	})
-}
-
-// AffectedByReuse returns the reused tasks and all tasks downstream of them. It follows runAfter as
-// well as result references, because data also flows through workspaces.
-func (d *DAG) AffectedByReuse() map[*Task]bool {
-	affected := map[*Task]bool{}
-	for _, t := range d.Order {
-		affected[t] = len(d.Rerun.Reused[t.Name]) > 0 || d.anyDependency(t, func(n *Task) bool { return affected[n] })
-	}
-	for _, t := range d.Finally() {
-		affected[t] = true
-	}
-	return affected
 }

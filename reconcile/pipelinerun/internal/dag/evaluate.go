@@ -3,19 +3,14 @@ package dag
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
 	"millrace/crds/expression"
 	"millrace/crds/reference"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
-	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
 
@@ -23,10 +18,8 @@ import (
 // provisional. If a task becomes Invalid, the run starts stopping, so Evaluate makes another pass.
 // It never changes a Skipped task, because the skip reason decides whether dependents run.
 func (d *DAG) Evaluate() *failure.Failure {
-	// Fail fast stops the run without waiting for the other combinations of a failed matrix.
-	hasFailure := func() bool { return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun) }
 	for {
-		d.runIsStopping = hasFailure()
+		d.runIsStopping = hasFailure(d)
 		before := d.runIsStopping
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
 			if t.Final && !AllDone(d.Order) {
@@ -36,7 +29,7 @@ func (d *DAG) Evaluate() *failure.Failure {
 				return f
 			}
 		}
-		if after := hasFailure(); after == before {
+		if after := hasFailure(d); after == before {
 			return nil
 		}
 	}
@@ -239,7 +232,7 @@ func (d *DAG) timeoutSkipReason(t *Task) crds.SkippingReason {
 func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
-	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || from.isStartedMatrix() && from.unstarted() > 0 || cancelledByFailFast(d, from, t))
+	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || stoppedEarly(d, from, t))
 	if expected {
 		t.skip(crds.SkippingReasonMissingResults)
 		return
@@ -257,41 +250,4 @@ func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 func hasArrayIndex(r reference.Task) bool {
 	name, closed := strings.CutSuffix(r.Name, "]")
 	return r.Kind == reference.Result && closed && strings.HasSuffix(strings.TrimRight(name, "0123456789"), "[")
-}
-
-// applyReusedChildren assigns the source run's children to a task that a rerun reuses. It waits for
-// the task's dependencies, because a dependency that failed with onError: continue may run again.
-func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
-	if len(d.Rerun.Reused[t.Name]) == 0 || t.reusedRuns != nil {
-		return nil
-	}
-	if !t.Recorded && d.anyDependency(t, func(n *Task) bool { return !n.State.Done() }) {
-		return nil
-	}
-	d.LoadResults(t.Refs)
-	combinations, f := d.Scope.Combinations(t.Node)
-	if f != nil {
-		return f
-	}
-	unmatched := slices.Clone(d.Rerun.Reused[t.Name])
-	for i, combination := range combinations {
-		values := rerun.MatrixValues(t.Matrix, combination)
-		j := slices.IndexFunc(unmatched, func(old rerun.Child) bool { return maps.Equal(old.Matrix, values) })
-		if j < 0 {
-			continue
-		}
-		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
-		done := &Child{Kind: t.Kind(), Name: name, Status: corev1.ConditionTrue, Reason: unmatched[j].Reason}
-		if unmatched[j].Failed {
-			done.Status = corev1.ConditionFalse
-		}
-		t.reusedRuns = append(t.reusedRuns, Run{ChildStatusReference: t.childReference(t.Kind(), name), Child: done, alreadyInStatus: true})
-		d.Results[name] = unmatched[j].Results
-		unmatched = slices.Delete(unmatched, j, j+1)
-	}
-	if t.Recorded || len(t.reusedRuns) == len(combinations) {
-		t.Runs, t.Recorded = slices.Concat(t.Runs, t.reusedRuns), true
-		t.State = t.stateFromRuns()
-	}
-	return nil
 }

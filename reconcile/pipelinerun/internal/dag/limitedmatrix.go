@@ -9,7 +9,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 )
 
 // A limitedMatrix is a task whose combinations start a few at a time, so its children do not show
@@ -31,26 +30,16 @@ func UnstoredMatrixSizes(d *DAG) (annotations map[string]string) {
 			if annotations == nil {
 				annotations = map[string]string{}
 			}
-			annotations[rerun.AnnotationCombinations+t.Name] = strconv.Itoa(size)
+			annotations[crds.StatusCombinations+t.Name] = strconv.Itoa(size)
 		}
 	}
 	return annotations
 }
 
-// unstoredLimitedSize returns the size of a matrix that is about to start under a limit, or 0.
-func unstoredLimitedSize(d *DAG, t *Task) int {
-	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.slots.matrixLimit(t) > 0)
-	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
-		return 0
-	}
-	combinations, _ := d.Scope.Combinations(t.Node) // Start reports a failure
-	return len(combinations)
-}
-
 func loadMatrixSizes(d *DAG) {
 	for _, t := range d.Tasks {
 		if t.Matrix != nil {
-			t.size = rerun.Combinations(d.Scope.Run, t.Name)
+			t.size = d.Scope.Run.StoredMatrixSize(t.Name)
 		}
 	}
 }
@@ -103,7 +92,7 @@ func (m limitedMatrix) start(create CreateFunc) *failure.Failure {
 	if !t.Recorded {
 		t.Runs = t.reusedRuns
 	}
-	free, byMatrixLimit := d.slots.free(t)
+	free, byMatrixLimit := freeSlots(d, t)
 	t.Hold = Hold{Children: max(t.unstarted()-free, 0), ByMatrixLimit: byMatrixLimit}
 	if free > 0 || t.hasUnlistedChild() {
 		if f := m.addCombinations(free, create); f != nil {
@@ -150,7 +139,7 @@ func (m limitedMatrix) addCombinations(free int, create CreateFunc) *failure.Fai
 			t.Runs[at].ChildStatusReference = ref
 			continue
 		}
-		free, d.slots.used = free-1, d.slots.used+1 // a postponed child keeps its slot, so that none overtakes it
+		free, d.usedSlots = free-1, d.usedSlots+1 // a postponed child keeps its slot, so that none overtakes it
 		if planned, f := create(c.childName, c.params); f != nil {
 			return f
 		} else if planned {

@@ -29,13 +29,13 @@ func (d *DAG) Restore() (missing []string) {
 	}
 	d.loadRejectedCreates()
 	restoreStartedMatrices(d)
-	d.slots = countSlots(d.Controls, d.Tasks)
+	d.usedSlots = countUsedSlots(d)
 	return missing
 }
 
 func (d *DAG) loadRejectedCreates() {
 	for key, value := range d.Scope.Run.Status.Annotations {
-		name, ok := strings.CutPrefix(key, runinfo.AnnotationRejected)
+		name, ok := strings.CutPrefix(key, crds.StatusRejected)
 		if t := d.Task(name); ok && t != nil {
 			reason, message, _ := strings.Cut(value, ": ")
 			t.Rejection = &failure.Failure{Reason: crds.PipelineRunReason(reason), Message: message}

@@ -100,7 +100,7 @@ type Task struct {
 	Rejection     *failure.Failure     // why the children cannot be created
 	Hold          Hold                 // set by Start
 
-	reusedRuns      []Run // children that a rerun reuses from its source run
+	reusedRuns      []Run // children taken from an earlier run; see applyReusedChildren
 	resultsLoaded   bool  // the task's results are in Scope.Vars
 	continueOnError bool  // onError is continue after substitution
 	failingFast     bool  // the run fails fast, so cancelled combinations must not hide a failed one

@@ -32,7 +32,7 @@ func (d *DAG) Upcoming(limit int, declared DeclaredResults) (upcoming []Upcoming
 		if len(upcoming) == limit {
 			break
 		}
-		if t.State != Waiting || len(d.Rerun.Reused[t.Name]) > 0 {
+		if t.State != Waiting || reuses(d, t) {
 			continue
 		}
 		after := p.awaitedTaskRuns(t)

@@ -78,7 +78,7 @@ func (p *planner) scheduleTasks() Plan {
 		started[t] = true
 		creates, f := p.startTask(t)
 		if t.Rejection != nil { // save the error in the status, so that the task stays failed even if a later create would succeed
-			return p.addStatusAnnotations("task "+t.Name+" cannot be run", map[string]string{runinfo.AnnotationRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
+			return p.addStatusAnnotations("task "+t.Name+" cannot be run", map[string]string{crds.StatusRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
 		}
 		if f != nil {
 			return p.failRun(f)
@@ -103,8 +103,8 @@ func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 	if plan.createsChild() && !p.Confirmed { // a create cannot have a precondition on the parent's resourceVersion, so check first that the cached run is current
 		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
-	if kinds := p.childKindsForControls(plan); len(kinds) > 0 {
-		return Plan{Why: "the run has scheduling controls and may have uncached children", Kinds: kinds}
+	if lookup := p.lookUpAllChildren(plan); lookup.HasLookups() {
+		return lookup
 	}
 	status := p.statusBuilder().Progress(blocked)
 	if needed := p.dag.NeededResults(); len(needed) > 0 {

@@ -6,8 +6,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/pure"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/pipelinerun/internal/dag"
-	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/pipelinerun/internal/runstatus"
 )
 
@@ -16,7 +16,7 @@ import (
 // first, or that a matrix has more combinations.
 func (p *planner) unstoredDecisions() map[string]string {
 	if t := dag.FirstFailure(p.dag); t != nil {
-		return map[string]string{runinfo.AnnotationFailedFirst: t.Name}
+		return map[string]string{crds.StatusFailedFirst: t.Name}
 	}
 	return dag.UnstoredMatrixSizes(p.dag)
 }
@@ -41,12 +41,12 @@ func (p *planner) afterStatusWrite(actions []Action) []Action {
 	return slices.Insert(actions, 0, Action(PatchStatus{p.Run.Status}))
 }
 
-// childKindsForControls returns the kinds of children to list from the API server before plan is
+// lookUpAllChildren plans to list the children from the API server before plan is
 // executed. An uncached child of a previous leader takes a slot, and fail fast must cancel it.
-func (p *planner) childKindsForControls(plan Plan) []string {
+func (p *planner) lookUpAllChildren(plan Plan) Plan {
 	needsAll := p.dag.FailedFirst != "" || p.dag.Controls.HasLimits() && plan.createsChild()
 	if p.AllChildrenKnown || !needsAll {
-		return nil
+		return Plan{}
 	}
 	var kinds []string
 	for _, t := range p.dag.Tasks {
@@ -54,10 +54,20 @@ func (p *planner) childKindsForControls(plan Plan) []string {
 			kinds = append(kinds, t.Kind())
 		}
 	}
-	return kinds
+	return Plan{Why: "the run has scheduling controls and may have uncached children", Kinds: kinds}
 }
 
-// failFastMessage returns the status message of a child that fail fast cancels.
-func failFastMessage(failedTask string) string {
+// siblingFailedMessage returns the status message of a child that fail fast cancels.
+func siblingFailedMessage(failedTask string) string {
 	return fmt.Sprintf("TaskRun cancelled as task %q failed (%s).", failedTask, crds.AnnotationFailFast)
+}
+
+// leavesChildrenRunning reports whether, as in Tekton, this failure lets running children finish.
+func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
+	switch reason {
+	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
+		return o.Unreadable == nil && !controls.Of(o.Run).FailFast
+	default:
+		return false
+	}
 }

@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -94,7 +93,7 @@ func (p Plan) String() string {
 	return out.String()
 }
 
-// An Action is one idempotent API write. It has one of the types below.
+// An Action is one idempotent API write.
 type Action interface{ String() string }
 
 // PatchMetadata adds labels and annotations to the run.
@@ -122,14 +121,11 @@ type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
 // StoreResolvedDefinition saves a resolved remote Task or Pipeline in a ResolutionRequest, so that
-// the run's children and reruns use the same version.
+// every run that needs it uses the same version.
 type StoreResolvedDefinition struct{ Request *crds.ResolutionRequest }
 
 // CreateAssistant creates the run's affinity assistant.
 type CreateAssistant struct{ Set *appsv1.StatefulSet }
-
-// ShareClaim adds a rerun to the owners of a PVC, so that the PVC outlives the source run.
-type ShareClaim struct{ Claim *metav1.PartialObjectMetadata }
 
 // CancelChild sets a child's spec.status, with UID and Version as preconditions.
 type CancelChild struct {
@@ -165,7 +161,6 @@ func (a StoreResolvedDefinition) String() string {
 	return "pin a definition in ResolutionRequest " + a.Request.Name
 }
 func (a CreateAssistant) String() string { return "create StatefulSet " + a.Set.Name }
-func (a ShareClaim) String() string      { return "add an owner to PVC " + a.Claim.Name }
 func (a DeleteObject) String() string    { return "delete " + a.Kind + " " + a.Name }
 
 func (a CancelChild) String() string {

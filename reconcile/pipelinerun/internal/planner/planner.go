@@ -139,7 +139,7 @@ func (p *planner) loadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 
 func (p *planner) statusBuilder() *runstatus.Builder {
 	b := &runstatus.Builder{Run: p.Run, DAG: p.dag, Now: p.now, DefaultTimeout: p.config.DefaultTimeout, Verification: p.Lookup.Condition}
-	if note := p.Run.Annotations[runinfo.AnnotationStatusMessage]; note != "" && p.config.Concurrency.Joined(p.Run) {
+	if note := p.Run.Annotations[crds.AnnotationStatusMessage]; note != "" && p.config.Concurrency.Joined(p.Run) {
 		b.CancelNote = note
 	}
 	return b

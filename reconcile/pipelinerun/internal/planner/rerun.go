@@ -112,7 +112,7 @@ func ClaimsByWorkspace(run *crds.PipelineRun, config *Config) (map[string]string
 func Substituted(run *crds.PipelineRun, spec *crds.PipelineSpec) *crds.PipelineSpec {
 	first := *run
 	first.Name, first.UID = rerun.Origin(run)
-	first.Status.Annotations = map[string]string{runinfo.AnnotationSubstituted: "true"}
+	first.Status.Annotations = map[string]string{crds.StatusSubstituted: "true"}
 	first.Status.ChildReferences = nil
 	p := &planner{Observation: Observation{Run: &first}, config: &Config{}}
 	if f := p.loadPipeline(spec); f != nil {
@@ -124,3 +124,11 @@ func Substituted(run *crds.PipelineRun, spec *crds.PipelineSpec) *crds.PipelineS
 	}
 	return substituted
 }
+
+// mayBecomeSource reports whether a later rerun may need the run's Pipeline. A nested run cannot be rerun.
+func mayBecomeSource(run *crds.PipelineRun) bool { return !runinfo.IsNested(run) }
+
+// ShareClaim adds a rerun to the owners of a PVC, so that the PVC outlives the source run.
+type ShareClaim struct{ Claim *metav1.PartialObjectMetadata }
+
+func (a ShareClaim) String() string { return "add an owner to PVC " + a.Claim.Name }

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/pure"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/pipelinerun/internal/check"
 	"millrace/reconcile/pipelinerun/internal/expand"
@@ -19,7 +20,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/pipelinerun/internal/runstatus"
 	"millrace/reconcile/pipelinerun/internal/scope"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/resolution"
 )
 
@@ -72,14 +72,14 @@ func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRu
 	run.Status.PipelineSpec = p.config.specForStatus(spec)
 	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
-	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{runinfo.AnnotationSubstituted: "true"})
-	runinfo.FreezeControls(&run)
-	delete(run.Status.Annotations, rerun.AnnotationPipeline)
+	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{crds.StatusSubstituted: "true"})
+	controls.Freeze(&run)
+	delete(run.Status.Annotations, crds.StatusSourcePipeline)
 	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {
 		run.Status.Annotations = frozen.Keep(run.Status.Annotations, p.config.DefaultTimeout)
 	}
 	if placement.PerRun && p.config.CanManageObjects && !runinfo.IsNested(p.Run) {
-		run.Status.Annotations[runinfo.AnnotationAssistants] = placement.AssistantName(run.Name, "")
+		run.Status.Annotations[crds.StatusAssistants] = placement.AssistantName(run.Name, "")
 	}
 	return &run
 }
@@ -120,9 +120,9 @@ func pipelineSpec(o *Observation, config *Config) (*crds.PipelineSpec, *failure.
 		return nil, failure.New(crds.PipelineRunReasonResourceVerificationFailed, "%v", o.Lookup.Rejected)
 	case errors.Is(o.Lookup.Err, resolution.ErrInvalid):
 		return nil, failure.Invalid("Failed dryRunValidation for PipelineRun %s: %v", run.Name, o.Lookup.Err)
-	case rerun.IsRerun(run) && o.Lookup.Err != nil:
+	case runinfo.HasCopiedPipeline(run) && o.Lookup.Err != nil:
 		return nil, pipelineUnavailableFailure(run, "%v", o.Lookup.Err)
-	case rerun.IsRerun(run):
+	case runinfo.HasCopiedPipeline(run):
 		return &o.Pipeline.Spec, nil
 	case ref == nil && run.Spec.PipelineSpec == nil:
 		return nil, pipelineUnavailableFailure(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
@@ -154,7 +154,7 @@ func pipelineUnavailableFailure(run *crds.PipelineRun, format string, args ...an
 // runProvenance returns the controller's settings and the source of a remote Pipeline.
 func runProvenance(o *Observation, config *Config) *crds.Provenance {
 	ref := o.Run.Spec.PipelineRef
-	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource || rerun.IsRerun(o.Run) && o.Lookup.Source == nil {
+	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource || runinfo.HasCopiedPipeline(o.Run) && o.Lookup.Source == nil {
 		return config.Provenance
 	}
 	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
@@ -238,7 +238,7 @@ func (p *planner) storeDefinitionActions() []Action {
 			actions, planned = append(actions, storeDefinitionAction(p.Run, ref, *doc, p.now)), append(planned, doc)
 		}
 	}
-	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // the Pipeline is stored only for later reruns, and a nested run cannot be rerun
+	if ref := runinfo.PipelineRef(p.Run); ref != nil && mayBecomeSource(p.Run) {
 		add(ref.ResolverRef, p.Lookup)
 	}
 	for _, t := range p.dag.Tasks {

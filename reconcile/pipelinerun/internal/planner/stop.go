@@ -83,7 +83,7 @@ func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
 			case !t.Final && d.FailedFirst != "" && r.Child != nil && r.Child.UID == "": // just created, so it cannot be cancelled yet
 				plan.Requeue = time.Millisecond
 			case !t.Final && d.FailedFirst != "":
-				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelledRunFinally, failFastMessage(d.FailedFirst))...)
+				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelledRunFinally, siblingFailedMessage(d.FailedFirst))...)
 			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps the nested run's remaining tasks from starting
 				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
 			}
@@ -147,16 +147,6 @@ func (p *planner) failRun(f *failure.Failure) (plan Plan) {
 
 func (p *planner) failUnstartedRun(f *failure.Failure) Plan {
 	return p.writeStatus("the run fails: "+string(f.Reason), p.statusBuilder().Failed(f, p.Run.Status.ChildReferences))
-}
-
-// leavesChildrenRunning reports whether, as in Tekton, this failure lets running children finish.
-func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
-	switch reason {
-	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
-		return o.Unreadable == nil && !runinfo.ControlsOf(o.Run).FailFast
-	default:
-		return false
-	}
 }
 
 func statusTooLargeFailure(run *crds.PipelineRun, err error) *failure.Failure {

@@ -26,22 +26,6 @@ const (
 	LabelPipelineTask = "tekton.dev/pipelineTask"
 )
 
-// Annotations that a parent sets on a nested PipelineRun.
-const (
-	AnnotationStatusMessage = "millrace.dev/status-message" // why the run was cancelled, like a TaskRun's spec.statusMessage
-	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // set if an older release started the parent; see HasLegacyParams
-)
-
-// Status annotations of a PipelineRun.
-const (
-	AnnotationSubstituted     = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
-	AnnotationAssistants      = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
-	AnnotationRejected        = "millrace.dev/rejected."           // key prefix before a task name; the value says why the task's children cannot be created
-	AnnotationMistyped        = "millrace.dev/mistyped."           // key prefix before a task name; the value describes a result whose type does not match a param
-	AnnotationBindingParams   = "millrace.dev/binding-params."     // key prefix before a task name; the value lists the references in workspace bindings that the task's own params replace
-	AnnotationBindingDefaults = "millrace.dev/binding-defaults."   // key prefix before a task name; the value lists the references in workspace bindings for which the task may have a param
-)
-
 // Key returns namespace/name, for messages.
 func Key(run *crds.PipelineRun) string { return run.Namespace + "/" + run.Name }
 
@@ -76,18 +60,18 @@ func IsEndingGracefully(run *crds.PipelineRun) bool {
 // unsubstituted. Such a run keeps that release's params, matrix combinations, child names,
 // workspace paths and timeouts. Changing them halfway could repeat a task or hide its files.
 func IsLegacy(run *crds.PipelineRun) bool {
-	return run.Status.PipelineSpec != nil && run.Status.Annotations[AnnotationSubstituted] == ""
+	return run.Status.PipelineSpec != nil && run.Status.Annotations[crds.StatusSubstituted] == ""
 }
 
 // HasLegacyParams reports whether the run is a legacy run or is nested in one. A nested run
 // must get the same values whether it starts before or after the upgrade.
 func HasLegacyParams(run *crds.PipelineRun) bool {
-	return IsLegacy(run) || IsNested(run) && run.Annotations[AnnotationLegacyParams] != ""
+	return IsLegacy(run) || IsNested(run) && run.Annotations[crds.AnnotationLegacyParams] != ""
 }
 
 // Assistants returns the names of the run's affinity assistants.
 func Assistants(run *crds.PipelineRun) []string {
-	return strings.FieldsFunc(run.Status.Annotations[AnnotationAssistants], func(r rune) bool { return r == ',' })
+	return strings.FieldsFunc(run.Status.Annotations[crds.StatusAssistants], func(r rune) bool { return r == ',' })
 }
 
 // OwnerReference returns the controller reference for objects that the run creates.
@@ -123,6 +107,15 @@ func ContextVariables(run *crds.PipelineRun, pipeline string) map[string]string 
 		"context.pipeline.name":         pipeline,
 	}
 }
+
+// PVCOwnerUID returns the UID of the run that created this run's PVCs. Reruns share those of the original run.
+func PVCOwnerUID(run *crds.PipelineRun) types.UID {
+	_, uid := rerun.Origin(run)
+	return uid
+}
+
+// HasCopiedPipeline reports whether the run is a rerun. Its source run has already validated and substituted the pipeline.
+func HasCopiedPipeline(run *crds.PipelineRun) bool { return rerun.IsRerun(run) }
 
 // PipelineName returns the value of $(context.pipeline.name).
 func PipelineName(run *crds.PipelineRun) string {

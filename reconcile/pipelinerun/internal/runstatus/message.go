@@ -2,15 +2,12 @@ package runstatus
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"millrace/crds"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/failure"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 )
 
 // Blocked describes create requests that the API server rejected and that will be retried.
@@ -95,7 +92,7 @@ func (b *Builder) runningCondition(n taskCounts, blocked Blocked) crds.Condition
 		reason = crds.PipelineRunReasonStopping
 	}
 	message := fmt.Sprintf("Tasks Completed: %d (Failed: %d, Cancelled %d), Incomplete: %d, Skipped: %d",
-		n.completed(), n.failed, n.cancelled, n.incomplete, n.skipped) + b.describeHolds()
+		n.completed(), n.failed, n.cancelled, n.incomplete, n.skipped) + dag.DescribeHolds(b.DAG)
 	if blocked.Message != "" {
 		message += "; " + blocked.Message
 	}
@@ -170,38 +167,4 @@ func (b *Builder) describeDeletedChildren() string {
 		}
 	}
 	return out.String()
-}
-
-// withRerunDetails adds a rerun's reused tasks, repeated tasks and withheld results to the message.
-func (b *Builder) withRerunDetails(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
-	if names := slices.Sorted(maps.Keys(b.DAG.Rerun.Reused)); len(names) > 0 {
-		for i, name := range names {
-			reused := b.DAG.Rerun.Reused[name]
-			if slices.ContainsFunc(reused, func(c rerun.Child) bool { return c.Failed }) {
-				names[i] += " (ignored failure)"
-			} else if t := b.DAG.Task(name); t != nil && t.Matrix != nil {
-				names[i] += fmt.Sprintf(" (%d of its combinations)", len(reused))
-			}
-		}
-		c.Message += fmt.Sprintf("; reused from PipelineRun %q: %s", b.Run.Annotations[crds.AnnotationRerunOf], rerun.List(names))
-	}
-	repeats := make([]string, 0, len(b.DAG.Rerun.Steps))
-	for _, step := range b.DAG.Rerun.Steps {
-		repeats = append(repeats, fmt.Sprintf("%s (%s)", step.Task, step.Reason))
-	}
-	if len(repeats) > 0 {
-		c.Message += "; repeated after success: " + rerun.List(repeats)
-	}
-	if len(withheld) > 0 {
-		c.Message += withheldResultsMessage(withheld)
-	}
-	return c
-}
-
-func withheldResultsMessage(results []crds.PipelineRunResult) string {
-	names := make([]string, len(results))
-	for i, r := range results {
-		names[i] = r.Name
-	}
-	return "; results moved to status.annotations[" + rerun.AnnotationWithheld + "] because their provenance would lack the reused tasks: " + rerun.List(names)
 }

@@ -21,8 +21,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/failure"
-	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
 
@@ -87,7 +85,7 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	status.SkippedTasks = b.skippedTasks()
 	n := countTasks(b.DAG)
 	if n.incomplete > 0 {
-		return b.setCondition(status, b.withRerunDetails(b.withFailedFirst(b.runningCondition(n, blocked)), nil))
+		return b.setCondition(status, b.withDetails(b.runningCondition(n, blocked), nil))
 	}
 	// In a stopped run, Tekton gives every skipped task the run's stop reason. Overwrite the
 	// reasons only on completion, because until then they decide whether dependent tasks run.
@@ -101,7 +99,12 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	if f != nil {
 		return b.completedStatus(status, conditionForFailure(f), withheld)
 	}
-	return b.completedStatus(status, b.withRerunDetails(b.withFailedFirst(b.finalCondition(n)), withheld), withheld)
+	return b.completedStatus(status, b.withDetails(b.finalCondition(n), withheld), withheld)
+}
+
+func (b *Builder) withDetails(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
+	c.Message += dag.DescribeFirstFailure(b.DAG) + b.describeReuse(withheld)
+	return c
 }
 
 // Interrupted returns the final status of a run that is cancelled or has timed out. If
@@ -136,38 +139,23 @@ func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.
 	}
 	status.CompletionTime = pure.CompletionTime(b.Now, *status.StartTime)
 	status.Annotations = maps.Clone(status.Annotations)
-	delete(status.Annotations, runinfo.AnnotationSubstituted)
-	delete(status.Annotations, rerun.AnnotationPipeline)
+	delete(status.Annotations, crds.StatusSubstituted)
+	delete(status.Annotations, crds.StatusSourcePipeline)
 	if len(withheld) > 0 {
 		raw, err := json.Marshal(withheld)
 		if err != nil {
 			panic(err) // encoding strings as JSON cannot fail
 		}
-		status.Annotations[rerun.AnnotationWithheld] = string(raw)
+		status.Annotations[crds.StatusWithheld] = string(raw)
 	}
 	maps.DeleteFunc(status.Annotations, func(key, _ string) bool {
-		return strings.HasPrefix(key, runinfo.AnnotationRejected) || strings.HasPrefix(key, runinfo.AnnotationMistyped)
+		return strings.HasPrefix(key, crds.StatusRejected) || strings.HasPrefix(key, crds.StatusMistyped)
 	})
 	if b.DAG != nil { // sort only on completion; until then, appending keeps the status patches small
 		status.ChildReferences = b.DAG.SortReferences(status.ChildReferences)
 		status.SkippedTasks = b.withReusedTasks(status)
 	}
 	return status
-}
-
-// withReusedTasks adds the tasks that a rerun reused whole to the skipped tasks, because the
-// Dashboard shows any other task without a TaskRun as pending. Call it only on completion: in a
-// running run, a listed task counts as skipped, and so do the tasks that use its results.
-func (b *Builder) withReusedTasks(status crds.PipelineRunStatus) []crds.SkippedTask {
-	skipped := slices.Clip(status.SkippedTasks)
-	for _, t := range b.DAG.Tasks {
-		reused := b.DAG.Rerun.Reused[t.Name]
-		if len(reused) > 0 && t.Recorded && t.State != dag.Skipped &&
-			!slices.ContainsFunc(status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name }) {
-			skipped = append(skipped, crds.SkippedTask{Name: t.Name, Reason: rerun.ReuseReason(reused)})
-		}
-	}
-	return skipped
 }
 
 func (b *Builder) skippedTasks() []crds.SkippedTask {
@@ -180,8 +168,8 @@ func (b *Builder) skippedTasks() []crds.SkippedTask {
 	return all
 }
 
-// pipelineResults returns the pipeline's results, and separately those that a rerun hides from
-// Tekton Chains. It omits a result whose task did not succeed. It fails if a task succeeded without
+// pipelineResults returns the pipeline's results, and separately those that
+// shouldWithholdResult selects. It omits a result whose task did not succeed. It fails if a task succeeded without
 // emitting a referenced result.
 func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult, _ *failure.Failure) {
 	var missing []string
@@ -220,13 +208,4 @@ func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult,
 func (b *Builder) isMissingResultAnError(r reference.Task) bool {
 	from := b.DAG.Task(r.Task)
 	return from == nil || from.State == dag.Succeeded || !b.DAG.IsResultMissing(r)
-}
-
-// shouldWithholdResult reports whether a result names an artifact that depends on reused tasks.
-func (b *Builder) shouldWithholdResult(result string, refs []reference.Task) bool {
-	if len(b.DAG.Rerun.Reused) == 0 || !rerun.IsSubject(result) || !rerun.ChainsWatches(b.Run) {
-		return false
-	}
-	affected := b.DAG.AffectedByReuse()
-	return slices.ContainsFunc(refs, func(r reference.Task) bool { return affected[b.DAG.Task(r.Task)] })
 }

@@ -38,9 +38,9 @@ func (s *Scope) BindingParams(taskSpec func(*graph.Node) *crds.TaskSpec) map[str
 			_, value, _ := findReferencedParam(values, name)
 			whole, isReference := reference.Whole(value.StringVal)
 			if isString(own, name) || isReference && strings.HasSuffix(whole, "[*]") { // an array or object that is not known yet
-				annotations[runinfo.AnnotationBindingParams+t.Name] += "$(" + name + ")"
+				annotations[crds.StatusBindingParams+t.Name] += "$(" + name + ")"
 			} else if spec == nil {
-				annotations[runinfo.AnnotationBindingDefaults+t.Name] += "$(" + name + ")"
+				annotations[crds.StatusBindingDefaults+t.Name] += "$(" + name + ")"
 			}
 		}
 	}
@@ -73,7 +73,7 @@ func isString(v variables.Set, name string) bool {
 func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set {
 	unchanged := map[string]string{}
 	for _, t := range tasks {
-		reference.Each(s.Run.Status.Annotations[runinfo.AnnotationBindingParams+t.Name], func(name string) { unchanged[name] = "$(" + name + ")" })
+		reference.Each(s.Run.Status.Annotations[crds.StatusBindingParams+t.Name], func(name string) { unchanged[name] = "$(" + name + ")" })
 	}
 	return v.With(unchanged)
 }
@@ -81,7 +81,7 @@ func (s *Scope) ForBindings(v variables.Set, tasks ...graph.Node) variables.Set 
 // BindingDefaults returns the values in v that apply to t's bindings only if its TaskRuns have none.
 func (s *Scope) BindingDefaults(v variables.Set, t *graph.Node) map[string]string {
 	defaults := map[string]string{}
-	reference.Each(s.Run.Status.Annotations[runinfo.AnnotationBindingDefaults+t.Name], func(name string) { defaults[name] = v.Text("$(" + name + ")") })
+	reference.Each(s.Run.Status.Annotations[crds.StatusBindingDefaults+t.Name], func(name string) { defaults[name] = v.Text("$(" + name + ")") })
 	return defaults
 }
 

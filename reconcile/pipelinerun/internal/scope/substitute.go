@@ -11,7 +11,6 @@ import (
 	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/pipelinerun/internal/matrix"
 	"millrace/reconcile/pipelinerun/internal/runinfo"
-	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
 
@@ -23,8 +22,8 @@ type variableEnv struct {
 
 // Substitute returns a copy of the pipeline with params, context and workspaces.NAME.bound replaced.
 func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
-	if rerun.IsRerun(s.Run) {
-		return s.Spec, nil // a rerun copies its source run's pipeline, which is already substituted
+	if runinfo.HasCopiedPipeline(s.Run) {
+		return s.Spec, nil
 	}
 	first := s.variablesForStoredSpec(s.params)
 	later := first

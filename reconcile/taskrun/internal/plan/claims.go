@@ -16,12 +16,9 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// annotationClaimsState is a status annotation that is set once an attempt may have written to the
-// run's PVCs. Step states cannot show this, because a pod may be deleted before they are stored.
-const (
-	annotationClaimsState = "millrace.dev/workspace-claims"
-	claimsInUse           = "in-use"
-)
+// claimsInUse is the value of crds.StatusWorkspaceClaims. Step states cannot show that a PVC was
+// used, because a pod may be deleted before they are stored.
+const claimsInUse = "in-use"
 
 // createdClaimNames returns the names of the PVCs that the run or its PipelineRun created.
 func createdClaimNames(run *crds.TaskRun, c workspace.Config) []string {
@@ -33,7 +30,7 @@ func createdClaimNames(run *crds.TaskRun, c workspace.Config) []string {
 }
 
 func parentPipelineClaims(run *crds.TaskRun) []string {
-	return strings.FieldsFunc(run.Annotations[annotationPipelineClaims], func(r rune) bool { return r == ',' })
+	return strings.FieldsFunc(run.Annotations[crds.AnnotationPipelineClaims], func(r rune) bool { return r == ',' })
 }
 
 // annotationsWithPVCsInUse returns status annotations, with the run's PVCs marked as used.
@@ -41,13 +38,13 @@ func annotationsWithPVCsInUse(run *crds.TaskRun, annotations map[string]string, 
 	if len(taskspec.Claims(run, c)) == 0 {
 		return annotations
 	}
-	return pure.Merged(annotations, map[string]string{annotationClaimsState: claimsInUse})
+	return pure.Merged(annotations, map[string]string{crds.StatusWorkspaceClaims: claimsInUse})
 }
 
 // ensureClaims creates the run's PVCs. Once an attempt has used them, it only checks that they
 // exist: a retry must not continue on an empty volume.
 func ensureClaims(run *crds.TaskRun, claims []*corev1.PersistentVolumeClaim) []Action {
-	used := run.Status.Annotations[annotationClaimsState] == claimsInUse
+	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse
 	var actions []Action
 	for _, claim := range claims {
 		if used {
@@ -105,6 +102,3 @@ func claimLostError(run *crds.TaskRun, claim string) *failure.Error {
 	}
 	return failure.Newf(crds.TaskRunReasonClaimLost, "the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)
 }
-
-// annotationPipelineClaims lists the PVCs that the parent PipelineRun created for the run.
-const annotationPipelineClaims = "millrace.dev/pipeline-claims"

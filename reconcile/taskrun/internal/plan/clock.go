@@ -115,7 +115,7 @@ func (c runClock) retryDelay() time.Duration {
 
 // pendingReportTime returns when the run starts to report why its pod is pending. The delay saves
 // status writes for pods that start quickly. It ignores a pod creation time that is in the future,
-// and that of a prestarted pod.
+// and that of an adopted pod.
 func (c runClock) pendingReportTime(pod *corev1.Pod) time.Time {
 	created := pod.CreationTimestamp.Time
 	if started := c.run.Status.StartTime; started != nil && (created.After(c.now) || layout.WasAdopted(pod)) {

@@ -87,9 +87,9 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	policy := retryPolicyOf(&pl.Observation)
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	if retried {
-		if unlisted := policy.unlistedFailure(condition); unlisted != "" {
+		if why := policy.rejection(condition); why != "" {
 			retried = false
-			condition.Message += "; not retried: " + crds.AnnotationRetryOn + " does not list " + unlisted
+			condition.Message += "; not retried: " + why
 		}
 	}
 	var p Plan

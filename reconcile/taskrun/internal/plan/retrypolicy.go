@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/reconcile/controls"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/retrywait"
 	"millrace/reconcile/taskrun/internal/status"
@@ -17,8 +18,7 @@ type retryPolicy struct{ *Observation }
 func retryPolicyOf(o *Observation) retryPolicy { return retryPolicy{o} }
 
 // annotation returns a retry annotation of the run, or else of a Task whose annotations the
-// run has not inherited yet. Callers treat an invalid value as absent: it fails validation when the
-// run starts, but an older release may have started the run.
+// run has not inherited yet.
 func (r retryPolicy) annotation(name string) string {
 	value, ok := r.Run.Annotations[name]
 	if !ok && r.Task != nil {
@@ -43,13 +43,12 @@ func (r retryPolicy) withInheritance(p Plan) Plan {
 	return p
 }
 
-// unlistedFailure describes a failure that the retry-on annotation does not list. It returns "" if
-// the failure may be retried.
-func (r retryPolicy) unlistedFailure(failed crds.Condition) string {
-	on, err := crds.ParseRetryOn(r.annotation(crds.AnnotationRetryOn))
-	if err != nil {
-		return ""
-	}
+func (r retryPolicy) settings() controls.RetryPolicy {
+	return controls.RetryPolicy{On: r.annotation(crds.AnnotationRetryOn), Backoff: r.annotation(crds.AnnotationRetryBackoff)}
+}
+
+// rejection returns why the policy does not retry a failure, or "" if it may be retried.
+func (r retryPolicy) rejection(failed crds.Condition) string {
 	pod := r.Pod
 	if !r.OwnsPod() {
 		pod = nil
@@ -58,27 +57,13 @@ func (r retryPolicy) unlistedFailure(failed crds.Condition) string {
 	if cause.Reason == crds.TaskRunReasonTimedOut && r.nodeProblem() != "" {
 		cause.Evicted = true
 	}
-	switch {
-	case slices.Contains(on.Reasons, cause.Reason), slices.Contains(on.ExitCodes, cause.ExitCode):
-		return ""
-	case cause.Evicted && slices.Contains(on.Reasons, crds.TaskRunReasonPodEvicted):
-		return ""
-	case cause.ExitCode != 0:
-		return fmt.Sprintf("%s or exit code %d", cause.Reason, cause.ExitCode)
-	case cause.Evicted && cause.Reason != crds.TaskRunReasonPodEvicted:
-		return fmt.Sprintf("%s or %s", cause.Reason, crds.TaskRunReasonPodEvicted)
-	default:
-		return string(cause.Reason)
-	}
+	return r.settings().Rejection(cause)
 }
 
 // decisionWait returns how long to wait before judging a completed pod, if evictions are
 // retried and a step was killed. The kubelet can report the step's exit before the eviction.
 func (r retryPolicy) decisionWait(now time.Time) time.Duration {
-	if !r.Run.IsRetriable() {
-		return 0
-	}
-	if on, _ := crds.ParseRetryOn(r.annotation(crds.AnnotationRetryOn)); !slices.Contains(on.Reasons, crds.TaskRunReasonPodEvicted) {
+	if !r.Run.IsRetriable() || !r.settings().ListsEviction() {
 		return 0
 	}
 	return status.KilledStepWait(r.Pod, now)
@@ -87,19 +72,12 @@ func (r retryPolicy) decisionWait(now time.Time) time.Duration {
 // retryTime returns when the retry that follows the last of attempts may start, or the zero time
 // without a backoff. It depends only on the stored run, so a restart does not move it.
 func (r retryPolicy) retryTime(attempts []crds.TaskRunStatus) time.Time {
-	backoff, _ := crds.ParseRetryBackoff(r.annotation(crds.AnnotationRetryBackoff))
 	n := len(attempts)
-	if backoff == 0 || r.hasInvalidRetryOn() || n == 0 || attempts[n-1].CompletionTime == nil {
+	delay := r.settings().Delay(n)
+	if delay == 0 || n == 0 || attempts[n-1].CompletionTime == nil {
 		return time.Time{}
 	}
-	return attempts[n-1].CompletionTime.Add(crds.RetryDelay(backoff, n))
-}
-
-// hasInvalidRetryOn reports whether retry-on is mistyped. The backoff must not delay that error.
-func (r retryPolicy) hasInvalidRetryOn() bool {
-	value := r.annotation(crds.AnnotationRetryOn)
-	_, err := crds.ParseRetryOn(value)
-	return value != "" && err != nil
+	return attempts[n-1].CompletionTime.Add(delay)
 }
 
 // toBeRetried returns the condition of a run between two attempts. attempts must not be empty.

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/crds"
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
@@ -45,7 +46,7 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 		}
 		late = append(late, values)
 	}
-	if hashPod(wanted) != waiting.Annotations[layout.AnnotationPodHash] {
+	if hashPod(wanted) != waiting.Annotations[crds.AnnotationPodHash] {
 		return Adoption{}, errPodDiffers
 	}
 	a := Adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations())}
@@ -53,7 +54,7 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 		delete(a.Annotations, layout.AnnotationReady) // keep a value that admission has set
 	}
 	a.Labels[layout.LabelTaskRun] = new(ordinary.Labels[layout.LabelTaskRun]) // a pod that lost this label is not cached
-	a.Annotations[layout.AnnotationLateValues] = new(string(encodeJSON(late)))
+	a.Annotations[crds.AnnotationLateValues] = new(string(encodeJSON(late)))
 	if annotationBytes(waiting.Annotations, a.Annotations) > maxAnnotationBytes {
 		return Adoption{}, errors.New("the late values are too large for an annotation")
 	}

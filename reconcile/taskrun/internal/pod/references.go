@@ -67,7 +67,7 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 
 // newMarker returns a hash of a step's texts, so that no task result in them can contain it. The
 // run's identity makes it unpredictable for the author of a ConfigMap or Secret. A child run uses
-// its parent's UID, because its pod may be prestarted before it has one.
+// its parent's UID, because its pod may be created before the child exists.
 func (b podBuilder) newMarker(texts []*string) string {
 	uid := b.Run.UID
 	if parent := metav1.GetControllerOfNoCopy(b.Run); parent != nil {

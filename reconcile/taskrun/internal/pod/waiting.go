@@ -29,7 +29,7 @@ func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelW
 
 // lateAnnotations is like lateLabels, for annotations.
 func lateAnnotations() []string {
-	return []string{layout.AnnotationReady, layout.AnnotationPodHash, layout.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
+	return []string{layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
 }
 
 // Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
@@ -39,7 +39,7 @@ func Waiting(predicted *corev1.Pod) *corev1.Pod {
 		return nil
 	}
 	pod := waitingForm(predicted)
-	pod.Annotations[layout.AnnotationPodHash] = hashPod(pod)
+	pod.Annotations[crds.AnnotationPodHash] = hashPod(pod)
 	return pod
 }
 
@@ -55,7 +55,7 @@ func waitingForm(ordinary *corev1.Pod) *corev1.Pod {
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: lateValuesVolume, VolumeSource: corev1.VolumeSource{
 		DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
 			Path:     lateValuesFile,
-			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + layout.AnnotationLateValues + "']"},
+			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + crds.AnnotationLateValues + "']"},
 		}}},
 	}})
 	for i, c := range stepsOf(pod) {

@@ -6,24 +6,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/controls"
 )
 
-// A Cause is what a retry policy knows about a failed attempt.
-type Cause struct {
-	Reason   crds.TaskRunReason // never FailureIgnored
-	ExitCode int32              // of the first failed step; 0 unless a step's own failure ended the attempt
-	// Evicted is set if the cluster stopped the pod, whatever Reason says. Drains, preemption by the
-	// scheduler and NoExecute taints delete the pod. Every deletion counts, because the pod, which
-	// alone shows who deleted it, may be gone before the controller reads it.
-	Evicted bool
-}
-
 // CauseOf returns the cause of an attempt that failed with this reason. pod is nil if it has none.
-func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) Cause {
+func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
 	if reason == crds.TaskRunReasonFailureIgnored && pod != nil {
 		reason, _ = failureCause(pod)
 	}
-	cause := Cause{Reason: reason}
+	cause := controls.Cause{Reason: reason}
 	switch {
 	case reason == crds.TaskRunReasonPodEvicted, reason == crds.TaskRunReasonPodDeleted:
 		cause.Evicted = true

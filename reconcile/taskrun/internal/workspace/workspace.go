@@ -266,7 +266,7 @@ func volumeName(seed, workspace string) string {
 }
 
 // volumeSeed returns the text from which a run's volume names are derived. A PipelineRun's child
-// does not use its own UID, because its pod may be prestarted before it has one. Older releases did,
+// does not use its own UID, because its pod may be created before the child exists. Older releases did,
 // so a run keeps those names if its stored task refers to one.
 func volumeSeed(run *crds.TaskRun, bindings []crds.WorkspaceBinding) string {
 	uid, parent := string(run.UID), metav1.GetControllerOfNoCopy(run)

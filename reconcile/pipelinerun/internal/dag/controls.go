@@ -1,0 +1,181 @@
+package dag
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/reconcile/controls"
+)
+
+// loadControls reads the controls, and the decision to fail fast, from the run's status.
+func loadControls(d *DAG) {
+	d.Controls, d.FailedFirst = controls.Of(d.Scope.Run), d.Scope.Run.Status.Annotations[crds.StatusFailedFirst]
+	if d.FailedFirst == "" {
+		return
+	}
+	for _, t := range d.Order {
+		t.failingFast = true
+		if t.State == Cancelled {
+			t.State = t.stateFromRuns()
+		}
+	}
+}
+
+// FirstFailure returns the task that must make the run fail fast now, or nil. Call it after
+// Evaluate. A run that was cancelled or has timed out already cancels its children, for that reason.
+func FirstFailure(d *DAG) (first *Task) {
+	if !d.Controls.FailFast || d.FailedFirst != "" || d.Scope.Run.IsGracefullyCancelled() || d.Expired.Pipeline || d.Expired.Tasks {
+		return nil
+	}
+	var firstVersion string
+	// Child summaries hold no timestamps, so resourceVersions order the failures that one reconcile
+	// finds. A failure without a child has no version, and sorts first.
+	consider := func(t *Task, version string) {
+		if first == nil || CompareNames(version, firstVersion) < 0 {
+			first, firstVersion = t, version
+		}
+	}
+	for _, t := range d.Order {
+		if t.State == Invalid || t.Rejection != nil && !t.IgnoresFailure() {
+			consider(t, "")
+		}
+		for _, r := range t.Runs {
+			switch {
+			case t.stateFromChild(r.Child) != Failed:
+			case r.Child != nil:
+				consider(t, r.Child.Version)
+			case r.alreadyInStatus: // the child was deleted; otherwise it is about to be created
+				consider(t, "")
+			}
+		}
+	}
+	return first
+}
+
+// hasFailure reports whether a failure stops the run. Fail fast does not wait for the other combinations of a failed matrix.
+func hasFailure(d *DAG) bool {
+	return d.FailedFirst != "" || slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
+}
+
+// firstFailedRun returns the position in Runs of the first child that failed, or -1.
+func (t *Task) firstFailedRun() int {
+	return slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateFromChild(r.Child) == Failed })
+}
+
+// stoppedEarly reports whether from lacks results that t needs only because some of its combinations
+// did not start, or because fail fast cancelled it. That does not make t invalid.
+func stoppedEarly(d *DAG, from, t *Task) bool {
+	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
+	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
+}
+
+// A Hold says how many children of a Ready task wait for a slot, and under which limit.
+type Hold struct {
+	Children      int
+	ByMatrixLimit bool // false if the limit of the whole run holds them back
+}
+
+// unfinishedChildren counts the task's children that take a slot. A reused or deleted child takes
+// none. A stale cache can only make the count too high, because a completed child stays completed.
+func (t *Task) unfinishedChildren() (n int) {
+	for _, r := range t.Runs {
+		if r.Child != nil && !r.Child.Done() {
+			n++
+		}
+	}
+	return n
+}
+
+func countUsedSlots(d *DAG) (used int) {
+	if d.Controls.MaxParallel > 0 {
+		for _, t := range d.Tasks {
+			used += t.unfinishedChildren()
+		}
+	}
+	return used
+}
+
+// freeSlots returns how many more children t may start now, and which limit is the stricter one.
+func freeSlots(d *DAG, t *Task) (free int, byMatrixLimit bool) {
+	return d.Controls.FreeSlots(t.PipelineTask, d.usedSlots, t.unfinishedChildren())
+}
+
+// unstoredLimitedSize returns the size of a matrix that is about to start under a limit, or 0.
+func unstoredLimitedSize(d *DAG, t *Task) int {
+	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.Controls.MatrixLimit(t.PipelineTask) > 0)
+	if !limited || t.State != Ready || t.size > 0 || !d.loadReferencedResults(t) {
+		return 0
+	}
+	combinations, _ := d.Scope.Combinations(t.Node) // Start reports a failure
+	return len(combinations)
+}
+
+// withinLimits sets how many children of each upcoming task will get a slot as soon as the task is
+// ready, and drops the tasks that may get none. It prefers predicting too few to too many.
+func withinLimits(d *DAG, upcoming []Upcoming) (allowed []Upcoming) {
+	if !d.Controls.HasLimits() {
+		return upcoming
+	}
+	predicted := make(map[*Task]Upcoming, len(upcoming))
+	for _, u := range upcoming {
+		predicted[u.Task] = u
+	}
+	used := d.usedSlots
+	for _, t := range d.Tasks { // slots are given out in this order
+		u, ok := predicted[t]
+		if !ok && !mayStartNext(d, t) {
+			continue
+		}
+		wanted := d.Scope.MaxChildren(t.Node)
+		if limit := d.Controls.MatrixLimit(t.PipelineTask); limit > 0 {
+			wanted = min(wanted, limit)
+		}
+		u.MaxChildren = wanted
+		if limit := d.Controls.MaxParallel; limit > 0 {
+			u.MaxChildren = min(wanted, limit-used+len(u.After)) // the TaskRuns in After free their slots first
+		}
+		if ok && u.MaxChildren > 0 {
+			allowed = append(allowed, u)
+		}
+		used += wanted
+	}
+	return allowed
+}
+
+// mayStartNext reports whether t waits for a slot, or only for tasks that have started.
+func mayStartNext(d *DAG, t *Task) bool {
+	unstarted := func(other *Task) bool { return other.State == Waiting }
+	return t.State == Ready || t.State == Waiting && !t.Final && !d.anyDependency(t, unstarted)
+}
+
+// DescribeHolds says how many children wait for each parallelism limit. The numbers change only
+// when a task becomes ready, starts or is skipped, so they need no status write of their own.
+func DescribeHolds(d *DAG) string {
+	const maxMatrices = 5 // keeps the message short
+	var parts []string
+	heldByRun := 0
+	for _, t := range d.Tasks {
+		switch {
+		case t.Hold.Children == 0 || t.State.Done():
+		case !t.Hold.ByMatrixLimit:
+			heldByRun += t.Hold.Children
+		case len(parts) < maxMatrices:
+			parts = append(parts, fmt.Sprintf("; %d of task %q waiting for %s=%d",
+				t.Hold.Children, t.Name, crds.AnnotationMatrixMaxParallel, d.Controls.MatrixLimits.For(t.Name)))
+		}
+	}
+	if heldByRun > 0 {
+		parts = slices.Insert(parts, 0, fmt.Sprintf("; %d waiting for %s=%d", heldByRun, crds.AnnotationMaxParallel, d.Controls.MaxParallel))
+	}
+	return strings.Join(parts, "")
+}
+
+// DescribeFirstFailure names the task that made the run fail fast, or returns "".
+func DescribeFirstFailure(d *DAG) string {
+	if d.FailedFirst == "" {
+		return ""
+	}
+	return fmt.Sprintf("; fail-fast: task %q failed first", d.FailedFirst)
+}
