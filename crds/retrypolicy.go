@@ -39,7 +39,8 @@ func ParseRetryOn(value string) (RetryOn, error) {
 		} else if slices.Contains(retryReasons(), TaskRunReason(item)) {
 			on.Reasons = append(on.Reasons, TaskRunReason(item))
 		} else {
-			return RetryOn{}, fmt.Errorf("%.80q is not an exit code or a reason that can be retried; list, separated by commas, exit codes from 1 to 255 or any of %v", item, retryReasons())
+			return RetryOn{}, fmt.Errorf("%.80q is not an exit code or a reason that can be retried; "+
+				"list, separated by commas, exit codes from 1 to 255 or any of %v", item, retryReasons())
 		}
 	}
 	return on, nil

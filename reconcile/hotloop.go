@@ -156,7 +156,10 @@ func (l *hotLoopDetector) alarms() []Alarm {
 		if s.throttleDelay == 0 {
 			continue
 		}
-		a := Alarm{Key: key, Kind: HotLoop, Since: s.startedAt, Runs: s.selfTriggeredCount, Delay: s.throttleDelay, Until: s.lastReconcileAt.Add(s.throttleDelay), Err: s.lastPanic}
+		a := Alarm{
+			Key: key, Kind: HotLoop, Since: s.startedAt, Runs: s.selfTriggeredCount,
+			Delay: s.throttleDelay, Until: s.lastReconcileAt.Add(s.throttleDelay), Err: s.lastPanic,
+		}
 		if s.panicCount > 0 {
 			a.Kind, a.Runs = Poison, s.panicCount
 		}

@@ -173,7 +173,8 @@ func restorePreserved(object map[string]any, diffs []fieldDiff) {
 // list.
 func (c fieldDiff) isSafeToRestore() bool {
 	if len(c.Path) == 0 {
-		return hasOnlyKeys(c.RoundTripped, "spec", "status") && hasOnlyKeys(c.Original, "spec", "status") && isObjectOrNil(c.Original["spec"]) && isObjectOrNil(c.Original["status"])
+		return hasOnlyKeys(c.RoundTripped, "spec", "status") && hasOnlyKeys(c.Original, "spec", "status") &&
+			isObjectOrNil(c.Original["spec"]) && isObjectOrNil(c.Original["status"])
 	}
 	switch {
 	case c.Path[0] == "spec" || c.Path[0] == "status":
@@ -182,7 +183,8 @@ func (c fieldDiff) isSafeToRestore() bool {
 		return false
 	case len(c.Path) == 1:
 		annotations, _ := c.Original["annotations"].(map[string]any)
-		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") && isStringMapOrNil(c.Original["annotations"]) && hasNoReservedAnnotations(annotations)
+		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") &&
+			isStringMapOrNil(c.Original["annotations"]) && hasNoReservedAnnotations(annotations)
 	default:
 		return len(c.Path) == 2 && c.Path[1] == "annotations" && isStringMapOrNil(c.Original) && hasNoReservedAnnotations(c.Original)
 	}

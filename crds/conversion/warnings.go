@@ -62,7 +62,8 @@ func Removed(raw []byte) field.ErrorList {
 	for _, c := range takePreservedFields(object, AnnotationKept) {
 		for _, f := range []struct{ name, successor string }{{"conditions", "when"}, {"serviceAccountNames", "taskRunSpecs"}} {
 			if list, _ := c.Original[f.name].([]any); len(list) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
-				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
+				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name),
+					fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
 			}
 		}
 		if object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec.timeouts" && losesTimeout(c) {

@@ -203,7 +203,8 @@ func (c *fieldChecker) checkScalar(value any, t reflect.Type, fldPath *field.Pat
 func (c *fieldChecker) checkQuantity(value any, fldPath *field.Path) any {
 	var q resource.Quantity
 	if !canDecode(value, &q) {
-		c.addMalformed(fldPath, value, `not a quantity: use a number with an optional suffix, for example "1Gi" or "512Mi" for memory and storage, "500m" or "2" for CPU`)
+		c.addMalformed(fldPath, value,
+			`not a quantity: use a number with an optional suffix, for example "1Gi" or "512Mi" for memory and storage, "500m" or "2" for CPU`)
 	} else if _, fraction := value.(float64); fraction {
 		c.Changed = true
 		return q.String()

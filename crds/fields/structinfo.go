@@ -75,7 +75,9 @@ func structInfoFor(t reflect.Type, isV1Beta1 bool) structInfo {
 	members := map[string]jsonField{}
 	for f := range t.Fields() {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			members[name] = jsonField{goType: f.Type, unknownPolicy: unknownFieldPolicyOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
+			members[name] = jsonField{
+				goType: f.Type, unknownPolicy: unknownFieldPolicyOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options),
+			}
 		} else if f.Anonymous {
 			maps.Copy(members, structInfoFor(f.Type, isV1Beta1).jsonFields)
 		}

@@ -57,7 +57,9 @@ func adjustFieldsForV1Beta1(typeName string, members map[string]jsonField) {
 		alias("stepSpecs", "stepOverrides")
 		alias("sidecarSpecs", "sidecarOverrides")
 	case "TaskRef", "PipelineRef":
-		members["bundle"] = jsonField{goType: reflect.TypeFor[string](), portableForm: "Tekton rejects bundle: use resolver: bundles with the params bundle, name and kind"}
+		members["bundle"] = jsonField{
+			goType: reflect.TypeFor[string](), portableForm: "Tekton rejects bundle: use resolver: bundles with the params bundle, name and kind",
+		}
 	case "ResolverRef":
 		members["resource"] = jsonField{goType: members["params"].goType, portableForm: "Tekton has renamed this field: use params"}
 	}

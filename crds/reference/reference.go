@@ -124,7 +124,8 @@ var stepArtifactPattern = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
 
 // IsStepArtifact reports whether a name refers to a step's inputs or outputs.
 func IsStepArtifact(name string) bool {
-	return strings.HasPrefix(name, "steps.") && stepArtifactPattern.MatchString(name[:min(len(name), 128)]) // only the start of the name is matched; any valid step name fits in it
+	// Only the start of the name is matched; any valid step name fits in it.
+	return strings.HasPrefix(name, "steps.") && stepArtifactPattern.MatchString(name[:min(len(name), 128)])
 }
 
 // IsArtifact reports whether a name is one of Tekton's artifact variables.

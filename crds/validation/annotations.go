@@ -39,8 +39,10 @@ func ValidAnnotations(kind string, annotations map[string]string) map[string]str
 
 // ChecksAnnotation reports whether an annotation is one that users set for Millrace, or resembles one.
 func ChecksAnnotation(name string) bool {
-	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) ||
-		strings.HasPrefix(name, crds.KeyPrefix) && slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
+	return strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) ||
+		strings.HasPrefix(name, crds.KeyPrefix+"rerun") || resemblesPrestart(name) || resemblesControl(name) ||
+		strings.HasPrefix(name, crds.KeyPrefix) &&
+			slices.ContainsFunc(knownAnnotations(), func(known string) bool { return fields.Resembles(name, strings.ReplaceAll(known, "-", "")) })
 }
 
 type runWithCondition interface {
@@ -65,7 +67,8 @@ func InFlight(object metav1.Object) bool {
 }
 
 func knownAnnotations() []string {
-	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
+	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
+		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationPrestart)
 }
 
 // writtenByController reports whether the controller or the CLI puts an annotation on runs, so that

@@ -77,7 +77,8 @@ func (r *validationReport) validateMatrixLimits(annotations map[string]string, s
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(limits.ByTask)) {
-		r.addInvalidf(annotationPath(nil, crds.AnnotationMatrixMaxParallel), value, "the pipeline has no task %q with a matrix; correct the name or remove its limit", name)
+		r.addInvalidf(annotationPath(nil, crds.AnnotationMatrixMaxParallel), value,
+			"the pipeline has no task %q with a matrix; correct the name or remove its limit", name)
 	}
 }
 

@@ -63,5 +63,8 @@ func checkArtifactPlacement(name string, rules fieldRules) *refProblem {
 	if rules.allowsStepResults || rules.isScript || !reference.IsStepArtifact(name) {
 		return nil
 	}
-	return &refProblem{isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step artifacts are available only in script, env, command and args of later steps: move the reference there"}
+	return &refProblem{
+		isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0,
+		message: "step artifacts are available only in script, env, command and args of later steps: move the reference there",
+	}
 }

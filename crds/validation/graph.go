@@ -109,9 +109,11 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 	tektonChecks := text.Place == graph.Params || text.Place == graph.When
 	switch {
 	case ref.Kind == reference.State && !t.currentTask.Final:
-		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref, "task status is available only in finally tasks: move the task to finally, or use a result")
+		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref,
+			"task status is available only in finally tasks: move the task to finally, or use a result")
 	case ref.Kind == reference.State && ref.Task != "" && (source == nil || source.Final):
-		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
+		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref,
+			fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
 	case ref.Kind == reference.Output && !t.Artifacts:
 		t.reportInvalidRef(text.Place == graph.Params, text, ref, artifactsDisabledMessage)
 	case source == nil || ref.Kind == reference.State: // graph.Draw reports unknown tasks, and the cases above cover invalid status references
@@ -127,7 +129,8 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, source *graph.Node) {
 	tektonChecks := text.Place == graph.Params && !t.currentTask.Final
 	if source.Matrix != nil && !ref.Whole {
-		t.reportInvalidRef(tektonChecks, text, ref, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
+		t.reportInvalidRef(tektonChecks, text, ref,
+			fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
 		return
 	}
 	if source.TaskSpec == nil || source.TaskSpec.IsCustom() {
@@ -135,7 +138,8 @@ func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, sour
 	}
 	if kind, declared := t.resultTypes[resultKey{ref.Task, ref.Result}]; declared {
 		if source.Matrix != nil && kind != crds.ParamTypeString {
-			t.reportInvalidRef(tektonChecks, text, ref, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
+			t.reportInvalidRef(tektonChecks, text, ref,
+				fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
 		}
 		return
 	}

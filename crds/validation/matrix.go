@@ -39,7 +39,8 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 		}
 	}
 	if limit := r.maxMatrixCombinations(); minCombinations(m, limit) > limit {
-		r.addInvalidf(matrixPath, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
+		r.addInvalidf(matrixPath, field.OmitValueType{},
+			"the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
 	}
 }
 

@@ -12,6 +12,7 @@ const maxNameLength = validation.LabelValueMaxLength
 // validateMetadata checks the name's length. The API server truncates generated names to fit.
 func (r *validationReport) validateMetadata(meta *metav1.ObjectMeta) {
 	if n := len(meta.Name); n > maxNameLength {
-		r.addInvalidf(field.NewPath("metadata", "name"), field.OmitValueType{}, "the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
+		r.addInvalidf(field.NewPath("metadata", "name"), field.OmitValueType{},
+			"the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
 	}
 }

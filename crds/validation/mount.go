@@ -19,7 +19,8 @@ const internalVolumePrefix = "tekton-internal-"
 func (r *validationReport) validateMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
 	for i, mount := range mounts {
 		if isUnderTektonDir(mount.MountPath) {
-			r.addInvalidf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+			r.addInvalidf(fldPath.Index(i).Child("mountPath"), mount.MountPath,
+				"paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
 		}
 		if strings.HasPrefix(mount.Name, internalVolumePrefix) {
 			r.addInvalidf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
@@ -33,7 +34,8 @@ func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount,
 	for i, mount := range mounts {
 		switch {
 		case isUnderTektonDir(mount.MountPath):
-			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+			r.warnRunWillFailf(fldPath.Index(i).Child("mountPath"), mount.MountPath,
+				"paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
 		case strings.HasPrefix(mount.Name, internalVolumePrefix):
 			r.warnRunWillFailf(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		}

@@ -48,7 +48,8 @@ func (r *validationReport) validateParamSpec(spec crds.ParamSpec, fldPath *field
 		return
 	}
 	if spec.Default != nil && defaulting.ValueType(*spec.Default) != kind {
-		r.addInvalidf(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
+		r.addInvalidf(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them",
+			defaulting.ValueType(*spec.Default), kind)
 	}
 	r.validateProperties(spec.Properties, fldPath.Child("properties"))
 	r.validateEnum(spec, kind, fldPath)

@@ -39,7 +39,8 @@ func (r *validationReport) validatePipelineResult(value crds.ParamValue, sources
 		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
 	})
 	if found == 0 {
-		r.addInvalidf(fldPath, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
+		r.addInvalidf(fldPath, field.OmitValueType{},
+			"a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		return
 	}
 	r.validateResultString(value.StringVal, sources, fldPath)

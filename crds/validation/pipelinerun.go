@@ -79,7 +79,8 @@ func (r *validationReport) rejectResultRefs(param crds.Param, fldPath *field.Pat
 		}
 	})
 	if first != "" {
-		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
+		r.addInvalidf(fldPath, field.OmitValueType{},
+			"$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
 	}
 }
 
@@ -127,7 +128,8 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	}
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warnf(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
+			r.warnf(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional",
+				w.Name)
 		}
 	}
 	tasks := map[string]bool{}
@@ -136,7 +138,8 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	}
 	for i, s := range run.Spec.TaskRunSpecs {
 		if !tasks[s.PipelineTaskName] {
-			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"), "the run will fail: the pipeline has no task %q: correct the name", s.PipelineTaskName)
+			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"),
+				"the run will fail: the pipeline has no task %q: correct the name", s.PipelineTaskName)
 		}
 	}
 }

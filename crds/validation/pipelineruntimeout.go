@@ -45,9 +45,11 @@ func (r *validationReport) validatePhaseTimeout(timeout *metav1.Duration, pipeli
 func (r *validationReport) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
 	case pipelineTimeout == 0 && tasks+finally > 0 && !r.Strict:
-		r.addForbiddenf(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
+		r.addForbiddenf(fldPath.Child("finally"),
+			"tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
 	case pipelineTimeout > 0 && tasks <= pipelineTimeout && finally <= pipelineTimeout && tasks+finally > pipelineTimeout:
-		r.addInvalidf(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
+		r.addInvalidf(fldPath.Child("finally"), finally.String(),
+			"tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
 	}
 }
 
@@ -61,7 +63,8 @@ func (r *validationReport) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipe
 	}
 	for i, override := range spec.TaskRunSpecs {
 		if override.Timeout != nil && override.Timeout.Duration > limit {
-			r.addInvalidf(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
+			r.addInvalidf(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(),
+				"exceeds %s (%s): shorten it, or raise that timeout", name, limit)
 		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[string]bool, fldPath *field.Path) {
 	switch {
 	case len(validation.IsDNS1123Label(t.Name)) > 0:
-		r.addInvalidf(fldPath.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
+		r.addInvalidf(fldPath.Child("name"), t.Name,
+			"invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
 	case names[t.Name]:
 		r.addInvalidf(fldPath.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
 	}
@@ -30,7 +31,8 @@ func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[
 		r.warnf(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if t.Timeout != nil && t.Timeout.Duration < 0 {
-		r.warnRunWillFailf(fldPath.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
+		r.warnRunWillFailf(fldPath.Child("timeout"), t.Timeout.Duration.String(),
+			"must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 

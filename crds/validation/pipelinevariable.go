@@ -87,7 +87,8 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	v, _ := reference.Of("params", name)
 	switch {
 	case first == nil:
-	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // the param exists, and the run may pass a value whose type fits the reference
+	// The param exists, and the run may pass a value whose type fits the reference.
+	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)):
 		r.warnf(fldPath, "$(%s): %s", name, first.message)
 	case first.isError && !known.allowsUndeclared:
 		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
@@ -113,12 +114,14 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 	case info.paramType == crds.ParamTypeArray && (indexed || isolated && position == arrayElement || isolated && v.Whole() && position != stringOnly):
 		return nil
 	case info.paramType == crds.ParamTypeArray:
-		return refError("array param %q cannot be part of a string: use $(params.%s[*]) as a whole value or element, or index it as in $(params.%s[0])", v.Name, v.Name, v.Name)
+		return refError("array param %q cannot be part of a string: use $(params.%s[*]) as a whole value or element, or index it as in $(params.%s[0])",
+			v.Name, v.Name, v.Name)
 	case info.paramType != crds.ParamTypeObject, keyed && (hasKey || len(info.objectKeys) == 0), isolated && v.Whole() && position == wholeValue:
 		return nil
 	case keyed:
 		return refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)
 	default:
-		return refError("object param %q cannot be part of a string: use $(params.%s[*]) as the whole value, or select a key with $(params.%s.<key>)", v.Name, v.Name, v.Name)
+		return refError("object param %q cannot be part of a string: use $(params.%s[*]) as the whole value, or select a key with $(params.%s.<key>)",
+			v.Name, v.Name, v.Name)
 	}
 }

@@ -25,7 +25,8 @@ func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPa
 	case from.Resolver == "":
 		r.validateRefName(name, fldPath.Child("name"))
 	case from.Resolver != crds.ResolverCluster && r.Resolver != nil && !r.Resolver(from.Resolver):
-		r.warnf(fldPath.Child("resolver"), "resolver %q is not built in, so the run needs an external controller for it: check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
+		r.warnf(fldPath.Child("resolver"), "resolver %q is not built in, so the run needs an external controller for it: "+
+			"check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
 	case r.CheckResolver != nil:
 		if err := r.CheckResolver(from.Resolver); err != nil {
 			r.warnf(fldPath.Child("resolver"), "the run will fail: %v", err)

@@ -27,9 +27,11 @@ func (r *validationReport) validateSuppliedParams(supplied crds.Params, declared
 			r.warnf(fldPath.Index(i), "the run will fail: param %q has no value and no default: add it to spec.params", truncate(spec.Name))
 		case !ok || got == want || whole:
 		case got == crds.ParamTypeObject && spec.Properties == nil:
-			r.addRequiredf(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
+			r.addRequiredf(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: "+
+				"declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
 		default:
-			r.warnf(fldPath.Index(i), "the run will fail: param %q has type %s but the run passes a value of type %s: change one of them", truncate(spec.Name), truncate(string(want)), got)
+			r.warnf(fldPath.Index(i), "the run will fail: param %q has type %s but the run passes a value of type %s: change one of them",
+				truncate(spec.Name), truncate(string(want)), got)
 		}
 	}
 }

@@ -36,7 +36,8 @@ func (r *validationReport) validateSteps(spec *crds.TaskSpec, fldPath *field.Pat
 
 func (r *validationReport) validateContainerCount(spec *crds.TaskSpec, fldPath *field.Path) {
 	if n := len(spec.Steps) + len(spec.Sidecars); n > MaxContainers {
-		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
+		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, "+
+			"because they share the pod's termination message space: merge some steps", n, MaxContainers)
 	}
 }
 
@@ -44,7 +45,8 @@ func (r *validationReport) validateContainerCount(spec *crds.TaskSpec, fldPath *
 // is empty and name is the generated name.
 func (r *validationReport) validateStepName(declaredName, name string, fldPath *field.Path, taken map[string]bool) {
 	if declaredName != "" && len(validation.IsDNS1123Label(declaredName)) > 0 {
-		r.addInvalidf(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
+		r.addInvalidf(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, "+
+			"digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
 	}
 	container := "step-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
@@ -52,7 +54,8 @@ func (r *validationReport) validateStepName(declaredName, name string, fldPath *
 	case declaredName != "" && taken["step "+declaredName]:
 		r.addInvalidf(fldPath, declaredName, "duplicate step name: rename one of the steps")
 	case taken[container]:
-		r.warnRunWillFailf(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
+		r.warnRunWillFailf(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps",
+			len(container)-len("step-"))
 	}
 	taken["step "+declaredName], taken[container] = true, true
 }
@@ -119,7 +122,8 @@ func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *c
 			limit, ok = spec.StepTemplate.ComputeResources.Limits[resource]
 		}
 		if ok && limit.Cmp(request) < 0 {
-			r.warnRunWillFailf(fldPath.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
+			r.warnRunWillFailf(fldPath.Key(string(resource)), request.String(),
+				"the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
 		}
 	}
 }

@@ -56,12 +56,14 @@ func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fl
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
 		if isParam && !inScript {
-			r.addForbiddenf(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
+			r.addForbiddenf(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"",
+				name, name)
 		}
 		inScript = inScript || isParam
 	})
 	if !inScript {
-		r.validateStringVariables(fldPath.Child("script"), spec.Script, s, fieldRules{rejectsInvalidRefs: true, stepIndex: -1, declaredStepResults: stepResultNames(spec.Results)})
+		r.validateStringVariables(fldPath.Child("script"), spec.Script, s,
+			fieldRules{rejectsInvalidRefs: true, stepIndex: -1, declaredStepResults: stepResultNames(spec.Results)})
 	}
 	r.validateStringVariables(fldPath.Child("image"), spec.Image, s, text)
 	r.validateStringVariables(fldPath.Child("workingDir"), spec.WorkingDir, s, fieldRules{stepIndex: -1})

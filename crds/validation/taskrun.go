@@ -85,7 +85,8 @@ func (r *validationReport) validateTaskKindAndName(ref *crds.TaskRef, fldPath *f
 		r.warnf(fldPath.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", truncate(ref.Kind), crds.KindTask)
 	}
 	if len(ref.Name) > maxNameLength {
-		r.warnRunWillFailf(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
+		r.warnRunWillFailf(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name",
+			maxNameLength)
 	}
 }
 
@@ -125,7 +126,8 @@ func (r *validationReport) validateOverrideNames(count int, nameAt func(int) str
 		case lower == "":
 			r.addRequiredf(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
 		case seen[lower]:
-			r.addInvalidf(fldPath.Index(i).Child("name"), nameAt(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
+			r.addInvalidf(fldPath.Index(i).Child("name"), nameAt(i),
+				"duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
 		default:
 			seen[lower] = true
 		}
@@ -150,7 +152,8 @@ func (r *validationReport) validatePodTemplate(template *crds.PodTemplate, fldPa
 	}
 	for i, env := range template.Env {
 		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.defaultPodTemplateHasEnv(env) {
-			r.addForbiddenf(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
+			r.addForbiddenf(fldPath.Child("env").Index(i).Child("name"),
+				"%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
 		}
 	}
 }

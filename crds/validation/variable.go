@@ -277,7 +277,8 @@ func hasTooManyDots(v reference.Variable) bool {
 func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fieldRules) *refProblem {
 	if index, indexed := v.Index(); indexed {
 		if info.runValue != nil && (index < 0 || index >= len(info.runValue.ArrayVal)) {
-			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.runValue.ArrayVal))}
+			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: "+
+				"pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.runValue.ArrayVal))}
 		}
 		return nil
 	}
@@ -288,7 +289,8 @@ func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fi
 	if rules.allowsArrayElement {
 		return refError("array param %q is not properly isolated: use $(params.%s[*]) as a whole element", truncate(v.Name), truncate(v.Name))
 	}
-	return refError("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])", truncate(v.Name), truncate(v.Name))
+	return refError("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])",
+		truncate(v.Name), truncate(v.Name))
 }
 
 func (s *variableScope) checkObjectParam(v reference.Variable, info paramInfo, rules fieldRules) *refProblem {
@@ -337,7 +339,9 @@ func (s *variableScope) checkResult(name string, rules fieldRules) *refProblem {
 	case ok && s.results[v.Name] && !hasTooManyDots(v):
 		return refWarning("a result has only a path: use $(results.%s.path)", truncate(v.Name))
 	default:
-		return &refProblem{isError: rules.isScript, message: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
+		return &refProblem{
+			isError: rules.isScript, message: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)",
+		}
 	}
 }
 
@@ -356,7 +360,10 @@ func (s *variableScope) checkStepResult(name string, rules fieldRules) *refProbl
 	step, rest, _ := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	switch {
 	case !rules.allowsStepResults:
-		return &refProblem{isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step results are available only in env, command, args and when of later steps: pass it in env"}
+		return &refProblem{
+			isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0,
+			message: "step results are available only in env, command, args and when of later steps: pass it in env",
+		}
 	case rules.stepIndex >= 0 && !s.steps.earlierStepDeclaresResult(step, rest, rules.stepIndex):
 		return refWarning("no earlier step declares this result: add it to that step's results, or correct the name")
 	default:

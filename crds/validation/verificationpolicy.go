@@ -20,7 +20,8 @@ func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.
 	}
 	for i, resource := range spec.Resources {
 		if _, err := regexp.Compile(resource.Pattern); err != nil {
-			r.addInvalidf(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern, "%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
+			r.addInvalidf(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern,
+				"%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
 		}
 	}
 	if len(spec.Authorities) == 0 {

@@ -19,7 +19,8 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 	for i, w := range conditions {
 		if w.CEL != "" {
 			if expressions++; expressions == maxCELExpressions+1 {
-				r.warnRunWillFailf(fldPath.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxCELExpressions)
+				r.warnRunWillFailf(fldPath.Index(i).Child("cel"), field.OmitValueType{},
+					"more than %d CEL expressions: combine some with &&", maxCELExpressions)
 			}
 			r.validateCEL(w, fldPath.Index(i))
 			continue
@@ -36,7 +37,8 @@ func (r *validationReport) validateWhen(conditions crds.WhenExpressions, fldPath
 func (r *validationReport) validateCEL(w crds.WhenExpression, fldPath *field.Path) {
 	switch {
 	case !r.CEL:
-		r.addForbiddenf(fldPath.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
+		r.addForbiddenf(fldPath.Child("cel"),
+			"CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
 	case w.Input != "" || w.Operator != "" || len(w.Values) > 0:
 		r.addForbiddenf(fldPath.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
 	case r.variablesSubstituted:
@@ -46,7 +48,8 @@ func (r *validationReport) validateCEL(w crds.WhenExpression, fldPath *field.Pat
 	default:
 		r.compiledCELBytes += len(w.CEL)
 		if err := expression.Check(w.CEL); err != nil {
-			r.addInvalidf(fldPath.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
+			r.addInvalidf(fldPath.Child("cel"), field.OmitValueType{},
+				"invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
 		}
 	}
 }

@@ -13,7 +13,8 @@ import (
 
 func (r *validationReport) validateWorkspaceBindings(bindings []crds.WorkspaceBinding, fldPath *field.Path) {
 	forEachDuplicate(bindings, func(b crds.WorkspaceBinding) string { return strings.ToLower(b.Name) }, func(i int, name string) {
-		r.addInvalidf(fldPath.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
+		r.addInvalidf(fldPath.Index(i).Child("name"), bindings[i].Name,
+			"duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
 	})
 	for i, b := range bindings {
 		r.validateWorkspaceBinding(b, fldPath.Index(i))

@@ -111,7 +111,8 @@ func expandGroupName(group string, vars variables.Set) (string, error) {
 	for _, rest := range strings.Split(group, "$(")[1:] {
 		name, _, closed := strings.Cut(rest, ")")
 		if ref := "$(" + name + ")"; !closed || vars.Text(ref) == ref {
-			return "", fmt.Errorf("metadata.annotations[%s]: cannot substitute %s; use a string param or a context variable of the run", crds.AnnotationConcurrencyGroup, ref)
+			return "", fmt.Errorf("metadata.annotations[%s]: cannot substitute %s; use a string param or a context variable of the run",
+				crds.AnnotationConcurrencyGroup, ref)
 		}
 	}
 	return strings.TrimSpace(vars.Text(group)), vars.Overspent()

@@ -42,7 +42,8 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	if m != head {
 		held += heldWhenQueuedMessageSuffix
 	}
-	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s", m.Group, m.Limit, held, Label, group.nameHash)
+	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s",
+		m.Group, m.Limit, held, Label, group.nameHash)
 }
 
 func waitingForOlderRunMessage(m *member, olderRunName string) string {

@@ -123,7 +123,8 @@ func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
-	m.admitted = m.admitted && !m.willNotStart // revoking the admission is safe: the run has changed, so a status write in flight that starts it fails with a conflict
+	// Revoking the admission is safe: the run has changed, so a status write in flight that starts it fails with a conflict.
+	m.admitted = m.admitted && !m.willNotStart
 	return true
 }
 

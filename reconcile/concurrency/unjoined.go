@@ -120,7 +120,8 @@ func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
 			if run.decodedResourceVersion != cached.ResourceVersion() {
 				g.decodeUnjoinedRun(s, run, cached)
 			}
-			if cmp.Or(run.created.Compare(m.created), compareResourceVersions(run.firstResourceVersion, m.Version)) >= 0 || !matchesPattern(run.groupNamePattern, m.Group) {
+			if cmp.Or(run.created.Compare(m.created), compareResourceVersions(run.firstResourceVersion, m.Version)) >= 0 ||
+				!matchesPattern(run.groupNamePattern, m.Group) {
 				continue
 			}
 			if !slices.Contains(run.groupsWaitingForRun, group) {

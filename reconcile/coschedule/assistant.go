@@ -80,7 +80,8 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 	})
 	affinity := cmp.Or(t.Affinity.DeepCopy(), &corev1.Affinity{})
 	addAntiAffinity(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: assistantComponent}})
-	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // the same resources as Tekton's affinity assistant
+	// The same resources as Tekton's affinity assistant.
+	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")}
 	asRoot := t.SecurityContext != nil && t.SecurityContext.RunAsUser != nil && *t.SecurityContext.RunAsUser == 0
 	var user *int64
 	if asRoot && c.NonRoot {

@@ -85,7 +85,8 @@ func (o *observation) recordRejectedCreate(name string, err error) {
 	o.Rejected[name] = planner.Rejection{Err: err, Retryable: call.MayBeLifted(err), WebhookUnavailable: call.WebhookAway(err)}
 }
 
-func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error)) (replan bool, _ error) {
+func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error),
+) (replan bool, _ error) {
 	// Record the attempt first, because the watch event can arrive before the response.
 	r.runStates.with(key, func(record *runRecord) { record.addChild(o.Run.UID, c) })
 	version, err := create()
@@ -139,7 +140,8 @@ func (r *Reconciler) adoptExistingChild(ctx context.Context, key types.Namespace
 	}
 	switch controller := metav1.GetControllerOf(live.object); {
 	case controller != nil && controller.UID == o.Run.UID && !live.MayBelongTo(c.PipelineTask):
-		o.recordRejectedCreate(c.Name, fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
+		o.recordRejectedCreate(c.Name,
+			fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
 	case controller != nil && controller.UID == o.Run.UID:
 		r.addFetchedChild(key, o, live)
 	case live.object.GetDeletionTimestamp() != nil,
@@ -172,7 +174,8 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 
 // writeStatus patches the run's status. If it can, it appends to childReferences with a JSON patch,
 // to avoid resending the list. A stale JSON patch fails as Invalid, so it then tries a merge patch.
-func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, newStatus crds.PipelineRunStatus) (version string, err error) {
+func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, newStatus crds.PipelineRunStatus,
+) (version string, err error) {
 	appends, err := call.StatusAppend(run.Status, newStatus, run.ResourceVersion)
 	if err != nil {
 		return "", err

@@ -246,7 +246,8 @@ func (f Facets) summarizeChild(kind string, g indexer.Glance) (c dag.Child, know
 	return dag.Child{
 		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[fieldPipelineTask],
 		Status: corev1.ConditionStatus(v[fieldStatus]), Reason: v[fieldReason],
-		Cancelled: isCancelStatus(v[fieldSpecStatus]), TimedOut: isCancelledByTimeout(v[fieldSpecStatus], v[fieldStatusMessage]), Deleting: v[fieldDeletionTimestamp] != "",
+		Cancelled: isCancelStatus(v[fieldSpecStatus]),
+		TimedOut:  isCancelledByTimeout(v[fieldSpecStatus], v[fieldStatusMessage]), Deleting: v[fieldDeletionTimestamp] != "",
 		SpecStatus: nestedSpecStatus(kind, v[fieldSpecStatus]),
 	}, true
 }
@@ -272,7 +273,8 @@ type childProgress struct {
 func (f Facets) progressOf(o *wire.Object) childProgress {
 	var v [numFields]string
 	if !o.Facets(f.fields, v[:]) {
-		return childProgress{finalStatus: o.ResourceVersion(), extractionFailed: true} // the status is unknown, so use the resourceVersion, which makes every update count as a change
+		// The status is unknown, so use the resourceVersion, which makes every update count as a change.
+		return childProgress{finalStatus: o.ResourceVersion(), extractionFailed: true}
 	}
 	p := childProgress{deleting: v[fieldDeletionTimestamp] != ""}
 	if v[fieldStatus] == "True" || v[fieldStatus] == "False" {

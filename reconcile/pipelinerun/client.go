@@ -43,7 +43,8 @@ type Client interface {
 	// the child is gone, Invalid if it has another UID, and Conflict if it has another version.
 	CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (resourceVersion string, err error)
 	CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (resourceVersion string, err error)
-	EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (resourceVersion string, err error)
+	EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string,
+		as crds.PipelineRunSpecStatus, message string) (resourceVersion string, err error)
 }
 
 // ObjectClient manages a run's PersistentVolumeClaims and StatefulSets. *APIClient implements it.
@@ -190,16 +191,19 @@ func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVol
 
 // CancelTaskRun cancels a TaskRun.
 func (c *APIClient) CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, withResourceName(c.tektonV1.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withResourceName(c.tektonV1.Patch(types.MergePatchType), crds.ResourceTaskRuns, key),
+		uid, version, string(crds.TaskRunSpecStatusCancelled), message)
 }
 
 // CancelCustomRun cancels a CustomRun.
 func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, withResourceName(c.tektonV1beta1.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withResourceName(c.tektonV1beta1.Patch(types.MergePatchType), crds.ResourceCustomRuns, key),
+		uid, version, string(crds.CustomRunSpecStatusCancelled), message)
 }
 
 // EndPipelineRun sets a PipelineRun's spec.status, and stores the message in an annotation.
-func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (string, error) {
+func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string,
+) (string, error) {
 	patch, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{"uid": uid, "resourceVersion": version, "annotations": map[string]string{crds.AnnotationStatusMessage: message}},
 		"spec":     map[string]any{"status": as},

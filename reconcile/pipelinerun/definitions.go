@@ -125,9 +125,11 @@ func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observat
 		switch {
 		case ok:
 		case ref.Kind == crds.KindPipeline:
-			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getPipeline)
+			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind,
+				resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getPipeline)
 		default:
-			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getTask)
+			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind,
+				resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.storedTasksOwnerUID(), Supplied: supplied[id]}, l.getTask)
 		}
 		if err != nil {
 			return err

@@ -26,7 +26,8 @@ const pvcProtectionFinalizer = "kubernetes.io/pvc-protection"
 // cached.
 type pvcAndAssistantManager struct{ parts *Parts }
 
-func (m pvcAndAssistantManager) findFirstExisting(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
+func (m pvcAndAssistantManager) findFirstExisting(ctx context.Context, kind, namespace string, names ...string,
+) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
 	for _, name := range names {
 		if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 			continue

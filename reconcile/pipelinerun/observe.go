@@ -124,7 +124,8 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 
 // listChildrenFromAPIServer lists a run's children of one kind. The next reconcile waits until the
 // cache has caught up with the list.
-func (r *Reconciler) listChildrenFromAPIServer(ctx context.Context, key types.NamespacedName, childCache Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+func (r *Reconciler) listChildrenFromAPIServer(ctx context.Context, key types.NamespacedName, childCache Children, run *crds.PipelineRun, cached []*dag.Child,
+) ([]*dag.Child, error) {
 	all, err := childCache.listAndMergeCached(ctx, r.parts.Client, run, cached)
 	for _, c := range all {
 		r.parts.Gate.Wrote(key, childCache.cache, c.Version)
@@ -170,7 +171,8 @@ func (r *Reconciler) observeConcurrency(ctx context.Context, o *observation) (er
 	return err
 }
 
-func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan,
+) (replan bool, result reconcile.Result, err error) {
 	if p.Confirm {
 		return r.rereadRunFromAPIServer(ctx, key, o)
 	}

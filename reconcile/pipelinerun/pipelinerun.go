@@ -160,7 +160,8 @@ func (r *Reconciler) planAndAct(ctx context.Context, key types.NamespacedName, o
 
 // executePlan performs a plan's actions in order, then its lookups. It stops at the first error.
 // replan is true if a response changed the observation, so that a new plan is needed.
-func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan,
+) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for i, action := range p.Actions {
 		if replan, err = r.performAction(ctx, key, o, action); err != nil {

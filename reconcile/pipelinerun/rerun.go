@@ -151,7 +151,8 @@ func (r rerunSourceLoader) newChildGetter(ctx context.Context, namespace string)
 	}
 }
 
-func (r rerunSourceLoader) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot) (problem string, err error) {
+func (r rerunSourceLoader) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot,
+) (problem string, err error) {
 	for _, b := range source.Spec.Workspaces {
 		name, ok := claims[b.Name]
 		if !ok || expand.HasVariables(name) {
@@ -218,14 +219,16 @@ func (r rerunSourceLoader) verifyCopiedPipeline(ctx context.Context, o *observat
 		return nil
 	}
 	raw, err := json.Marshal(crds.Pipeline{
-		TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline}, ObjectMeta: metav1.ObjectMeta{Name: copied.Pipeline.Name}, Spec: copied.Pipeline.Spec,
+		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline},
+		ObjectMeta: metav1.ObjectMeta{Name: copied.Pipeline.Name}, Spec: copied.Pipeline.Spec,
 	})
 	if err != nil {
 		return err
 	}
 	o.Lookup.Verdict, err = r.parts.Resolution.Verify(ctx, resolution.Document{Namespace: o.Run.Namespace, Kind: crds.KindPipeline, Raw: raw, Source: source})
 	if o.Lookup.Rejected != nil {
-		o.Lookup.Rejected = fmt.Errorf("the version of the Pipeline that the source ran is no longer available for verification%s: %w", rerun.RerunAll, o.Lookup.Rejected)
+		o.Lookup.Rejected = fmt.Errorf("the version of the Pipeline that the source ran is no longer available for verification%s: %w",
+			rerun.RerunAll, o.Lookup.Rejected)
 	}
 	return err
 }
@@ -235,7 +238,8 @@ func (m pvcAndAssistantManager) addRunAsPVCOwner(ctx context.Context, o *observa
 	self.Controller = nil
 	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
 	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
-		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v", crds.AnnotationRerunOf, claim.Name, err)
+		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v",
+			crds.AnnotationRerunOf, claim.Name, err)
 		return true, nil
 	}
 	return false, err

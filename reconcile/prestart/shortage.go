@@ -158,7 +158,8 @@ func podShortage(pod *corev1.Pod) shortage {
 	if condition.LastTransitionTime.After(s.since) {
 		s.since = condition.LastTransitionTime.Time
 	}
-	if len(s.resources) == 0 && pod.Annotations[coschedule.AnnotationAssistant] != "" && strings.Contains(condition.Message, "didn't match pod affinity rules") {
+	if len(s.resources) == 0 && pod.Annotations[coschedule.AnnotationAssistant] != "" &&
+		strings.Contains(condition.Message, "didn't match pod affinity rules") {
 		s.kind, s.resources = awaitsAssistant, []corev1.ResourceName{anyPod}
 	}
 	return s

@@ -85,7 +85,8 @@ func Check(source *crds.PipelineRun) error {
 		return UnavailableError("it has not completed; wait for it or cancel it")
 	case parent != nil && parent.Kind == crds.KindPipelineRun:
 		return UnavailableError("it is nested in another PipelineRun; rerun that one")
-	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source): // if the source run started no task, its pipeline may have failed validation
+	// If the source run started no task, its pipeline may have failed validation.
+	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source):
 		return UnavailableError("it started no task" + RerunAll)
 	}
 	return nil
@@ -123,7 +124,8 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 	inferDeletedChildFailures(source, tasks)
 	for _, t := range tasks {
 		if !t.Final && len(t.unfinishedChildren) > 0 {
-			return nil, UnavailableError(fmt.Sprintf("%s %q of task %q has not completed; wait for it or cancel it", t.unfinishedChildren[0].Kind, t.unfinishedChildren[0].Name, t.Name))
+			return nil, UnavailableError(fmt.Sprintf("%s %q of task %q has not completed; wait for it or cancel it",
+				t.unfinishedChildren[0].Kind, t.unfinishedChildren[0].Name, t.Name))
 		}
 	}
 	return tasks, nil
@@ -194,7 +196,8 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 
 // failureCountsPattern extracts the failed and cancelled task counts from a failed run's message.
 // It does not match a message that names a deleted child, because that child may have succeeded.
-var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+($|; (reused from|repeated|fail-fast:|timeouts\.finally:) )`)
+var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+` +
+	`($|; (reused from|repeated|fail-fast:|timeouts\.finally:) )`)
 
 // inferDeletedChildFailures marks deleted children as failed if nothing else explains the failure
 // count in the source run's message.

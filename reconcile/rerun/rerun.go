@@ -186,7 +186,8 @@ func (t *task) skippedByWhen() bool {
 
 // staysSkipped reports whether the task is skipped again if its inputs are the same.
 func (t *task) staysSkipped() bool {
-	return slices.Contains([]crds.SkippingReason{crds.SkippingReasonParentTasks, crds.SkippingReasonMissingResults, crds.SkippingReasonEmptyMatrix}, t.skipReason)
+	return slices.Contains([]crds.SkippingReason{crds.SkippingReasonParentTasks, crds.SkippingReasonMissingResults, crds.SkippingReasonEmptyMatrix},
+		t.skipReason)
 }
 
 func (t *task) decideFailedTask() {

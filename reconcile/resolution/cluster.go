@@ -48,7 +48,8 @@ func Within(watched string, key types.NamespacedName) error {
 	if watched == "" || watched == key.Namespace {
 		return nil
 	}
-	return fmt.Errorf("cluster resolver: the controller watches only namespace %s, but %s is in %s: copy it to the watched namespace", watched, key.Name, key.Namespace)
+	return fmt.Errorf("cluster resolver: the controller watches only namespace %s, but %s is in %s: copy it to the watched namespace",
+		watched, key.Name, key.Namespace)
 }
 
 // Provenance returns a copy of base, which may be nil, with RefSource set to resolved. If resolved
@@ -76,7 +77,8 @@ func Source(kind string, object metav1.Object, spec any) (*crds.RefSource, error
 	}
 	digest := sha256.Sum256(raw)
 	return &crds.RefSource{
-		URI:    fmt.Sprintf("/apis/%s/namespaces/%s/%s/%s@%s", crds.APIVersion, object.GetNamespace(), strings.ToLower(kind), object.GetName(), object.GetUID()),
+		URI: fmt.Sprintf("/apis/%s/namespaces/%s/%s/%s@%s",
+			crds.APIVersion, object.GetNamespace(), strings.ToLower(kind), object.GetName(), object.GetUID()),
 		Digest: map[string]string{"sha256": hex.EncodeToString(digest[:])},
 	}, nil
 }

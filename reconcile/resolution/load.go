@@ -109,7 +109,9 @@ func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Referenc
 	case s.Fetch != nil && IsRemote(resolver):
 		return s.Fetch(ctx, s.newQuery(kind, ref.Remote))
 	default:
-		return nil, Outcome{Err: fmt.Errorf("resolver %.63q is not enabled: add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind)}, nil
+		return nil, Outcome{
+			Err: fmt.Errorf("resolver %.63q is not enabled: add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind),
+		}, nil
 	}
 }
 

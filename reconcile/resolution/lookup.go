@@ -129,7 +129,8 @@ func (s *Scope) readResolutionRequest(ctx context.Context, ref crds.ResolverRef)
 		return nil, Outcome{Err: fmt.Errorf("invalid resolver name %.63q: use up to 63 lower-case letters, digits, dots and hyphens", ref.Resolver)}, nil
 	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: wanted.Namespace, Name: wanted.Name})
-	if apierrors.IsNotFound(err) || err == nil && !metav1.IsControlledBy(request, s.Run) { // the request is missing, or belongs to an earlier run with the same name
+	// The request is missing, or belongs to an earlier run with the same name.
+	if apierrors.IsNotFound(err) || err == nil && !metav1.IsControlledBy(request, s.Run) {
 		return nil, Outcome{Pending: true, Create: wanted}, nil
 	}
 	if err != nil {

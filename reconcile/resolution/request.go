@@ -105,7 +105,8 @@ func resolvedData(request *crds.ResolutionRequest, waited, timeout time.Duration
 		}
 		return data, nil
 	case waited >= timeout:
-		return nil, fmt.Errorf("ResolutionRequest %q was not resolved within %s: check that the %q resolver is installed", request.Name, timeout, request.Labels[crds.LabelResolver])
+		return nil, fmt.Errorf("ResolutionRequest %q was not resolved within %s: check that the %q resolver is installed",
+			request.Name, timeout, request.Labels[crds.LabelResolver])
 	default:
 		return nil, ErrPending
 	}

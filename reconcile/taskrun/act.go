@@ -22,7 +22,8 @@ import (
 )
 
 // performPlannedRead does the read that p requests: images, results log, pod events or pod.
-func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan,
+) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
 		return true, result, r.lookUpImages(ctx, o, p.Lookups)
 	}
@@ -151,7 +152,8 @@ func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.Namespac
 		return fmt.Errorf("read the run before its pod is deleted: %w", err)
 	}
 	if current.ResourceVersion != o.Run.ResourceVersion {
-		return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns}, key.Name, errors.New("the run has changed since it was observed"))
+		return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns},
+			key.Name, errors.New("the run has changed since it was observed"))
 	}
 	return nil
 }

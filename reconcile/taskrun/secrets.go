@@ -48,7 +48,8 @@ func (s secretReader) observeCredentials(ctx context.Context, o *observation) er
 		secret, err := s.deps.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
 		switch {
 		case apierrors.IsNotFound(err):
-			s.recordEvent(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
+			s.recordEvent(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret",
+				fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
 		case apierrors.IsForbidden(err):
 			o.SecretErr = fmt.Errorf("the controller needs RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
 			return nil
@@ -97,7 +98,8 @@ func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets 
 // serviceAccount returns the pod's ServiceAccount, or nil if it does not exist yet.
 func (s secretReader) serviceAccount(ctx context.Context, o *observation) (*corev1.ServiceAccount, error) {
 	name := cmp.Or(o.Run.Spec.ServiceAccountName, o.config.DefaultServiceAccount, "default")
-	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, s.deps.Caches.ServiceAccount, s.deps.Client.GetServiceAccount)
+	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name},
+		s.deps.Caches.ServiceAccount, s.deps.Client.GetServiceAccount)
 	if err != nil {
 		return nil, fmt.Errorf("get ServiceAccount: %w", err)
 	}

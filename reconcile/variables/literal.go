@@ -18,7 +18,8 @@ const (
 // Literal protects a string, such as a step's result, from variable substitution by inserting
 // no-expand markers. No part of the string is expanded, whatever it is concatenated with.
 func Literal(s string) string {
-	s = strings.ReplaceAll(s, noExpandMarkerStart, noExpandMarkerStart+noExpandMarker) // the input may itself contain the marker's characters; escape them so that Plain keeps them
+	// The input may itself contain the marker's characters; escape them so that Plain keeps them.
+	s = strings.ReplaceAll(s, noExpandMarkerStart, noExpandMarkerStart+noExpandMarker)
 	s = noExpandMarker + strings.ReplaceAll(s, "$(", "$"+noExpandMarker+"(")
 	if strings.HasSuffix(s, "$") {
 		s += noExpandMarker

@@ -51,12 +51,14 @@ func (c *checker) checkInstallation(ctx context.Context) {
 		name := "Deployment " + d.Namespace + "/" + d.Name
 		c.report.Tekton = cmp.Or(d.Labels["app.kubernetes.io/version"], "unknown")
 		if d.Namespace != c.Namespace {
-			c.report.addFinding(Blocker, name, fmt.Sprintf("Tekton's settings are in namespace %s, but Millrace would read them from %s", d.Namespace, c.Namespace),
+			c.report.addFinding(Blocker, name,
+				fmt.Sprintf("Tekton's settings are in namespace %s, but Millrace would read them from %s", d.Namespace, c.Namespace),
 				"install Millrace in "+d.Namespace+", and pass that as --namespace")
 		}
 		for _, owner := range d.OwnerReferences {
 			c.report.addFinding(Blocker, name, fmt.Sprintf("%s %s manages Tekton and would restart it", owner.Kind, owner.Name),
-				"stop the operator and remove its ownerReferences from Tekton's Deployments, ConfigMaps and CRDs; deleting the owner can delete the CRDs and all runs")
+				"stop the operator and remove its ownerReferences from Tekton's Deployments, "+
+					"ConfigMaps and CRDs; deleting the owner can delete the CRDs and all runs")
 		}
 	})
 }
@@ -108,6 +110,7 @@ func (c *checker) checkCRDs(ctx context.Context) {
 		}
 	}
 	forEachObject(ctx, c, "/apis/tekton.dev/v1beta1/clustertasks", "", func(task *metav1.PartialObjectMetadata) {
-		c.report.addFinding(Blocker, "ClusterTask "+task.Name, "ClusterTasks are not supported", "replace each with a Task, and refer to it with the cluster resolver")
+		c.report.addFinding(Blocker, "ClusterTask "+task.Name, "ClusterTasks are not supported",
+			"replace each with a Task, and refer to it with the cluster resolver")
 	})
 }

@@ -37,12 +37,15 @@ func (c *checker) checkObjects(ctx context.Context) {
 	forEachObject(ctx, c, "/apis/tekton.dev/v1alpha1/verificationpolicies", "", func(policy *crds.VerificationPolicy) {
 		c.report.Checked[crds.KindVerificationPolicy]++
 		if slices.ContainsFunc(policy.Spec.Authorities, func(a crds.Authority) bool { return a.Key != nil && a.Key.KMS != "" }) {
-			c.report.addFinding(Blocker, "VerificationPolicy "+policy.Namespace+"/"+policy.Name, "KMS keys are not supported", "export the public key to key.data or key.secretRef")
+			c.report.addFinding(Blocker, "VerificationPolicy "+policy.Namespace+"/"+policy.Name, "KMS keys are not supported",
+				"export the public key to key.data or key.secretRef")
 		}
 	})
 }
 
-func checkObjectsOfKind[T any](ctx context.Context, c *checker, path string, setDefaults func(*T), validate func(*T, validation.Options) (field.ErrorList, []string)) {
+func checkObjectsOfKind[T any](
+	ctx context.Context, c *checker, path string, setDefaults func(*T), validate func(*T, validation.Options) (field.ErrorList, []string),
+) {
 	forEachObject(ctx, c, "/apis/tekton.dev/"+path, "", func(object *unstructured.Unstructured) {
 		if by, _, _ := unstructured.NestedString(object.Object, "spec", "managedBy"); by != "" && by != "tekton.dev/pipeline" {
 			return
@@ -78,7 +81,8 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 	if completed, _, _ := unstructured.NestedString(object.Object, "status", "completionTime"); completed != "" {
 		subject = findingSubject{subject.name + " (completed)", Warning}
 	} else if kind == crds.KindTaskRun || kind == crds.KindPipelineRun {
-		c.report.addFinding(Warning, subject.name, "runs in flight start no new tasks during the switch, and their timeouts keep counting", "let urgent runs complete first; Millrace resumes the others")
+		c.report.addFinding(Warning, subject.name, "runs in flight start no new tasks during the switch, and their timeouts keep counting",
+			"let urgent runs complete first; Millrace resumes the others")
 	}
 	// Walk the status too, because it holds the specs of remotely resolved Tasks and Pipelines.
 	walkJSON("", object.Object, func(key string, fields map[string]any) {
@@ -87,7 +91,8 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 			c.checkResolver(subject, fields)
 		case "sidecars":
 			if !c.nativeSidecars {
-				c.report.addFinding(Warning, subject.name, "a pod with an injected sidecar, or a running sidecar that has a command or script, ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
+				c.report.addFinding(Warning, subject.name, "a pod with an injected sidecar, or a running sidecar that has a command or script, "+
+					"ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
 			}
 		}
 	})
@@ -115,7 +120,8 @@ func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 		return
 	}
 	if !resolution.IsRemote(resolver) {
-		c.report.addFinding(Warning, subject.name, fmt.Sprintf("resolver %q is not built in", resolver), "keep its controller running; to silence this warning, pass --resolvers="+resolver+" to Millrace and preflight")
+		c.report.addFinding(Warning, subject.name, fmt.Sprintf("resolver %q is not built in", resolver),
+			"keep its controller running; to silence this warning, pass --resolvers="+resolver+" to Millrace and preflight")
 		return
 	}
 	params := map[string]string{}
@@ -135,10 +141,12 @@ func (c *checker) checkCloneURL(subject findingSubject, url string) {
 	}
 	// ParseSSH rejects an ssh:// URL whose port is still a variable.
 	if _, ok := git.ParseSSH(url); ok || strings.HasPrefix(url, "ssh://") && strings.Contains(url, "$(") {
-		c.report.addFinding(Warning, subject.name, "git over SSH needs a private key and known_hosts, and Millrace cannot read those in Tekton's resolver pod", "mount them into the controller and set HOME, or set the param gitToken to a Secret that has both")
+		c.report.addFinding(Warning, subject.name, "git over SSH needs a private key and known_hosts, and Millrace cannot read those in Tekton's resolver pod",
+			"mount them into the controller and set HOME, or set the param gitToken to a Secret that has both")
 		return
 	}
-	c.report.addFinding(subject.severity, subject.name, "the built-in git resolver clones only over HTTP(S) and SSH", "use https://host/path, ssh://host/path or user@host:path, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
+	c.report.addFinding(subject.severity, subject.name, "the built-in git resolver clones only over HTTP(S) and SSH",
+		"use https://host/path, ssh://host/path or user@host:path, or keep Tekton's resolvers running and pass --resolvers=git to Millrace and preflight")
 }
 
 // httpOrVariableURL matches an HTTP(S) URL, or a URL that starts with a $(variable).

@@ -74,7 +74,8 @@ func (r *rollbackRun) problemIn(release string) string {
 // mayHaveIncompleteMatrix includes matrices that have not started, because they can start before
 // the rollback is complete.
 func (r *rollbackRun) mayHaveIncompleteMatrix() bool {
-	if spec := r.Status.PipelineSpec; spec != nil && !slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.Matrix != nil }) {
+	if spec := r.Status.PipelineSpec; spec != nil &&
+		!slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.Matrix != nil }) {
 		return false
 	}
 	return slices.ContainsFunc(r.annotationKeys(), func(key string) bool {
@@ -93,7 +94,8 @@ func (r *rollbackRun) annotationKeys() []string {
 }
 
 func (r *rollbackRun) reusesFailure() bool {
-	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}}) // every release fails a rerun whose record is unreadable
+	// Every release fails a rerun whose record is unreadable.
+	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
 	for _, children := range plan.Reused {
 		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {
 			return true

@@ -38,13 +38,16 @@ func (c *checker) checkSettings(ctx context.Context) {
 		case complaint.NeverGood:
 			c.report.addFinding(Blocker, object, setting+" is invalid, so Millrace would not become ready", "correct the value: "+complaint.Wants)
 		default:
-			c.report.addFinding(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce), "correct the value: "+complaint.Wants)
+			c.report.addFinding(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce),
+				"correct the value: "+complaint.Wants)
 		}
 	}
 	if s.Now().Nonfalsifiability == "spire" {
-		c.report.addFinding(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail", "set enforce-nonfalsifiability to none")
+		c.report.addFinding(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail",
+			"set enforce-nonfalsifiability to none")
 	}
 	if on, _ := strconv.ParseBool(c.configMapData(ctx, c.Namespace, "config-tracing")["enabled"]); on {
-		c.report.addFinding(Warning, prefix+"config-tracing", "tracing would stop because Millrace does not read this ConfigMap", "set the controller's --tracing-traces-endpoint")
+		c.report.addFinding(Warning, prefix+"config-tracing",
+			"tracing would stop because Millrace does not read this ConfigMap", "set the controller's --tracing-traces-endpoint")
 	}
 }

@@ -27,7 +27,9 @@ func hasVariables(s string) bool { return strings.Contains(s, "$(") }
 func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	switch {
 	case b.VolumeClaimTemplate != nil:
-		return []string{cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
+		return []string{
+			cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b),
+		}
 	case b.PersistentVolumeClaim != nil:
 		v := variables.New()
 		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))
@@ -120,7 +122,8 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	}
 	users := laterPVCUsers(source, slices.Concat(runs, tasks), originalAndReruns, since)
 	for _, claim := range slices.Sorted(maps.Keys(users)) {
-		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, rerun.List(users[claim]))
+		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks",
+			claim, rerun.List(users[claim]))
 	}
 }
 

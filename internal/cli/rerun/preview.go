@@ -109,7 +109,8 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface,
 	key := types.NamespacedName{Namespace: source.Namespace, Name: ref.Name}
 	if ref.Resolver != "" {
 		var err error
-		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
+		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver ||
+			err != nil || hasVariables(key.String()) {
 			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, warningSuffix)
 			return nil
 		}
@@ -146,7 +147,8 @@ func childGetter(ctx context.Context, api rest.Interface, namespace string) reru
 	return func(kind, name string) (record *rerun.Record, err error) {
 		switch kind {
 		case crds.KindCustomRun:
-			record, err = getCustomRunRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
+			record, err = getCustomRunRecord(ctx,
+				api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
 		case crds.KindPipelineRun:
 			record, err = getPipelineRunRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
 		default:

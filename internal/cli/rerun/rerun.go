@@ -48,7 +48,8 @@ func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, o
 	if err != nil {
 		return key, err
 	}
-	created, err := call.Get[crds.PipelineRun](ctx, pipelineRunsRequest(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
+	created, err := call.Get[crds.PipelineRun](ctx,
+		pipelineRunsRequest(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
 	if err != nil {
 		return key, fmt.Errorf("create PipelineRun: %w", err)
 	}

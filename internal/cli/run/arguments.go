@@ -115,7 +115,8 @@ func parseValue(spec crds.ParamSpec, text string) (crds.ParamValue, error) {
 	case crds.ParamTypeObject:
 		var keys map[string]string
 		if json.Unmarshal([]byte(text), &keys) != nil || keys == nil {
-			return crds.ParamValue{}, fmt.Errorf(`the param is an object; use -p %s.KEY=VALUE, or a JSON object of strings, such as '{"KEY":"VALUE"}'`, spec.Name)
+			return crds.ParamValue{},
+				fmt.Errorf(`the param is an object; use -p %s.KEY=VALUE, or a JSON object of strings, such as '{"KEY":"VALUE"}'`, spec.Name)
 		}
 		return crds.NewObject(keys), nil
 	default:
@@ -189,7 +190,8 @@ func (d declarations) unknown(what string, known []string) error {
 	known = slices.Compact(slices.Sorted(slices.Values(known)))
 	switch {
 	case d.external:
-		return fmt.Errorf("%s does not set this %s, and its definition is not in the files; add the %s to spec.%ss, or add the definition with -f", d.owner, what, what, what)
+		return fmt.Errorf("%s does not set this %s, and its definition is not in the files; add the %s to spec.%ss, or add the definition with -f",
+			d.owner, what, what, what)
 	case len(known) == 0:
 		return fmt.Errorf("%s has no %ss; remove the flag", d.owner, what)
 	default:

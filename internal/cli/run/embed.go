@@ -113,7 +113,8 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 	}
 	var meta metav1.ObjectMeta
 	e.inherit(&meta, local, crds.LabelTask)
-	t.TaskRef, t.TaskSpec = nil, &crds.EmbeddedTask{TaskSpec: task.Spec, Metadata: crds.PipelineTaskMetadata{Labels: meta.Labels, Annotations: meta.Annotations}}
+	t.TaskRef, t.TaskSpec = nil,
+		&crds.EmbeddedTask{TaskSpec: task.Spec, Metadata: crds.PipelineTaskMetadata{Labels: meta.Labels, Annotations: meta.Annotations}}
 
 	name := constants{varTaskName: local.Name}.replace
 	rewrite(&t.Params, name)
@@ -246,7 +247,8 @@ func (e *embedder) checkNestedMetadata(local *lint.Object, s scope) error {
 		switch _, onRun := s.annotations[name]; {
 		case onRun && crds.AppliesToNestedRuns(name):
 		case strings.HasPrefix(name, crds.KeyPrefix):
-			return fmt.Errorf("nested %s would lose its annotation %s when embedded; apply that Pipeline to the cluster and leave its file out", describe(local), name)
+			return fmt.Errorf("nested %s would lose its annotation %s when embedded; apply that Pipeline to the cluster and leave its file out",
+				describe(local), name)
 		default:
 			lost = append(lost, name)
 		}

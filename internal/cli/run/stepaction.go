@@ -90,7 +90,8 @@ func (p *actionParams) replace(variable string) (string, bool) {
 	}
 	text, ok := p.selectValue(spec, reference.Variable{Name: spec.Name, Rest: selector})
 	if !ok && p.err == nil {
-		p.err = fmt.Errorf("$(%s) has no value before the run starts; check the step's param %q, or apply the StepAction to the cluster and leave its file out", variable, spec.Name)
+		p.err = fmt.Errorf("$(%s) has no value before the run starts; check the step's param %q, or apply the StepAction to the cluster and leave its file out",
+			variable, spec.Name)
 	}
 	return text, ok
 }

@@ -103,7 +103,8 @@ func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string
 		return true, nil // children are found by a label with this name, and such a label would be invalid
 	}
 	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
-		raw, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(namespace).Resource(resource).Param("labelSelector", labelPipelineRun+"="+name).
+		raw, err := c.Client.RESTClient().Get().AbsPath(tektonAPIPath).Namespace(namespace).Resource(resource).
+			Param("labelSelector", labelPipelineRun+"="+name).
 			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
 		var list metav1.PartialObjectMetadataList
 		if err == nil {
@@ -113,7 +114,8 @@ func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string
 			return false, fmt.Errorf("list its %s: %w", resource, err)
 		}
 		for _, child := range list.Items {
-			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 || child.OwnerReferences[i].UID != uid {
+			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 ||
+				child.OwnerReferences[i].UID != uid {
 				continue
 			}
 			known := cached[child.UID].resourceVersion == child.ResourceVersion
@@ -135,7 +137,8 @@ func (c Cluster) createIgnoredSettingEvent(ctx context.Context, ignored Problem)
 	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
 		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},
 		InvolvedObject: ignored.Object, Type: corev1.EventTypeWarning, Reason: "IgnoredSetting",
-		Message:        fmt.Sprintf("%.900s; runs that it might keep can be deleted from %s", ignored.Message, now.Add(noticePeriod).UTC().Format(time.RFC3339)),
+		Message: fmt.Sprintf("%.900s; runs that it might keep can be deleted from %s",
+			ignored.Message, now.Add(noticePeriod).UTC().Format(time.RFC3339)),
 		FirstTimestamp: now, LastTimestamp: now, Count: 1, Source: corev1.EventSource{Component: "millrace"}, ReportingController: "millrace",
 	}, metav1.CreateOptions{})
 	return err

@@ -125,7 +125,8 @@ func (l *limits) validate(path string, global *limits) error {
 		case *n < 0:
 			return fmt.Errorf("%s.%s: %d is negative: use 0 or more, or remove the field", path, written, *n)
 		case global != nil && *n > global.maxForNamespaces(s):
-			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, written, *n, global.maxForNamespaces(s), globalConfigKey)
+			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s",
+				path, written, *n, global.maxForNamespaces(s), globalConfigKey)
 		}
 	}
 	return nil
@@ -156,7 +157,8 @@ func validateGroups(path string, groups []runGroup, global *limits) error {
 				sums[s] += int64(*n)
 			}
 			if sums[s] > int64(global.maxForNamespaces(s)) {
-				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, g.effectiveName(s), sums[s], global.maxForNamespaces(s))
+				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them",
+					at, g.effectiveName(s), sums[s], global.maxForNamespaces(s))
 			}
 		}
 	}

@@ -45,7 +45,8 @@ func (p *policy) recordIgnoredNamespaceEntries(c *corev1.ConfigMap) {
 func (p *policy) recordIgnoredConfigLevels(c *corev1.ConfigMap, namespace, path string, n *namespaceSpec) {
 	check := func(path, level string) {
 		if level != "" && level != p.enforcedLevel(namespace) {
-			p.recordIgnoredSetting(c, namespace, fmt.Sprintf("%s.enforcedConfigLevel is ignored: set it in %s.namespaces.%s, or remove it", path, globalConfigKey, namespace))
+			p.recordIgnoredSetting(c, namespace,
+				fmt.Sprintf("%s.enforcedConfigLevel is ignored: set it in %s.namespaces.%s, or remove it", path, globalConfigKey, namespace))
 		}
 	}
 	check(path, n.Level)

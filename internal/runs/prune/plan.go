@@ -80,7 +80,9 @@ type childRun struct {
 func newPlanner(p *policy, now time.Time) *planner {
 	return &planner{
 		policy: p, now: now, problems: slices.Clone(p.problems), ignoredSettings: slices.Concat(slices.Collect(maps.Values(p.ignoredSettingsByNamespace))...),
-		facetsByResource: map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
+		facetsByResource: map[string][]wire.Facet{
+			crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns),
+		},
 		annotationsByUID: annotationCache{}, expiredRuns: map[limitRule][]*Deletion{}, runsByHistoryKey: map[historyGroupKey][]*Deletion{},
 		parentByUID: map[types.UID]types.UID{}, stillNeeded: map[types.NamespacedName]bool{}, ignoredAnnotationsByRun: map[types.UID][]Problem{},
 	}
@@ -199,7 +201,8 @@ func (p *planner) findProtectedPipelineRuns() (kept, hasRunningChild map[types.U
 			kept[root] = true
 		default:
 			if names, _ := describeIgnoredAnnotations(c.annotations.limits.withoutInherited(&inherited.limits), nil); names != "" {
-				p.recordIgnoredSetting(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
+				p.recordIgnoredSetting(Problem{c.object, names + " is ignored because the run is deleted with its PipelineRun: " +
+					"annotate that run, with enforcedConfigLevel " + levelResource}, root, true)
 			}
 		}
 	}

@@ -157,7 +157,8 @@ func (n *namespaceSpec) matchGroup(r *candidateRun, path string) ([]limitSource,
 		groups, list = n.TaskRuns, "taskRuns"
 	}
 	if r.annotations.nameLabel != "" && r.annotations.nameLabelValue == "" && slices.ContainsFunc(groups, func(g runGroup) bool { return g.Name != "" }) {
-		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation", annotationPrefix, nameLabelAnnotation, r.annotations.nameLabel)
+		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation",
+			annotationPrefix, nameLabelAnnotation, r.annotations.nameLabel)
 	}
 	for i := range groups {
 		if g := &groups[i]; g.Name != "" && g.Name == r.definitionName() {

@@ -20,7 +20,8 @@ func concurrencyMutations() []Mutation {
 		{
 			Name: "waits-for-other-group", Description: "a run waits for a resolving run that names another group", CaughtBy: "I18",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: slow resolver in another group"),
-			Old: `return slices.Contains(pattern, group)`, New: `return slices.Contains(pattern, group) || mutated("waits-for-other-group") && len(pattern) > 0`,
+			Old: `return slices.Contains(pattern, group)`,
+			New: `return slices.Contains(pattern, group) || mutated("waits-for-other-group") && len(pattern) > 0`,
 		},
 		{
 			Name: "sibling-superseded", Description: "a task cancels another task of its PipelineRun", CaughtBy: "I17c",

@@ -336,7 +336,8 @@ func Mutations() []Mutation {
 			New: `	if mutated("resync-writes") && mutationCount() < 50 {
 		o, err := r.readClusterState(ctx, key)
 		if err == nil && o != nil && o.Run.IsDone() && time.Since(o.Run.Status.CompletionTime.Time) > 6*time.Minute {
-			_, err := r.deps.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
+			_, err := r.deps.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+
+			"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
 			return reconcile.Result{}, err
 		}
 	}
@@ -392,7 +393,8 @@ func Mutations() []Mutation {
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("sidecars"),
 			Old: `condition, StopPod{pl.Pod.Name, pl.Pod.UID})`,
-			New: `condition, map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID}, true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")])`,
+			New: `condition, map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
+	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")])`,
 		},
 		{
 			Name: "invalid-ends-early", Description: "an invalid task completes its PipelineRun while other tasks run", CaughtBy: "I5",

@@ -53,7 +53,8 @@ func staleRestarts(workload, resource string, writes int) []simulation.Plan {
 	var plans []simulation.Plan
 	for lost := 2; lost <= writes; lost++ {
 		for lag := 1; lag <= 2 && lag < lost; lag++ {
-			plans = append(plans, simulation.Plan{Seed: seed, Workload: workload, StaleRestart: &simulation.StaleRestart{Resource: resource, Seen: lost - lag, Lost: lost}})
+			plans = append(plans,
+				simulation.Plan{Seed: seed, Workload: workload, StaleRestart: &simulation.StaleRestart{Resource: resource, Seen: lost - lag, Lost: lost}})
 		}
 	}
 	return plans

@@ -142,7 +142,8 @@ func TestEachMutationIsCaught(t *testing.T) {
 			missed++
 		}
 	}
-	fmt.Printf("planted=%d caught=%d missed=%d build=%s all=%s\n", len(mutations), len(mutations)-missed, missed, built.Round(time.Second), time.Since(start).Round(time.Second))
+	fmt.Printf("planted=%d caught=%d missed=%d build=%s all=%s\n",
+		len(mutations), len(mutations)-missed, missed, built.Round(time.Second), time.Since(start).Round(time.Second))
 }
 
 // runControl checks that the plans violate nothing while no mutation is active.

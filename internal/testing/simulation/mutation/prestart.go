@@ -47,7 +47,9 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "deadline-from-pod-start", Description: "an adopted pod's deadline ignores the time that it waited", CaughtBy: "I21",
-			Dir: "reconcile/taskrun", Plans: []simulation.Plan{{Seed: 1, Workload: simulation.Prestart}, {Seed: 2, Workload: simulation.Prestart}, {Seed: 3, Workload: simulation.Prestart}},
+			Dir: "reconcile/taskrun", Plans: []simulation.Plan{
+				{Seed: 1, Workload: simulation.Prestart}, {Seed: 2, Workload: simulation.Prestart}, {Seed: 3, Workload: simulation.Prestart},
+			},
 			Old: `+int64(waited/time.Second)+`,
 			New: `+map[bool]int64{false: int64(waited/time.Second)}[mutated("deadline-from-pod-start")]+`,
 		},

@@ -13,7 +13,8 @@ func rerunMutations() []Mutation {
 			Name: "repeat-after-ignored", Description: "a rerun repeats the tasks that follow an ignored failure", CaughtBy: "I19",
 			Dir: "reconcile/rerun", Plans: workloadOnly(simulation.Features),
 			Old: `len(kept) > 0 {`,
-			New: `len(kept) > 0 && !(mutated("repeat-after-ignored") && slices.ContainsFunc(t.Needs, func(i int) bool { return len(tasks[i].failedChildren) > 0 })) {`,
+			New: `len(kept) > 0 && !(mutated("repeat-after-ignored") &&
+	slices.ContainsFunc(t.Needs, func(i int) bool { return len(tasks[i].failedChildren) > 0 })) {`,
 		},
 		{
 			Name: "repeat-deleted", Description: "a rerun does not report that it repeats a task whose TaskRun was deleted", CaughtBy: "I19",

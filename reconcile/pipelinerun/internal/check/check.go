@@ -49,7 +49,9 @@ func newChecker(s *scope.Scope, definitions Definitions, options Options) *check
 // Run validates the run and its unsubstituted pipeline. It repeats admission's rules.
 func Run(s *scope.Scope, options Options) *failure.Failure {
 	c := newChecker(s, Definitions{}, options)
-	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs, c.checkMatrixLimits} {
+	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{
+		c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs, c.checkMatrixLimits,
+	} {
 		if f := check(s.Spec); f != nil {
 			return f
 		}
@@ -114,7 +116,8 @@ func (c *checker) checkTaskRunSpecs(spec *crds.PipelineSpec) *failure.Failure {
 	byName := runinfo.ByName(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) string { return t.Name })
 	for _, override := range c.run.Spec.TaskRunSpecs {
 		if _, ok := byName[override.PipelineTaskName]; !ok {
-			return failure.New(crds.PipelineRunReasonInvalidTaskRunSpec, "PipelineRun %s doesn't define taskRunSpecs correctly: PipelineRun's taskrunSpecs defined wrong taskName: %q, does not exist in Pipeline", runinfo.Key(c.run), override.PipelineTaskName)
+			return failure.New(crds.PipelineRunReasonInvalidTaskRunSpec, "PipelineRun %s doesn't define taskRunSpecs correctly: "+
+				"PipelineRun's taskrunSpecs defined wrong taskName: %q, does not exist in Pipeline", runinfo.Key(c.run), override.PipelineTaskName)
 		}
 	}
 	return nil
@@ -132,7 +135,8 @@ func (c *checker) checkMatrixLimits(spec *crds.PipelineSpec) *failure.Failure {
 func (c *checker) checkWorkspaces(spec *crds.PipelineSpec) *failure.Failure {
 	for _, w := range spec.Workspaces {
 		if _, bound := c.scope.Binding(w.Name); !bound && !w.Optional {
-			return failure.New(crds.PipelineRunReasonInvalidWorkspaceBinding, "PipelineRun %s doesn't bind Pipeline %s's Workspaces correctly: pipeline requires workspace with name %q be provided by pipelinerun", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), w.Name)
+			return failure.New(crds.PipelineRunReasonInvalidWorkspaceBinding, "PipelineRun %s doesn't bind Pipeline %s's Workspaces correctly: "+
+				"pipeline requires workspace with name %q be provided by pipelinerun", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), w.Name)
 		}
 	}
 	return nil
@@ -152,10 +156,12 @@ func (c *checker) checkParams(spec *crds.PipelineSpec) *failure.Failure {
 		}
 	}
 	if len(missing) > 0 {
-		return failure.New(crds.PipelineRunReasonParameterMissing, "PipelineRun %s is missing some parameters required by Pipeline %s: pipelineRun missing parameters: %s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), missing)
+		return failure.New(crds.PipelineRunReasonParameterMissing, "PipelineRun %s is missing some parameters required by Pipeline %s: "+
+			"pipelineRun missing parameters: %s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), missing)
 	}
 	if len(mistyped) > 0 {
-		return failure.New(crds.PipelineRunReasonParameterTypeMismatch, "PipelineRun %s parameters have mismatching types with Pipeline %s's parameters: parameters have inconsistent types : %s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), mistyped)
+		return failure.New(crds.PipelineRunReasonParameterTypeMismatch, "PipelineRun %s parameters have mismatching types with Pipeline %s's parameters: "+
+			"parameters have inconsistent types : %s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), mistyped)
 	}
 	if f := c.checkObjectKeys(spec); f != nil {
 		return f
@@ -196,7 +202,8 @@ func (c *checker) checkObjectKeys(spec *crds.PipelineSpec) *failure.Failure {
 		}
 	}
 	if len(missing) > 0 {
-		return failure.New(crds.PipelineRunReasonObjectParameterMissKeys, "PipelineRun %s parameters is missing object keys required by Pipeline %s's parameters: pipelineRun missing object keys for parameters: %v", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), missing)
+		return failure.New(crds.PipelineRunReasonObjectParameterMissKeys, "PipelineRun %s parameters is missing object keys required by Pipeline "+
+			"%s's parameters: pipelineRun missing object keys for parameters: %v", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), missing)
 	}
 	return nil
 }
@@ -204,7 +211,8 @@ func (c *checker) checkObjectKeys(spec *crds.PipelineSpec) *failure.Failure {
 func (c *checker) checkEnums(spec *crds.PipelineSpec, given map[string]crds.ParamValue) *failure.Failure {
 	for _, param := range spec.Params {
 		if value, ok := given[param.Name]; ok && len(param.Enum) > 0 && !slices.Contains(param.Enum, value.StringVal) {
-			return failure.New(crds.PipelineRunReasonInvalidParamValue, "PipelineRun %s parameters have invalid value: param `%s` value: %s is not in the enum list", runinfo.Key(c.run), param.Name, value.StringVal)
+			return failure.New(crds.PipelineRunReasonInvalidParamValue,
+				"PipelineRun %s parameters have invalid value: param `%s` value: %s is not in the enum list", runinfo.Key(c.run), param.Name, value.StringVal)
 		}
 	}
 	return nil
@@ -239,7 +247,8 @@ func (c *checker) checkParamReferences() *failure.Failure {
 	case len(unknown) > 0:
 		return c.invalidSpecFailure("non-existent variable in %v; declare the param in the pipeline or set it in spec.params", slices.Compact(unknown))
 	case len(outOfRange) > 0:
-		return failure.New(crds.PipelineRunReasonParamArrayIndexingInvalid, "PipelineRun %s's Pipeline %s can't be Run: non-existent param references:%v", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), slices.Compact(outOfRange))
+		return failure.New(crds.PipelineRunReasonParamArrayIndexingInvalid, "PipelineRun %s's Pipeline %s can't be Run: non-existent param references:%v",
+			runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), slices.Compact(outOfRange))
 	default:
 		return nil
 	}

@@ -57,9 +57,11 @@ func Resolved(s *scope.Scope, definitions Definitions) (pending []resolution.Out
 			return nil, failure.New(crds.PipelineRunReasonResourceVerificationFailed, "pipeline task %q: %v", t.Name, remote.Rejected)
 		case remote.Err != nil && failsOnlyItsTask(remote, t):
 		case remote.Err != nil && runinfo.RunsPipeline(t.PipelineTask):
-			return nil, failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: pipeline task %q: %v", runinfo.QualifiedPipelineName(s.Run), t.Name, remote.Err)
+			return nil, failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; "+
+				"it contains child Pipelines that don't exist: pipeline task %q: %v", runinfo.QualifiedPipelineName(s.Run), t.Name, remote.Err)
 		case remote.Err != nil:
-			return nil, failure.New(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: pipeline task %q: %v", runinfo.QualifiedPipelineName(s.Run), t.Name, remote.Err)
+			return nil, failure.New(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: pipeline task %q: %v",
+				runinfo.QualifiedPipelineName(s.Run), t.Name, remote.Err)
 		case remote.Pending:
 			pending = append(pending, remote.Outcome)
 		}
@@ -81,7 +83,9 @@ func Tasks(s *scope.Scope, definitions Definitions, options Options) *failure.Fa
 	workspaces := runinfo.ByName(s.Spec.Workspaces, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name })
 	checkTask := func(t *graph.Node) *failure.Failure { return c.checkTask(t, workspaces) }
 	for _, t := range c.tasks {
-		for _, check := range []func(*graph.Node) *failure.Failure{c.checkResultReferences, c.checkOnError, checkTask, c.checkNestedPipelineRef, c.checkMatrix} {
+		for _, check := range []func(*graph.Node) *failure.Failure{
+			c.checkResultReferences, c.checkOnError, checkTask, c.checkNestedPipelineRef, c.checkMatrix,
+		} {
 			if f := check(t); f != nil {
 				return f
 			}
@@ -114,7 +118,8 @@ func (c *checker) mayEmitResult(t *graph.Node, result string) bool {
 func (c *checker) checkResultReferences(t *graph.Node) *failure.Failure {
 	for _, r := range slices.Concat(t.Refs, t.WhenRefs) {
 		if r.Kind == reference.Result && !c.mayEmitResult(c.taskByName(r.Task), r.Result) {
-			return failure.New(crds.PipelineRunReasonInvalidTaskResultReference, "invalid result reference in pipeline task %q: %q is not a named result returned by pipeline task %q", t.Name, r.Result, r.Task)
+			return failure.New(crds.PipelineRunReasonInvalidTaskResultReference,
+				"invalid result reference in pipeline task %q: %q is not a named result returned by pipeline task %q", t.Name, r.Result, r.Task)
 		}
 	}
 	return nil
@@ -135,7 +140,8 @@ func (c *checker) checkOnError(t *graph.Node) *failure.Failure {
 func (c *checker) checkTask(t *graph.Node, workspaces map[string]crds.PipelineWorkspaceDeclaration) *failure.Failure {
 	if name := runinfo.LocalTaskName(t.PipelineTask); name != "" {
 		if err := c.definitions.Tasks[name].Err; err != nil {
-			return failure.New(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: Couldn't retrieve Task %q: %v", runinfo.QualifiedPipelineName(c.run), name, err)
+			return failure.New(crds.PipelineRunReasonCouldntGetTask,
+				"Pipeline %s can't be Run; it contains Tasks that don't exist: Couldn't retrieve Task %q: %v", runinfo.QualifiedPipelineName(c.run), name, err)
 		}
 	}
 	spec := c.taskSpec(t)
@@ -150,7 +156,8 @@ func (c *checker) checkTask(t *graph.Node, workspaces map[string]crds.PipelineWo
 		params = append(params, c.scope.Inherited(nil, spec.Params, params)...)
 	}
 	if err := variables.Check(spec.Params, params); err != nil {
-		return failure.Invalid("Validation failed for pipelinerun %s with error invalid input params for task %s: %v", c.run.Name, cmp.Or(runinfo.LocalTaskName(t.PipelineTask), t.Name), err)
+		return failure.Invalid("Validation failed for pipelinerun %s with error invalid input params for task %s: %v",
+			c.run.Name, cmp.Or(runinfo.LocalTaskName(t.PipelineTask), t.Name), err)
 	}
 	return nil
 }
@@ -166,7 +173,8 @@ func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, pipeli
 		// Like Tekton, check for an optional workspace only if the binding sets its workspace
 		// field.
 		if pipelineWorkspaces[w.Workspace].Optional && ok && !wanted.Optional {
-			return failure.New(crds.PipelineRunReasonRequiredWorkspaceMarkedOptional, "Optional workspace not supported by task: pipeline workspace %q is marked optional but pipeline task %q requires it be provided", runinfo.WorkspaceName(w), t.Name)
+			return failure.New(crds.PipelineRunReasonRequiredWorkspaceMarkedOptional, "Optional workspace not supported by task: "+
+				"pipeline workspace %q is marked optional but pipeline task %q requires it be provided", runinfo.WorkspaceName(w), t.Name)
 		}
 	}
 	return nil
@@ -186,7 +194,8 @@ func (c *checker) checkResults(spec *crds.PipelineSpec) *failure.Failure {
 		_, refs := expand.PipelineResult(declared.Value)
 		for _, r := range refs {
 			if from := c.taskByName(r.Task); r.Kind == reference.Result && from != nil && !c.mayEmitResult(from, r.Result) {
-				return failure.New(crds.PipelineRunReasonInvalidPipelineResultReference, "invalid pipeline result reference: %q is not a named result returned by pipeline task %q", r.Result, r.Task)
+				return failure.New(crds.PipelineRunReasonInvalidPipelineResultReference,
+					"invalid pipeline result reference: %q is not a named result returned by pipeline task %q", r.Result, r.Task)
 			}
 		}
 	}
@@ -198,7 +207,8 @@ func (c *checker) checkNestedPipelineRef(t *graph.Node) *failure.Failure {
 		return c.invalidSpecFailure("pipeline task %q: pipelineRef.resolver: %s", t.Name, ResolverDisabled(ref.Resolver, crds.KindPipeline))
 	}
 	if key, ok := runinfo.NestedPipelineKey(t.PipelineTask, c.run.Namespace); ok && c.definitions.Pipelines[key] != nil {
-		return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: Couldn't retrieve Pipeline %q: %v", runinfo.QualifiedPipelineName(c.run), key.Name, c.definitions.Pipelines[key])
+		return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: "+
+			"Couldn't retrieve Pipeline %q: %v", runinfo.QualifiedPipelineName(c.run), key.Name, c.definitions.Pipelines[key])
 	}
 	return nil
 }
@@ -222,7 +232,8 @@ func (c *checker) checkNestingDepthAndCycles(spec *crds.PipelineSpec) *failure.F
 		}
 	}
 	if len(c.definitions.Ancestors) > MaxNesting {
-		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s is nested %d levels deep and the limit is %d; check whether a pipeline runs itself", runinfo.Key(c.run), len(c.definitions.Ancestors), MaxNesting)
+		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s is nested %d levels deep and the limit is %d; "+
+			"check whether a pipeline runs itself", runinfo.Key(c.run), len(c.definitions.Ancestors), MaxNesting)
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
 		if key, err := AncestorKey(t.PipelineRef, c.run.Namespace); err == nil && !expand.HasVariables(key.Name) && !expand.HasVariables(key.Namespace) {
@@ -245,7 +256,8 @@ func (c *checker) checkCycle(key types.NamespacedName, enclosing []types.Namespa
 			cycle = append([]string{outer.Name}, cycle...)
 		}
 	}
-	return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s can't be Run: cycle detected in nested pipelines: %s; remove one of these references", runinfo.Key(c.run), strings.Join(cycle, " runs "))
+	return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s can't be Run: cycle detected in nested pipelines: "+
+		"%s; remove one of these references", runinfo.Key(c.run), strings.Join(cycle, " runs "))
 }
 
 // MistypedResults returns a status annotation for each task that passes a result to a param of
@@ -264,7 +276,8 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 			}
 			i := slices.IndexFunc(spec.Params, func(p crds.ParamSpec) bool { return p.Name == param.Name })
 			if i >= 0 && defaulting.ParamType(spec.Params[i]) != got {
-				annotations[crds.StatusMistyped+t.Name] = fmt.Sprintf("invalid input params for task %s: param types don't match the user-specified type: [%s]; %s has the type %s",
+				annotations[crds.StatusMistyped+t.Name] = fmt.Sprintf("invalid input params for task %s: "+
+					"param types don't match the user-specified type: [%s]; %s has the type %s",
 					cmp.Or(runinfo.LocalTaskName(t.PipelineTask), t.Name), param.Name, param.Value.StringVal, got)
 			}
 		}

@@ -165,7 +165,8 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 		return nil, err
 	}
 	b.setCoschedulingMetadata(&cr.ObjectMeta, t.Workspaces)
-	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // Seal removes the escape markers; the annotation that could restore them is discarded, because custom task controllers do not read it
+	// Seal removes the escape markers; the annotation that could restore them is discarded, because custom task controllers do not read it.
+	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec)
 	return cr, err
 }
 

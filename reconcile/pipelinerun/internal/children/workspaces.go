@@ -162,7 +162,8 @@ func (b *Builder) childBinding(v variables.Set, t *graph.Node, binding crds.Work
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(b.scope.ForChildBindings(v, t), binding); err == nil { // Apply fails only if the substituted text exceeds its size limit, which the caller checks
+	// Apply fails only if the substituted text exceeds its size limit, which the caller checks.
+	if replaced, err := variables.Apply(b.scope.ForChildBindings(v, t), binding); err == nil {
 		binding = replaced
 	}
 	binding.Name = name

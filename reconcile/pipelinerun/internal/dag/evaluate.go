@@ -65,7 +65,8 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	switch {
 	case stopReason != "":
 		t.skip(stopReason)
-	case d.dependencySkipped(t) && len(t.When) == 0: // a task with when expressions is not skipped yet, because a false expression would be its skip reason instead
+	// A task with when expressions is not skipped yet, because a false expression would be its skip reason instead.
+	case d.dependencySkipped(t) && len(t.When) == 0:
 		t.skip(crds.SkippingReasonParentTasks)
 	}
 	return nil
@@ -240,7 +241,8 @@ func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	t.State = Invalid
 	t.Problem = fmt.Sprintf("task %q refers to $(%s), which task %q did not emit", t.Name, first.Name, first.Task)
 	if from != nil && from.State == Succeeded && d.IsResultMissing(first) {
-		t.Problem = fmt.Sprintf("task %q completed successfully but did not emit the result %q, which is referenced by task %q", first.Task, first.Result, t.Name)
+		t.Problem = fmt.Sprintf("task %q completed successfully but did not emit the result %q, which is referenced by task %q",
+			first.Task, first.Result, t.Name)
 	}
 	if array, ok := d.Scope.Vars.Arrays[expand.ResultName(first)]; ok && hasArrayIndex(first) {
 		t.Problem = fmt.Sprintf("task %q refers to $(%s), which is out of bound of size %d", t.Name, first.Name, len(array))

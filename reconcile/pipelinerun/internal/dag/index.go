@@ -65,7 +65,8 @@ func (x *Index) NewDAG() *DAG {
 }
 
 func (x *Index) isUpToDate(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {
-	return x != nil && x.spec == spec && len(refs) == len(x.childRefs) && sharesBackingPrefix(refs, x.childRefs) && len(children) == len(x.children) && sharesBackingPrefix(children, x.children)
+	return x != nil && x.spec == spec && len(refs) == len(x.childRefs) && sharesBackingPrefix(refs, x.childRefs) &&
+		len(children) == len(x.children) && sharesBackingPrefix(children, x.children)
 }
 
 // sharesBackingPrefix reports whether list extends prefix in the same backing array.
@@ -87,7 +88,10 @@ func (x *Index) rebuild(spec *crds.PipelineSpec, refs []crds.ChildStatusReferenc
 }
 
 func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusReference, children []*Child) *Index {
-	x := &Index{spec: spec, graph: g, childRefs: refs, children: children, refIndexByChild: make([]int, len(children)), childByRefIndex: make([]*Child, len(refs)), tasks: make([]Task, len(g.Nodes))}
+	x := &Index{
+		spec: spec, graph: g, childRefs: refs, children: children, refIndexByChild: make([]int, len(children)),
+		childByRefIndex: make([]*Child, len(refs)), tasks: make([]Task, len(g.Nodes)),
+	}
 	for i := range x.tasks {
 		x.tasks[i].Node = &g.Nodes[i]
 	}

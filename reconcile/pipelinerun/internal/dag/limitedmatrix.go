@@ -120,7 +120,8 @@ func (m limitedMatrix) addCombinations(free int, create CreateFunc) *failure.Fai
 	combinations := m.combinations()
 	if len(combinations) != t.size {
 		return t.Reject(failure.New(crds.PipelineRunReasonCreateRunFailed,
-			"pipeline task %q: cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered", t.Name))
+			"pipeline task %q: cannot start the remaining combinations, because a result that they use was deleted or the limit on combinations was lowered",
+			t.Name))
 	}
 	t.Runs = slices.Clone(t.Runs) // the Index shares the original
 	position := make(map[string]int, len(t.Runs))

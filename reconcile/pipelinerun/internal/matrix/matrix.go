@@ -81,7 +81,8 @@ func (a valueSetsByParam) hasUnlistedValue(include map[string]string) bool {
 }
 
 func tooManyCombinations(t *crds.PipelineTask, limit int) *failure.Failure {
-	return failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes, "expected 0 <= combinations of the matrix of pipelineTask %q <= %d; use fewer values or raise default-max-matrix-combinations-count", t.Name, limit)
+	return failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes,
+		"expected 0 <= combinations of the matrix of pipelineTask %q <= %d; use fewer values or raise default-max-matrix-combinations-count", t.Name, limit)
 }
 
 func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[string]string, *failure.Failure) {
@@ -90,7 +91,8 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 	for i, param := range t.Matrix.Params {
 		value := v.Param(param.Value)
 		if value.Type != crds.ParamTypeArray {
-			return nil, failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes, "parameters of type array only are allowed, but param %q has type %q in pipelineTask %q", param.Name, expand.TypeOf(value), t.Name)
+			return nil, failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes,
+				"parameters of type array only are allowed, but param %q has type %q in pipelineTask %q", param.Name, expand.TypeOf(value), t.Name)
 		}
 		values[i] = value.ArrayVal
 		total = min(total, limit+1) * len(value.ArrayVal) // cap total to avoid overflow; an empty array still makes it 0

@@ -78,7 +78,8 @@ func (p *planner) scheduleTasks() Plan {
 		started[t] = true
 		creates, f := p.startTask(t)
 		if t.Rejection != nil { // save the error in the status, so that the task stays failed even if a later create would succeed
-			return p.addStatusAnnotations("task "+t.Name+" cannot be run", map[string]string{crds.StatusRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
+			return p.addStatusAnnotations("task "+t.Name+" cannot be run",
+				map[string]string{crds.StatusRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
 		}
 		if f != nil {
 			return p.failRun(f)
@@ -100,7 +101,8 @@ func (p *planner) scheduleTasks() Plan {
 // withStatusUpdate adds the status write to a plan. If information is missing, it returns a plan of
 // lookups instead.
 func (p *planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry time.Duration) Plan {
-	if plan.createsChild() && !p.Confirmed { // a create cannot have a precondition on the parent's resourceVersion, so check first that the cached run is current
+	// A create cannot have a precondition on the parent's resourceVersion, so check first that the cached run is current.
+	if plan.createsChild() && !p.Confirmed {
 		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
 	if lookup := p.lookUpAllChildren(plan); lookup.HasLookups() {
@@ -132,7 +134,8 @@ func (p *planner) startTask(t *dag.Task) (creates []Action, _ *failure.Failure) 
 		case rejected, len(p.Rejected) >= maxRejectedCreates, p.Rejected.includesPVCOrAssistant(p.Run, &p.config.Children.Coschedule):
 			return false, nil
 		}
-		action, err := createChild(p.childBuilder, t.Kind(), children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
+		action, err := createChild(p.childBuilder, t.Kind(),
+			children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
 		if create, ok := action.(CreateTaskRun); ok && err == nil {
 			if invalid := check.Child(create.Run, p.config.Check); invalid != nil {
 				return false, t.Reject(childCreationFailure(name, invalid))
@@ -206,7 +209,8 @@ func (p *planner) checkRejectedCreates() (blocked runstatus.Blocked, retry time.
 		case apierrors.IsAlreadyExists(err):
 			continue // a name conflict fails only the task; see startTask
 		case isPVC && !rejection.shouldRetryPVC(p.Run, p.now):
-			return blocked, 0, failure.New(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", runinfo.Key(p.Run), name, err)
+			return blocked, 0, failure.New(crds.PipelineRunReasonCouldntCreateWorkspacePVC,
+				"Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", runinfo.Key(p.Run), name, err)
 		case isPVC:
 			blocked.PVCMessage = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
 		case !rejection.Retryable:
@@ -229,9 +233,10 @@ const pvcGracePeriod = time.Minute
 // shouldRetryPVC reports whether to retry a rejected PVC create. Only the run's timeouts limit the
 // wait for quota or for the end of an outage. A LimitRange or a policy gets pvcGracePeriod.
 func (r Rejection) shouldRetryPVC(run *crds.PipelineRun, now time.Time) bool {
-	temporary := slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "being terminated", "cannot create resource"}, func(phrase string) bool {
-		return apierrors.IsForbidden(r.Err) && strings.Contains(r.Err.Error(), phrase)
-	})
+	temporary := slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "being terminated", "cannot create resource"},
+		func(phrase string) bool {
+			return apierrors.IsForbidden(r.Err) && strings.Contains(r.Err.Error(), phrase)
+		})
 	return temporary || apierrors.IsConflict(r.Err) || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable ||
 		r.Retryable && !runinfo.HasElapsed(run.Status.StartTime, pvcGracePeriod, now)
 }

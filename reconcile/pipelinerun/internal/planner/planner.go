@@ -125,7 +125,8 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 func (p *planner) loadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 	index, graphErr := p.Index.For(spec, p.Run.Status.ChildReferences, p.Children)
 	if graphErr != nil {
-		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s's Pipeline DAG is invalid for finally or tasks: %s: %s: %s", runinfo.Key(p.Run), graphErr.At, graphErr.Value, graphErr.Detail)
+		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s's Pipeline DAG is invalid for finally or tasks: %s: %s: %s",
+			runinfo.Key(p.Run), graphErr.At, graphErr.Value, graphErr.Detail)
 	}
 	p.Index, p.dag = index, index.NewDAG()
 	s, err := scope.New(p.Run, spec, index.Graph(), p.config.MaxMatrix)
@@ -205,8 +206,9 @@ func pipelineLabel(run *crds.PipelineRun, pipeline *crds.Pipeline) string {
 // Concurrency holds functions from package concurrency. The planner does no I/O, so it must not
 // import that package, which makes API calls.
 type Concurrency struct {
-	Joined      func(run metav1.Object) bool
-	Join        func(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error)
+	Joined func(run metav1.Object) bool
+	Join   func(kind string, run metav1.Object, arrival string, vars func() variables.Set,
+		now time.Time) (labels, annotations map[string]string, err error)
 	WithArrival func(statusAnnotations map[string]string, arrival string) map[string]string
 }
 

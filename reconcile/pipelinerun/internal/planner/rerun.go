@@ -39,7 +39,8 @@ func (p *planner) storeRerunSnapshot() Plan {
 		return p.withMetadataPatch(p.failUnstartedRun(p.Snapshot.Failure))
 	}
 	plan := p.addStatusAnnotations("the rerun copies its source", p.Snapshot.Annotations)
-	if doc := p.Snapshot.StoredPipeline; doc != nil && len(p.Rejected) == 0 { // if the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again
+	// If the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again.
+	if doc := p.Snapshot.StoredPipeline; doc != nil && len(p.Rejected) == 0 {
 		plan.Actions = slices.Insert(plan.Actions, 0, storeDefinitionAction(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
 	}
 	for _, claim := range p.Snapshot.Claims {

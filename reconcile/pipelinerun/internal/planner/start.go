@@ -148,7 +148,8 @@ func pipelineSpec(o *Observation, config *Config) (*crds.PipelineSpec, *failure.
 }
 
 func pipelineUnavailableFailure(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
-	return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Error retrieving pipeline for pipelinerun %s: %s", runinfo.Key(run), fmt.Sprintf(format, args...))
+	return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Error retrieving pipeline for pipelinerun %s: %s",
+		runinfo.Key(run), fmt.Sprintf(format, args...))
 }
 
 // runProvenance returns the controller's settings and the source of a remote Pipeline.
@@ -192,7 +193,8 @@ func remoteRefOf(t *crds.PipelineTask, canResolve func(string) bool) (RemoteRef,
 	case t.TaskRef != nil && !runinfo.IsCustomTask(t):
 		r = RemoteRef{t.Name, crds.KindTask, t.TaskRef.ResolverRef}
 	}
-	return r, r.Ref.Resolver != "" && canResolve(r.Ref.Resolver) && !slices.ContainsFunc(r.Ref.Params, func(p crds.Param) bool { return expand.AnyString(p.Value, expand.HasVariables) })
+	return r, r.Ref.Resolver != "" && canResolve(r.Ref.Resolver) &&
+		!slices.ContainsFunc(r.Ref.Params, func(p crds.Param) bool { return expand.AnyString(p.Value, expand.HasVariables) })
 }
 
 // awaitResolver waits for lookups and creates the ResolutionRequests that they need.

@@ -113,7 +113,8 @@ func (p *planner) cancelAndComplete(f *failure.Failure, childMessage string) Pla
 // childKindsToList returns the kinds of children to list from the API server before a run ends
 // early. A previous leader may have created a child that neither the status nor the cache shows.
 func (p *planner) childKindsToList() (kinds []string) {
-	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // startTime is not decoded for an unreadable run, so check its conditions
+	// startTime is not decoded for an unreadable run, so check its conditions.
+	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0
 	if p.ChildrenListed || !started {
 		return nil
 	}

@@ -26,12 +26,14 @@ func (b *Builder) Cancelled() *failure.Failure {
 
 // PipelineTimedOut returns the failure of a run that exceeded timeouts.pipeline.
 func (b *Builder) PipelineTimedOut() *failure.Failure {
-	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Pipeline)
+	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed to finish within %q",
+		b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Pipeline)
 }
 
 // TasksTimedOut returns the failure of a run that exceeded timeouts.tasks.
 func (b *Builder) TasksTimedOut() *failure.Failure {
-	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed due to tasks failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Tasks)
+	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed due to tasks failed to finish within %q",
+		b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Tasks)
 }
 
 // taskCounts holds the number of pipeline tasks in each state. A matrix counts as one task.

@@ -198,7 +198,8 @@ func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult,
 	}
 	if len(missing) > 0 {
 		return results, withheld, failure.New(crds.PipelineRunReasonCouldntGetPipelineResult,
-			"Failed to get PipelineResult from TaskRun Results for PipelineRun %s: invalid pipelineresults %v, the referenced results don't exist", b.Run.Name, missing)
+			"Failed to get PipelineResult from TaskRun Results for PipelineRun %s: invalid pipelineresults %v, the referenced results don't exist",
+			b.Run.Name, missing)
 	}
 	return results, withheld, nil
 }

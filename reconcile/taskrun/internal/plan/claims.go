@@ -100,5 +100,6 @@ func claimLostError(run *crds.TaskRun, claim string) *failure.Error {
 	if slices.Contains(parentPipelineClaims(run), claim) {
 		owner = "the parent PipelineRun"
 	}
-	return failure.Newf(crds.TaskRunReasonClaimLost, "the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)
+	return failure.Newf(crds.TaskRunReasonClaimLost,
+		"the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)
 }

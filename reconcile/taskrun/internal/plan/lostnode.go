@@ -29,7 +29,8 @@ func (o *Observation) podMayRunSteps() bool {
 // stays, because clients offer actions by reason. millrace describe matches the message's start.
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.nodeProblem(); problem != "" {
-		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service", problem, o.Pod.Name)
+		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until the node is ready, deleted or tainted out-of-service",
+			problem, o.Pod.Name)
 	}
 	return condition
 }
@@ -41,7 +42,8 @@ func awaitPodStop(pl *planner, runStatus crds.TaskRunStatus, attempts []crds.Tas
 	condition, _ := failed.Conditions.Get(crds.ConditionSucceeded)
 	remaining := failed.CompletionTime.Add(maxStopWait).Sub(pl.clock.now)
 	if remaining <= 0 {
-		condition.Message += fmt.Sprintf("; not retried: after %s, node %q has not confirmed that pod %q stopped", maxStopWait, pl.Pod.Spec.NodeName, pl.Pod.Name)
+		condition.Message += fmt.Sprintf("; not retried: after %s, node %q has not confirmed that pod %q stopped",
+			maxStopWait, pl.Pod.Spec.NodeName, pl.Pod.Name)
 		return pl.completeRun(runStatus, condition)
 	}
 	p := pl.patchStatus("the retry waits for the previous pod to stop", pl.withCondition(runStatus, retryPolicyOf(&pl.Observation).toBeRetried(attempts)))

@@ -66,7 +66,8 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case o.DecodeErr != nil:
 		return pl.failWithoutRetry(failure.Invalid("the TaskRun cannot be read; correct and recreate it: %v", o.DecodeErr))
 	case o.StoreErr != nil && o.attemptStarted():
-		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "the run is too large to store with its results; make them smaller: %v", o.StoreErr))
+		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
+			"the run is too large to store with its results; make them smaller: %v", o.StoreErr))
 	case o.StoreErr != nil:
 		return pl.failWithoutRetry(failure.Invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.StoreErr))
 	case run.IsCancelled():
@@ -109,7 +110,8 @@ func (pl planner) planByPodOwnership() Plan {
 		// The pod has another owner, or none. Do not retry: it may be this run's pod with the owner
 		// reference removed, and a retry would run the steps a second time.
 		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonPodCreationFailed,
-			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", pl.Run.Name, pl.Pod.Name))
+			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run",
+			pl.Run.Name, pl.Pod.Name))
 	}
 }
 

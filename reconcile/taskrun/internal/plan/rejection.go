@@ -43,7 +43,8 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	failAt := pl.clock.rejectionDeadline()
 	switch {
 	case isQuotaConflict(err):
-		p := pl.patchStatus("the quota is being updated", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
+		p := pl.patchStatus("the quota is being updated",
+			pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
 		p.Requeue = time.Second
 		return p
 	case isQuotaExceeded(err):
@@ -56,7 +57,8 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
 		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.clock.retryDelay(), failAt.Sub(pl.clock.now)))
 	case isClaim:
-		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
+		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC,
+			"failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
 	default:
 		return pl.failAttempt(failure.PodCreation(pl.Run, err))
 	}
@@ -114,7 +116,8 @@ func isOutage(err error) bool {
 func (pl planner) awaitQuota(runStatus crds.TaskRunStatus, err error) Plan {
 	runStatus.StartTime = nil
 	runStatus.PodName = ""
-	p := pl.patchStatus("the pod exceeds the quota", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonExceededResourceQuota, fmt.Sprintf("TaskRun Pod exceeded available resources: %v", err))))
+	p := pl.patchStatus("the pod exceeds the quota", pl.withCondition(runStatus,
+		status.InProgress(crds.TaskRunReasonExceededResourceQuota, fmt.Sprintf("TaskRun Pod exceeded available resources: %v", err))))
 	p.Requeue = pl.clock.retryDelay()
 	return p
 }

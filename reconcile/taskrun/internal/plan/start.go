@@ -22,7 +22,8 @@ func (pl planner) planWithoutPod() Plan {
 	if pl.attemptStarted() {
 		runStatus := pl.Run.Status
 		runStatus.PodName = layout.PodName(pl.Run)
-		return pl.completeAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", runStatus.PodName)), nil)
+		return pl.completeAttempt(runStatus,
+			status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", runStatus.PodName)), nil)
 	}
 	if pl.Run.Status.TaskSpec != nil {
 		if failed := taskspec.CheckStored(pl.Run); failed != nil {

@@ -116,7 +116,8 @@ func (s *mergedStep) applyImageLookup(lookup ImageLookup) error {
 func (b podBuilder) imageLookupError(step, image string, err error) error {
 	if errors.Is(err, ErrNoImage) || errors.Is(err, errNoCommand) {
 		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
-			"failed to create task run pod %q: step %q has neither command nor script, and the entrypoint of image %q cannot be determined; set command or script: %v", b.Run.Name, step, image, err)
+			"failed to create task run pod %q: step %q has neither command nor script, "+
+				"and the entrypoint of image %q cannot be determined; set command or script: %v", b.Run.Name, step, image, err)
 	}
 	return fmt.Errorf("step %q has neither command nor script, and the entrypoint of image %q could not be looked up: %w", step, image, err)
 }

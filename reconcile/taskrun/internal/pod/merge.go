@@ -88,7 +88,9 @@ func withOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
 }
 
 func countSources(from *corev1.EnvVarSource) (n int) {
-	for _, set := range []bool{from.FieldRef != nil, from.ResourceFieldRef != nil, from.ConfigMapKeyRef != nil, from.SecretKeyRef != nil, from.FileKeyRef != nil} {
+	for _, set := range []bool{
+		from.FieldRef != nil, from.ResourceFieldRef != nil, from.ConfigMapKeyRef != nil, from.SecretKeyRef != nil, from.FileKeyRef != nil,
+	} {
 		if set {
 			n++
 		}

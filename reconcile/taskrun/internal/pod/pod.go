@@ -179,7 +179,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 	b.addBreakpoints(&pod.Spec)
 	b.applyHermeticMode(&pod.Spec)
 	if name := findDuplicateVolumeName(pod.Spec.Volumes); name != "" {
-		return nil, failure.Invalid("there is more than one volume with the name %q; the names of volumes in the task, in the pod template and of this controller (%s*) must differ", name, layout.VolumePrefix)
+		return nil, failure.Invalid("there is more than one volume with the name %q; the names of volumes in the task, "+
+			"in the pod template and of this controller (%s*) must differ", name, layout.VolumePrefix)
 	}
 	return pod, nil
 }
@@ -327,7 +328,8 @@ func checkPerStepCopiesSize(spec *crds.TaskSpec, template crds.PodTemplate) *fai
 		return failure.Invalid("%v", err)
 	}
 	if total := len(shared) * len(spec.Steps); total > maxRequestBytes {
-		return failure.Invalid("the pod would be too large: each of %d steps repeats stepTemplate, podTemplate.env and the result names (%d bytes each, %d total); shorten them, or use fewer steps", len(spec.Steps), len(shared), total)
+		return failure.Invalid("the pod would be too large: each of %d steps repeats stepTemplate, "+
+			"podTemplate.env and the result names (%d bytes each, %d total); shorten them, or use fewer steps", len(spec.Steps), len(shared), total)
 	}
 	return nil
 }

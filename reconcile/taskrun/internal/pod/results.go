@@ -38,7 +38,8 @@ func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Co
 			args = append(args, "-step_result", layout.StepContainer(step, i)+"/"+name)
 		}
 	}
-	args = append(args, "-wait_file", strings.Join(wait, ","), "-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
+	args = append(args, "-wait_file", strings.Join(wait, ","),
+		"-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
 	return corev1.Container{
 		Name:            layout.ResultsSidecarName,
 		Image:           b.Config.EntrypointImage,

@@ -14,7 +14,8 @@ const nonRootUser int64 = 65532
 
 func (b podBuilder) checkSecuritySettings() *failure.Error {
 	if b.Config.RequireSPIRE {
-		return failure.Invalid(`enforce-nonfalsifiability is "spire", but SPIRE is not supported: set it to "none" in the feature-flags ConfigMap to run without attestation`)
+		return failure.Invalid(`enforce-nonfalsifiability is "spire", but SPIRE is not supported: ` +
+			`set it to "none" in the feature-flags ConfigMap to run without attestation`)
 	}
 	for _, c := range b.Credentials {
 		if b.Config.RequireKnownHosts && c.NoKnownHosts {

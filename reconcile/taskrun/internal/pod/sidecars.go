@@ -140,7 +140,8 @@ func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
 	signal, known := stopSignal(lookup.Image)
-	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
+	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 ||
+		slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
 		return
 	}
 	last := b.runVolumeMounts()[len(b.Spec.Steps)-1]

@@ -29,7 +29,9 @@ func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelW
 
 // lateAnnotations is like lateLabels, for annotations.
 func lateAnnotations() []string {
-	return []string{layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext"}
+	return []string{
+		layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
+	}
 }
 
 // Waiting converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It
@@ -93,7 +95,8 @@ func hashPod(pod *corev1.Pod) string {
 // runsSidecars reports whether the pod has one of the task's sidecars, which would start early.
 func runsSidecars(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
-		return strings.HasPrefix(c.Name, layout.SidecarPrefix) && (c.Name != layout.ResultsSidecarName || !slices.Equal(c.Command, []string{entrypointPathInImage}))
+		return strings.HasPrefix(c.Name, layout.SidecarPrefix) &&
+			(c.Name != layout.ResultsSidecarName || !slices.Equal(c.Command, []string{entrypointPathInImage}))
 	})
 }
 

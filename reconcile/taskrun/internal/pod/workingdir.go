@@ -63,7 +63,8 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	}
 	for _, c := range initializers {
 		sc := c.SecurityContext
-		if sc == nil || sc.RunAsUser == nil || *sc.RunAsUser == 0 || sc.RunAsNonRoot != nil && *sc.RunAsNonRoot || !slices.ContainsFunc(c.VolumeMounts, mayBelongToRoot) {
+		if sc == nil || sc.RunAsUser == nil || *sc.RunAsUser == 0 || sc.RunAsNonRoot != nil && *sc.RunAsNonRoot ||
+			!slices.ContainsFunc(c.VolumeMounts, mayBelongToRoot) {
 			continue
 		}
 		fallback := *c.DeepCopy()

@@ -144,7 +144,8 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if message := deletionMessage(pod); message != "" {
 		return crds.TaskRunReasonPodDeleted, message
 	}
-	if reason, message, ok := describeFirstFailedContainer(initContainerStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
+	if reason, message, ok := describeFirstFailedContainer(initContainerStatuses(pod),
+		crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
 		return reason, "init container failed, " + message
 	}
 	if r := resultReportingFailure(pod); r != nil {

@@ -22,7 +22,8 @@ func resultReportingFailure(pod *corev1.Pod) *failure.Error {
 		}
 		switch r := parseStepReport(status.State.Terminated.Message); {
 		case r.oversizedResults != "":
-			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "%q wrote a result that is too large: %s; %s", status.Name, r.oversizedResults, largeResultAdvice)
+			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "%q wrote a result that is too large: %s; %s",
+				status.Name, r.oversizedResults, largeResultAdvice)
 		case r.resultError != "":
 			return &failure.Error{Reason: crds.TaskRunReasonStepFailed, Message: exitMessage(status) + ": " + r.resultError}
 		}

@@ -77,7 +77,8 @@ func (t *parsedTaskResults) addResult(declared crds.TaskResult, text string) {
 	want := resultType(declared.Type, declared.Properties)
 	value := parseResultValue(want, text)
 	if value.Type != want {
-		t.validationErrors = append(t.validationErrors, fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type))
+		t.validationErrors = append(t.validationErrors,
+			fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type))
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(declared.Properties)) {
@@ -92,11 +93,14 @@ func (t *parsedTaskResults) addResult(declared crds.TaskResult, text string) {
 func (t parsedTaskResults) asFailure(limit string) *failure.Error {
 	switch {
 	case len(t.oversizedResults) > 0:
-		return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(t.oversizedResults, ", "), limit)
+		return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
+			"results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(t.oversizedResults, ", "), limit)
 	case len(t.validationErrors) > 0:
-		return &failure.Error{Reason: crds.TaskRunReasonFailedValidation, Message: "Provided results don't match declared results; may be invalid JSON or missing result declaration: " + strings.Join(t.validationErrors, ", ")}
+		return &failure.Error{Reason: crds.TaskRunReasonFailedValidation, Message: "Provided results don't match declared results; " +
+			"may be invalid JSON or missing result declaration: " + strings.Join(t.validationErrors, ", ")}
 	case len(t.missingKeys) > 0:
-		return failure.Newf(crds.TaskRunReasonFailedValidation, "missing keys for these results which are required in TaskResult's properties %v", t.missingKeys)
+		return failure.Newf(crds.TaskRunReasonFailedValidation, "missing keys for these results which are required in TaskResult's properties %v",
+			t.missingKeys)
 	default:
 		return nil
 	}
@@ -257,7 +261,8 @@ func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map
 	raw.stepArtifacts = map[string]crds.Artifacts{}
 	for _, step := range steps {
 		parse(reports[step.Name].taskArtifacts, "the task")
-		if text := reports[step.Name].stepArtifacts + raw.stepResultValues[step.Name][layout.ArtifactsFile]; text != "" { // one operand is empty: artifacts come from termination messages or from the log, never both
+		// One operand is empty: artifacts come from termination messages or from the log, never both.
+		if text := reports[step.Name].stepArtifacts + raw.stepResultValues[step.Name][layout.ArtifactsFile]; text != "" {
 			raw.stepArtifacts[step.Name] = parse(text, step.Name)
 		}
 	}

@@ -104,7 +104,8 @@ func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 		if last.Reason == reasonOOMKilled {
 			reason = crds.TaskRunReasonSidecarOOM
 		}
-		return failure.Newf(reason, "%q exited with code %d: %s; it was started %d times, and the steps wait for it", status.Name, last.ExitCode, last.Reason, status.RestartCount+1)
+		return failure.Newf(reason, "%q exited with code %d: %s; it was started %d times, and the steps wait for it",
+			status.Name, last.ExitCode, last.Reason, status.RestartCount+1)
 	}
 	return nil
 }
@@ -133,7 +134,8 @@ func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
 	last := FinishedAt(pod)
 	early := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
-		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil || t.FinishedAt.After(last) || isPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
+		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil ||
+			t.FinishedAt.After(last) || isPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
 	})
 	return describeFirstFailedContainer(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }

@@ -119,7 +119,8 @@ func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	switch {
 	case w.isPullError():
 		return failure.Newf(crds.TaskRunReasonImagePullFailed,
-			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, w.containerKind, w.name, run.Name, w.image, w.message)
+			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`,
+			w.containerKind, w.name, run.Name, w.image, w.message)
 	case w.reason == reasonConfigError:
 		return failure.Newf(crds.TaskRunReasonCreateContainerConfigError,
 			"Failed to create pod due to config error: %s %q: %s", w.containerKind, w.name, w.message)

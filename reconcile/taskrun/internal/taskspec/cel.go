@@ -71,7 +71,8 @@ func checkCEL(spec *crds.TaskSpec, c Config) *failure.Error {
 			case n > maxCELExpressions:
 				return failure.Invalid("step %q: the task has more than %d CEL expressions; combine some with &&", layout.StepName(step, i), maxCELExpressions)
 			case !c.Validation.CEL:
-				return failure.Invalid("step %q: feature flag enable-cel-in-whenexpression should be set to true to use CEL: %s in WhenExpression", layout.StepName(step, i), when.CEL)
+				return failure.Invalid("step %q: feature flag enable-cel-in-whenexpression should be set to true to use CEL: %s in WhenExpression",
+					layout.StepName(step, i), when.CEL)
 			}
 		}
 	}

@@ -40,7 +40,8 @@ func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *fail
 	case task.Resolver != "" && task.Name != "":
 		return ref, failure.Invalid("spec.taskRef.name and spec.taskRef.resolver are mutually exclusive: remove one of them")
 	case task.Resolver != "":
-		return ref, failure.Invalid("spec.taskRef.resolver: resolver %q is not enabled: add it to --resolvers, or apply the Task to the cluster and refer to it by name", task.Resolver)
+		return ref, failure.Invalid("spec.taskRef.resolver: resolver %q is not enabled: "+
+			"add it to --resolvers, or apply the Task to the cluster and refer to it by name", task.Resolver)
 	case len(task.Params) > 0:
 		return ref, failure.Invalid("spec.taskRef.params require a resolver: set resolver, or move the Task's params to spec.params")
 	case task.Name == "":
@@ -91,7 +92,8 @@ func resolverRef(run *crds.TaskRun) crds.ResolverRef {
 	}
 	v := contextVariables(run, "")
 	v.SetParams(variables.Values(nil, run.Spec.Params))
-	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // substitution drops values once it exceeds its size limit, so use the result only if it fit
+	// Substitution drops values once it exceeds its size limit, so use the result only if it fit.
+	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil {
 		ref.Params = params
 	}
 	return ref

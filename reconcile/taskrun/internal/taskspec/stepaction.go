@@ -61,7 +61,8 @@ func (a Actions) Provenance(written, resolved *crds.TaskSpec) []crds.StepState {
 	for i, step := range written.Steps {
 		if source := a[ActionKey(step, i)].Source; source != nil {
 			step = resolved.Steps[i]
-			states = append(states, crds.StepState{Name: layout.StepName(step, i), Container: layout.StepContainer(step, i), Provenance: &crds.Provenance{RefSource: source}})
+			states = append(states,
+				crds.StepState{Name: layout.StepName(step, i), Container: layout.StepContainer(step, i), Provenance: &crds.Provenance{RefSource: source}})
 		}
 	}
 	return states

@@ -166,7 +166,8 @@ func (s taskSubstituter) checkReferences() *failure.Error {
 	case len(others.Misplaced) > 0:
 		return failure.Invalid("stepResult substitutions are only allowed in env, command and args: %v", others.Misplaced)
 	case len(others.Unserved) > 0:
-		return failure.Invalid("%s: artifacts are not enabled: set enable-artifacts to \"true\" in the feature-flags ConfigMap", strings.Join(others.Unserved, ", "))
+		return failure.Invalid("%s: artifacts are not enabled: set enable-artifacts to \"true\" in the feature-flags ConfigMap",
+			strings.Join(others.Unserved, ", "))
 	default:
 		return nil
 	}
