@@ -171,7 +171,7 @@ type StaleError struct {
 }
 
 func (e *StaleError) Error() string {
-	return fmt.Sprintf("own write at resourceVersion %s is not in the cache: %v", e.ResourceVersion, e.Err)
+	return fmt.Sprintf("the cache does not yet show this controller's write at resourceVersion %s: %v", e.ResourceVersion, e.Err)
 }
 
 func (e *StaleError) Unwrap() error { return e.Err }

@@ -25,7 +25,7 @@ func (p *Pool) logResult(log klog.Logger, done Reconciled) {
 	case done.Outcome == FailedForGood:
 		log.Error(done.Err, "Reconcile failed; not retrying", details...)
 	case apierrors.IsConflict(done.Err):
-		log.V(2).Info("Reconcile met a conflict; retrying", append(details, "err", done.Err)...)
+		log.V(2).Info("Reconcile failed with a conflict; retrying", append(details, "err", done.Err)...)
 	default:
 		log.Error(done.Err, "Reconcile failed; retrying", append(details, "failures", p.queue.NumRequeues(done.Key))...)
 	}

@@ -27,7 +27,7 @@ func ControllerReference(owner metav1.Object, kind schema.GroupVersionKind) meta
 func SetControllerReference(owner metav1.Object, kind schema.GroupVersionKind, child metav1.Object) error {
 	switch namespace := owner.GetNamespace(); {
 	case owner.GetUID() == "":
-		return fmt.Errorf("%s %q has no UID and cannot own anything yet", kind.Kind, owner.GetName())
+		return fmt.Errorf("%s %q has no UID, so it cannot be an owner; create it first", kind.Kind, owner.GetName())
 	case namespace != "" && namespace != child.GetNamespace():
 		return fmt.Errorf("%s %q of namespace %q cannot own %q of namespace %q",
 			kind.Kind, owner.GetName(), namespace, child.GetName(), child.GetNamespace())

@@ -45,7 +45,7 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 	}
 	patch, err := json.Marshal(operations)
 	if err != nil {
-		return nil, fmt.Errorf("encode the operations: %w", err)
+		return nil, fmt.Errorf("encode the JSON patch: %w", err)
 	}
 	return patch, nil
 }

@@ -31,7 +31,7 @@ func decodeKind[T any](raw []byte, kind string) (*T, error) {
 		return nil, fmt.Errorf("decode the answer: %w", err)
 	}
 	if typeMeta.Kind != kind {
-		return nil, fmt.Errorf("decode the answer: its kind is %q, and not %s", typeMeta.Kind, kind)
+		return nil, fmt.Errorf("decode the response: expected kind %[2]s, got %[1]q", typeMeta.Kind, kind)
 	}
 	object := new(T)
 	if err := unmarshalObject(raw, object); err != nil {

@@ -90,7 +90,7 @@ func decompressStoredCopy(encoded string) ([]byte, error) {
 	}
 	data, err := io.ReadAll(io.LimitReader(r, maxResolvedBytes+1))
 	if len(data) > maxResolvedBytes {
-		return nil, fmt.Errorf("it holds more than %d MiB", maxResolvedBytes>>20)
+		return nil, fmt.Errorf("the stored definition exceeds %d MiB", maxResolvedBytes>>20)
 	}
 	return data, err
 }

@@ -90,7 +90,7 @@ func describeAction(action plan.Action) string {
 	case plan.StopPod:
 		return "stop pod"
 	case plan.UnblockPod:
-		return "check the peers of the pod"
+		return "check the other pods of the coscheduling group"
 	default:
 		return "fall back"
 	}
@@ -251,7 +251,7 @@ func (r *Reconciler) createResolutionRequest(ctx context.Context, o *observation
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		o.CreateErr = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
-			errors.New("a request of an earlier run is still being deleted"))
+			errors.New("an earlier run's ResolutionRequest is still being deleted"))
 		return true, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
 		o.CreateErr = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)

@@ -136,7 +136,7 @@ func (r *Registry) fetchImageConfig(ctx context.Context, ref name.Reference, log
 	}
 	image, err := registry.Image(descriptor)
 	if err != nil {
-		return Image{}, v1.Hash{}, fmt.Errorf("choose an image: %w", err)
+		return Image{}, v1.Hash{}, fmt.Errorf("select the image for this platform: %w", err)
 	}
 	found, err := readImageConfig(image)
 	if err == nil {
@@ -212,7 +212,7 @@ func classifyLookupError(err error) error {
 	case http.StatusNotFound, http.StatusBadRequest:
 		return fmt.Errorf("%w: %w", ErrNoImage, err)
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("%w for the pull secrets of the run: give it one for this registry, or give the step a command or a script (%w)", ErrNoImage, err)
+		return fmt.Errorf("%w with the run's pull secrets: add a pull secret for this registry, or set the step's command or script (%w)", ErrNoImage, err)
 	default:
 		return err
 	}

@@ -137,7 +137,7 @@ func (c Cluster) createIgnoredSettingEvent(ctx context.Context, ignored Problem)
 	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
 		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},
 		InvolvedObject: ignored.Object, Type: corev1.EventTypeWarning, Reason: "IgnoredSetting",
-		Message: fmt.Sprintf("%.900s; runs that it might keep can be deleted from %s",
+		Message: fmt.Sprintf("%.900s; cleanup may delete the runs that this setting would have kept, starting at %s",
 			ignored.Message, now.Add(noticePeriod).UTC().Format(time.RFC3339)),
 		FirstTimestamp: now, LastTimestamp: now, Count: 1, Source: corev1.EventSource{Component: "millrace"}, ReportingController: "millrace",
 	}, metav1.CreateOptions{})

@@ -88,7 +88,7 @@ func (p *planner) withSigningDisabled(plan Plan) Plan {
 	}
 	if len(unread) > 0 {
 		slices.Sort(unread)
-		return Plan{Why: "task results may be subjects of provenance", Results: unread}
+		return Plan{Why: "task results may name artifacts that Tekton Chains would sign", Results: unread}
 	}
 	return plan
 }

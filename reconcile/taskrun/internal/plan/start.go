@@ -103,7 +103,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 		return pl.failWithoutRetry(claimLostError(pl.Run, pl.LostClaim))
 	}
 	if wait := pl.NotBefore.Sub(pl.clock.now); wait > 0 {
-		return Plan{Why: "the pod was refused a moment ago", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
+		return Plan{Why: "pod creation is in backoff after a rejection", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
 	}
 	if pl.SecretErr != nil {
 		return pl.requeueOrFailAttempt(why, preceding, runStatus, pl.SecretErr)

@@ -29,7 +29,7 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 		return finish(pl.Run.Status, status.Failed(reason, message))
 	}
 	if pl.mustConfirmPodUnstarted(reason) {
-		return Plan{Why: "the pod that is to be kept has not begun, according to the cache", FindPod: true}
+		return Plan{Why: "the pod to keep has not started, according to the cache", FindPod: true}
 	}
 	runStatus, _ := status.WithResults(pl.statusForPod(), pl.Pod, pl.ResultsLog)
 	p := finish(runStatus, status.Failed(reason, message))
@@ -99,7 +99,7 @@ func (pl planner) cleanUpCompletedRun() Plan {
 	}
 	reason := crds.TaskRunReason(pl.Run.Succeeded().Reason)
 	if pl.mustConfirmPodUnstarted(reason) {
-		return Plan{Why: "the run is done, and its pod has not begun, according to the cache", FindPod: true}
+		return Plan{Why: "the run is done, and its pod has not started, according to the cache", FindPod: true}
 	}
 	return Plan{Why: "the run is done and its pod is not", Actions: []Action{stopOrDeletePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}}
 }

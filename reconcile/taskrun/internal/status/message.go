@@ -69,7 +69,7 @@ func parseTerminationMessage(message string) ([]messageEntry, error) {
 	}
 	var decoded []messageEntry
 	if err := json.Unmarshal([]byte(message), &decoded); err != nil {
-		return nil, fmt.Errorf("termination message is not the entrypoint's: %w", err)
+		return nil, fmt.Errorf("the termination message was not written by the entrypoint: %w", err)
 	}
 	type id struct {
 		key  string
@@ -103,7 +103,7 @@ func decompressMessage(message string) (string, error) {
 	case err != nil:
 		return "", fmt.Errorf("compressed: %w", err)
 	case len(text) > maxDecompressedBytes:
-		return "", fmt.Errorf("compressed: it has more than %d bytes", maxDecompressedBytes)
+		return "", fmt.Errorf("the decompressed message exceeds %d bytes", maxDecompressedBytes)
 	}
 	return string(text), nil
 }
