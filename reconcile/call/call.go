@@ -28,7 +28,7 @@ func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, er
 func decodeKind[T any](raw []byte, kind string) (*T, error) {
 	var typeMeta metav1.TypeMeta
 	if err := json.Unmarshal(raw, &typeMeta); err != nil {
-		return nil, fmt.Errorf("decode the answer: %w", err)
+		return nil, fmt.Errorf("decode the response: %w", err)
 	}
 	if typeMeta.Kind != kind {
 		return nil, fmt.Errorf("decode the response: expected kind %[2]s, got %[1]q", typeMeta.Kind, kind)
@@ -96,7 +96,7 @@ func Write(ctx context.Context, request *rest.Request, body []byte) (resourceVer
 	}
 	var response metav1.PartialObjectMetadata
 	if err := json.Unmarshal(raw, &response); err != nil {
-		return "", fmt.Errorf("decode the answer to a write: %w", err)
+		return "", fmt.Errorf("decode the response to a write: %w", err)
 	}
 	return response.ResourceVersion, nil
 }

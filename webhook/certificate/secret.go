@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	certutil "k8s.io/client-go/util/cert"
 	"k8s.io/client-go/util/keyutil"
+
+	"millrace/crds"
 )
 
 // These are the Secret's data keys.
@@ -21,9 +23,6 @@ const (
 	servingCertKey       = corev1.TLSCertKey
 	servingPrivateKeyKey = corev1.TLSPrivateKeyKey
 )
-
-// publishedAtAnnotation records when every caBundle first contained all CAs in ca.crt.
-const publishedAtAnnotation = "millrace.dev/ca-published-at"
 
 // certState is the parsed Secret. Missing, invalid or mismatched parts are nil.
 type certState struct {
@@ -46,7 +45,7 @@ func parseSecret(secret *corev1.Secret) (c certState) {
 	if certs := parseCertificates(secret.Data[servingCertKey]); len(certs) > 0 {
 		c.servingCert = matchKeyPair(certs[0], secret.Data[servingPrivateKeyKey])
 	}
-	if at, err := time.Parse(time.RFC3339, secret.Annotations[publishedAtAnnotation]); err == nil {
+	if at, err := time.Parse(time.RFC3339, secret.Annotations[crds.AnnotationCAPublishedAt]); err == nil {
 		c.publishedAt = at
 	}
 	return c
@@ -68,9 +67,9 @@ func (c certState) writeTo(into *corev1.Secret) (err error) {
 			return fmt.Errorf("encode %s: %w", name, err)
 		}
 	}
-	delete(into.Annotations, publishedAtAnnotation)
+	delete(into.Annotations, crds.AnnotationCAPublishedAt)
 	if !c.publishedAt.IsZero() {
-		metav1.SetMetaDataAnnotation(&into.ObjectMeta, publishedAtAnnotation, c.publishedAt.UTC().Format(time.RFC3339))
+		metav1.SetMetaDataAnnotation(&into.ObjectMeta, crds.AnnotationCAPublishedAt, c.publishedAt.UTC().Format(time.RFC3339))
 	}
 	return nil
 }
