@@ -279,12 +279,12 @@ func FuzzJoin(f *testing.F) {
 
 func TestJoinClearsACopiedCancelMessage(t *testing.T) {
 	for parent, cleared := range map[string]bool{"": true, "CronJob": true, crds.KindPipelineRun: false} {
-		run := &metav1.ObjectMeta{Annotations: map[string]string{crds.AnnotationConcurrencyGroup: "g", annotationStatusMessage: "why"}}
+		run := &metav1.ObjectMeta{Annotations: map[string]string{crds.AnnotationConcurrencyGroup: "g", crds.AnnotationStatusMessage: "why"}}
 		if parent != "" {
 			run.OwnerReferences = []metav1.OwnerReference{{Kind: parent, Controller: new(true)}}
 		}
 		_, annotations, err := Join(crds.KindPipelineRun, run, "", variables.New, time.Now())
-		if got := call.Merged(run.Annotations, annotations)[annotationStatusMessage]; err != nil || (got == "") != cleared {
+		if got := call.Merged(run.Annotations, annotations)[crds.AnnotationStatusMessage]; err != nil || (got == "") != cleared {
 			t.Errorf("owner %q: message %q, error %v", parent, got, err)
 		}
 	}

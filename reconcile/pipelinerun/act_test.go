@@ -430,8 +430,8 @@ func TestARunIsDecodedOnce(t *testing.T) {
 		if c.decodedPRs != 3 { // at the start, after the user's patch and after completion
 			t.Errorf("the run was decoded %d times", c.decodedPRs)
 		}
-		if n := len(c.rec.decodedRuns.runs); n != 0 {
-			t.Errorf("%d completed runs are still cached, want 0", n)
+		if got := c.runRecord(); got.decoded != nil {
+			t.Errorf("the completed run is still decoded: %+v", got)
 		}
 	})
 }
@@ -593,7 +593,7 @@ func TestAnotherControllersRunIsNotKeptDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
 		c.settle(nil)
-		if n := len(c.rec.decodedRuns.runs); n > 0 || len(c.Calls) > 0 {
+		if n := len(c.rec.runStates.records); n > 0 || len(c.Calls) > 0 {
 			t.Errorf("%d runs are remembered, after %v", n, c.Calls)
 		}
 	})

@@ -13,7 +13,6 @@ import (
 	"millrace/indexer"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/planner"
-	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/wire"
 )
 
@@ -51,7 +50,7 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 func TestSummaryFromFacetsMatchesDecodedChild(t *testing.T) {
 	for name, state := range states() {
 		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`,
-			`,"annotations":{"` + runinfo.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
+			`,"annotations":{"` + crds.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
 			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(),
 				crds.KindCustomRun: CustomRunFacets(), crds.KindPipelineRun: InnerFacets()} {
 				o := childObject(t, facets, state, more)

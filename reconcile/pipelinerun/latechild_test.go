@@ -28,7 +28,7 @@ func TestChildCreatedAfterCompletionIsCancelled(t *testing.T) {
 			c := newCluster(t, oneTask)
 			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 			c.settle(nil)
-			if !c.run().IsDone() || !c.rec.completedRuns.Is(runKey, c.run().ResourceVersion) || c.rec.HasUnended(c.run().UID) {
+			if !c.run().IsDone() || !c.rec.runStates.completedAt(runKey, c.run().ResourceVersion) || c.rec.HasUnended(c.run().UID) {
 				t.Fatalf("unexpected condition %+v", c.run().Succeeded())
 			}
 			calls := len(c.Calls)

@@ -212,7 +212,7 @@ func (s *planRecorder) record(at, say string) {
 func (s *planRecorder) recordStatus(before crds.PipelineRunStatus) {
 	after := *clone(&s.run.Status)
 	after.PipelineSpec, after.ObservedGeneration, after.Conditions = nil, 0, nil
-	delete(after.Annotations, runinfo.AnnotationSubstituted)
+	delete(after.Annotations, crds.StatusSubstituted)
 	after.ChildReferences = slices.DeleteFunc(after.ChildReferences, func(ref crds.ChildStatusReference) bool {
 		return slices.ContainsFunc(before.ChildReferences, func(old crds.ChildStatusReference) bool { return old.Name == ref.Name })
 	})

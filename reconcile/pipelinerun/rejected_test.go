@@ -12,7 +12,6 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/pipelinerun/internal/planner"
-	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // worldOf returns a world with a run named r that has this spec.
@@ -90,7 +89,7 @@ pipelineSpec:
 			if got := w.taskRuns["r-cleanup"].Spec.Params[0].Value.StringVal; got != "Failed" {
 				t.Errorf("$(tasks.b.status) is %q, want Failed", got)
 			}
-			if got := w.run.Status.Annotations[runinfo.AnnotationRejected+"b"]; got != "" {
+			if got := w.run.Status.Annotations[crds.StatusRejected+"b"]; got != "" {
 				t.Errorf("the completed run has the annotation %q", got)
 			}
 		})

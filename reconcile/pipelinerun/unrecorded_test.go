@@ -19,7 +19,7 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
 		t.Errorf("created %v: %+v", c.created, got)
 	}
-	if left := c.rec.unrecordedChildren.byParent; len(left) > 0 {
+	if left := c.runRecord().unrecorded; len(left) > 0 {
 		t.Errorf("still remembered: %v", left)
 	}
 }
@@ -54,11 +54,11 @@ func TestForgetFreesOnlyThatRunsRecords(t *testing.T) {
 	c.settle(nil)
 	NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
 	key := types.NamespacedName{Namespace: c.run().Namespace, Name: c.run().Name}
-	if NewDeletedChildren(c.rec).Forget(key, "an earlier run"); len(c.rec.unrecordedChildren.byParent[key]) != 1 {
-		t.Errorf("got %v, want the deleted child", c.rec.unrecordedChildren.byParent)
+	if NewDeletedChildren(c.rec).Forget(key, "an earlier run"); len(c.runRecord().unrecorded) != 1 {
+		t.Errorf("got %v, want the deleted child", c.runRecord().unrecorded)
 	}
-	if NewDeletedChildren(c.rec).Forget(key, c.run().UID); len(c.rec.unrecordedChildren.byParent) > 0 {
-		t.Errorf("still remembered: %v", c.rec.unrecordedChildren.byParent)
+	if NewDeletedChildren(c.rec).Forget(key, c.run().UID); len(c.runRecord().unrecorded) > 0 {
+		t.Errorf("still remembered: %v", c.runRecord().unrecorded)
 	}
 }
 
@@ -66,7 +66,7 @@ func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[2] = fakeapi.LostRequest // drops the TaskRun create request
 	c.settle(nil)
-	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Running" || len(c.rec.unrecordedChildren.byParent) > 0 {
-		t.Errorf("created %v: %+v, still remembered: %v", c.created, got, c.rec.unrecordedChildren.byParent)
+	if got := c.run().Succeeded(); len(c.created) != 1 || got.Reason != "Running" || len(c.runRecord().unrecorded) > 0 {
+		t.Errorf("created %v: %+v, still remembered: %v", c.created, got, c.runRecord().unrecorded)
 	}
 }

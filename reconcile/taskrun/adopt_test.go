@@ -114,7 +114,7 @@ func releasedStep(pod *corev1.Pod, step int) (args []string, env map[string]stri
 		Args []any
 		Env  map[string]string
 	}
-	check(json.Unmarshal([]byte(pod.Annotations[layout.AnnotationLateValues]), &late))
+	check(json.Unmarshal([]byte(pod.Annotations[crds.AnnotationLateValues]), &late))
 	maps.Copy(env, late[step].Env)
 	if late[step].Args == nil {
 		return args, env

@@ -121,7 +121,7 @@ func TestWaitingPodIsNotReleasedAndJoinsItsGroup(t *testing.T) {
 	c := newCluster(t, oneStep)
 	run := childRun(t, oneStepSpec("", "", ""), variables.Pending)
 	run.Labels = map[string]string{coschedule.LabelGroup: "g", layout.LabelTaskRunUID: "inherited"}
-	run.Annotations[layout.AnnotationLateValues] = "[{}]"
+	run.Annotations[crds.AnnotationLateValues] = "[{}]"
 	pod := must(c.rec.WaitingPod(t.Context(), run))
 	if !layout.IsWaiting(pod) || layout.WasAdopted(pod) || pod.Name != "run-pod" || len(pod.OwnerReferences) > 0 || *pod.Spec.ActiveDeadlineSeconds != 1<<31-1 {
 		t.Errorf("got %+v, deadline %d", pod.ObjectMeta, *pod.Spec.ActiveDeadlineSeconds)

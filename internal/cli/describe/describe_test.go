@@ -53,7 +53,7 @@ var scenarios = map[string]func(c *cluster){
 	},
 	"fail-fast": func(c *cluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: slow}, {name: also}, {name: unit}], finally: [{name: notify}]}`)
-		p.Status.Annotations = map[string]string{annotationFailedFirst: "unit"}
+		p.Status.Annotations = map[string]string{crds.StatusFailedFirst: "unit"}
 		p.task("slow", 0).scheduled(0).cancelled(2, 31, `TaskRun cancelled as task "unit" failed (millrace.dev/fail-fast).`)
 		p.task("also", 0).scheduled(0).ran(2, 30, 2)
 		p.task("unit", 0).scheduled(0).ran(2, 30, 1)

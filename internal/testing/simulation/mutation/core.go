@@ -188,9 +188,9 @@ func Mutations() []Mutation {
 		{
 			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",
 			Dir: "reconcile/taskrun", Plans: workloadOnly("a claim that is lost"),
-			Old: `	used := run.Status.Annotations[annotationClaimsState] == claimsInUse
+			Old: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse
 `,
-			New: `	used := run.Status.Annotations[annotationClaimsState] == claimsInUse && !mutated("claim-made-anew")
+			New: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse && !mutated("claim-made-anew")
 `,
 		},
 		{
