@@ -7,6 +7,9 @@ import (
 	"syscall"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"millrace/crds"
 	"millrace/internal/testing/faultproxy"
 	"millrace/internal/testing/simulation"
@@ -67,20 +70,26 @@ func sigtermAtWrite(write int) func(*testEnv) {
 			On:      faultproxy.Selector{Filter: faultproxy.IsWorkloadWrite}.Nth(write),
 			Verdict: apiserver.Verdict{Fault: "told to stop at a write", Kill: apiserver.BeforeActing}, Signal: syscall.SIGTERM,
 		})
+		// Watch the Lease, because the restarted controller may acquire it before a read could show the release.
+		leases, err := s.cluster.leases.Leases(s.ns).Watch(s.ctx, metav1.ListOptions{ResourceVersion: "0"})
+		if err != nil {
+			s.fatalf("watch the Lease: %v", err)
+		}
+		defer leases.Stop()
 		first := s.current()
 		s.create("a", fromTask)
 		if s.awaitExit(s.replica, first); first.code != 0 {
 			s.fatalf("after SIGTERM, the controller ended with %s, want exit status 0", first.reason)
 		}
-		releases := 0
-		for _, x := range s.proxy.Matching(faultproxy.Selector{Verb: "update", Resource: "leases"}) {
-			if x.Committed() && x.Sent.Before(first.ended) {
-				releases++
+		s.eventually("the Lease to be released", func() bool {
+			select {
+			case event := <-leases.ResultChan():
+				lease, ok := event.Object.(*coordinationv1.Lease)
+				return ok && (lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "")
+			default:
+				return false
 			}
-		}
-		if releases == 0 {
-			s.fatalf("the Lease was not released")
-		}
+		})
 		s.succeeds("a")
 		endFaults()
 		s.checkRecovery()
