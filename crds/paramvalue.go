@@ -1,6 +1,7 @@
 package crds
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -60,12 +61,7 @@ func (v ParamValue) Equal(w ParamValue) bool {
 	}
 }
 
-func (v ParamValue) kind() ParamType {
-	if v.Type == "" {
-		return ParamTypeString
-	}
-	return v.Type
-}
+func (v ParamValue) kind() ParamType { return cmp.Or(v.Type, ParamTypeString) }
 
 // UnmarshalJSON replaces the whole value. It accepts all well-formed JSON; see ParamValue.
 func (v *ParamValue) UnmarshalJSON(raw []byte) error {

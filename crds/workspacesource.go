@@ -1,5 +1,7 @@
 package crds
 
+import "cmp"
+
 // Sources returns the JSON names of the volume sources that are set. A valid binding has one.
 func (b *WorkspaceBinding) Sources() []string {
 	var names []string
@@ -20,8 +22,5 @@ func (b *WorkspaceBinding) Sources() []string {
 
 // Path returns the workspace's mount path for steps that do not override it.
 func (d *WorkspaceDeclaration) Path() string {
-	if d.MountPath != "" {
-		return d.MountPath
-	}
-	return PathWorkspaces + "/" + d.Name
+	return cmp.Or(d.MountPath, PathWorkspaces+"/"+d.Name)
 }

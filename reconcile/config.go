@@ -1,6 +1,9 @@
 package reconcile
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // PoolConfig configures a Pool. The zero value is valid.
 type PoolConfig struct {
@@ -37,12 +40,8 @@ func (c PoolConfig) withDefaults() PoolConfig {
 	if c.Workers <= 0 {
 		c.Workers = 8
 	}
-	if c.Timeout == 0 {
-		c.Timeout = 3 * time.Minute
-	}
-	if c.DrainTimeout == 0 {
-		c.DrainTimeout = 25 * time.Second
-	}
+	c.Timeout = cmp.Or(c.Timeout, 3*time.Minute)
+	c.DrainTimeout = cmp.Or(c.DrainTimeout, 25*time.Second)
 	if c.Gate == nil {
 		c.Gate = NewGate()
 	}

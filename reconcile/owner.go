@@ -10,15 +10,7 @@ import (
 // ControllerReference returns an owner reference that marks owner as a child's controller. The
 // caller passes the kind because objects decoded from a list have no TypeMeta.
 func ControllerReference(owner metav1.Object, kind schema.GroupVersionKind) metav1.OwnerReference {
-	yes := true
-	return metav1.OwnerReference{
-		APIVersion:         kind.GroupVersion().String(),
-		Kind:               kind.Kind,
-		Name:               owner.GetName(),
-		UID:                owner.GetUID(),
-		Controller:         &yes,
-		BlockOwnerDeletion: &yes,
-	}
+	return *metav1.NewControllerRef(owner, kind)
 }
 
 // SetControllerReference makes owner the controller of child, replacing any older reference to

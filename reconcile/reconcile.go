@@ -73,7 +73,9 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 	if !p.waitForOwnWrites(stopCtx, log, key) {
 		return
 	}
-	p.cfg.Trace.callOnStart(key)
+	if f := p.cfg.Trace.OnStart; f != nil {
+		f(key)
+	}
 	ctx := klog.NewContext(context.WithValue(workCtx, causesContextKey{}, causes), log)
 	selfTriggered := p.isSelfTriggered(causes, p.cfg.Gate.takeRecentWrites(key))
 
@@ -88,7 +90,9 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 		p.requeue(done)
 	}
 	p.logResult(log, done)
-	p.cfg.Trace.callOnReconcile(done)
+	if f := p.cfg.Trace.OnReconcile; f != nil {
+		f(done)
+	}
 }
 
 // requeue schedules the key's next reconcile according to the result of the completed one.

@@ -48,15 +48,3 @@ type Reconciled struct {
 	// Causes is the slice that Causes(ctx) returned. It is valid only during the hook.
 	Causes []workqueue.Cause
 }
-
-func (t Trace) callOnStart(key types.NamespacedName) {
-	if t.OnStart != nil {
-		t.OnStart(key)
-	}
-}
-
-func (t Trace) callOnReconcile(done Reconciled) {
-	if t.OnReconcile != nil {
-		t.OnReconcile(done)
-	}
-}

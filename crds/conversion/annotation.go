@@ -1,9 +1,14 @@
 package conversion
 
-func getAnnotation(object map[string]any, name string) (string, bool) {
+// annotationsOf returns the object's annotations, or nil if it has none.
+func annotationsOf(object map[string]any) map[string]any {
 	metadata, _ := object["metadata"].(map[string]any)
 	annotations, _ := metadata["annotations"].(map[string]any)
-	text, ok := annotations[name].(string)
+	return annotations
+}
+
+func getAnnotation(object map[string]any, name string) (string, bool) {
+	text, ok := annotationsOf(object)[name].(string)
 	return text, ok
 }
 
@@ -20,27 +25,20 @@ func setAnnotation(object map[string]any, name, text string) {
 }
 
 func deleteAnnotation(object map[string]any, name string) {
-	if _, ok := getAnnotation(object, name); !ok {
-		return
+	if _, ok := getAnnotation(object, name); ok {
+		delete(annotationsOf(object), name)
+		dropEmptyAnnotations(object)
 	}
-	visitObject(object, "metadata", func(metadata map[string]any) {
-		visitObject(metadata, "annotations", func(annotations map[string]any) { delete(annotations, name) })
-	})
-	dropEmptyAnnotations(object)
 }
 
 func dropEmptyAnnotations(object map[string]any) {
-	visitObject(object, "metadata", func(metadata map[string]any) {
-		if annotations, _ := metadata["annotations"].(map[string]any); len(annotations) == 0 {
-			delete(metadata, "annotations")
-		}
-	})
+	if metadata, ok := object["metadata"].(map[string]any); ok && len(annotationsOf(object)) == 0 {
+		delete(metadata, "annotations")
+	}
 }
 
 func annotationsSize(object map[string]any) (size int) {
-	metadata, _ := object["metadata"].(map[string]any)
-	annotations, _ := metadata["annotations"].(map[string]any)
-	for name, value := range annotations {
+	for name, value := range annotationsOf(object) {
 		text, _ := value.(string)
 		size += len(name) + len(text)
 	}

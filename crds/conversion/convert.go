@@ -83,21 +83,17 @@ func validateInput(object map[string]any, to string) (from string, err error) {
 	default:
 		return "", fmt.Errorf("kind: %q has no other version; want Task, TaskRun, Pipeline or PipelineRun", object["kind"])
 	}
-	return from, validateTopLevelFields(object)
-}
-
-func validateTopLevelFields(object map[string]any) error {
 	for _, field := range []string{"spec", "status"} {
 		if !isObjectOrNil(object[field]) {
-			return fmt.Errorf("%s: want an object, have %T", field, object[field])
+			return from, fmt.Errorf("%s: want an object, have %T", field, object[field])
 		}
 	}
 	metadata, ok := object["metadata"].(map[string]any)
 	if !ok {
-		return fmt.Errorf("metadata: want an object, have %T", object["metadata"])
+		return from, fmt.Errorf("metadata: want an object, have %T", object["metadata"])
 	}
 	if !isStringMapOrNil(metadata["annotations"]) {
-		return fmt.Errorf("metadata.annotations: want an object whose values are strings")
+		return from, fmt.Errorf("metadata.annotations: want an object whose values are strings")
 	}
-	return nil
+	return from, nil
 }

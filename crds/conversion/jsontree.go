@@ -1,5 +1,10 @@
 package conversion
 
+import (
+	"maps"
+	"slices"
+)
+
 func visitObject(m map[string]any, field string, visit func(map[string]any)) {
 	if value, ok := m[field].(map[string]any); ok {
 		visit(value)
@@ -43,10 +48,10 @@ func equalJSON(a, b any) bool {
 	switch a := a.(type) {
 	case map[string]any:
 		b, ok := b.(map[string]any)
-		return ok && equalMaps(a, b)
+		return ok && maps.EqualFunc(a, b, equalJSON)
 	case []any:
 		b, ok := b.([]any)
-		return ok && equalLists(a, b)
+		return ok && slices.EqualFunc(a, b, equalJSON)
 	case int64, float64:
 		return normalizeNumber(a) == normalizeNumber(b) && normalizeNumber(b) != nil
 	case nil, string, bool:
@@ -54,31 +59,6 @@ func equalJSON(a, b any) bool {
 	default:
 		return false // not a JSON type
 	}
-}
-
-func equalMaps(a, b map[string]any) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for name, value := range a {
-		other, ok := b[name]
-		if !ok || !equalJSON(value, other) {
-			return false
-		}
-	}
-	return true
-}
-
-func equalLists(a, b []any) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if !equalJSON(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
 }
 
 // normalizeNumber returns an int64 for a whole number, a float64 for a fraction, and else nil.
@@ -101,14 +81,11 @@ func isObjectOrNil(value any) bool {
 }
 
 func isStringMapOrNil(value any) bool {
-	if !isObjectOrNil(value) {
-		return false
-	}
 	m, _ := value.(map[string]any)
 	for _, entry := range m {
 		if _, ok := entry.(string); !ok {
 			return false
 		}
 	}
-	return true
+	return isObjectOrNil(value)
 }

@@ -44,12 +44,6 @@ type fieldDiff struct {
 	Original map[string]any `json:"is,omitempty"`
 }
 
-func diffObjects(got, want map[string]any) []fieldDiff {
-	var diffs []fieldDiff
-	diffMaps(got, want, nil, &diffs)
-	return diffs
-}
-
 func diffMaps(got, want map[string]any, path []any, diffs *[]fieldDiff) {
 	diff := fieldDiff{Path: slices.Clone(path), RoundTripped: map[string]any{}, Original: map[string]any{}}
 	for _, name := range unionKeys(got, want) {
@@ -81,15 +75,7 @@ func differOnlyInNestedObjects(a, b any) bool {
 		return ok
 	case []any:
 		b, ok := b.([]any)
-		if !ok || len(a) != len(b) {
-			return false
-		}
-		for i := range a {
-			if !equalJSON(a[i], b[i]) && !differOnlyInNestedObjects(a[i], b[i]) {
-				return false
-			}
-		}
-		return true
+		return ok && slices.EqualFunc(a, b, func(x, y any) bool { return equalJSON(x, y) || differOnlyInNestedObjects(x, y) })
 	default:
 		return false
 	}
@@ -193,12 +179,7 @@ func (c fieldDiff) isSafeToRestore() bool {
 // hasNoReservedAnnotations reports whether there is no Tekton Chains annotation. Admission removes
 // those, so a forged diff must not restore them.
 func hasNoReservedAnnotations(annotations map[string]any) bool {
-	for name := range annotations {
-		if crds.IsReservedAnnotation(name) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(slices.Collect(maps.Keys(annotations)), crds.IsReservedAnnotation)
 }
 
 func hasOnlyKeys(m map[string]any, fields ...string) bool {
@@ -292,7 +273,9 @@ func (conv converter) roundTripDiffs(converted, original map[string]any) []field
 	if text, ok := getAnnotation(original, conv.inputPreservedAnnotation()); ok {
 		setAnnotation(back, conv.inputPreservedAnnotation(), text)
 	}
-	return diffObjects(back, original)
+	var diffs []fieldDiff
+	diffMaps(back, original, nil, &diffs)
+	return diffs
 }
 
 // takePreservedFields removes the annotation and returns its diffs. It leaves the annotation in

@@ -1,6 +1,7 @@
 package defaulting
 
 import (
+	"cmp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,21 +42,10 @@ func (d Defaults) RunTimeout() time.Duration {
 }
 
 // Manager returns the default value of LabelManagedBy.
-func (d Defaults) Manager() string {
-	if d.ManagedBy == "" {
-		return "tekton-pipelines"
-	}
-	return d.ManagedBy
-}
+func (d Defaults) Manager() string { return cmp.Or(d.ManagedBy, "tekton-pipelines") }
 
 func (d Defaults) defaultServiceAccount(name *string) {
-	switch {
-	case *name != "":
-	case d.ServiceAccount != "":
-		*name = d.ServiceAccount
-	default:
-		*name = "default"
-	}
+	*name = cmp.Or(*name, d.ServiceAccount, "default")
 }
 
 func (d Defaults) defaultTimeout(timeout **metav1.Duration) {
@@ -72,10 +62,7 @@ func (d Defaults) defaultResolver(name string, ref *crds.ResolverRef) {
 
 // defaultTaskRef sets the resolver or kind, unless the reference is to a custom task.
 func (d Defaults) defaultTaskRef(ref *crds.TaskRef) {
-	if ref == nil {
-		return
-	}
-	if !crds.IsGroup(ref.APIVersion) {
+	if ref == nil || !crds.IsGroup(ref.APIVersion) {
 		return
 	}
 	d.defaultResolver(ref.Name, &ref.ResolverRef)

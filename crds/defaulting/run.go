@@ -20,10 +20,7 @@ func (d Defaults) TaskRun(run *crds.TaskRun) {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRelease, d.Release)
 	}
 	if _, labelled := run.Labels[LabelManagedBy]; !labelled {
-		if run.Labels == nil {
-			run.Labels = map[string]string{}
-		}
-		run.Labels[LabelManagedBy] = d.Manager()
+		metav1.SetMetaDataLabel(&run.ObjectMeta, LabelManagedBy, d.Manager())
 	}
 }
 

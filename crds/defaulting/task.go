@@ -1,6 +1,10 @@
 package defaulting
 
-import "millrace/crds"
+import (
+	"cmp"
+
+	"millrace/crds"
+)
 
 // Task applies defaults to a Task.
 func (d Defaults) Task(task *crds.Task) { d.TaskSpec(&task.Spec) }
@@ -68,10 +72,7 @@ func ParamType(spec crds.ParamSpec) crds.ParamType {
 
 // ValueType returns a value's type, which is string if unset.
 func ValueType(value crds.ParamValue) crds.ParamType {
-	if value.Type == "" {
-		return crds.ParamTypeString
-	}
-	return value.Type
+	return cmp.Or(value.Type, crds.ParamTypeString)
 }
 
 func resultType(declared crds.ParamType, properties map[string]crds.PropertySpec) crds.ParamType {

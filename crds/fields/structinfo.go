@@ -75,9 +75,8 @@ func structInfoFor(t reflect.Type, isV1Beta1 bool) structInfo {
 	members := map[string]jsonField{}
 	for f := range t.Fields() {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			members[name] = jsonField{
-				goType: f.Type, unknownPolicy: unknownFieldPolicyOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options),
-			}
+			qualified := t.Name() + "." + name
+			members[name] = jsonField{goType: f.Type, unknownPolicy: unknownFieldPolicyOf(qualified), required: isRequired(qualified, options)}
 		} else if f.Anonymous {
 			maps.Copy(members, structInfoFor(f.Type, isV1Beta1).jsonFields)
 		}

@@ -165,16 +165,14 @@ func (l *graphBuilder) addDependency(i int, name string) (f Fault, ok bool) {
 	case len(l.errs) >= maxDependencyErrors && (!exists || other == i || l.Nodes[other].Final):
 		return f, false // the error list is full, so do not format a message
 	case !exists:
-		return Fault{
-			Kind: Missing, Final: t.Final,
-			Detail: fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name),
-		}, false
+		detail := fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name)
+		return Fault{Kind: Missing, Final: t.Final, Detail: detail}, false
 	case other == i:
-		return Fault{Kind: OnItself, Final: t.Final, Detail: fmt.Sprintf("task %q depends on itself: remove the runAfter entry or result reference", t.Name)},
-			false
+		detail := fmt.Sprintf("task %q depends on itself: remove the runAfter entry or result reference", t.Name)
+		return Fault{Kind: OnItself, Final: t.Final, Detail: detail}, false
 	case l.Nodes[other].Final:
-		return Fault{Kind: OnFinally, Final: t.Final, Detail: fmt.Sprintf("task %q depends on finally task %q: depend only on entries of tasks", t.Name, name)},
-			false
+		detail := fmt.Sprintf("task %q depends on finally task %q: depend only on entries of tasks", t.Name, name)
+		return Fault{Kind: OnFinally, Final: t.Final, Detail: detail}, false
 	case !t.Final: // finally tasks wait for all tasks anyway
 		t.Needs = append(t.Needs, other)
 	}

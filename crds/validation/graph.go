@@ -2,6 +2,7 @@ package validation
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -68,11 +69,8 @@ func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
 	t.currentTask = node
 	graph.Texts(node.PipelineTask, fldPath, func(text graph.Text) {
 		var found []reference.Task
-		hasResultRef := false
-		reference.EachTask(text.Text, func(ref reference.Task) {
-			found = append(found, ref)
-			hasResultRef = hasResultRef || ref.Kind == reference.Result
-		})
+		reference.EachTask(text.Text, func(ref reference.Task) { found = append(found, ref) })
+		hasResultRef := slices.ContainsFunc(found, func(ref reference.Task) bool { return ref.Kind == reference.Result })
 		for _, ref := range found {
 			t.checkReference(ref, text, hasResultRef)
 		}

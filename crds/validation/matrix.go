@@ -1,6 +1,9 @@
 package validation
 
 import (
+	"cmp"
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -8,12 +11,7 @@ import (
 	"millrace/crds/reference"
 )
 
-func (o Options) maxMatrixCombinations() int {
-	if o.MaxMatrix == 0 {
-		return 256
-	}
-	return o.MaxMatrix
-}
+const defaultMaxMatrix = 256
 
 func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.Path) {
 	m := t.Matrix
@@ -38,7 +36,7 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 			r.addForbiddenf(fldPath.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
 		}
 	}
-	if limit := r.maxMatrixCombinations(); minCombinations(m, limit) > limit {
+	if limit := cmp.Or(r.MaxMatrix, defaultMaxMatrix); minCombinations(m, limit) > limit {
 		r.addInvalidf(matrixPath, field.OmitValueType{},
 			"the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
 	}
@@ -53,10 +51,7 @@ func (r *validationReport) validateMatrixValue(param crds.Param, want crds.Param
 }
 
 func matrixParamNames(m *crds.Matrix) map[string]bool {
-	names := map[string]bool{}
-	for _, param := range m.Params {
-		names[param.Name] = true
-	}
+	names := nameSet(m.Params, func(p crds.Param) string { return p.Name })
 	for _, include := range m.Include {
 		for _, param := range include.Params {
 			names[param.Name] = true
@@ -74,25 +69,13 @@ func minCombinations(m *crds.Matrix, limit int) int {
 	values := make(map[string]map[string]bool, len(m.Params))
 	for _, param := range m.Params {
 		total = min(total, limit+1) * len(param.Value.ArrayVal)
-		valueSet := make(map[string]bool, len(param.Value.ArrayVal))
-		for _, value := range param.Value.ArrayVal {
-			valueSet[value] = true
-		}
-		values[param.Name] = valueSet
+		values[param.Name] = nameSet(param.Value.ArrayVal, func(value string) string { return value })
 	}
+	isUnlisted := func(p crds.Param) bool { return values[p.Name] != nil && !values[p.Name][p.Value.StringVal] }
 	for _, include := range m.Include {
-		if matrixIncludeAddsCombination(include, values) {
+		if slices.ContainsFunc(include.Params, isUnlisted) {
 			total++
 		}
 	}
 	return total
-}
-
-func matrixIncludeAddsCombination(include crds.MatrixInclude, values map[string]map[string]bool) bool {
-	for _, param := range include.Params {
-		if valueSet, exists := values[param.Name]; exists && !valueSet[param.Value.StringVal] {
-			return true
-		}
-	}
-	return false
 }

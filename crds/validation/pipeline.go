@@ -78,10 +78,8 @@ func (r *validationReport) validatePipelineWorkspaces(declared []crds.PipelineWo
 
 // validatePipelineVariables checks that tasks use only declared params and workspaces.
 func (r *validationReport) validatePipelineVariables(spec *crds.PipelineSpec, fldPath *field.Path) {
-	known := &variableScope{params: indexParams(spec.Params), workspaces: map[string]bool{}, isPipeline: true}
-	for _, w := range spec.Workspaces {
-		known.workspaces[w.Name] = true
-	}
+	workspaces := nameSet(spec.Workspaces, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name })
+	known := &variableScope{params: indexParams(spec.Params), workspaces: workspaces, isPipeline: true}
 	r.validateTaskListVariables(spec.Tasks, known, fldPath.Child("tasks"))
 	r.validateTaskListVariables(spec.Finally, known, fldPath.Child("finally"))
 	if slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) bool { return t.TaskSpec != nil }) {

@@ -15,10 +15,7 @@ func (r *validationReport) validatePipelineResults(spec *crds.PipelineSpec, fldP
 	if len(spec.Results) == 0 {
 		return
 	}
-	sources := map[string]bool{}
-	for _, t := range spec.Tasks {
-		sources["tasks."+t.Name] = true
-	}
+	sources := nameSet(spec.Tasks, func(t crds.PipelineTask) string { return "tasks." + t.Name })
 	for _, t := range spec.Finally {
 		sources["finally."+t.Name] = true
 	}

@@ -107,11 +107,7 @@ func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldP
 		if override.Metadata != nil {
 			r.validateAnnotations(crds.KindTaskRun, override.Metadata.Annotations, fldPath)
 		}
-		r.validateStepSpecs(override.StepSpecs, fldPath.Child("stepSpecs"))
-		r.validateSidecarSpecs(override.SidecarSpecs, fldPath.Child("sidecarSpecs"))
-		if override.ComputeResources != nil {
-			r.rejectStepLevelResources(override.StepSpecs, fldPath.Child("stepSpecs"))
-		}
+		r.validateOverrides(override.StepSpecs, override.SidecarSpecs, override.ComputeResources != nil, fldPath)
 		r.validatePodTemplate(override.PodTemplate, fldPath.Child("podTemplate"))
 		r.validateTimeout(override.Timeout, fldPath.Child("timeout"))
 	}
@@ -122,20 +118,14 @@ func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldP
 func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	r.validateSuppliedParams(run.Spec.Params, spec.Params, fldPath.Child("params"))
-	bound := map[string]bool{}
-	for _, w := range run.Spec.Workspaces {
-		bound[w.Name] = true
-	}
+	bound := nameSet(run.Spec.Workspaces, func(w crds.WorkspaceBinding) string { return w.Name })
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warnf(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional",
-				w.Name)
+			r.warnf(fldPath.Child("workspaces").Index(i),
+				"the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
-	tasks := map[string]bool{}
-	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		tasks[t.Name] = true
-	}
+	tasks := nameSet(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) string { return t.Name })
 	for i, s := range run.Spec.TaskRunSpecs {
 		if !tasks[s.PipelineTaskName] {
 			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"),

@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"cmp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -10,10 +11,7 @@ import (
 )
 
 func (r *validationReport) validateTimeouts(spec *crds.PipelineRunSpec, fldPath *field.Path) {
-	timeouts := spec.Timeouts
-	if timeouts == nil {
-		timeouts = &crds.TimeoutFields{}
-	}
+	timeouts := cmp.Or(spec.Timeouts, &crds.TimeoutFields{})
 	timeoutsPath := fldPath.Child("timeouts")
 	r.validateTimeout(timeouts.Pipeline, timeoutsPath.Child("pipeline"))
 	r.validateTimeout(timeouts.Tasks, timeoutsPath.Child("tasks"))

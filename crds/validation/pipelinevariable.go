@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -16,10 +17,7 @@ func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipel
 		r.addInvalidf(fldPath.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, w := range bindings {
-		name := w.Name
-		if w.Workspace != "" {
-			name = w.Workspace
-		}
+		name := cmp.Or(w.Workspace, w.Name)
 		if !declared[name] && !r.Supplied["workspaces."+name] {
 			r.addInvalidf(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
 		}

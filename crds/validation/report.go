@@ -91,6 +91,15 @@ func truncate(text string) string {
 	return strings.ToValidUTF8(text[:80], "") + "…"
 }
 
+// nameSet returns the set of the items' names.
+func nameSet[T any](list []T, name func(T) string) map[string]bool {
+	names := make(map[string]bool, len(list))
+	for _, item := range list {
+		names[name(item)] = true
+	}
+	return names
+}
+
 // forEachDuplicate calls found for each element whose name appeared earlier in the list.
 func forEachDuplicate[T any](list []T, name func(T) string, found func(i int, name string)) {
 	seen := make(map[string]bool, len(list))

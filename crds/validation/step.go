@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -115,7 +116,7 @@ func (r *validationReport) validateStepOnError(onError crds.OnErrorType, fldPath
 
 // validateResourceRequests reports a request that exceeds its limit, which would fail pod creation.
 func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
-	for _, resource := range sortedResources(step.ComputeResources.Requests) {
+	for _, resource := range slices.Sorted(maps.Keys(step.ComputeResources.Requests)) {
 		request := step.ComputeResources.Requests[resource]
 		limit, ok := step.ComputeResources.Limits[resource]
 		if !ok && spec.StepTemplate != nil {
@@ -128,27 +129,18 @@ func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *c
 	}
 }
 
-func sortedResources(list corev1.ResourceList) []corev1.ResourceName {
-	names := make([]corev1.ResourceName, 0, len(list))
-	for name := range list {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
-
 func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
 	text := fieldRules{rejectsInvalidRefs: true, stepIndex: i}
 	script := fieldRules{rejectsInvalidRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
 	for _, item := range []struct {
-		field, validateStringVariables string
-		rules                          fieldRules
+		field, text string
+		rules       fieldRules
 	}{
 		{"name", step.Name, text}, {"image", step.Image, text}, {"workingDir", step.WorkingDir, text},
 		{"onError", string(step.OnError), text}, {"script", step.Script, script},
 	} {
-		if mayHaveVariable(item.validateStringVariables) {
-			r.validateStringVariables(fldPath.Child(item.field), item.validateStringVariables, s, item.rules)
+		if mayHaveVariable(item.text) {
+			r.validateStringVariables(fldPath.Child(item.field), item.text, s, item.rules)
 		}
 	}
 	element := fieldRules{rejectsInvalidRefs: true, stepIndex: i, allowsArrayElement: true, allowsStepResults: true}
@@ -184,11 +176,7 @@ func (r *validationReport) validateMountVariables(fldPath *field.Path, mounts []
 }
 
 func stepResultNames(results []crds.StepResult) map[string]bool {
-	names := make(map[string]bool, len(results))
-	for _, result := range results {
-		names[result.Name] = true
-	}
-	return names
+	return nameSet(results, func(result crds.StepResult) string { return result.Name })
 }
 
 // validateRemainingStepFieldVariables checks the variables in a step's remaining fields, such as
@@ -197,27 +185,19 @@ func (r *validationReport) validateRemainingStepFieldVariables(step *crds.Step, 
 	given := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true}
 	inlined := given
 	inlined.isStepActionParam = true
-	walkStrings(step.Params, fldPath.Child("params"), func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, inlined) })
-	walkStrings(step.When, fldPath.Child("when"), func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, given) })
-	walkStrings(step.Ref, fldPath.Child("ref"), func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, allowsWholeValue: true})
-	})
+	r.validateNestedVariables(fldPath.Child("params"), step.Params, s, inlined)
+	r.validateNestedVariables(fldPath.Child("when"), step.When, s, given)
+	r.validateNestedVariables(fldPath.Child("ref"), step.Ref, s, fieldRules{stepIndex: i, allowsWholeValue: true})
 	container := crds.Step{EnvFrom: step.EnvFrom, VolumeDevices: step.VolumeDevices, ImagePullPolicy: step.ImagePullPolicy}
-	walkStrings(container, fldPath, func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, rejectsMisplacedStepRefs: true})
-	})
+	r.validateNestedVariables(fldPath, container, s, fieldRules{stepIndex: i, rejectsMisplacedStepRefs: true})
 	rest := crds.Step{
 		ComputeResources: step.ComputeResources, SecurityContext: step.SecurityContext, Workspaces: step.Workspaces,
 		StdoutConfig: step.StdoutConfig, StderrConfig: step.StderrConfig,
 	}
 	for j, env := range step.Env {
 		if env.ValueFrom != nil {
-			walkStrings(env.ValueFrom, fldPath.Child("env").Index(j).Child("valueFrom"), func(fldPath *field.Path, text string) {
-				r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i})
-			})
+			r.validateNestedVariables(fldPath.Child("env").Index(j).Child("valueFrom"), env.ValueFrom, s, fieldRules{stepIndex: i})
 		}
 	}
-	walkStrings(rest, fldPath, func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i})
-	})
+	r.validateNestedVariables(fldPath, rest, s, fieldRules{stepIndex: i})
 }

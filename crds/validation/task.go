@@ -82,14 +82,11 @@ func (r *validationReport) validateTaskVariables(spec *crds.TaskSpec, fldPath *f
 	for i := range spec.Steps {
 		r.validateStepVariables(&spec.Steps[i], i, fldPath.Child("steps").Index(i), s)
 	}
-	validate := func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: -1})
-	}
 	r.validateTemplateVariables(spec, fldPath.Child("stepTemplate"), s)
 	for i := range spec.Sidecars {
 		r.validateSidecarVariables(&spec.Sidecars[i], fldPath.Child("sidecars").Index(i), s)
 	}
-	walkStrings(spec.Volumes, fldPath.Child("volumes"), validate)
+	r.validateNestedVariables(fldPath.Child("volumes"), spec.Volumes, s, fieldRules{stepIndex: -1})
 	for i, w := range spec.Workspaces {
 		r.validateStringVariables(fldPath.Child("workspaces").Index(i).Child("mountPath"), w.MountPath, s, fieldRules{stepIndex: -1})
 	}
@@ -109,14 +106,12 @@ func (r *validationReport) validateTemplateVariables(spec *crds.TaskSpec, fldPat
 	withStepResults.Image, withStepResults.WorkingDir, withStepResults.ImagePullPolicy = "", "", ""
 	withStepResults.EnvFrom, withStepResults.VolumeMounts, withStepResults.VolumeDevices = nil, nil, nil
 	rules := fieldRules{stepIndex: len(spec.Steps), allowsArrayElement: true, rejectsMisplacedStepRefs: true}
-	walkStrings(withoutStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
+	r.validateNestedVariables(fldPath, withoutStepResults, s, rules)
 	rules.allowsStepResults = true
-	walkStrings(withStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
+	r.validateNestedVariables(fldPath, withStepResults, s, rules)
 }
 
 func (r *validationReport) validateSidecarVariables(sidecar *crds.Sidecar, fldPath *field.Path, s *variableScope) {
-	walkStrings(sidecar, fldPath, func(fldPath *field.Path, text string) {
-		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: -1, allowsArrayElement: true})
-	})
+	r.validateNestedVariables(fldPath, sidecar, s, fieldRules{stepIndex: -1, allowsArrayElement: true})
 	r.warnScriptInjection(fldPath.Child("script"), sidecar.Script)
 }

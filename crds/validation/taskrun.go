@@ -54,11 +54,7 @@ func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *
 	if spec.Debug != nil {
 		r.validateDebug(spec.Debug, fldPath.Child("debug"))
 	}
-	r.validateStepSpecs(spec.StepSpecs, fldPath.Child("stepSpecs"))
-	r.validateSidecarSpecs(spec.SidecarSpecs, fldPath.Child("sidecarSpecs"))
-	if spec.ComputeResources != nil {
-		r.rejectStepLevelResources(spec.StepSpecs, fldPath.Child("stepSpecs"))
-	}
+	r.validateOverrides(spec.StepSpecs, spec.SidecarSpecs, spec.ComputeResources != nil, fldPath)
 	r.validateTaskRunStatus(spec, fldPath)
 	if spec.Retries < 0 {
 		r.addInvalidf(fldPath.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
@@ -85,8 +81,8 @@ func (r *validationReport) validateTaskKindAndName(ref *crds.TaskRef, fldPath *f
 		r.warnf(fldPath.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", truncate(ref.Kind), crds.KindTask)
 	}
 	if len(ref.Name) > maxNameLength {
-		r.warnRunWillFailf(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name",
-			maxNameLength)
+		r.warnRunWillFailf(fldPath.Child("name"), ref.Name,
+			"the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
 	}
 }
 
@@ -111,12 +107,12 @@ func (r *validationReport) validateTimeout(limit *metav1.Duration, fldPath *fiel
 	}
 }
 
-func (r *validationReport) validateStepSpecs(specs []crds.TaskRunStepSpec, fldPath *field.Path) {
-	r.validateOverrideNames(len(specs), func(i int) string { return specs[i].Name }, "step", fldPath)
-}
-
-func (r *validationReport) validateSidecarSpecs(specs []crds.TaskRunSidecarSpec, fldPath *field.Path) {
-	r.validateOverrideNames(len(specs), func(i int) string { return specs[i].Name }, "sidecar", fldPath)
+func (r *validationReport) validateOverrides(steps []crds.TaskRunStepSpec, sidecars []crds.TaskRunSidecarSpec, hasComputeResources bool, fldPath *field.Path) {
+	r.validateOverrideNames(len(steps), func(i int) string { return steps[i].Name }, "step", fldPath.Child("stepSpecs"))
+	r.validateOverrideNames(len(sidecars), func(i int) string { return sidecars[i].Name }, "sidecar", fldPath.Child("sidecarSpecs"))
+	if hasComputeResources {
+		r.rejectStepLevelResources(steps, fldPath.Child("stepSpecs"))
+	}
 }
 
 func (r *validationReport) validateOverrideNames(count int, nameAt func(int) string, containerKind string, fldPath *field.Path) {

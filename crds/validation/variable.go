@@ -34,24 +34,16 @@ type paramInfo struct {
 }
 
 func taskScope(spec *crds.TaskSpec) *variableScope {
-	s := &variableScope{
+	return &variableScope{
 		params:     indexParams(spec.Params),
-		results:    make(map[string]bool, len(spec.Results)),
+		results:    nameSet(spec.Results, func(result crds.TaskResult) string { return result.Name }),
 		workspaces: declaredWorkspaces(spec),
 		steps:      indexSteps(spec.Steps),
 	}
-	for _, result := range spec.Results {
-		s.results[result.Name] = true
-	}
-	return s
 }
 
 func declaredWorkspaces(spec *crds.TaskSpec) map[string]bool {
-	declared := make(map[string]bool, len(spec.Workspaces))
-	for _, workspace := range spec.Workspaces {
-		declared[workspace.Name] = true
-	}
-	return declared
+	return nameSet(spec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 }
 
 func indexParams(specs crds.ParamSpecs) map[string]paramInfo {

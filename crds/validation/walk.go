@@ -10,9 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// walkStrings calls found for each string in value's JSON, in a stable order. It does nothing if no
-// string contains "$(".
-func walkStrings(value any, fldPath *field.Path, found func(fldPath *field.Path, text string)) {
+// validateNestedVariables validates the variables in every string of value, and reports each problem at the string's JSON path.
+func (r *validationReport) validateNestedVariables(fldPath *field.Path, value any, s *variableScope, rules fieldRules) {
 	if reflect.ValueOf(value).IsZero() {
 		return
 	}
@@ -22,7 +21,7 @@ func walkStrings(value any, fldPath *field.Path, found func(fldPath *field.Path,
 	}
 	var tree any
 	if json.Unmarshal(raw, &tree) == nil {
-		walkJSONStrings(tree, fldPath, found)
+		walkJSONStrings(tree, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
 	}
 }
 

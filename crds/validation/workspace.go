@@ -53,10 +53,7 @@ func (r *validationReport) validateWorkspaceSource(b crds.WorkspaceBinding, fldP
 
 // validateWorkspaceDeclarations rejects duplicate names and conflicting mount paths.
 func (r *validationReport) validateWorkspaceDeclarations(spec *crds.TaskSpec, fldPath *field.Path) {
-	taken := map[string]bool{}
-	for _, mount := range stepMounts(spec) {
-		taken[path.Clean(mount.MountPath)] = true
-	}
+	taken := nameSet(stepMounts(spec), func(m corev1.VolumeMount) string { return path.Clean(m.MountPath) })
 	hasScript := slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return s.Script != "" }) ||
 		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" })
 	names := map[string]bool{}

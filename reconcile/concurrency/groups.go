@@ -19,11 +19,9 @@ import (
 	"millrace/wire"
 )
 
-const (
-	// unjoinedMessageDelay is how long a run silently waits for an older run that may still join
-	// its group. Most runs join a group or start within milliseconds.
-	unjoinedMessageDelay = time.Second
-)
+// unjoinedMessageDelay is how long a run silently waits for an older run that may still join
+// its group. Most runs join a group or start within milliseconds.
+const unjoinedMessageDelay = time.Second
 
 // Groups decides when the runs of each concurrency group may start. Its zero value is ready for
 // [Groups.Watch].

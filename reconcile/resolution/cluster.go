@@ -60,11 +60,8 @@ func Provenance(base *crds.Provenance, resolved *crds.RefSource, kind string, ob
 		p = *base
 	}
 	p.RefSource = resolved
-	if resolved != nil {
-		return &p
-	}
-	if source, err := Source(kind, object, spec); err == nil {
-		p.RefSource = source
+	if resolved == nil {
+		p.RefSource, _ = Source(kind, object, spec) // nil if the spec cannot be encoded
 	}
 	return &p
 }

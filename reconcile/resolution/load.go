@@ -109,17 +109,14 @@ func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Referenc
 	case s.Fetch != nil && IsRemote(resolver):
 		return s.Fetch(ctx, s.newQuery(kind, ref.Remote))
 	default:
-		return nil, Outcome{
-			Err: fmt.Errorf("resolver %.63q is not enabled: add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind),
-		}, nil
+		err := fmt.Errorf("resolver %.63q is not enabled: add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind)
+		return nil, Outcome{Err: err}, nil
 	}
 }
 
 func (s *Scope) newQuery(kind string, ref crds.ResolverRef) Query {
-	return Query{Run: s.Run, Kind: kind, Ref: ref, Timeout: s.resolutionTimeout()}
+	return Query{Run: s.Run, Kind: kind, Ref: ref, Timeout: cmp.Or(s.Timeout, time.Minute)}
 }
-
-func (s *Scope) resolutionTimeout() time.Duration { return cmp.Or(s.Timeout, time.Minute) }
 
 func (s *Scope) verifyDocument(ctx context.Context, doc Document) (Verdict, error) {
 	if s.Verify == nil || doc.Kind == crds.KindStepAction { // Tekton does not verify StepActions

@@ -101,13 +101,10 @@ func Requests(pending []Outcome) []*crds.ResolutionRequest {
 // QuietAll returns how long the run can wait before its status must report any of the pending
 // lookups.
 func QuietAll(pending []Outcome, now time.Time) time.Duration {
-	var shortest time.Duration
-	for i, out := range pending {
-		if quiet := out.Quiet(now); i == 0 || quiet < shortest {
-			shortest = quiet
-		}
+	if len(pending) == 0 {
+		return 0
 	}
-	return shortest
+	return slices.MinFunc(pending, func(a, b Outcome) int { return cmp.Compare(a.Quiet(now), b.Quiet(now)) }).Quiet(now)
 }
 
 // Overdue reports whether a lookup has been pending for the run's whole timeout. It measures from

@@ -1,6 +1,7 @@
 package resolution
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -113,8 +114,5 @@ func resolvedData(request *crds.ResolutionRequest, waited, timeout time.Duration
 }
 
 func refSourceOf(status crds.ResolutionRequestStatus) *crds.RefSource {
-	if status.RefSource != nil {
-		return status.RefSource
-	}
-	return status.Source
+	return cmp.Or(status.RefSource, status.Source)
 }

@@ -107,8 +107,7 @@ func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 
 // getTask reads a Task. It returns notFound if the Task is missing or undecodable.
 func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
-	task, notFound, err = call.Find(ctx, key, l.deps.Caches.Task, l.deps.Client.GetTask)
-	if err != nil {
+	if task, notFound, err = call.Find(ctx, key, l.deps.Caches.Task, l.deps.Client.GetTask); err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
 	return task, notFound, err

@@ -205,13 +205,11 @@ func (r *Registry) cacheImage(digest v1.Hash, image Image) {
 
 // classifyLookupError wraps a permanent error in ErrNoImage, and returns other errors unchanged.
 func classifyLookupError(err error) error {
-	if _, unusable := errors.AsType[*egress.Error](err); unusable {
+	_, unusable := errors.AsType[*egress.Error](err)
+	switch code := registry.Status(err); {
+	case unusable, code == http.StatusNotFound, code == http.StatusBadRequest:
 		return fmt.Errorf("%w: %w", ErrNoImage, err)
-	}
-	switch registry.Status(err) {
-	case http.StatusNotFound, http.StatusBadRequest:
-		return fmt.Errorf("%w: %w", ErrNoImage, err)
-	case http.StatusUnauthorized, http.StatusForbidden:
+	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return fmt.Errorf("%w with the run's pull secrets: add a pull secret for this registry, or set the step's command or script (%w)", ErrNoImage, err)
 	default:
 		return err

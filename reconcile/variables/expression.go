@@ -31,10 +31,7 @@ func (v Set) Expression(s string) (string, error) {
 func (v Set) writeCELValue(out *Draft, name string, place expression.Place) error {
 	value, known := v.lookup(name)
 	switch {
-	case v.AttemptLater && "("+name+")" == LaterAttempt:
-		out.Refer(name)
-		return nil
-	case reference.IsStepResult(name) && !hasNoExpandMarker(name):
+	case v.AttemptLater && "("+name+")" == LaterAttempt, reference.IsStepResult(name) && !hasNoExpandMarker(name):
 		out.Refer(name)
 		return nil
 	case !known:

@@ -63,15 +63,9 @@ func Check(specs crds.ParamSpecs, given crds.Params) error {
 // matchesType reports whether value has the wanted type. A string that is a single reference, such
 // as $(tasks.x.results.y[*]), matches any type.
 func matchesType(want crds.ParamType, value crds.ParamValue) bool {
-	got := value.Type
-	if got == "" {
-		got = crds.ParamTypeString
-	}
-	if got == want {
-		return true
-	}
+	got := defaulting.ValueType(value)
 	reference := strings.HasPrefix(value.StringVal, "$(") && strings.HasSuffix(value.StringVal, ")")
-	return got == crds.ParamTypeString && reference
+	return got == want || got == crds.ParamTypeString && reference
 }
 
 func checkObjectKeys(specs crds.ParamSpecs, given crds.Params) error {

@@ -1,6 +1,10 @@
 package variables
 
-import "millrace/crds"
+import (
+	"cmp"
+
+	"millrace/crds"
+)
 
 // Passes substitutes a task's variables in two passes, as Tekton does: params first, then all
 // others. A param's value may therefore contain a context or path variable, and a param may be part
@@ -37,12 +41,7 @@ func (p Passes) In(field string) Replacer {
 }
 
 // Overspent returns an error once either pass has exceeded its Budget.
-func (p Passes) Overspent() error {
-	if err := p.Params.Overspent(); err != nil {
-		return err
-	}
-	return p.Others.Overspent()
-}
+func (p Passes) Overspent() error { return cmp.Or(p.Params.Overspent(), p.Others.Overspent()) }
 
 // Params returns a copy of params with the references of each value replaced.
 func (v Set) Params(params crds.Params) crds.Params {

@@ -155,10 +155,8 @@ func list[T any](ctx context.Context, c *client, apiVersion, namespace, resource
 
 func decode(ctx context.Context, request *rest.Request, into any, operation string) error {
 	result := request.SetHeader("Accept", "application/json").Do(ctx)
-	if err := result.Error(); err != nil { // unlike Raw, Error returns the API server's message
-		return fmt.Errorf("%s: %w", operation, err)
-	}
-	raw, err := result.Raw()
+	raw, _ := result.Raw()
+	err := result.Error() // unlike Raw, Error returns the API server's message
 	if err == nil {
 		err = json.Unmarshal(raw, into)
 	}

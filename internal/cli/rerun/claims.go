@@ -27,9 +27,8 @@ func hasVariables(s string) bool { return strings.Contains(s, "$(") }
 func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	switch {
 	case b.VolumeClaimTemplate != nil:
-		return []string{
-			cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b),
-		}
+		name := cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b))
+		return []string{name, coschedule.TektonClaimName(source.UID, b)}
 	case b.PersistentVolumeClaim != nil:
 		v := variables.New()
 		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))

@@ -109,8 +109,8 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface,
 	key := types.NamespacedName{Namespace: source.Namespace, Name: ref.Name}
 	if ref.Resolver != "" {
 		var err error
-		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver ||
-			err != nil || hasVariables(key.String()) {
+		key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, "")
+		if ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
 			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, warningSuffix)
 			return nil
 		}

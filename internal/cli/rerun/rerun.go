@@ -48,8 +48,8 @@ func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, o
 	if err != nil {
 		return key, err
 	}
-	created, err := call.Get[crds.PipelineRun](ctx,
-		pipelineRunsRequest(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
+	request := tektonRequest(api.Post(), key.Namespace, crds.ResourcePipelineRuns).SetHeader("Content-Type", "application/json").Body(body)
+	created, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 	if err != nil {
 		return key, fmt.Errorf("create PipelineRun: %w", err)
 	}
@@ -89,15 +89,11 @@ func Check(ctx context.Context, api rest.Interface, key types.NamespacedName) er
 }
 
 func getPipelineRun(ctx context.Context, api rest.Interface, key types.NamespacedName) (*crds.PipelineRun, error) {
-	run, err := call.Get[crds.PipelineRun](ctx, pipelineRunsRequest(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
+	run, err := call.Get[crds.PipelineRun](ctx, tektonRequest(api.Get(), key.Namespace, crds.ResourcePipelineRuns).Name(key.Name), crds.KindPipelineRun)
 	if err != nil {
 		return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 	}
 	return run, nil
-}
-
-func pipelineRunsRequest(request *rest.Request, key types.NamespacedName) *rest.Request {
-	return tektonRequest(request, key.Namespace, crds.ResourcePipelineRuns)
 }
 
 func tektonRequest(request *rest.Request, namespace, resource string) *rest.Request {

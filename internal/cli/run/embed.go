@@ -113,8 +113,8 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 	}
 	var meta metav1.ObjectMeta
 	e.inherit(&meta, local, crds.LabelTask)
-	t.TaskRef, t.TaskSpec = nil,
-		&crds.EmbeddedTask{TaskSpec: task.Spec, Metadata: crds.PipelineTaskMetadata{Labels: meta.Labels, Annotations: meta.Annotations}}
+	t.TaskRef = nil
+	t.TaskSpec = &crds.EmbeddedTask{TaskSpec: task.Spec, Metadata: crds.PipelineTaskMetadata{Labels: meta.Labels, Annotations: meta.Annotations}}
 
 	name := constants{varTaskName: local.Name}.replace
 	rewrite(&t.Params, name)

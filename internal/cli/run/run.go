@@ -48,13 +48,13 @@ type Run struct {
 func New(in *lint.Inputs, target *lint.Object, args Arguments) (*Run, error) {
 	e := &embedder{inputs: in, run: &Run{}}
 	var err error
-	switch object := target.Typed.(type) {
+	switch target.Typed.(type) {
 	case *crds.PipelineRun:
-		err = e.pipelineRun(target, nil, clone(object), args)
+		err = e.pipelineRun(target, nil, definition[crds.PipelineRun](target), args)
 	case *crds.Pipeline:
 		err = e.pipelineRun(target, target, &crds.PipelineRun{}, args)
 	case *crds.TaskRun:
-		err = e.taskRun(target, nil, clone(object), args)
+		err = e.taskRun(target, nil, definition[crds.TaskRun](target), args)
 	case *crds.Task:
 		err = e.taskRun(target, target, &crds.TaskRun{}, args)
 	default:
@@ -173,13 +173,6 @@ func (e *embedder) inherit(meta *metav1.ObjectMeta, local *lint.Object, nameLabe
 		labels[nameLabel] = local.Name
 	}
 	meta.Labels, meta.Annotations = labels, annotations
-}
-
-// clone returns a deep copy of an API object.
-func clone[T any](object *T) *T {
-	out := new(T)
-	convert(object, out)
-	return out
 }
 
 // convert copies from to the value that to points to, through JSON.

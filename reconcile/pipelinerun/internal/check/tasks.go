@@ -310,13 +310,6 @@ func (c *checker) referencedResultType(value crds.ParamValue) (_ crds.ParamType,
 	if i < 0 {
 		return "", false
 	}
-	declared := resultType(spec.Results[i])
+	declared := defaulting.ParamType(crds.ParamSpec{Type: spec.Results[i].Type, Properties: spec.Results[i].Properties})
 	return declared, declared != crds.ParamTypeString || !r.Whole // a string result with [*] is not substituted, so its type is unknown
-}
-
-func resultType(result crds.TaskResult) crds.ParamType {
-	if result.Type == "" && result.Properties != nil {
-		return crds.ParamTypeObject
-	}
-	return cmp.Or(result.Type, crds.ParamTypeString)
 }

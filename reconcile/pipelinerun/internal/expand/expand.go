@@ -2,6 +2,7 @@
 package expand
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
@@ -46,12 +47,7 @@ func AnyString(value crds.ParamValue, match func(string) bool) bool {
 }
 
 // TypeOf returns the type of a value. The default is string.
-func TypeOf(value crds.ParamValue) crds.ParamType {
-	if value.Type == "" {
-		return crds.ParamTypeString
-	}
-	return value.Type
-}
+func TypeOf(value crds.ParamValue) crds.ParamType { return cmp.Or(value.Type, crds.ParamTypeString) }
 
 // AsText returns a string unchanged, and an array or object as JSON.
 func AsText(value crds.ParamValue) string {

@@ -141,10 +141,7 @@ func (s *Scope) MaxChildren(t *graph.Node) int {
 
 // HasEmptyMatrix reports whether a matrix param of t is an empty array.
 func (s *Scope) HasEmptyMatrix(t *graph.Node) bool {
-	if t.Matrix == nil {
-		return false
-	}
-	return slices.ContainsFunc(t.Matrix.Params, func(param crds.Param) bool {
+	return t.Matrix != nil && slices.ContainsFunc(t.Matrix.Params, func(param crds.Param) bool {
 		value := s.ForTask(t).Param(param.Value)
 		return value.Type == crds.ParamTypeArray && len(value.ArrayVal) == 0
 	})

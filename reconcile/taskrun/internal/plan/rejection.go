@@ -64,13 +64,6 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	}
 }
 
-func (pl planner) handleResolutionRequestRejection() Plan {
-	if pl.CreateErrRetriable {
-		return pl.retryRejectedCreate("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
-	}
-	return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
-}
-
 const (
 	createRejectedText = " creation was rejected and will be retried: "
 	retriedUntilText   = " creation was rejected and will be retried until "

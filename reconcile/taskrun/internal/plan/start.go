@@ -178,7 +178,10 @@ func (pl planner) awaitConcurrencySlot() Plan {
 // awaitResolver waits for pending Task or StepAction lookups, and creates their ResolutionRequests.
 func (pl planner) awaitResolver(reason crds.TaskRunReason, subject string, pending ...resolution.Outcome) Plan {
 	if pl.CreateErr != nil {
-		return pl.handleResolutionRequestRejection()
+		if pl.CreateErrRetriable {
+			return pl.retryRejectedCreate("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
+		}
+		return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
 	}
 	if limit := pl.clock.timeout; resolution.Overdue(pending, limit, pl.clock.now) {
 		return pl.stopAttempt(crds.TaskRunReasonTimedOut, fmt.Sprintf("TaskRun %q failed to finish within %q", pl.Run.Name, limit))

@@ -64,12 +64,7 @@ func stopOrDeletePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
 
 // keepsPod reports whether a started pod is kept for its logs when a run fails for this reason.
 func (c Config) keepsPod(reason crds.TaskRunReason) bool {
-	switch reason {
-	case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
-		return c.KeepPodOnCancel
-	default:
-		return true
-	}
+	return c.KeepPodOnCancel || reason != crds.TaskRunReasonCancelled && reason != crds.TaskRunReasonTimedOut
 }
 
 // mustConfirmPodUnstarted reports whether to read the pod from the API server before deleting it. A

@@ -15,8 +15,8 @@ import (
 
 func (pl planner) updateStatusFromPod() Plan {
 	pod := pl.Pod
-	if cause := status.ImageVolumeFailure(pod, pl.Events.WarningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" &&
-		pl.MayFallBack && pod.DeletionTimestamp == nil {
+	cause := status.ImageVolumeFailure(pod, pl.Events.WarningFor(pod.UID), pl.config.Pod.EntrypointImage)
+	if cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
 		return replaceImageVolumePod(pod, pl.PodFromServer, cause)
 	}
 	runStatus := pl.statusForPod()

@@ -1,6 +1,7 @@
 package pod
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -107,9 +108,7 @@ func (s *mergedStep) applyImageLookup(lookup ImageLookup) error {
 		return errNoCommand
 	}
 	s.architectureFlags = lookup.Image.architectureFlags(len(s.container.Args) > 0)
-	if lookup.Image.Pinned != "" {
-		s.container.Image = lookup.Image.Pinned
-	}
+	s.container.Image = cmp.Or(lookup.Image.Pinned, s.container.Image)
 	return nil
 }
 

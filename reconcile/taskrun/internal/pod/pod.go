@@ -186,25 +186,19 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs) (*corev1.Pod, *failure
 }
 
 func (b podBuilder) objectMeta() metav1.ObjectMeta {
-	annotations := b.podAnnotations()
-	annotations[crds.AnnotationRelease] = cmp.Or(b.Config.Release, "unknown")
-	if !b.waitsForReadyAnnotation() {
-		annotations[layout.AnnotationReady] = layout.ReadyValue
-	}
 	return metav1.ObjectMeta{
 		Namespace:       b.Run.Namespace,
 		Name:            layout.PodName(b.Run),
 		Labels:          b.podLabels(),
-		Annotations:     annotations,
+		Annotations:     b.podAnnotations(),
 		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
 	}
 }
 
 func (b podBuilder) podSpec(t crds.PodTemplate) corev1.PodSpec {
-	deadline := layout.ActiveDeadline(b.Timeout)
 	spec := corev1.PodSpec{
 		RestartPolicy:                corev1.RestartPolicyNever,
-		ActiveDeadlineSeconds:        &deadline,
+		ActiveDeadlineSeconds:        new(layout.ActiveDeadline(b.Timeout)),
 		ServiceAccountName:           cmp.Or(b.Run.Spec.ServiceAccountName, b.Config.DefaultServiceAccount),
 		NodeSelector:                 t.NodeSelector,
 		Tolerations:                  t.Tolerations,
@@ -300,18 +294,16 @@ func (b podBuilder) podAnnotations() map[string]string {
 			annotations[key] = value
 		}
 	}
-	if b.Config.Release != "" {
-		annotations[crds.AnnotationRelease] = b.Config.Release
+	annotations[crds.AnnotationRelease] = cmp.Or(b.Config.Release, "unknown")
+	if !b.waitsForReadyAnnotation() {
+		annotations[layout.AnnotationReady] = layout.ReadyValue
 	}
 	return annotations
 }
 
 // Template returns the run's pod template merged with the default, in case admission did not run.
 func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
-	if merged := defaulting.MergePodTemplate(run.Spec.PodTemplate, defaults); merged != nil {
-		return *merged
-	}
-	return crds.PodTemplate{}
+	return *cmp.Or(defaulting.MergePodTemplate(run.Spec.PodTemplate, defaults), &crds.PodTemplate{})
 }
 
 // maxRequestBytes is the API server's request size limit.

@@ -50,10 +50,8 @@ func mergeResourceList(base, override corev1.ResourceList) corev1.ResourceList {
 	if len(override) == 0 {
 		return base
 	}
-	merged := maps.Clone(base)
-	if merged == nil {
-		merged = corev1.ResourceList{}
-	}
+	merged := corev1.ResourceList{}
+	maps.Copy(merged, base)
 	maps.Copy(merged, override)
 	return merged
 }

@@ -2,6 +2,7 @@ package pod
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,15 +19,7 @@ func (b podBuilder) needsResultsSidecar() bool {
 }
 
 func hasResults(spec *crds.TaskSpec) bool {
-	if len(spec.Results) > 0 {
-		return true
-	}
-	for _, step := range spec.Steps {
-		if len(step.Results) > 0 {
-			return true
-		}
-	}
-	return false
+	return len(spec.Results) > 0 || slices.ContainsFunc(spec.Steps, func(step crds.Step) bool { return len(step.Results) > 0 })
 }
 
 func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {

@@ -51,13 +51,11 @@ func (b podBuilder) securityContext(template crds.PodTemplate) *corev1.SecurityC
 // restrictedContext returns a security context that meets the restricted Pod Security Standard,
 // except that it allows root if the pod template sets runAsUser to 0.
 func restrictedContext(template crds.PodTemplate) *corev1.SecurityContext {
-	no, yes := false, true
 	asRoot := template.SecurityContext != nil && template.SecurityContext.RunAsUser != nil && *template.SecurityContext.RunAsUser == 0
-	nonRoot := !asRoot
 	return &corev1.SecurityContext{
-		AllowPrivilegeEscalation: &no,
-		RunAsNonRoot:             &nonRoot,
-		ReadOnlyRootFilesystem:   &yes,
+		AllowPrivilegeEscalation: new(false),
+		RunAsNonRoot:             new(!asRoot),
+		ReadOnlyRootFilesystem:   new(true),
 		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 		SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 	}

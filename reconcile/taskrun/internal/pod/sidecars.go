@@ -1,6 +1,7 @@
 package pod
 
 import (
+	"cmp"
 	"math"
 	"path"
 	"slices"
@@ -83,9 +84,7 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 	probe := *s.ReadinessProbe
 	probe.SuccessThreshold = 0 // zero defaults to 1, the only value that a startup probe allows
 	probe.FailureThreshold = math.MaxInt32
-	if probe.PeriodSeconds == 0 {
-		probe.PeriodSeconds = 1
-	}
+	probe.PeriodSeconds = cmp.Or(probe.PeriodSeconds, 1)
 	return &probe
 }
 
@@ -151,9 +150,7 @@ func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	}
 	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
 	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
-	if lookup.Image.Pinned != "" {
-		c.Image = lookup.Image.Pinned
-	}
+	c.Image = cmp.Or(lookup.Image.Pinned, c.Image)
 }
 
 // sidecarCommand returns the command line that Kubernetes runs for a container without a command.
@@ -181,11 +178,9 @@ func (b podBuilder) waitsForReadyAnnotation() bool {
 	return !c.CannotMarkPodReady && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
 }
 
-func readyAnnotationVolume() corev1.Volume {
-	return corev1.Volume{Name: downwardAPIVolume, VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{
-		Items: []corev1.DownwardAPIVolumeFile{{
-			Path:     readyAnnotationFile,
-			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + layout.AnnotationReady + "']"},
-		}},
-	}}}
+// annotationVolume returns a downward API volume with one file, which holds the value of a pod annotation.
+func annotationVolume(name, file, annotation string) corev1.Volume {
+	ref := &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + annotation + "']"}
+	source := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{Path: file, FieldRef: ref}}}
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{DownwardAPI: source}}
 }

@@ -84,7 +84,7 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 		}
 	}
 	if b.waitsForReadyAnnotation() {
-		volumes = append(volumes, readyAnnotationVolume())
+		volumes = append(volumes, annotationVolume(downwardAPIVolume, readyAnnotationFile, layout.AnnotationReady))
 	}
 	if slices.ContainsFunc(b.Spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" }) {
 		volumes = append(volumes, emptyDir(sidecarScriptsVolume))

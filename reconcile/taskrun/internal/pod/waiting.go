@@ -54,12 +54,7 @@ func waitingForm(ordinary *corev1.Pod) *corev1.Pod {
 	maps.DeleteFunc(pod.Annotations, func(key, _ string) bool { return slices.Contains(lateAnnotations(), key) })
 	pod.Labels[crds.LabelWaiting] = "true"
 	pod.Spec.ActiveDeadlineSeconds = new(layout.ActiveDeadline(0)) // the maximum, because a deadline can only be lowered
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: lateValuesVolume, VolumeSource: corev1.VolumeSource{
-		DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
-			Path:     lateValuesFile,
-			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + crds.AnnotationLateValues + "']"},
-		}}},
-	}})
+	pod.Spec.Volumes = append(pod.Spec.Volumes, annotationVolume(lateValuesVolume, lateValuesFile, crds.AnnotationLateValues))
 	for i, c := range stepsOf(pod) {
 		c.Command = append(c.Command, "await", lateValuesDir+"/"+lateValuesFile, strconv.Itoa(i))
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: lateValuesVolume, MountPath: lateValuesDir, ReadOnly: true})

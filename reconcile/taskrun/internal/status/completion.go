@@ -38,19 +38,15 @@ func IsComplete(pod *corev1.Pod) bool {
 // kubelet saw the pod run. The kubelet keeps the phase Pending until it has stopped the sandbox,
 // about a second later. Any other outcome waits for that report, which may name an eviction.
 func succeededWhilePending(pod *corev1.Pod) bool {
-	notTerminated := func(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }
 	return allStepsTerminated(pod) && resultsSidecarDone(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, notTerminated) &&
 		!PodFailed(pod) && !anyStepReceivedSignal(pod)
 }
 
+func notTerminated(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }
+
 func allStepsTerminated(pod *corev1.Pod) bool {
 	statuses := stepStatuses(pod)
-	for _, status := range statuses {
-		if status.State.Terminated == nil {
-			return false
-		}
-	}
-	return len(statuses) > 0 && len(statuses) == countSteps(pod)
+	return len(statuses) > 0 && len(statuses) == countSteps(pod) && !slices.ContainsFunc(statuses, notTerminated)
 }
 
 // failedStepBlockingNext returns the name of a failed step that never signalled the next step, because it was
@@ -99,12 +95,7 @@ func PodFailed(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodFailed && !allStepsTerminated(pod) || isPodBeingStopped(pod) && anyStepReceivedSignal(pod) {
 		return true
 	}
-	for _, status := range stepStatuses(pod) {
-		if stepFailed(status.State.Terminated) {
-			return true
-		}
-	}
-	return false
+	return firstFailedStep(pod) != nil
 }
 
 // stepFailed reports whether a step exited with an error or was OOM-killed. An OOM kill counts even
@@ -169,16 +160,7 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 // initContainerStatuses returns the statuses of the init containers. It omits native sidecars,
 // which normally exit with an error when they are stopped.
 func initContainerStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
-	var statuses []corev1.ContainerStatus
-	for _, container := range pod.Spec.InitContainers {
-		if isNativeSidecar(container) {
-			continue
-		}
-		if status, ok := findContainerStatus(pod.Status.InitContainerStatuses, container.Name); ok {
-			statuses = append(statuses, status)
-		}
-	}
-	return statuses
+	return statusesOf(pod.Spec.InitContainers, pod.Status.InitContainerStatuses, func(c corev1.Container) bool { return !isNativeSidecar(c) })
 }
 
 // describeFirstFailedContainer describes the first OOM-killed container, or else the first failed container.

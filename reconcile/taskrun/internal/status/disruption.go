@@ -17,12 +17,8 @@ const (
 
 // podCondition returns the zero value if the pod has no such condition.
 func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == kind {
-			return c
-		}
-	}
-	return corev1.PodCondition{}
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind })
+	return condition
 }
 
 // disruptionTarget returns the reason and message of a true DisruptionTarget condition, or "".

@@ -85,12 +85,7 @@ func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container str
 
 // HasResultsSidecar reports whether the pod has the sidecar that prints the results to its log.
 func HasResultsSidecar(pod *corev1.Pod) bool {
-	for _, container := range pod.Spec.Containers {
-		if container.Name == layout.ResultsSidecarName {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == layout.ResultsSidecarName })
 }
 
 // resultsSidecarMaxSize returns the sidecar's -max_size argument, for use in an error message.

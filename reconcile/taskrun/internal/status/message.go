@@ -174,8 +174,7 @@ func (r *stepReport) applyInternalEntry(e messageEntry) {
 		r.resultError = e.Value
 	case "ExitCode":
 		if code, err := strconv.ParseInt(e.Value, 10, 32); err == nil {
-			exitCode := int32(code)
-			r.exitCode = &exitCode
+			r.exitCode = new(int32(code))
 		}
 	}
 }

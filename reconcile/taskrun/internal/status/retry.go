@@ -40,12 +40,8 @@ func terminatedByKubelet(pod *corev1.Pod) bool {
 }
 
 func firstFailedStep(pod *corev1.Pod) *corev1.ContainerStateTerminated {
-	for _, status := range stepStatuses(pod) {
-		if stepFailed(status.State.Terminated) {
-			return status.State.Terminated
-		}
-	}
-	return nil
+	status, _ := find(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return stepFailed(s.State.Terminated) })
+	return status.State.Terminated
 }
 
 // exitCodeKilled is the exit code of a container that received SIGKILL.

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,17 +16,9 @@ import (
 
 // sidecarStatuses returns the statuses of the task's sidecars, in the order of the pod's spec.
 func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
-	var statuses []corev1.ContainerStatus
 	all := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
-	for _, container := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
-		if !strings.HasPrefix(container.Name, layout.SidecarPrefix) {
-			continue
-		}
-		if status, ok := findContainerStatus(all, container.Name); ok {
-			statuses = append(statuses, status)
-		}
-	}
-	return statuses
+	isSidecar := func(c corev1.Container) bool { return strings.HasPrefix(c.Name, layout.SidecarPrefix) }
+	return statusesOf(slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers), all, isSidecar)
 }
 
 func isNativeSidecar(container corev1.Container) bool {
@@ -111,10 +104,7 @@ func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 }
 
 func lastTermination(status corev1.ContainerStatus) *corev1.ContainerStateTerminated {
-	if status.State.Terminated != nil {
-		return status.State.Terminated
-	}
-	return status.LastTerminationState.Terminated
+	return cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
 }
 
 // describeSidecarCrashes describes earlier sidecar crashes, which may explain a step's failure.

@@ -13,12 +13,16 @@ import (
 
 // stepStatuses returns the step statuses that the kubelet has reported, in spec order.
 func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
-	var statuses []corev1.ContainerStatus
-	for _, container := range pod.Spec.Containers {
-		if !layout.IsStep(container.Name) {
+	return statusesOf(pod.Spec.Containers, pod.Status.ContainerStatuses, func(c corev1.Container) bool { return layout.IsStep(c.Name) })
+}
+
+// statusesOf returns the reported statuses of the matching containers, in the order of containers.
+func statusesOf(containers []corev1.Container, reported []corev1.ContainerStatus, matches func(corev1.Container) bool) (statuses []corev1.ContainerStatus) {
+	for _, container := range containers {
+		if !matches(container) {
 			continue
 		}
-		if status, ok := findContainerStatus(pod.Status.ContainerStatuses, container.Name); ok {
+		if status, ok := findContainerStatus(reported, container.Name); ok {
 			statuses = append(statuses, status)
 		}
 	}
@@ -26,11 +30,15 @@ func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 }
 
 func findContainerStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
-	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
-	if i < 0 {
-		return corev1.ContainerStatus{}, false
+	return find(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
+}
+
+// find returns the first matching item, or the zero value and false.
+func find[T any](list []T, matches func(T) bool) (item T, ok bool) {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return list[i], true
 	}
-	return statuses[i], true
+	return item, false
 }
 
 func countSteps(pod *corev1.Pod) int {
@@ -52,7 +60,8 @@ func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 			continue
 		}
 		status, reported := findContainerStatus(pod.Status.ContainerStatuses, container.Name)
-		if old, ok := findStepState(previous, container.Name); ok && old.Terminated != nil && !messageWasRestored(old.Terminated, status.State.Terminated) {
+		old, _ := find(previous, func(s crds.StepState) bool { return s.Container == container.Name })
+		if old.Terminated != nil && !messageWasRestored(old.Terminated, status.State.Terminated) {
 			states = append(states, old)
 		} else if reported {
 			state := stepState(status)
@@ -72,14 +81,6 @@ func findStep(spec *crds.TaskSpec, container string) crds.Step {
 		}
 	}
 	return crds.Step{}
-}
-
-func findStepState(states []crds.StepState, container string) (crds.StepState, bool) {
-	i := slices.IndexFunc(states, func(s crds.StepState) bool { return s.Container == container })
-	if i < 0 {
-		return crds.StepState{}, false
-	}
-	return states[i], true
 }
 
 func stepState(status corev1.ContainerStatus) crds.StepState {
@@ -147,11 +148,7 @@ func StepsStarted(states []crds.StepState) bool {
 // PodStarted reports whether the pod's status shows that the first step has started.
 func PodStarted(pod *corev1.Pod) bool {
 	statuses := stepStatuses(pod)
-	if len(statuses) == 0 {
-		return false
-	}
-	first := statuses[0].State
-	return first.Running != nil || ranBeforeTerminating(first.Terminated)
+	return len(statuses) > 0 && (statuses[0].State.Running != nil || ranBeforeTerminating(statuses[0].State.Terminated))
 }
 
 // ranBeforeTerminating reports whether a terminated container had actually started.

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -133,10 +134,7 @@ func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 // StartFailure returns an error for the first container that has exceeded its grace period.
 // Otherwise failAt is when the earliest grace period ends, or zero.
 func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods GracePeriods) (failed *failure.Error, failAt time.Time) {
-	since := pod.CreationTimestamp.Time
-	if pod.Status.StartTime != nil {
-		since = pod.Status.StartTime.Time
-	}
+	since := cmp.Or(pod.Status.StartTime, &pod.CreationTimestamp).Time
 	if start := run.Status.StartTime; layout.WasAdopted(pod) && start != nil && start.After(since) {
 		since = start.Time
 	}
@@ -161,21 +159,16 @@ func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool)
 	if exceedsNodeResources(pod) {
 		return InProgress(crds.TaskRunReasonExceededNodeResources, "TaskRun Pod exceeded available resources"), true
 	}
-	for _, w := range stuckContainers(pod) {
-		if w.isPullError() {
-			return InProgress(crds.TaskRunReasonPullImageFailed, waitingMessage(pod)), true
-		}
+	if slices.ContainsFunc(stuckContainers(pod), stuckContainer.isPullError) {
+		return InProgress(crds.TaskRunReasonPullImageFailed, waitingMessage(pod)), true
 	}
 	return InProgress(crds.TaskRunReasonPending, waitingMessage(pod)), false
 }
 
 func exceedsNodeResources(pod *corev1.Pod) bool {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Reason == corev1.PodReasonUnschedulable && strings.Contains(condition.Message, "Insufficient") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Reason == corev1.PodReasonUnschedulable && strings.Contains(c.Message, "Insufficient")
+	})
 }
 
 func waitingMessage(pod *corev1.Pod) string {
@@ -189,10 +182,7 @@ func waitingMessage(pod *corev1.Pod) string {
 			return fmt.Sprintf("pod status %q:%q; message: %q", condition.Type, condition.Status, condition.Message)
 		}
 	}
-	if pod.Status.Message != "" {
-		return pod.Status.Message
-	}
-	return "Pending"
+	return cmp.Or(pod.Status.Message, "Pending")
 }
 
 func (w stuckContainer) containerName() string {
@@ -209,35 +199,21 @@ func (w stuckContainer) containerName() string {
 // LacksWaitingReason reports whether a scheduled pod's status does not say why it is pending. The
 // kubelet reports volume and network problems only in events.
 func LacksWaitingReason(pod *corev1.Pod) bool {
-	if pod.Spec.NodeName == "" {
-		return false
-	}
-	for _, w := range stuckContainers(pod) {
-		if w.message != "" {
-			return false
-		}
-	}
-	return true
+	return pod.Spec.NodeName != "" && !slices.ContainsFunc(stuckContainers(pod), func(w stuckContainer) bool { return w.message != "" })
 }
 
 // UnschedulableMessage returns the scheduler's message for an unscheduled pod, or "".
 func UnschedulableMessage(pod *corev1.Pod) string {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
-			return c.Message
-		}
-	}
-	return ""
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
+	})
+	return condition.Message
 }
 
 // UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
 func UsesImageVolume(pod *corev1.Pod) bool {
-	for _, volume := range pod.Spec.Volumes {
-		if volume.Name == layout.BinVolume {
-			return volume.Image != nil
-		}
-	}
-	return false
+	bin, _ := find(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume })
+	return bin.Image != nil
 }
 
 // ImageVolumeFailure returns why the entrypoint's image volume keeps the pod from starting, or "".
@@ -255,10 +231,8 @@ func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) s
 		return warningEvent
 	}
 	for _, w := range stuckContainers(pod) {
-		if w.reason == reasonCreateError || w.reason == reasonRunError {
-			return w.reason + ": " + w.message
-		}
-		if w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage) {
+		pullsEntrypoint := w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage)
+		if w.reason == reasonCreateError || w.reason == reasonRunError || pullsEntrypoint {
 			return w.reason + ": " + w.message
 		}
 	}

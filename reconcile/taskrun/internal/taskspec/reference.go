@@ -17,13 +17,11 @@ import (
 // Source validates a run's taskRef. If the Task is an object in the cluster, ref is its key.
 func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *failure.Error) {
 	task := run.Spec.TaskRef
-	if task == nil {
-		if run.Spec.TaskSpec == nil {
-			return ref, failure.Unresolved("taskRun %s not providing TaskRef or TaskSpec", run.Name)
-		}
-		return ref, nil
-	}
 	switch {
+	case task == nil && run.Spec.TaskSpec == nil:
+		return ref, failure.Unresolved("taskRun %s not providing TaskRef or TaskSpec", run.Name)
+	case task == nil:
+		return ref, nil
 	case run.Spec.TaskSpec != nil:
 		return ref, failure.Invalid("spec.taskRef and spec.taskSpec are mutually exclusive: remove one of them")
 	case task.Resolver == resolution.ClusterResolver && task.Name == "":
@@ -63,10 +61,7 @@ func Name(run *crds.TaskRun) string {
 	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
 		return key.Name
 	}
-	if name := run.Labels[crds.LabelTask]; name != "" { // the controller sets this label after a resolver has returned the Task
-		return name
-	}
-	return run.Name
+	return cmp.Or(run.Labels[crds.LabelTask], run.Name) // the controller sets this label after a resolver has returned the Task
 }
 
 // Reference returns where to load a run's Task from. If the parent PipelineRun stored a copy of a

@@ -1,6 +1,7 @@
 package taskspec
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -121,9 +122,7 @@ func (s taskSubstituter) inlineStepAction(step crds.Step, action crds.StepAction
 	for i, result := range step.Results { // default the type of each result, as admission does for a StepAction
 		step.Results[i].Type = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
 	}
-	if body.SecurityContext != nil {
-		step.SecurityContext = body.SecurityContext
-	}
+	step.SecurityContext = cmp.Or(body.SecurityContext, step.SecurityContext)
 	return step, nil
 }
 

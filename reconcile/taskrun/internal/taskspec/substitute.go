@@ -1,6 +1,7 @@
 package taskspec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -25,10 +26,7 @@ func substituteTask(run *crds.TaskRun, task *crds.Task, actions Actions, c Confi
 	}
 	spec, name := marked.TaskSpec, Name(run)
 	if task != nil {
-		spec = &task.Spec
-		if task.Name != "" {
-			name = task.Name
-		}
+		spec, name = &task.Spec, cmp.Or(task.Name, name)
 	}
 	s := taskSubstituter{Passes: variables.Passes{Params: variables.New(), Others: contextVariables(run, name)}, stepActions: actions}
 	s.Others.Budget = s.Params.Budget
@@ -80,7 +78,7 @@ func resultPathVariables(container string, results []crds.StepResult) map[string
 	paths := map[string]string{}
 	for _, result := range results {
 		for _, spelling := range reference.Spellings("step.results", result.Name) {
-			paths[spelling+".path"] = stepResultsDir(container) + "/" + result.Name
+			paths[spelling+".path"] = path.Join(crds.PathSteps, container, "results") + "/" + result.Name
 		}
 	}
 	return paths
@@ -172,8 +170,6 @@ func (s taskSubstituter) checkReferences() *failure.Error {
 		return nil
 	}
 }
-
-func stepResultsDir(container string) string { return path.Join(crds.PathSteps, container, "results") }
 
 func artifactPathVariables(container string) map[string]string {
 	return map[string]string{

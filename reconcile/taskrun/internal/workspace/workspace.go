@@ -3,6 +3,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -86,20 +87,19 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 	return w, nil
 }
 
-func (w Set) findDeclaration(name string) (crds.WorkspaceDeclaration, bool) {
-	i := slices.IndexFunc(w.Declared, func(d crds.WorkspaceDeclaration) bool { return d.Name == name })
-	if i < 0 {
-		return crds.WorkspaceDeclaration{}, false
+func find[T any](list []T, matches func(T) bool) (item T, ok bool) {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return list[i], true
 	}
-	return w.Declared[i], true
+	return item, false
+}
+
+func (w Set) findDeclaration(name string) (crds.WorkspaceDeclaration, bool) {
+	return find(w.Declared, func(d crds.WorkspaceDeclaration) bool { return d.Name == name })
 }
 
 func (w Set) findBinding(name string) (crds.WorkspaceBinding, bool) {
-	i := slices.IndexFunc(w.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == name })
-	if i < 0 {
-		return crds.WorkspaceBinding{}, false
-	}
-	return w.bindings[i], true
+	return find(w.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == name })
 }
 
 func (w Set) validateBindings() error {
@@ -179,13 +179,9 @@ func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.
 			continue
 		}
 		d, _ := w.findDeclaration(b.Name)
-		path := d.Path()
-		if usage.MountPath != "" {
-			path = usage.MountPath
-		}
 		mounts = append(mounts, corev1.VolumeMount{
 			Name:      volumes[b.Name].Name,
-			MountPath: path,
+			MountPath: cmp.Or(usage.MountPath, d.Path()),
 			SubPath:   b.SubPath,
 			ReadOnly:  d.ReadOnly || b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly,
 		})
@@ -194,11 +190,7 @@ func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.
 }
 
 func findUsage(usages []crds.WorkspaceUsage, workspace string) (crds.WorkspaceUsage, bool) {
-	i := slices.IndexFunc(usages, func(u crds.WorkspaceUsage) bool { return u.Name == workspace })
-	if i < 0 {
-		return crds.WorkspaceUsage{}, false
-	}
-	return usages[i], true
+	return find(usages, func(u crds.WorkspaceUsage) bool { return u.Name == workspace })
 }
 
 func isIsolatedWorkspace(spec *crds.TaskSpec, workspace string) bool {
