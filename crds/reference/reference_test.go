@@ -107,7 +107,7 @@ func FuzzOf(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		if v, ok := Of("params", name); ok && !strings.Contains(name, v.Name+v.Rest) && !strings.HasSuffix(name, v.Rest) {
+		if v, ok := Of("params", name); ok && (!strings.Contains(name, v.Name) || !strings.HasSuffix(name, v.Rest)) {
 			t.Errorf("%q was read as %+v", name, v)
 		}
 		for i, spelling := range Spellings("params", name) {

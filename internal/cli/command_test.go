@@ -248,7 +248,7 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 		"file millrace.yaml: workers", "environment variable RESYNC_PERIOD", "flag --bind-address",
 		"ConfigMap tekton-pipelines/feature-flags",
 		`default ("1h" is not valid: want a number of minutes`,
-		"ConfigMap tekton-pipelines/feature-flags (is not supported; it has no effect)",
+		"ConfigMap tekton-pipelines/feature-flags (is not served; it has no effect)",
 		"ConfigMap tekton-pipelines/feature-flags (is not known; it has no effect)",
 	} {
 		if !strings.Contains(regexp.MustCompile(" +").ReplaceAllString(out, " "), want) {

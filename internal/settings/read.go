@@ -12,10 +12,10 @@ import (
 // A Fault is the kind of problem that a ConfigMap key has: invalid, unsupported or unknown.
 type Fault string
 
-// Values of Fault.
+// Values of Fault. They appear in the JSON output of `millrace config`, so they must not change.
 const (
 	Invalid   Fault = "is not valid"
-	NotServed Fault = "is not supported"
+	NotServed Fault = "is not served"
 	Unknown   Fault = "is not known"
 )
 

@@ -254,13 +254,13 @@ func TestEachProblemIsReportedOnce(t *testing.T) {
 	for range 3 {
 		s.Take(settings.FeatureFlags, "1", wrong)
 	}
-	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`,
+	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax: "true" is not served`,
 		`feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-concise-resolver-syntax": "false", "enable-magic": "true", "max-result-size": "few"})
 	d.wantLines(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`,
 		`feature-flags: max-result-size: "few" is not valid`)
 	s.Take(settings.FeatureFlags, "1", wrong)
-	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not supported`,
+	d.wantLines(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not served`,
 		`feature-flags: max-result-size: "many" is not valid`)
 }
 

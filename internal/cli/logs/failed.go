@@ -22,7 +22,7 @@ type failedRun struct {
 	task      *crds.TaskRun // nil for a PipelineRun
 	label     string
 
-	cancelled bool // stopped by fail fast or by a user
+	cancelled bool // cancelled by its PipelineRun or by a user
 	isCause   bool // not cancelled, not ignored, and not merely the parent of a failed run
 }
 
