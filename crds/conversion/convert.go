@@ -31,8 +31,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 		return nil, err
 	}
 	if size := annotationsSize(converted); size > maxAnnotationsBytes {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, "+
-			"over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
+		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
 	}
 	return converted, nil
 }
@@ -83,17 +82,21 @@ func validateInput(object map[string]any, to string) (from string, err error) {
 	default:
 		return "", fmt.Errorf("kind: %q has no other version; want Task, TaskRun, Pipeline or PipelineRun", object["kind"])
 	}
+	return from, validateTopLevelFields(object)
+}
+
+func validateTopLevelFields(object map[string]any) error {
 	for _, field := range []string{"spec", "status"} {
 		if !isObjectOrNil(object[field]) {
-			return from, fmt.Errorf("%s: want an object, have %T", field, object[field])
+			return fmt.Errorf("%s: want an object, have %T", field, object[field])
 		}
 	}
 	metadata, ok := object["metadata"].(map[string]any)
 	if !ok {
-		return from, fmt.Errorf("metadata: want an object, have %T", object["metadata"])
+		return fmt.Errorf("metadata: want an object, have %T", object["metadata"])
 	}
 	if !isStringMapOrNil(metadata["annotations"]) {
-		return from, fmt.Errorf("metadata.annotations: want an object whose values are strings")
+		return fmt.Errorf("metadata.annotations: want an object whose values are strings")
 	}
-	return from, nil
+	return nil
 }

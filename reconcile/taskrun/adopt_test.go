@@ -245,7 +245,7 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 		}, `node "n" is unreachable`},
 		"only the pod shows its node's state": {"", func(c *cluster) { c.pod().Spec.NodeName = "n"; c.kubelet(markedNotReady()) }, `node "n" is not ready`},
 		"terminating":                         {"", func(c *cluster) { c.pod().DeletionTimestamp = new(metav1.Now()) }, "it is being deleted"},
-		"released by a user": {"", func(c *cluster) { c.pod().Annotations[layout.AnnotationLateValues] = "[{}]" },
+		"released by a user": {"", func(c *cluster) { c.pod().Annotations[crds.AnnotationLateValues] = "[{}]" },
 			"its steps were released without a TaskRun"},
 		"slow to mount a Secret": {"", func(c *cluster) {
 			c.pod().Spec.Volumes[1].Secret = &corev1.SecretVolumeSource{}

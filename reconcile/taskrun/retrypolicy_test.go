@@ -65,7 +65,7 @@ func stoppedByKubelet(reason string) corev1.PodStatus {
 	return s
 }
 
-// Guarantee 12: a failure is retried only if millrace.dev/retry-on lists its reason or exit code.
+// Guarantee 3 of package controls: a failure is retried only if millrace.dev/retry-on lists its reason or exit code.
 func TestOnlyFailuresListedInRetryOnAreRetried(t *testing.T) {
 	report := func(s corev1.PodStatus) func(*cluster) { return func(c *cluster) { c.kubelet(s) } }
 	timeOut := func(*cluster) { time.Sleep(5 * time.Second) }
@@ -155,7 +155,7 @@ func backingOff(t *testing.T) *cluster {
 	return c
 }
 
-// Guarantee 12: the backoff doubles, survives restarts, and does not count against the timeout.
+// Guarantee 3 of package controls: the backoff doubles, survives restarts, and does not count against the timeout.
 func TestRetryBackoffDoublesAndSurvivesRestarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := backingOff(t)
