@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/pure"
 	"millrace/workqueue"
 )
 
@@ -89,3 +90,10 @@ func Causes(ctx context.Context) []workqueue.Cause {
 }
 
 type causesContextKey struct{}
+
+// Pause returns the delay before retrying a temporarily rejected operation. The delay equals the
+// time waited so far, clamped to between 1 and 30 seconds.
+func Pause(waited time.Duration) time.Duration { return pure.Pause(waited) }
+
+// Soonest returns the shorter of two delays, where zero means never.
+func Soonest(a, b time.Duration) time.Duration { return pure.Soonest(a, b) }

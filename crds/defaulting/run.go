@@ -1,6 +1,10 @@
 package defaulting
 
 import (
+	"cmp"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -48,3 +52,13 @@ func (d Defaults) CustomRun(run *crds.CustomRun) {
 
 // ResolutionRequest does nothing, because each resolver applies its own defaults.
 func (d Defaults) ResolutionRequest(*crds.ResolutionRequest) {}
+
+// EmbeddedPipelineLabel returns the tekton.dev/pipeline label of a run that has no
+// pipelineRef. Runs that share a generateName share the label.
+func EmbeddedPipelineLabel(run *crds.PipelineRun) string {
+	if run.GenerateName == "" {
+		return run.Name
+	}
+	prefix := run.GenerateName[:min(len(run.GenerateName), content.LabelValueMaxLength)]
+	return cmp.Or(run.Labels[crds.LabelPipeline], strings.TrimRight(prefix, "-."))
+}

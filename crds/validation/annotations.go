@@ -172,3 +172,14 @@ func (r *validationReport) validateRerunUnchanged(updated, old *crds.PipelineRun
 		r.addForbiddenf(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
 	}
 }
+
+// maxNameLength limits object names, because they are used as label values.
+const maxNameLength = validation.LabelValueMaxLength
+
+// validateMetadata checks the name's length. The API server truncates generated names to fit.
+func (r *validationReport) validateMetadata(meta *metav1.ObjectMeta) {
+	if n := len(meta.Name); n > maxNameLength {
+		r.addInvalidf(field.NewPath("metadata", "name"), field.OmitValueType{},
+			"the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
+	}
+}

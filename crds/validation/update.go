@@ -113,3 +113,35 @@ func defaultedCopy[T any](object *T, applyDefaults func(*T)) *T {
 	applyDefaults(&out)
 	return &out
 }
+
+// TaskRunUpdate rejects spec changes once the run has started, except to status and statusMessage
+// before it completes. It compares the specs after defaulting, so omitting a default is not a change.
+func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
+	r := &validationReport{Options: o}
+	r.validateImmutable(changedFields(updated, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), updatePolicy{
+		started:        old.HasStarted() || old.Status.TaskSpec != nil || len(old.Status.RetriesStatus) > 0,
+		completed:      old.IsDone(),
+		mutableFields:  []string{"status", "statusMessage"},
+		becomesPending: updated.IsPending() && !old.IsPending(),
+		cancelStatus:   string(crds.TaskRunSpecStatusCancelled),
+	})
+	r.validateLabelsUnchanged(updated.Labels, old.Labels)
+	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
+	return r.errs
+}
+
+// PipelineRunUpdate is like [TaskRunUpdate], but only spec.status of a started run may change.
+func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorList {
+	r := &validationReport{Options: o}
+	r.validateImmutable(changedFields(updated, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), updatePolicy{
+		started:        old.HasStarted() || old.Status.PipelineSpec != nil,
+		completed:      old.IsDone(),
+		mutableFields:  []string{"status"},
+		becomesPending: updated.IsPending() && !old.IsPending(),
+		cancelStatus:   string(crds.PipelineRunSpecStatusCancelled),
+	})
+	r.validateLabelsUnchanged(updated.Labels, old.Labels)
+	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
+	r.validateRerunUnchanged(updated, old)
+	return r.errs
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -158,3 +159,12 @@ func normalizeSelector(selector string) string {
 	}
 	return strings.NewReplacer(`["`, "[", `"]`, "]", "['", "[", "']", "]").Replace(selector)
 }
+
+// IsWaiting reports whether the pod was prestarted and no TaskRun has adopted it. The waiting label
+// alone does not show that, because a pod inherits its run's labels.
+func IsWaiting(pod *corev1.Pod) bool {
+	return pod.Labels[crds.LabelWaiting] == "true" && pod.Labels[LabelTaskRunUID] == ""
+}
+
+// WasAdopted reports whether a TaskRun's pod was prestarted.
+func WasAdopted(pod *corev1.Pod) bool { return pod.Annotations[crds.AnnotationLateValues] != "" }
