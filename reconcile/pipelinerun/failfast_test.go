@@ -18,7 +18,7 @@ const threeAndFinally = `pipelineSpec: {
 	tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, onError: continue, STEPS}, {name: d, params: [{name: p, value: $(tasks.c.results.r)}], STEPS}],
 	finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.a.reason) $(tasks.b.reason)}], STEPS}, {name: g, STEPS}]}`
 
-// Guarantee 11: a failure cancels the other tasks, but not finally.
+// Guarantee 1 of package controls: a failure cancels the other tasks, but not finally.
 func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	for _, fault := range []fakeapi.Fault{fakeapi.LostReply, fakeapi.LostRequest} {
 		for call := range 6 {
@@ -39,7 +39,7 @@ func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	}
 }
 
-// Guarantee 11: the first failure is stored.
+// Guarantee 1 of package controls: the first failure is stored.
 func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
 	c := startControlledRun(t, failFast, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.finish("Failed", "c", "b")

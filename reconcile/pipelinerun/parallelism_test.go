@@ -56,7 +56,7 @@ func TestFailedOrDeletedCombinationDoesNotStopItsMatrix(t *testing.T) {
 	c.wantCondition(`Failed: Tasks Completed: 1 (Failed: 1, Cancelled 0), Skipped: 0; TaskRun "run-m-0" was deleted before the PipelineRun completed`)
 }
 
-// Guarantee 12: unstarted combinations are never mistaken for success.
+// Guarantee 11: unstarted combinations are never mistaken for success.
 func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 	stop := func(c *cluster) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
@@ -126,7 +126,7 @@ func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
 	c.wantUnfinished("c first")
 }
 
-// Guarantee 12: lost requests and restarts do not exceed a limit or lose a combination.
+// Guarantee 2 of package controls: lost requests and restarts do not exceed a limit or lose a combination.
 func TestLimitsHoldDespiteFaults(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [
 		{name: m, displayName: $(params.x), matrix: {params: [{name: x, value: "$(tasks.list.results.list[*])"}]}, STEPS},

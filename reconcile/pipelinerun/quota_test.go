@@ -20,7 +20,7 @@ func (w *world) exceedQuota(children ...string) {
 	}
 }
 
-// Guarantee 12: a run must not succeed if it stops while a quota blocks two of its four matrix combinations.
+// Guarantee 11: a run must not succeed if it stops while a quota blocks two of its four matrix combinations.
 func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 	after := func(d time.Duration) func(*world) { return func(w *world) { w.now = w.now.Add(d) } }
 	setStatus := func(status crds.PipelineRunSpecStatus) func(*world) {
