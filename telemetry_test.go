@@ -222,7 +222,7 @@ func number(t *testing.T, text string) int {
 	return n
 }
 
-func TestZeroSampleRateTracesOnlyRequestedRuns(t *testing.T) {
+func TestZeroSampleRateDoesNotTraceOrdinaryRuns(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step", "--tracing-sampling-rate-per-million=0")
 	if tree := collector.Tree(); tree != "" {

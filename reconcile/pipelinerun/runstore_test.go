@@ -25,7 +25,7 @@ func TestRunRecordIsFreedWhenTheRunIsDeleted(t *testing.T) {
 		if r := c.runRecord(); r.hasControls == completes || (r.decoded == nil) != completes || (r.completedVersion != "") != completes {
 			t.Errorf("completes=%t: unexpected record %+v", completes, r)
 		}
-		delete(c.Objects[crds.ResourcePipelineRuns], "run")
+		c.Remove(crds.ResourcePipelineRuns, "run")
 		if c.settle(nil); len(c.rec.runStates.records) > 0 {
 			t.Errorf("completes=%t: got %+v after the deletion, want no record", completes, c.runRecord())
 		}

@@ -36,8 +36,8 @@ const (
 type Config struct {
 	// Program is the controller under test.
 	Program Program
-	// LeaseDuration, RenewDeadline and RetryPeriod must match the leader election settings of Program.
-	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
+	// RenewDeadline and RetryPeriod must match the leader election settings of Program.
+	RenewDeadline, RetryPeriod time.Duration
 	// Grants are the controller's RBAC permissions. Default: everything is allowed.
 	Grants []Grant
 	// Invariants are the properties to check. Default: Invariants().

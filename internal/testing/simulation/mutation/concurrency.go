@@ -15,7 +15,7 @@ func concurrencyMutations() []Mutation {
 		{
 			Name: "newcomer-overtaken", Description: "a run does not wait for an older run that is still resolving", CaughtBy: "I17b",
 			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: slow resolver"),
-			Old: `>= 0 || !matchesPattern(`, New: `>= 0 || mutated("newcomer-overtaken") || !matchesPattern(`,
+			Old: `m.Version)) >= 0 ||`, New: `m.Version)) >= 0 || mutated("newcomer-overtaken") ||`,
 		},
 		{
 			Name: "waits-for-other-group", Description: "a run waits for a resolving run that names another group", CaughtBy: "I18",
