@@ -123,9 +123,9 @@ func (p *installTest) installAndUninstall() {
 	logf("the README: install it")
 	p.new.run(p.new.take(readme, "Install it", "make push"))
 	sh(p.t, p.new.dir, "kubectl wait --for=condition=Succeeded pipelinerun --all --timeout=300s && kubectl delete pipelinerun --all")
-	p.checkInstalled("-f .build/manifests/single.yaml", 1)
+	p.checkInstalled("-k ../mine", 1)
 	p.checkUserRoles()
-	sh(p.t, p.new.dir, "kubectl delete -f .build/manifests/single.yaml --ignore-not-found")
+	sh(p.t, p.new.dir, "kubectl delete -k ../mine --ignore-not-found")
 	p.checkNoLeftovers("after deleting the README's installation")
 }
 
