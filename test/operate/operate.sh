@@ -33,14 +33,17 @@ cluster() {
 }
 
 # play TEST runs one test in the package's directory, as go test does.
-play() { (cd test/operate && "$tests" -test.timeout 0 -test.run "^$1\$"); }
+play() {
+  grep -q "^func $1(" test/operate/*_test.go || die "test/operate has no test $1; update operate.sh"
+  (cd test/operate && "$tests" -test.timeout 0 -test.run "^$1\$")
+}
 
 kill_leaders() {
   cluster
   make image PLATFORM="linux/$(go env GOARCH)"
   OVERLAY=ha install_millrace "$(devcluster/load-image.sh .build/image)"
   title "Killing leaders while runs are in flight"
-  play TestLeadersEndAndEveryRunIsDoneOnce
+  play TestRunsExecuteExactlyOnceAcrossLeaderFailovers
 }
 
 # trees exports a checkout of this version and one of each version in FROM.
@@ -77,7 +80,7 @@ install_and_remove() {
   operator_crds
   release_files
   title "Running the commands in the manual"
-  play TestAnInstallsLifeByTheWordsOfThePages
+  play TestDocumentedInstallUpgradeAndUninstallCommandsWork
 }
 
 # release_files starts the cluster and tests the files of make release on it.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make bench WHAT=pipeline: starts two clusters with a default kubelet, installs an earlier release in one and
+# make bench WHAT=pipeline: starts two clusters with a default kubelet, installs release 0.2.0 in one and
 # this checkout in the other, measures, and removes the clusters.
 #   BINARIES=packaged   Kubernetes 1.34 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
