@@ -44,7 +44,7 @@ func allocations() experiment {
 	}
 }
 
-// allocsOfOurs returns the allocations of Millrace's informer pipeline, minus those of scanning the events.
+// allocsOfOurs returns the allocations of Millrace's informer pipeline, excluding those made while parsing the watch stream.
 func allocsOfOurs(ctx context.Context, initial, events []byte) (uint64, error) {
 	var scanner wire.Scanner
 	x := indexer.New("pods")

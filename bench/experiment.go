@@ -9,12 +9,12 @@ import (
 type metric struct {
 	id   string
 	unit string
-	// target is the upper bound for the ratio of Millrace to client-go, or for Millrace's value if absolute is set.
+	// target is the highest acceptable ratio of Millrace's result to client-go's. If absolute is set, it limits Millrace's result itself.
 	target   float64
 	absolute bool
-	// noisy reports the minimum of the rounds instead of the median. It suits timings, which other load can only increase.
+	// noisy selects the lowest of the repeated measurements instead of the median. Use it for timings, which background load inflates.
 	noisy bool
-	// peerOf is the ID of the row that supplies client-go's value, for a feature that client-go lacks.
+	// peerOf is set for a feature that client-go lacks. It is the ID of another metric, whose client-go result serves as the baseline.
 	peerOf string
 }
 
@@ -51,7 +51,7 @@ func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, e
 	return numbers, nil
 }
 
-// sides returns the implementations to measure. It omits client-go if every metric sets peerOf.
+// sides returns the implementations to measure: Millrace, and also client-go unless all baselines are copied from other experiments.
 func (e experiment) sides() []side {
 	for _, m := range e.metrics {
 		if m.peerOf == "" {

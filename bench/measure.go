@@ -20,14 +20,14 @@ type runner struct {
 	began    time.Time
 	progress io.Writer
 	profiles string // directory for CPU profiles; empty disables profiling
-	rounds   int    // 0 uses each experiment's default
+	rounds   int    // how many times to repeat each experiment; 0 uses the experiment's default
 }
 
 // A row holds the measured values of one metric.
 type row struct {
 	metric
 	ours, peer float64
-	// The spreads are the range of the rounds' values, as a fraction of the reported value.
+	// The spreads show how much the repeated measurements varied: (maximum - minimum) / reported value.
 	oursSpread, peerSpread float64
 }
 

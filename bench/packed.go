@@ -102,7 +102,7 @@ func fill(x *indexer.Indexer, all []*wire.Object, what fifo.DeltaType) error {
 	return nil
 }
 
-// settle sweeps the store until its objects count as idle, and checks that at least 99% are compressed.
+// settle runs the sweeps that compress a store's idle objects, and checks that at least 99% of the objects end up compressed.
 func settle(ctx context.Context, x *indexer.Indexer, p *indexer.Packer) error {
 	for range 3 {
 		if err := p.Sweep(ctx); err != nil {

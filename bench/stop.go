@@ -143,7 +143,7 @@ func waitForStall(in func() bool, requests *atomic.Int64) error {
 	return fmt.Errorf("the reflector did not reach the expected state after %d requests", requests.Load())
 }
 
-// newReflector returns a reflector's run function, and a check for state m.state. client-go exposes no state, so its check is always true.
+// newReflector returns functions that run a reflector and report whether it is in the expected state (always true for client-go).
 func newReflector(who side, url string, m stall) (run func(context.Context), in func() bool, err error) {
 	if who == them {
 		run, err := peer.Reflector(url)

@@ -110,7 +110,7 @@ const (
 	endTable   = "<!-- end of the table -->"
 )
 
-// withTable updates the table in a page. Rows that were not measured keep their values.
+// withTable updates the results table in a Markdown page. Benchmarks that did not run this time keep their previous results.
 func withTable(page []byte, rows []row) ([]byte, error) {
 	return benchreport.ReplaceSection(page, beginTable, endTable, func(current string) string {
 		byID := map[string][]string{}

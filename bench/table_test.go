@@ -44,7 +44,7 @@ func TestTableIsAligned(t *testing.T) {
 	}
 }
 
-func TestTargetAppliesToTheRatioUnlessAbsolute(t *testing.T) {
+func TestBenchmarkTargetLimitsEitherRatioToClientGoOrAbsoluteValue(t *testing.T) {
 	for _, c := range []struct {
 		r   row
 		met bool
@@ -92,7 +92,7 @@ func TestResultsFileIsAJSONListOfRows(t *testing.T) {
 	}
 }
 
-func TestWithTableReplacesOnlyTheMarkedSection(t *testing.T) {
+func TestReadmeUpdateReplacesOnlyTheResultsTable(t *testing.T) {
 	page := []byte("# Title\n\n" + beginTable + "\nold\n" + endTable + "\n\nText.\n")
 	once, err := withTable(page, someRows)
 	if err != nil {
@@ -110,7 +110,7 @@ func TestWithTableReplacesOnlyTheMarkedSection(t *testing.T) {
 	}
 }
 
-func TestWithTableKeepsUnmeasuredRowsAndDropsUnknownOnes(t *testing.T) {
+func TestReadmeUpdateKeepsSkippedBenchmarksAndDropsUnknownOnes(t *testing.T) {
 	page := []byte(beginTable + "\n\n| stop | as it was | 2 | 3 | 4 | 5 | met |\n| gone | 1 | 2 | 3 | 4 | 5 | met |\n\n" + endTable)
 	for _, ours := range []float64{8, 9} {
 		queue := row{metric: metric{id: "queue-1", unit: "ns/key", target: 1}, ours: ours, peer: 10}

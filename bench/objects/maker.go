@@ -14,9 +14,9 @@ import (
 // A Maker generates runs and their pods from recorded objects.
 type Maker struct {
 	seed      uint64
-	shapes    []*shape // all TaskRun shapes
-	podded    []*shape // TaskRun shapes that have a pod
-	pipelines []*shape // all PipelineRun shapes
+	shapes    []*shape // templates for all TaskRuns
+	podded    []*shape // templates for the TaskRuns that have a pod
+	pipelines []*shape // templates for all PipelineRuns
 }
 
 // A shape holds the encoded templates for every state of one recorded run, or of a variation of that run.
@@ -60,7 +60,7 @@ func varied(all []*recorded) (shapes []*shape) {
 	return shapes
 }
 
-// Between returns a Maker restricted to runs whose final JSON size is from least to most bytes.
+// Between returns a Maker that generates only runs whose final JSON size, in bytes, is within the given range.
 func (m *Maker) Between(least, most int) *Maker {
 	return m.only(func(s *shape) bool {
 		r := vary(s.recorded, s.variation)

@@ -143,7 +143,7 @@ func TestGeneratedSizesMatchRecordedSizes(t *testing.T) {
 	}
 }
 
-func TestTrainingAndMeasurementSetsAreDisjoint(t *testing.T) {
+func TestCompressionTrainingRunsAreDisjointFromBenchmarkedRuns(t *testing.T) {
 	a, err := record(Measured)
 	check(t, err)
 	b, err := record(Dictionary)
@@ -173,7 +173,7 @@ func TestTrainingAndMeasurementSetsAreDisjoint(t *testing.T) {
 	}
 }
 
-func TestEveryOtherPartitionsRunsByInputFile(t *testing.T) {
+func TestOddAndEvenInputFilesYieldDisjointRuns(t *testing.T) {
 	m := maker(t, Measured)
 	even, odd := m.EveryOther(false), m.EveryOther(true)
 	files := map[int]bool{}
@@ -190,7 +190,7 @@ func TestEveryOtherPartitionsRunsByInputFile(t *testing.T) {
 	}
 }
 
-func TestRecordedUIDsAreReplaced(t *testing.T) {
+func TestGeneratedObjectsDoNotReuseRecordedUIDs(t *testing.T) {
 	recorded, err := record(Measured)
 	check(t, err)
 	s := &shape{recorded: recorded[0]}

@@ -31,7 +31,7 @@ const (
 	Dictionary
 )
 
-// node replaces the recorded node name, which also occurs as a registry name in the recording.
+// node is the node name given to recorded pods. Their original node name is ambiguous, because it is also the image registry's name.
 const node = "worker-01"
 
 // recorded holds every recorded version of one run and of its pod.
@@ -42,7 +42,7 @@ type recorded struct {
 	pods []*corev1.Pod // empty if the run never had a pod
 }
 
-// record returns the recorded TaskRuns in half, sorted by key.
+// record returns the TaskRuns of one of the two recorded data sets, sorted by key.
 func record(half Half) ([]*recorded, error) {
 	byKey, err := recordedRuns("taskruns.json")
 	if err != nil {
@@ -67,7 +67,7 @@ func record(half Half) ([]*recorded, error) {
 	return halve(byKey, half), nil
 }
 
-// recordPipelines returns the recorded PipelineRuns in half, sorted by key.
+// recordPipelines returns the PipelineRuns of one of the two recorded data sets, sorted by key.
 func recordPipelines(half Half) ([]*recorded, error) {
 	byKey, err := recordedRuns("pipelineruns.json")
 	if err != nil {
@@ -96,10 +96,10 @@ func recordedRuns(name string) (map[types.NamespacedName]*recorded, error) {
 	return byKey, nil
 }
 
-// again is the namespace suffix of each input file's second run.
+// again is a namespace suffix. Each input file was recorded twice, the second time in a namespace with this suffix.
 const again = "-2"
 
-// halve returns the runs that belong to half, and sets each run's file index.
+// halve selects the runs of one of the two recorded data sets, and notes which input file each run came from.
 func halve(byKey map[types.NamespacedName]*recorded, half Half) []*recorded {
 	var files []string
 	for key := range byKey {

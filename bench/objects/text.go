@@ -109,7 +109,7 @@ func (v value) replacement(r runRand) string {
 	}
 }
 
-// oneOf returns r with one of a small number of seeds derived from text, so that generated runs share values.
+// oneOf reseeds r with one of 16 seeds derived from text. This limits text to 16 replacements, so values repeat across generated runs.
 func oneOf(text string, r runRand) runRand {
 	var sum uint64
 	for _, c := range []byte(text) {
@@ -130,7 +130,7 @@ const suffixLen = 5
 // suffix returns a name suffix that is unique to run i.
 func suffix(i int) string {
 	const turns = 27 * 27 * 27 * 27 * 27
-	at := i * 9_176_263 % turns // the multiplier is coprime to turns, so the mapping is a permutation
+	at := i * 9_176_263 % turns // the multiplier is coprime to the modulus, so different runs get different suffixes
 	end := make([]byte, suffixLen)
 	for j := range end {
 		end[suffixLen-1-j] = suffixes[at%27]

@@ -174,7 +174,7 @@ func vocabulary(encoded [][]byte) (keys, all string) {
 	for _, raw := range encoded {
 		var v any
 		if err := json.Unmarshal(raw, &v); err != nil {
-			panic(err) // this package produced the JSON
+			panic(err) // cannot happen, because this package encoded the JSON itself
 		}
 		visit(v)
 	}

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/tools/cache"    //nolint:depguard // The peer.
-	"k8s.io/client-go/util/workqueue" //nolint:depguard // The peer.
+	"k8s.io/client-go/tools/cache"    //nolint:depguard // The benchmarks compare Millrace with this package.
+	"k8s.io/client-go/util/workqueue" //nolint:depguard // The benchmarks compare Millrace with this package.
 
 	"millrace/bench/server"
 )

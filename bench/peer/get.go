@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
-	"sigs.k8s.io/controller-runtime/pkg/cache" //nolint:depguard // The peer.
-	"sigs.k8s.io/controller-runtime/pkg/log"   //nolint:depguard // The peer.
+	"sigs.k8s.io/controller-runtime/pkg/cache" //nolint:depguard // The benchmarks compare Millrace with this package.
+	"sigs.k8s.io/controller-runtime/pkg/log"   //nolint:depguard // The benchmarks compare Millrace with this package.
 )
 
 // Quiet discards controller-runtime's logs, and so suppresses its warning that no logger is set.

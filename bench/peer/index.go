@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/cache" //nolint:depguard // The peer.
+	"k8s.io/client-go/tools/cache" //nolint:depguard // The benchmarks compare Millrace with this package.
 
 	"millrace/wire"
 )

@@ -16,11 +16,11 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	coreinformers "k8s.io/client-go/informers/core/v1" //nolint:depguard // The peer.
+	coreinformers "k8s.io/client-go/informers/core/v1" //nolint:depguard // The benchmarks compare Millrace with this package.
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/cache"    //nolint:depguard // The peer.
-	"k8s.io/client-go/util/workqueue" //nolint:depguard // The peer.
+	"k8s.io/client-go/tools/cache"    //nolint:depguard // The benchmarks compare Millrace with this package.
+	"k8s.io/client-go/util/workqueue" //nolint:depguard // The benchmarks compare Millrace with this package.
 
 	"millrace/bench/server"
 )
@@ -105,7 +105,7 @@ func Clientset(url string) (*kubernetes.Clientset, error) {
 func Transform(o any) (any, error) {
 	meta, ok := o.(metav1.Object)
 	if !ok {
-		return o, nil // a tombstone
+		return o, nil // a DeletedFinalStateUnknown tombstone has no fields to strip
 	}
 	meta.SetManagedFields(nil)
 	delete(meta.GetAnnotations(), corev1.LastAppliedConfigAnnotation)

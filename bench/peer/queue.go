@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue" //nolint:depguard // The peer.
+	"k8s.io/client-go/util/workqueue" //nolint:depguard // The benchmarks compare Millrace with this package.
 )
 
 // Queue is client-go's rate limiting queue.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/cache" //nolint:depguard // The peer.
+	"k8s.io/client-go/tools/cache" //nolint:depguard // The benchmarks compare Millrace with this package.
 )
 
 // Reflector returns a function that runs a client-go pod reflector until its context is cancelled.

@@ -68,7 +68,7 @@ func (t *recording) run() error {
 			return fmt.Errorf("record %s: %v: %w", t.file, event, err)
 		}
 		if event.Type == wire.Deleted || event.Object.Deleting() {
-			continue // a deletion repeats the object's last state
+			continue // skip DELETED events, which only repeat the object's last state
 		}
 		key := event.Object.Key().String()
 		if t.of[key] == nil {

@@ -28,7 +28,7 @@ func appendEvent(b []byte, f wire.Format, kind string, raw []byte) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(n))
 	b = append(b, make([]byte, n)...)
 	if _, err := event.MarshalTo(b[len(b)-n:]); err != nil {
-		panic(err) // the buffer has exactly event.Size() bytes
+		panic(err) // cannot happen, because the buffer was sized for this event
 	}
 	return b
 }

@@ -84,7 +84,7 @@ func (s Spec) turn(i int) (which, round int) {
 	return (group*few + i%few) * 7919 % s.Objects, i / few % rounds
 }
 
-// appendEvent appends the object's version for the given round, skipping versions smaller than s.Least.
+// appendEvent appends the state of an object for one of its updates. It skips states below the minimum size s.Least.
 func (s Spec) appendEvent(b []byte, r objects.Run, f wire.Format, round int, version uint64) []byte {
 	n := s.states(r)
 	from := len(b)

@@ -76,7 +76,7 @@ func listed(t *testing.T, s *server.Server, f wire.Format, limit string) (all []
 	}
 }
 
-// watched returns the objects of the watch events before the first event of type until.
+// watched reads a watch up to the first event of the given type, and returns the objects of the earlier events.
 func watched(t *testing.T, events *wire.EventReader, until wire.EventType) (all []string, last string) {
 	t.Helper()
 	for {
@@ -101,7 +101,7 @@ func TestPagedStreamedAndPlainListsMatch(t *testing.T) {
 			if len(whole) != spec.Objects || version != spec.Listed() {
 				t.Errorf("%s, %v: %d objects at %s", spec.Resource, f, len(whole), version)
 			}
-			if f == wire.Protobuf || spec.Resource != server.Pods { // a pod scanned from a JSON list has its kind field last, so its bytes differ
+			if f == wire.Protobuf || spec.Resource != server.Pods { // skip JSON pods: their field order differs between lists and watches
 				if difference := cmp.Diff(whole, streamed); difference != "" {
 					t.Errorf("a list and a watch-list differ: %s", difference)
 				}
@@ -113,7 +113,7 @@ func TestPagedStreamedAndPlainListsMatch(t *testing.T) {
 	}
 }
 
-func TestBeginSendsEventsToEachWatch(t *testing.T) {
+func TestEachWatchReceivesAllPreparedEvents(t *testing.T) {
 	s := start(t, specs[0])
 	for range 2 { // each new watch receives all events
 		var scanner wire.Scanner
@@ -133,7 +133,7 @@ func TestBeginSendsEventsToEachWatch(t *testing.T) {
 	}
 }
 
-func TestExpireEndsAWatchAndChangesNothing(t *testing.T) {
+func TestExpiringAWatchEndsItAndLeavesObjectsUnchanged(t *testing.T) {
 	for _, spec := range specs {
 		s := start(t, spec)
 		for _, f := range spec.Formats {

@@ -10,7 +10,7 @@ import (
 // A Resource is the plural name of an API resource.
 type Resource string
 
-// The resources that were recorded.
+// The resources that the benchmark server can serve.
 const (
 	Pods         Resource = "pods"
 	TaskRuns     Resource = "taskruns"
@@ -26,8 +26,8 @@ type Spec struct {
 	Objects int `json:"objects"`
 	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
-	// Least and Most, if set, select runs by their final JSON size in bytes, from both sets of recorded runs.
-	// No event is then smaller than Least.
+	// Least and Most, if set, are the minimum and maximum JSON size in bytes of the completed runs to serve.
+	// The runs then come from both recorded data sets, and the minimum also applies to each watch event.
 	Least int `json:"least"`
 	Most  int `json:"most"`
 	// Plain selects HTTP/1.1 without TLS. The default is HTTP/2 over TLS, with a self-signed certificate.
@@ -90,7 +90,7 @@ func (s Spec) runOf(m *objects.Maker) func(int) objects.Run {
 	}
 }
 
-// Scanned generates the spec's objects with m, in their final state, and returns them scanned but not transformed.
+// Scanned generates the objects in their final state and parses them into wire.Objects, without stripping any fields.
 func (s Spec) Scanned(f wire.Format, m *objects.Maker) ([]*wire.Object, error) {
 	run := s.runOf(m)
 	all := make([]*wire.Object, s.Objects)

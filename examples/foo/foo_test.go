@@ -156,7 +156,7 @@ func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {
 	})
 }
 
-// Comparing only the fields that the Foo sets would not detect a field that was removed from it.
+// A controller that compared only the fields set in the Foo would miss a removed field, and leave its old value in the Deployment.
 func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		foo := hello()
@@ -174,8 +174,8 @@ func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
 	})
 }
 
-// The Foo is a non-controller owner of a second Service, so its cleanup must not delete that Service.
-func TestNonControllerOwnerDoesNotDeleteChild(t *testing.T) {
+// A second Service has an owner reference to the Foo without controller: true. The Foo's finalizer must not delete that Service.
+func TestDeletingFooKeepsServiceThatItOwnsButDoesNotControl(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		o, _ := c.server.Object("foos", key)
@@ -211,7 +211,7 @@ func TestExampleIsUnder250Lines(t *testing.T) {
 	}
 }
 
-func TestDeploymentFollowsSpec(t *testing.T) {
+func TestDeploymentIsKeptInSyncWithFooSpec(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		c.patch("deployments", "status", `{"status": {"observedGeneration": 1, "availableReplicas": 2}}`)

@@ -18,8 +18,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite each chapter's output.txt")
 
-// The course quotes each output.txt. With the fake clock, a timeout fires only when every goroutine
-// is blocked, which proves that a chapter's demonstrated failure is not caused by a slow machine.
+// Each tutorial chapter must print its output.txt, which the docs quote. The fake clock fires a timeout only when
+// every goroutine is blocked, so a slow machine cannot cause the failure that a chapter demonstrates.
 func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 	for i := range chapters() {
 		number := strconv.Itoa(i + 1)
@@ -41,7 +41,7 @@ func TestChapterOutputMatchesGoldenFile(t *testing.T) {
 }
 
 func TestEachChapterShowsAFailureAndItsFix(t *testing.T) {
-	// The last line of each scenario, alternating between failure and fix.
+	// Each chapter runs a broken scenario and then a fixed one. These are the last lines that the scenarios must print.
 	for number, want := range map[string][]string{
 		"1": {"poll: downloads web at 1001", "handler: DELETED job at 1004"},
 		"2": {"cache: [job web]", "cache: [web]"},
@@ -62,7 +62,7 @@ func TestEachChapterShowsAFailureAndItsFix(t *testing.T) {
 	}
 }
 
-func TestRetriesAreImmediateAndThenBackOff(t *testing.T) {
+func TestRetryChapterShowsImmediateRetriesAndThenBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &attempts{start: time.Now()}
 		if err := run(t.Context(), out, "5"); err != nil {
@@ -74,7 +74,7 @@ func TestRetriesAreImmediateAndThenBackOff(t *testing.T) {
 	})
 }
 
-// attempts records the time of each reconcile in a transcript.
+// attempts is a writer that receives a chapter's output and records when each reconcile attempt is printed.
 type attempts struct {
 	start time.Time
 	times []time.Duration
@@ -96,14 +96,14 @@ func TestUnknownChapterIsRejected(t *testing.T) {
 	}
 }
 
-func TestLastProgramHasAtMost400Lines(t *testing.T) {
+func TestFinalTutorialControllerHasAtMost400Lines(t *testing.T) {
 	if n := strings.Count(read(t, "controller/controller.go")+read(t, "cluster/main.go"), "\n"); n > 400 {
 		t.Errorf("the controller and its main function have %d lines", n)
 	}
 }
 
 // test/lint can compare a quoted block with its source only if the block names the source file.
-func TestEveryQuoteNamesItsFile(t *testing.T) {
+func TestEveryTutorialCodeBlockNamesItsSourceFile(t *testing.T) {
 	for i, block := range strings.Split(read(t, "../../docs/learn/course.md"), "```") {
 		info, _, _ := strings.Cut(block, "\n")
 		if i%2 == 1 && info != "sh" && !strings.Contains(info, " examples/learn/") {

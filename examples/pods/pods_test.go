@@ -17,7 +17,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-func TestEveryStagePrintsPodLifecycle(t *testing.T) {
+func TestExamplePrintsPodEventsFromWatchToReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := apiserver.New(apiserver.Config{})
 		ctx, stop := context.WithCancel(t.Context())

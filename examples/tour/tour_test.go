@@ -36,7 +36,7 @@ func TestScriptMatchesGoldenOutput(t *testing.T) {
 	})
 }
 
-// The terminal player polls until the informer pipeline catches up, instead of calling synctest.Wait. Its output must be the same.
+// The tour command waits for the informers by polling, not with synctest.Wait. It must still print the output recorded in life.txt.
 func TestTourPrintsGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		got, written := played(t, tourScript), goldenText(t)
@@ -47,7 +47,7 @@ func TestTourPrintsGoldenOutput(t *testing.T) {
 }
 
 // This test uses the real clock. It stops before the server outage, because the reflector's backoff would make the output timing-dependent.
-func TestRealTimeOutputMatchesUntilOutage(t *testing.T) {
+func TestTourOnRealClockMatchesGoldenFileUpToServerOutage(t *testing.T) {
 	begins, _, away := strings.Cut(tourScript, "server down\n----\n")
 	begins = begins[:strings.LastIndex(begins, "\n\n")]
 	if got := played(t, begins); !away || !strings.HasPrefix(goldenText(t), got) {
@@ -55,7 +55,7 @@ func TestRealTimeOutputMatchesUntilOutage(t *testing.T) {
 	}
 }
 
-// played runs a script in the terminal player and returns its normalized output.
+// played runs a tour script as the tour command does, and returns its normalized output.
 func played(t *testing.T, script string) string {
 	t.Helper()
 	var out strings.Builder
@@ -76,7 +76,7 @@ func goldenText(t *testing.T) string {
 }
 
 // The reflector keeps retrying during an outage, so pausing there for the user would change the output.
-func TestStepModeDoesNotPauseDuringTheOutage(t *testing.T) {
+func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 	var out strings.Builder
 	stdin := &enterReader{out: &out}
 	if err := (terminalPlayer{out: &out, stdin: bufio.NewReaderSize(stdin, 16)}).play(t.Context(), tourScript); err != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestWebPagePlaysScript(t *testing.T) {
+func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "localhost:0")
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestWebPagePlaysScript(t *testing.T) {
 	}
 
 	var story progressJSON
-	for i, want := range []int{1, 2, 3, 5, 6, 6} { // /next does not pause during the outage, and stops at the last scene
+	for i, want := range []int{1, 2, 3, 5, 6, 6} { // /next skips ahead while the API server is down, and stops at the end of the script
 		told, _ := ask("POST", "/next")
 		if err := json.Unmarshal([]byte(told), &story); err != nil {
 			t.Fatal(err)

@@ -24,7 +24,7 @@ import (
 	"millrace/workqueue"
 )
 
-func TestLivePageWorksWithTheKeyboardOnly(t *testing.T) {
+func TestDebugPageIsUsableWithKeyboardOnly(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

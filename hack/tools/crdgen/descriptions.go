@@ -44,10 +44,10 @@ func (w descriptionTable) lookup(typeName, field string) (sentence, key string) 
 	return "", ""
 }
 
-// externalMarker prefixes the description of a Kubernetes field until fitDescriptions runs.
+// externalMarker is a temporary prefix on the descriptions of embedded Kubernetes fields, which may be dropped if the CRD is too large.
 const externalMarker = "\x00"
 
-// describe sets the marked descriptions of an external type's fields.
+// describe sets the field descriptions of an embedded Kubernetes type, with a prefix that marks them as safe to drop.
 func (w descriptionTable) describe(typeName string, props *apiextensionsv1.JSONSchemaProps, used map[string]bool) error {
 	for field, property := range props.Properties {
 		sentence, key := w.lookup(typeName, field)
@@ -86,7 +86,7 @@ func fitDescriptions(definition *apiextensionsv1.CustomResourceDefinition) error
 // maxDepth exceeds the depth of every schema.
 const maxDepth = 40
 
-// A depthLimit removes externalMarker, and clears the marked descriptions below that depth.
+// A depthLimit is a schema visitor that drops the descriptions of Kubernetes fields below that depth, and strips externalMarker from the rest.
 type depthLimit int
 
 // Visit implements crd.SchemaVisitor. props is nil after a node's children.

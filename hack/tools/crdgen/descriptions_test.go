@@ -48,7 +48,7 @@ func wantDescriptions(t *testing.T, file, path string, props apiextensionsv1.JSO
 	}
 }
 
-func TestTypeDescriptionOverridesWildcard(t *testing.T) {
+func TestTypeSpecificFieldDescriptionOverridesGenericOne(t *testing.T) {
 	w, err := parseDescriptions("# about it\n*\nname The name.\n\nVolume\nname What mounts call it.\n")
 	must(t, err)
 	for typeName, want := range map[string]string{"Volume": "What mounts call it.", "EnvVar": "The name."} {

@@ -92,7 +92,7 @@ func TestValidTaskRunIsAcceptedWithoutPruning(t *testing.T) {
 	}
 }
 
-// The example files set every field of the Go types.
+// The example manifests set every field of the Go types, so any pruned field is missing from the CRD schema.
 func TestNoKnownFieldIsPruned(t *testing.T) {
 	for example, definition := range map[string]string{
 		"everything.yaml":                   "tekton.dev_taskruns.yaml",
@@ -160,7 +160,7 @@ func TestUnknownFieldsOfASpecArePreserved(t *testing.T) {
 	}
 }
 
-// The manifests in test/e2e/fields must pass schema validation unpruned, because no webhook corrects them during an outage.
+// The CRD schemas must accept the manifests in test/e2e/fields without pruning, so that they can be applied while the webhook is down.
 func TestE2EFieldManifestsPassSchemaValidation(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(folder, "..", "test", "e2e", "fields", "*.yaml"))
 	if err != nil || len(files) == 0 {
@@ -189,7 +189,7 @@ func TestE2EFieldManifestsPassSchemaValidation(t *testing.T) {
 	}
 }
 
-// A spec that is copied into a status keeps the fields that this version's Go types do not declare.
+// The API server must keep unknown fields in a spec that is copied into a run's status, such as status.taskSpec.
 func TestSpecCopiesInStatusAreNotPruned(t *testing.T) {
 	taskRuns := newServer(t, "TaskRun")
 	object := objectOf(t, "TaskRun", `taskRef: {name: x}`)

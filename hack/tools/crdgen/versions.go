@@ -8,9 +8,9 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	stored := &spec.Versions[0]
 	switch spec.Names.Kind {
 	case "Task", "TaskRun", "Pipeline":
-		serveBeta(definition, 4) // deep enough for the fields of steps and tasks
+		serveBeta(definition, 4) // four schema levels cover the fields of steps and tasks
 	case "PipelineRun":
-		serveBeta(definition, 2) // the largest CRD has no room for more
+		serveBeta(definition, 2) // more than two schema levels would make this CRD too large
 	case "CustomRun":
 		stored.Name = "v1beta1"
 	case "VerificationPolicy":
@@ -35,7 +35,7 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 func serveBeta(definition *apiextensionsv1.CustomResourceDefinition, depth int) {
 	beta := *definition.Spec.Versions[0].DeepCopy()
 	beta.Name, beta.Storage = "v1beta1", false
-	beta.SelectableFields = nil // they use v1 field paths
+	beta.SelectableFields = nil // the selectable fields are v1 paths, which do not apply to v1beta1
 	root := beta.Schema.OpenAPIV3Schema
 	root.Description += " Version v1beta1 is served for compatibility. See v1 for the field descriptions."
 	root.Properties["spec"] = looseSchema(root.Properties["spec"], depth)

@@ -227,7 +227,7 @@ func TestPanelsDoNotOverlap(t *testing.T) {
 
 func promQL() parser.Parser { return parser.NewParser(parser.Options{}) }
 
-func TestRunPanelsCoverEveryKindOfRun(t *testing.T) {
+func TestDashboardRunPanelsQueryTheExpectedMetrics(t *testing.T) {
 	var board dashboard
 	if err := json.Unmarshal([]byte(the[corev1.ConfigMap](t, rendered(t, "monitoring")).Data["millrace.json"]), &board); err != nil {
 		t.Fatal(err)

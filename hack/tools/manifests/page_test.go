@@ -130,8 +130,8 @@ func checkAlongsideTekton(t *testing.T, built []byte) {
 	}
 }
 
-// The sizing example must match the memory formula applied to the benchmark's measured object sizes.
-func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
+// The docs say how many runs fit in 512Mi. That number must follow from the documented formula and the benchmarked object sizes.
+func TestDocumentedMemorySizingMatchesBenchmarkResults(t *testing.T) {
 	measured, page := read(t, "bench", "README.md"), read(t, "docs", "operate", "scaling.md")
 	size := map[string]float64{}
 	for _, row := range regexp.MustCompile("`(heap-[a-z-]+)`").FindAllStringSubmatch(page, -1) {
@@ -152,8 +152,8 @@ func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
 	}
 }
 
-// The CPU sizing section must name existing rows of the scale benchmark, and the Deployment's actual CPU request.
-func TestCPUFormulaNamesExistingRows(t *testing.T) {
+// The docs on CPU sizing must cite only results that the scale benchmark reports, and must state the Deployment's actual CPU request.
+func TestDocumentedCPUSizingCitesExistingBenchmarksAndActualCPURequest(t *testing.T) {
 	_, chapter, _ := strings.Cut(read(t, "docs", "operate", "scaling.md"), "\n### CPU\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	chapter = strings.Join(strings.Fields(chapter), " ")

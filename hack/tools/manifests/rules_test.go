@@ -94,7 +94,7 @@ func tests(t *testing.T) ruleTests {
 }
 
 // If the rules are rendered with a runbook URL, the promtool tests must expect the same URL.
-func TestRuleTestsUseTheRunbookURL(t *testing.T) {
+func TestPromtoolTestsExpectTheConfiguredRunbookURL(t *testing.T) {
 	out := t.TempDir()
 	files, err := writeRules(out, []byte("kind: PrometheusRule\nspec: {groups: []}\n"), Release{Runbooks: runbooks})
 	if err != nil || len(files) != 2 {
@@ -113,8 +113,8 @@ func TestRuleTestsUseTheRunbookURL(t *testing.T) {
 	}
 }
 
-// An alert needs both tests: a wrong expression could make it never fire, or always fire.
-func TestEachAlertHasFiringAndSilentTests(t *testing.T) {
+// Each alert needs one test in which it fires and one in which it does not, because a wrong expression could fire never or always.
+func TestEachAlertHasFiringAndNonFiringTestCases(t *testing.T) {
 	fired, silent := map[string]bool{}, map[string]bool{}
 	for _, test := range tests(t).Tests {
 		for _, check := range test.AlertRuleTest {

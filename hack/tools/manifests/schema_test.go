@@ -113,7 +113,7 @@ func of[T any](objects []runtime.Object) (found []*T) {
 	return found
 }
 
-// the returns the only object of type T, and fails the test unless there is exactly one.
+// the[T] returns the only object of type T, and fails the test unless there is exactly one.
 func the[T any](t *testing.T, objects []runtime.Object) *T {
 	t.Helper()
 	found := of[T](objects)

@@ -12,7 +12,7 @@ func TestTableAlignsNumbersToTheRight(t *testing.T) {
 	}
 }
 
-func TestMedianOfOddAndEvenCounts(t *testing.T) {
+func TestMedianIsMiddleValueOrMeanOfTwoMiddleValues(t *testing.T) {
 	if odd, even := Median([]float64{9, 1, 2}), Median([]float64{9, 1, 2, 4}); odd != 2 || even != 3 {
 		t.Errorf("got %v and %v, want 2 and 3", odd, even)
 	}

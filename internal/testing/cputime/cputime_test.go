@@ -34,7 +34,7 @@ func TestSleepDoesNotCountAsCPUTime(t *testing.T) {
 	}
 }
 
-func TestWithinFailsIfEveryTryExceedsTheLimit(t *testing.T) {
+func TestCPULimitCheckFailsIfEveryAttemptExceedsTheLimit(t *testing.T) {
 	r, n := &recorder{TB: t}, 0
 	Within(r, 20*time.Millisecond, "work", func() { n++; burnCPU(t, 50*time.Millisecond) })
 	if len(r.failures) != 1 || n != tries {
@@ -42,7 +42,7 @@ func TestWithinFailsIfEveryTryExceedsTheLimit(t *testing.T) {
 	}
 }
 
-func TestWithinPassesIfTheLastTryMeetsTheLimit(t *testing.T) {
+func TestCPULimitCheckPassesIfTheLastAttemptMeetsTheLimit(t *testing.T) {
 	r, n := &recorder{TB: t}, 0
 	Within(r, 500*time.Millisecond, "work", func() {
 		if n++; n < tries {

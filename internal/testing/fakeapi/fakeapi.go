@@ -33,8 +33,8 @@ type Server struct {
 	Calls  []string // a description of each call, such as "get pod"
 	Bodies []any    // the body of each call in Calls, or nil
 
-	Faults  map[int]Fault // by index in Calls
-	OnFault func()        // runs before a call that has a fault
+	Faults  map[int]Fault // faults to inject, keyed by the zero-based number of the API call
+	OnFault func()        // runs just before a fault is injected
 	OnEvent func(resource string, event watch.EventType, object []byte)
 
 	ClaimError error // if set, the response to every PVC create
@@ -114,7 +114,7 @@ func (s *Server) Update(call string, body any, resource, name string, change fun
 	return strconv.Itoa(s.Version), fault
 }
 
-// MergePatch returns the change for Update that applies a patch with a resourceVersion precondition.
+// MergePatch returns a callback for Update. The callback checks the patch's resourceVersion precondition and applies the patch.
 func MergePatch(patch []byte) func([]byte) ([]byte, error) {
 	return func(object []byte) ([]byte, error) {
 		if current := Metadata(object); current.ResourceVersion != Metadata(patch).ResourceVersion {

@@ -12,7 +12,7 @@ import (
 // A Fault is the way in which one call fails.
 type Fault int
 
-// Only LostReply and Delayed let the call take effect.
+// The faults that a test can inject into an API call. The server still executes the call under LostReply and Delayed, but not under the others.
 const (
 	LostRequest Fault = iota + 1
 	LostReply
@@ -24,10 +24,10 @@ const (
 	Delayed // the call succeeds after OnFault has run
 )
 
-// ErrLost is the error of LostRequest and LostReply.
+// ErrLost is the error that the client gets when an injected fault drops the request or its response.
 var ErrLost = errors.New("connection reset by peer")
 
-// Begin records a call. It returns whether the call takes effect, and the error of its fault.
+// Begin records an API call. It returns whether the server should execute the call, and the injected error, if any.
 func (s *Server) Begin(description string, body any) (apply bool, err error) {
 	n := len(s.Calls)
 	s.Calls, s.Bodies = append(s.Calls, description), append(s.Bodies[:n], body) // a test may have reset Calls

@@ -47,7 +47,7 @@ func (a *CA) PEM() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw})
 }
 
-// Sign issues a server certificate with a new key. It is valid from two hours ago to until.
+// Sign issues a server certificate with a new key. The certificate is backdated by two hours and expires at the given time.
 func (a *CA) Sign(until time.Time) (*tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -68,7 +68,7 @@ func (a *CA) Sign(until time.Time) (*tls.Certificate, error) {
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, nil
 }
 
-// Present makes the proxy serve new connections with a certificate from the given CA that expires at until.
+// Present makes the proxy serve new connections with a new certificate, which has the given CA and expiry time.
 func (p *Proxy) Present(of *CA, until time.Time) error {
 	certificate, err := of.Sign(until)
 	if err != nil {

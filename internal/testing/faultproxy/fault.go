@@ -107,7 +107,7 @@ func is(want, have string) bool {
 	return want == "" || want == have
 }
 
-// IsWorkloadWrite reports whether the simulation counts the request as a write at which it can inject a crash.
+// IsWorkloadWrite reports whether the request is one of the API writes at which a simulation can crash the controller.
 func IsWorkloadWrite(r apiserver.Request) bool { return simulation.IsWorkloadWrite(r) }
 
 // An activeFault is a Fault with counts of how often it has matched and been injected.

@@ -33,8 +33,8 @@ func Crash(c simulation.Crash) Fault {
 	return Fault{On: Selector{Filter: IsWorkloadWrite}.Nth(c.Write), Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: c.When}}
 }
 
-// MissedEvent returns a Fault that holds back a watch event for up to wait, and drops it if the object changes
-// again. It ignores u.Until, which only the simulation can detect.
+// MissedEvent returns a Fault that delays a watch event for at most the given time, and drops it if the object changes
+// again meanwhile. It ignores the condition u.Until, which a proxy cannot observe.
 func MissedEvent(u simulation.MissedEvent, wait time.Duration) Fault {
 	return Fault{
 		On:    Selector{Verb: "watch", Resource: u.Event.Resource, Namespace: u.Event.Key.Namespace, Name: u.Event.Key.Name, Event: Any}.Nth(u.Event.Nth),

@@ -70,5 +70,5 @@ func (p port) listen() (net.Listener, error) {
 }
 
 func (p port) release() {
-	unix.Close(int(p)) //nolint:errcheck // nothing was written
+	unix.Close(int(p)) //nolint:errcheck // the socket carried no data, so a close error is harmless
 }

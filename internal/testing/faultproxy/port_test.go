@@ -36,6 +36,6 @@ func TestPortStaysReservedWhileConnectionsAreRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.Close() //nolint:errcheck // nothing was written
+		c.Close() //nolint:errcheck // the connection carried no data, so a close error is harmless
 	}
 }

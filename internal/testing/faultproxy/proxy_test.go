@@ -146,7 +146,7 @@ func podNamed(name string) string {
 	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":%q,"namespace":"blue"}}`, name)
 }
 
-func TestUnselectedRequestsPassThrough(t *testing.T) {
+func TestRequestsThatMatchNoFaultAreForwardedUnchanged(t *testing.T) {
 	w := newFixture(t)
 	w.Plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "create", Resource: "pods"}, Verdict: apiserver.Verdict{Reject: faultproxy.Expired()}})
 	if code, text := w.send("GET", pods+"/a?x=1", ""); code != 200 || !strings.Contains(text, `"x=1"`) {
@@ -180,7 +180,7 @@ func TestFaultAppliesOnlyToTheSelectedRangeOfRequests(t *testing.T) {
 	}
 }
 
-func TestLostRequestIsNotAppliedButLostResponseIs(t *testing.T) {
+func TestServerAppliesWriteWhenResponseIsDroppedButNotWhenRequestIs(t *testing.T) {
 	for name, c := range map[string]struct {
 		v    apiserver.Verdict
 		done int
@@ -223,7 +223,7 @@ func (w *fixture) awaitExchanges(is func([]faultproxy.Exchange) bool) {
 	}
 }
 
-func TestClientIsKilledAtThePlannedWrite(t *testing.T) {
+func TestCrashFaultKillsClientAtTheSpecifiedWrite(t *testing.T) {
 	for when, want := range map[apiserver.Phase]struct{ done, code int }{
 		apiserver.BeforeActing: {0, 0}, apiserver.BeforeResponse: {1, 0}, apiserver.AfterResponse: {1, 200},
 	} {
@@ -233,7 +233,7 @@ func TestClientIsKilledAtThePlannedWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.Plan(faults...)
-		w.send("POST", "/apis/coordination.k8s.io/v1/namespaces/blue/leases", "{}") // Lease writes do not count as crash points
+		w.send("POST", "/apis/coordination.k8s.io/v1/namespaces/blue/leases", "{}") // the fault ignores Lease writes when counting writes
 		w.send("POST", pods, podNamed("a"))
 		if len(w.signals) != 0 {
 			t.Fatalf("%v: killed at the first write", when)

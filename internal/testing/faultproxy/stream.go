@@ -194,7 +194,7 @@ func (s *stream) next() error {
 	return nil
 }
 
-// take returns the next event. With a timeout channel, it skips the events that were read ahead and waits for a new one.
+// take returns the next watch event. If a timeout channel is given, it bypasses the buffered events and waits for one from the server.
 func (s *stream) take(late <-chan time.Time) (Event, error) {
 	if len(s.ahead) > 0 && late == nil {
 		e := s.ahead[0]
@@ -236,7 +236,7 @@ func (s *stream) followed(e Event, within time.Duration) (bool, error) {
 	}
 }
 
-// finish sets how the stream ends once Read has drained s.out.
+// finish sets how the watch ends after the client has read the buffered bytes.
 func (s *stream) finish(how apiserver.WatchEnd, torn []byte) {
 	end := func(err error) func() error { return func() error { return err } }
 	switch how {

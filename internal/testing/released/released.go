@@ -14,7 +14,7 @@ import (
 
 const lists = "internal/testing/released/lists"
 
-// Check fails if current lacks an entry of the named list, or has one that the list lacks.
+// Check fails the test if the program's current entries, such as its flags, differ from the named list of released entries.
 // With UPDATE=1 it appends new entries instead. It never removes an entry.
 func Check(t *testing.T, name string, current []string) {
 	t.Helper()
@@ -39,7 +39,7 @@ func Check(t *testing.T, name string, current []string) {
 	}
 }
 
-// compare returns the entries that only the list has, with their release, and those that only current has.
+// compare returns the released entries that the program no longer has, each with its release, and the entries that are new.
 func compare(list string, current []string) (removed, added []string) {
 	added = slices.Compact(slices.Sorted(slices.Values(current)))
 	release := ""

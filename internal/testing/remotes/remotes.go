@@ -133,7 +133,7 @@ func RequireLogin(user, password string, next http.Handler) http.Handler {
 	})
 }
 
-// RequestsPack reports whether r asks git for a pack, not for refs. The body stays readable.
+// RequestsPack reports whether a git HTTP request downloads a packfile instead of listing refs. The request body can still be read afterwards.
 func RequestsPack(r *http.Request) bool {
 	if r.Method != http.MethodPost {
 		return false

@@ -47,7 +47,7 @@ func (c Command) word(n int) string {
 	return c.Args[n].Key
 }
 
-// A verb runs a command and returns any output to append to the stages' own output.
+// A verb implements one script command. The text that it returns is printed after the informer pipeline's own output.
 type verb func(context.Context, Command) (string, error)
 
 // verbs returns the commands that scripts can use.

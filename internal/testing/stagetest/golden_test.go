@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/stagetest"
 )
 
-func TestGoldenFiles(t *testing.T) {
+func TestInformerPipelineOutputMatchesGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) < 20 {
 		t.Fatalf("found %d golden files, want at least 20: %v", len(files), err)

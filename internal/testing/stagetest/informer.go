@@ -23,7 +23,7 @@ import (
 	"millrace/wire"
 )
 
-// An informer is the pipeline for one resource. The script, not a goroutine, pops its FIFO.
+// An informer is the informer pipeline for one resource. Its FIFO is popped only when the test script runs the step command.
 type informer struct {
 	source   *reflector.Reflector
 	fifo     *fifo.FIFO
@@ -122,7 +122,7 @@ func (w *World) start(ctx context.Context, r resource, selector, via string, res
 	return nil
 }
 
-// handle sets an informer's handler, filtered by the predicate named via. An empty name disables filtering.
+// handle sets an informer's event handler, filtered by the named predicate. An empty name disables filtering.
 func (w *World) handle(r resource, c *informer, via string) error {
 	lets, known := predicates()[via]
 	if !known {

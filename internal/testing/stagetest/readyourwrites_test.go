@@ -57,7 +57,7 @@ func withStream(t *testing.T, test func(s *stream)) {
 	})
 }
 
-// reconcile records the cache's resourceVersion and whether the cache is untrusted, then calls s.write.
+// reconcile records the cache's resourceVersion and whether the cache is flagged as possibly stale, then calls s.write.
 func (s *stream) reconcile(_ context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	saw := "at " + s.pods.ResourceVersion()
 	if s.gate.InDoubt(key) {
@@ -90,7 +90,7 @@ func (s *stream) list(version string, pods ...*wire.Object) {
 	synctest.Wait()
 }
 
-// wrote triggers a reconcile that makes a write with the given resulting resourceVersion.
+// wrote triggers a reconcile that simulates an API write. version is the resourceVersion that the write returns.
 func (s *stream) wrote(version string) {
 	s.write = func(key types.NamespacedName) {
 		s.gate.Wrote(key, s.pods, version)
@@ -112,7 +112,7 @@ func (s *stream) saw(want ...string) {
 	}
 }
 
-// An event with an older resourceVersion than the write must not unblock the key.
+// After a write, the next reconcile of that key waits for the cache to catch up. An event older than the write must not end the wait.
 func TestReconcileWaitsForWatchEventOfItsOwnWrite(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
@@ -151,9 +151,9 @@ func TestRelistUnblocksReconcileWhenWrittenObjectIsDeleted(t *testing.T) {
 	})
 }
 
-// The worker waits for the cache three times, ten seconds each, and then reconciles with the cache marked
-// untrusted.
-func TestStalledWatchMarksCacheUntrustedAfterThreeWaits(t *testing.T) {
+// If the watch never delivers a reconciler's own write, the worker waits for it three times, ten seconds each.
+// It then reconciles anyway, and tells the reconciler that the cache may be stale.
+func TestStalledWatchFlagsCacheAsStaleAfterThreeTimeouts(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()
@@ -173,7 +173,7 @@ func TestStalledWatchMarksCacheUntrustedAfterThreeWaits(t *testing.T) {
 
 // After an etcd restore, resourceVersions go backward, so waiting for an earlier write to reach the cache is
 // pointless.
-func TestServerRestoreMarksCacheUntrustedImmediately(t *testing.T) {
+func TestEtcdRestoreFlagsCacheAsStaleImmediately(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue() // the worker now blocks waiting for the cache

@@ -50,7 +50,7 @@ type World struct {
 	uids   map[types.UID]string
 }
 
-// A line is one line of stage output, with the position that it is sorted by.
+// A line is one line of the informer pipeline's output, with its sort key.
 type line struct {
 	place int
 	text  string
@@ -76,7 +76,7 @@ func NewInspected(settle func(), shown *inspect.Inspector) *World {
 		Name:  "taskruns",
 		Trace: view.Queue(workqueue.Trace[types.NamespacedName]{OnAsk: w.asked, OnUnpairedDone: w.unpaired}),
 	})
-	// The script acts as the worker. This pool never runs and exists only for the Inspector to display.
+	// The test script takes keys from the queue itself. This worker pool never runs, and exists only for the debug page to display.
 	view.Attach(w.queue, reconcile.NewPool("taskrun", w.queue, nil, reconcile.PoolConfig{Workers: 1}))
 	return w
 }
@@ -143,8 +143,8 @@ func (w *World) uid(of types.UID) string {
 	return w.uids[of]
 }
 
-// asked prints a key's state transition after an enqueue. It includes the cause unless a handler has already
-// printed it.
+// asked prints how an enqueue changed a key's state in the workqueue. It also prints why the key was enqueued,
+// unless an event handler has already done so.
 func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 	w.enqueued[key] = true
 	by, due := "", ""

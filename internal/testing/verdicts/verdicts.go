@@ -22,8 +22,8 @@ const (
 // minCases is the minimum number of cases per verdict. It keeps the test from passing on empty test data.
 const minCases = 10
 
-// Play calls judge with the YAML and the admission verdict of each object in the named test data files. except
-// maps the YAML prefixes of objects to skip to the reason for skipping them. An unused prefix fails the test.
+// Play passes each object in the named test data files to the judge callback, as YAML, with the webhook's decision about it.
+// It skips objects whose YAML starts with a key of except; the value gives the reason. A key that matches nothing fails the test.
 func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}

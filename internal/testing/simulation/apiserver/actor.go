@@ -118,7 +118,7 @@ func (s *Server) Orphans() []Orphan {
 			alive[o.GetUID()] = true
 		}
 	}
-	var found []Orphan //nolint:prealloc // most often there are none
+	var found []Orphan //nolint:prealloc // there are usually no orphans, so preallocating would be wasteful
 	for _, resource := range sortedKeys(s.objects) {
 		left := map[types.NamespacedName]*Object{}
 		for key, o := range s.objects[resource] {

@@ -15,10 +15,10 @@ import (
 // A Corruption damages an object in a response. The stored object is unchanged.
 type Corruption int
 
-// The kinds of corruption. Truncated to WrongKind make the object unusable. The later ones preserve its meaning.
+// The kinds of corruption. Truncated, Malformed, Nameless and WrongKind make the object unusable. The others leave it valid.
 const (
 	Intact        Corruption = iota
-	Truncated                // its second half is missing
+	Truncated                // the second half of the encoded object is missing
 	Malformed                // one field is invalid, but the name is readable
 	Nameless                 // metadata is a number instead of an object
 	WrongKind                // a ConfigMap that has the object's metadata
@@ -46,7 +46,7 @@ func (f *watcher) corrupted(o *Object, how Corruption) []byte {
 	}
 }
 
-// dropIneffectiveFault clears a fault that does not change the list response, so that it is not counted.
+// dropIneffectiveFault clears an injected fault that would not change the list response, so that the fault statistics omit it.
 func (s *Server) dropIneffectiveFault(a call, p page) call {
 	v := &a.verdict
 	switch {
@@ -109,8 +109,8 @@ func corruptJSON(o *Object, how Corruption) []byte {
 	}
 }
 
-// appendToMetadata adds a JSON member at the end of metadata. It overrides any duplicate, and decoders read the name
-// first.
+// appendToMetadata adds a JSON field at the end of an object's metadata. In that position it overrides an existing field
+// with the same key, and a decoder has already read metadata.name when it reaches the new field.
 func appendToMetadata(raw []byte, member string) []byte {
 	at := bytes.Index(raw, []byte(`"metadata":{`)) + len(`"metadata":`)
 	d := json.NewDecoder(bytes.NewReader(raw[at:]))

@@ -21,10 +21,10 @@ type Request struct {
 	Labels      string // for a namespaced list: the label selector
 	Continues   bool   // for a list: it has a continue token
 	Initial     bool   // for a watch: it sets sendInitialEvents
-	Nth         int    // numbers otherwise equal requests, from 1
+	Nth         int    // 1 for the first of several identical requests, 2 for the second, and so on
 }
 
-// String names the request. The name appears in timelines and seeds random draws, so changing it changes every replay.
+// String names the request in timelines. The name also seeds the request's random delays and faults, so a new format changes every simulation.
 func (r Request) String() string {
 	path := r.Resource
 	if r.Key.Namespace != "" {
@@ -70,7 +70,7 @@ type Exchange struct {
 	Reason string    // status reason of an error response
 	// Message is the error message of a rejected write.
 	Message string
-	// Owner is the UID of the controller owner of an object whose create the store rejected.
+	// Owner is set when the store rejects a create. It is the UID in the rejected object's controller owner reference.
 	Owner types.UID
 	// Fault names the injected fault, if any.
 	Fault string
@@ -83,14 +83,14 @@ type Exchange struct {
 	UID             types.UID
 	ResourceVersion string
 
-	// Before and After are the object around a committed write. Before is nil for a create, and After for a removal.
+	// Before and After are the object's states before and after a committed write. Before is nil for a create, and After is nil for a removal.
 	Before, After *Object
 }
 
 // Committed reports whether the request changed the store.
 func (e Exchange) Committed() bool { return e.Before != e.After }
 
-// String is one line of a timeline, without the time.
+// String formats the request and its outcome as one log line, without a timestamp.
 func (e Exchange) String() string {
 	var s strings.Builder
 	s.WriteString(e.Request.String())

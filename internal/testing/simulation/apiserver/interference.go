@@ -39,8 +39,8 @@ type Verdict struct {
 	Hang bool
 	// Kill is the phase at which the client process is killed. It sends and receives nothing afterwards.
 	Kill Phase
-	// Late makes the server execute the request this long after a Kill at BeforeActing. If zero, the request is
-	// dropped.
+	// Late applies when the client is killed before the server executes its request. The server then executes the request
+	// after this delay, or drops it if Late is zero.
 	Late time.Duration
 	// BytesPerSecond throttles the response while Slow returns true. Zero means no limit.
 	BytesPerSecond int
@@ -78,7 +78,7 @@ type Event struct {
 	Type    string // ADDED, MODIFIED, DELETED, BOOKMARK
 	Object  *Object
 	Before  *Object // for MODIFIED: the previous version
-	Initial bool    // an initial event, or the bookmark that ends them
+	Initial bool    // part of the watch's initial list of objects, or the bookmark that ends that list
 }
 
 // An EventVerdict specifies the latency and faults of a watch event. The zero value means no delay and no fault.

@@ -31,16 +31,16 @@ type rules struct {
 
 // ruled adapts a function on *T to a function on runtime.Object.
 func ruled[T any](f func(*T)) func(runtime.Object) {
-	return func(o runtime.Object) { f(any(o).(*T)) } //nolint:forcetypeassert // rules get only objects of their kind
+	return func(o runtime.Object) { f(any(o).(*T)) } //nolint:forcetypeassert // the server passes only objects of type T
 }
 
 func checked[T any](f func(before, after *T) field.ErrorList) func(before, after runtime.Object) field.ErrorList {
 	return func(before, after runtime.Object) field.ErrorList {
 		var b *T
 		if before != nil {
-			b = any(before).(*T) //nolint:forcetypeassert // rules get only objects of their kind
+			b = any(before).(*T) //nolint:forcetypeassert // the server passes only objects of type T
 		}
-		return f(b, any(after).(*T)) //nolint:forcetypeassert // rules get only objects of their kind
+		return f(b, any(after).(*T)) //nolint:forcetypeassert // the server passes only objects of type T
 	}
 }
 
@@ -321,7 +321,7 @@ func checkContainer(path *field.Path, c corev1.Container, volumes map[string]boo
 // checkPodUpdate rejects changes to immutable pod fields. Unlike a real server, it omits the diff from the message.
 func checkPodUpdate(spec *field.Path, before, after *corev1.Pod) field.ErrorList {
 	was, is := before.Spec.DeepCopy(), after.Spec.DeepCopy()
-	// A deadline can only be lowered.
+	// Once activeDeadlineSeconds is set, an update may only lower it.
 	if old, now := was.ActiveDeadlineSeconds, is.ActiveDeadlineSeconds; old != nil && (now == nil || *now > *old) {
 		if now == nil {
 			return field.ErrorList{field.Invalid(spec.Child("activeDeadlineSeconds"), now, "must not update from a positive integer to nil value")}

@@ -33,7 +33,7 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request, a call) {
 	writeThrottled(w, r, raw, a.verdict)
 }
 
-// writeThrottled writes a response at the rate that the verdict specifies.
+// writeThrottled writes a response no faster than the injected bandwidth limit, v.BytesPerSecond.
 func writeThrottled(w http.ResponseWriter, r *http.Request, raw []byte, v Verdict) {
 	bytesPerSecond := v.BytesPerSecond
 	for bytesPerSecond > 0 && len(raw) > bytesPerSecond && v.Slow() {
@@ -166,7 +166,7 @@ func paginate(all []*Object, which selection, version uint64, start string, limi
 	return p
 }
 
-// floorLocked returns the oldest resourceVersion that a list may be served from. Without one, the list must be current.
+// floorLocked returns the oldest resourceVersion that satisfies a list request: the requested one, or the latest if none is requested.
 func (s *Server) floorLocked(o internalversion.ListOptions) (uint64, *apierrors.StatusError) {
 	floor, refused := parseVersion(o.ResourceVersion)
 	switch {
@@ -181,7 +181,7 @@ func (s *Server) floorLocked(o internalversion.ListOptions) (uint64, *apierrors.
 	}
 }
 
-// lagLocked returns the resourceVersion to serve, after applying Verdict.AsOf or Verdict.Lag.
+// lagLocked returns the resourceVersion at which to serve a list. It is older than the latest if a stale-read fault is injected.
 func (s *Server) lagLocked(a call, floor uint64) uint64 {
 	if a.verdict.AsOf > 0 {
 		return min(max(a.verdict.AsOf, s.compacted), s.version)

@@ -46,7 +46,7 @@ func (s *Server) checkQuotaLocked(w write) *apierrors.StatusError {
 		fmt.Errorf("exceeded quota: %s, requested: %[2]s=1, used: %[2]s=%[3]d, limited: %[2]s=%[4]d", w.Resource, name, used, limit))
 }
 
-// usesQuota reports whether a pod counts. It does not once it has completed, or is stuck terminating.
+// usesQuota reports whether a pod counts against a ResourceQuota. Completed pods and pods that are stuck terminating do not.
 func usesQuota(pod *corev1.Pod, now time.Time) bool {
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 		return false

@@ -40,7 +40,7 @@ func TestQuotaRejectsCreatesUntilItIsRaised(t *testing.T) {
 		if _, err := user.Create(test.resource, test.object("a")); err != nil {
 			t.Fatal(err)
 		}
-		// Admission runs before the name is checked.
+		// The quota is checked first, so a duplicate name gets Forbidden instead of AlreadyExists.
 		if _, err := user.Create(test.resource, test.object("a")); !apierrors.IsForbidden(err) || err.Error() != test.want {
 			t.Errorf("got %v, want %s", err, test.want)
 		}

@@ -21,7 +21,7 @@ type shape struct {
 
 type shapes map[reflect.Type]*shape
 
-// of returns the shape of a type. The cache makes recursive types terminate.
+// of derives the schema of a Go type. It caches the results, which prevents infinite recursion on self-referential types.
 func (known shapes) of(t reflect.Type) *shape {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

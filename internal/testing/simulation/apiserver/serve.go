@@ -55,7 +55,7 @@ type call struct {
 
 	body []byte
 	made *body                  // the decoded object of a create
-	bad  *apierrors.StatusError // the error from decoding that object
+	bad  *apierrors.StatusError // the error from decoding the body of a create
 }
 
 // ServeHTTP answers one request.
@@ -64,7 +64,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	}
 	defer s.inFlight.leave()
-	link := r.Context().Value(linkKey{}).(*Link) //nolint:forcetypeassert // ConnContext put it there
+	link := r.Context().Value(linkKey{}).(*Link) //nolint:forcetypeassert // ConnContext always stores a *Link under this key
 	if r.URL.Path == "/version" {
 		s.serveVersion(w)
 		return
@@ -142,7 +142,7 @@ func (s *Server) dispatch(w http.ResponseWriter, r *http.Request, a call) {
 	s.injectAt(AfterResponse, r, a)
 }
 
-// injectAt kills the client or drops the connection, if the verdict specifies that for this phase.
+// injectAt kills the client or drops the connection, if such a fault is planned for this phase of the request.
 func (s *Server) injectAt(m Phase, r *http.Request, a call) {
 	if a.verdict.Kill == m {
 		if m == BeforeActing {
@@ -152,7 +152,7 @@ func (s *Server) injectAt(m Phase, r *http.Request, a call) {
 		s.cfg.OnKill(a.Actor)
 		switch {
 		case m == BeforeActing && a.verdict.Late > 0:
-			sleep(context.WithoutCancel(r.Context()), a.verdict.Late) // the connection is gone
+			sleep(context.WithoutCancel(r.Context()), a.verdict.Late) // ignore cancellation: the request must outlive the killed client
 		case m != AfterResponse:
 			panic(http.ErrAbortHandler)
 		}
@@ -170,7 +170,7 @@ func (s *Server) injectAt(m Phase, r *http.Request, a call) {
 	panic(http.ErrAbortHandler)
 }
 
-// note reports an exchange that did not change the store.
+// note calls the OnExchange hook for a request that did not change the store.
 func (s *Server) note(a call, code int, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -210,7 +210,7 @@ func asInternalError(refused *apierrors.StatusError) *apierrors.StatusError {
 	return status(http.StatusInternalServerError, "", strings.TrimPrefix(refused.ErrStatus.Message, "invalid resource version: "))
 }
 
-// reply reports the exchange of a read and sends the response.
+// reply calls the OnExchange hook for a read request and sends the response.
 func (s *Server) reply(w http.ResponseWriter, r *http.Request, a call, o *Object, refused *apierrors.StatusError) {
 	if refused != nil {
 		s.note(a, int(refused.ErrStatus.Code), string(refused.ErrStatus.Reason))
@@ -240,7 +240,7 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, a call) {
 	respond(w, a, out, *unknown, refused)
 }
 
-// toWrite converts a request to a write. For a patch, unknown is filled in later, when the patch is applied.
+// toWrite parses an HTTP request into a write operation. For a patch, the list of unknown fields stays empty until the patch is applied.
 func (s *Server) toWrite(r *http.Request, a call) (act write, unknown *[]string, refused *apierrors.StatusError) {
 	act = write{
 		Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost(),
@@ -349,7 +349,7 @@ func refuse(w http.ResponseWriter, a call, refused *apierrors.StatusError) {
 	f, _ := negotiate(a.accept, true)
 	w.Header().Set("Content-Type", f.contentType())
 	w.WriteHeader(int(refused.ErrStatus.Code))
-	_, _ = w.Write(f.status(refused.ErrStatus)) //nolint:gosec // no browser reads it
+	_, _ = w.Write(f.status(refused.ErrStatus)) //nolint:gosec // no XSS risk, because only test clients read the response
 }
 
 func (s *Server) serveVersion(w http.ResponseWriter) {

@@ -15,15 +15,15 @@ import (
 type Config struct {
 	// Interference injects latency and faults. Default: NoFaults.
 	Interference Interference
-	// OnExchange is called for each exchange, with the server's lock held.
+	// OnExchange is called with each request and its outcome, while the server's lock is held.
 	OnExchange func(Exchange)
-	// OnEvent is called for each watch event that is sent, or that is replaced by the end of the watch.
+	// OnEvent is called for each watch event that the server sends, and also when a fault ends the watch instead of sending the event.
 	OnEvent func(Event, EventVerdict)
 	// OnSilentWatch is called when a client closes a watch that has been silent since the given time.
 	OnSilentWatch func(watch Request, since time.Time)
 	// OnUnknownPath is called for a request to a path that is not modelled. The response is 404.
 	OnUnknownPath func(path string)
-	// OnKill is called after Verdict.Kill has disconnected an actor's Link.
+	// OnKill is called after an injected crash has closed all of a client's connections.
 	OnKill func(actor string)
 	// PageCap is the maximum page size of a paginated list. Default: 500.
 	PageCap int
@@ -61,7 +61,7 @@ type Server struct {
 // change is one entry of the store's history.
 type change struct {
 	version       uint64
-	before, after *Object // before is nil for a create, after for a deletion
+	before, after *Object // before is nil for a create; after is nil for a deletion
 	last          *Object // for a deletion: the final state, with the deletion's resourceVersion
 }
 
@@ -114,7 +114,7 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// numbered fills in Request.Nth and Request.Group.
+// numbered sets a request's API group, and a sequence number that distinguishes it from earlier identical requests.
 func (s *Server) numbered(r Request) Request {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -311,7 +311,7 @@ func (s *Server) RemoveCRD(resource string) {
 	s.notifyLocked(r)
 }
 
-// RestoreCRD undoes RemoveCRD, without the objects.
+// RestoreCRD serves a resource again after RemoveCRD. The deleted objects are not restored.
 func (s *Server) RestoreCRD(resource string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -281,7 +281,7 @@ func TestRestoreRollsBackObjectsAndResourceVersion(t *testing.T) {
 	})
 }
 
-func TestRestoreWithBumpExpiresOldResourceVersions(t *testing.T) {
+func TestEtcdRestoreWithRevisionBumpExpiresOldResourceVersions(t *testing.T) {
 	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		backup := r.Backup()
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
@@ -293,8 +293,8 @@ func TestRestoreWithBumpExpiresOldResourceVersions(t *testing.T) {
 	})
 }
 
-// Otherwise the client would resume from a new resourceVersion without relisting, and miss what the restore changed.
-func TestSlowWatchSendsNoEventsFromAfterRestore(t *testing.T) {
+// A watch that is open during an etcd restore must not send later events. Its client would resume from them and never relist the restored state.
+func TestWatchOpenedBeforeEtcdRestoreSendsNoLaterEvents(t *testing.T) {
 	slow := script{event: func(apiserver.Event) apiserver.EventVerdict {
 		return apiserver.EventVerdict{Delay: 10 * time.Second}
 	}}
@@ -316,7 +316,7 @@ func TestSlowWatchSendsNoEventsFromAfterRestore(t *testing.T) {
 	})
 }
 
-// script is an Interference made of optional functions.
+// script lets a test inject faults into requests and watch events through two optional callbacks.
 type script struct {
 	request func(apiserver.Request) apiserver.Verdict
 	event   func(apiserver.Event) apiserver.EventVerdict
@@ -336,7 +336,7 @@ func (s script) Event(e apiserver.Event) apiserver.EventVerdict {
 	return s.event(e)
 }
 
-func TestLostWriteIsCommittedOnlyIfServerActed(t *testing.T) {
+func TestWriteIsStoredWhenResponseIsLostButNotWhenRequestIs(t *testing.T) {
 	for _, when := range []apiserver.Phase{apiserver.BeforeActing, apiserver.BeforeResponse} {
 		lose := script{request: func(r apiserver.Request) (v apiserver.Verdict) {
 			if r.Verb == "create" {
@@ -359,7 +359,7 @@ func TestLostWriteIsCommittedOnlyIfServerActed(t *testing.T) {
 	}
 }
 
-func TestDisconnectedLinkRejectsRequests(t *testing.T) {
+func TestRequestsFailAfterClientIsDisconnected(t *testing.T) {
 	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		_, _ = r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		r.link.Disconnect()
@@ -403,7 +403,7 @@ func TestPartitionSilentlyDropsTraffic(t *testing.T) {
 
 const dialed = 30 * time.Second
 
-func TestWatchEndFaultsTerminateTheWatch(t *testing.T) {
+func TestInjectedFaultsCanTerminateAWatch(t *testing.T) {
 	for _, end := range []apiserver.WatchEnd{apiserver.Close, apiserver.CloseMidEvent, apiserver.Reset, apiserver.Expire} {
 		s := script{event: func(apiserver.Event) apiserver.EventVerdict { return apiserver.EventVerdict{End: end} }}
 		withServer(t, runtime.ContentTypeProtobuf, s, func(ctx context.Context, r *fixture) {

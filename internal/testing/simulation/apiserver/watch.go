@@ -109,7 +109,7 @@ func (f *watcher) open() (initial []*Object, version uint64, refused *apierrors.
 		}
 		from = s.lagLocked(f.call, floor)
 		if f.verdict.Lag > 0 && from == s.version {
-			f.verdict.Fault = "" // the lag had no effect, so do not count it
+			f.verdict.Fault = "" // the injected staleness had no effect, so omit it from the fault statistics
 		}
 		initial = slices.DeleteFunc(s.sortedAsOfLocked(f.resource, f.Key.Namespace, from), func(o *Object) bool { return !f.which.has(o) })
 	case from < s.compacted:
@@ -155,8 +155,8 @@ func (f *watcher) stream() {
 	}
 }
 
-// deadlines holds when a watch must send bookmarks and time out. If several have passed, take orders them
-// deterministically, which a select over timers would not.
+// deadlines holds the times at which a watch must send bookmarks and time out. Unlike a select over timers,
+// comparing these times gives a deterministic order when several are due at once.
 type deadlines struct {
 	minute, last, over time.Time // periodic bookmark, final bookmark (zero once sent) and timeout
 }
@@ -175,8 +175,8 @@ func (f *watcher) deadlines() *deadlines {
 	}
 }
 
-// take consumes the deadlines that have passed. The timeout takes precedence, and two due bookmarks become one. The
-// next periodic bookmark is due after pause.
+// take reports whether the watch must now time out or send a bookmark, and updates the deadlines. A timeout takes precedence.
+// If the periodic and final bookmarks are both due, only one is sent. pause is the interval until the next periodic bookmark.
 func (a *deadlines) take(now time.Time, pause time.Duration) (over, bookmark bool) {
 	if !now.Before(a.over) {
 		return true, false
@@ -245,7 +245,7 @@ func (f *watcher) pause() time.Duration {
 func (f *watcher) staySilent() {
 	since := time.Now()
 	<-f.r.Context().Done()
-	if !f.link.disruptedSince(since) { // a network fault may have delayed the close
+	if !f.link.disruptedSince(since) { // do not blame the client for closing late if a network fault may have delayed it
 		f.server.cfg.OnSilentWatch(f.Request, since)
 	}
 }
@@ -336,7 +336,7 @@ func (f *watcher) bookmark(version uint64, initialEventsEnd bool) bool {
 	return f.sendEvent(Event{Type: "BOOKMARK", Object: newObject(f.resource, u, version), Initial: initialEventsEnd})
 }
 
-// endBy ends the watch in the given way. CloseMidEvent first sends half of the event due.
+// endBy ends the watch in the given way. For CloseMidEvent, it first sends half of the pending event's bytes.
 func (f *watcher) endBy(how WatchEnd, due []byte) {
 	switch how {
 	case Expire:

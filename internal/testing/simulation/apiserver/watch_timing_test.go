@@ -15,7 +15,7 @@ func TestWatchTimeoutTakesPrecedenceOverDueBookmarks(t *testing.T) {
 	}{
 		{at: 59 * time.Second, next: time.Minute},
 		{at: 61 * time.Second, bookmark: true, next: 121 * time.Second},
-		{at: 299 * time.Second, bookmark: true, next: 300 * time.Second}, // the periodic and final bookmarks merge
+		{at: 299 * time.Second, bookmark: true, next: 300 * time.Second}, // two bookmarks are due, but only one is sent
 		{at: 299 * time.Second, next: 300 * time.Second},
 		{at: time.Hour, over: true, next: 300 * time.Second},
 	} {

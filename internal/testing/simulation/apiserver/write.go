@@ -27,7 +27,7 @@ type write struct {
 
 	resource *Resource
 	dryRun   bool
-	trusted  bool // sent by an Actor, so validation is skipped
+	trusted  bool // a direct write by a simulated user or kubelet, which skips validation
 	sent     time.Time
 	fault    string
 	lost     bool
@@ -48,7 +48,7 @@ type outcome struct {
 	gone    bool
 }
 
-// apply commits or rejects a write, and reports the exchange.
+// apply commits or rejects a write, and passes the outcome to the OnExchange hook.
 func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -80,7 +80,7 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 type writePlan struct {
 	after *Object // the new state; the same pointer as before for a no-op
 	gone  bool    // remove the object after the update
-	// responseOnly is true if after is returned to the client but not stored.
+	// responseOnly is true if the new state is returned to the client but not stored.
 	responseOnly bool
 }
 
@@ -121,7 +121,7 @@ func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePla
 		return writePlan{}, err
 	}
 	if fields := changed.GetManagedFields(); len(fields) == 1 && fields[0] == (metav1.ManagedFieldsEntry{}) {
-		changed.SetManagedFields(nil) // [{}] asks the API server to clear them
+		changed.SetManagedFields(nil) // a client clears managedFields by setting it to [{}]
 	}
 	e.UID, e.ResourceVersion = changed.GetUID(), changed.GetResourceVersion()
 	if w.Verb == "patch" {
@@ -249,8 +249,8 @@ func validateCreate(w write, u *unstructured.Unstructured) *apierrors.StatusErro
 	return invalid(w, u, append(errs, w.invalid...))
 }
 
-// invalid returns an Invalid error for errs, using the kind that the object declares. It returns nil for an Actor's
-// write.
+// invalid converts validation errors to a 422 Invalid error that names the object's declared kind. It returns nil for
+// direct writes by simulated users and kubelets, which skip validation.
 func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apierrors.StatusError {
 	if len(errs) == 0 || w.trusted {
 		return nil
@@ -276,7 +276,7 @@ func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.S
 		fmt.Errorf("error looking up service account %s/%s: serviceaccount %[2]q not found", w.Key.Namespace, account))
 }
 
-// changedBy returns the object that an update or patch requests.
+// changedBy returns the object as it would be after an update or patch.
 func changedBy(w *write, before *Object) (*unstructured.Unstructured, *apierrors.StatusError) {
 	if w.Verb == "update" {
 		return w.object, nil

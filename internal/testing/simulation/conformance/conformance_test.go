@@ -42,7 +42,7 @@ func scripts(t *testing.T) (all []*conformance.Script) {
 	return all
 }
 
-// namespace must not occur in any other text of a response, because masking replaces it everywhere.
+// namespace has an unusual name, because every occurrence of it in a response is replaced with a placeholder before comparison.
 const namespace = "dialogue-of-the-model"
 
 // model runs a function against a new model API server. It must be called in a synctest bubble.
@@ -74,7 +74,7 @@ func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	}
 }
 
-func TestModelMatchesRecordedResponses(t *testing.T) {
+func TestSimulatedAPIServerMatchesResponsesRecordedFromRealOne(t *testing.T) {
 	exchanges, equal := 0, 0
 	for _, script := range scripts(t) {
 		t.Run(script.Name, func(t *testing.T) {

@@ -23,7 +23,7 @@ type mask struct {
 
 var generateName = regexp.MustCompile(`generateName: ([^,}]+)`)
 
-// masked returns the responses in their recorded form.
+// masked formats the responses as the test data stores them, with placeholders for UIDs and other server-specific values.
 func masked(namespace string, answers []*answer) []string {
 	m := &mask{namespace: namespace, names: map[string]string{}, own: map[string]bool{}}
 	for _, a := range answers {
@@ -95,8 +95,8 @@ func number(value any) (uint64, bool) {
 	return n, err == nil
 }
 
-// hasStoreVersion reports whether x is a list, table or bookmark. Its resourceVersion also reflects other clients'
-// writes.
+// hasStoreVersion reports whether x is a list, table or bookmark. These carry the resourceVersion of the whole store,
+// which writes by unrelated clients also advance.
 func hasStoreVersion(x map[string]any) bool {
 	_, list := x["items"]
 	_, table := x["rows"]
@@ -201,7 +201,7 @@ var (
 	record  = regexp.MustCompile(`in record \(([0-9]+)\)`) // the stored resourceVersion in a precondition error
 )
 
-// message masks an error message, including the numbers that do not come from a request.
+// message replaces server-specific values in an error message with placeholders. Numbers that the client itself sent are kept.
 func (m *mask) message(text string) string {
 	text = record.ReplaceAllStringFunc(m.text(text), func(found string) string {
 		v, _ := number(record.FindStringSubmatch(found)[1])

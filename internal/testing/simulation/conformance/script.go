@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A Script is a sequence of exchanges that run in order in their own namespace.
+// A Script is a sequence of API requests and their expected responses. Each script runs in its own namespace.
 type Script struct {
 	Name      string
 	Exchanges []*Exchange
@@ -21,7 +21,7 @@ type Script struct {
 type Exchange struct {
 	// Title describes the behaviour that the exchange checks.
 	Title string
-	// Differs, if set, explains why the model's response differs. The responses are then required to differ.
+	// Differs, if set, explains a known difference between the simulated and the real response. The test then fails if they are equal.
 	Differs string
 	// Answer is the masked response of a real server, or empty if none is recorded yet.
 	Answer string
@@ -130,8 +130,8 @@ func (s *Script) String() string {
 	return out.String()
 }
 
-// Compare returns "" if the model's response is as expected. Otherwise it describes the difference from the recording,
-// or reports that Differs is obsolete.
+// Compare returns a diff between the simulated server's response and the recorded one, or "" if they match.
+// If the script declares a known difference, Compare instead reports a problem only if they match.
 func (e *Exchange) Compare(answer string) string {
 	switch {
 	case e.Differs == "" && answer != e.Answer:

@@ -47,7 +47,7 @@ func TestParseRoundTripsAndRejectsInvalidScripts(t *testing.T) {
 	}
 }
 
-func TestCompareRequiresDeclaredDifferencesOnly(t *testing.T) {
+func TestResponseMustMatchRecordingUnlessMarkedAsDifferent(t *testing.T) {
 	both := parse(t, small).Exchanges
 	for i, want := range []struct{ equal, different string }{{"", "201"}, {"responses are equal", ""}} {
 		e := both[i]
@@ -60,7 +60,7 @@ func TestCompareRequiresDeclaredDifferencesOnly(t *testing.T) {
 	}
 }
 
-// runAgainst runs the script small against a server with two canned responses, and returns them masked.
+// runAgainst runs a sample script against a server with two canned responses. It returns them with placeholders for server-specific values.
 func runAgainst(t *testing.T, first, second string) []string {
 	t.Helper()
 	answers := []string{first, second}
@@ -82,7 +82,7 @@ func runAgainst(t *testing.T, first, second string) []string {
 	return got
 }
 
-func TestMaskingPreservesEqualityAndVersionOrder(t *testing.T) {
+func TestPlaceholdersPreserveEqualityAndResourceVersionOrder(t *testing.T) {
 	one, other := "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 	got := runAgainst(t,
 		`{"metadata":{"name":"a","namespace":"here","uid":"`+one+`","resourceVersion":"7000","creationTimestamp":"2026-01-01T00:00:00Z","managedFields":[{}]}}`,
@@ -106,7 +106,7 @@ metadata: {resourceVersion: v1+}`,
 	}
 }
 
-func TestMaskingCollapsesRepeatedBookmarks(t *testing.T) {
+func TestRepeatedBookmarksAreRecordedOnce(t *testing.T) {
 	const (
 		event    = `{"type":"MODIFIED","object":{"metadata":{"name":"a","resourceVersion":"7"}}}`
 		bookmark = `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"7"}}}`

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Pods whose nodeSelector has the key SmallNode share a node with room for SmallNodePods pods.
+// Pods whose nodeSelector has the key SmallNode all run on one node with limited capacity. SmallNodePods is how many pods fit on it.
 const (
 	SmallNode     = "example.com/small"
 	SmallNodePods = 2

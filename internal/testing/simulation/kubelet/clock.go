@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Clock skew changes the timestamps in pod statuses and termination messages, but not when things happen.
+// A node's simulated clock skew shifts only the timestamps in pod statuses and termination messages. Containers start and stop on time.
 
 // skew shifts every timestamp in a pod status.
 func skew(s *corev1.PodStatus, by time.Duration) {

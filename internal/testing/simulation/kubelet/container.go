@@ -7,15 +7,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// container is the actual state of a container, which the pod status may lag.
+// container is the actual state of a simulated container. The pod status shows that state only after a delay.
 type container struct {
 	spec       corev1.Container
 	native     bool // a native sidecar: an init container with restartPolicy Always
-	sidecar    bool // native or regular
+	sidecar    bool // true for both native and regular sidecars
 	step       step // the parsed command line; unused for ordinary init containers
 	running    *metav1.Time
 	ended      *corev1.ContainerStateTerminated
-	waitReason *corev1.ContainerStateWaiting // why it does not start
+	waitReason *corev1.ContainerStateWaiting // why the container cannot start
 
 	commandStarted bool              // the entrypoint has started the step's command
 	began          metav1.Time       // when the command started

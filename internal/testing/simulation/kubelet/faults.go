@@ -11,10 +11,10 @@ import (
 // A PodFault is a disruption of one pod, such as an eviction.
 type PodFault struct {
 	Kind  string        // one of PodFaultKinds, or empty for no fault
-	After time.Duration // since the pod was bound to its node
+	After time.Duration // delay from the pod's scheduling to the fault
 }
 
-// A FaultChance is the probability of a pod fault under random faults, and how soon it happens.
+// A FaultChance gives the probability that a randomized simulation injects a fault into a pod, and the maximum delay before it does.
 type FaultChance struct {
 	Kind   string
 	Chance float64
@@ -54,7 +54,7 @@ const (
 	overStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
 
-// A faultType defines one kind of pod fault. Its do function runs on the agenda's goroutine, if the pod still exists.
+// A faultType defines one kind of pod fault. Its do function injects the fault from the simulation's event loop, if the pod still exists.
 type faultType struct {
 	kind   string
 	chance float64
@@ -112,7 +112,7 @@ func faultTypes() []faultType {
 		}},
 		{"sidecar out of memory", rare, anyTime, hasSidecar, (*Kubelet).oomKillSidecar},
 		{"told to end at once", common, anyTime, nil, func(k *Kubelet, m *podState) {
-			// An administrator stops a pod this way to keep its logs.
+			// Imitate an administrator who lowers activeDeadlineSeconds to stop a pod without losing its logs.
 			_, _ = k.cfg.Server.Actor("cluster").Patch("pods", "", m.key, `{"spec":{"activeDeadlineSeconds":1}}`)
 		}},
 		{NodeDeleted, common / 2, anyTime, nil, (*Kubelet).deleteNode},
@@ -209,7 +209,7 @@ func (k *Kubelet) evict(m *podState) {
 	k.fail(m, "Evicted", "The node was low on resource: memory.")
 }
 
-// failPull fails the image pull of the first step, and calls then after a delay.
+// failPull fails the image pull of the first step, and runs the callback after a random delay.
 func (k *Kubelet) failPull(m *podState, why string, low, high time.Duration, then func(*container)) {
 	c := m.main[0]
 	if m.over() || !c.waiting() || c.waitReason != nil {
@@ -236,14 +236,14 @@ func (k *Kubelet) failInit(m *podState, code int32, reason string) {
 	}
 }
 
-// firstOf reports whether this is the first pod with its name.
+// firstOf reports whether the pod is an original, as opposed to a recreated pod with the same name.
 func (k *Kubelet) firstOf(m *podState) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.lives[m.key] == 1
 }
 
-// delete deletes the pod as another actor, so the kubelet handles it like any other deletion.
+// delete deletes the pod through the API server as a separate client, so the kubelet handles it like any other deletion.
 func (k *Kubelet) delete(m *podState) {
 	user := k.cfg.Server.Actor("cluster")
 	_, _ = user.Delete("pods", m.key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &m.uid}})

@@ -26,7 +26,7 @@ type Config struct {
 	OnStep func(StepStart)
 }
 
-// A StepStart is the start of a step's command. A pod's status shows only that of its container.
+// A StepStart records that a step's command has started. The pod status cannot show this, because the container starts earlier and waits.
 type StepStart struct {
 	Pod       types.NamespacedName
 	UID       types.UID
@@ -37,7 +37,7 @@ type StepStart struct {
 
 const actorName = "kubelet"
 
-// Kubelet simulates the scheduler and all kubelets. It is safe for concurrent use, and works on the agenda's goroutine.
+// Kubelet simulates the scheduler and all kubelets. It is safe for concurrent use. Its work runs on the simulation's event loop.
 type Kubelet struct {
 	cfg   Config
 	actor apiserver.Actor
@@ -63,17 +63,17 @@ func New(cfg Config) *Kubelet {
 		cfg: cfg, actor: cfg.Server.Actor(actorName),
 		pods: map[types.UID]*podState{}, lives: map[types.NamespacedName]int{}, claims: map[types.NamespacedName]*claim{},
 	}
-	// The delay orders this write after the caller's setup, which runs in another goroutine at time zero.
+	// Register the node 1 ns late, so that this write cannot race with the caller's setup, which runs at simulated time zero.
 	cfg.Agenda.After(time.Nanosecond, func() { k.registerNode(sharedNode) })
 	return k
 }
 
-// podState is the actual state of a pod, which its status may lag. Once the pod is scheduled, only the agenda's
-// goroutine uses it.
+// podState is the actual state of a simulated pod, which the pod status shows only after a delay. Once the pod is scheduled,
+// only the simulation's event loop accesses this state.
 type podState struct {
 	key  types.NamespacedName
 	uid  types.UID
-	name string // unique label for random draws
+	name string // unique name that seeds the pod's random delays
 	spec corev1.PodSpec
 
 	unbound    bool // the pod is waiting for a PVC
@@ -84,7 +84,7 @@ type podState struct {
 	reason     string
 	message    string
 	conditions []corev1.PodCondition
-	posted     []post // the post file that each step has written for the next one
+	posted     []post // the outcome that each step has signalled to the next step
 
 	ended    bool // the pod has terminated
 	ready    bool // the downward API volume shows the ready annotation
@@ -99,7 +99,7 @@ type podState struct {
 	partitioned bool // its containers run, but the kubelet and the API server cannot reach each other
 }
 
-// OnExchange must be called for each exchange of the server. It only schedules work, and never calls the server.
+// OnExchange notifies the kubelet of an API request and must be called for each one. It only schedules work, and never calls the server.
 func (k *Kubelet) OnExchange(e apiserver.Exchange) {
 	if e.Resource == "persistentvolumeclaims" && e.Committed() {
 		k.sawClaim(e)
@@ -152,7 +152,7 @@ func (k *Kubelet) addPod(o *apiserver.Object) {
 	k.laterLocked(m, 10*time.Millisecond, 300*time.Millisecond, "bind", k.bind)
 }
 
-// with calls do if the pod still exists.
+// with runs the callback on the state of the pod with this UID, if the pod still exists.
 func (k *Kubelet) with(uid types.UID, do func(*podState)) {
 	k.mu.Lock()
 	m := k.pods[uid]
@@ -168,7 +168,7 @@ func (k *Kubelet) forget(uid types.UID) {
 	delete(k.pods, uid)
 }
 
-// later calls do after a random delay, if the pod still exists by then.
+// later runs the callback after a random delay, if the pod still exists by then.
 func (k *Kubelet) later(m *podState, low, high time.Duration, what string, do func(*podState)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

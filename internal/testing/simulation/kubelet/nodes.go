@@ -12,8 +12,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The faults of a whole node. A pod with one of them gets a node to itself, and all other pods run
-// on sharedNode. The statuses are those that test/e2e/lostnode_test.go asserts on real nodes.
+// These faults affect a whole node. The targeted pod gets its own node, so that other pods are unaffected.
+// The resulting pod statuses match those that test/e2e/lostnode_test.go asserts on real nodes.
 const (
 	NodeLost        = "node lost"
 	NodeDeleted     = "node deleted"
@@ -27,12 +27,12 @@ const (
 	heartbeatGrace = 50 * time.Second
 )
 
-// IsNodeFault reports whether a kind of pod fault silences the pod's node. That lasts under three minutes.
+// IsNodeFault reports whether a fault makes the pod's node unreachable. Each such outage lasts under three minutes.
 func IsNodeFault(kind string) bool {
 	return slices.Contains([]string{NodeLost, NodeDeleted, NodeRebooted, NodePartitioned}, kind)
 }
 
-// nodeFor returns the node of a pod with this fault, and registers it if it is new.
+// nodeFor picks a pod's node: a newly registered one if the pod's fault affects the whole node, and otherwise the shared one.
 func (k *Kubelet) nodeFor(m *podState, fault PodFault) string {
 	if !IsNodeFault(fault.Kind) {
 		return sharedNode
@@ -112,7 +112,7 @@ func (k *Kubelet) rebootNode(m *podState) {
 	})
 }
 
-// partitionNode cuts the node off for 100 s. Its containers keep running.
+// partitionNode disconnects the node from the API server for 100 s. Its containers keep running.
 func (k *Kubelet) partitionNode(m *podState) {
 	if m.over() {
 		return
@@ -126,7 +126,7 @@ func (k *Kubelet) partitionNode(m *podState) {
 	})
 }
 
-// reconnect reports the pod's state, and acts on what happened to the pod in the meantime.
+// reconnect ends a node's outage. The kubelet updates the pod's status and handles the changes to the Pod object that it missed.
 func (k *Kubelet) reconnect(m *podState) {
 	k.report(m)
 	switch pod, ok := k.cfg.Server.Object("pods", m.key); {

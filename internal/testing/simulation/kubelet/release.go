@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// lateValues returns the annotation that gives a prestarted pod its final arguments and lets its steps run.
+// lateValues returns the annotation that supplies the final step arguments to a pod that was created early, and so lets its steps run.
 func lateValues(pod *apiserver.Object) string {
 	return pod.GetAnnotations()["millrace.dev/late-values"]
 }
@@ -29,7 +29,7 @@ func (k *Kubelet) projectLateValues(m *podState, values string) {
 	})
 }
 
-// release applies the late-values annotation to the steps of a prestarted pod. They keep waiting while it is empty.
+// release unblocks the steps of a pod that was created early, by giving them their final arguments. It does nothing if values is empty.
 func (m *podState) release(values string) {
 	for _, c := range m.main {
 		if c.step.held && values != "" {
@@ -38,8 +38,8 @@ func (m *podState) release(values string) {
 	}
 }
 
-// releasedStep applies a container's late values. A number in args is an index into the container's original arguments,
-// and a string is used literally.
+// releasedStep builds a step from the final arguments that the controller sent in a pod annotation. In that argument list,
+// a number is an index into the container's original arguments, and a string is used literally.
 func releasedStep(c corev1.Container, values string) step {
 	var steps []struct {
 		Args []any             `json:"args"`

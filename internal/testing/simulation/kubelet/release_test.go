@@ -12,7 +12,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-func TestWaitingPodRunsItsStepOnlyAfterRelease(t *testing.T) {
+func TestPrestartedPodRunsStepOnlyAfterAnnotationSuppliesArguments(t *testing.T) {
 	waiting := func() *corev1.Pod {
 		pod := podOf([][]string{{"result=colour=pending"}})
 		pod.Spec.Containers[0].Command = []string{"/tekton/bin/entrypoint", "await", "/tekton/late/values", "0"}

@@ -35,10 +35,10 @@ type step struct {
 	words    []string // the command, its arguments and the words of the script
 	env      map[string]string
 	marker   string  // prefix of references to the results of earlier steps
-	program  program // parsed from words, and again after step results are substituted
+	program  program // the simulated behaviour; parsed again after step results are substituted
 	maxBytes int
 
-	held        bool     // waits for the release of its prestarted pod
+	held        bool     // the pod was created early, and the step still waits for its final arguments
 	awaitsReady bool     // waits for the ready annotation
 	steps       []string // containers that must have started
 }
@@ -52,7 +52,7 @@ type program struct {
 	own     [][2]string
 	oom     bool
 
-	attempt, until int // if until is set, exit, hang and oom apply only while attempt < until
+	attempt, until int // a nonzero until is the first attempt in which the command no longer fails
 
 	// The remaining fields apply to sidecars.
 	ready    time.Duration
@@ -60,7 +60,7 @@ type program struct {
 	stubborn bool // ignores SIGTERM
 }
 
-// fails reports whether exit, hang and oom apply in this attempt.
+// fails reports whether the command's scripted failure (exit code, hang or OOM kill) applies to the given attempt.
 func (p program) fails(attempt int) bool { return p.until == 0 || attempt < p.until }
 
 // entrypointPath is the command of every container that the entrypoint wraps.
@@ -135,7 +135,7 @@ func names(list string) []string {
 	return strings.Split(list, ",")
 }
 
-// fill substitutes the results of earlier steps into the words. It returns false if one is missing.
+// fill substitutes the results of earlier steps into a step's command, arguments and script. It returns false if a result is missing.
 func (m *podState) fill(s *step) bool {
 	for i, word := range s.words {
 		parts := strings.Split(word, "$("+s.marker+"=")

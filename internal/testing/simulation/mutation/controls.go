@@ -5,7 +5,7 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// controlPlans returns the first seeds of the controls workload, without random faults.
+// controlPlans returns simulation plans that run the workload named "controls" with several seeds and no random faults.
 func controlPlans() (plans []simulation.Plan) {
 	for seed := range schedule.Seed(3) {
 		plans = append(plans, simulation.Plan{Seed: seed + 1, Workload: simulation.Controls})

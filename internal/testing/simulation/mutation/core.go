@@ -6,7 +6,7 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// Mutations returns every mutation.
+// Mutations returns all the deliberate controller bugs that the simulation must detect.
 func Mutations() []Mutation {
 	return append([]Mutation{
 		{
@@ -460,7 +460,7 @@ func Mutations() []Mutation {
 	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations(), prestartMutations(), controlMutations(), quotaMutations())...)
 }
 
-// distinctPlans returns the plans of all the mutations, without duplicates.
+// distinctPlans returns the simulation plans that the given mutations are tested with, without duplicates.
 func distinctPlans(mutations []Mutation) []simulation.Plan {
 	var all []simulation.Plan
 	added := map[string]bool{}

@@ -16,7 +16,7 @@ type Mutation struct {
 	// Old must occur exactly once in the Go files under Dir, which is relative to the module root.
 	// The Dir "." excludes subdirectories. New replaces Old and guards the bug with mutated(Name).
 	Dir, Old, New string
-	// Plans run in order until one detects the mutation.
+	// Plans lists the simulations to run, in order, until one detects the bug.
 	Plans []simulation.Plan
 	// CaughtBy is the invariant that must detect the mutation.
 	CaughtBy string
@@ -31,7 +31,7 @@ func (m Mutation) String() string {
 	return fmt.Sprintf("%s | %s | `%s` | %s | %s", m.Name, m.Description, m.Dir, strings.Join(slices.Compact(plans), "; "), m.CaughtBy)
 }
 
-// summarizePlan describes a plan without its seed or restart position.
+// summarizePlan describes a simulation plan, omitting its seed and the write after which the controller restarts.
 func summarizePlan(p simulation.Plan) string {
 	if p.StaleRestart != nil {
 		return fmt.Sprintf("%s, and a restart with stale %s", p.Workload, p.StaleRestart.Resource)
@@ -47,8 +47,8 @@ func workloadOnly(workload string) []simulation.Plan {
 	return []simulation.Plan{{Seed: seed, Workload: workload}}
 }
 
-// staleRestarts returns plans that restart the controller after each of a workload's first writes.
-// The restarted controller sees the resource as it was one or two writes earlier.
+// staleRestarts returns simulation plans that restart the controller after its second API write, its third, and so on up to writes.
+// The restarted controller gets a stale cache, which shows the resource as it was one or two writes earlier.
 func staleRestarts(workload, resource string, writes int) []simulation.Plan {
 	var plans []simulation.Plan
 	for lost := 2; lost <= writes; lost++ {

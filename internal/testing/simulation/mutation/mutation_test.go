@@ -49,19 +49,19 @@ func buildMutatedBinary(t *testing.T) string {
 	return binary
 }
 
-// A workerTask lists the plans that a child process runs until one violates the invariant Until.
+// A workerTask lists the simulations for a child process to run. The process stops at the first violation of the invariant named in Until.
 type workerTask struct {
 	Plans []simulation.Plan
 	Until string
 }
 
-// A planResult holds the violations that a child process found in one plan.
+// A planResult holds the invariant violations that a child process found in one simulation.
 type planResult struct {
 	Plan       string
 	Violations []simulation.Violation
 }
 
-// runPlans runs a task in a child process with the named mutation active, or none if it is empty.
+// runPlans runs simulations in a child process with the named mutation active. An empty name activates no mutation.
 func runPlans(t *testing.T, binary, name string, task workerTask) []planResult {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "task")
@@ -146,7 +146,7 @@ func TestEachMutationIsCaught(t *testing.T) {
 		len(mutations), len(mutations)-missed, missed, built.Round(time.Second), time.Since(start).Round(time.Second))
 }
 
-// runControl checks that the plans violate nothing while no mutation is active.
+// runControl checks that the simulations violate no invariant while no mutation is active.
 func runControl(t *testing.T, binary string, all []simulation.Plan) {
 	t.Helper()
 	for _, result := range runPlans(t, binary, "", workerTask{Plans: all}) {
@@ -173,7 +173,7 @@ func isCaught(t *testing.T, binary string, m Mutation) bool {
 	return false
 }
 
-func TestEachMutationApplies(t *testing.T) {
+func TestEachMutationMatchesTheSourceExactlyOnce(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range Mutations() {
 		if names[m.Name] || !strings.Contains(m.New, fmt.Sprintf("mutated(%q)", m.Name)) && !strings.Contains(m.New, fmt.Sprintf("mutatedAfter(%q", m.Name)) {
@@ -192,7 +192,7 @@ func TestEachMutationApplies(t *testing.T) {
 	}
 }
 
-func TestDocsCountTheMutations(t *testing.T) {
+func TestDocsStateTheCurrentNumberOfMutations(t *testing.T) {
 	raw, err := os.ReadFile(filepath.Join(root, "docs", "contribute", "reliability.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -202,7 +202,7 @@ func TestDocsCountTheMutations(t *testing.T) {
 	}
 }
 
-// docs/contribute/reliability.md links to the golden file.
+// testdata/caught.golden must list the current mutations, because docs/contribute/reliability.md links to it.
 func TestMutationListIsCurrent(t *testing.T) {
 	var got bytes.Buffer
 	got.WriteString("mutation | effect | directory | workload | caught by\n--- | --- | --- | --- | ---\n")

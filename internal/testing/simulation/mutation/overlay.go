@@ -73,7 +73,7 @@ func readSources(root string) (map[string]string, error) {
 	return files, nil
 }
 
-// groupByFile groups mutations by the file that contains their old text.
+// groupByFile groups mutations by the source file that they modify.
 func groupByFile(files map[string]string, mutations []Mutation) (map[string][]Mutation, error) {
 	byFile := map[string][]Mutation{}
 	for _, m := range mutations {

@@ -7,19 +7,19 @@ import (
 	"time"
 )
 
-// Agenda is a queue of timed functions. After never runs a callback itself, so it is safe to call from any goroutine,
-// from a scheduled function, and with locks held.
+// Agenda is the simulation's event loop: a queue of functions to run at given times. Its After method only enqueues,
+// so it is safe to call from any goroutine, from a scheduled function, and with locks held.
 type Agenda struct {
 	mu       sync.Mutex
 	items    items
 	sequence int
-	wake     chan struct{} // capacity 1; signals a new earliest item
+	wake     chan struct{} // capacity 1; wakes Run when a new function is due before all others
 }
 
 // item is a scheduled function.
 type item struct {
 	at       time.Time
-	sequence int // breaks ties
+	sequence int // insertion order, for functions that are due at the same time
 	do       func()
 }
 
@@ -28,7 +28,7 @@ func NewAgenda() *Agenda {
 	return &Agenda{wake: make(chan struct{}, 1)}
 }
 
-// After schedules do to run once, after d.
+// After schedules a function to run once, after the delay d.
 func (a *Agenda) After(d time.Duration, do func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -71,7 +71,7 @@ func (a *Agenda) next() (do func(), wait time.Duration) {
 	if wait := time.Until(a.items[0].at); wait > 0 {
 		return nil, wait
 	}
-	return heap.Pop(&a.items).(item).do, 0 //nolint:forcetypeassert // a heap of items
+	return heap.Pop(&a.items).(item).do, 0 //nolint:forcetypeassert // the heap holds only item values
 }
 
 // items is a min-heap ordered by due time.
@@ -85,7 +85,7 @@ func (h items) Less(i, j int) bool {
 	return h[i].sequence < h[j].sequence
 }
 func (h items) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *items) Push(x any)   { *h = append(*h, x.(item)) } //nolint:forcetypeassert // a heap of items
+func (h *items) Push(x any)   { *h = append(*h, x.(item)) } //nolint:forcetypeassert // the heap holds only item values
 func (h *items) Pop() any {
 	old := *h
 	last := old[len(old)-1]

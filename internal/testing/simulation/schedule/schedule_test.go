@@ -20,13 +20,13 @@ func ExampleSeed() {
 	// Output: true false
 }
 
-func TestDrawDependsOnLabelBoundaries(t *testing.T) {
+func TestLabelsWithSameConcatenationGiveDifferentRandomValues(t *testing.T) {
 	if schedule.Seed(1).Draw("ab", "c") == schedule.Seed(1).Draw("a", "bc") {
 		t.Error(`("ab", "c") and ("a", "bc") give the same draw`)
 	}
 }
 
-func TestDrawsAreSpreadEvenly(t *testing.T) {
+func TestRandomValuesAreEvenlyDistributed(t *testing.T) {
 	const n, draws = 16, 16000
 	var counts [n]int
 	for i := range draws {
@@ -48,7 +48,7 @@ func TestDrawsAreSpreadEvenly(t *testing.T) {
 	}
 }
 
-func TestAgendaRunsFunctionsInTimeOrder(t *testing.T) {
+func TestScheduledFunctionsRunInTimeOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := schedule.NewAgenda()
 		var done []string
@@ -69,7 +69,7 @@ func TestAgendaRunsFunctionsInTimeOrder(t *testing.T) {
 	})
 }
 
-func TestAgendaWakesForNewEarliestItem(t *testing.T) {
+func TestFunctionScheduledAheadOfPendingOneRunsOnTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := schedule.NewAgenda()
 		begun, at := time.Now(), time.Time{}
