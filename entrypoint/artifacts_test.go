@@ -28,7 +28,7 @@ func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 		fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
 }
 
-func TestStepHasArtifactsDirectoryWithoutTheFlag(t *testing.T) {
+func TestStepArtifactsDirectoryExistsEvenIfArtifactsAreDisabled(t *testing.T) {
 	p := newPod(t)
 	equal(t, "files", p.sh("ls "+p.path("steps", "step-0")).wantExit(0).stdout.String(), "artifacts\nresults\n")
 }

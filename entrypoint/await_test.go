@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// prestarted runs the step under `entrypoint await`, which blocks until release supplies its final arguments and environment.
+// prestarted wraps the step in `entrypoint await`, which blocks until the test calls pod.release with the step's final args and env.
 func (c *container) prestarted() *container {
 	c.pod.t.Helper()
 	c.pod.must(os.WriteFile(c.pod.path("late"), nil, 0o644))
@@ -26,7 +26,7 @@ func (p *pod) release(values string) {
 	p.must(os.Rename(p.path("late.new"), p.path("late")))
 }
 
-func TestAwaitRunsNothingBeforeReleaseAndPassesLateValuesUnchanged(t *testing.T) {
+func TestPrestartedStepWaitsForItsFinalArgsAndUsesThemVerbatim(t *testing.T) {
 	const hostile = "$(HOME) $$ $HOME `id` \"a\" 'b' \\ \n\t\u2028é-entrypoint\n"
 	p := newPod(t)
 	first := p.step([]string{"-timeout", "1m"}, "/bin/sh", "-c", `printf '%s|' "$LATE" "$KEPT" "${EMPTY-unset}" "$@" > seen`, "sh", "pending").prestarted()
@@ -56,7 +56,7 @@ func TestAwaitRunsNothingBeforeReleaseAndPassesLateValuesUnchanged(t *testing.T)
 	}
 }
 
-func TestAwaitReportsSkippedAfterSIGTERM(t *testing.T) {
+func TestPrestartedStepReportsSkippedIfTerminatedWhileWaiting(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ran").prestarted().start()
 	c.waitUntilBlocked()
@@ -67,7 +67,7 @@ func TestAwaitReportsSkippedAfterSIGTERM(t *testing.T) {
 	equal(t, "command's file", p.read("workspace", "ran"), "<none>")
 }
 
-func TestAwaitStillWaitsForTheReadyAnnotation(t *testing.T) {
+func TestPrestartedStepWaitsForTheReadyAnnotation(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ran", "-wait_file", p.path("ready"), "-wait_file_content").prestarted()
 	p.release("[{}]")
@@ -78,7 +78,7 @@ func TestAwaitStillWaitsForTheReadyAnnotation(t *testing.T) {
 	equal(t, "command's file", p.read("workspace", "ran"), "\n")
 }
 
-func TestAwaitFailsTheStepOnInvalidLateValues(t *testing.T) {
+func TestPrestartedStepFailsIfItsValuesFileIsInvalid(t *testing.T) {
 	for values, message := range map[string]string{
 		`[{`:                         "unexpected end of JSON input",
 		`[]`:                         "no entry for step 0",

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// Protocol rule 17: with -compress, a termination message that exceeds the size limit is compressed.
+// With -compress, a termination message that exceeds the size limit is compressed (rule 17 in doc.go).
 func TestLargeMessagesAreCompressed(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("yes 0123456789 | head -c 20000 > "+p.path("results", "r"), "-results", "r", "-compress").wantExit(0)
@@ -37,7 +37,7 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 		wantStderr("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
-func TestOverflowingMessageIsCompressedOrLogged(t *testing.T) {
+func TestOversizedTerminationMessageIsCompressedOrWrittenToTheLog(t *testing.T) {
 	p := newPod(t)
 	write := func(size string) string {
 		return "yes | tr -d '\\n' | head -c " + size + " > " + p.path("results", "r")
@@ -62,8 +62,8 @@ func (p *pod) collector(flags ...string) *exec.Cmd {
 	return c
 }
 
-// Protocol rule 17: the results sidecar waits for all steps, including failed ones.
-func TestResultsAreCollected(t *testing.T) {
+// The results sidecar waits for all steps, including failed ones (rule 17 in doc.go).
+func TestResultsSidecarPrintsResultsAfterAllStepsFinish(t *testing.T) {
 	p := newPod(t)
 	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"),
 		"-results", "large,absent,link,huge", "-step_result", "step-0/own", "-step_result", "step-0/none", "-max_size", "100000")

@@ -22,7 +22,7 @@ func (p *pod) withCredentials(line string, flags ...string) *container {
 	return c
 }
 
-// Protocol rule 16: credentials use Tekton's file formats.
+// The entrypoint writes credentials in the same file formats as Tekton (rule 16 in doc.go).
 func TestCredentialFilesMatchTekton(t *testing.T) {
 	p := newPod(t)
 	p.secret("login", map[string]string{"username": "me\n", "password": "p@ss/word\n"})

@@ -65,7 +65,7 @@ func TestOnErrorContinueOmitsExitCodeOnSuccess(t *testing.T) {
 	p.sh("true", "-on_error", "continue").wantExit(0).wantMessage()
 }
 
-func TestOnErrorContinueDoesNotCoverStartFailure(t *testing.T) {
+func TestCommandThatCannotStartFailsDespiteOnErrorContinue(t *testing.T) {
 	p := newPod(t)
 	c := p.step([]string{"-on_error", "continue"}, "no-such-command").wantExit(exitFailed).wantMessage()
 	equal(t, "posted", c.posted(), "out.err")
@@ -92,7 +92,7 @@ func TestTimeoutKillsProcessGroupAndKeepsEarlierResults(t *testing.T) {
 	}
 }
 
-func TestOnErrorContinueDoesNotCoverTimeout(t *testing.T) {
+func TestTimeoutFailsTheStepDespiteOnErrorContinue(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("sleep 60", "-timeout", "50ms", "-on_error", "continue")
 	c.wantExit(exitFailed).wantMessage("3/Reason", "TimeoutExceeded")
@@ -142,7 +142,7 @@ func alive(pid string) bool {
 	return stat.state != "" && stat.state != "Z" && stat.state != "X"
 }
 
-func TestUnwritablePostFileIsReported(t *testing.T) {
+func TestUnwritableCompletionFileIsReported(t *testing.T) {
 	p := newPod(t)
 	elsewhere := p.path("elsewhere")
 	p.must(os.Mkdir(elsewhere, 0o777))
@@ -153,8 +153,8 @@ func TestUnwritablePostFileIsReported(t *testing.T) {
 	equal(t, "files written through the link", len(left), 0)
 }
 
-// If a step cannot write "out" but can write "out.err", the next step sees the failure and skips itself.
-func TestBlockedPostFileFallsBackToErrFile(t *testing.T) {
+// If a step cannot write its success marker file ("out"), it writes the failure marker ("out.err"), so the next step is skipped.
+func TestStepWritesErrorFileIfItCannotWriteSuccessFile(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("run", "0"), 0o777))
 	p.must(os.Symlink("elsewhere", p.path("run", "0", "out")))
@@ -162,7 +162,7 @@ func TestBlockedPostFileFallsBackToErrFile(t *testing.T) {
 	p.sh("true").wantExit(exitFailed).wantMessage("3/Reason", reasonSkipped)
 }
 
-func TestPostFileSymlinkIsNotFollowed(t *testing.T) {
+func TestCompletionFileSymlinkIsNotFollowed(t *testing.T) {
 	for _, link := range []string{"run/1/out", "steps/step-1/exitCode"} {
 		t.Run(link, func(t *testing.T) {
 			p := newPod(t)
@@ -174,7 +174,7 @@ func TestPostFileSymlinkIsNotFollowed(t *testing.T) {
 	}
 }
 
-func TestPostFileIsWrittenLast(t *testing.T) {
+func TestStepWritesItsCompletionFileLast(t *testing.T) {
 	p := newPod(t)
 	first := p.sh("exit 4", "-on_error", "continue")
 	second := p.sh("cat " + first.message + " " + p.path("steps", first.name, "exitCode") + " > seen").start()

@@ -19,7 +19,7 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(private, "results", "r"), []byte("secret"), 0o644))
 	must(t, os.Symlink(private, filepath.Join(steps, "link")))
 
-	// Every second swap pauses for one full read. Otherwise the goroutines could run in lockstep and no read would succeed.
+	// After every other swap, the swapping goroutine waits for one read to finish. Otherwise every read could collide with a swap and fail.
 	var stop atomic.Bool
 	var attempts, swaps atomic.Int64
 	swapped := make(chan struct{})

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestCommandOfTheNodesArchitectureReplacesTheDefault(t *testing.T) {
+func TestArchitectureSpecificCommandOverridesTheDefault(t *testing.T) {
 	for architecture, want := range map[string]string{runtime.GOARCH: "/own --a=b arg", "other": "/default -d arg"} {
 		s, err := parseStepFlags([]string{
 			"-arch_word", architecture + "=/own", "-arch_word", architecture + "=--a=b", "-default_words", "2", "-entrypoint", "/default", "--", "-d", "arg",

@@ -8,7 +8,7 @@ import (
 )
 
 // On clusters without image volumes, an init container copies the entrypoint binary into the pod.
-func TestInitCopiesTheProgram(t *testing.T) {
+func TestInitCopiesTheEntrypointBinary(t *testing.T) {
 	dir := t.TempDir()
 	to := filepath.Join(dir, "entrypoint")
 	// Simulate a partial file left by an init container that was killed.

@@ -49,7 +49,7 @@ func TestFirstStepWaitsForAllContainers(t *testing.T) {
 	equal(t, "exit status", steps[0].exit(), 0)
 }
 
-func TestUnchangedResultsAreReportedOnce(t *testing.T) {
+func TestLaterStepsDoNotReportUnchangedResultsAgain(t *testing.T) {
 	p := newPod(t)
 	const write = "printf %01500d 0 > ../../results/"
 	steps := p.isolated([]string{"-results", "a,b,c"}, write+"a", write+"b", write+"c", "printf new > ../../results/a")
@@ -60,7 +60,7 @@ func TestUnchangedResultsAreReportedOnce(t *testing.T) {
 	steps[3].wantMessage("1/a", "new")
 }
 
-func TestResultMayLinkIntoAWorkspace(t *testing.T) {
+func TestResultFileMayBeASymlinkIntoAWorkspace(t *testing.T) {
 	const link = "printf 1 > ../f; ln -s ../workspace/f ../../results/r"
 	p := newPod(t)
 	steps := p.isolated([]string{"-results", "r"}, link, "true", "printf 2 > ../f")
@@ -98,7 +98,7 @@ func TestBackgroundOutputAfterCommandExitIsCopied(t *testing.T) {
 	equal(t, "file", p.read("workspace", "out"), "late\n")
 }
 
-func TestTrappedSignalIsReported(t *testing.T) {
+func TestTerminationMessageRecordsASignalThatTheCommandTrapped(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("trap 'exit 0' TERM; : > up; while :; do sleep 0.1; done").start()
 	p.waitForFile("workspace", "up")
@@ -126,7 +126,7 @@ func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 	}
 }
 
-func TestStepIndexSetsDefaultPaths(t *testing.T) {
+func TestDefaultFilePathsAreDerivedFromTheStepIndex(t *testing.T) {
 	for flags, want := range map[string]string{
 		"-step 0":                   "|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",
 		"-step 0 -wait_file /ready": "/ready|/tekton/run/0/out|/tekton/run/0/status|/tekton/links|/workspace|",

@@ -239,8 +239,8 @@ func (c *container) wantMessage(pairs ...string) *container {
 	return c
 }
 
-// wantPromptStart checks that a step is unblocked by a file event, well before its periodic recheck. It uses the start time
-// that the step reports, and allows five attempts because a busy machine can delay any one of them.
+// wantPromptStart checks that a waiting step starts as soon as inotify reports the file that it waits for, not at its next poll.
+// It allows five attempts, because a busy machine can delay any one of them.
 func wantPromptStart(t *testing.T, scenario func(p *pod) (waited *container, unblockedAt time.Time)) {
 	t.Helper()
 	var late []time.Duration

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Protocol rule 15: -stay keeps the container alive.
+// With -stay, a sidecar's container keeps running after its script succeeds (rule 15 in doc.go).
 func TestNativeSidecarStaysAliveAfterSuccess(t *testing.T) {
 	p := newPod(t)
 	c := p.step([]string{"-stay", "-script", "#!/bin/sh\necho done > " + p.path("run", "done") + "\n", "-script_file", p.path("scripts", "sidecar")},
@@ -43,7 +43,7 @@ func TestMinLifetimeDelaysTheExit(t *testing.T) {
 	}
 }
 
-func TestSignalEndsTheMinLifetime(t *testing.T) {
+func TestSignalInterruptsTheMinimumLifetimeDelay(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("exit 3", "-min_lifetime", "1h").start()
 	p.waitForFile("run", "0", "out.err")

@@ -20,7 +20,7 @@ func TestResultBytesArePreserved(t *testing.T) {
 }
 
 // The kubelet silently truncates termination messages in pods with many containers, so the step must enforce the lower limit.
-func TestResultsOverMaxMessageFailStep(t *testing.T) {
+func TestResultsOverTheTerminationMessageLimitFailTheStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}
 	p.sh("printf %900s > "+p.path("results", "r"), flags...).wantExit(0)
@@ -73,7 +73,7 @@ func TestDeviceResultIsRejected(t *testing.T) {
 }
 
 // The first step writes a result that the second step's user cannot read. This is harmless: the first step reported it.
-func TestUnreadableInheritedResultIsIgnored(t *testing.T) {
+func TestUnreadableResultOfAnEarlierStepIsIgnored(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as another user")
 	}
@@ -119,7 +119,7 @@ func TestNoStepRunsAfterAnOversizedResult(t *testing.T) {
 	}
 }
 
-func TestMessageLimitIsExact(t *testing.T) {
+func TestTerminationMessageLimitIsEnforcedToTheByte(t *testing.T) {
 	p := newPod(t)
 	around := len(encodeJSON([]messageEntry{{"r", "", taskResultEntry}, {"StartedAt", "2026-01-01T00:00:00.000Z", internalEntry}}))
 	p.must(os.WriteFile(p.path("results", "r"), []byte(strings.Repeat("x", maxMessageBytes-around)), 0o644))

@@ -11,7 +11,7 @@ import (
 )
 
 // Linux limits one argument to 128 KiB, so a long script is split across several -script flags.
-func TestScriptCanSpanFlags(t *testing.T) {
+func TestLongScriptCanBeSplitAcrossSeveralFlags(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
 	text := "#!/bin/sh\nset -e\necho \"$0 $1\"\n#" + strings.Repeat("x", 300<<10) + "\necho end \"$(wc -c < $0)\"\n"

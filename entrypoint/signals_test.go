@@ -46,7 +46,7 @@ func TestSIGURGAndSIGPIPEAreNotForwarded(t *testing.T) {
 	equal(t, "heard", p.read("workspace", "heard"), "<none>")
 }
 
-func TestCommandKilledByForwardedSignal(t *testing.T) {
+func TestSIGTERMKillsTheCommandAndIsRecordedInTheTerminationMessage(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ready; sleep 60").start()
 	p.waitForFile("workspace", "ready")

@@ -12,7 +12,7 @@ func (p *pod) writeResults(line string) {
 	p.sh("cd " + p.path("steps", "step-0", "results") + " && " + line).wantExit(0)
 }
 
-// Protocol rule 14: a step can reference an earlier step's string result, array element, object key or whole array.
+// A step can reference an earlier step's string result, array element, object key or whole array (rule 14 in doc.go).
 func TestStepResultsAreSubstituted(t *testing.T) {
 	p := newPod(t)
 	p.writeResults(`printf foo > text; printf '["a b","$(x)"]' > list; printf '{"url":"example.com"}' > object`)
@@ -42,7 +42,7 @@ func TestSubstitutionIsNotRecursive(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "$(steps.0.results.token) $(m=step-0/token)\n")
 }
 
-func TestOnlyMarkedReferencesInListedVariablesAreSubstituted(t *testing.T) {
+func TestSubstitutionSkipsUnlistedEnvVarsAndLookalikeReferences(t *testing.T) {
 	const lookalikes = " $(steps.0.results.text) $(n=step-0/text) $(=step-0/text)"
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)
@@ -60,7 +60,7 @@ func TestResultWithNULInVariableFailsStep(t *testing.T) {
 	p.sh("true", "-marker", "m", "-env", "RESULT").wantExit(exitFailed).wantStderr("variable RESULT cannot hold a result that contains NUL")
 }
 
-// Protocol rule 14: a result of the wrong type fails the step.
+// A step fails if it references a result of the wrong type (rule 14 in doc.go).
 func TestInvalidSubstitutionFailsStep(t *testing.T) {
 	for ref, wantStderr := range map[string]string{
 		"step-0/text[*]":   "is not a JSON array of strings",
@@ -93,7 +93,7 @@ func TestReferencesRejectPathTraversal(t *testing.T) {
 	}
 }
 
-// Protocol rule 13: a step whose -when expressions are false is skipped, and later steps still run.
+// A step whose when expressions are false is skipped, and later steps still run (rule 13 in doc.go).
 func TestStepRunsOnlyIfAllWhenExpressionsAreTrue(t *testing.T) {
 	for when, runs := range map[string]bool{
 		`[]`: true,
@@ -119,7 +119,7 @@ func TestStepRunsOnlyIfAllWhenExpressionsAreTrue(t *testing.T) {
 	}
 }
 
-func TestWhenTextCannotChangeTheExpression(t *testing.T) {
+func TestWhenTextFlagCannotInjectJSONIntoTheExpression(t *testing.T) {
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)
 	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when",
@@ -127,7 +127,7 @@ func TestWhenTextCannotChangeTheExpression(t *testing.T) {
 	equal(t, "output", c.wantExit(0).stdout.String(), "runs\n")
 }
 
-func TestWhenExpressionsCanSpanFlags(t *testing.T) {
+func TestWhenExpressionsCanBeSplitAcrossSeveralFlags(t *testing.T) {
 	long := strings.Repeat("x", 100<<10)
 	conditions := `[{"input":"` + long + `","operator":"in","values":["` + long + `"]}]`
 	c := newPod(t).sh("echo runs", "-marker", "m", "-when", conditions[:90<<10], "-when", conditions[90<<10:180<<10], "-when", conditions[180<<10:])

@@ -41,7 +41,7 @@ func TestSupervisorStopsTheSidecarAfterTheSteps(t *testing.T) {
 	}
 }
 
-func TestSupervisorKeepsAnEarlierExitCode(t *testing.T) {
+func TestSupervisorReturnsTheExitCodeOfASidecarThatExitsEarly(t *testing.T) {
 	p := newPod(t)
 	c := p.supervised("echo log; touch up; exit 4")
 	equal(t, "exit status", c.exit(), 4)

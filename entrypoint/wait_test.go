@@ -102,7 +102,7 @@ func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 	}
 }
 
-func TestAllWaitFilesAreNeeded(t *testing.T) {
+func TestStepWaitsUntilEveryWaitFileExists(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo ran > ran", "-wait_file", p.path("a", "b", "one")+","+p.path("two")).start()
 	p.must(os.WriteFile(p.path("two"), nil, 0o644))
@@ -114,7 +114,7 @@ func TestAllWaitFilesAreNeeded(t *testing.T) {
 }
 
 // The kubelet updates a downward API file by atomically replacing the ..data symlink.
-func TestWaitForDownwardAPIFileContent(t *testing.T) {
+func TestStepWaitsUntilTheDownwardAPIFileHasContent(t *testing.T) {
 	wantPromptStart(t, func(p *pod) (*container, time.Time) {
 		p.must(os.MkdirAll(p.path("downward", "..v1"), 0o755))
 		p.must(os.WriteFile(p.path("downward", "..v1", "ready"), nil, 0o644))

@@ -24,7 +24,7 @@ func TestMkdirContinuesAfterAnError(t *testing.T) {
 	p.sh("test -d dir").wantExit(0)
 }
 
-func TestStepEntersAWorkingDirThatAnEarlierStepChanged(t *testing.T) {
+func TestStepStartsAfterAnEarlierStepDeletesOrReplacesItsWorkingDir(t *testing.T) {
 	for change, want := range map[string]string{
 		"rmdir src":                         "777\n",
 		"rmdir src; mkdir src; touch src/f": "755\nf\n",

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestVersionFallsBackToTheNumberAndRevision(t *testing.T) {
+func TestVersionWithoutLinkerFlagUsesReleaseNumberAndGitRevision(t *testing.T) {
 	stamped := func(modified string) *debug.BuildInfo {
 		return &debug.BuildInfo{Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: modified}}}
 	}

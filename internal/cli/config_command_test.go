@@ -12,8 +12,8 @@ import (
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
 
-// --tracing-endpoint clears a traces endpoint set in the environment, so the flag is shown as the empty value's origin.
-func TestOverriddenValueHasTheFlagAsOrigin(t *testing.T) {
+// --tracing-endpoint resets a traces endpoint from the environment to "". `millrace config` must list the flag as the source of that change.
+func TestConfigCommandNamesTheFlagThatOverrodeAValue(t *testing.T) {
 	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
 	for want, c := range map[string]struct {
 		env  map[string]string

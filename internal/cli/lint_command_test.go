@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestLintAndPruneExitCodes(t *testing.T) {
+func TestLintAndPruneCommandsReturnExpectedExitCodes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const task = "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec:\n  steps: [{image: i}]\n  params: [{name: p, enum: [a]}]\n  typo: 1\n"
 	const remote = "---\n{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, " +

@@ -99,7 +99,7 @@ const (
 	rerunList  = "TASK    ACTION  REASON\nclone   reuse   it succeeded in PipelineRun a\ndeploy  run     it failed\n"
 )
 
-func TestRerunListsItsPlanAndWarns(t *testing.T) {
+func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 	later := func(runs string) string {
 		return `Warning: PVC "shared" has been used by a later run (` + runs +
 			") and may no longer hold what the reused tasks wrote; omit --failed to run all tasks\n"
@@ -167,7 +167,7 @@ func TestRerunListsItsPlanAndWarns(t *testing.T) {
 	}
 }
 
-func TestRerunDryRunFailsIfTheRerunWould(t *testing.T) {
+func TestDryRunFailsIfTheRealRerunWouldFail(t *testing.T) {
 	c, _ := sharedPVC(t)
 	delete(c.objects, "persistentvolumeclaims/shared")
 	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed", "--dry-run")
@@ -177,7 +177,7 @@ func TestRerunDryRunFailsIfTheRerunWould(t *testing.T) {
 	}
 }
 
-func TestRerunWithoutPermissionToReadTasks(t *testing.T) {
+func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
 	c, _ := sharedPVC(t)
 	c.forbidden = "taskruns"
 	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed")

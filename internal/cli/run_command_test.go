@@ -67,7 +67,7 @@ func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
 }
 
 // The exit code is the run's result even if its logs cannot be read.
-func TestRunExitsWithTheResult(t *testing.T) {
+func TestRunCommandExitCodeReflectsTheRunOutcome(t *testing.T) {
 	for status, want := range map[string]int{"True": 0, "False": exitFailed} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Content-Type", "application/json")

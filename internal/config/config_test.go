@@ -197,7 +197,7 @@ func TestOpenTelemetryVariablePrecedence(t *testing.T) {
 }
 
 // Option names must be unique. Only --config and the per-replica --pod-name have no field in the config file.
-func TestEveryOptionHasFlagVariableAndField(t *testing.T) {
+func TestEveryOptionHasAFlagAnEnvVarAndAConfigFileField(t *testing.T) {
 	seen := map[string]bool{}
 	for _, r := range new(Config).Rows() {
 		for _, name := range append(strings.Split(r.Env, ", "), "--"+r.Flag, r.Field) {

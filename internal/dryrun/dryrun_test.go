@@ -63,7 +63,7 @@ func admit(t *testing.T, a *Admitter, namespace, kind, image string) string {
 	}
 }
 
-func TestAcceptanceIsCachedByNamespaceAndContent(t *testing.T) {
+func TestSuccessfulDryRunIsCachedByNamespaceAndContent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &server{}
 		a := s.admitter()
@@ -117,7 +117,7 @@ func TestDryRunErrorsAreClassifiedAndNotCached(t *testing.T) {
 	}
 }
 
-func TestQuotaIsIgnoredOnlyForAnUnmutatedSpec(t *testing.T) {
+func TestQuotaErrorIsIgnoredOnlyIfAdmissionDidNotMutateTheSpec(t *testing.T) {
 	const overQuota = `tasks.tekton.dev "x" is forbidden: exceeded quota: q`
 	for _, test := range []struct{ message, warning, want string }{
 		{overQuota, validation.UnmutatedWarning, "accepted"},

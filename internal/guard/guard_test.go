@@ -122,7 +122,7 @@ func TestUnauthorizedRequestsAreDenied(t *testing.T) {
 		{"/debug/key", "Authorization: Bearer nobody", "403 nobody may not get the nonResourceURL /debug/key"},
 		{"/debug/key", "Authorization: Bearer reader", "200 secret"},
 		{"/debug/pprof/heap", "Authorization: Bearer reader", "403 reader may not get the nonResourceURL /debug/pprof/heap"},
-		// Millrace-Token may be visible to proxies, so it accepts only debug-audience tokens. Authorization rejects those tokens.
+		// Proxies may see the Millrace-Token header, so it accepts only tokens for the debug audience. The Authorization header does not.
 		{"/debug/key", "Millrace-Token: reader", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: careless", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: debugger", "200 secret"},
@@ -155,7 +155,7 @@ func TestFailedReviewDeniesAndIsNotCached(t *testing.T) {
 	}
 }
 
-func TestLoopbackNeedsLocalHostHeader(t *testing.T) {
+func TestLoopbackRequestMustHaveALocalhostHostHeader(t *testing.T) {
 	a := &fakeAuthServer{down: true}
 	h := guarded(t, a)
 	for url, want := range map[string]string{

@@ -22,7 +22,7 @@ func TestSingleObjectInformersAreListedLast(t *testing.T) {
 	}
 }
 
-// An unsharded replica omits the "share" field, while a sharded replica without namespaces reports 0.
+// The snapshot's "share" field is the fraction of namespaces that a replica owns. It is omitted without sharding, and is 0 for an idle shard.
 func TestSnapshotReportsShardFraction(t *testing.T) {
 	share := 0.25
 	i := New("v1", func() bool { return false })

@@ -74,7 +74,7 @@ func TestPageElementIDsAreConsistent(t *testing.T) {
 func TestScriptReadsOnlyExistingFields(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	for prefix, fields := range map[string][]string{
-		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // The script also names a Cause c.
+		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // In the script, c can also be a Cause.
 		"r": append(tags[ResourceSnapshot](), tags[Report]()...),
 		"q": append(tags[Quarantine](), tags[Standing]()...),
 		"a": tags[Alarm](), "k": tags[HotKey](), "snapshot": tags[Snapshot](),

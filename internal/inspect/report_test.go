@@ -75,7 +75,7 @@ func TestReportListsEventsOfEachStage(t *testing.T) {
 	})
 }
 
-// Guarantee 2: the current and next reconcile are reported.
+// Guarantee 2: the debug report for a key shows the reconcile in progress and the next queued one.
 func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {

@@ -145,7 +145,7 @@ func (m *replica) weigh() (shard.Weights, bool) {
 	defer m.mu.Unlock()
 	at, begun := m.at[m.name]
 	if !begun {
-		return nil, false // A real replica has no weights until its caches have synced.
+		return nil, false // A real replica cannot report its load per namespace until its caches have synced.
 	}
 	mine := shard.Weights{}
 	for hash, bytes := range m.weights {
@@ -432,7 +432,7 @@ func TestHandoverWaitsForSlowWorker(t *testing.T) {
 		w.mu.Unlock()
 		time.Sleep(30 * time.Second)
 		w.wantActive("a", "b")
-		// No replica reports weights for a range during its handover. That gap must not trigger further rebalancing.
+		// No replica reports the load of a namespace range while it moves between shards. That must not trigger another rebalance.
 		time.Sleep(5 * time.Minute)
 		w.wantActive("a", "b")
 		if w.begun["a"] != 2 || w.begun["b"] != 1 {

@@ -92,7 +92,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	}
 }
 
-// In a rolling update, a new pod gets a shard only after an old pod releases one. Early readiness would advance the rollout.
+// A new pod must stay unready until it owns a shard. Otherwise a rolling update would move on before the pod has taken over any work.
 func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}

@@ -42,7 +42,7 @@ func (s *stallFixture) sendUpdate(c Informer, name string, n int) {
 	}
 }
 
-// Fault 24: a handler that blocks for ten minutes delays only its own informer. Updates are coalesced per object
+// An event handler that blocks for ten minutes delays only its own informer. Updates are coalesced per object
 // in the meantime, and all are delivered when the handler resumes.
 func TestStalledHandlerBlocksOnlyItsInformer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

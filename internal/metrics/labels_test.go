@@ -21,7 +21,7 @@ func withObjectNames(t reflect.Type, field string) reflect.Value {
 	case t == reflect.TypeFor[error]():
 		v.Set(reflect.ValueOf(errors.New(objectName)))
 	case t.Kind() == reflect.String:
-		// Only these fields, and named string types, hold one of a fixed set of values.
+		// Fields that hold a fixed set of values cannot contain an object name. These are the listed fields and named string types.
 		enum := t.PkgPath() != "" && t != reflect.TypeFor[types.UID]() || slices.Contains([]string{"Source", "Event", "Status", "Reason"}, field)
 		if !enum {
 			v.SetString(objectName)

@@ -236,7 +236,7 @@ func TestResourceVersionIsTruncatedToFitFloat(t *testing.T) {
 	}
 }
 
-// Each call to Part resets the metrics of the previous part. Metrics registered on the root registry are kept.
+// Registry.Part creates a sub-registry and discards the previous sub-registry's metrics. Metrics on the root registry are kept.
 func TestNewSubRegistryReplacesThePreviousOne(t *testing.T) {
 	r := New()
 	r.Chain("secrets")

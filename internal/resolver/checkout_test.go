@@ -89,7 +89,7 @@ func TestRunKeepsItsCommitWhenTheBranchMoves(t *testing.T) {
 	}
 }
 
-func TestRunDoesNotJoinTheDownloadOfAnOlderCommit(t *testing.T) {
+func TestNewRunDoesNotShareAnInFlightDownloadOfAnOlderCommit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCatalog(t)
 		c.delay = 13 * time.Second

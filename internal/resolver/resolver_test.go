@@ -198,7 +198,7 @@ func TestClusterResolverDefaultsToTheRunsNamespaceUnlessBlocked(t *testing.T) {
 	}
 }
 
-func TestOmittedKindParamFollowsTheReferenceNotTheConfigMap(t *testing.T) {
+func TestResolverKindDefaultsToTheReferencedKindNotToTheConfigMap(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("bundleresolver-config", "default-kind=task")
 	f.configure("hubresolver-config", "default-kind=task")

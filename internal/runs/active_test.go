@@ -83,7 +83,7 @@ func TestActiveTracksUnfinishedRuns(t *testing.T) {
 	}
 }
 
-// A user's cancellation message can exceed the size limit of the fields extracted into the cache. The run must still count
+// A very long cancellation message can exceed the size limit for status fields that the cache indexes. The run must still count
 // as completed, or it would stay in the running metrics, stay uncompressed and get priority after every restart.
 func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 	const run = `{"metadata":{"namespace":"ci","name":"%[1]s","uid":"%[1]s","resourceVersion":"1",

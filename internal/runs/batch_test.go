@@ -72,7 +72,7 @@ func TestPipelineRunReconcileIsDelayedOnlyWhileAChildIsQueued(t *testing.T) {
 	}
 }
 
-func TestBackoffDoesNotExtendAPipelineRunsBatchingDelay(t *testing.T) {
+func TestChildCompletionReconcilesAPipelineRunWithoutWaitingForItsBackoff(t *testing.T) {
 	parent, sibling := types.NamespacedName{Namespace: "ci", Name: "parent"}, types.NamespacedName{Namespace: "ci", Name: "sibling"}
 	for name, c := range map[string]struct {
 		failsAfter, want time.Duration // both measured from when the child TaskRun succeeds

@@ -60,7 +60,7 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 }
 
 // A cache key's strings point into its object's bytes. Queued keys must be copies, or they would keep those bytes alive.
-func TestKeysEnqueuedAtTakeOverDoNotPinCachedObjects(t *testing.T) {
+func TestKeysEnqueuedAtFailoverDoNotRetainCachedObjectMemory(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})

@@ -209,7 +209,7 @@ func TestLateDeleteIgnoresRecreatedConfigMap(t *testing.T) {
 }
 
 // At startup an invalid setting has no earlier valid value to fall back on, so the controller reports it and waits.
-func TestNeverValidValueBlocksStartup(t *testing.T) {
+func TestInvalidSettingWithNoEarlierValidValueBlocksStartup(t *testing.T) {
 	var d traceRecorder
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "ture"})

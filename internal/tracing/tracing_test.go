@@ -234,7 +234,7 @@ func TestSpanDoesNotLinkToARequeueTimerThatDidNotFire(t *testing.T) {
 	}
 }
 
-// Guarantee 2: a requeue timer that did not fire is not linked, even when there are too many events to list individually.
+// Guarantee 2: a reconcile's span has no link to a requeue timer that did not fire, even after a large burst of watch events.
 func TestSpanWithManyEventsDoesNotLinkToAnUnfiredTimer(t *testing.T) {
 	r := newFixture(t)
 	r.setReconcile(func(context.Context, key) (result, error) {
@@ -314,7 +314,7 @@ const (
 	theirSpan  = "73d5909e31793992"
 )
 
-// Guarantee 4: a run joins the trace in its annotation or status. The sampling rate is 0, so only that parent can enable sampling.
+// Guarantee 4: a span context in a run's annotation or status becomes the parent of the run's spans, even with a sampling rate of 0.
 func TestSuppliedSpanContextIsParent(t *testing.T) {
 	const theirs = "00-" + theirTrace + "-" + theirSpan
 	annotation := func(name, traceparent string) string {
@@ -437,7 +437,7 @@ func TestRequestsCarryTraceparent(t *testing.T) {
 	}
 }
 
-// A list span records its error or page count, and the spans of the listed objects link to it.
+// The span of an informer's LIST request records its error or page count. The spans of the listed objects link to that span.
 func TestInformerListHasItsOwnTrace(t *testing.T) {
 	r := newFixture(t)
 	source := r.tracer.Resource("taskruns").Source(reflector.Trace{})

@@ -40,7 +40,7 @@ func TestErrorsAreClassifiedByWhetherTheWriteOutcomeIsKnown(t *testing.T) {
 }
 
 // If the object was recreated with a new UID, the API server returns Conflict for a delete and Invalid for a patch.
-func TestUnlessGoneIgnoresDeletedObjects(t *testing.T) {
+func TestErrorsForDeletedOrRecreatedObjectsAreIgnored(t *testing.T) {
 	pod := schema.GroupKind{Kind: "Pod"}
 	immutable := func(name string) error {
 		return apierrors.NewInvalid(pod, "a", field.ErrorList{field.Invalid(field.NewPath("metadata", name), "another", "field is immutable")})

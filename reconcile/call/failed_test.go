@@ -13,7 +13,7 @@ import (
 )
 
 // Guarantee 5: the TaskRun and PipelineRun reconcilers handle a failed write in the same way.
-func TestReconcileResultAfterFailedWrite(t *testing.T) {
+func TestFailedWriteIsRequeuedOrReturnedDependingOnTheError(t *testing.T) {
 	runs := schema.GroupResource{Group: "tekton.dev", Resource: "taskruns"}
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	for what, c := range map[string]struct {
@@ -46,8 +46,8 @@ func TestReconcileResultAfterFailedWrite(t *testing.T) {
 	}
 }
 
-// A permanent rejection of a status write makes the reconciler plan again, so that it can fail the run. It does so only once.
-func TestOnlyFirstRejectionTriggersReplan(t *testing.T) {
+// If the API server permanently rejects a status write, the reconciler computes a new status that fails the run. It tries this only once.
+func TestRejectedStatusIsRecomputedOnlyOnce(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
 	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-func TestCycleOfGroupsIsReported(t *testing.T) {
+func TestDeadlockBetweenConcurrencyGroupsIsReported(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.createIn("x", "p")
 		r.createIn("y", "q")
@@ -40,7 +40,7 @@ func TestCycleOfGroupsIsReported(t *testing.T) {
 	})
 }
 
-func TestCycleIsNoDeadlockIfASlotHolderCanFinish(t *testing.T) {
+func TestNoDeadlockIsReportedIfARunInTheCycleCanFinish(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ps", "2", crds.ConcurrencyQueue)
 		r.createIn("y", "q")

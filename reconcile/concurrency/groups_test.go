@@ -180,7 +180,7 @@ func (r *fixture) wantMessage(name, want string) {
 	}
 }
 
-func TestQueuedRunNamesTheSlotHolder(t *testing.T) {
+func TestQueuedRunMessageNamesTheRunThatBlocksIt(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("abcd", "1", crds.ConcurrencyQueue)
 		r.admit("abcd", "a")
@@ -200,7 +200,7 @@ func TestQueuedRunNamesTheSlotHolder(t *testing.T) {
 	})
 }
 
-func TestTasksOfOneRunDoNotSupersedeEachOther(t *testing.T) {
+func TestTasksOfOnePipelineRunDoNotCancelEachOther(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.createIn("", "old")
 		r.createIn("", "new")
@@ -277,7 +277,7 @@ func FuzzJoin(f *testing.F) {
 	})
 }
 
-func TestJoinClearsACopiedCancelMessage(t *testing.T) {
+func TestCopiedRunDropsTheOriginalsCancellationMessage(t *testing.T) {
 	for parent, cleared := range map[string]bool{"": true, "CronJob": true, crds.KindPipelineRun: false} {
 		run := &metav1.ObjectMeta{Annotations: map[string]string{crds.AnnotationConcurrencyGroup: "g", crds.AnnotationStatusMessage: "why"}}
 		if parent != "" {

@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-func TestInvalidAnnotationsFailOnlyANewRun(t *testing.T) {
+func TestInvalidAnnotationsFailATopLevelRunButNotAChildRun(t *testing.T) {
 	run := &crds.TaskRun{}
 	run.Annotations = map[string]string{
 		crds.AnnotationConcurrencyGroup: "deploy", crds.AnnotationConcurrencyLimit: "two", crds.AnnotationRetryOn: "always", "millrace.dev/retry": "3",

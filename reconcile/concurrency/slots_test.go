@@ -96,7 +96,7 @@ func TestSlotIsTakenUntilThePodStops(t *testing.T) {
 	}
 }
 
-func TestWaitingPodOccupiesNoSlot(t *testing.T) {
+func TestPrestartedPodDoesNotCountAgainstTheConcurrencyLimit(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
@@ -109,7 +109,7 @@ func TestWaitingPodOccupiesNoSlot(t *testing.T) {
 	})
 }
 
-func TestDescendantsOccupyOneSlot(t *testing.T) {
+func TestRunAndItsDescendantsShareOneConcurrencySlot(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("abc", "2", crds.ConcurrencyQueue)
 		r.admit("a", "a")
@@ -140,7 +140,7 @@ func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
 	}
 }
 
-func TestCopyOfAChildOccupiesNoSlot(t *testing.T) {
+func TestOwnerlessCopyOfAChildRunHoldsNoConcurrencySlot(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
@@ -162,7 +162,7 @@ func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
 	})
 }
 
-func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
+func TestUncachedPodOfADeletedRunBlocksTheNextRun(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
@@ -178,7 +178,7 @@ func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
 }
 
 // The run that holds the slot is deleted before any other run joins the group. Its uncached pod must still block the next run.
-func TestUncachedPodOfAHolderWithoutWaitersKeepsItsSlot(t *testing.T) {
+func TestUncachedPodOfADeletedRunBlocksARunCreatedLater(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.admit("a", "a")
@@ -193,7 +193,7 @@ func TestUncachedPodOfAHolderWithoutWaitersKeepsItsSlot(t *testing.T) {
 	})
 }
 
-func TestPodListOlderThanTheSlotHoldersDeletionIsNotTrusted(t *testing.T) {
+func TestPodsAreListedAgainIfTheActiveRunIsDeletedDuringTheList(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")

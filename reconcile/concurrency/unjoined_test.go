@@ -12,7 +12,7 @@ import (
 	"millrace/fifo"
 )
 
-func TestOlderRunStartsFirstHoweverLongItResolves(t *testing.T) {
+func TestOlderRunStartsFirstEvenIfItsResolutionIsSlow(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		withFixture(t, func(r *fixture) {
 			r.create("za", "1", crds.ConcurrencyQueue) // both runs have the same creationTimestamp
@@ -71,7 +71,7 @@ func TestRunIsEnqueuedWhenAnOlderRunDoesNotJoinItsGroup(t *testing.T) {
 	}
 }
 
-func TestOnlyARunThatMayJoinDelaysAGroup(t *testing.T) {
+func TestUnresolvedRunDelaysOnlyGroupsThatItCouldBelongTo(t *testing.T) {
 	env := func(value string) crds.Params { return crds.Params{{Name: "env", Value: crds.NewString(value)}} }
 	remote := &crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "git"}}
 	for name, c := range map[string]struct {

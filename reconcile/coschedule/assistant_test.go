@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestNonRootOverridesARootPodTemplate(t *testing.T) {
+func TestNonRootSettingOverridesRootUserInAffinityAssistantTemplate(t *testing.T) {
 	root := &Template{SecurityContext: &corev1.PodSecurityContext{RunAsUser: new(int64(0))}}
 	if got := (Config{Template: root}).podSpec(crds.PipelineTaskRunTemplate{}).Containers[0].SecurityContext; *got.RunAsNonRoot || got.RunAsUser != nil {
 		t.Errorf("by default: %v", got)

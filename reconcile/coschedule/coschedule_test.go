@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestApplyAddsPodAffinityForTheGroupOrAssistant(t *testing.T) {
+func TestPodGetsAffinityToCoscheduledPodsOrTheAffinityAssistant(t *testing.T) {
 	own := &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
 			sameNodeTerm(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}),
@@ -44,7 +44,7 @@ func TestApplyAddsPodAffinityForTheGroupOrAssistant(t *testing.T) {
 	}
 }
 
-func TestAssistantPrefersTheRunsPodTemplate(t *testing.T) {
+func TestRunPodTemplateOverridesAffinityAssistantDefaults(t *testing.T) {
 	c := Config{Mode: Isolate, Template: &Template{NodeSelector: map[string]string{"pool": "default"}, PriorityClassName: new("low")}}
 	run := &crds.PipelineRun{}
 	run.Spec.TaskRunTemplate = crds.PipelineTaskRunTemplate{ServiceAccountName: "ci",
@@ -57,7 +57,7 @@ func TestAssistantPrefersTheRunsPodTemplate(t *testing.T) {
 	}
 }
 
-func TestPreviousNodeIgnoresWaitingPods(t *testing.T) {
+func TestPreferredNodeLookupIgnoresPrestartedPods(t *testing.T) {
 	pods := indexer.New("pods")
 	previous := PreviousNodes(pods)
 	for i, owner := range []string{crds.KindTaskRun, crds.KindPipelineRun} {
@@ -74,7 +74,7 @@ func TestPreviousNodeIgnoresWaitingPods(t *testing.T) {
 	}
 }
 
-func TestGroupPrefersItsPreviousNode(t *testing.T) {
+func TestCoscheduledPodPrefersTheNodeOfEarlierPods(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{LabelGroup: "g"}}}
 	Apply(pod, "n1")
 	preferred := pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution

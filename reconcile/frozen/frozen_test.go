@@ -28,7 +28,7 @@ func TestUnstartedRunUsesCurrentDefault(t *testing.T) {
 	}
 }
 
-func TestTektonDefaultIsNotRecorded(t *testing.T) {
+func TestTimeoutAnnotationIsOmittedForTektonsDefaultTimeout(t *testing.T) {
 	if kept := frozen.Keep(nil, frozen.Common); kept != nil {
 		t.Error(kept)
 	}

@@ -24,7 +24,7 @@ import (
 	"millrace/reconcile"
 )
 
-// gate is a fake reconcile.Gate. It records whether the cache is untrusted, and never waits for a cache to catch up.
+// gate is a fake reconcile.Gate. It records whether reads must bypass a possibly stale cache, and it never blocks.
 type gate struct{ doubt bool }
 
 func (g *gate) Wrote(types.NamespacedName, reconcile.Cache, string) {}
@@ -152,9 +152,8 @@ spec:
         steps: [{image: busybox, script: echo $(params.p)}]
 `
 
-// Guarantee 7: the number of API calls.
-// A PipelineRun with one task needs five writes and no reads.
-func TestAPICallsOfASingleTaskRun(t *testing.T) {
+// Guarantee 7: a PipelineRun with one task needs five API writes and no reads.
+func TestSingleTaskPipelineRunNeedsFiveWritesAndNoReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -300,7 +299,7 @@ func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
 	}
 }
 
-// Guarantee 8: mistakes fail the run, outages are retried.
+// Guarantee 8: a permanent error fails the run instead of being retried.
 // If the status exceeds the API server's size limit, the reconciler writes a smaller status that fails the run.
 func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -314,7 +313,7 @@ func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	})
 }
 
-// Guarantee 8: mistakes fail the run, outages are retried.
+// Guarantee 8: a run that cannot be decoded fails immediately, because a retry could not help.
 func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  timeouts: {pipeline: soon}", 1))
@@ -327,7 +326,7 @@ func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 	})
 }
 
-// Guarantee 8: mistakes fail the run, outages are retried.
+// Guarantee 8: permanent errors fail the run, and transient errors are retried.
 // An invalid child fails the run, because only the author can fix it. An exceeded quota is temporary, so the create is retried.
 func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -393,8 +392,7 @@ func TestCompletedChildIsNotCancelled(t *testing.T) {
 	})
 }
 
-// Guarantee 5: completion is final and leaves no child behind.
-// Neither a resync nor the deletion of a child causes a completed run to be decoded.
+// Guarantee 5: a completed run is never processed again. Neither a resync nor the deletion of a child makes the reconciler decode it.
 func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
@@ -538,7 +536,7 @@ func TestTaskDoesNotAdoptAnotherTasksChild(t *testing.T) {
 }
 
 // A live read shows that the child completed, while the cache returns an older version that has no results.
-func TestResultsComeFromTheReadThatSawCompletion(t *testing.T) {
+func TestResultsComeFromTheLiveReadWhenTheCachedChildIsStale(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
@@ -556,7 +554,7 @@ func TestResultsComeFromTheReadThatSawCompletion(t *testing.T) {
 	})
 }
 
-// With an untrusted cache, the reconciler lists children from the API server. It must read their results there too.
+// When the cache may be stale, the reconciler lists child runs from the API server. It must read their results there too.
 func TestResultsAreNotReadFromAStaleCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
@@ -589,7 +587,7 @@ func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 }
 
 // The reconciler does not process the completion of another controller's run, so a cache entry for it would leak.
-func TestAnotherControllersRunIsNotKeptDecoded(t *testing.T) {
+func TestRunManagedByAnotherControllerIsNotKeptInTheDecodeCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
 		c.settle(nil)
@@ -618,9 +616,9 @@ spec:
 	`params: [{name: p, value: $(tasks.b.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}
 `
 
-// Each lookup and each rejected create makes a reconcile plan again. The limit on plans must allow for this worst case:
+// One reconcile calls the planner again after each lookup or rejected create, up to a fixed limit. The limit must cover this worst case:
 // a deleted child, a result in a when expression, a result in a param, and three creates over quota.
-func TestMaxPlansSufficesToReportRejections(t *testing.T) {
+func TestPlannerIterationLimitIsHighEnoughToReportQuotaErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, finallyOfMany)
 		c.settle(nil)
@@ -765,10 +763,10 @@ func TestUncachedChildIsCancelled(t *testing.T) {
 	}
 }
 
-// Guarantee 5: completion is final and leaves no child behind.
+// Guarantee 5: a completed PipelineRun leaves no child run running.
 // A restarted controller cannot tell that its TaskRun cache is stale. Before it completes a cancelled, stopped or failed run,
 // it lists the children from the API server, and cancels or waits for any that the status does not record.
-func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
+func TestChildrenAreListedFromTheAPIServerBeforeARunEndsEarly(t *testing.T) {
 	const (
 		one    = `{name: a, taskSpec: {steps: [{image: x}]}}`
 		matrix = `{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}`
@@ -824,7 +822,7 @@ func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
 	}
 }
 
-// Guarantee 5: completion is final and leaves no child behind.
+// Guarantee 5: a completed PipelineRun leaves no child run running.
 // The run completes immediately after a fatal error, so it must first cancel its children, including those not yet cached.
 func TestFailingRunCancelsUncachedChildren(t *testing.T) {
 	for name, damage := range map[string]string{
@@ -973,7 +971,7 @@ func TestRunWithErasedStatusStartsAgain(t *testing.T) {
 
 // Guarantee 1: one child per task.
 // If the live read of a run returns a corrupt response, the reconciler retries it before creating a child.
-func TestUndecodableResponseDoesNotConfirmTheRun(t *testing.T) {
+func TestCorruptLiveReadOfTheRunIsRetriedBeforeCreatingAChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, `+
 			`spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}}`)

@@ -82,7 +82,7 @@ func TestCopiedChildIsNotAdoptedByAMatrixTaskWithResultParams(t *testing.T) {
 
 // A user copies a matrix child before the status records any child. The reconciler must still create the missing
 // combination, and must not wait for the copy to complete.
-func TestCopiedChildDoesNotBlockItsTask(t *testing.T) {
+func TestCopyOfAMatrixTaskRunDoesNotBlockThePipelineTask(t *testing.T) {
 	const many = "{kind: PipelineRun, metadata: {name: run}, " +
 		"spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}"
 	for _, copied := range []string{"run-a", "run-a-2", "run-a-again"} {
@@ -111,7 +111,7 @@ func TestCopiedChildDoesNotBlockItsTask(t *testing.T) {
 	}
 }
 
-func TestUnrecordedChildIsFoundByName(t *testing.T) {
+func TestChildMissingFromTheStatusIsFoundByName(t *testing.T) {
 	w := newWorld(t, parse(t, "{metadata: {name: run}, "+
 		"spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}"))
 	w.reconcile()

@@ -32,7 +32,7 @@ func TestArtifactsOfAMatrixReachLaterTasks(t *testing.T) {
 	}
 }
 
-func TestFeatureFlagsApplyWithoutAdmission(t *testing.T) {
+func TestReconcilerEnforcesFeatureFlagsWithoutTheWebhook(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		want   string

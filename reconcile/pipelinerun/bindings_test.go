@@ -12,7 +12,7 @@ import (
 )
 
 // If the task defines the param, the child's workspace binding keeps $(params.p), and the TaskRun substitutes its own value.
-func TestParamPrecedenceInWorkspaceBindings(t *testing.T) {
+func TestTaskParamOverridesPipelineParamInWorkspaceBindings(t *testing.T) {
 	const kept, plainTask = "$(params.p)", "taskSpec: {steps: [{image: x}]}"
 	const object = "type: object, properties: {a: {}, b: {}}, default: {a: pipeline, b: pipeline}"
 	for name, c := range map[string]struct{ run, pipeline, task, binding, want string }{
@@ -58,8 +58,8 @@ spec:
 	}
 }
 
-// The parent run cannot tell whether a nested Pipeline's tasks define the param, so it passes its default down in an annotation.
-func TestBindingDefaultsReachTheTaskRunsOfANestedPipeline(t *testing.T) {
+// A workspace binding uses a param that a nested Pipeline's tasks may not define. The parent passes its default value down in an annotation.
+func TestNestedPipelineWorkspaceBindingsUseTheParentsParamDefaults(t *testing.T) {
 	for name, c := range map[string]struct{ nested, task, want string }{
 		"outer default":  {want: "outer"},
 		"nested default": {nested: "{name: p, default: nested}", want: "nested"},
@@ -111,12 +111,12 @@ func wantBoundConfigMaps(t *testing.T, b, c *crds.TaskRun) {
 	}
 }
 
-func TestPrestartKeepsParamPrecedenceInBindings(t *testing.T) {
+func TestTaskParamOverridesPipelineParamInPrestartedWorkspaceBindings(t *testing.T) {
 	_, f := newPrestartCluster(t, bindingSpec)
 	wantBoundConfigMaps(t, f.upcoming[0].Run, f.upcoming[1].Run)
 }
 
-func TestRerunKeepsParamPrecedenceInBindings(t *testing.T) {
+func TestTaskParamOverridesPipelineParamInRerunWorkspaceBindings(t *testing.T) {
 	c := newObjectCluster(t, "", `{kind: PipelineRun, metadata: {name: first}, spec: {`+bindingSpec+`}}`,
 		`{kind: PipelineRun, metadata: {name: second, annotations: {millrace.dev/rerun-of: first}}, spec: {`+bindingSpec+`}}`)
 	c.complete("first", "b", "c")
@@ -172,7 +172,7 @@ spec:
     tasks: [{name: a, workspaces: [`+bindings+`], taskSpec: {steps: [{image: x}]}}]
     finally: [{name: f, params: [{name: a, value: $(tasks.a.status)}], taskSpec: {steps: [{image: x}]}}]
 `))
-		w.reconcile() // stores the rejection
+		w.reconcile() // the first reconcile only records that task a is invalid
 		w.reconcile()
 		if f := w.taskRuns["run-f"]; f == nil || f.Spec.Params[0].Value.StringVal != "Failed" || w.taskRuns["run-a"] != nil {
 			t.Fatalf("%s: created %v, condition %+v", bindings, w.created, w.run.Succeeded())

@@ -45,9 +45,8 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 	return o.Own()
 }
 
-// Guarantee 6: children are read as facets.
-// The fields extracted at watch time (facets) must give the same child summary as decoding the whole object.
-func TestSummaryFromFacetsMatchesDecodedChild(t *testing.T) {
+// Guarantee 6: the few fields that the cache extracts from a child run must give the same summary as decoding the whole object.
+func TestChildSummaryFromExtractedFieldsMatchesAFullDecode(t *testing.T) {
 	for name, state := range states() {
 		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`,
 			`,"annotations":{"` + crds.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
@@ -109,7 +108,7 @@ func TestChildrenAreSelectedByControllerUID(t *testing.T) {
 	}
 }
 
-// Guarantee 6: children are read as facets.
+// Guarantee 6: progress updates of a child run do not cause a reconcile of its PipelineRun.
 func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	taskRun, custom := TaskRunFacets(), CustomRunFacets()
 	object := func(f Facets, state string) *wire.Object {
@@ -147,8 +146,8 @@ func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	}
 }
 
-// Children with equal extracted fields (facets) share one copy of them. Extracting a timestamp would prevent that sharing.
-func TestChildrenShareFacetStorage(t *testing.T) {
+// The cache extracts a few status fields from each child run and stores identical values once. Extracting a timestamp would prevent that.
+func TestCacheStoresIdenticalChildStatusFieldsOnce(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {
 			t.Errorf("facet %s differs for each TaskRun", facet)

@@ -51,7 +51,7 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 	return NewAPIClient(raw("v1"), raw("v1beta1"), core)
 }
 
-func TestClientWriteRequests(t *testing.T) {
+func TestClientSendsExpectedWriteRequests(t *testing.T) {
 	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	meta := metav1.ObjectMeta{Namespace: "ns", Name: "x"}
@@ -99,7 +99,7 @@ func TestClientWriteRequests(t *testing.T) {
 	}
 }
 
-func TestClientReadRequests(t *testing.T) {
+func TestClientSendsExpectedReadRequests(t *testing.T) {
 	w := &endpoint{status: 200}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	is := func(kind string) {

@@ -96,7 +96,7 @@ func (c *cluster) firstParam(task string) string {
 	return text(c.taskRun("run-" + task).Spec.Params[0].Value)
 }
 
-func TestControlsComeFromThePipelineUnlessTheRunSetsThem(t *testing.T) {
+func TestRunAnnotationsOverridePipelineExecutionAnnotations(t *testing.T) {
 	const pipeline = `{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: "1"}}, spec: {tasks: [
 		{name: a, taskSpec: &task {steps: [{image: x}]}}, {name: b, taskSpec: *task}, {name: c, taskSpec: *task}]}}`
 	startControlledRun(t, "", "pipelineRef: {name: p}", pipeline).wantUnfinished("a")
@@ -105,7 +105,7 @@ func TestControlsComeFromThePipelineUnlessTheRunSetsThem(t *testing.T) {
 	startControlledRun(t, `millrace.dev/max-parallel: "2"`, "pipelineRef: {name: p}", pipeline).wantUnfinished("a b")
 }
 
-func TestInvalidControlFailsANewRunBeforeItStarts(t *testing.T) {
+func TestInvalidExecutionAnnotationFailsANewRunBeforeItStarts(t *testing.T) {
 	for annotation, want := range map[string]string{
 		`millrace.dev/max-parallel: "0"`:        `metadata.annotations[millrace.dev/max-parallel]: Invalid value: "0"`,
 		`millrace.dev/matrix-max-parallel: a=2`: `the pipeline has no task "a" with a matrix`,
@@ -139,7 +139,7 @@ func TestInvalidAnnotationDoesNotFailARunThatWasPending(t *testing.T) {
 	c.wantUnfinished("a b")
 }
 
-func TestControlsAreFrozenWhenTheRunStarts(t *testing.T) {
+func TestExecutionAnnotationChangesAreIgnoredAfterTheRunStarts(t *testing.T) {
 	c := startControlledRun(t, `millrace.dev/max-parallel: "2"`, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/max-parallel":"many","millrace.dev/fail-fast":"true"}}}`)
 	c.settle(nil)
@@ -156,7 +156,7 @@ func TestRunStartedByAnEarlierReleaseIgnoresMaxParallel(t *testing.T) {
 	c.wantUnfinished("m-0 m-1 m-2 m-3")
 }
 
-func TestHasControlsOnlyWhileTheRunIsRunning(t *testing.T) {
+func TestFailFastAndMaxParallelAreTrackedOnlyWhileTheRunIsRunning(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}]}`
 	has := func(c *cluster) bool { return c.rec.HasControls(runKey) }
 	completed, deleted := startControlledRun(t, failFast, spec), startControlledRun(t, twoAtATime, spec)

@@ -16,7 +16,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-func TestStartedRunKeepsItsPVC(t *testing.T) {
+func TestRunStartedByTektonOrAnOlderReleaseKeepsItsPVC(t *testing.T) {
 	for name, tc := range map[string]struct {
 		flags, claim, assistant string
 		legacy, deleted         bool
@@ -97,7 +97,7 @@ func TestRejectedCleanupDoesNotBlockCompletion(t *testing.T) {
 }
 
 func TestCoscheduleModeDeterminesWhichTasksShareANode(t *testing.T) {
-	// want has one character per task: the name of the first task in the same group, or "-" for no group.
+	// want has one character per task: the name of the first task that it must share a node with, or "-" if it can run on any node.
 	for _, tc := range []struct{ mode, last, want string }{
 		{coschedule.Workspaces, "[{name: alias}]", "aac-c"},
 		{coschedule.Workspaces, "[{name: one}, {name: two}]", "aaa-a"},

@@ -8,7 +8,7 @@ import (
 	"millrace/crds/defaulting"
 )
 
-func TestDescriptionsAreStoredOnlyIfKept(t *testing.T) {
+func TestStatusOmitsDescriptionsUnlessConfiguredToKeepThem(t *testing.T) {
 	for keep, want := range map[bool]int{false: 0, true: 3} {
 		cl := newCluster(t, `
 kind: PipelineRun

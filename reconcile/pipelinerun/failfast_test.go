@@ -18,7 +18,7 @@ const threeAndFinally = `pipelineSpec: {
 	tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, onError: continue, STEPS}, {name: d, params: [{name: p, value: $(tasks.c.results.r)}], STEPS}],
 	finally: [{name: f, params: [{name: p, value: $(tasks.status) $(tasks.a.reason) $(tasks.b.reason)}], STEPS}, {name: g, STEPS}]}`
 
-// Guarantee 1 of package controls: a failure cancels the other tasks, but not finally.
+// Guarantee 1 of package controls: with fail-fast, a task failure cancels the other tasks, but finally tasks still run.
 func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	for _, fault := range []fakeapi.Fault{fakeapi.LostReply, fakeapi.LostRequest} {
 		for call := range 6 {
@@ -39,8 +39,8 @@ func TestFailFastCancelsSiblingsAndRunsFinallyDespiteACrash(t *testing.T) {
 	}
 }
 
-// Guarantee 1 of package controls: the first failure is stored.
-func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
+// Guarantee 1 of package controls: the run records which task failed first, so later failures do not change its message.
+func TestFailFastMessageAlwaysNamesTheFirstFailedTask(t *testing.T) {
 	c := startControlledRun(t, failFast, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.finish("Failed", "c", "b")
 	c.patch(crds.ResourceTaskRuns, "run-c", `{"metadata":{"labels":{"edited":"later"}}}`)
@@ -49,7 +49,7 @@ func TestFailFastKeepsNamingTheEarliestFailure(t *testing.T) {
 	c.wantCondition(`Failed: Tasks Completed: 3 (Failed: 3, Cancelled 0), Skipped: 0; fail-fast: task "c" failed first`)
 }
 
-func TestChangedChildDoesNotDelayTheCancellationOfOthers(t *testing.T) {
+func TestConflictCancellingOneChildDoesNotDelayCancellingOthers(t *testing.T) {
 	c := startControlledRun(t, failFast, threeAndFinally)
 	c.setCondition("run-b", corev1.ConditionFalse, "Failed")
 	c.frozen = true
@@ -102,7 +102,7 @@ func TestRerunAfterFailingFastRunsTheCancelledTasks(t *testing.T) {
 	wantText(t, c.step("again"), "again-b again-c")
 }
 
-func TestFailedCombinationFailsFast(t *testing.T) {
+func TestFailedMatrixCombinationTriggersFailFast(t *testing.T) {
 	c := startControlledRun(t, failFast+`, millrace.dev/matrix-max-parallel: "2"`, `pipelineSpec: {
 		tasks: [{name: m, MATRIX, STEPS}], finally: [{name: f, params: [{name: p, value: $(tasks.m.status) $(tasks.m.reason)}], STEPS}]}`)
 	c.finish("StepOOM", "m-1")
@@ -151,7 +151,7 @@ func TestFailFastCancelsChildrenWhenAnErrorEndsTheRun(t *testing.T) {
 	}
 }
 
-func TestFailFastCancelsChildrenAfterAResultThatIsTooShort(t *testing.T) {
+func TestFailFastCancelsChildrenAfterAnOutOfRangeResultIndex(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, params: [{name: p, value: "$(tasks.a.results.list[5])"}], STEPS}]}`
 	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
 		c := startControlledRun(t, annotations, spec)

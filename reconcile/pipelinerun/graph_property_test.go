@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
-// Guarantee 3: dependency order and outcome.
+// Guarantee 3: tasks start in dependency order, and the run gets the correct outcome.
 // The test generates random pipelines with failures, skips, retries and controller crashes. The planner must start the
 // same tasks and reach the same outcome as a simple interpreter that re-evaluates every task until nothing changes.
 func TestRandomGraphsMatchTheReferenceInterpreter(t *testing.T) {
@@ -179,7 +179,7 @@ func (g *randomRun) play() {
 	}
 }
 
-// reconcile simulates crashes by executing random prefixes of plans, then runs a full reconcile.
+// reconcile simulates controller crashes by applying only the first few planned actions, then runs a full reconcile.
 func (g *randomRun) reconcile() {
 	for g.crash && g.chance(2) {
 		o := g.w.observe()

@@ -17,7 +17,7 @@ func (c *cluster) insertChild(resource, kind, name string) {
 		"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"`+string(c.run().UID)+`"}]}}`))
 }
 
-// Guarantee 5: completion is final and leaves no child behind.
+// Guarantee 5: a completed PipelineRun leaves no child run running.
 // A crashed controller's create request takes effect after the next controller has completed the PipelineRun.
 // The late child must be cancelled once, with no other writes.
 func TestChildCreatedAfterCompletionIsCancelled(t *testing.T) {
@@ -54,7 +54,7 @@ func TestChildCreatedAfterCompletionIsCancelled(t *testing.T) {
 	}
 }
 
-func TestLateCompletedChildIsIgnored(t *testing.T) {
+func TestCompletedChildThatAppearsAfterTheRunEndsIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)

@@ -167,7 +167,7 @@ func TestLegacyRunKeepsParamValues(t *testing.T) {
 	}
 }
 
-// stepArgs returns the first step's args, expanded in the TaskRun reconciler's two passes.
+// stepArgs returns the first step's args after the variable substitution that the TaskRun reconciler would apply.
 func stepArgs(t *testing.T, run *crds.TaskRun) string {
 	t.Helper()
 	spec, err := variables.Unseal(&run.ObjectMeta, run.Spec)

@@ -45,7 +45,7 @@ var crafted = map[string]func(n int, run *crds.PipelineRun, spec *crds.PipelineS
 }
 
 // The test measures thread CPU time, so load on the machine does not affect it.
-func TestCraftedRunIsPlannedInLinearTime(t *testing.T) {
+func TestWorstCaseRunIsPlannedInLinearTime(t *testing.T) {
 	for name, craft := range crafted {
 		t.Run(name, func(t *testing.T) {
 			runtime.LockOSThread()

@@ -59,8 +59,7 @@ metadata: {name: run}
 spec: {pipelineRef: {name: outer}}
 `
 
-// Guarantee 9: nested pipelines.
-// A nested PipelineRun is labelled with its own Pipeline, appears in childReferences and passes results to later tasks.
+// Guarantee 9: a nested PipelineRun is labelled with its own Pipeline, appears in childReferences and passes results to later tasks.
 func TestNestedPipelineRunsAsAChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t,
@@ -95,8 +94,7 @@ func TestNestedPipelineRunsAsAChild(t *testing.T) {
 	})
 }
 
-// Guarantee 9: nested pipelines.
-// Cancellation reaches a nested run and its TaskRun. Neither PipelineRun waits for the TaskRun.
+// Guarantee 9: cancelling a PipelineRun cancels its nested PipelineRun and that run's TaskRun, without waiting for the TaskRun to stop.
 func TestCancelReachesNestedPipelines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}"),
@@ -115,8 +113,7 @@ func TestCancelReachesNestedPipelines(t *testing.T) {
 	})
 }
 
-// Guarantee 9: nested pipelines.
-// A Pipeline that refers to itself, directly or indirectly, must fail instead of creating runs forever.
+// Guarantee 9: a Pipeline that refers to itself, directly or indirectly, must fail instead of creating runs forever.
 func TestRecursivePipelineFails(t *testing.T) {
 	again := func(name string) string {
 		return fmt.Sprintf("{name: a, params: [{name: next, value: $(params.next)}], pipelineRef: %s}", name)

@@ -25,7 +25,7 @@ const (
 	twoCombinationsAtATime = `millrace.dev/matrix-max-parallel: "2"`
 )
 
-func TestLimitsStartTasksInOrder(t *testing.T) {
+func TestTasksStartInDeclaredOrderUnderParallelismLimits(t *testing.T) {
 	c := startControlledRun(t, `millrace.dev/max-parallel: "3", millrace.dev/matrix-max-parallel: "m=2"`, `pipelineSpec: {
 		tasks: [{name: m, MATRIX, STEPS}, {name: z, STEPS}, {name: a, STEPS}, {name: use, params: [{name: p, value: "$(tasks.m.results.r[*])"}], STEPS}],
 		finally: [{name: f, MATRIX, params: [{name: p, value: $(tasks.status)}], STEPS}]}`)
@@ -56,7 +56,7 @@ func TestFailedOrDeletedCombinationDoesNotStopItsMatrix(t *testing.T) {
 	c.wantCondition(`Failed: Tasks Completed: 1 (Failed: 1, Cancelled 0), Skipped: 0; TaskRun "run-m-0" was deleted before the PipelineRun completed`)
 }
 
-// Guarantee 11: unstarted combinations are never mistaken for success.
+// Guarantee 11: a matrix task must not count as succeeded while some of its combinations have not started.
 func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 	stop := func(c *cluster) {
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
@@ -98,7 +98,7 @@ func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 	}
 }
 
-func TestMatrixFailsIfItsInputIsDeleted(t *testing.T) {
+func TestMatrixFailsIfTheTaskRunWhoseResultItUsesIsDeleted(t *testing.T) {
 	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [
 		{name: a, onError: continue, STEPS}, {name: m, MATRIX, params: [{name: p, value: $(tasks.a.results.r)}], STEPS}]}`)
 	c.finish("Succeeded", "a")
@@ -110,7 +110,7 @@ func TestMatrixFailsIfItsInputIsDeleted(t *testing.T) {
 
 // The leader creates task c's TaskRun and crashes before recording it. The next leader's cache lacks that TaskRun,
 // but it must still count towards max-parallel.
-func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
+func TestUncachedChildOfAPreviousLeaderCountsTowardsMaxParallel(t *testing.T) {
 	c := startControlledRun(t, twoAtATime, `pipelineSpec: {tasks: [
 		{name: first, runAfter: [b], STEPS}, {name: second, runAfter: [b], STEPS}, {name: a, STEPS}, {name: b, STEPS}, {name: c, STEPS}]}`)
 	c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")
@@ -119,15 +119,15 @@ func TestUncachedChildOfAPreviousLeaderTakesASlot(t *testing.T) {
 	if _, err := c.rec.Reconcile(t.Context(), runKey); err == nil {
 		t.Fatal("the reply to the create was not lost")
 	}
-	c.frozen, c.late = false, nil // the cache never learns of c
+	c.frozen, c.late = false, nil // drop the pending watch events, so task c's TaskRun never reaches the cache
 	c.restart()
 	c.setCondition("run-b", corev1.ConditionTrue, "Succeeded")
 	must(c.rec.Reconcile(t.Context(), runKey))
 	c.wantUnfinished("c first")
 }
 
-// Guarantee 2 of package controls: lost requests and restarts do not exceed a limit or lose a combination.
-func TestLimitsHoldDespiteFaults(t *testing.T) {
+// Guarantee 2 of package controls: despite lost requests and restarts, parallelism limits hold and every matrix combination runs.
+func TestParallelismLimitsHoldDespiteLostRequestsAndRestarts(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [
 		{name: m, displayName: $(params.x), matrix: {params: [{name: x, value: "$(tasks.list.results.list[*])"}]}, STEPS},
 		{name: a, STEPS}, {name: list, STEPS}, {name: k, MATRIX, STEPS}, {name: b, runAfter: [a], STEPS}],
@@ -160,7 +160,7 @@ func TestLimitsHoldDespiteFaults(t *testing.T) {
 	}
 }
 
-func TestRejectedCombinationKeepsItsSlot(t *testing.T) {
+func TestMatrixCombinationOverQuotaIsRetriedBeforeLaterOnes(t *testing.T) {
 	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}]}`)
 	c.setCondition("run-m-0", corev1.ConditionTrue, "Succeeded")
 	c.createErr = apierrors.NewForbidden(schema.GroupResource{Resource: crds.ResourceTaskRuns}, "run-m-2", errors.New("exceeded quota"))
@@ -171,7 +171,7 @@ func TestRejectedCombinationKeepsItsSlot(t *testing.T) {
 	c.wantUnfinished("m-1 m-2")
 }
 
-func TestFinallyTimeoutSkipsWhatWaitsForASlot(t *testing.T) {
+func TestFinallyTimeoutSkipsTasksQueuedByMaxParallel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startControlledRun(t, twoAtATime,
 			`timeouts: {pipeline: 1h, finally: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, MATRIX, STEPS}, {name: g, STEPS}]}`)
@@ -209,7 +209,7 @@ func wideMatrix(n int) string {
 		{name: m, params: [{name: p, value: $(tasks.a.results.r)}], matrix: {params: [{name: x, value: `+text(values)+`}]}, STEPS}]}`)
 }
 
-func TestLimitedMatrixCostsOneCreateAndOneAppendPerCombination(t *testing.T) {
+func TestThrottledMatrixNeedsOneCreateAndOneStatusPatchPerCombination(t *testing.T) {
 	const n = 64
 	c := newCluster(t, wideMatrix(n))
 	c.settle(nil)
@@ -255,7 +255,7 @@ func TestRerunStartsTheMissingCombinations(t *testing.T) {
 	}
 }
 
-func TestPrestartPredictsOnlyWhatGetsASlot(t *testing.T) {
+func TestPrestartRespectsParallelismLimits(t *testing.T) {
 	for _, tc := range []struct{ annotations, tasks, want string }{
 		{`millrace.dev/max-parallel: "1"`, `{name: b, runAfter: [a], STEPS}, {name: c, runAfter: [a], STEPS}`, "b"},
 		{`millrace.dev/max-parallel: "1"`, `{name: held, STEPS}, {name: b, runAfter: [a], STEPS}`, ""},

@@ -43,7 +43,7 @@ spec:
 	}
 }
 
-func TestInvalidDefaultsAreNamed(t *testing.T) {
+func TestErrorNamesTheInvalidParamDefault(t *testing.T) {
 	for params, want := range map[string]string{
 		"{name: a, default: $(params.b)}, {name: b, default: $(params.a)}": "a -> b -> a",
 		"{name: a, default: $(params.b)}":                                  `param "a" references undefined param "params.b"`,
@@ -125,7 +125,7 @@ spec:
 	})
 }
 
-func TestCustomResultIsAnArrayInParamsOnly(t *testing.T) {
+func TestCustomRunJSONResultIsAnArrayInParamsButAStringInPipelineResults(t *testing.T) {
 	w := newWorld(t, parse(t, `
 metadata: {name: run}
 spec:
@@ -146,7 +146,7 @@ spec:
 	}
 }
 
-func TestParamReferenceInARunValueExpandsOnlyWithPipelineRef(t *testing.T) {
+func TestVariableInARunParamValueIsExpandedOnlyWithPipelineRef(t *testing.T) {
 	const task = "params: [{name: v, value: $(params.p)}], taskSpec: {steps: [{image: x}]}"
 	for referenced, want := range map[bool]string{false: "$(params.q)", true: "other"} {
 		w := newWorld(t, parse(t, `
@@ -171,7 +171,7 @@ spec:
 
 // As in Tekton, a when expression does not substitute $(context.pipelineTask.retries). In particular,
 // it never gets the value of the task that was planned before it.
-func TestWhenDoesNotSeeAnotherTasksRetries(t *testing.T) {
+func TestWhenExpressionDoesNotGetAnotherTasksRetryCount(t *testing.T) {
 	c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [
 		{name: a, retries: 7, matrix: {params: [{name: m, value: [u]}]}, taskSpec: {steps: [{image: busybox, script: "echo $(context.pipelineTask.retries)"}]}},
 		{name: b, when: [{input: "$(context.pipelineTask.retries)", operator: in, values: ["7"]}], taskSpec: {steps: [{image: busybox}]}}]}}}`)

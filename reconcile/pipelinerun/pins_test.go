@@ -18,7 +18,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A remoteCluster has a git resolver with one branch, and a verifier.
+// A remoteCluster is a fake cluster with a Git resolver that serves one branch, and a fake signature verifier.
 type remoteCluster struct {
 	objectCluster
 
@@ -86,7 +86,7 @@ func (c *remoteCluster) taskOf(child string) string {
 	return task.Spec.Description + " from " + out.Source.Digest["sha1"]
 }
 
-func TestChildrenUseThePinnedTaskDespiteACrash(t *testing.T) {
+func TestChildrenUseTheTaskVersionResolvedByTheirParentDespiteACrash(t *testing.T) {
 	for _, f := range []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply} {
 		for call := range 12 {
 			c := newRemoteCluster(t, "run")
@@ -110,7 +110,7 @@ func TestChildrenUseThePinnedTaskDespiteACrash(t *testing.T) {
 }
 
 // Earlier releases did not store (pin) resolved Tasks, so the children of their runs must fetch the Task themselves.
-func TestChildWithoutAPinResolvesItsTask(t *testing.T) {
+func TestChildFetchesItsTaskIfTheParentStoredNoCopy(t *testing.T) {
 	c := newRemoteCluster(t, "run")
 	c.rec.parts.Pins = nil
 	c.settle(nil)
@@ -123,7 +123,7 @@ func TestChildWithoutAPinResolvesItsTask(t *testing.T) {
 	}
 }
 
-func TestRunWaitsWhileItsPinIsRejected(t *testing.T) {
+func TestRunWaitsWhileAQuotaBlocksStoringItsResolvedTask(t *testing.T) {
 	c := newRemoteCluster(t, "run")
 	c.createErr = apierrors.NewForbidden(schema.GroupResource{}, "pin", errors.New("exceeded quota"))
 	must(c.rec.Reconcile(t.Context(), runKey))

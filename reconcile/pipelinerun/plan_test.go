@@ -70,7 +70,7 @@ func TestUndecodableRunCancelsItsChildren(t *testing.T) {
 }
 
 // If the API server rejects the status as too large, the planner keeps the last stored status and adds a failed condition.
-func TestUnstorableRunFails(t *testing.T) {
+func TestRunFailsIfItsStatusIsTooLargeToStore(t *testing.T) {
 	tooLarge := errors.New("etcdserver: request is too large")
 	w := newWorld(t, parse(t, twoAtOnce))
 	o := w.observe()
@@ -117,7 +117,7 @@ func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
 	}
 }
 
-func TestReferencesToUnknownTasksAreKept(t *testing.T) {
+func TestChildReferencesToUnknownTasksStayInTheStatus(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	stray := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "stray", PipelineTaskName: "gone"}
@@ -211,14 +211,14 @@ spec:
       taskSpec: {params: [{name: p}], steps: [{image: x}]}
 `
 
-// Task b becomes ready in the same plan that rejects task c. childReferences must not list b unless it was created.
+// Task b becomes ready in the same reconcile in which task c fails validation. childReferences must list b only if its TaskRun was created.
 func TestFailedRunListsOnlyCreatedChildren(t *testing.T) {
 	w := newWorld(t, parse(t, tooManyLater))
 	w.config.MaxMatrix = 2
 	w.reconcile()
 	w.end("run-first", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewArray("1", "2", "3")})
 	w.reconcile()
-	w.reconcile() // acts on the stored rejection
+	w.reconcile() // handles the validation failure that the previous reconcile recorded
 	if !w.run.IsFailed() {
 		t.Fatalf("unexpected condition %+v", w.run.Succeeded())
 	}
@@ -237,7 +237,7 @@ func TestOversizedDynamicMatrixCreatesNoChild(t *testing.T) {
 		w.reconcile()
 		w.end("run-first", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewArray(strings.Split(strings.Repeat("v,", values-1)+"v", ",")...)})
 		w.reconcile()
-		w.reconcile() // acts on a stored rejection
+		w.reconcile() // handles any validation failure that the previous reconcile recorded
 		if values <= 2 {
 			if w.child("run-c-0") == nil || w.child("run-c-1") == nil || w.run.IsDone() {
 				t.Errorf("of %d values: %+v, and unexpected condition %+v", values, w.children, w.run.Succeeded())
@@ -256,7 +256,7 @@ func TestOversizedDynamicMatrixCreatesNoChild(t *testing.T) {
 }
 
 // A child that inherited chains.tekton.dev/signed would appear to be signed. Tekton Results annotations are inherited.
-func TestReservedAnnotationsStayWithTheRun(t *testing.T) {
+func TestChildrenDoNotInheritTheRunsReservedAnnotations(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.run.Annotations = map[string]string{"chains.tekton.dev/signed": "true", "results.tekton.dev/record": "a/b", "kept": "yes"}
 	w.reconcile()

@@ -35,7 +35,7 @@ func (f *fakePrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming [
 
 func (f *fakePrestarter) HasPods(types.UID) bool { return f.hasPods }
 
-// String lists each upcoming TaskRun as "name<predecessors params", with ? for a pending value.
+// String formats each TaskRun that is expected to start next as "NAME<PREDECESSORS PARAMS". "?" marks a param value that is not known yet.
 func (f *fakePrestarter) String() string {
 	var lines []string
 	for _, u := range f.upcoming {
@@ -73,7 +73,7 @@ func (c *cluster) storeTaskSpecs() {
 
 func TestPrestartPredictsUpcomingTaskRuns(t *testing.T) {
 	const chain = `{name: a, STEPS}, {name: b, runAfter: [a], STEPS}, {name: c, runAfter: [b], STEPS}`
-	// Each event is followed by the prediction that it leads to. "a" means that task a succeeds with
+	// Each case lists events, each followed by the TaskRuns then expected to start next. The event "a" means that task a succeeds with
 	// the result r=A, "!a" that it fails, and anything in braces is a patch of the run.
 	tests := map[string]struct {
 		tasks, finally string
@@ -174,7 +174,7 @@ func (c *cluster) succeedsWith(taskRun, result string) {
 }
 
 // Guarantee 10: a TaskRun predicted for prestart equals the one created later, except for results that were not yet known.
-func TestUpcomingTaskRunEqualsTheRealOne(t *testing.T) {
+func TestTaskRunPredictedForPrestartEqualsTheOneCreatedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, f := newPrestartCluster(t, `taskRunSpecs: [{pipelineTaskName: b, serviceAccountName: builder}], workspaces: [{name: w, emptyDir: {}}],
 			pipelineSpec: {workspaces: [{name: w}], tasks: [{name: a, STEPS}, {name: b, retries: 2, timeout: 5m, workspaces: [{name: w}],
@@ -193,7 +193,7 @@ func TestUpcomingTaskRunEqualsTheRealOne(t *testing.T) {
 }
 
 // Guarantee 10: an error in prestart neither fails nor delays the run.
-func TestPrestartErrorOnlyRequeues(t *testing.T) {
+func TestPrestartErrorRequeuesTheRunWithoutFailingIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, f := newPrestartCluster(t, `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, runAfter: [a], STEPS}]}`)
 		f.err = errors.New("unavailable")
@@ -205,7 +205,7 @@ func TestPrestartErrorOnlyRequeues(t *testing.T) {
 	})
 }
 
-func TestSyncIsCalledOnlyForOptedInRunsAndLeftoverPods(t *testing.T) {
+func TestRunWithoutPrestartCallsThePrestarterOnlyToCleanUpPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, f := newCluster(t, oneTask), &fakePrestarter{}
 		c.rec.parts.Prestart = f
@@ -223,7 +223,7 @@ func TestSyncIsCalledOnlyForOptedInRunsAndLeftoverPods(t *testing.T) {
 	})
 }
 
-func TestPredictionIsBoundedInWidePipelines(t *testing.T) {
+func TestNumberOfTasksConsideredForPrestartIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		values := strings.Repeat("v,", 49) + "v"
 		wide := `runAfter: [a], matrix: {params: [{name: m, value: [` + values + `]}]}, STEPS`

@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// worldOf returns a world with a run named r that has this spec.
+// worldOf returns an in-memory planner fixture for a PipelineRun named "r" with the given spec.
 func worldOf(t *testing.T, spec string) *world {
 	t.Helper()
 	run := &crds.PipelineRun{}
@@ -36,7 +36,7 @@ func TestFinallyRunsAfterARejectedTask(t *testing.T) {
 	for name, c := range map[string]struct {
 		result         crds.ParamValue
 		onError, taken string
-		children       []string // besides r-a, r-other and r-cleanup
+		children       []string // expected child runs, in addition to r-a, r-other and r-cleanup
 		want           string
 	}{
 		"wrong type": {result: crds.NewString(`["x"]`), want: "False InvalidMatrixParameterTypes: " + wrongType},

@@ -107,7 +107,7 @@ func TestRerunReusesSucceededTasksDespiteACrash(t *testing.T) {
 	}
 }
 
-func TestRerunOutlivesItsSource(t *testing.T) {
+func TestPendingRerunStillReusesTasksAfterTheOriginalRunIsDeleted(t *testing.T) {
 	c := failedRelease(t)
 	c.apply(releaseRun("second", "first") + "  status: PipelineRunPending\n")
 	c.complete("second")
@@ -133,7 +133,7 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 	}
 }
 
-func TestRerunRepeatsACombinationWhoseRecordIsGone(t *testing.T) {
+func TestRerunRepeatsAMatrixCombinationWhoseTaskRunWasDeleted(t *testing.T) {
 	c := failedRelease(t)
 	c.Remove(crds.ResourceTaskRuns, "first-test-0")
 	c.apply(releaseRun("run", "first"))
@@ -145,7 +145,7 @@ func TestRerunRepeatsACombinationWhoseRecordIsGone(t *testing.T) {
 	}
 }
 
-func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
+func TestInvalidRerunFailsBeforeAnyTaskStarts(t *testing.T) {
 	patch := func(name, patch string) func(objectCluster) {
 		return func(c objectCluster) { c.patch(crds.ResourcePipelineRuns, name, patch) }
 	}
@@ -188,7 +188,7 @@ func TestCompletedRerunListsReusedTasksAsSkipped(t *testing.T) {
 	for range 10 {
 		must(c.rec.Reconcile(t.Context(), keyInSameNamespace(runKey, "second")))
 	}
-	if got := skipped("second"); got != never { // listing reused tasks before completion would make a controller skip their dependents
+	if got := skipped("second"); got != never { // a running rerun must not list reused tasks as skipped, or their dependents would be skipped too
 		t.Errorf("while the rerun is running: %s", got)
 	}
 	c.patch(crds.ResourceTaskRuns, "second-test-1", `{"status":{"results":[{"name":"r","value":"x"}]}}`)

@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestFinallyRunsAfterAMisusedResult(t *testing.T) {
+func TestFinallyRunsAfterAnOutOfRangeOrMistypedResultReference(t *testing.T) {
 	const (
 		pastEnd = `False PipelineValidationFailed: Tasks Completed: 3 (Failed: 0, Cancelled 0), Skipped: 0, Failed Validation: 1 ` +
 			`(task "b" refers to $(tasks.a.results.l[1]), which is out of bound of size 1)`

@@ -40,7 +40,7 @@ func (c objectCluster) rerun(source, name string) {
 	c.copyRun(source, name, nil, map[string]string{crds.AnnotationRerunOf: source})
 }
 
-// step reconciles a run until it waits, and returns the children that it created.
+// step reconciles a PipelineRun until it makes no more progress, and returns the names of the child runs that it created.
 func (c objectCluster) step(name string) string {
 	c.t.Helper()
 	c.created = nil
@@ -67,7 +67,7 @@ func wantText(t *testing.T, got, want string) {
 	}
 }
 
-func TestRerunKeepsAnIgnoredFailureBeforeASucceededTask(t *testing.T) {
+func TestRerunDoesNotRepeatAnIgnoredFailureWhoseDependentSucceeded(t *testing.T) {
 	c := rerunInput(t, "rerun-onerror-continue")
 	wantText(t, c.complete("oe", "lint", "notify"), "lint notify publish")
 	c.rerun("oe", "second")
@@ -78,7 +78,7 @@ func TestRerunKeepsAnIgnoredFailureBeforeASucceededTask(t *testing.T) {
 		`Tasks Completed: 3 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; reused from PipelineRun "second": lint (ignored failure), publish`)
 }
 
-func TestFinallySeesAReusedFailure(t *testing.T) {
+func TestFinallyTaskOfARerunGetsFailedStatusForAReusedFailedTask(t *testing.T) {
 	c := newObjectCluster(t, "", `
 kind: PipelineRun
 metadata: {name: first}
@@ -162,7 +162,7 @@ func TestCopyOfARerunRunsEveryTask(t *testing.T) {
 	}
 }
 
-func TestPendingRerunOfAnEarlierReleaseStillReuses(t *testing.T) {
+func TestPendingRerunCreatedBeforeAnUpgradeStillReusesTasks(t *testing.T) {
 	c := failedRelease(t)
 	c.apply(releaseRun("run", "first") + "  status: PipelineRunPending\n")
 	c.complete("run")
@@ -184,8 +184,8 @@ func resultNames(results []crds.PipelineRunResult) string {
 	return strings.Join(names, " ")
 }
 
-// rerunWithImageResults completes a rerun that reuses an image. It first applies a patch to the
-// source "src" or to the rerun "run".
+// rerunWithImageResults completes a rerun that reuses the IMAGE_URL and IMAGE_DIGEST results of a build task. It first patches
+// the named PipelineRun, which is either the original ("src") or the rerun ("run").
 func rerunWithImageResults(t *testing.T, name, patch string) *crds.PipelineRun {
 	t.Helper()
 	c := rerunInput(t, "chains-rerun")
@@ -199,14 +199,14 @@ func rerunWithImageResults(t *testing.T, name, patch string) *crds.PipelineRun {
 	return c.run()
 }
 
-func TestRerunWithoutChainsKeepsSubjectsAndCannotBeSignedLater(t *testing.T) {
+func TestRerunWithoutTektonChainsKeepsImageResultsAndOptsOutOfSigning(t *testing.T) {
 	run := rerunWithImageResults(t, "src", `{"metadata":{"finalizers":["results.tekton.dev/pipelinerun"],"annotations":{"chains.tekton.dev/signed":"failed"}}}`)
 	wantText(t, resultNames(run.Status.Results), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
 	wantText(t, run.Status.Annotations[rerun.AnnotationWithheld]+run.Annotations["chains.tekton.dev/signed"], "failed")
 	wantText(t, run.Succeeded().Message, `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "src": build`)
 }
 
-func TestRerunWithholdsReusedSubjectsFromChains(t *testing.T) {
+func TestRerunHidesReusedImageResultsFromTektonChains(t *testing.T) {
 	const finalizer = `{"metadata":{"finalizers":["chains.tekton.dev/pipelinerun"]}}`
 	for _, run := range []*crds.PipelineRun{
 		rerunWithImageResults(t, "run", finalizer),
@@ -222,7 +222,7 @@ func TestRerunWithholdsReusedSubjectsFromChains(t *testing.T) {
 	}
 }
 
-func TestRerunWithholdsChainsSubjectsThatDependOnReusedTasks(t *testing.T) {
+func TestRerunHidesArtifactsBuiltFromReusedTasksFromTektonChains(t *testing.T) {
 	for emitted, signed := range map[string]string{"r": "", "IMAGES": "failed"} {
 		c := newObjectCluster(t, "", `
 kind: PipelineRun
@@ -256,7 +256,7 @@ spec:
 	}
 }
 
-func TestRanPipelineDetectsAChangedPipeline(t *testing.T) {
+func TestPipelineChangeSinceTheOriginalRunIsDetected(t *testing.T) {
 	document := strings.Replace(rerunPipeline, "steps: [{image: x}]",
 		`steps: [{image: x, script: "$(params.version) $(context.pipelineRun.uid) $(context.pipeline.name)"}]`, 1)
 	c := newObjectCluster(t, "", document, releaseRun("first", ""))
@@ -265,7 +265,7 @@ func TestRanPipelineDetectsAChangedPipeline(t *testing.T) {
 	c.complete("run")
 	for _, name := range []string{"first", "run"} {
 		pipeline := must(c.GetPipeline(t.Context(), keyInSameNamespace(runKey, "release")))
-		pipeline.Spec.Params[0].Type = crds.ParamTypeString // as admission would
+		pipeline.Spec.Params[0].Type = crds.ParamTypeString // the admission webhook would set this default
 		for _, task := range append(pipeline.Spec.Tasks, pipeline.Spec.Finally...) {
 			task.TaskSpec.Results[0].Type = "string"
 		}

@@ -13,7 +13,7 @@ func (c *cluster) runRecord() (record runRecord) {
 	return record
 }
 
-func TestRunRecordIsFreedWhenTheRunIsDeleted(t *testing.T) {
+func TestInMemoryRunStateIsFreedWhenTheRunIsDeleted(t *testing.T) {
 	for _, completes := range []bool{false, true} {
 		c := newCluster(t, oneTask)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"metadata":{"annotations":{"millrace.dev/fail-fast":"true"}}}`)

@@ -12,7 +12,7 @@ import (
 )
 
 // Guarantee 4: a deleted child is not recreated.
-func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
+func TestChildDeletedBeforeTheStatusListsItIsNotRecreated(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
 	c.settle(func() { c.Remove(crds.ResourceTaskRuns, "run-a") })
@@ -24,7 +24,7 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	}
 }
 
-func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
+func TestChildSeenByTheWatchIsNotRecreatedAfterALostCreateResponse(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[2] = fakeapi.LostReply // drops the response to the TaskRun create
 	c.settle(func() {
@@ -36,7 +36,7 @@ func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
 	}
 }
 
-func TestChildOfAStoppedControllerIsNotRepeatedOnceSeenDeleted(t *testing.T) {
+func TestNewControllerDoesNotRecreateAChildWhoseDeletionItObserved(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[3] = fakeapi.LostRequest // drops the status write that records the child
 	c.settle(func() {
@@ -49,7 +49,7 @@ func TestChildOfAStoppedControllerIsNotRepeatedOnceSeenDeleted(t *testing.T) {
 	}
 }
 
-func TestForgetFreesOnlyThatRunsRecords(t *testing.T) {
+func TestDeletedChildRecordsAreClearedOnlyForTheMatchingRunUID(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.settle(nil)
 	NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))

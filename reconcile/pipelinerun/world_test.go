@@ -66,7 +66,7 @@ func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
 	}
 }
 
-// observe builds an Observation from the stored objects alone, as a freshly started controller would.
+// observe builds the planner's input from the stored objects alone, as a freshly started controller would.
 func (w *world) observe() planner.Observation {
 	o := planner.Observation{
 		Run: clone(w.run), Confirmed: true, Children: pointers(w.children),
@@ -102,7 +102,7 @@ func (w *world) observe() planner.Observation {
 	return o
 }
 
-// answer performs the lookups that p requests and adds the results to o.
+// answer fetches the objects that the plan p asks for and adds them to the planner's input o.
 func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Tasks {
 		o.Definitions.Tasks[name] = check.LocalTask{Spec: w.tasks[name]}
@@ -127,7 +127,7 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	}
 }
 
-// reconcile plans and acts until no lookups remain, and returns the plans. It plans twice each time to check that the planner is pure.
+// reconcile calls the planner and applies its actions until it needs no more lookups. Each call is made twice, to check for determinism.
 func (w *world) reconcile() []planner.Plan {
 	w.t.Helper()
 	o := w.observe()

@@ -62,7 +62,7 @@ func waitingPod(taskRun string, options ...option) *corev1.Pod {
 	return pod
 }
 
-// realPod returns a pod owned by a TaskRun. It keeps the waiting label, because a pod can inherit that label from its run.
+// realPod returns an ordinary pod owned by a TaskRun. It also has the label of prestarted pods, because a pod can inherit that from its run.
 func realPod(taskRun string, options ...option) *corev1.Pod {
 	pod := waitingPod(taskRun, options...)
 	pod.Labels[labelTaskRunUID] = taskRun
@@ -181,7 +181,7 @@ func (r *fixture) apply(event fifo.DeltaType, object metav1.Object) {
 	}
 }
 
-// sync calls Sync inside Wrap, as the controller does, and returns the requeue delay.
+// sync calls Manager.Sync from within a reconcile, as the controller does, and returns the requeue delay.
 func (r *fixture) sync(upcoming ...Upcoming) time.Duration {
 	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
 		requeue, err := r.Sync(ctx, r.run, upcoming)
@@ -189,7 +189,7 @@ func (r *fixture) sync(upcoming ...Upcoming) time.Duration {
 	})(r.t.Context(), types.NamespacedName{Namespace: "ci", Name: "run"})).RequeueAfter
 }
 
-// failReconcile runs a reconcile that does not reach Sync.
+// failReconcile simulates a PipelineRun reconcile that fails before it calls Manager.Sync.
 func (r *fixture) failReconcile() {
 	failure := errors.New("the reconcile failed")
 	fail := func(context.Context, types.NamespacedName) (reconcile.Result, error) {

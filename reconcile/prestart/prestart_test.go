@@ -23,7 +23,7 @@ import (
 )
 
 // Guarantee 1: a task's pod is prestarted once the preceding task's pod is bound to a node, and is later adopted by its TaskRun.
-func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
+func TestPodIsPrestartedOnceThePrecedingTasksPodIsScheduled(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		b := upcoming("b", "a")
 		r.sync(b)
@@ -49,7 +49,7 @@ func TestPodIsCreatedOnceItsPredecessorIsBound(t *testing.T) {
 	})
 }
 
-func TestRetryPodOfAPredecessorMustBeBound(t *testing.T) {
+func TestPrestartWaitsUntilThePrecedingTasksRetryPodIsScheduled(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		a := taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
 		a.Status.PodName = "a-pod-retry1"
@@ -177,7 +177,7 @@ func TestPodCreateRetriesAreBounded(t *testing.T) {
 }
 
 // Guarantee 4: a pod that another client deleted is not replaced.
-func TestDiscardedPodIsNotRecreated(t *testing.T) {
+func TestExternallyDeletedPrestartedPodIsNotRecreated(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b"))
@@ -213,7 +213,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 }
 
 // Guarantee 5: a prestarted pod that blocks another pod is deleted even if no watch event was handled and the run's reconcile fails.
-func TestBlockingPodIsDetectedFromTheCachesAlone(t *testing.T) {
+func TestPrestartedPodThatBlocksAnotherIsDeletedWithoutAWatchEvent(t *testing.T) {
 	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
 		withFixture(t, func(r *fixture) {
 			r.run.Spec.ManagedBy = &managedBy
@@ -227,7 +227,7 @@ func TestBlockingPodIsDetectedFromTheCachesAlone(t *testing.T) {
 	}
 }
 
-func TestResourceShortageEnqueuesOnlyRunsWithBlockingPods(t *testing.T) {
+func TestResourceShortageEnqueuesOnlyRunsWhosePrestartedPodsMayCauseIt(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, waitingPod("b", usesCPU))
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))

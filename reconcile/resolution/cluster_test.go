@@ -44,7 +44,7 @@ func TestClusterResolverParamsAreParsedAndValidated(t *testing.T) {
 	}
 }
 
-func TestWithinRejectsUnwatchedNamespace(t *testing.T) {
+func TestClusterResolverRejectsAnUnwatchedNamespace(t *testing.T) {
 	there := types.NamespacedName{Namespace: "shared", Name: "build"}
 	for served, want := range map[string]bool{"": true, "shared": true, "own": false} {
 		if err := resolution.Within(served, there); (err == nil) != want {

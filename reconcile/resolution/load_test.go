@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-func TestRemoteDocumentsWithTyposOrDroppedConditionsAreRejected(t *testing.T) {
+func TestRemotePipelineWithMisspelledFieldsOrLegacyConditionsIsRejected(t *testing.T) {
 	const task = "taskSpec: {steps: [{image: x}]}"
 	for _, test := range []struct{ version, tasks, want string }{
 		{"v1", "{name: a, " + task + "}, {name: b, runafter: [a], " + task + "}", "spec.tasks[1].runafter"},
@@ -74,7 +74,7 @@ func loadRemote[T any](t *testing.T, s *resolution.Scope, kind string) (got, war
 	return string(raw), warnings
 }
 
-func TestUsableRemoteDocumentsLoadWithAWarning(t *testing.T) {
+func TestRemoteDefinitionWithHarmlessMistakesLoadsWithAWarning(t *testing.T) {
 	loaders := map[string]func(*testing.T, *resolution.Scope, string) (string, string){
 		"Task": loadRemote[crds.Task], "Pipeline": loadRemote[crds.Pipeline], "StepAction": loadRemote[crds.StepAction],
 	}
@@ -121,7 +121,7 @@ func TestInvalidAnnotationOfARemoteTaskDoesNotFailAChild(t *testing.T) {
 	}
 }
 
-func TestAdmissionChangesOnlyTheSpec(t *testing.T) {
+func TestAdmissionMutatesTheSpecOfAResolvedTaskButNotItsMetadata(t *testing.T) {
 	s := scopeWith("{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t, labels: {a: b}}, spec: {description: old, steps: [{image: old}]}}")
 	s.Admit = func(context.Context, resolution.Query, metav1.ObjectMeta, []byte) ([]byte, resolution.Outcome, error) {
 		return []byte(`{"steps":[{"image":"new"}]}`), resolution.Outcome{}, nil
@@ -156,8 +156,8 @@ func TestOnlyANewRunWaitsForAMissingDefinition(t *testing.T) {
 	}
 }
 
-func TestModifiedPinFailsTheLookup(t *testing.T) {
-	s := scopeWith(betaTask) // this scope returns uncompressed data, but a stored definition (pin) must be compressed
+func TestLookupFailsIfTheStoredDefinitionWasModified(t *testing.T) {
+	s := scopeWith(betaTask) // the fake returns uncompressed data, which is invalid for a stored copy of a resolved Task
 	task, out, err := resolution.Load(t.Context(), s, crds.KindTask,
 		resolution.Reference[crds.Task]{Remote: crds.ResolverRef{Resolver: "git"}, PinnedBy: "parent"}, nil)
 	if task != nil || err != nil || !strings.Contains(fmt.Sprint(out.Err), "was modified") {

@@ -9,11 +9,11 @@ import (
 	"millrace/crds"
 )
 
-func TestRequestTimeAllowsForServerClockBehind(t *testing.T) {
+func TestResolutionStartTimeToleratesALaggingAPIServerClock(t *testing.T) {
 	reported := time.Date(2026, 1, 5, 12, 0, 0, 0, time.UTC)
 	for _, test := range []struct {
 		reason        string
-		created, want time.Duration // relative to reported
+		created, want time.Duration // offsets from the lastTransitionTime of the run's condition
 	}{
 		{"ResolvingPipelineRef", -time.Hour, 0},
 		{"ResolvingTaskRef", time.Minute, time.Minute},

@@ -22,7 +22,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// gate is a fake reconcile.Gate that records whether the caches are untrusted.
+// gate is a fake reconcile.Gate that records whether reads must bypass possibly stale caches.
 type gate struct {
 	openGate
 	doubt bool
@@ -286,7 +286,7 @@ func playWithFault(t *testing.T, s scenario, n int, kind fakeapi.Fault, crash bo
 }
 
 // A one-step run needs one pod create, one patch that marks the pod ready, three status writes and no reads.
-func TestOneStepCostsFiveCalls(t *testing.T) {
+func TestSingleStepTaskRunNeedsFiveAPICalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
@@ -400,7 +400,7 @@ func TestMissingDeletedAndForeignRunsAreIgnored(t *testing.T) {
 	})
 }
 
-func TestDoneHookIsCalled(t *testing.T) {
+func TestCompletionHookReceivesTheRunsOutcomeAndDuration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -427,7 +427,7 @@ func TestReadErrorsAreRetried(t *testing.T) {
 }
 
 // When the outcome of a write is unknown, the next reconcile reads the run and the pod from the API server.
-func TestLostResponseBypassesCaches(t *testing.T) {
+func TestReconcileAfterALostWriteResponseBypassesTheCaches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.Faults[0] = fakeapi.LostReply
@@ -491,7 +491,7 @@ func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 }
 
 // The status write that records the running step is lost, and then the pod is deleted. The pod must not be recreated.
-func TestObservedStartSurvivesLostStatusWrite(t *testing.T) {
+func TestStartedPodIsNotRecreatedAfterALostStatusWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)

@@ -142,7 +142,7 @@ func ordinaryStep(pod *corev1.Pod, step int) (args []string, env map[string]stri
 }
 
 // Guarantee 11: a TaskRun adopts its prestarted pod with one patch. The time before adoption does not count towards the timeout.
-func TestAdoptionIsOnePatch(t *testing.T) {
+func TestTaskRunAdoptsItsPrestartedPodWithOnePatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, resultInArgsAndEnv, "value")
 		must(c.rec.Reconcile(t.Context(), c.key()))
@@ -172,7 +172,7 @@ func TestAdoptionIsOnePatch(t *testing.T) {
 }
 
 // Guarantee 11: steps get the same args and env in a prestarted pod as in a pod created normally.
-func TestAdoptedStepsEqualOrdinarySteps(t *testing.T) {
+func TestPrestartedStepsGetTheSameArgsAndEnvAsOrdinarySteps(t *testing.T) {
 	spec := `
 taskSpec:
   params: [{name: r}]
@@ -212,7 +212,7 @@ taskSpec:
 }
 
 // Guarantee 11: a prestarted pod that is unhealthy, or differs from the pod that the run needs, is replaced in one reconcile.
-func TestWaitingPodIsReplaced(t *testing.T) {
+func TestUnhealthyOrMismatchedPrestartedPodIsReplaced(t *testing.T) {
 	condition := func(kind corev1.PodConditionType, status corev1.ConditionStatus) corev1.PodStatus {
 		return corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: kind, Status: status, Message: "no room"}}}
 	}
@@ -275,7 +275,7 @@ func TestWaitingPodIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAdoptionToleratesAdmissionAndLateChanges(t *testing.T) {
+func TestPrestartedPodIsAdoptedDespiteWebhookMutationsAndMetadataChanges(t *testing.T) {
 	for name, change := range map[string]func(c *cluster){
 		"still starting": func(c *cluster) {
 			c.kubelet(corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse}}})
@@ -322,7 +322,7 @@ func TestAdoptedPodWaitsForAnInjectedSidecar(t *testing.T) {
 	}
 }
 
-func TestAdoptedPodFallsBackFromTheImageVolume(t *testing.T) {
+func TestAdoptedPodFallsBackToAnInitContainerIfTheImageVolumeFails(t *testing.T) {
 	c := prestartedCluster(t, resultInArgsAndEnv, "value")
 	c.report(corev1.PodStatus{Phase: corev1.PodPending})
 	status := unpullable()
@@ -334,7 +334,7 @@ func TestAdoptedPodFallsBackFromTheImageVolume(t *testing.T) {
 	}
 }
 
-func TestPullGracePeriodStartsWithTheRun(t *testing.T) {
+func TestImagePullTimeoutOfAPrestartedPodCountsFromTaskRunStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, resultInArgsAndEnv, "value", func(c *Config) { c.ImagePullBackOffTimeout = 30 * time.Second })
 		c.report(corev1.PodStatus{Phase: corev1.PodPending})
@@ -357,7 +357,7 @@ func (c *cluster) failAdoption(fault fakeapi.Fault) {
 	c.server.Calls = nil
 }
 
-func TestRunThatStopsBeforeAdoptionNeverReleasesThePod(t *testing.T) {
+func TestPrestartedPodRunsNoStepsIfItsTaskRunStopsBeforeAdoption(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cancel := []byte(`{"spec":{"status":"TaskRunCancelled"}}`)
 		for _, test := range []struct {
@@ -392,7 +392,7 @@ func TestRunThatStopsBeforeAdoptionNeverReleasesThePod(t *testing.T) {
 	})
 }
 
-func TestRetryAfterAdoptionGetsAnOrdinaryPod(t *testing.T) {
+func TestRetryOfAPrestartedTaskRunGetsAnOrdinaryPod(t *testing.T) {
 	c := prestartedCluster(t, oneStepSpec("", "", "retries: 1"), "value")
 	c.settle(nil)
 	c.report(ended(1))
@@ -466,7 +466,7 @@ func TestAdoptionWithStaleCachesNeverRunsStepsTwice(t *testing.T) {
 	}
 }
 
-func TestRunPollsWhileAFinalizerHoldsTheDiscardedPod(t *testing.T) {
+func TestRunPollsWhileAFinalizerBlocksDeletionOfItsPrestartedPod(t *testing.T) {
 	c := prestartedCluster(t, resultInArgsAndEnv, "a\x00")
 	c.pod().Finalizers = []string{"example.com/hold"}
 	if result := must(c.rec.Reconcile(t.Context(), c.key())); result.RequeueAfter == 0 {

@@ -30,7 +30,7 @@ func TestResultValueIsNotExpandedAsArtifactReference(t *testing.T) {
 	}
 }
 
-func TestArtifactsInStatus(t *testing.T) {
+func TestStepAndTaskArtifactsAreRecordedInTheStatus(t *testing.T) {
 	const (
 		task = `{"outputs":[{"name":"o","values":[{"uri":"a"}]}]}`
 		step = `{"inputs":[{"name":"i"}],"outputs":[{"name":"o","buildOutput":true,"values":[{"uri":"a"},{"digest":{"sha256":"1"}}]}]}`

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-// wantPodsForTkn checks the pods whose logs tkn prints. It prints none without podName and startTime.
+// wantPodsForTkn checks which pods the tkn CLI would print logs for. tkn needs both status.podName and status.startTime to be set.
 func (c *cluster) wantPodsForTkn(want ...string) {
 	c.t.Helper()
 	var got []string
@@ -102,7 +102,7 @@ func TestRetryBackoffSurvivesUpgradeAndRollback(t *testing.T) {
 	}
 }
 
-func TestCompletedAttemptShowsItsRetryCount(t *testing.T) {
+func TestRetryCountIsSubstitutedInTheStatusOfEachCompletedAttempt(t *testing.T) {
 	const script = "echo $(context.task.retry-count)"
 	for _, annotations := range []string{"", "millrace.dev/retry-backoff: 1s"} {
 		for _, want := range [][]string{{"echo 0"}, {"echo 0", "echo 1"}, {"echo 0", "echo 1", "echo 2"}} {

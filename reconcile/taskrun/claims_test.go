@@ -132,7 +132,7 @@ func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
 }
 
 // If a cached pod does not exist on the server, the cached run may be stale too. Both are read again before a pod is created.
-func TestPodOnlyInCacheCausesRunReread(t *testing.T) {
+func TestRunIsRereadIfItsCachedPodIsMissingFromTheServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
 		c.settle(nil)
@@ -149,7 +149,7 @@ func TestPodOnlyInCacheCausesRunReread(t *testing.T) {
 	})
 }
 
-// In a nested pipeline, the inherited annotation can list PVCs that this pod does not mount. Their deletion must not fail the run.
+// A TaskRun in a nested pipeline inherits an annotation that lists its parents' PVCs. Deleting one that it does not mount must not fail it.
 func TestUnmountedClaimIsNotChecked(t *testing.T) {
 	const run = `
 metadata: {name: run, annotations: {millrace.dev/pipeline-claims: "src,cache"}}

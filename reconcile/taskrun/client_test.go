@@ -51,7 +51,7 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 		must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
 }
 
-func TestAPIClientWriteRequests(t *testing.T) {
+func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 	if version, err := c.PatchTaskRunStatus(ctx, key, []byte(`{"status":{}}`)); version != "42" || err != nil {
@@ -125,7 +125,7 @@ func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 	}
 }
 
-func TestAPIClientReadRequests(t *testing.T) {
+func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
 	w := &endpoint{status: 200}
 	is := func(kind string) {
 		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"},
@@ -172,7 +172,7 @@ func TestAPIClientReadRequests(t *testing.T) {
 }
 
 // An Event's time can be in lastTimestamp, eventTime or series.lastObservedTime.
-func TestWarningReturnsLatestEvent(t *testing.T) {
+func TestClientReturnsThePodsLatestWarningEvent(t *testing.T) {
 	at := func(minute int) metav1.Time { return metav1.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
 	w := &endpoint{status: 200, answer: corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
 		{Reason: "FailedScheduling", Message: "none", LastTimestamp: at(1)},

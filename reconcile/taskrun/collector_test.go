@@ -130,8 +130,8 @@ func (noLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]by
 	return nil, errors.New("dial tcp: no route to host")
 }
 
-// Fast steps can finish before any status write records them. A size error must still be attributed to the results.
-func TestOversizedResultsOfUnreportedStepsFailTheRun(t *testing.T) {
+// Fast steps can finish before the status lists them. If the status is then too large to store, the failure must still blame the results.
+func TestOversizedResultsFailTheRunEvenIfStepsFinishImmediately(t *testing.T) {
 	o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	o.StartObserved, o.StoreErr = true, errors.New("etcdserver: request is too large")
 	if c := conclusion(t, makePlan(*o, time.Now(), Config{})); c.Reason != "TaskRunResultLargerThanAllowedLimit" {

@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// A printed plan shows its reason, followed by its actions.
+// This example prints the planner's output for a TaskRun: an explanation, followed by the actions to take.
 func Example() {
 	now := time.Date(2026, 9, 1, 12, 0, 0, 0, time.UTC)
 	run := &crds.TaskRun{

@@ -74,7 +74,7 @@ func (l eventWriter) Event(_ runtime.Object, eventType, reason, message string) 
 }
 
 // A Task can be as large as 1.5 MiB, and its run stores a copy. If the copy does not fit, the run fails without retrying the write.
-func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
+func TestMaximumSizeTaskEitherRunsOrFailsWithoutRetries(t *testing.T) {
 	const limit = 1536 << 10 // etcd's --max-request-bytes
 	for size, fits := range map[int]bool{1_500_000: true, limit - 300: false} {
 		synctest.Test(t, func(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"millrace/crds"
 )
 
-// runningOnNode returns a cluster whose run retries evictions and is running on the node "n". The
-// pointer sets that node's state.
+// runningOnNode returns a fake cluster with a TaskRun that runs on node "n" and is retried if evicted. Tests change the node's state
+// through the returned pointer.
 func runningOnNode(t *testing.T) (*cluster, *string) {
 	t.Helper()
 	c, state := retryCluster(t, "millrace.dev/retry-on: PodEvicted", embeddedStep), new("")
@@ -151,7 +151,7 @@ func TestRetryWaitsUntilTheLostPodHasStopped(t *testing.T) {
 	}
 }
 
-// The API server has no pod, and the cache has yet to show that the pod started before its deletion.
+// The pod was deleted, and the stale cache does not show yet whether it had started. Recreating it now could run the steps twice.
 func TestPodIsNotRecreatedWhileTheCacheHasIt(t *testing.T) {
 	for name, test := range map[string]struct {
 		status corev1.PodStatus

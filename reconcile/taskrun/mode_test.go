@@ -68,7 +68,7 @@ func TestAutoModeFallsBackToAnInitContainer(t *testing.T) {
 	}
 }
 
-func TestUnrelatedRejectionCausesNoFallback(t *testing.T) {
+func TestUnrelatedPodCreateErrorDoesNotDisableImageVolumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.createErr = statusError(422, metav1.StatusReasonInvalid, "the team label is required")

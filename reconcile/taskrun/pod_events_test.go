@@ -53,7 +53,7 @@ func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 	})
 }
 
-func TestSurfacePodEventsSelectsTheMessage(t *testing.T) {
+func TestSurfacePodEventsSettingChangesThePendingMessagePrefix(t *testing.T) {
 	for enabled, prefix := range map[bool]string{true: "Last observed Pod warning: ", false: `pod "POD" has not started: `} {
 		synctest.Test(t, func(t *testing.T) {
 			c := configuredCluster(t, Config{SurfacePodEvents: enabled}, inlineTask)
@@ -97,7 +97,7 @@ func TestFailedEventReadKeepsTheWarningAndIsNotRetriedEarly(t *testing.T) {
 	})
 }
 
-func TestSilentPodListsEventsEightTimesInFirstHour(t *testing.T) {
+func TestEventsOfAStuckPendingPodAreListedEightTimesInTheFirstHour(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -149,7 +149,7 @@ func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
 	})
 }
 
-func TestEventCheckIsFreedWithItsRun(t *testing.T) {
+func TestPodEventPollingStateIsFreedWithItsRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := clusterWithReportedWarning(t)
 		if c.rec.runStates.getActiveState(c.key()).lastEventCheck == (plan.EventCheck{}) {

@@ -14,7 +14,7 @@ import (
 
 // A run is recreated before the garbage collector deletes the previous run's pod. While the new run waits for the
 // pod's name, it makes no reads and at most one status write.
-func TestPodNameConflictCostsOneWrite(t *testing.T) {
+func TestWaitingOnAPodNameConflictNeedsAtMostOneStatusWrite(t *testing.T) {
 	for _, c := range []struct {
 		deletedAfter time.Duration
 		wantCalls    string

@@ -83,7 +83,7 @@ func TestStepsWaitForSidecars(t *testing.T) {
 	}
 }
 
-func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
+func TestNativeSidecarsAreUsedIfTheClientCannotMarkPodsReady(t *testing.T) {
 	c := newCluster(t, withProbedSidecar)
 	c.rec.deps.Client = struct{ Client }{c.server}
 	c.settle(nil)
@@ -92,7 +92,7 @@ func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
 	}
 }
 
-func TestPodNameAppearsAfterThePod(t *testing.T) {
+func TestStatusPodNameIsSetOnlyAfterThePodIsCreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.Faults[1] = fakeapi.LostRequest // drops the pod create request
@@ -108,7 +108,7 @@ func TestPodNameAppearsAfterThePod(t *testing.T) {
 	})
 }
 
-func TestSignalledStepSucceedsOnlyIfItsPodWasNotStopped(t *testing.T) {
+func TestStepThatExitsZeroOnASignalFailsTheRunIfItsPodWasStopped(t *testing.T) {
 	for want, event := range map[crds.TaskRunReason]func(*corev1.Pod){
 		crds.TaskRunReasonPodDeleted: func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.Now()) },
 		crds.TaskRunReasonPodEvicted: func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, "Evicted" },
@@ -128,7 +128,7 @@ func TestSignalledStepSucceedsOnlyIfItsPodWasNotStopped(t *testing.T) {
 	}
 }
 
-func TestConditionNamesALostResult(t *testing.T) {
+func TestConditionMessageNamesATruncatedOrUnreadableResult(t *testing.T) {
 	for _, tc := range []struct {
 		code    int32
 		message string
@@ -146,7 +146,7 @@ func TestConditionNamesALostResult(t *testing.T) {
 	}
 }
 
-func TestFailedSidecarMattersOnlyIfAStepFails(t *testing.T) {
+func TestSidecarFailureIsReportedOnlyIfAStepAlsoFails(t *testing.T) {
 	for code, want := range []crds.TaskRunReason{crds.TaskRunReasonSuccessful, crds.TaskRunReasonSidecarFailed} {
 		c := newCluster(t, withProbedSidecar)
 		c.settle(nil)
@@ -156,7 +156,7 @@ func TestFailedSidecarMattersOnlyIfAStepFails(t *testing.T) {
 	}
 }
 
-func TestRunOfTheFirstReleaseFinishes(t *testing.T) {
+func TestRunStartedByTheFirstMillraceReleaseCompletesAfterUpgrade(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep+string(must(os.ReadFile("testdata/first-release-status.yaml"))))
 		pod := &corev1.Pod{}
@@ -213,7 +213,7 @@ func TestPodWithoutSidecarsIsCreatedReady(t *testing.T) {
 	}
 }
 
-func TestStepsWaitForASidecarThatThePolicyDetects(t *testing.T) {
+func TestStepsWaitForAnInjectedSidecarDetectedByTheAdmissionPolicy(t *testing.T) {
 	c := newCluster(t, oneStep)
 	c.rec.deps.SidecarPolicyInstalled = func() bool { return true }
 	c.server.inject = []corev1.Container{{Name: "proxy"}}

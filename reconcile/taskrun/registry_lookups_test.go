@@ -54,7 +54,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != maxLookupWait {
 			t.Fatalf("got %v after %s, want a pending lookup", err, time.Since(start))
 		}
-		for range 2 { // the result is kept, because a run with other pending images looks it up again
+		for range 2 { // a finished lookup must stay cached, because a run that waits for other images asks for it again
 			if got, err := lookUp("first"); !slices.Equal(got.Entrypoint, []string{"/app"}) || time.Since(start) != 6*time.Second {
 				t.Errorf("got %+v, %v after %s", got, err, time.Since(start))
 			}

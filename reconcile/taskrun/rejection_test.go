@@ -56,7 +56,7 @@ func TestRepeatedCreateRejectionFailsTheRunUnlessTransient(t *testing.T) {
 }
 
 // The one-minute grace period starts at the missing ServiceAccount error, even if other errors delayed the run before.
-func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
+func TestRunUsesAServiceAccountCreatedWithinTheGracePeriod(t *testing.T) {
 	for _, earlier := range []error{nil, statusError(403, "Forbidden", "exceeded quota: q"), statusError(500, "InternalError", `failed calling webhook "w"`)} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, oneStep)
@@ -83,7 +83,7 @@ func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
 }
 
 // A retry must repeat the validation that failed. The expected reasons and messages match Tekton's.
-func TestFailureBeforeThePodIsRetried(t *testing.T) {
+func TestFailureBeforePodCreationIsRetried(t *testing.T) {
 	const steps = "steps: [{name: s, image: x, script: echo}]"
 	for spec, want := range map[string]string{
 		"taskSpec: {params: [{name: p}], " + steps + "}":        "TaskRunValidationFailed true [User error] invalid input params",
@@ -111,7 +111,7 @@ func TestFailureBeforeThePodIsRetried(t *testing.T) {
 }
 
 // The run is reconciled 20 times a second while a quota rejects its pod. The creates must still follow the backoff.
-func TestRunUpdatesDoNotRetryRejectedPod(t *testing.T) {
+func TestRunUpdatesDoNotBypassThePodCreateBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.createErr = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)

@@ -122,7 +122,7 @@ func TestOnlyFailuresListedInRetryOnAreRetried(t *testing.T) {
 	}
 }
 
-func TestKilledStepWaitsForTheEvictionReport(t *testing.T) {
+func TestRunWithAKilledStepWaitsToSeeWhetherThePodWasEvicted(t *testing.T) {
 	for _, evicted := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "metadata: {name: run, annotations: {millrace.dev/retry-on: PodEvicted}}\nspec: {retries: 1, "+embeddedStep+"}")
@@ -205,7 +205,7 @@ func TestCancellationAndAnnotationChangesApplyDuringTheBackoff(t *testing.T) {
 	}
 }
 
-func TestConcurrencyQueueDoesNotEndTheBackoff(t *testing.T) {
+func TestQueueingInAConcurrencyGroupDoesNotShortenTheRetryBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := observation{Observation: plan.Observation{Run: backingOff(t).server.run, GroupWait: &plan.GroupWait{Message: "queued"}}}
 		if p := makePlan(o, time.Now(), Config{}); len(p.Actions) > 0 || p.Requeue != 10*time.Second {
@@ -292,7 +292,7 @@ func TestRetryFindsATaskCreatedDuringTheBackoff(t *testing.T) {
 	})
 }
 
-func TestPrestartedRunBacksOff(t *testing.T) {
+func TestRetryBackoffAppliesToARunWithAPrestartedPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := prestartedCluster(t, oneStepSpec("", "", "retries: 1"), "value")
 		c.reconcileAfter(0)

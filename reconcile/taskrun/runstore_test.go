@@ -51,7 +51,7 @@ func TestStandbyRecordsStartedAttempts(t *testing.T) {
 
 // The TaskRun cache can lag behind the pod cache, so a pod's start is recorded even if its run is not cached yet.
 // The number of such records is bounded.
-func TestStartOfUncachedRunIsRecorded(t *testing.T) {
+func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
 	var r Reconciler
 	late, lateRun, latePod := runWithStartedPod("late")
 	_, _, gone := runWithStartedPod("gone")
@@ -77,8 +77,8 @@ func TestStartOfUncachedRunIsRecorded(t *testing.T) {
 	}
 }
 
-// A run that was cached and is then recorded as uncached again moves to the back of the eviction order.
-func TestRenewedRecordOfAnUncachedRunIsEvictedLast(t *testing.T) {
+// Pod starts are remembered for a limited number of uncached runs, and the oldest is evicted first. Recording a run again makes it the newest.
+func TestRecordingAPodStartAgainDelaysEvictionOfTheRecord(t *testing.T) {
 	pod := func(name string) *corev1.Pod { return startedPod(name, runLabels(name, "uid-"+name)) }
 	var r Reconciler
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
@@ -101,7 +101,7 @@ func TestRenewedRecordOfAnUncachedRunIsEvictedLast(t *testing.T) {
 
 // A live read finds no pod, but the stalled cache shows that the pod started before it was deleted.
 // The reconciler must record that start, or it would run the steps again.
-func TestStartSeenOnlyInCacheIsRecorded(t *testing.T) {
+func TestPodStartIsRecordedIfOnlyTheCacheStillHasThePod(t *testing.T) {
 	key, run, cached := runWithStartedPod("build")
 	r := New(Config{}, Parts{
 		Client: podless{},
@@ -116,7 +116,7 @@ func TestStartSeenOnlyInCacheIsRecorded(t *testing.T) {
 	}
 }
 
-func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
+func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "new"}}
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
 	old := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}}

@@ -388,7 +388,7 @@ func parseRun(t *testing.T, spec string) *crds.TaskRun {
 	return run
 }
 
-// paramsFromResults marks a run's params as its parent would if they were task results.
+// paramsFromResults marks a TaskRun's params as coming from task results, as a PipelineRun would, so that $(...) in them is not expanded.
 func paramsFromResults(run *crds.TaskRun) {
 	for i, param := range run.Spec.Params {
 		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)

@@ -41,7 +41,7 @@ func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	})
 }
 
-// Reconciles skip a settled run, so a completed run must not be marked settled while its pod is still running.
+// The reconciler skips runs that it has marked as needing no more work. It must not mark a completed run whose pod is still running.
 func TestCompletedRunIsReconciledUntilItsPodCompletes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
@@ -88,8 +88,8 @@ func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 	})
 }
 
-// An unrelated pod has the name of a completed run's pod. Nothing is decoded until a pod with a different UID has that name.
-func TestForeignPodUpdatesDecodeNothing(t *testing.T) {
+// An unrelated pod has the same name as a completed run's pod. Updates to it must not make the reconciler decode any object.
+func TestUpdatesToAnUnrelatedPodWithTheSameNameCauseNoDecoding(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)

@@ -89,7 +89,7 @@ func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
 	}
 }
 
-func TestOnlyAStoppedSidecarCountsAsCompleted(t *testing.T) {
+func TestSidecarStoppedAfterTheStepsIsCompletedButACrashedOneIsNot(t *testing.T) {
 	const native = "command: [own], restartPolicy: Always"
 	for name, test := range map[string]struct {
 		fields       string

@@ -21,7 +21,7 @@ func parentOwner(uid types.UID) []metav1.OwnerReference {
 	return []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "parent", UID: uid, Controller: new(true)}}
 }
 
-// childRun returns a PipelineRun's child whose param r holds a result.
+// childRun returns a TaskRun owned by a PipelineRun. Its param "r" has the given value, which is marked as a task result.
 func childRun(t *testing.T, spec, result string) *crds.TaskRun {
 	t.Helper()
 	run := parseRun(t, spec)
@@ -117,7 +117,7 @@ func (i onlyImage) Entrypoint(_ context.Context, image string, _ []corev1.Secret
 }
 
 // Guarantee 11: annotations inherited from the run cannot start the steps of a prestarted pod.
-func TestWaitingPodIsNotReleasedAndJoinsItsGroup(t *testing.T) {
+func TestPrestartedPodHasBlockedStepsAndCoschedulingAffinity(t *testing.T) {
 	c := newCluster(t, oneStep)
 	run := childRun(t, oneStepSpec("", "", ""), variables.Pending)
 	run.Labels = map[string]string{coschedule.LabelGroup: "g", layout.LabelTaskRunUID: "inherited"}

@@ -8,7 +8,7 @@ import (
 )
 
 // A param value that looks like a step result reference stays literal, while a real reference is kept for later expansion.
-func TestParamValuesNeverBecomeDeferredReferences(t *testing.T) {
+func TestParamValueThatLooksLikeAStepResultReferenceStaysLiteral(t *testing.T) {
 	v := New()
 	v.TakesResults, v.AttemptLater = true, true
 	v.SetParams(map[string]crds.ParamValue{
@@ -37,7 +37,7 @@ func TestParamValuesNeverBecomeDeferredReferences(t *testing.T) {
 	}
 }
 
-// FuzzLater checks that Split recovers exactly the text and the reference that a Draft encoded, for any surrounding text.
+// FuzzLater checks that a reference left for the pod to expand, and any text around it, survive encoding and Split unchanged.
 func FuzzLater(f *testing.F) {
 	for _, seed := range []string{"", "$", "$$(steps.", "(steps.a.results.b)", "$(steps.$(steps.", "$(context.task.retry-count)$$"} {
 		f.Add(seed, seed)

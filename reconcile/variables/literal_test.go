@@ -66,7 +66,7 @@ func TestMissingOrInvalidLiteralsAnnotationDisablesExpansion(t *testing.T) {
 	}
 }
 
-func TestSealRejectsAnOversizedAnnotation(t *testing.T) {
+func TestOversizedLiteralsAnnotationIsRejected(t *testing.T) {
 	if _, err := Seal(&metav1.ObjectMeta{}, specWithParam(Literal(strings.Repeat("$(", maxLiteralsAnnotationBytes)))); err == nil {
 		t.Error("an oversized annotation was accepted")
 	}

@@ -25,7 +25,7 @@ func someVariables() Set {
 	return v
 }
 
-func TestTextSubstitutesEachVariableOnce(t *testing.T) {
+func TestStringSubstitutionIsNotRecursive(t *testing.T) {
 	v := someVariables()
 	for in, want := range map[string]string{
 		"":                                   "",
@@ -60,7 +60,7 @@ func TestTextSubstitutesEachVariableOnce(t *testing.T) {
 	}
 }
 
-func TestElementsExpandsWholeArrayReferences(t *testing.T) {
+func TestWholeArrayReferenceExpandsToItsElements(t *testing.T) {
 	v := someVariables()
 	for in, want := range map[string][]string{
 		"$(params.array)":      {"one", "$(params.x)", ""},
@@ -81,7 +81,7 @@ func TestElementsExpandsWholeArrayReferences(t *testing.T) {
 	}
 }
 
-func TestTextRecordsInvalidReferences(t *testing.T) {
+func TestStringSubstitutionRecordsInvalidReferences(t *testing.T) {
 	v := someVariables()
 	v.Faults = &Faults{}
 	v.Text("$(params.array[7]) $(params.unknown) $(params.array[*])x $(results.r.path) $(context.taskRun.nope) " +

@@ -157,7 +157,7 @@ func (p pipelineFixture) complete(second int, status corev1.ConditionStatus, rea
 	p.Status.CompletionTime, p.Status.Conditions = new(at(second)), condition(status, reason, message)
 }
 
-// child records a child in the run's status. task may end in "#INDEX" for a matrix combination.
+// child adds a child run to the PipelineRun's status. For a matrix combination, pass the task name as "NAME#INDEX".
 func (p pipelineFixture) child(kind, task string, created int) metav1.ObjectMeta {
 	name := p.Name + "-" + strings.ReplaceAll(task, "#", "-")
 	task, _, _ = strings.Cut(task, "#")

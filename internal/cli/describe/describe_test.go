@@ -191,7 +191,7 @@ func TestCriticalPathListsTheTasksThatDeterminedTheDuration(t *testing.T) {
 	}
 }
 
-func TestChildThatTheStatusDoesNotListYetIsShown(t *testing.T) {
+func TestDescribeShowsAChildRunMissingFromChildReferences(t *testing.T) {
 	c := newCluster(t)
 	p := c.pipelineRun("run", `{tasks: [{name: a}]}`)
 	p.task("a", 0).scheduled(1).running(3)
@@ -201,7 +201,7 @@ func TestChildThatTheStatusDoesNotListYetIsShown(t *testing.T) {
 	}
 }
 
-func TestStepThatWasStoppedWhileWaitingForASidecarNeverRan(t *testing.T) {
+func TestTimeWaitingForASidecarIsNotCountedAsStepRunTime(t *testing.T) {
 	c := newCluster(t)
 	f := c.pipelineRun("run", `{tasks: [{name: a}]}`).task("a", 0).scheduled(0).ran(3, 60, 1).reports("False", "TaskRunTimeout", "")
 	f.Status.Sidecars, f.Status.Steps[0].Terminated.ContainerID = []crds.SidecarState{{Name: "db"}}, ""
@@ -214,7 +214,7 @@ func TestStepThatWasStoppedWhileWaitingForASidecarNeverRan(t *testing.T) {
 	}
 }
 
-func TestFailedSidecarOrInitContainerSuppliesTheLog(t *testing.T) {
+func TestFailureSummaryNamesTheFailedSidecarOrInitContainer(t *testing.T) {
 	c := newCluster(t)
 	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}]}`)
 	exit := &corev1.ContainerStateTerminated{ExitCode: 1}
@@ -285,7 +285,7 @@ func TestNotFoundErrorNamesTheRun(t *testing.T) {
 	}
 }
 
-func TestRetryBackoffOutputIsTheSameForBothStatusLayouts(t *testing.T) {
+func TestDescribeShowsRetryBackoffWhetherOrNotTheAttemptIsInRetriesStatus(t *testing.T) {
 	c := scenario(t, "waiting")
 	describe := func() string {
 		var out strings.Builder
@@ -343,7 +343,7 @@ func TestSkewedOrMissingTimestampsNeverGiveNegativeTimes(t *testing.T) {
 				if v.Type() == reflect.TypeFor[metav1.Time]() {
 					v.Set(reflect.ValueOf(at(random.IntN(20))))
 				} else if v.Type() == reflect.TypeFor[*metav1.Time]() {
-					v.Set(reflect.ValueOf([]*metav1.Time{nil, {}, {}, {}}[random.IntN(4)])) // mutate fills in a non-nil Time next.
+					v.Set(reflect.ValueOf([]*metav1.Time{nil, {}, {}, {}}[random.IntN(4)])) // mutate later randomizes a non-nil timestamp.
 				}
 			})
 			s := summarize(snap, at(random.IntN(20)).Time)

@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-func TestLoadReturnsObjectsAsWrittenAndResolvesNames(t *testing.T) {
+func TestLoadAppliesNoDefaultsAndFindsTasksByName(t *testing.T) {
 	const text = `{apiVersion: tekton.dev/v1beta1, kind: TaskRun, metadata: {generateName: r-}, spec: {taskRef: {name: one}}}
 ---
 {apiVersion: tekton.dev/v1, kind: Task, metadata: {name: one}, spec: {steps: [{image: a}]}}

@@ -54,7 +54,7 @@ func TestFindingsOfADocumentAreLimited(t *testing.T) {
 	}
 }
 
-func TestOrdinaryAliasesDoNotCountAgainstTheSharedLimit(t *testing.T) {
+func TestManyDocumentsWithSmallYAMLAliasesAreAccepted(t *testing.T) {
 	document := "--- [&a " + strings.Repeat("x", 1000) + strings.Repeat(", *a", 9) + "]\n"
 	if report := check(t, strings.Repeat(document, 500), "-"); len(report.Findings) > 0 {
 		t.Error(report.Findings[0])

@@ -86,7 +86,7 @@ func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 	}
 }
 
-func TestClusterDefaultsApply(t *testing.T) {
+func TestLintAppliesTheConfiguredDefaultResolver(t *testing.T) {
 	const run = "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: a}, spec: {taskRef: {params: [{name: url, value: x}]}}}"
 	for resolver, want := range map[string]int{"": 1, "http": 0} {
 		var cfg Config

@@ -41,7 +41,7 @@ func TestDisabledFindingsDoNotCountAgainstTheLimit(t *testing.T) {
 	}
 }
 
-func TestSettingsMakeFieldsPortable(t *testing.T) {
+func TestEnablingAFeatureSuppressesItsPortabilityWarning(t *testing.T) {
 	const input = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {
   workspaces: [{name: a, volumeClaimTemplate: {}}, {name: b, volumeClaimTemplate: {}}],
   taskSpec: {sidecars: [{name: s, image: i, restartPolicy: Always}], steps: [{image: i, stderrConfig: {path: /err}}]}}}`

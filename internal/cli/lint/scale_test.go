@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-func TestLookupsOfOneNameAreNotQuadratic(t *testing.T) {
+func TestLookupStaysFastWhenManyTasksShareAName(t *testing.T) {
 	const n = 20_000
 	f := &file{name: "a.yaml"}
 	objects := make([]*Object, n)

@@ -228,7 +228,7 @@ func TestDeletedTaskRunIsReported(t *testing.T) {
 }
 
 // The run is cancelled during step b and its pod is deleted. The other steps never ran, so only b's log is reported as lost.
-func TestUnstartedStepIsNotReportedAsLost(t *testing.T) {
+func TestLogOfAStepThatNeverStartedIsNotReportedAsMissing(t *testing.T) {
 	s := newFakeCluster()
 	r := withTerminated(run("build", "a", "b", "c", "d"), "a", "b", "c", "d")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "TaskRunCancelled", "")

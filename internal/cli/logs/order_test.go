@@ -69,7 +69,7 @@ func TestCyclicDependenciesTerminate(t *testing.T) {
 	})
 }
 
-func TestFollowMatrixWhoseChildrenAppearGradually(t *testing.T) {
+func TestFollowPrintsMatrixTaskRunsThatAreCreatedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		matrix := &crds.Matrix{Params: crds.Params{{Name: "p", Value: crds.ParamValue{Type: crds.ParamTypeArray, ArrayVal: []string{"x", "y"}}}}}
 		spec := &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "m", Matrix: matrix}, {Name: "next", RunAfter: []string{"m"}}}}
@@ -91,7 +91,7 @@ func TestFollowMatrixWhoseChildrenAppearGradually(t *testing.T) {
 	})
 }
 
-func TestFollowThroughRetryBackoff(t *testing.T) {
+func TestFollowContinuesAfterARetryBackoff(t *testing.T) {
 	for _, cancelled := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newFakeCluster()
@@ -125,7 +125,7 @@ func TestFollowThroughRetryBackoff(t *testing.T) {
 	}
 }
 
-func TestExitStatusAndConditionWithoutLog(t *testing.T) {
+func TestRunWithoutLogsPrintsItsConditionAndSetsExitStatus(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]string{
 		corev1.ConditionTrue:  "-- PipelineRun ci/build has no log: Why: because\n<nil>",
 		corev1.ConditionFalse: "-- PipelineRun ci/build has failed: Why: because\nthe run has failed",

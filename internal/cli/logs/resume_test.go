@@ -234,7 +234,7 @@ func TestEOFFromLostKubeletIsReported(t *testing.T) {
 	})
 }
 
-// A proxy may close each log stream as soon as it is idle. The client must pause after at most two such requests.
+// A proxy may close idle log streams immediately. The client must back off after at most two reconnects that return no new output.
 func TestRepeatedEOFIsNotAHotLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()

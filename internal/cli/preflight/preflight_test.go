@@ -55,7 +55,7 @@ func serve(t *testing.T, file string) *rest.Config {
 	return &rest.Config{Host: server.URL, QPS: -1}
 }
 
-func TestRollbackNamesTheRunsThatMustFinish(t *testing.T) {
+func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	cluster := serve(t, "testdata/rollback.yaml")
 	for release, want := range map[string]string{
 		"0.3.0": "binding binding-a | prestarted",

@@ -71,7 +71,7 @@ taskSpec:
     - $(params.task-list[*])`)
 }
 
-func TestPipelineWorkspacesDoNotReachAnEmbeddedTask(t *testing.T) {
+func TestEmbeddedTaskDoesNotInheritPipelineWorkspaces(t *testing.T) {
 	r := mustBuild(t, withSpec("Task", "t", `workspaces: [{name: cache, optional: true}, {name: out}],
   steps: [{image: i, script: "$(workspaces.cache.bound):$(workspaces.cache.path):$(workspaces.out.bound):$(workspaces.out.path)"}]`)+
 		withSpec("Pipeline", "p", `workspaces: [{name: cache}, {name: out, optional: true}],
@@ -88,7 +88,7 @@ func TestEmbeddingWarnsWhenItChangesVariableExpansion(t *testing.T) {
 - Task "t" uses $(context.pipelineRun.name), which is expanded only because the Task is embedded; pass it as a param`)
 }
 
-func TestNestedPipelineIsEmbeddedUnlessItLosesAControlAnnotation(t *testing.T) {
+func TestNestedPipelineIsNotInlinedIfThatWouldDropAMillraceAnnotation(t *testing.T) {
 	files := func(outerMetadata, innerMetadata string) string {
 		return withSpec("Task", "t", `params: [{name: a, default: x}], steps: [{image: "$(params.a)"}]`) +
 			object("Pipeline", "inner", innerMetadata+`}, spec: {tasks: [{name: t, displayName: "$(context.pipeline.name)", taskRef: {name: t}}]`) +
@@ -113,7 +113,7 @@ func TestV1beta1InputsAreConverted(t *testing.T) {
   spec: {taskSpec: {steps: [{image: i, computeResources: {limits: {cpu: "1"}}, script: t}]}}}`)
 }
 
-func TestStepActionBecomesAStep(t *testing.T) {
+func TestStepActionReferenceIsInlinedAsAStep(t *testing.T) {
 	action := withSpec("StepAction", "act", `image: "$(params.image)", results: [{name: out}], env: [{name: K, value: "$(params.obj.k)-$(params.obj.l)"}],
   args: ["$(params.list[*])", "$(params.list[0])", "$(params.text)"],
   params: [{name: text}, {name: image, default: "i:$(params.tag)"}, {name: tag, default: v1}, {name: list, type: array},

@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 )
 
-// object returns a YAML document with rest inserted after metadata.name. To add a spec, rest includes "}, spec: {...".
+// object returns a one-line YAML object. The rest argument is raw YAML that follows metadata.name, such as "}, spec: {...".
 func object(kind, name, rest string) string {
 	version := crds.APIVersion
 	if kind == crds.KindStepAction {
@@ -147,7 +147,7 @@ func TestWorkspaceFlagSupportsEachVolumeSource(t *testing.T) {
 	}
 }
 
-func TestInvalidArgumentsNameTheFix(t *testing.T) {
+func TestInvalidArgumentErrorsSuggestAFix(t *testing.T) {
 	for flag, want := range map[string]string{
 		"-p x=1":           `-p x: Task "t" has no such param; use a.b, e, list, obj, s`,
 		"-p e":             `-p e: use NAME=VALUE`,
@@ -199,7 +199,7 @@ func TestFlagsSupplyParamsAndWorkspacesToARunFromAFile(t *testing.T) {
 	}
 }
 
-func TestRunOfAClusterPipelineAcceptsOnlyItsOwnParams(t *testing.T) {
+func TestParamFlagCannotAddAParamIfThePipelineIsNotInTheFiles(t *testing.T) {
 	files := withSpec("PipelineRun", "r, uid: u, resourceVersion: '1', namespace: ci", `pipelineRef: {name: p}, params: [{name: a, value: [x]}]`)
 	r := mustBuild(t, files, Arguments{Params: []string{"a=c,d"}})
 	expect(t, r.Object, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-, namespace: ci}, `+

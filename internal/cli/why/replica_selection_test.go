@@ -99,8 +99,8 @@ func startShardMember(t *testing.T, leases coordination.LeaseInterface, name str
 	}
 }
 
-// Guarantee 2: no replica owns the namespace while its range is being reassigned.
-func TestUnassignedNamespaceQueriesAllPods(t *testing.T) {
+// Guarantee 2: while a namespace moves between shards, no replica owns it, so `millrace why` queries every controller pod.
+func TestAllPodsAreQueriedIfNoShardOwnsTheNamespace(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
 	for lease, claim := range map[string]string{
@@ -170,8 +170,8 @@ func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
 	}
 }
 
-// Guarantee 2: a user who may not read the Leases still gets the best report that any pod has.
-func TestForbiddenLeasesQueryAllPods(t *testing.T) {
+// Guarantee 2: if the user may not read Leases to find the leader, `millrace why` queries every controller pod instead.
+func TestAllPodsAreQueriedIfReadingLeasesIsForbidden(t *testing.T) {
 	broken := respondWith(http.StatusInternalServerError, "encode the report: no\n")
 	for name, s := range map[string]struct {
 		a, b    http.Handler

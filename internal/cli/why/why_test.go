@@ -33,7 +33,7 @@ import (
 // A cluster is a fake API server that proxies to controller replicas, each with the real debug handler and authorization.
 // The leader's workqueue holds the key ci/build.
 type cluster struct {
-	mu        sync.Mutex // guards leases, asked and version
+	mu        sync.Mutex // guards the leases, asked and version fields
 	leases    map[string]*coordination.Lease
 	forbidden []string // URL path suffixes that return 403
 	replicas  map[string]http.Handler

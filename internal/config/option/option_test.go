@@ -136,7 +136,7 @@ func TestJSONListRejectsCommas(t *testing.T) {
 	}
 }
 
-func TestWordsListsAllowedValues(t *testing.T) {
+func TestChoiceAndBooleanOptionsListTheirAllowedValues(t *testing.T) {
 	var a all
 	for name, v := range a.values() {
 		want := map[string]string{"choice": "one other", "boolean": "true false"}[name]

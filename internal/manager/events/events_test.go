@@ -61,7 +61,7 @@ func taskRun(i int) *corev1.ObjectReference {
 	return &corev1.ObjectReference{Kind: "TaskRun", Namespace: "ci", Name: fmt.Sprint("run-", i), UID: types.UID(fmt.Sprint(i))}
 }
 
-func TestAFloodDropsOnlyProgressEvents(t *testing.T) {
+func TestFullEventQueueDropsProgressEventsButNotCompletionEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, s := start(t)
 		for i := range 1000 {
@@ -81,7 +81,7 @@ func TestAFloodDropsOnlyProgressEvents(t *testing.T) {
 	})
 }
 
-func TestProgressDoesNotRateLimitTheFinalEvent(t *testing.T) {
+func TestCompletionEventIsSentWhenProgressEventsAreRateLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, s := start(t)
 		for i := range 50 {

@@ -32,7 +32,7 @@ func TestNamespaceNameThatYAMLReadsAsOctalIsRejected(t *testing.T) {
 	}
 }
 
-func TestPolicyAcceptsUnquotedLabelsAndAnyCase(t *testing.T) {
+func TestPolicyAcceptsUnquotedLabelValuesAndCaseInsensitiveKeys(t *testing.T) {
 	const text = "---\npipelineruns:\n- selector: [{matchLabels: {keep: true, tier: 1}}]\n  TTLSecondsAfterFinished: 60\n---\n"
 	got, err := parseNamespaceSpec(map[string]string{namespaceConfigKey: text}, &limits{})
 	if err != nil {

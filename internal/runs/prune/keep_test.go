@@ -278,7 +278,7 @@ func readFile(t *testing.T, path string) string {
 
 const plainRun = "\n---\n{metadata: {name: plain}, spec: {taskRef: {name: t}}}"
 
-func TestIgnoredExemptionIsReportedAnHourBeforeTheDeletion(t *testing.T) {
+func TestPrunerWarnsAnHourBeforeDeletingARunWhoseTTLAnnotationItIgnores(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		plan, err := c.pruner.Cluster.DryRun(c.ctx)
@@ -386,7 +386,7 @@ func TestPipelineRunIsKeptWhileItsCachedChildIsStale(t *testing.T) {
 	})
 }
 
-func TestStartedRerunNoLongerProtectsItsSourceFromPruning(t *testing.T) {
+func TestOriginalRunCanBePrunedOnceItsRerunHasStarted(t *testing.T) {
 	o, err := wire.NewScanner().Scan(wire.JSON, []byte(`{"metadata":{"name":"b","uid":"b","resourceVersion":"1","annotations":{"millrace.dev/rerun-of":"a"}},
 		"status":{"annotations":{"millrace.dev/origin":"a/a"}}}`))
 	if err != nil {
@@ -397,7 +397,7 @@ func TestStartedRerunNoLongerProtectsItsSourceFromPruning(t *testing.T) {
 	}
 }
 
-func TestRerunCreatedDuringPruningProtectsItsSource(t *testing.T) {
+func TestOriginalRunIsKeptIfARerunIsCreatedDuringPruning(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))

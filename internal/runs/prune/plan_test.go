@@ -149,7 +149,7 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 	}
 }
 
-// counted counts calls to Peek, which is the only way to decompress a cached run.
+// counted wraps the run cache to count how many runs are decompressed (calls to Peek).
 type counted struct {
 	indexer.Glance
 
@@ -201,7 +201,7 @@ func TestPlanningLeavesRunsCompressed(t *testing.T) {
 	if first := keepTen(t, cache, seen, byName); first != 600 {
 		t.Errorf("the first pass opened %d runs, want 600", first)
 	}
-	for range 4 { // The cache keeps an object uncompressed after three normal reads; planning must not count.
+	for range 4 { // Three normal reads would leave a cached run uncompressed. The pruner's reads must not have that effect.
 		if names, selectors := keepTen(t, cache, seen, byName), keepTen(t, cache, seen, bySelector); names != 0 || selectors != 600 {
 			t.Errorf("opened %d runs for a name and %d for a selector, want 0 and 600", names, selectors)
 		}

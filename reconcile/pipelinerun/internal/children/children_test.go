@@ -12,7 +12,7 @@ import (
 )
 
 // Merging for each child would allocate a copy of the pod template for every task in a large pipeline.
-func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
+func TestPodTemplateIsMergedOnceForAllChildRuns(t *testing.T) {
 	class := "nvidia"
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{Spec: crds.PipelineRunSpec{
 		TaskRunTemplate: crds.PipelineTaskRunTemplate{PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"zone": "a"}}},
@@ -43,8 +43,8 @@ func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	}
 }
 
-// Custom task controllers do not read the binding defaults annotation, so the builder substitutes the defaults into the CustomRun.
-func TestCustomRunGetsTheOuterBindingDefault(t *testing.T) {
+// A TaskRun gets param defaults for its workspace bindings from an annotation. Custom task controllers ignore it, so a CustomRun gets the values.
+func TestCustomRunWorkspaceBindingUsesTheParentsParamDefault(t *testing.T) {
 	run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Workspaces: []crds.WorkspaceBinding{{Name: "w", SubPath: "$(params.p)"}}}}
 	run.Annotations = map[string]string{}
 	variables.SetBindingDefaults(run.Annotations, nil, map[string]string{"params.p": "outer"})

@@ -54,7 +54,7 @@ GOARCH=I-do-not-exist`
 	}
 }
 
-func TestMatrixOfIncludesOnly(t *testing.T) {
+func TestMatrixWithOnlyIncludesHasOneCombinationPerEntry(t *testing.T) {
 	got := combinationsOf(t, `include: [{name: a, params: [{name: image, value: i1}]}, {name: b, params: [{name: image, value: i2}, {name: file, value: f}]}]`)
 	if want := "image=i1\nfile=f image=i2"; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -62,7 +62,7 @@ func TestMatrixOfIncludesOnly(t *testing.T) {
 }
 
 // The matrix has 10^40 combinations, so the limit must be checked before they are allocated.
-func TestMatrixHasALimit(t *testing.T) {
+func TestMatrixWithTooManyCombinationsIsRejected(t *testing.T) {
 	var params []string
 	for i := range 40 {
 		params = append(params, fmt.Sprintf("{name: p%d, value: [a, b, c, d, e, f, g, h, i, j]}", i))
@@ -81,7 +81,7 @@ func TestFirstMatrixParamVariesFastest(t *testing.T) {
 	}
 }
 
-func TestMatrixIncludeEntriesStaySeparate(t *testing.T) {
+func TestMatrixIncludeEntriesAreNotMergedWithEachOther(t *testing.T) {
 	const linux, mac, race = "{name: os, value: linux}", "{name: os, value: mac}", "{name: flags, value: race}"
 	for matrix, want := range map[string]string{
 		"include: [{params: [" + linux + "]}, {params: [" + linux + ", " + race + "]}]":                                      "os=linux\nflags=race os=linux",

@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestMatrixNamesKeepTheirIndex(t *testing.T) {
+func TestMatrixChildNamesKeepTheCombinationIndex(t *testing.T) {
 	run := &crds.PipelineRun{}
 	for run.Name = "r"; len(run.Name) <= 63; run.Name += "r" {
 		for task := "t"; len(task) <= 63; task += "t" {

@@ -53,7 +53,7 @@ func TestRetryStartsAfterPreviousAttempt(t *testing.T) {
 }
 
 // A pod creationTimestamp in the future must not delay the message that explains why the pod is pending.
-func TestPendingExplanationUsesLocalClock(t *testing.T) {
+func TestPendingPodMessageIsNotDelayedByServerClockSkew(t *testing.T) {
 	now := time.Unix(10_000, 0)
 	run := &crds.TaskRun{}
 	run.Status.StartTime = &metav1.Time{Time: now.Add(-time.Minute)}

@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestChunksAreCompleteAndValidUTF8(t *testing.T) {
+func TestArgumentChunksLoseNoTextAndAreValidUTF8(t *testing.T) {
 	for _, text := range []string{"", "a", strings.Repeat("ä", 1000), strings.Repeat("a€b", 700), strings.Repeat("😀", 333), strings.Repeat("x", 4096)} {
 		for _, size := range []int{4, 5, 7, 64, 4096} {
 			parts := splitChunks(text, size)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestImageCommandDependsOnArgs(t *testing.T) {
+func TestImageCmdIsAppendedToItsEntrypointOnlyWithoutStepArgs(t *testing.T) {
 	both := Image{Entrypoint: []string{"e"}, Cmd: []string{"c"}}
 	for _, c := range []struct {
 		image Image

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// lateContainer returns a container with args and four env variables. value and derived set LATE and DERIVED.
+// lateContainer returns a container with the given args and four env variables, including LATE=value and DERIVED=derived.
 func lateContainer(value, derived string, args ...string) *corev1.Container {
 	return &corev1.Container{Args: args, Env: []corev1.EnvVar{
 		{Name: "FIXED", Value: "f$$"},
@@ -21,7 +21,7 @@ func lateContainer(value, derived string, args ...string) *corev1.Container {
 	}}
 }
 
-func TestFindLateValuesReturnsChangedArgsAndEnv(t *testing.T) {
+func TestDiffOfPrestartedAndFinalContainerListsChangedArgsAndEnv(t *testing.T) {
 	const unknownArgument, notText = "a late argument refers to a variable that only the kubelet knows", "an argument or variable is too long or is not text"
 	envFrom := func(c *corev1.Container) { c.EnvFrom = []corev1.EnvFromSource{{}} }
 	gpu := func(c *corev1.Container) {

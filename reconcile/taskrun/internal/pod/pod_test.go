@@ -37,7 +37,7 @@ func check(err error) {
 	}
 }
 
-// paramsFromResults marks a run's params as its parent would if they were task results.
+// paramsFromResults marks a TaskRun's params as coming from task results, as a PipelineRun would, so that $(...) in them is not expanded.
 func paramsFromResults(run *crds.TaskRun) {
 	for i, param := range run.Spec.Params {
 		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
@@ -95,7 +95,7 @@ taskSpec:
 }
 
 // A PVC with one read-only and one writable binding gets a single writable volume and one read-only mount.
-func TestClaimIsReadOnlyWhereItsBindingIs(t *testing.T) {
+func TestSharedPVCIsMountedReadOnlyOnlyForTheReadOnlyBinding(t *testing.T) {
 	pod := podOf(t, `
 workspaces:
 - {name: in, subPath: one, persistentVolumeClaim: {claimName: c, readOnly: true}}
@@ -122,7 +122,7 @@ taskSpec: {steps: [{image: x, script: x}]}
 }
 
 // A substituted value must not be expanded again when the pod is built from status.taskSpec.
-func TestMountPathIsReplacedOnce(t *testing.T) {
+func TestMountPathVariablesAreSubstitutedOnlyOnce(t *testing.T) {
 	const params = `
 params: [{name: p, value: "/x/$(params.q)"}, {name: q, value: token}]
 workspaces: [{name: w, emptyDir: {}}]
@@ -158,7 +158,7 @@ func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 }
 
 // The injected init container must satisfy the restricted Pod Security profile, or restricted namespaces would reject the pod.
-func TestEntrypointInstallerIsRestricted(t *testing.T) {
+func TestEntrypointInitContainerMeetsRestrictedPodSecurity(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
 		got := podBuilder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.initContainer(resolvedPodInputs{template: *run.Spec.PodTemplate})[0].SecurityContext
@@ -221,7 +221,7 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 }
 
 // stepTemplate is copied into every step, so the size limit applies to all copies together.
-func TestRepeatedStepFieldsAreLimited(t *testing.T) {
+func TestSizeLimitCountsTheStepTemplateOncePerStep(t *testing.T) {
 	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a",
 		40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
 	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}

@@ -11,8 +11,8 @@ import (
 
 const producer = "{name: a, image: x, script: x, results: [{name: r}]}"
 
-// received returns a step's command and env after the kubelet's expansion. For readable expectations, it replaces the
-// generated marker of step result references with M, and puts ? around values that only the kubelet knows.
+// received returns a step's command and env after the kubelet has expanded $(VAR). To keep expectations readable, it writes M for
+// the generated prefix in step result references, and puts ? around values that are known only at run time.
 func received(t *testing.T, step *corev1.Container) (command []string, env map[string]string) {
 	t.Helper()
 	e, err := expandContainer(step)
@@ -74,7 +74,7 @@ taskSpec:
 	}
 }
 
-func TestTaskResultCannotReferToStepResult(t *testing.T) {
+func TestStepResultReferenceInsideATaskResultIsNotExpanded(t *testing.T) {
 	build := func(result string) *corev1.Container {
 		run := parseRun(t, `
 params: [{name: p, value: "`+result+`"}]
@@ -91,7 +91,7 @@ taskSpec: {steps: [`+producer+`, {image: x, command: [x, $(params.p), $(steps.a.
 	}
 }
 
-func TestStepWithEnvFromAndStepResultGetsLateValues(t *testing.T) {
+func TestPrestartSupportsAStepThatUsesEnvFromAndAStepResult(t *testing.T) {
 	build := func(value string) *corev1.Container {
 		pod := podOf(t, "taskSpec: {steps: ["+producer+", {image: x, command: [x], envFrom: [{configMapRef: {name: c}}], env: [{name: A, value: '"+
 			value+" $(steps.a.results.r)'}]}]}")
@@ -105,7 +105,7 @@ func TestStepWithEnvFromAndStepResultGetsLateValues(t *testing.T) {
 	}
 }
 
-func TestKubeletExpandsWhenExpressionsButNotTaskResults(t *testing.T) {
+func TestEnvVarsExpandInWhenExpressionsButNotInsideTaskResultValues(t *testing.T) {
 	for _, c := range []struct{ input, result, want string }{
 		{"$(V) $$(V) $$ $(W)", "", "{v} $(V) $ {$(W)}"},
 		{"$$(steps.a.results.r) $(R)", "", "$(M=step-a/r) {$(M=step-a/r)}"},

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestDefaultRequestIsSharedByThreeSteps(t *testing.T) {
+func TestLimitRangeDefaultRequestIsDividedAmongSteps(t *testing.T) {
 	for _, c := range []struct{ bounds, step, want string }{
 		{"", "limits: {cpu: 2}", "30m"},
 		{"", "requests: {cpu: 0}", "30m"},

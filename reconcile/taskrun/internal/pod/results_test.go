@@ -9,8 +9,8 @@ import (
 	"millrace/crds"
 )
 
-// The results sidecar prints a value once per argument and the controller concatenates them, so a duplicate would double the value.
-func TestCollectorListsEachResultOnce(t *testing.T) {
+// A result name must appear only once in the results sidecar's args. Otherwise its value would be printed twice and concatenated.
+func TestResultsSidecarArgsListEachResultOnce(t *testing.T) {
 	const spec = `
 taskSpec:
   results: [{name: replicas}, {name: replicas}]
@@ -21,7 +21,7 @@ taskSpec:
 	}
 }
 
-func TestWorkspaceReplacesOutputDirectories(t *testing.T) {
+func TestWorkspaceCanReplaceTheResultsOrArtifactsVolume(t *testing.T) {
 	for workspaceDir, want := range map[string]string{
 		"/other":            "/tekton/results=tekton-internal-results /tekton/artifacts=tekton-internal-artifacts",
 		"/tekton/results":   "/tekton/results=workspace /tekton/artifacts=tekton-internal-artifacts",

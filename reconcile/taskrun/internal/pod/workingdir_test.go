@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// initializers describes each init container after the first, which copies the entrypoint.
+// initializers returns a summary of the pod's init containers, except the first one, which only copies the entrypoint binary.
 func initializers(pod *corev1.Pod) string {
 	var all []string
 	for _, c := range pod.Spec.InitContainers[1:] {

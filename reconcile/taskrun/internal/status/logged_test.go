@@ -7,7 +7,7 @@ import (
 )
 
 // An oversized termination message is read from the log only when the pod completes, so it must update the stored step state.
-func TestLoggedMessageReplacesAnEarlierStepState(t *testing.T) {
+func TestTerminationMessageReadFromTheLogUpdatesTheStepState(t *testing.T) {
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a"}}
 	stale := pod.DeepCopy()

@@ -29,7 +29,7 @@ func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 }
 
 // On a full disk, a step cannot write the file that starts the next step, which would then wait forever.
-func TestStepWithoutPostFileCompletesThePod(t *testing.T) {
+func TestPodCountsAsCompletedIfAStepCannotWriteItsCompletionFile(t *testing.T) {
 	pod := &corev1.Pod{}
 	pod.Spec.Containers = []corev1.Container{{Name: "step-first"}, {Name: "step-second"}}
 	pod.Status.Phase = corev1.PodRunning

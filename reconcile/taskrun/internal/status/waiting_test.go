@@ -22,7 +22,7 @@ func podWithInitializer(state corev1.ContainerState) *corev1.Pod {
 	}
 }
 
-func TestPullFailureOfAnInitializerNamesTheStep(t *testing.T) {
+func TestInitContainerImagePullErrorNamesTheStep(t *testing.T) {
 	pod := podWithInitializer(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reasonPullBackOff}})
 	failed, _ := StartFailure(pod, &crds.TaskRun{}, time.Time{}, GracePeriods{})
 	if failed == nil || failed.Reason != crds.TaskRunReasonImagePullFailed || !strings.HasPrefix(failed.Message, `the step "build" in`) {
@@ -30,7 +30,7 @@ func TestPullFailureOfAnInitializerNamesTheStep(t *testing.T) {
 	}
 }
 
-func TestInitializerWithoutTheEntrypointShowsAnImageVolumeFailure(t *testing.T) {
+func TestMissingEntrypointInAnInitContainerIsReportedAsImageVolumeFailure(t *testing.T) {
 	const message = "stat " + layout.Entrypoint + ": no such file or directory"
 	pod := podWithInitializer(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "StartError", Message: message}})
 	if got := ImageVolumeFailure(pod, "", "entrypoint"); got != "StartError: "+message {

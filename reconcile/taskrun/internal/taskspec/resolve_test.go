@@ -57,7 +57,7 @@ func failureMessage(failed *failure.Error) string {
 	return failed.Message
 }
 
-// paramsFromResults marks a run's params as its parent would if they were task results.
+// paramsFromResults marks a TaskRun's params as coming from task results, as a PipelineRun would, so that $(...) in them is not expanded.
 func paramsFromResults(run *crds.TaskRun) {
 	for i, param := range run.Spec.Params {
 		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
@@ -100,7 +100,7 @@ func TestInvalidRunGetsTektonsReason(t *testing.T) {
 	}
 }
 
-func TestDescriptionsAreStoredOnlyIfKept(t *testing.T) {
+func TestStatusOmitsDescriptionsUnlessConfiguredToKeepThem(t *testing.T) {
 	for keep, want := range map[bool]string{false: "", true: "builds"} {
 		run := parseRun(t, "taskSpec: {description: builds, steps: [{image: x, script: x}]}")
 		spec, failed := Resolve(run, nil, nil, Config{KeepDescriptions: keep})

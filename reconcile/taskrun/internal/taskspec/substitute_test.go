@@ -15,7 +15,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-func TestParamsAreExpandedInOrder(t *testing.T) {
+func TestVariablesInParamValuesAndDefaultsExpandInAFixedOrder(t *testing.T) {
 	action := &crds.StepAction{}
 	check(yaml.Unmarshal([]byte("spec: {image: x, args: [$(params.y2)], params: [{name: y2, default: $(params.y1)}, {name: y1}]}"), action))
 	for _, c := range []struct{ name, declared, given, want string }{

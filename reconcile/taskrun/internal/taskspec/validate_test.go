@@ -182,7 +182,7 @@ func TestLongNamesAreRejected(t *testing.T) {
 	}
 }
 
-func TestEnumsAreChecked(t *testing.T) {
+func TestParamValuesAreValidatedAgainstTheirEnum(t *testing.T) {
 	const task = "taskSpec: {params: [{name: p, %s}], steps: [{image: x, script: x}]}\n"
 	flag := testConfig(validation.Options{ParamEnum: true})
 	for _, c := range []struct {
@@ -193,7 +193,7 @@ func TestEnumsAreChecked(t *testing.T) {
 		{"enum: [a, b]", "params: [{name: p, value: a}]", flag, ""},
 		{"enum: [a, b], default: b", "", flag, ""},
 		{"enum: [a, b]", "params: [{name: p, value: c}]", flag, "InvalidParamValue: param `p` value: c is not in the enum list"},
-		{"enum: [a, b]", "params: [{name: p, value: ''}]", flag, ""}, // as in Tekton
+		{"enum: [a, b]", "params: [{name: p, value: ''}]", flag, ""}, // Tekton also accepts an empty value that is not in the enum
 		{"enum: [a, b], default: c", "params: [{name: p, value: a}]", flag,
 			`TaskRunValidationFailed: spec.taskSpec.params[0].enum: Invalid value: the default is not in the enum: add it, or choose another default`},
 		{"enum: [a, b, a]", "params: [{name: p, value: a}]", flag,

@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-func TestVolumeNameOfAChildIsKnownBeforeItsUID(t *testing.T) {
+func TestWorkspaceVolumeNameDoesNotDependOnTheChildTaskRunUID(t *testing.T) {
 	name := func(uid types.UID, stored *crds.TaskSpec) string {
 		run := &crds.TaskRun{Spec: crds.TaskRunSpec{Workspaces: []crds.WorkspaceBinding{{Name: "w", EmptyDir: &corev1.EmptyDirVolumeSource{}}}}}
 		run.Name, run.UID, run.Status.TaskSpec = "child", uid, stored
