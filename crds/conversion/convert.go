@@ -31,7 +31,8 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 		return nil, err
 	}
 	if size := annotationsSize(converted); size > maxAnnotationsBytes {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
+		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, "+
+			"over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
 	}
 	return converted, nil
 }
