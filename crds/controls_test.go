@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 )
 
-func TestControlAnnotationParsersAcceptOnlyValidValues(t *testing.T) {
+func TestFailFastParallelismAndRetryAnnotationsParseOnlyValidValues(t *testing.T) {
 	const invalid = "invalid"
 	check := func(value, want string, got any, err error) {
 		t.Helper()
@@ -60,7 +60,7 @@ func TestRetryDelayDoublesUpToTheCap(t *testing.T) {
 	}
 }
 
-// FuzzControlParsers checks that an accepted value is in range and survives a round trip.
+// FuzzControlParsers checks that each annotation value that parses is within its limits, and is unchanged by formatting and parsing it again.
 func FuzzControlParsers(f *testing.F) {
 	for _, seed := range []string{"true", "4", "4, a=2,b=3", "PodEvicted, 75", "1m30s", ",=", "\xff"} {
 		f.Add(seed)

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
+func TestDecodeJSONNormalizesOrRejectsFieldsThatBypassedAdmission(t *testing.T) {
 	for _, c := range []struct {
 		into interface{ DecodeJSON(raw []byte) error }
 		// want is a substring of the error or, if decoding succeeds, of the re-encoded object.
@@ -28,7 +28,7 @@ func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
 		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
 		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
 		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
-		// Decoding must still fail for a run that already failed on an unknown field, or a rerun would silently drop the field.
+		// This run has a startTime only because it failed on the unknown field. Decoding must still fail, or a rerun would drop that field.
 		{new(PipelineRun), `{spec: {pipelineSpec: {task: []}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.task: Forbidden`},
 
 		// Unknown fields are tolerated in runs that have already started, and where earlier releases accepted them.

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestPipelineRunStatePredicates(t *testing.T) {
+func TestPipelineRunDoneAndFailedStateFollowsSucceededCondition(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]struct{ done, successful, failed bool }{
 		"":                      {},
 		corev1.ConditionUnknown: {},
@@ -24,7 +24,7 @@ func TestPipelineRunStatePredicates(t *testing.T) {
 	}
 }
 
-func TestPipelineRunSpecStatusPredicates(t *testing.T) {
+func TestPipelineRunCancelledStoppedAndPendingStateFollowsSpecStatus(t *testing.T) {
 	for status, want := range map[PipelineRunSpecStatus][4]bool{
 		"":                                       {},
 		PipelineRunSpecStatusCancelled:           {0: true},

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestTaskRunStatePredicates(t *testing.T) {
+func TestTaskRunDoneAndFailedStateFollowsSucceededCondition(t *testing.T) {
 	cases := []struct {
 		name                     string
 		status                   corev1.ConditionStatus

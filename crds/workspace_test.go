@@ -3,7 +3,7 @@ package crds
 import (
 	"testing"
 
-	"k8s.io/apimachinery/pkg/util/json" // looks at capitals, as the reader of the cache does
+	"k8s.io/apimachinery/pkg/util/json" // case-sensitive, like the decoder that the informer cache uses
 )
 
 func TestWorkspaceUsageAcceptsLowercaseMountPath(t *testing.T) {

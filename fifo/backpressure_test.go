@@ -32,7 +32,7 @@ func (s *lockedStore) take(e fifo.Entry) error {
 
 // Guarantee 14: the queue is bounded and never blocks a watch.
 // Every object in the initial list is new, so the producer must wait for the consumer to bound memory.
-func TestRoomBlocksOnlyDuringInitialList(t *testing.T) {
+func TestFullQueueBlocksProducerOnlyDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &lockedStore{store: store{}}
 		q := fifo.New(s, fifo.Config{Crowd: 10})
@@ -84,7 +84,7 @@ func TestRoomBlocksOnlyDuringInitialList(t *testing.T) {
 	})
 }
 
-func TestRoomReturnsOnCancelOrClose(t *testing.T) {
+func TestBlockedProducerResumesOnCancelOrClose(t *testing.T) {
 	for name, end := range map[string]func(*fifo.FIFO, context.CancelFunc){
 		"context cancelled": func(_ *fifo.FIFO, stop context.CancelFunc) { stop() },
 		"queue closed":      func(q *fifo.FIFO, _ context.CancelFunc) { q.Close() },

@@ -27,7 +27,7 @@ func BenchmarkUpdatePop(b *testing.B) {
 	}
 }
 
-// BenchmarkEvent measures a watch event for a 10 KB TaskRun up to three points: scanned, transformed, and stored.
+// BenchmarkEvent measures the cumulative cost of parsing, transforming and storing one watch event for a 10 KB TaskRun.
 func BenchmarkEvent(b *testing.B) {
 	frame := fmt.Sprintf(`{"type":"MODIFIED","object":%s}`+"\n", run("1"))
 	frame += fmt.Sprintf(`{"type":"MODIFIED","object":%s}`+"\n", run("2"))

@@ -8,7 +8,7 @@ import (
 	"millrace/fifo"
 )
 
-// Guarantee 1: entries keep their arrival order.
+// Guarantee 1: the FIFO pops entries in arrival order.
 // Corresponds to client-go's TestDeltaFIFO_detectLineJumpers.
 func TestUpdatedObjectKeepsItsQueuePosition(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
@@ -18,8 +18,8 @@ func TestUpdatedObjectKeepsItsQueuePosition(t *testing.T) {
 	r.expect("c Updated u3@6 →6", "a Updated u1@7 →7")
 }
 
-// Guarantee 5: while an entry is being processed, new events are compared with it instead of the store.
-func TestEntryCountsAsLatestStateUntilProcessed(t *testing.T) {
+// Guarantee 5: the store lacks a popped change until the consumer has processed it, so the FIFO compares new events with the popped change.
+func TestNewEventsAreComparedWithObjectStillBeingProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
@@ -34,12 +34,12 @@ func TestEntryCountsAsLatestStateUntilProcessed(t *testing.T) {
 	r.expect("a Deleted u1@2+1 unseen →3")
 }
 
-// Guarantee 5: while an entry is being processed, new events are compared with it instead of the store.
-func TestDeletionCountsAsLatestStateUntilProcessed(t *testing.T) {
+// Guarantee 5: the store lacks a popped change until the consumer has processed it, so the FIFO compares new events with the popped change.
+func TestObjectCountsAsDeletedWhileItsDeletionIsBeingProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
-		// The store still holds u1, but its deletion is being processed. The FIFO must treat the add as a new
+		// The store still holds the object, but its deletion is being processed. The FIFO must treat the add as a new
 		// object, and the relist must not queue a second deletion.
 		r.do("+a/u1@3 -a/u1@4 begin commit@5 resync")
 		return r.store.take(e)
@@ -65,7 +65,7 @@ func TestPopReturnsConsumerErrorWithoutRequeuing(t *testing.T) {
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
 // A panic while processing an item of the initial list must not leave the FIFO unsynced forever.
-func TestConsumerPanicPropagatesAndFinishesEntry(t *testing.T) {
+func TestConsumerPanicPropagatesAndEntryCountsAsProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 commit@2")
 	func() {
@@ -108,7 +108,7 @@ func TestLenCountsQueuedKeys(t *testing.T) {
 	}
 }
 
-func TestTraceDoneFollowsEachProcessedEntry(t *testing.T) {
+func TestDoneHookIsCalledAfterEachProcessedEntry(t *testing.T) {
 	var done []string
 	var r *fixture
 	r = newFixture(t, fifo.Config{Trace: fifo.Trace{Done: func(e fifo.Entry) {

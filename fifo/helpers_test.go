@@ -100,8 +100,8 @@ func (r *fixture) has(objects ...*wire.Object) *fixture {
 	return r
 }
 
-// do runs a script of producer calls, with objects written as name/uid@resourceVersion. The prefix + calls Add, ~
-// Update, - Delete, = Item and ? Keep. The other steps are begin, abort, commit@12, bookmark@13 and resync.
+// do calls one FIFO method for each word of script. For example, "+a/u1@2" calls Add for object a with UID u1 and resourceVersion 2.
+// The other prefixes are ~ (Update), - (Delete), = (Item) and ? (Keep). The other words are begin, abort, commit@12, bookmark@13 and resync.
 func (r *fixture) do(script string) {
 	r.t.Helper()
 	for step := range strings.FieldsSeq(script) {

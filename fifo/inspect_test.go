@@ -7,7 +7,7 @@ import (
 	"millrace/fifo"
 )
 
-func TestWaitingReturnsEntriesWithoutPopping(t *testing.T) {
+func TestQueuedEntriesCanBeListedWithoutPopping(t *testing.T) {
 	q := fifo.New(store{}, fifo.Config{})
 	if got := q.Waiting(10); got != nil {
 		t.Errorf("an empty queue shows %v", got)

@@ -55,8 +55,7 @@ func (s *server) write() {
 	}
 }
 
-// held reports whether an object was in this state (nil: absent) at some time
-// since a resourceVersion.
+// held reports whether the server stored version o of the object at resourceVersion since or later. A nil o means that the object did not exist.
 func (s *server) held(key types.NamespacedName, o *wire.Object, since int) bool {
 	version := func(o *wire.Object) string {
 		if o == nil {
@@ -186,7 +185,7 @@ func (s *stream) step() {
 	}
 }
 
-// pop processes and validates one entry. The producer runs the given number of steps during processing.
+// pop processes and validates one entry. Meanwhile the producer performs the given number of operations, to simulate concurrency.
 func (s *stream) pop(meanwhile int) {
 	s.busy = true
 	defer func() { s.busy = false }()
@@ -211,8 +210,8 @@ func (s *stream) pop(meanwhile int) {
 	}
 }
 
-// deletesNothingAlive checks that an unparsable object never causes a Deleted delta while it still exists on the
-// server. Runs with aborted lists are exempt, because the resumed watch replays old deletions.
+// deletesNothingAlive returns an error if e deletes an object that still exists on the server. It checks only simulations with
+// unparsable objects. The other simulations abort lists, after which the watch legitimately replays old deletions.
 func (s *stream) deletesNothingAlive(e fifo.Entry) error {
 	is := s.now[e.Key.Name]
 	for _, d := range e.Deltas {
@@ -242,7 +241,7 @@ func (s *stream) checkFreshness(resourceVersion string) error {
 	return nil
 }
 
-// Guarantee 6: once an entry is processed, the consumer has every change up to its ResourceVersion.
+// Guarantee 6: after processing a FIFO entry, the consumer has received every change up to that entry's resourceVersion.
 func TestConsumerConvergesUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

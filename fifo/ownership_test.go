@@ -43,7 +43,7 @@ func cutting(path ...string) func(*wire.Object) (*wire.Object, error) {
 	return func(o *wire.Object) (*wire.Object, error) { return o.Cut(paths...) }
 }
 
-// Guarantee 13: queued objects own their memory.
+// Guarantee 13: queued objects share no memory with the read buffer.
 // The scanner reuses its buffer for the next event. Race builds also overwrite the buffer with garbage.
 func TestQueuedObjectsDoNotShareTheReadBuffer(t *testing.T) {
 	for name, cfg := range map[string]fifo.Config{
@@ -96,7 +96,7 @@ func TestQueuedObjectsDoNotShareTheReadBuffer(t *testing.T) {
 
 // Copying an object takes four allocations: the struct, its bytes, its labels and its identifying strings. The
 // queue may add one more for the entry.
-func TestEventAllocatesOneEntry(t *testing.T) {
+func TestQueueingAnEventAllocatesOnlyObjectCopyAndQueueEntry(t *testing.T) {
 	events := new(wire.Scanner).Events(wire.JSON,
 		&endless{text: fmt.Sprintf(`{"type":"MODIFIED","object":%s}{"type":"MODIFIED","object":%s}`, run("1"), run("2"))})
 	next := func() *wire.Object {
@@ -126,7 +126,7 @@ func TestEventAllocatesOneEntry(t *testing.T) {
 	}
 }
 
-// Guarantee 2: an already cached resourceVersion is not queued or copied.
+// Guarantee 2: an object that is already cached at the same resourceVersion is not queued or copied.
 func TestUnchangedRelistCopiesNothing(t *testing.T) {
 	const n = 500
 	var items []string

@@ -6,7 +6,7 @@ import (
 	"millrace/fifo"
 )
 
-// Guarantee 12: a refetch does not advance the version.
+// Guarantee 12: refetching one object does not advance the resourceVersion that the FIFO reports to its consumer.
 // A refetched object carries its own resourceVersion, which may be older than the watch's position.
 func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
@@ -25,7 +25,7 @@ func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
 	r.expect("b Deleted u2 unseen →20")
 }
 
-// Refetch results (Found and Gone) merge with pending deltas, and are dropped after Close.
+// The result of refetching one object merges with its queued deltas, as a watch event would. After Close, the result is dropped.
 func TestRefetchResultsAreMergedLikeEvents(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("~a/u1@2 +b/u3@3")

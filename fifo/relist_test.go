@@ -6,14 +6,14 @@ import (
 	"millrace/fifo"
 )
 
-// Guarantee 2: an already cached resourceVersion is not queued or copied.
+// Guarantee 2: an object that is already cached at the same resourceVersion is not queued or copied.
 func TestUnchangedRelistQueuesNoDeltas(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@1 =b/u2@2 commit@9")
 	r.expect("Bookmark →9")
 }
 
-// Guarantee 1: entries keep their arrival order.
+// Guarantee 1: the FIFO pops entries in arrival order.
 // Corresponds to client-go's TestDeltaFIFO_ReplaceMakesDeletions.
 func TestRelistDetectsAddsUpdatesAndDeletions(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"), obj(t, "d", "u4", "2"), obj(t, "c", "u3", "2"))
@@ -56,13 +56,13 @@ func TestAbortedListDeletesNothing(t *testing.T) {
 // Guarantee 11: a relist does not delete a cached object whose list item cannot be parsed.
 func TestRelistKeepsUnparsableObject(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"))
-	r.do("~b/u2@2 +w/u4@3") // b and w now have pending deltas
+	r.do("~b/u2@2 +w/u4@3") // queue deltas for two objects before the relist starts
 	r.do("begin ?a ?b ?w ?unheard-of commit@9")
 	r.expect("b Updated u2@2 →2", "w Added u4@3 →3", "c Deleted u3 unseen →9")
-	// Keep applies only to the list in progress, and has no effect outside a list.
+	// Keep ("?" in the script) protects an object from deletion only during the current list, and has no effect outside a list.
 	r.do("begin ?a abort ?a begin =b/u2@2 ?w commit@10")
 	r.expect("a Deleted u1 unseen →10")
-	// A deletion later in the same streaming list overrides Keep.
+	// A DELETED event during a streaming list removes the object, even if an earlier Keep call ("?") protected it.
 	r.do("begin ?b -b/u2@11 ?w commit@12")
 	r.expect("b Deleted u2@11 →12")
 }
@@ -82,7 +82,7 @@ func TestRelistKeepsUnparsableObjectBeingProcessed(t *testing.T) {
 }
 
 // A streaming list can deliver live watch events before its final bookmark.
-func TestChangesDuringAListCountAsPartOfIt(t *testing.T) {
+func TestWatchEventsDuringStreamingListAreMergedIntoTheList(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@1 =b/u2@2 +c/u3@5 -a/u1@6 ~b/u2@7 commit@7")
 	r.expect("c Added u3@5 →1", "a Deleted u1@6 →1", "b Updated u2@7 →7")
@@ -164,7 +164,7 @@ func TestOnlyDeltasOfFirstListAreMarkedInitial(t *testing.T) {
 	r.expect("a Updated u1@2 →1", "b Added u2@2 →3")
 }
 
-// Guarantee 9: a resync replays the cache.
+// Guarantee 9: a resync queues a Sync delta for each cached object that has no queued delta.
 // Corresponds to client-go's DeltaFIFO resync tests.
 func TestResyncQueuesSyncForKeysWithoutDeltas(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "d", "u4", "1"))
@@ -172,7 +172,7 @@ func TestResyncQueuesSyncForKeysWithoutDeltas(t *testing.T) {
 	r.expect("b Updated u2@2 →2", "d Deleted u4@3 →3", "new Added u5@4 →4", "a Sync u1 →4", "c Sync u3 →4")
 }
 
-func TestChangeReplacesPendingSync(t *testing.T) {
+func TestObjectChangeReplacesQueuedResyncDelta(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"), obj(t, "d", "u4", "1"))
 	r.do("resync ~a/u1@2 -b/u2@3 +c/u9@4")
 	r.expect("a Updated u1@2 →1", "b Deleted u2@3 →1", "c Deleted u3 unseen Added u9@4 →1", "d Sync u4 →4")

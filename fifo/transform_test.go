@@ -28,7 +28,7 @@ func TestTransformRunsOncePerNewVersion(t *testing.T) {
 	r := newFixture(t, fifo.Config{Transform: counted(&calls, "")})
 	r.do("begin =a/u1@1 =b/u2@2 commit@3")
 	r.pop()
-	r.do("begin =a/u1@1 =b/u2@4 commit@5 resync begin =a/u1@1 commit@6") // the last list lacks b, so its deletion has no object to transform
+	r.do("begin =a/u1@1 =b/u2@4 commit@5 resync begin =a/u1@1 commit@6") // the last list deletes "b" without calling the transform
 	r.pop()
 	r.do("-a/u1@7")
 	r.pop()
@@ -80,7 +80,7 @@ func TestTransformErrorAffectsOnlyOneObject(t *testing.T) {
 	r.expect("Bookmark →5", "c Updated u3@6 →6")
 }
 
-// Without recovery, one bad object would crash every process that lists it.
+// The FIFO must recover from a panic in the transform. Otherwise one bad object would crash every process that lists it.
 func TestTransformPanicBecomesError(t *testing.T) {
 	r := newFixture(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
 		if o.Key().Name == "bad" {

@@ -13,7 +13,7 @@ import (
 	"millrace/workqueue"
 )
 
-// A change to a pod enqueues the TaskRun that owns it, with the cause.
+// A change to a pod enqueues the TaskRun that owns it. The queue also records which event triggered the enqueue.
 func ExampleEnqueueOwner() {
 	scan := func(text string) *wire.Object {
 		o, err := wire.Scan(wire.JSON, []byte(text))

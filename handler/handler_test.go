@@ -84,9 +84,9 @@ func merged(n int, c indexer.Change) indexer.Change {
 	return c
 }
 
-// Guarantee 2: initial and resync changes get low priority.
-// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
-func TestEnqueueSetsPriorityAndCause(t *testing.T) {
+// Guarantee 2: objects from the initial list or a resync are enqueued at low priority.
+// Guarantee 3: a deletion or a new generation is enqueued as urgent, which skips the key's retry backoff.
+func TestEnqueueChoosesPriorityByEventTypeAndRecordsTheEvent(t *testing.T) {
 	b := &recordingQueue{}
 	h := Enqueue("taskruns", b)
 	one, status, spec := object(t, "1", 1), object(t, "2", 1), object(t, "3", 2)
@@ -109,7 +109,7 @@ func TestEnqueueSetsPriorityAndCause(t *testing.T) {
 	b.expect(t, "add default/a: taskruns generic")
 }
 
-// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
+// Guarantee 3: a recreated object does not inherit the failure count of the deleted object with the same name.
 func TestRecreatedObjectResetsFailures(t *testing.T) {
 	b := &recordingQueue{}
 	h := Enqueue("taskruns", b)
@@ -131,7 +131,7 @@ const (
 
 var taskRun = schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}
 
-// Guarantee 5: every matching owner is enqueued.
+// Guarantee 5: a change to an object enqueues each of its current and previous owners that has the configured group and kind.
 func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueOwner("pods", taskRun, b)
@@ -149,7 +149,7 @@ func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
 	b.expect(t, "add default/c: pods create a →1")
 }
 
-// Guarantee 5: every matching owner is enqueued.
+// Guarantee 5: a change to an object enqueues each of its current and previous owners that has the configured group and kind.
 func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueOwner("pods", taskRun, b)
@@ -160,7 +160,7 @@ func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 		"add default/x: pods update a 1→2")
 }
 
-// Guarantee 5: every matching owner is enqueued.
+// Guarantee 5: a change to an object enqueues each of its current and previous owners that has the configured group and kind.
 func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueClusterOwner("pods", schema.GroupKind{Kind: "Node"}, b)
@@ -171,7 +171,7 @@ func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
 }
 
 // Guarantee 4: by default, a change to a child object does not end its owner's backoff.
-func TestChildChangeIsUrgentOnlyByPredicate(t *testing.T) {
+func TestChildChangeEnqueuesOwnerUrgentlyOnlyIfPredicateMatches(t *testing.T) {
 	b := &recordingQueue{}
 	ended := func(c indexer.Change) bool { return c.New != nil && c.New.ResourceVersion() == "9" }
 	h := EnqueueOwner("pods", taskRun, b, ended)
@@ -214,8 +214,8 @@ func TestNilObjectStillEnqueuesKey(t *testing.T) {
 	}
 }
 
-// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
-func TestEnqueueAcceptsUrgentPredicates(t *testing.T) {
+// Guarantee 3: an update that matches a caller's predicate is enqueued as urgent, which skips the key's retry backoff.
+func TestUpdateMatchingCustomPredicateIsEnqueuedAsUrgent(t *testing.T) {
 	b := &recordingQueue{}
 	h := Enqueue("taskruns", b, func(c indexer.Change) bool { return true })
 	h(updated(object(t, "1", 1), object(t, "2", 1)))
@@ -235,7 +235,7 @@ func TestEnqueueMappedEnqueuesEveryMappedKey(t *testing.T) {
 	b.expect(t, "urgent n/1: tasks update a 1→2 ×2", "urgent m/2: tasks update a 1→2 ×2")
 }
 
-func TestWhenFiltersChangesByPredicate(t *testing.T) {
+func TestHandlerReceivesOnlyChangesThatMatchPredicate(t *testing.T) {
 	b := &recordingQueue{}
 	h := When(predicate.Not(predicate.Dependent), Enqueue("pods", b))
 	h(deleted(object(t, "1", 1)))
@@ -286,7 +286,7 @@ func BenchmarkEnqueueOwner(b *testing.B) {
 }
 
 // Guarantee 7: WhenElse passes the changes that its predicate rejects to a second handler.
-func TestWhenElseReportsDroppedKeys(t *testing.T) {
+func TestChangesRejectedByPredicateGoToFallbackHandler(t *testing.T) {
 	var queue, dropped recordingQueue
 	to := func(q Queue) func(indexer.Change) {
 		return EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, q)
@@ -302,7 +302,7 @@ func TestWhenElseReportsDroppedKeys(t *testing.T) {
 }
 
 // Guarantee 8: an enqueue records when its watch event was received.
-func TestCauseRecordsReceiveTime(t *testing.T) {
+func TestEnqueueRecordsWhenWatchEventWasReceived(t *testing.T) {
 	received := time.Now().Add(-time.Second)
 	var got time.Time
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: workqueue.Trace[types.NamespacedName]{

@@ -118,8 +118,8 @@ func ExampleAddIndex() {
 	// 0 decoded
 }
 
-// Of 100 pods, only one is in use, so the other 99 are compressed. A real program calls Run, which sweeps once a
-// minute. This example calls Sweep directly.
+// Of 100 pods, only one is in use, so the other 99 are compressed. A real program calls Run, which looks for idle objects once a
+// minute. This example calls Sweep to compress them immediately.
 func ExamplePacker() {
 	pods := indexer.New("pods")
 	for i := range 100 {
@@ -132,7 +132,7 @@ func ExamplePacker() {
 	}
 	packer := indexer.NewPacker(pods, indexer.PackConfig{
 		After: time.Minute,
-		Live:  func(o *wire.Object) bool { return o.Key().Name == "pod-42" }, // for example, its run is still active
+		Live:  func(o *wire.Object) bool { return o.Key().Name == "pod-42" }, // keep this pod uncompressed, as if it were running
 	})
 	before := pods.Stats()
 	for range 2 {

@@ -42,7 +42,7 @@ func TestIndexTracksObjectChanges(t *testing.T) {
 	}
 }
 
-// Guarantee 12: a panic in an index function is contained.
+// Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
 // The object is left out of that index only, and stays in the cache.
 func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	picky := func(o *wire.Object, add func(string)) {
@@ -85,15 +85,15 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	expect("a", "picky b panic: boom: yes, picky late panic: boom: early", 2)
 	x.Apply(entry("a", "", updated(obj(t, "a", "u1", "4", "bad=now")))) // must also remove the old index entries
 	expect("", "picky a panic: boom: now, picky b panic: boom: yes, picky late panic: boom: early", 3)
-	x.Apply(entry("b", "", updated(obj(t, "b", "u3", "5")))) // b can be indexed again
+	x.Apply(entry("b", "", updated(obj(t, "b", "u3", "5")))) // the index function does not panic on this version
 	x.Apply(entry("late", "", deleted(obj(t, "late", "u2", "6"))))
 	expect("b", "picky a panic: boom: now", 3)
 	x.Apply(entry("a", "", deleted(obj(t, "a", "u1", "7")), added(obj(t, "a", "u9", "8"))))
 	expect("a b", "", 3)
 }
 
-// Guarantee 12: a panic in an index function is contained.
-// An impure index function may panic on an object that it indexed earlier. The indexer must then remove the
+// Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
+// A non-deterministic index function may panic on an object that it indexed earlier. The indexer must then remove the
 // object's entries without knowing its index values.
 func TestImpureIndexFunctionLeavesNoStaleEntries(t *testing.T) {
 	broken := false
@@ -162,7 +162,7 @@ func TestDuplicateIndexNamePanics(t *testing.T) {
 	indexer.AddIndex(x, "app", indexer.Label("tier"))
 }
 
-// Guarantee 7: unused memory is freed.
+// Guarantee 7: the cache frees the memory of deleted objects and unused index values.
 func TestIndexValueWithoutObjectsIsRemoved(t *testing.T) {
 	x := indexer.New("pods")
 	runs := indexer.AddIndex(x, "run", indexer.Label("run"))
@@ -186,7 +186,7 @@ func TestIndexValueWithoutObjectsIsRemoved(t *testing.T) {
 	if runs.Values() != 0 {
 		t.Errorf("%d values left", runs.Values())
 	}
-	// Allow for the capacity of the maps, but not for 20,000 empty sets.
+	// The heap limit allows for spare map capacity, but is exceeded if each of the 20,000 unused index values leaks an empty set.
 	if grown := heapInUse() - heap; grown > n*200 {
 		t.Errorf("%d bytes more than before", grown)
 	}
@@ -204,7 +204,7 @@ func heapInUse() int64 {
 	return int64(m.HeapAlloc)
 }
 
-func TestShrinkingBucketStaysSorted(t *testing.T) {
+func TestIndexKeysStaySortedAfterManyDeletions(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	for i := range 500 {

@@ -7,8 +7,8 @@ import (
 	"millrace/indexer"
 )
 
-// Guarantee 1: Apply is deterministic.
-func TestApplyReturnsChanges(t *testing.T) {
+// Guarantee 1: applying the same deltas always produces the same cache contents and change notifications.
+func TestApplyingDeltasReturnsMatchingChangeNotifications(t *testing.T) {
 	old := obj(t, "a", "u1", "1")
 	now := obj(t, "a", "u1", "2")
 	next := obj(t, "a", "u2", "3")
@@ -54,7 +54,7 @@ func TestApplyReturnsChanges(t *testing.T) {
 	}
 }
 
-func TestChangeCopiesDeltaFlags(t *testing.T) {
+func TestNotificationKeepsInitialListFlagAndMergeCountOfDelta(t *testing.T) {
 	d := added(obj(t, "a", "u1", "1"))
 	d.Initial, d.Merged = true, 4
 	if got := showAll(indexer.New("things").Apply(entry("a", "", d))); got != "create a - u1@1 initial +4" {
@@ -62,14 +62,14 @@ func TestChangeCopiesDeltaFlags(t *testing.T) {
 	}
 }
 
-func TestChangeObjectReturnsNewOrOld(t *testing.T) {
+func TestNotificationReturnsOldObjectOnlyIfThereIsNoNewOne(t *testing.T) {
 	old, now := obj(t, "a", "u1", "1"), obj(t, "a", "u1", "2")
 	if (indexer.Change{Old: old, New: now}).Object() != now || (indexer.Change{Old: old}).Object() != old {
 		t.Error("Object must return New if it is set, and Old otherwise")
 	}
 }
 
-// Guarantee 10: Stats are exact.
+// Guarantee 10: the cache's statistics match its contents exactly.
 func TestStatsTrackCacheContents(t *testing.T) {
 	a, b := obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2", "app=web")
 	bigger := obj(t, "a", "u1", "3", "app=web", "tier=front")
@@ -94,7 +94,7 @@ func TestStatsTrackCacheContents(t *testing.T) {
 	expect(0, 0, cut.Saved())
 }
 
-// Guarantee 6: lists are sorted snapshots.
+// Guarantee 6: listing the cache returns a consistent snapshot, sorted by key.
 func TestObjectsAreSortedByKey(t *testing.T) {
 	x := indexerWith(t, obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"),
 		scan(t, `{"metadata":{"namespace":"m","name":"z"}}`), scan(t, `{"metadata":{"namespace":"o","name":"a"}}`))

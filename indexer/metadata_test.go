@@ -35,7 +35,7 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 	return runs
 }
 
-// Glance must return the same metadata for compressed and uncompressed objects.
+// Glance, which reads an object's metadata without decompressing it, must return the same values as for an uncompressed object.
 func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	scanner := wire.NewScanner(succeeded)

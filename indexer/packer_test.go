@@ -68,7 +68,7 @@ func expectPacked(t *testing.T, x *indexer.Indexer, plain, packed int) {
 	}
 }
 
-// after advances the clock by d, plus one second for a due sweep to finish.
+// after advances the clock by d, plus one second so that a background compression pass can finish.
 func after(d time.Duration) {
 	time.Sleep(d + time.Second)
 	synctest.Wait()
@@ -101,7 +101,7 @@ func TestIdleObjectIsCompressedUntilReadTwice(t *testing.T) {
 		}
 		read("p001")
 		expectPacked(t, x, 0, 100)
-		after(11 * time.Minute) // the previous read no longer counts as recent
+		after(11 * time.Minute) // wait until the object counts as idle again after the previous read
 		read("p001")
 		expectPacked(t, x, 0, 100)
 		after(5 * time.Minute)
@@ -146,7 +146,7 @@ func TestFirstSweepCompressesInitialList(t *testing.T) {
 		put(x, pod(t, "new", "900", "Running"))
 		x.Apply(entry("p003", "", updated(pod(t, "p003", "901", "Succeeded"))))
 		after(20 * time.Second)
-		expectPacked(t, x, 4, 97) // p042, p002, new and p003 stay uncompressed
+		expectPacked(t, x, 4, 97) // the pods named "p042", "p002", "p003" and "new" stay uncompressed
 		x.Object(key("p004"))
 		x.Object(key("p004"))
 		expectPacked(t, x, 4, 97)
@@ -249,8 +249,7 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 		})
 	}
 	all.Go(func() {
-		// Each sweep blocks the list, so sweep only once per 50 objects. A sweep per object would take minutes on
-		// one CPU.
+		// A compression pass blocks the initial list, so run one only per 50 objects. One per object would take minutes on a single CPU.
 		for next := 0; ctx.Err() == nil; time.Sleep(50 * time.Microsecond) {
 			if n := x.Stats().Objects; n >= min(next, len(pods)) {
 				next = n + 50
@@ -282,15 +281,15 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	}
 }
 
-// An object that is read during a sweep stays uncompressed, and must not count towards the bytes freed.
-func TestCompressionStatsExcludeObjectsReadDuringSweep(t *testing.T) {
+// An object that is read during a compression pass stays uncompressed, and must not count towards the bytes freed.
+func TestCompressionStatsExcludeObjectsReadDuringCompression(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		listed(x, makePods(t, 100)...)
 		var reported indexer.Sweep
 		packer := indexer.NewPacker(x, indexer.PackConfig{
 			Live: func(o *wire.Object) bool {
-				if o.Key().Name == "p099" { // the last object that the sweep examines
+				if o.Key().Name == "p099" { // the last object that the compression pass examines
 					for range 3 {
 						x.Object(key("p007"))
 					}
@@ -316,7 +315,7 @@ func TestCompressionStatsExcludeObjectsReadDuringSweep(t *testing.T) {
 	})
 }
 
-func TestSlowSweepTraceHookDoesNotBlockInitialList(t *testing.T) {
+func TestSlowCompressionTraceHookDoesNotBlockInitialList(t *testing.T) {
 	x := indexer.New("things")
 	pods := makePods(t, 100)
 	listed(x, pods...)
@@ -381,7 +380,7 @@ func TestObjectsInUseAreNotCompressedDuringInitialList(t *testing.T) {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-func TestLiveObjectIsNotCompressed(t *testing.T) {
+func TestObjectMarkedAsInUseIsNotCompressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexerWith(t, makePods(t, 80)...)
 		var done atomic.Bool
@@ -465,7 +464,7 @@ func TestNothingIsCompressedUntilDictionaryIsTrained(t *testing.T) {
 		after(5 * time.Minute)
 		expectPacked(t, x, 0, 70)
 		put(x, pod(t, "one-more", "99", "Succeeded"))
-		after(5 * time.Minute) // the dictionary exists now, so a single object is compressed
+		after(5 * time.Minute) // once the compression dictionary is trained, even one idle object is enough to compress
 		expectPacked(t, x, 0, 71)
 	})
 }
@@ -480,7 +479,7 @@ func noise(seed uint64, n int) string {
 	return string(b)
 }
 
-// recordSweeps starts a Packer and records every sweep that finds idle objects.
+// recordSweeps starts background compression and records the statistics of every pass that finds idle objects.
 func recordSweeps(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 	t.Helper()
 	var sweeps []indexer.Sweep
@@ -493,7 +492,7 @@ func recordSweeps(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-// The Packer trains a new dictionary once the bytes lost to a worse compression ratio exceed a dictionary's size.
+// When new objects compress poorly, the Packer trains a new dictionary as soon as the wasted bytes exceed the size of a dictionary.
 // The old dictionary is freed with the last object that uses it.
 func TestStaleCompressionDictionaryIsReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -590,7 +589,7 @@ func TestPackerStopsPromptly(t *testing.T) {
 }
 
 // This test runs readers, a writer and compression concurrently so that the race detector can check them.
-func TestConcurrentReadsWritesAndCompression(t *testing.T) {
+func TestConcurrentReadsWritesAndCompressionDoNotRace(t *testing.T) {
 	pods := makePods(t, 100)
 	x := indexerWith(t, pods...)
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -615,8 +614,7 @@ func TestConcurrentReadsWritesAndCompression(t *testing.T) {
 			done <- struct{}{}
 		}()
 	}
-	// Scheduling decides whether a read falls between two sweeps, so loop until objects were both compressed and
-	// decompressed.
+	// The interleaving depends on goroutine scheduling, so loop until at least one compression and one decompression have happened.
 	met := func() bool { s := x.Stats(); return s.Packs > 0 && s.Unpacks > 0 }
 	for i := 0; i < 25 || i < 5000 && !met(); i++ {
 		if i%5 == 4 { // pause the readers, which could otherwise keep every object from being compressed

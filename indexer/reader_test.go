@@ -53,7 +53,7 @@ func TestReaderListsInKeyOrder(t *testing.T) {
 	}
 }
 
-// Guarantee 9: a decode error affects one object.
+// Guarantee 9: an object that fails to decode does not prevent reading other objects.
 func TestDecodeErrorAffectsOnlyOneObject(t *testing.T) {
 	bad := scan(t, `{"metadata":{"namespace":"n","name":"bad"},"spec":{"nodeName":7}}`)
 	x := indexerWith(t, obj(t, "a", "u1", "1"), bad, obj(t, "c", "u3", "1"))

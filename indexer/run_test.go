@@ -60,7 +60,7 @@ func synced(x *indexer.Indexer) bool {
 	}
 }
 
-// Guarantee 4: handlers run in order after the update.
+// Guarantee 4: event handlers run one at a time, in order, after the cache has been updated.
 func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reported []string
@@ -216,7 +216,7 @@ func TestResyncReplaysCacheToHandlers(t *testing.T) {
 	})
 }
 
-// Guarantee 12: a panic in an index function is contained.
+// Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
 func TestRunLogsFirstFailureOfEachIndex(t *testing.T) {
 	x := indexer.New("things")
 	indexer.AddIndex(x, "picky", func(*wire.Object, func(string)) { panic("boom") })

@@ -14,7 +14,7 @@ import (
 	"millrace/indexer"
 )
 
-func TestKeyOfWrongScopeIsLoggedOnce(t *testing.T) {
+func TestLookupThatConfusesNamespacedAndClusterScopeIsLoggedOnce(t *testing.T) {
 	for _, c := range []struct{ cached, requested, want string }{
 		{"", "ci", "with handler.EnqueueClusterOwner"},
 		{"ci", "", "with handler.EnqueueOwner"},

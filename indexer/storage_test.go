@@ -57,7 +57,7 @@ func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 	}
 }
 
-// Guarantee 6: lists are sorted snapshots.
+// Guarantee 6: listing the cache returns a consistent snapshot, sorted by key.
 func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 	x := indexer.New("things")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -103,7 +103,7 @@ func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 	}
 }
 
-// Guarantee 6: lists are sorted snapshots.
+// Guarantee 6: listing the cache returns a consistent snapshot, sorted by key.
 // The namespaces sort next to each other, and include the empty one of cluster-scoped objects.
 func TestListReturnsOnlyOneNamespace(t *testing.T) {
 	for _, each := range []int{1, 30} { // small results are copied, large ones use a snapshot
@@ -126,7 +126,7 @@ func TestListReturnsOnlyOneNamespace(t *testing.T) {
 	}
 }
 
-// Guarantee 7: unused memory is freed.
+// Guarantee 7: the cache frees the memory of deleted objects and unused index values.
 // Go maps and slices keep their peak capacity, so the indexer has to shrink them itself.
 func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	const n = 40000
@@ -158,7 +158,7 @@ func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	runtime.KeepAlive(objects)
 }
 
-// Guarantee 7: unused memory is freed.
+// Guarantee 7: the cache frees the memory of deleted objects and unused index values.
 // The objects stay cached, but their 20,000 distinct index values collapse into one.
 func TestIndexShrinksWhenValuesDisappear(t *testing.T) {
 	const n = 20000

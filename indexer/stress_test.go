@@ -19,7 +19,7 @@ import (
 
 // This test runs a producer, resyncs, the indexer, a handler and readers concurrently so that the race detector
 // can check them.
-func TestConcurrentProducerIndexerAndReaders(t *testing.T) {
+func TestConcurrentProducerIndexerAndReadersDoNotRace(t *testing.T) {
 	x := indexer.New("things")
 	byApp := indexer.AddIndex(x, "app", indexer.Label("app"))
 	f := fifo.New(x, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {

@@ -31,7 +31,7 @@ func TestWaitForReturnsImmediatelyIfVersionIsReached(t *testing.T) {
 	}
 }
 
-// Guarantee 8: WaitFor provides read-your-writes.
+// Guarantee 8: once WaitFor succeeds, the cache contains every change up to the requested resourceVersion.
 func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
@@ -59,7 +59,7 @@ func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 				}
 			}
 		}
-		expect() // the cache has no resourceVersion yet
+		expect() // no WaitFor call may return while the cache has no resourceVersion
 		at(x, "8")
 		expect()
 		x.Apply(entry("a", "", added(obj(t, "a", "u1", "12")))) // an object's own version does not advance the cache's version
@@ -163,7 +163,7 @@ func TestCacheResourceVersionCanGoBackward(t *testing.T) {
 	}
 }
 
-// Guarantee 8: WaitFor provides read-your-writes.
+// Guarantee 8: once WaitFor succeeds, the cache contains every change up to the requested resourceVersion.
 func TestCanceledWaiterIsRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
@@ -180,7 +180,7 @@ func TestCanceledWaiterIsRemoved(t *testing.T) {
 		if got := x.Waiters(); got != 30 {
 			t.Errorf("%d waiters, want 30", got)
 		}
-		at(x, "13") // releases the waiters for 11, 12 and 13
+		at(x, "13") // unblocks the WaitFor calls for resourceVersions 11, 12 and 13
 		synctest.Wait()
 		if got := x.Waiters(); got != 21 {
 			t.Errorf("%d wait for more than 13", got)

@@ -34,7 +34,7 @@ func (f facts) object(tb testing.TB) *wire.Object {
 }
 
 // Guarantee 1: updates with a nil object are not filtered out.
-// Guarantee 2: merged events are evaluated together.
+// Guarantee 2: if several events were merged into one, a predicate compares the state before the first with the state after the last.
 // Guarantee 3: an update that changes the UID is not filtered out.
 // Guarantee 6: each predicate behaves as the table in doc.go specifies.
 func TestPredicatesMatchDocumentedTable(t *testing.T) {
@@ -102,7 +102,7 @@ func check(t *testing.T, what string, got, want bool) {
 	}
 }
 
-// Guarantee 5: And and Or short-circuit.
+// Guarantee 5: the And and Or combinators stop evaluating predicates as soon as the result is known.
 func TestCombinatorsShortCircuit(t *testing.T) {
 	asked := ""
 	say := func(name string, answer bool) Func {

@@ -14,7 +14,7 @@ type currentCache struct{}
 func (*currentCache) WaitFor(context.Context, string) error { return nil }
 func (*currentCache) Rewinds() int                          { return 0 }
 
-func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
+func TestReadYourWritesTrackerForgetsKeysWithoutPendingWrites(t *testing.T) {
 	g, cache := NewGate(), &currentCache{}
 	for _, name := range []string{"a", "b", "c"} {
 		key := types.NamespacedName{Name: name}
@@ -32,7 +32,7 @@ func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
 	}
 }
 
-func TestHotLoopStateIsBounded(t *testing.T) {
+func TestHotLoopDetectorUsesBoundedMemory(t *testing.T) {
 	var l hotLoopDetector
 	var e recentWrites
 	now := time.Now()
@@ -42,7 +42,7 @@ func TestHotLoopStateIsBounded(t *testing.T) {
 		l.recordReconcile(key, true, now)
 		e.record(key, strconv.Itoa(i))
 	}
-	if len(l.streaks) > 2*minStreakPruneThreshold { // only 1,000 keys were reconciled in the last ten seconds
+	if len(l.streaks) > 2*minStreakPruneThreshold { // the detector should track only about the 1,000 most recent keys
 		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minStreakPruneThreshold)
 	}
 	if len(e.versionsByKey) > maxRecentKeys || len(e.insertionOrder) > maxRecentKeys {

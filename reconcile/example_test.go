@@ -12,8 +12,7 @@ import (
 	"millrace/workqueue"
 )
 
-// A pool with one worker and a key that needs three attempts. The last of them
-// stops the pool, as a signal would.
+// This example runs one worker, which reconciles a key three times. The third reconcile stops the pool, as SIGTERM would.
 func Example() {
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "foo"})
 	ctx, stop := context.WithCancel(context.Background())
@@ -42,7 +41,7 @@ func Example() {
 	})
 
 	q.AddLow(types.NamespacedName{Namespace: "ci", Name: "bar"}, workqueue.Cause{Source: "foos", Event: "initial"})
-	close(synced) // an indexer does this after processing its initial list
+	close(synced) // mark the cache as synced, as an indexer does after its initial list
 	fmt.Println("stopped:", pool.Run(ctx))
 	// Output:
 	// reconcile ci/bar because of [foos initial]

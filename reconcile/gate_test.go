@@ -97,7 +97,7 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// Guarantee 8: a reconcile sees its own writes.
+// Guarantee 8: a reconcile waits until the caches contain the writes of the key's previous reconcile.
 func TestReconcileWaitsForOwnWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
@@ -130,9 +130,9 @@ func TestReconcileWaitsForOwnWrites(t *testing.T) {
 	})
 }
 
-// Guarantee 8: a reconcile sees its own writes.
+// Guarantee 8: a reconcile waits until the caches contain the writes of the key's previous reconcile.
 // After three timed-out waits for the cache, the key is reconciled anyway and must read from the API server.
-func TestStalledCacheBecomesUntrusted(t *testing.T) {
+func TestKeyStopsWaitingForStalledCacheAfterThreeTimeouts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -192,7 +192,7 @@ func TestShutdownInterruptsWaitForCache(t *testing.T) {
 	})
 }
 
-func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
+func TestReconcileWaitsUntilEachCacheHasItsLatestWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, runs, gate := newCache(1), newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "9")
@@ -213,7 +213,7 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 		if err := wait(); err != nil {
 			t.Error(err)
 		}
-		pods.moveTo(1) // a rollback does not affect writes that the cache already observed
+		pods.moveTo(1) // the cache already saw the writes, so lowering its resourceVersion must not make Wait block again
 		if err := wait(); err != nil {
 			t.Error(err)
 		}
@@ -224,7 +224,7 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 }
 
 // Completing the wait for one write must not clear a newer write recorded during that wait.
-func TestWriteDuringWaitStaysPending(t *testing.T) {
+func TestWriteRecordedDuringCacheWaitBlocksTheNextWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "2")
@@ -244,7 +244,7 @@ func TestWriteDuringWaitStaysPending(t *testing.T) {
 
 // After an etcd restore, resourceVersions go backward. The cache may take days to reach the old version, which by
 // then belongs to a different write. The reconciler must read from the API server instead of waiting.
-func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
+func TestReconcileMustBypassCacheAfterEtcdRestore(t *testing.T) {
 	for _, when := range []string{"before the wait", "during the wait"} {
 		synctest.Test(t, func(t *testing.T) {
 			pods, gate := newCache(10), reconcile.NewGate()
@@ -257,12 +257,12 @@ func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 				}
 				doubted = time.Since(begun)
 				gate.Clear(k)
-				gate.Wrote(k, pods, "8") // after the restore
+				gate.Wrote(k, pods, "8") // a write after the etcd restore gets a lower resourceVersion
 				return reconcile.Result{}, nil
 			}
 			if when == "before the wait" {
 				pods.moveTo(7)
-				pods.moveTo(13) // the restored server passes version 12 again
+				pods.moveTo(13) // after the etcd restore, unrelated writes take the resourceVersion past 12 again
 			}
 			r := start(t, fn, reconcile.PoolConfig{Gate: gate})
 			r.q.Add(keyA, because("update"))
@@ -277,9 +277,9 @@ func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 	}
 }
 
-// After resourceVersions go backward, the Gate waits for the new write although its version is lower. The outcome
-// of the earlier write becomes unknown.
-func TestWriteAfterRollbackReplacesEarlierWrite(t *testing.T) {
+// After an etcd restore, a new write can have a lower resourceVersion than an earlier one. The next reconcile must wait for the cache
+// to show the new write, and must treat the earlier write as possibly lost.
+func TestWriteAfterEtcdRestoreIsAwaitedDespiteLowerResourceVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -299,7 +299,7 @@ func TestWriteAfterRollbackReplacesEarlierWrite(t *testing.T) {
 	})
 }
 
-func TestIncomparableVersionMakesCacheUntrusted(t *testing.T) {
+func TestReconcileMustBypassCacheIfResourceVersionsAreIncomparable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		pods.err = errors.New("not a number")
@@ -313,7 +313,7 @@ func TestIncomparableVersionMakesCacheUntrusted(t *testing.T) {
 	})
 }
 
-// Only consecutive timeouts mark the cache untrusted.
+// A key stops waiting for a lagging cache only after three consecutive timeouts, so a successful wait must reset the count.
 func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
@@ -335,9 +335,9 @@ func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	})
 }
 
-// A key with an unknown write outcome keeps its Gate entry, so a successful wait must reset the timeout count
-// explicitly.
-func TestTimeoutCountResetsWhileCacheIsUntrusted(t *testing.T) {
+// A successful wait for the cache usually deletes the key's state, including its timeout count. While a write's outcome is
+// unknown that state is kept, so the count must be reset explicitly.
+func TestSuccessfulCacheWaitResetsTimeoutCountDespiteUnknownWriteOutcome(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -352,14 +352,14 @@ func TestTimeoutCountResetsWhileCacheIsUntrusted(t *testing.T) {
 			if err := gate.Wait(within(t, time.Second), keyA); err != nil {
 				t.Fatal(err)
 			}
-			gate.Wrote(keyA, pods, fmt.Sprint(i+1)) // the reconcile writes again before it calls Clear
+			gate.Wrote(keyA, pods, fmt.Sprint(i+1)) // a pending write keeps Clear from deleting the key's timeout count
 			gate.Clear(keyA)
 			pods.moveTo(i + 1)
 		}
 	})
 }
 
-func TestCacheStaysUntrustedForKeyUntilCleared(t *testing.T) {
+func TestKeyWithUnknownWriteOutcomeBypassesCacheUntilFlagIsCleared(t *testing.T) {
 	pods, gate := newCache(5), reconcile.NewGate()
 	gate.Doubt(keyA)
 	gate.Wrote(keyA, pods, "4")

@@ -85,7 +85,7 @@ func TestOwnWriteHotLoopIsThrottled(t *testing.T) {
 		r.q.Add(keyA, because("create"))
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()
-		if runs < 20 || runs > 45 { // 10 unthrottled, 9 in the first minute, then 2 per minute
+		if runs < 20 || runs > 45 { // expect 10 reconciles before throttling starts, 9 more in the first minute, then 2 per minute
 			t.Errorf("%d runs in ten minutes", runs)
 		}
 		if alarms := r.pool.Alarms(); len(alarms) != 1 || alarms[0].Kind != reconcile.HotLoop {

@@ -17,7 +17,7 @@ func at(second int) metav1.Time {
 	return metav1.NewTime(time.Date(2026, 1, 1, 0, 0, second, 0, time.UTC))
 }
 
-// Guarantee 13: SetCondition validates and keeps transition times.
+// Guarantee 13: SetCondition rejects invalid conditions, and changes lastTransitionTime only when the status changes.
 func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	conditions := []metav1.Condition{{Type: "Other", Status: "True", Reason: "Fine", LastTransitionTime: at(1)}}
 	steps := []struct {
@@ -70,7 +70,7 @@ func TestMissingTransitionTimeIsFilledIn(t *testing.T) {
 	}
 }
 
-// Guarantee 13: SetCondition validates and keeps transition times.
+// Guarantee 13: SetCondition rejects invalid conditions, and changes lastTransitionTime only when the status changes.
 // Reasons must be CamelCase, because tools match on them.
 func TestInvalidConditionIsRejected(t *testing.T) {
 	for _, c := range []metav1.Condition{
@@ -92,7 +92,7 @@ func TestInvalidConditionIsRejected(t *testing.T) {
 
 var fooKind = schema.GroupVersionKind{Group: "examples.millrace.dev", Version: "v1", Kind: "Foo"}
 
-// Guarantee 14: a child has one controller.
+// Guarantee 14: SetControllerReference never gives an object a second controller owner.
 func TestSetControllerReferenceReplacesStaleReferenceAndKeepsOthers(t *testing.T) {
 	foo := &metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}
 	yes := true
@@ -115,7 +115,7 @@ func TestSetControllerReferenceReplacesStaleReferenceAndKeepsOthers(t *testing.T
 	}
 }
 
-// Guarantee 14: a child has one controller.
+// Guarantee 14: SetControllerReference never gives an object a second controller owner.
 func TestSetControllerReferenceRejectsInvalidOwner(t *testing.T) {
 	yes := true
 	taken := []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "rs", UID: "9", Controller: &yes}}
@@ -157,7 +157,7 @@ func TestClusterScopedOwnerIsAccepted(t *testing.T) {
 	}
 }
 
-// Guarantee 15: other finalizers are preserved.
+// Guarantee 15: adding or removing a finalizer preserves the other finalizers and their order.
 func TestAddAndRemoveFinalizerPreserveOtherFinalizers(t *testing.T) {
 	const ours = "examples.millrace.dev/cleanup"
 	shared := []string{"a", "b"}

@@ -110,7 +110,7 @@ func (r *fixture) wantLog(want ...string) {
 	}
 }
 
-// Guarantee 3: results are handled as documented.
+// Guarantee 3: the worker pool handles each reconcile result as documented.
 // The test observes how the pool handles each return value and looks for a matching row in the table in doc.go.
 func TestPoolHandlesResultsAsDocumented(t *testing.T) {
 	doc, err := os.ReadFile("doc.go")
@@ -155,7 +155,7 @@ func TestPoolHandlesResultsAsDocumented(t *testing.T) {
 			}}
 			r := start(t, fn, reconcile.PoolConfig{Trace: trace})
 			r.q.Add(keyA, because("create"))
-			time.Sleep(3 * time.Second) // runs at 0, 1 and 3 s
+			time.Sleep(3 * time.Second) // long enough for the reconciles at 0, 1 and 3 s
 			synctest.Wait()
 			failures, lines := r.q.NumRequeues(keyA), len(r.log())-2
 			time.Sleep(time.Hour)
@@ -189,7 +189,7 @@ func columns(line string) []string {
 	return out
 }
 
-// Guarantee 1: sources sync before the first reconcile.
+// Guarantee 1: no reconcile starts until every informer cache has synced.
 func TestNoReconcileBeforeEverySourceIsSynced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, runs := make(chan struct{}), make(chan struct{})
@@ -220,8 +220,8 @@ func TestNoReconcileBeforeEverySourceIsSynced(t *testing.T) {
 	})
 }
 
-// Guarantee 1: sources sync before the first reconcile.
-func TestSyncErrorNamesSourceAndLastError(t *testing.T) {
+// Guarantee 1: no reconcile starts until every informer cache has synced.
+func TestCacheSyncErrorNamesTheCacheAndItsLastError(t *testing.T) {
 	forbidden := apierrors.NewForbidden(podA, "", errors.New("no RBAC rule"))
 	for _, c := range []struct {
 		last func() error
@@ -245,7 +245,7 @@ func TestSyncErrorNamesSourceAndLastError(t *testing.T) {
 	}
 }
 
-// Guarantee 2: concurrency is limited to Workers.
+// Guarantee 2: at most PoolConfig.Workers reconciles run at once.
 func TestConcurrencyMatchesWorkerCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var busy, most atomic.Int32
@@ -271,7 +271,7 @@ func TestConcurrencyMatchesWorkerCount(t *testing.T) {
 	})
 }
 
-// Guarantee 4: a panic fails only its key.
+// Guarantee 4: a reconcile that panics is retried like a failed one, and other keys are unaffected.
 func TestPanicFailsOnlyItsKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var outcomes []string
@@ -315,7 +315,7 @@ func TestPanicFailsOnlyItsKey(t *testing.T) {
 }
 
 // A panic is unintended, so the key is retried even if the panic value is a Terminal error.
-func TestPanicIsNeverTerminal(t *testing.T) {
+func TestPanicIsRetriedEvenIfItsValueIsATerminalError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -335,7 +335,7 @@ func TestPanicIsNeverTerminal(t *testing.T) {
 	})
 }
 
-// Guarantee 5: a reconcile times out.
+// Guarantee 5: a reconcile's context is cancelled after the configured timeout.
 func TestHungReconcileTimesOutAndIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var errs []error
@@ -361,13 +361,13 @@ func TestHungReconcileTimesOutAndIsRetried(t *testing.T) {
 	})
 }
 
-// Guarantee 6: the backoff depends on the error.
+// Guarantee 6: server errors, conflicts and authorization errors each have their own retry backoff limits.
 func TestServerErrorBackoffIsCappedAndRespectsRetryAfter(t *testing.T) {
 	unavailable := apierrors.NewServiceUnavailable("etcd has no leader")
 	busy := apierrors.NewTooManyRequests("later", 7)
 	for name, c := range map[string]struct {
 		err  error
-		want []int // seconds between runs
+		want []int // seconds between consecutive reconciles
 	}{
 		"server unavailable": {fmt.Errorf("get: %w", unavailable), []int{1, 2, 4, 8, 16, 30, 30, 30}},
 		"too many requests":  {busy, []int{7, 7, 7, 8, 16, 30, 30, 30}},
@@ -395,7 +395,7 @@ func TestServerErrorBackoffIsCappedAndRespectsRetryAfter(t *testing.T) {
 	}
 }
 
-func TestErrorsAreClassifiedAsServerOutages(t *testing.T) {
+func TestOnlyHTTP5xxHTTP429AndNetworkErrorsCountAsOutage(t *testing.T) {
 	refused := &url.Error{Op: "Get", URL: "https://10.0.0.1", Err: &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}}
 	for _, c := range []struct {
 		err     error
@@ -425,7 +425,7 @@ func TestErrorsAreClassifiedAsServerOutages(t *testing.T) {
 	}
 }
 
-// Guarantee 6: the backoff depends on the error.
+// Guarantee 6: server errors, conflicts and authorization errors each have their own retry backoff limits.
 func TestConflictBackoffIsCapped(t *testing.T) {
 	conflict := fmt.Errorf("patch status: %w", apierrors.NewConflict(podA, "a", errors.New("changed")))
 	for name, met := range map[string]func() (reconcile.Result, error){
@@ -459,7 +459,7 @@ func TestConflictBackoffIsCapped(t *testing.T) {
 	}
 }
 
-// Guarantee 6: the backoff depends on the error.
+// Guarantee 6: server errors, conflicts and authorization errors each have their own retry backoff limits.
 func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		given := time.Now().Add(10 * time.Minute)
@@ -569,7 +569,7 @@ func TestRunEndsWhenTheQueueIsShutDown(t *testing.T) {
 	})
 }
 
-// Guarantee 11: one log line per failure.
+// Guarantee 11: a failed reconcile logs one line, and a successful one logs nothing by default.
 func TestSuccessIsNotLoggedByDefault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
@@ -591,7 +591,7 @@ func TestSuccessIsNotLoggedByDefault(t *testing.T) {
 	})
 }
 
-// Guarantee 11: one log line per failure.
+// Guarantee 11: a failed reconcile logs one line, and a successful one logs nothing by default.
 func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -612,7 +612,7 @@ func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 }
 
 // Guarantee 12: trace hooks receive the events that triggered each reconcile.
-func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
+func TestTriggeringEventsArePassedToReconcilerAndTraceHooks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var received, traced []string
 		starts := 0
@@ -643,7 +643,7 @@ func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
 	})
 }
 
-func TestCausesIsEmptyOutsideReconcile(t *testing.T) {
+func TestContextOutsideReconcileHasNoTriggeringEvents(t *testing.T) {
 	if got := reconcile.Causes(context.Background()); got != nil {
 		t.Errorf("Causes = %v", got)
 	}
@@ -660,9 +660,9 @@ func TestTerminalErrorSurvivesWrapping(t *testing.T) {
 	}
 }
 
-// Guarantee 11: one log line per failure.
+// Guarantee 11: a failed reconcile logs one line, and a successful one logs nothing by default.
 // At verbosity 2 the log shows which events triggered each reconcile.
-func TestVerbosity2LogsCauses(t *testing.T) {
+func TestVerbosity2LogsEventsThatTriggeredReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true), ktesting.Verbosity(2)))
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logger))

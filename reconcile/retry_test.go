@@ -85,8 +85,8 @@ func TestBackoffsEndEarlyAfterOutage(t *testing.T) {
 		if served != keys {
 			t.Errorf("only %d of %d keys succeeded within 2.5 s of recovery", served, keys)
 		}
-		// Per second, allow 250 early retries (one every 4 ms), the rate limiter's 10 plus its burst of 100, and
-		// one reconcile per worker.
+		// The limit on requests per second is the sum of: 250 keys whose backoff ends early (one every 4 ms), 10 rate-limited
+		// retries, the rate limiter's burst of 100, and one reconcile for each of the 8 workers.
 		if got := most(asked, time.Second); got > 250+10+100+8 || len(asked) > keys+8 {
 			t.Errorf("%d reconciles within a second, %d in all", got, len(asked))
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // A reconcile that returns when its context expires is only slow, and must not be reported as stuck.
-func TestWorkerIgnoringContextIsStuck(t *testing.T) {
+func TestWorkerThatIgnoresContextTimeoutIsReportedAsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		unblock := make(chan struct{})
 		r := start(t, func(ctx context.Context, k key) (reconcile.Result, error) {

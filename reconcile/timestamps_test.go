@@ -11,7 +11,7 @@ func TestStartTimeUsesLocalClock(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for ahead, want := range map[time.Duration]time.Duration{
 		-time.Hour:                     -700 * time.Millisecond,
-		0:                              0, // created within the current second
+		0:                              0, // a run created just now starts at its creation time
 		time.Second:                    time.Second,
 		MaxSkew - time.Second:          MaxSkew - time.Second,
 		MaxSkew + time.Second:          -700 * time.Millisecond,

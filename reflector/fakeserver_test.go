@@ -173,7 +173,7 @@ func (s *scenario) logf(format string, args ...any) {
 	s.lines = append(s.lines, fmt.Sprintf("%v %s", time.Since(s.began), strings.Join(strings.Fields(fmt.Sprintf(format, args...)), " ")))
 }
 
-// trace installs hooks that write to the scenario's log. It preserves a test's own Failed and Moved hooks.
+// trace installs hooks that write to the scenario's log. Hooks that the test already set in Trace.Failed and Trace.Moved still run.
 func (s *scenario) trace(t *Trace) {
 	failed := t.Failed
 	t.Failed = func(f Failure) {

@@ -20,7 +20,7 @@ type freezableProxy struct {
 
 	to     string
 	mu     sync.Mutex
-	frozen chan struct{} // closed to freeze the connections made so far
+	frozen chan struct{} // closing this channel stops forwarding on all existing connections
 	conns  []net.Conn
 }
 
@@ -168,7 +168,7 @@ func (s *watchServer) next(t *testing.T) string {
 	}
 }
 
-// Guarantee 8: a silent connection is abandoned.
+// Guarantee 8: the reflector reconnects if a connection stops delivering data.
 // HTTP/2 pings detect a dead peer before the reflector's idle timeout does. By default, client-go sends a ping
 // after 30 s without a frame and waits 15 s for the reply.
 func TestPingsDetectHalfOpenConnection(t *testing.T) {
@@ -181,7 +181,7 @@ func TestPingsDetectHalfOpenConnection(t *testing.T) {
 	s.expectReconnect(t, w)
 }
 
-// Guarantee 8: a silent connection is abandoned.
+// Guarantee 8: the reflector reconnects if a connection stops delivering data.
 // Without pings, the idle timeout ends the watch. The next request may reuse the dead connection, but the one
 // after it must open a new connection.
 func TestIdleTimeoutDetectsHalfOpenConnection(t *testing.T) {

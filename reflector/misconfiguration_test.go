@@ -10,8 +10,8 @@ import (
 	"millrace/wire"
 )
 
-// Guarantee 15: Run fails if the resource has the wrong kind, but not if a single object does.
-func TestFirstObjectOfWrongKindDoesNotEndRun(t *testing.T) {
+// Guarantee 15: a misconfigured Kind stops the reflector, but a single object of an unexpected kind does not.
+func TestFirstObjectOfWrongKindDoesNotStopReflector(t *testing.T) {
 	configMap := strings.Replace(pod("a", "5"), `"Pod"`, `"ConfigMap"`, 1)
 	runScenario(t, Config{Kind: "Pod"}, []response{{event("ADDED", configMap), open}, {list("9", "", configMap, pod("b", "6"))}}, func(s *scenario) {
 		s.after(0, `
@@ -30,7 +30,7 @@ func TestFirstObjectOfWrongKindDoesNotEndRun(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a CRD's listKind need not be its kind plus "List".
+// Guarantee 15: the check for a misconfigured Kind must accept a CRD whose listKind is not its kind plus "List".
 func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
 	discovery := response{send(`{"resources":[{"name":"pods/status","kind":"Other"},{"name":"pods","kind":"Foo"}]}`)}
 	notFound, unavailable := response{fail(404, status(404, "NotFound", "", ""))}, response{fail(503, status(503, "ServiceUnavailable", "", ""))}
@@ -61,7 +61,7 @@ func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
 }
 
 // Kubernetes 1.34 returns this error message when etcd does not support watch progress notifications.
-func TestStorageWithoutStreamingListsFallsBackWithoutBackoff(t *testing.T) {
+func TestUnsupportedStreamingListFallsBackToPagingWithoutBackoff(t *testing.T) {
 	const unsupported = "a watch stream was requested by the client but the required storage feature RequestWatchProgress is disabled"
 	for message, end := range map[string]string{
 		unsupported:                     "0s LIST\n0s begin\n0s commit 9\n0s WATCH rv=9",

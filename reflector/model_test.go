@@ -115,8 +115,8 @@ func (v *mapSink) Resync()                     {}
 func (v *mapSink) Add(o *wire.Object) error    { return v.put(o) }
 func (v *mapSink) Update(o *wire.Object) error { return v.put(o) }
 
-// Found records a violation if a refetched object arrives during a list, or is older than the stored one without a
-// server restore.
+// Found receives a refetched object. It records a test failure if a list is in progress, or if the object is older than the stored
+// version. An older version is allowed once the server has been restored from a backup.
 func (v *mapSink) Found(o *wire.Object) error {
 	restored := v.restored()
 	v.mu.Lock()
@@ -239,9 +239,8 @@ func (m *model) change() {
 	m.changed = make(chan struct{})
 }
 
-// restore simulates an etcd restore from an old backup, which also drops all watches. The backup is old enough
-// that the client notices before resourceVersions catch up. No client can detect a restore after that point, which
-// is why etcdutl can bump revisions.
+// restore simulates restoring etcd from a backup: resourceVersions go backward and all watches drop. A client can detect a restore
+// only while the server's resourceVersion is below the last one it saw, so the backup is old enough to leave time for that.
 func (m *model) restore() {
 	if m.version < 400 {
 		return

@@ -120,7 +120,7 @@ func TestJSONResponseToProtobufRequestIsRead(t *testing.T) {
 // Guarantee 11: the response body, not the Accept header, determines how it is decoded.
 // An aggregated API may return 406 for any Accept header that includes protobuf. The reflector retries with JSON
 // immediately.
-func TestNotAcceptableFallsBackToJSONPermanently(t *testing.T) {
+func TestHTTP406MakesReflectorUseJSONPermanently(t *testing.T) {
 	no := fail(406, status(406, "NotAcceptable", "only the following media types are accepted: application/json", ""))
 	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{no},
@@ -146,7 +146,7 @@ func TestNotAcceptableFallsBackToJSONPermanently(t *testing.T) {
 }
 
 // If the server rejects every format, the reflector reports the error and retries with backoff.
-func TestNoAcceptableFormatBacksOff(t *testing.T) {
+func TestReflectorBacksOffIfServerRejectsEveryContentType(t *testing.T) {
 	no := response{fail(406, status(406, "NotAcceptable", "only application/yaml", ""))}
 	runScenario(t, Config{Format: wire.Protobuf}, []response{no, no, no, no}, func(s *scenario) {
 		s.after(time.Second, `
@@ -163,9 +163,9 @@ func TestNoAcceptableFormatBacksOff(t *testing.T) {
 	})
 }
 
-// KEP-5958 adds a drop parameter to the Accept header. Older servers ignore it. If a server rejects it, the
-// reflector retries without it.
-func TestDropManagedFieldsIsNegotiated(t *testing.T) {
+// With KEP-5958, the Accept header can ask the server to omit managedFields. Older servers ignore that parameter. If a server
+// rejects it, the reflector retries without it.
+func TestRequestToOmitManagedFieldsIsDroppedIfServerRejectsIt(t *testing.T) {
 	no := response{fail(406, status(406, "NotAcceptable", "drop", ""))}
 	for _, c := range []struct {
 		format  wire.Format
@@ -268,7 +268,7 @@ func TestTableResponseIsRejected(t *testing.T) {
 	})
 }
 
-// Detection must work even if the first read returns a single byte.
+// The reflector must tell JSON from protobuf even if the first read of the response returns a single byte.
 func TestFormatIsDetectedFromFirstBytes(t *testing.T) {
 	frame := binary.BigEndian.AppendUint32(nil, wire.MaxFrame-4)
 	for head, want := range map[string]wire.Format{

@@ -152,9 +152,9 @@ func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
 	})
 }
 
-// Guarantee 2: incomplete data deletes nothing.
-// An unparsable list item must not be treated as deleted. If its key is readable, the reflector calls Keep;
-// otherwise it schedules a relist. Refetching stops once a complete list lacks the key.
+// Guarantee 2: a truncated or partly unparsable list does not delete cached objects.
+// An unparsable list item must not be treated as deleted. If its name is readable, the cached object is kept and refetched;
+// otherwise the reflector schedules a relist. Refetching stops once a complete list no longer contains the object.
 func TestUnparsableListItemIsKept(t *testing.T) {
 	bad := `{"metadata":{"name":"odd","namespace":"default","resourceVersion":"6","labels":[]}}`
 	same := response{list("9", "", bad)}
@@ -206,9 +206,9 @@ func TestUnparsableListItemIsKept(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // Once the sink accepts a newer watch event, the response to an in-flight refetch may be stale and is dropped.
-func TestRefetchOlderThanEventIsDiscarded(t *testing.T) {
+func TestRefetchResponseIsDiscardedAfterNewerWatchEvent(t *testing.T) {
 	late := response{pause(2 * time.Second), list("10", "", pod("bad", "10"))}
 	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
@@ -235,10 +235,10 @@ func TestRefetchOlderThanEventIsDiscarded(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A newer event invalidates an in-flight refetch even if the sink rejects that event too. The reflector refetches
 // again at the watch's current resourceVersion.
-func TestRefetchOlderThanRejectionIsDiscarded(t *testing.T) {
+func TestRefetchResponseIsDiscardedEvenIfNewerWatchEventWasRejected(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "", pod("bad", "10"))},
@@ -327,7 +327,7 @@ func TestRefetchListsOneObjectAtExactResourceVersion(t *testing.T) {
 	})
 }
 
-func TestRefetchOfWrongObjectIsDiscarded(t *testing.T) {
+func TestRefetchResponseWithDifferentObjectIsDiscarded(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), open},
 		{list("10", "", pod("other", "7"), pod("bad", "10"))},
@@ -345,7 +345,7 @@ func TestRefetchOfWrongObjectIsDiscarded(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A server that ignores resourceVersionMatch may respond at a different resourceVersion. Using such a response, or
 // an incomplete page, could delete a live object or overwrite a newer version.
 func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
@@ -385,9 +385,9 @@ func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
 	}
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // Restarting the watch must not reset the limit of one refetch per second.
-func TestRefetchRateLimitSpansWatches(t *testing.T) {
+func TestRestartingWatchDoesNotResetRefetchRateLimit(t *testing.T) {
 	runScenario(t, Config{HealthyAfter: time.Millisecond}, []response{
 		synced("9", event("ADDED", malformed("a", "10")), event("ADDED", malformed("b", "11")), pause(1100*time.Millisecond)),
 		{list("11", "")},
@@ -407,7 +407,7 @@ func TestRefetchRateLimitSpansWatches(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // Refetches run only while a watch is open, so they add no load during an outage.
 func TestNoRefetchDuringOutage(t *testing.T) {
 	runScenario(t, Config{}, []response{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *scenario) {
@@ -421,7 +421,7 @@ func TestNoRefetchDuringOutage(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // At most maxQuarantined rejected objects are tracked, and they are refetched at one per second. A relist recovers
 // the rest.
 func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
@@ -454,7 +454,7 @@ func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
 	})
 }
 
-// Guarantee 12: refetches are bounded and never stale.
+// Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 func TestRefetchesBackOff(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
@@ -483,9 +483,9 @@ func TestRefetchesBackOff(t *testing.T) {
 	}
 }
 
-// Another rejection must not reset the refetch backoff. Otherwise an object that changes every second would be
-// refetched every second.
-func TestRepeatedRejectionKeepsRefetchSchedule(t *testing.T) {
+// If the sink rejects the same object again, its refetch backoff must not restart. Otherwise an object that changes every second
+// would be refetched every second.
+func TestRejectingObjectAgainDoesNotResetItsRefetchBackoff(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
 	f := Refusal{Key: types.NamespacedName{Name: "a"}, ResourceVersion: "1"}

@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// Guarantee 14: a recovery signal (Pulse) ends every backoff. After an outage, the first reflector to reach the
-// server wakes the others.
+// Guarantee 14: after an outage, the first reflector to reach the API server signals the others, which retry without finishing their backoff.
 func TestRecoverySignalEndsBackoffAfterOutage(t *testing.T) {
 	pulse := &Pulse{}
 	runScenario(t, Config{Pulse: pulse}, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
@@ -48,9 +47,9 @@ func TestSuccessfulRequestSendsRecoverySignal(t *testing.T) {
 	})
 }
 
-// Guarantee 14: a recovery signal (Pulse) ends every backoff. If other reflectors succeed while this one keeps
-// failing, their signals must not cause a hot loop.
-func TestRecoverySignalEndsBackoffAtMostOncePerMaxDelay(t *testing.T) {
+// Guarantee 14: a reflector retries early when another reflector reaches the API server. That must not cause a hot loop if the
+// others keep succeeding while this one keeps failing.
+func TestEarlyRetriesAfterRecoverySignalAreRateLimited(t *testing.T) {
 	pulse := &Pulse{}
 	runScenario(t, Config{Pulse: pulse}, []response{{hang}}, func(s *scenario) {
 		s.setDown(true)
@@ -73,7 +72,7 @@ func TestRecoverySignalEndsBackoffAtMostOncePerMaxDelay(t *testing.T) {
 	})
 }
 
-func TestRecoverySignalDoesNotEndRetryAfterOrClientErrorBackoff(t *testing.T) {
+func TestRecoverySignalDoesNotShortenWaitAfter4xxOrRetryAfter(t *testing.T) {
 	for name, first := range map[string]response{
 		"Retry-After": {fail(503, status(503, "ServiceUnavailable", "", `{"retryAfterSeconds":5}`))},
 		"denied":      {fail(403, status(403, "Forbidden", "no", ""))},

@@ -52,7 +52,7 @@ func TestInitialListAndWatchShareOneRequest(t *testing.T) {
 	})
 }
 
-func TestChangesDuringStreamingListArePartOfIt(t *testing.T) {
+func TestWatchEventsDuringStreamingListAreMergedIntoTheList(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), event("MODIFIED", pod("a", "8")), event("DELETED", pod("b", "9")),
 			event("BOOKMARK", bookmark("9")), endOfInitial("9"), open},
@@ -69,7 +69,7 @@ func TestChangesDuringStreamingListArePartOfIt(t *testing.T) {
 	})
 }
 
-// Guarantee 5: a healthy watch resumes at once.
+// Guarantee 5: a watch that closes normally is resumed immediately.
 // The API server closes watches every few minutes. The reflector must reconnect without a backoff or a relist.
 func TestCleanCloseResumesFromLastVersion(t *testing.T) {
 	runScenario(t, Config{}, []response{
@@ -268,9 +268,8 @@ func TestFallbackToPagingIsRemembered(t *testing.T) {
 	})
 }
 
-// Guarantee 6: there are no hot loops.
-// Retrying a streaming list that always closes early would be a hot loop. The reflector makes only three requests
-// before it backs off, even though the watch closes early too.
+// Guarantee 6: the reflector never retries in a hot loop.
+// This server closes every streaming list and watch early. The reflector must fall back to a paginated list, and back off after three requests.
 func TestWatchListClosedEarlyFallsBackToPaging(t *testing.T) {
 	closesEarly := response{event("ADDED", pod("a", "5"))}
 	runScenario(t, Config{}, []response{
@@ -340,7 +339,7 @@ func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 
 // Guarantee 7: a 410 causes a relist, and an outage does not.
 // Here the 410 arrives as an ERROR event on an open watch.
-func TestExpiredEventRelistsImmediately(t *testing.T) {
+func TestWatchEventWith410CausesImmediateRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		{event("ADDED", pod("b", "17")), endOfInitial("20"), event("ADDED", pod("c", "21")), open},
@@ -362,7 +361,7 @@ func TestExpiredEventRelistsImmediately(t *testing.T) {
 
 // Guarantee 7: a 410 causes a relist, and an outage does not.
 // Here the 410 is the HTTP response to the watch request.
-func TestExpiredResponseRelistsImmediately(t *testing.T) {
+func TestHTTP410ResponseCausesImmediateRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15")),
 		{fail(410, expiredStatus)},
@@ -414,7 +413,7 @@ func TestExpiredContinueTokenRelistsUnpaged(t *testing.T) {
 }
 
 // A slow paginated list can outlast compaction, so the watch that follows it fails with 410.
-func TestListExpiredOnCompletionRelistsUnpaged(t *testing.T) {
+func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 	gone := response{fail(410, expiredStatus)}
 	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "")}, gone,
@@ -499,7 +498,7 @@ func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 	older("too large, as a message (1.16)", 504, status(504, "Timeout", "Timeout: Too large resource version: 15, current: 7", `{"retryAfterSeconds":1}`))
 }
 
-// Guarantee 6: there are no hot loops.
+// Guarantee 6: the reflector never retries in a hot loop.
 // Guarantee 7: a 410 causes a relist, and an outage does not.
 // During an outage the backoff grows to its limit. Afterwards the watch resumes from its last resourceVersion, and
 // a healthy watch resets the backoff.
@@ -553,7 +552,7 @@ func TestOutageBacksOffAndResumesWatch(t *testing.T) {
 	})
 }
 
-// Guarantee 6: there are no hot loops.
+// Guarantee 6: the reflector never retries in a hot loop.
 // client-go resets its backoff every two minutes, even during an outage. This reflector stays at the maximum
 // delay.
 func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
@@ -576,8 +575,8 @@ func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
 	})
 }
 
-// Guarantee 6: there are no hot loops.
-// The delay can come from the HTTP header, a Status response or an ERROR event.
+// Guarantee 6: the reflector never retries in a hot loop.
+// The server can request a retry delay in the Retry-After header, in a Status response or in an ERROR event.
 func TestRetryAfterIsHonored(t *testing.T) {
 	busy := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Retry-After", "7")
@@ -763,7 +762,7 @@ func TestForbiddenIsReportedByLastError(t *testing.T) {
 	})
 }
 
-// Guarantee 8: a silent connection is abandoned.
+// Guarantee 8: the reflector reconnects if a connection stops delivering data.
 // A healthy idle watch still gets a bookmark every minute, so a longer silence suggests a dead connection.
 func TestIdleWatchTimesOut(t *testing.T) {
 	runScenario(t, Config{}, []response{
@@ -863,7 +862,7 @@ func TestTruncatedFrameIsNotDelivered(t *testing.T) {
 	}
 }
 
-// Guarantee 2: incomplete data deletes nothing.
+// Guarantee 2: a truncated or partly unparsable list does not delete cached objects.
 func TestTruncatedListIsAborted(t *testing.T) {
 	runScenario(t, Config{PagedListOnly: true}, []response{
 		{list("10", "c1", pod("a", "3"))},
@@ -888,7 +887,7 @@ func TestTruncatedListIsAborted(t *testing.T) {
 	})
 }
 
-// Guarantee 6: there are no hot loops.
+// Guarantee 6: the reflector never retries in a hot loop.
 // Watches that close immediately are retried with growing delays. A watch that delivers a new event resets the
 // delay to the minimum.
 func TestShortWatchesBackOff(t *testing.T) {
@@ -949,7 +948,7 @@ func TestResyncStartsAfterInitialList(t *testing.T) {
 }
 
 // The context is cancelled after a streaming list commits, but before the watch takes over its connection.
-func TestStopBetweenListAndWatch(t *testing.T) {
+func TestReflectorStopsIfCancelledBetweenListAndWatch(t *testing.T) {
 	runScenario(t, Config{}, []response{{pause(time.Second), endOfInitial("9"), open}}, func(s *scenario) {
 		s.mu.Lock()
 		s.commit = s.stop
@@ -978,7 +977,7 @@ func (s *slow) Resync() {
 }
 
 // The reflector must not call the sink after Run returns.
-func TestRunWaitsForAResync(t *testing.T) {
+func TestShutdownWaitsForResyncInProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := serve(t, []response{synced("9", open)})
 		sink := &slow{}
@@ -1015,7 +1014,7 @@ func lagging(w http.ResponseWriter, r *http.Request) {
 
 // Guarantee 3: a list never returns older state than was already observed.
 // After a restart, the cache must not contain objects that the previous process already saw deleted.
-func TestFirstReadIsConsistent(t *testing.T) {
+func TestInitialListUsesConsistentRead(t *testing.T) {
 	runScenario(t, Config{}, []response{{lagging}}, func(s *scenario) {
 		s.after(0, `
 			0s WATCHLIST

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestListAndWatchRequestParameters(t *testing.T) {
+func TestListAndWatchRequestsCarrySelectorsAndPagingParameters(t *testing.T) {
 	cfg := Config{Namespace: "ci", LabelSelector: "app=x,tier in (a,b)", FieldSelector: "status.phase!=Failed", PageSize: 2}
 	runScenario(t, cfg, []response{
 		{fail(422, noWatchList)},
@@ -47,8 +47,7 @@ func TestListAndWatchRequestParameters(t *testing.T) {
 	})
 }
 
-// A streaming relist sends the last observed resourceVersion as its minimum.
-func TestStreamingRelistRequestParameters(t *testing.T) {
+func TestStreamingRelistRequestsLastResourceVersionOrNewer(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		synced("20", open),
@@ -113,7 +112,7 @@ func TestNegativePageSizeDisablesPaging(t *testing.T) {
 }
 
 // Retrying cannot fix an invalid resource name.
-func TestInvalidResourceNameEndsRun(t *testing.T) {
+func TestInvalidResourceNameStopsReflector(t *testing.T) {
 	s := &scenario{t: t}
 	err := New(s.client(), "pods/status", s, Config{}).Run(t.Context())
 	if err == nil {

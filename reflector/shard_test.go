@@ -22,7 +22,7 @@ func probeResponse(shardInfo, items string) response {
 
 var shardInfo = `,"shardInfo":{"selector":"` + half + `"}`
 
-// Guarantee 13: shard support is probed.
+// Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
 func TestShardSelectorIsSentIfSupported(t *testing.T) {
 	cfg := Config{ShardSelector: half, LabelSelector: "a=b", Format: wire.Protobuf}
 	runScenario(t, cfg, []response{
@@ -64,7 +64,7 @@ func TestShardSelectorIsSentIfSupported(t *testing.T) {
 	})
 }
 
-// Guarantee 13: shard support is probed.
+// Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
 // A server without the feature ignores or rejects the shard selector. The reflector then omits the selector
 // permanently, so that all lists cover the same objects.
 func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
@@ -100,10 +100,10 @@ func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 	}
 }
 
-// Guarantee 13: shard support is probed.
+// Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
 // For custom resources, the server may apply the shard selector without returning shardInfo. Sending the selector
 // is safe if the sink also filters by shard.
-func TestShardSelectorIsSentIfSinkFilters(t *testing.T) {
+func TestShardSelectorIsSentWithoutConfirmedSupportIfClientAlsoFilters(t *testing.T) {
 	rejects := response{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {
 		reply response
@@ -125,7 +125,7 @@ func TestShardSelectorIsSentIfSinkFilters(t *testing.T) {
 
 // A transient error does not show whether the server supports sharding, so the reflector retries the check before
 // it lists.
-func TestShardProbeIsRetried(t *testing.T) {
+func TestCheckForServerSideShardingIsRetriedAfterTransientError(t *testing.T) {
 	runScenario(t, Config{ShardSelector: half, PagedListOnly: true}, []response{
 		{fail(503, "no")},
 		{send("<html>")},
@@ -157,9 +157,9 @@ func TestShardProbeIsRetried(t *testing.T) {
 	})
 }
 
-// Guarantee 8: a silent connection is abandoned.
-// After the check times out, the retry sets "Connection: close" so that a dead connection is discarded.
-func TestShardProbeAbandonsDeadConnection(t *testing.T) {
+// Guarantee 8: the reflector reconnects if a connection stops delivering data.
+// After the request that checks for sharding support times out, the retry sets "Connection: close" to discard a dead connection.
+func TestCheckForServerSideShardingAbandonsDeadConnection(t *testing.T) {
 	var closes []bool
 	note := func(_ http.ResponseWriter, r *http.Request) { closes = append(closes, r.Close) }
 	runScenario(t, Config{ShardSelector: half}, []response{{note, hang},

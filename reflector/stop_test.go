@@ -18,7 +18,7 @@ type blockingPoint struct {
 	cfg        Config
 	script     []response
 	dialBlocks bool
-	// The test recognizes the situation by the reflector's state and the number of requests in flight.
+	// The reflector has reached this blocking point when its state and its number of in-flight requests match these fields.
 	state    State
 	requests int
 }
@@ -102,7 +102,7 @@ func BenchmarkStop(b *testing.B) {
 	b.ReportMetric(0, "ns/op") // ns/op would mostly measure setup
 }
 
-// stopIn waits until the reflector reaches m, cancels it, and returns how long Run takes to return.
+// stopIn waits until the reflector blocks at the given point, cancels its context, and returns how long Run takes to return.
 func stopIn(b *testing.B, name string, m blockingPoint) time.Duration {
 	b.Helper()
 	s := newScenario(b, m.script)
@@ -129,7 +129,7 @@ func stopIn(b *testing.B, name string, m blockingPoint) time.Duration {
 	return time.Since(at)
 }
 
-// reaches reports whether the reflector gets to the situation m and stays there for about 20 ms.
+// reaches reports whether the reflector blocks at the given point and stays there for about 20 ms.
 func (s *scenario) reaches(m blockingPoint) bool {
 	const settled, timeout = 20, 5000 // milliseconds
 	lasts := 0

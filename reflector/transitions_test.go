@@ -12,12 +12,12 @@ import (
 
 // This table is the complete form of the state diagram in doc.go: the next state for each way that a request can
 // end.
-func TestTransitionForEveryStateAndEndReason(t *testing.T) {
+func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 	noon := time.Unix(0, 0)
 	for _, c := range []struct {
 		in   State
 		end  endReason
-		how  string // extra conditions, interpreted by arrange
+		how  string // preconditions that the arrange function sets up for this case
 		want string
 	}{
 		{Probing, endComplete, "", "watch-listing"},
@@ -115,7 +115,7 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 	}
 }
 
-// Guarantee 6: there are no hot loops.
+// Guarantee 6: the reflector never retries in a hot loop.
 // For every repeating sequence of three request outcomes, the reflector makes at most 12 requests between two
 // backoffs.
 func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {

@@ -37,7 +37,7 @@ func TestSelectorMatchesServerSyntax(t *testing.T) {
 	}
 }
 
-// Numbered namespace names have nearby hashes, so equal hash ranges would leave most shards empty. Ranges are sized by load instead.
+// Namespace names that differ only in a number have nearby hashes. Equal hash ranges would leave most shards empty, so ranges are sized by load.
 func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
@@ -48,7 +48,7 @@ func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
 	}
 }
 
-// A fixture holds random namespace weights, the live shards and their current assignment.
+// A fixture holds namespaces with random loads, the running shards, and the hash range assigned to each shard.
 type fixture struct {
 	*rand.Rand
 
@@ -66,7 +66,7 @@ func newFixture(seed uint64) *fixture {
 	return w
 }
 
-// cells returns the weight of each hash bucket, as the shards would report it.
+// cells returns the load in each bucket of the namespace hash space, as the shards would report it.
 func (w *fixture) cells() []Cell {
 	var reported []Cell
 	for _, s := range w.d.shards() {
@@ -136,8 +136,8 @@ func TestEveryNamespaceIsAssignedToOneShard(t *testing.T) {
 	})
 }
 
-// Guarantee 4: no shard's weight exceeds the average by more than the heaviest hash bucket.
-func TestShardsAreBalancedWithinOneHashBucket(t *testing.T) {
+// Guarantee 4: a bucket of namespace hashes cannot be split, so a shard's load may exceed the average, but by no more than the largest bucket.
+func TestShardLoadExceedsAverageByAtMostOneHashBucket(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, _ Division, buckets []Cell) error {
 		if len(w.d.Shares) != len(w.shards) {
 			return fmt.Errorf("%d shares for %d shards", len(w.d.Shares), len(w.shards))
@@ -177,8 +177,8 @@ func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	}
 }
 
-// Shard ranges are contiguous, so adding or removing one shifts its neighbours. At most half the weight may move needlessly.
-func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
+// Adding or removing a shard shifts its neighbours' hash ranges. Apart from a removed shard's own load, at most about half the load may move.
+func TestAddingOrRemovingShardMovesAtMostHalfTheLoad(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {
 			return nil
@@ -206,7 +206,7 @@ func TestShardAssignmentIsStableForUnchangedInput(t *testing.T) {
 	})
 }
 
-func TestGrownShardIsRebalanced(t *testing.T) {
+func TestOverloadedShardIsRebalanced(t *testing.T) {
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
 	for _, test := range []struct {
 		what  string

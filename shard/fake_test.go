@@ -15,7 +15,7 @@ import (
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 )
 
-// fakeLeases is an in-memory Lease client with fault switches.
+// fakeLeases is an in-memory Lease client whose requests can be made slow, hang or fail.
 type fakeLeases struct {
 	coordination.LeaseInterface
 

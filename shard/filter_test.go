@@ -44,7 +44,7 @@ func pod(t *testing.T, namespace, version string) *wire.Object {
 }
 
 // Another shard's objects are dropped. Their adds and updates become bookmarks, so the resourceVersion still advances.
-func TestFilterForwardsOwnRangeAndCountsOtherObjects(t *testing.T) {
+func TestShardFilterForwardsOwnObjectsAndCountsThoseOfOtherShards(t *testing.T) {
 	h, foreign := &recordingSink{err: errors.New("full")}, 0
 	at := Hash("ours")
 	sink := Over(h, Range{at, at + 1}, func() { foreign++ })
@@ -62,7 +62,7 @@ func TestFilterForwardsOwnRangeAndCountsOtherObjects(t *testing.T) {
 	}
 }
 
-func TestFullRangeNeedsNoFilter(t *testing.T) {
+func TestShardThatOwnsAllNamespacesDoesNotFilterEvents(t *testing.T) {
 	f := fifo.New(nil, fifo.Config{})
 	if Over(f, Range{}, nil) != reflector.Sink(f) {
 		t.Error("the FIFO was wrapped in a filter")

@@ -14,7 +14,7 @@ import (
 
 const leaderLease = "leader"
 
-// twoShardsWithLeaderLease is like twoShards, but the member also checks the Lease of an unsharded leader.
+// twoShardsWithLeaderLease sets up two shards. The returned replica also checks the leader election Lease that unsharded controllers use.
 func twoShardsWithLeaderLease(t *testing.T) (*fakeLeases, *Leases, *Member) {
 	t.Helper()
 	s, l, m := twoShards(t)
@@ -22,7 +22,7 @@ func twoShardsWithLeaderLease(t *testing.T) (*fakeLeases, *Leases, *Member) {
 	return s, l, m
 }
 
-func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
+func TestShardWaitsWhileUnshardedLeaderHoldsItsLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _, m := twoShardsWithLeaderLease(t)
 		s.setLease(t, leaderLease, "old", nil)
@@ -46,7 +46,7 @@ func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
 }
 
 // A leader Lease with this replica's own identity is left over from before a restart, so it does not block work.
-func TestMemberIgnoresReleasedOrOwnLeaderLease(t *testing.T) {
+func TestShardIgnoresLeaderLeaseThatIsReleasedOrHeldByItself(t *testing.T) {
 	for _, holder := range []string{"", "a"} {
 		s, _, m := twoShardsWithLeaderLease(t)
 		s.setLease(t, leaderLease, holder, nil)
@@ -56,7 +56,7 @@ func TestMemberIgnoresReleasedOrOwnLeaderLease(t *testing.T) {
 	}
 }
 
-// A leader acquires its Lease after the shard has claimed a range but before it starts work. The shard must not start.
+// An unsharded controller becomes leader after the shard has claimed its namespaces but before it starts reconciling. The shard must not start.
 func TestShardRechecksLeaderLeaseAfterClaimingARange(t *testing.T) {
 	s, _, m := twoShardsWithLeaderLease(t)
 	if _, ok, again, err := m.tryClaimRange(t.Context()); ok || !again || err != nil {
@@ -68,7 +68,7 @@ func TestShardRechecksLeaderLeaseAfterClaimingARange(t *testing.T) {
 	}
 }
 
-func TestMemberWaitsWhenLeaderLeaseIsUnreadable(t *testing.T) {
+func TestShardWaitsWhenLeaderLeaseIsUnreadable(t *testing.T) {
 	_, l, m := twoShardsWithLeaderLease(t)
 	l.client = unreadableLeaderLease{l.client.(*fakeLeases)}
 	for range 3 {
@@ -88,8 +88,8 @@ func (b unreadableLeaderLease) Get(ctx context.Context, name string, o metav1.Ge
 	return b.fakeLeases.Get(ctx, name, o)
 }
 
-// A leader waits for other replicas' shard claims, but ignores its own claim from before a restart.
-func TestLeaderWaitsForOtherReplicasClaims(t *testing.T) {
+// An unsharded leader waits until other replicas release their namespace ranges. It ignores a range that it held itself before a restart.
+func TestUnshardedLeaderWaitsUntilShardsReleaseTheirNamespaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeLeases()
 		s.setLease(t, leaseName(0), "a", map[string]string{rangeClaimAnnotation: Range{}.String()})
@@ -112,7 +112,7 @@ func TestLeaderWaitsForOtherReplicasClaims(t *testing.T) {
 	})
 }
 
-// A replica that holds a shard Lease will soon be assigned namespaces, and a rolling update must wait for that.
+// A replica with a shard Lease but no namespaces yet must report not ready, so that a rolling update waits until it has some.
 func TestShardWithoutNamespaceRangeIsNotReady(t *testing.T) {
 	s, _, m := twoShards(t)
 	s.setLease(t, DivisionLease, "b", map[string]string{assignmentsAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})

@@ -35,9 +35,9 @@ func (m *Member) tryStart(t *testing.T, steps int) (r Range, ok bool) {
 	return r, ok
 }
 
-// Guarantee 1: a shard's range claim stays on its Lease while it works. After a failed release, the next renewal would erase
-// the claim, so the shard must write it again if it gets the same range back.
-func TestShardClaimIsRewrittenAfterFailedRelease(t *testing.T) {
+// Guarantee 1: a running shard always records its namespace range on its Lease. If a write to release the range fails, the next
+// Lease renewal removes the record instead. A shard that is reassigned the same range must therefore record it again.
+func TestShardRecordsItsRangeOnLeaseAgainAfterFailedRelease(t *testing.T) {
 	s, l, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)
 	if !ok || half != (Range{To: 1 << 63}) {
@@ -75,8 +75,8 @@ func TestShardDoesNotStartAfterLosingItsLease(t *testing.T) {
 	}
 }
 
-// Guarantee 1: a shard stops when its Lease no longer shows its range claim, because other replicas could then take the range.
-func TestShardStopsWhenItsRangeClaimDisappears(t *testing.T) {
+// Guarantee 1: a shard stops when its Lease no longer records its namespace range, because another replica could then take those namespaces.
+func TestShardStopsWhenItsLeaseNoLongerRecordsItsRange(t *testing.T) {
 	for what, happens := range map[string]func(s *fakeLeases){
 		"the Lease is deleted":  func(s *fakeLeases) { delete(s.leases, leaseName(0)) },
 		"another has the Lease": func(s *fakeLeases) { s.setLease(t, leaseName(0), "c", nil) },
@@ -109,7 +109,7 @@ func TestShardStopsWhenItsRangeClaimDisappears(t *testing.T) {
 }
 
 // An unsharded leader may stay active for days, so waiting shards must poll slowly and log only once.
-func TestMemberPollsSlowlyAfterErrorOrWhileLeaderIsActive(t *testing.T) {
+func TestShardPollsSlowlyAfterErrorOrWhileUnshardedLeaderIsActive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, l, m := twoShardsWithLeaderLease(t)
 		server := &failingLister{fakeLeases: s}

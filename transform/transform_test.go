@@ -34,7 +34,7 @@ func apply(tb testing.TB, f transform.Func, o *wire.Object) *wire.Object {
 	return made
 }
 
-// Guarantee 1: Cut is idempotent and preserves other bytes.
+// Guarantee 1: stripping fields is idempotent and leaves the object's other bytes unchanged.
 func TestDefaultStripsManagedFieldsAndLastApplied(t *testing.T) {
 	got := string(apply(t, transform.Default(), scan(t, pod)).Bytes())
 	want := strings.NewReplacer(
@@ -46,7 +46,7 @@ func TestDefaultStripsManagedFieldsAndLastApplied(t *testing.T) {
 	}
 }
 
-// Guarantee 1: Cut is idempotent and preserves other bytes.
+// Guarantee 1: stripping fields is idempotent and leaves the object's other bytes unchanged.
 func TestTransformIsIdempotent(t *testing.T) {
 	for name, f := range map[string]transform.Func{
 		"default": transform.Default(),
@@ -61,7 +61,7 @@ func TestTransformIsIdempotent(t *testing.T) {
 }
 
 // Guarantee 2: stripping fields does not change the key, UID, resourceVersion or labels that an Object reports.
-func TestCutKeepsScannedMetadata(t *testing.T) {
+func TestStrippingFieldsKeepsParsedMetadata(t *testing.T) {
 	o := scan(t, pod)
 	made := apply(t, transform.Cut(wire.Path{"metadata"}), o)
 	label, _ := made.Label("app")
@@ -70,7 +70,7 @@ func TestCutKeepsScannedMetadata(t *testing.T) {
 	}
 }
 
-func TestChainStopsAtFirstError(t *testing.T) {
+func TestTransformChainStopsAtFirstError(t *testing.T) {
 	no := errors.New("no")
 	called := false
 	f := transform.Chain(
@@ -83,7 +83,7 @@ func TestChainStopsAtFirstError(t *testing.T) {
 	}
 }
 
-func TestTypedModifiesDecodedObject(t *testing.T) {
+func TestTypedTransformModifiesDecodedObject(t *testing.T) {
 	f := transform.Typed(func(p *corev1.Pod) { p.Spec.Containers = nil })
 	made := apply(t, f, scan(t, pod))
 	p, err := wire.Decode[corev1.Pod](made)
@@ -95,7 +95,7 @@ func TestTypedModifiesDecodedObject(t *testing.T) {
 	}
 }
 
-func TestTypedReturnsDecodeError(t *testing.T) {
+func TestTypedTransformReturnsDecodeError(t *testing.T) {
 	f := transform.Typed(func(*corev1.Pod) {})
 	var decode *wire.DecodeError
 	if _, err := f(scan(t, `{"metadata":{"name":"a"},"spec":5}`)); !errors.As(err, &decode) {
@@ -103,7 +103,7 @@ func TestTypedReturnsDecodeError(t *testing.T) {
 	}
 }
 
-// Cut shrinks a large object whose status is never read.
+// This example strips unused fields from an object so that it takes less memory in the cache.
 func ExampleCut() {
 	smaller := transform.Chain(
 		transform.Default(),

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestCopiedRunLosesTheCancelMessageOfItsSource(t *testing.T) {
+func TestDefaultingRemovesCancelMessageCopiedFromAnotherRun(t *testing.T) {
 	const (
 		superseded = `Superseded by "new" in concurrency group "g".`
 		byParent   = "Run cancelled as the PipelineRun it belongs to has been cancelled."
@@ -56,7 +56,7 @@ func TestCopiedRunLosesTheCancelMessageOfItsSource(t *testing.T) {
 	}
 }
 
-func TestCopiedRunLosesTheLegacyParamsAnnotation(t *testing.T) {
+func TestDefaultingRemovesLegacyParamsAnnotationFromNewRun(t *testing.T) {
 	const object = `{"metadata":{"name":"copy","annotations":{"a":"b","millrace.dev/legacy-params":"true"}},"spec":{"pipelineRef":{"name":"p"}}}`
 	var got struct {
 		Metadata metav1.ObjectMeta `json:"metadata"`

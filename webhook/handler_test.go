@@ -81,7 +81,7 @@ func TestValidObjectIsAllowed(t *testing.T) {
 	}
 }
 
-func TestSpecHashInTheNameDetectsMutation(t *testing.T) {
+func TestValidationReportsUnmutatedSpecOnlyIfItMatchesHashInRunName(t *testing.T) {
 	name := validation.UnmutatedName([]byte(`{"taskSpec": {"steps": [{"script": "true", "image": "busybox"}]}}`))
 	for object, want := range map[string]bool{good: true, strings.Replace(good, "busybox", "mirror/busybox", 1): false} {
 		body := strings.ReplaceAll(review{object: object}.body(), `"build"`, `"`+name+`"`)
@@ -113,7 +113,7 @@ func TestRejectionListsInvalidFields(t *testing.T) {
 	}
 }
 
-func TestOptionsAreReadPerRequest(t *testing.T) {
+func TestWebhookRereadsItsOptionsForEveryRequest(t *testing.T) {
 	var o validation.Options
 	h := NewHandler(Config{Options: func() validation.Options { return o }})
 	const enum = `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p","enum":["a"]}],"steps":[{"image":"x","command":["echo","$(params.p)"]}]}}`
@@ -239,7 +239,7 @@ func TestDeletesAndSubresourcesAreAllowed(t *testing.T) {
 	}
 }
 
-func TestStoredRunMayKeepAnInvalidControlAnnotation(t *testing.T) {
+func TestInvalidRetryAnnotationIsAllowedOnlyIfAlreadyStored(t *testing.T) {
 	h := NewHandler(Config{})
 	stored := strings.Replace(good, `"name":"build"`, `"name":"build","annotations":{"millrace.dev/retry-on":"always"}`, 1)
 	cancelled := strings.Replace(stored, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
@@ -261,7 +261,7 @@ func TestStoredRunMayKeepAnInvalidControlAnnotation(t *testing.T) {
 	}
 }
 
-func TestUpdateMayKeepExistingErrors(t *testing.T) {
+func TestUpdateOfInvalidObjectIsAllowedUnlessItAddsErrors(t *testing.T) {
 	h := NewHandler(Config{})
 	changed := strings.Replace(bad, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
 	r := admit(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
@@ -382,7 +382,7 @@ func TestChainsAnnotationsAreRemovedOnCreate(t *testing.T) {
 	}
 }
 
-func TestDefaultingLeavesTypeErrorsToSchema(t *testing.T) {
+func TestFieldOfWrongTypeSkipsDefaultingAndFailsValidation(t *testing.T) {
 	h := NewHandler(Config{})
 	r := review{object: `{"metadata":{"name":"x"},"spec":{"retries":"many"}}`}
 	if got := admit(t, h, PathDefault, r); !got.Allowed || len(got.Patch) > 0 {

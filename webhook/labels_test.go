@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestPipelineLabelsAreImmutableOnlyIfEnabled(t *testing.T) {
+func TestChangingPipelineLabelsIsRejectedOnlyIfImmutabilityIsEnabled(t *testing.T) {
 	const all = `"tekton.dev/pipeline":"p","tekton.dev/pipelineRun":"r","tekton.dev/pipelineTask":"t"`
 	for _, test := range []struct{ name, old, updated, rejected string }{
 		{"unchanged", all, all + `,"team":"a"`, ""},

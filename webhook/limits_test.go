@@ -61,7 +61,7 @@ func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 }
 
 // An empty step is three bytes of JSON but hundreds when decoded, and the webhook is called before schema limits apply.
-func TestTooManyValuesAreRejectedBeforeDecoding(t *testing.T) {
+func TestRequestWithTooManyJSONValuesIsRejectedBeforeDecoding(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, element := range []string{"{},", "null,", "{\"name\":\"a\\\",\"},"} {
 		bomb := review{object: strings.Replace(good, `"steps":[`, `"steps":[`+strings.Repeat(element, 3<<20/len(element)-1000), 1)}.body()

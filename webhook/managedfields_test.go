@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Guarantee 3: without managedFields, a server-side apply would remove the fields of other controllers.
+// Guarantee 3: the webhook must preserve managedFields. Without them, a server-side apply would remove the fields of other controllers.
 func TestManagedFieldsAreKept(t *testing.T) {
 	const run = `{"metadata":{"name":"a","managedFields":[{"manager":"kubectl","operation":"Update"}]},"spec":{"taskRef":{"name":"t"}}}`
 	h := NewHandler(Config{})

@@ -23,7 +23,7 @@ func admitYAML(t *testing.T, document string) string {
 	return admitReview(t, document, review{})
 }
 
-// admitReview is admitYAML with the operation, options and old object of r.
+// admitReview converts, defaults and validates a YAML document, using the operation, options and old object given in r.
 func admitReview(t *testing.T, document string, r review) string {
 	t.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(document))
@@ -112,7 +112,7 @@ func TestGoClientCanLabelACompletedRun(t *testing.T) {
 	}
 }
 
-func TestUpdateKeepsUnknownFieldsThatPredateIt(t *testing.T) {
+func TestUpdateKeepsUnknownFieldsThatAreAlreadyStored(t *testing.T) {
 	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r"},` +
 		`"spec":{%s"taskSpec":{"steps":[{"image":"i","hue":1,"workingdir":"/w"}]}},"status":{"startTime":"2026-01-01T00:00:00Z"}}`
 	update := review{operation: "UPDATE", old: fmt.Sprintf(run, ""), fieldValidation: metav1.FieldValidationStrict}
@@ -126,7 +126,7 @@ func TestUpdateKeepsUnknownFieldsThatPredateIt(t *testing.T) {
 	}
 }
 
-func TestUpdateKeepsRemovedFieldsThatPredateIt(t *testing.T) {
+func TestUpdateKeepsObsoleteV1beta1FieldsThatAreAlreadyStored(t *testing.T) {
 	for _, c := range []struct{ version, kind, spec, edit string }{
 		{"v1beta1", "TaskRun", `"taskRef":{"name":"t","bundle":"registry.test/b"},"resources":{"inputs":[{"name":"src"}]}`, `"status":"TaskRunCancelled"`},
 		{"v1beta1", "Task", `"resources":{"inputs":[{"name":"src"}]},"steps":[{"image":"i"}]`, `"description":"new"`},
@@ -156,7 +156,7 @@ func TestUnknownAnnotationOnlyWarns(t *testing.T) {
 	}
 }
 
-func TestSampleManifestsAreAdmittedOrRejected(t *testing.T) {
+func TestValidSampleManifestsAreAdmittedAndInvalidOnesRejected(t *testing.T) {
 	for _, c := range []struct{ file, verdict, want string }{
 		{"cpu-fraction", "stored", `"cpu":"100m"`},
 		{"empty-value", "stored", `"value":""`},
@@ -179,7 +179,7 @@ func TestSampleManifestsAreAdmittedOrRejected(t *testing.T) {
 	}
 }
 
-func TestCommonYAMLMistakesAreNormalizedOrExplained(t *testing.T) {
+func TestCommonYAMLMistakesAreCorrectedOrReportedToTheUser(t *testing.T) {
 	for _, c := range []struct{ task, step, verdict, want string }{
 		{"timeout: 1d", "", "rejected", `tasks[0].timeout: Invalid value: "1d": not a duration: use the units h, m or s, for example "24h"`},
 		{"", "timeout: 60", "rejected", "steps[0].timeout: Invalid value: 60: not a duration"},
@@ -202,7 +202,7 @@ func TestCommonYAMLMistakesAreNormalizedOrExplained(t *testing.T) {
 	}
 }
 
-func TestResultTextIsNotValidatedAsAVariable(t *testing.T) {
+func TestUndeclaredVariableIsAllowedIfAnnotatedAsLiteralText(t *testing.T) {
 	for literals, want := range map[string]string{`{"/taskSpec/steps/s/args/#0":[0,1,10]}`: "stored", "{}": "rejected"} {
 		got := admitYAML(t, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r, annotations: {millrace.dev/literals: '"+literals+
 			"'}}, spec: {taskSpec: {steps: [{name: s, image: i, args: [$(params.x)]}]}}}")
@@ -212,7 +212,7 @@ func TestResultTextIsNotValidatedAsAVariable(t *testing.T) {
 	}
 }
 
-func TestNewTaskRunGetsTaskLabelAndRelease(t *testing.T) {
+func TestNewTaskRunGetsTaskLabelAndReleaseAnnotation(t *testing.T) {
 	run := crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "build"}}}
 	defaultTaskRun(defaulting.Defaults{Release: "abc1234"}, &run)
 	if run.Labels[crds.LabelTask] != "build" || run.Annotations[crds.AnnotationRelease] != "abc1234" {

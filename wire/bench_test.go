@@ -137,8 +137,8 @@ func BenchmarkCut(b *testing.B) {
 	}
 }
 
-// BenchmarkChanged measures a comparison that ignores the status, as predicates do. It covers a large pod, the
-// same pod stripped for the cache, and a small object. The "added" case forces the slow path.
+// BenchmarkChanged measures comparing two versions of an object while ignoring the status. It covers a large pod, the same pod without
+// the fields that the cache strips, and a small object. In the "added" case a new field forces the slower, order-independent comparison.
 func BenchmarkChanged(b *testing.B) {
 	big := string(bigPod)
 	cut, err := scan(b, big).Cut(managedFields, lastApplied)

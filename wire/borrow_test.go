@@ -81,8 +81,8 @@ func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	check(t, what, facts(got), facts(want))
 }
 
-// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
-func TestBorrowedObjectEqualsScannedObject(t *testing.T) {
+// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
+func TestObjectInReadBufferEqualsSeparatelyParsedObject(t *testing.T) {
 	forEachBorrowed(t, func(way string, o *wire.Object) {
 		want := scanStandalone(t, o.Format())
 		sameObject(t, way, o, want)
@@ -103,8 +103,8 @@ func TestBorrowedObjectEqualsScannedObject(t *testing.T) {
 	})
 }
 
-// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
-func TestStrippingBorrowedObjectReturnsOwnedCopy(t *testing.T) {
+// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
+func TestStrippingFieldsCopiesObjectOutOfReadBuffer(t *testing.T) {
 	for _, paths := range [][]wire.Path{
 		{managedFields, lastApplied},
 		{managedFields},
@@ -118,7 +118,7 @@ func TestStrippingBorrowedObjectReturnsOwnedCopy(t *testing.T) {
 			if c.Own() != c {
 				t.Errorf("%s: Cut(%v) returned a borrowed object", way, paths)
 			}
-			// A second Cut must use the offsets of the stripped copy.
+			// Stripping fields shifts the remaining bytes, so stripping another field from the result must use the new offsets.
 			sameObject(t, way, cut(t, c, lastApplied), cut(t, scanStandalone(t, o.Format()), append(paths, lastApplied)...))
 		})
 	}
@@ -129,7 +129,7 @@ func TestStrippingBorrowedObjectReturnsOwnedCopy(t *testing.T) {
 	})
 }
 
-// Guarantee 11: an object borrowed from the read buffer is complete and is copied at most once.
+// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
 func TestEventIsCopiedOnce(t *testing.T) {
 	frame := `{"type":"MODIFIED","object":` + string(bigPod) + `}`
 	r := new(wire.Scanner).Events(wire.JSON, &repeatReader{of: []byte(frame)})
@@ -171,7 +171,7 @@ func bytesPerRun(t *testing.T, f func()) int {
 
 // An event's object is valid only until the next call to Next. Its key, its resourceVersion and a copy made with
 // Own stay valid.
-func TestBorrowedObjectIsOverwrittenByNext(t *testing.T) {
+func TestReadingNextEventOverwritesUncopiedObject(t *testing.T) {
 	r := events(event("ADDED", "a", "1") + event("ADDED", "b", "2"))
 	borrowed := next(t, r)
 	key, version, own := borrowed.Key(), borrowed.ResourceVersion(), borrowed.Own()

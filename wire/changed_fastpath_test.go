@@ -149,8 +149,8 @@ func (g treeGenerator) paths() []wire.Path {
 	return all[:g.IntN(4)]
 }
 
-// Guarantee 5: Changed compares content.
-func TestChangedFastPathMatchesSlowPath(t *testing.T) {
+// Guarantee 5: wire.Changed detects content changes without decoding.
+func TestChangeDetectionFastPathAgreesWithSlowPath(t *testing.T) {
 	var unchanged, changed, left, scanned int
 	for seed := range uint64(5_000) {
 		g := treeGenerator{rand.New(rand.NewPCG(seed, 6))}
@@ -193,7 +193,7 @@ func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 }
 
 // The fast path must handle typical updates from the API server without allocating.
-func TestChangedDoesNotAllocateForStatusUpdate(t *testing.T) {
+func TestChangeDetectionDoesNotAllocateForStatusUpdate(t *testing.T) {
 	old := scan(t, `{"kind":"Pod","metadata":{"name":"x","resourceVersion":"1","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]},"status":{"phase":"Pending"}}`)
 	for name, test := range map[string]struct {
 		now  string
@@ -222,7 +222,7 @@ func TestChangedDoesNotAllocateForStatusUpdate(t *testing.T) {
 }
 
 // Changed must stay correct with more ignored paths than its fast path can track.
-func TestChangedSupportsManyIgnoredPaths(t *testing.T) {
+func TestChangeDetectionSupportsManyIgnoredPaths(t *testing.T) {
 	var except []wire.Path
 	var a, b []string
 	for i := range 100 {

@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestChangedDetectsProtobufChangesOutsideIgnoredPaths(t *testing.T) {
+func TestProtobufChangesAreDetectedOutsideIgnoredPaths(t *testing.T) {
 	status, labels := wire.Path{"status"}, wire.Path{"metadata", "labels"}
 	tests := []struct {
 		name   string
@@ -61,7 +61,7 @@ func TestChangedDetectsProtobufChangesOutsideIgnoredPaths(t *testing.T) {
 }
 
 // Metadata that contains only ignored fields is equal to absent metadata.
-func TestChangedIgnoresMetadataWithOnlyIgnoredFields(t *testing.T) {
+func TestMetadataWithOnlyIgnoredFieldsEqualsAbsentMetadata(t *testing.T) {
 	object := func(fields ...[]byte) *wire.Object {
 		o, err := wire.Scan(wire.Protobuf, envelope(t, bytes.Join(fields, nil)))
 		if err != nil {
@@ -77,8 +77,8 @@ func TestChangedIgnoresMetadataWithOnlyIgnoredFields(t *testing.T) {
 	check(t, "a name less", wire.Changed(name, version), true)
 }
 
-// Guarantee 5: Changed compares content. It must agree with comparing the decoded pods without the ignored fields.
-func TestChangedInProtobufMatchesDecoder(t *testing.T) {
+// Guarantee 5: wire.Changed detects content changes without decoding. It must agree with comparing the decoded pods without the ignored fields.
+func TestProtobufChangeDetectionAgreesWithComparingDecodedPods(t *testing.T) {
 	status := wire.Path{"status"}
 	changed := 0
 	for seed := range uint64(2000) {
@@ -126,7 +126,7 @@ func edit(r *rand.Rand, p, other *corev1.Pod) {
 	}
 }
 
-func TestDifferentEncodingCountsAsChanged(t *testing.T) {
+func TestSameObjectInJSONAndProtobufCountsAsChanged(t *testing.T) {
 	if !wire.Changed(scan(t, pod), scanProtobuf(t, podOf(t, []byte(pod)))) {
 		t.Error("unchanged")
 	}
@@ -144,9 +144,9 @@ func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
 	}
 }
 
-// Ignoring "status" in protobuf must work for exactly the built-in kinds whose status is field 3. Kinds that
-// cannot be watched are exempt.
-func TestStatusFieldIsKnownForBuiltInKinds(t *testing.T) {
+// Changed can ignore the status of a protobuf object only if it knows that the kind stores its status in field 3. This test checks
+// that knowledge against every built-in kind that can be watched.
+func TestProtobufStatusFieldIsRecognizedForBuiltInKinds(t *testing.T) {
 	known := 0
 	for gvk, typ := range scheme.Scheme.AllKnownTypes() {
 		meta, isObject := typ.FieldByName("ObjectMeta")

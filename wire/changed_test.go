@@ -10,7 +10,7 @@ import (
 	"millrace/wire"
 )
 
-func TestChangedIgnoresFormatting(t *testing.T) {
+func TestChangeDetectionIgnoresJSONFormatting(t *testing.T) {
 	status := wire.Path{"status"}
 	tests := []struct {
 		name   string
@@ -57,7 +57,7 @@ func TestChangedIgnoresFormatting(t *testing.T) {
 	}
 }
 
-func TestChangedIsTrueBeyondDepthLimit(t *testing.T) {
+func TestObjectsNestedTooDeeplyToCompareCountAsChanged(t *testing.T) {
 	deep := func(inner string) *wire.Object {
 		return scan(t, strings.Repeat(`{"a":`, 200)+inner+strings.Repeat(`}`, 200))
 	}
@@ -68,7 +68,7 @@ func TestChangedIsTrueBeyondDepthLimit(t *testing.T) {
 	}
 }
 
-// Guarantee 5: Changed compares content. The fuzzer checks it against a comparison of the decoded objects.
+// Guarantee 5: wire.Changed detects content changes without decoding. The fuzzer checks it against a comparison of the decoded objects.
 func FuzzChanged(f *testing.F) {
 	for i, s := range seeds {
 		f.Add([]byte(s), []byte(seeds[(i+1)%len(seeds)]))
@@ -86,7 +86,7 @@ func FuzzChanged(f *testing.F) {
 	})
 }
 
-func TestChangedMatchesDecoderOnRandomObjects(t *testing.T) {
+func TestChangeDetectionAgreesWithComparingDecodedObjects(t *testing.T) {
 	var good []*wire.Object
 	for seed := range uint64(3000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 3))}
@@ -105,7 +105,7 @@ func TestChangedMatchesDecoderOnRandomObjects(t *testing.T) {
 	}
 }
 
-// checkChanged checks Changed against a comparison of the decoded objects, and returns the result.
+// checkChanged fails the test unless wire.Changed agrees with comparing the decoded objects. It returns whether the objects differ.
 func checkChanged(t *testing.T, x, y *wire.Object) bool {
 	t.Helper()
 	want := !reflect.DeepEqual(decodeForComparison(t, x), decodeForComparison(t, y))

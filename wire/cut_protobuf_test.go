@@ -23,7 +23,7 @@ func path(tb testing.TB, text string) wire.Path {
 
 // Guarantee 3: Cut removes only the named fields. The result must equal a decoded pod with the same fields
 // cleared.
-func TestStrippingProtobufFieldsMatchesDecoder(t *testing.T) {
+func TestStrippingProtobufFieldsEqualsClearingThemAfterDecoding(t *testing.T) {
 	cuts := map[string]func(*corev1.Pod){
 		"metadata.managedFields":   func(p *corev1.Pod) { p.ManagedFields = nil },
 		lastApplied.String():       func(p *corev1.Pod) { delete(p.Annotations, lastApplied[2]) },
@@ -75,7 +75,7 @@ func TestStrippingProtobufFieldsMatchesDecoder(t *testing.T) {
 }
 
 // The test also checks that the key, labels and owners stay readable after metadata is stripped.
-func TestProtobufCutRejectsUnsupportedPath(t *testing.T) {
+func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {
 		if _, err := scanProtobuf(t, p).Cut(managedFields, path(t, text)); !errors.Is(err, wire.ErrPath) {

@@ -37,7 +37,7 @@ func cut(tb testing.TB, o *wire.Object, paths ...wire.Path) *wire.Object {
 }
 
 // Guarantee 3: Cut removes only the named fields.
-func TestCutRemovesOnlyFieldAndComma(t *testing.T) {
+func TestStrippingJSONFieldRemovesOnlyTheFieldAndItsComma(t *testing.T) {
 	tests := []struct{ name, in, path, want string }{
 		{"only field", `{"a":1}`, `a`, `{}`},
 		{"first field", `{"a":1, "b":2}`, `a`, `{"b":2}`},
@@ -72,7 +72,7 @@ func TestCutRemovesOnlyFieldAndComma(t *testing.T) {
 	}
 }
 
-func TestCutRemovesSeveralPaths(t *testing.T) {
+func TestSeveralFieldsCanBeStrippedAtOnce(t *testing.T) {
 	in := `{"metadata":{"name":"x","managedFields":[{}],` +
 		`"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","k":"v"}},"spec":{"a":1},"status":{}}`
 	got := cut(t, scan(t, in), managedFields, lastApplied, wire.Path{"status"})
@@ -82,7 +82,7 @@ func TestCutRemovesSeveralPaths(t *testing.T) {
 	}
 }
 
-func TestCutDoesNotModifyOriginal(t *testing.T) {
+func TestStrippingFieldsDoesNotModifyOriginal(t *testing.T) {
 	o := scan(t, pod)
 	c := cut(t, o, managedFields, lastApplied)
 	if string(o.Bytes()) != pod || o.Saved() != 0 {
@@ -96,7 +96,7 @@ func TestCutDoesNotModifyOriginal(t *testing.T) {
 	}
 }
 
-func TestCutKeepsScannedMetadata(t *testing.T) {
+func TestStrippingFieldsKeepsParsedMetadata(t *testing.T) {
 	o := scan(t, pod)
 	c := cut(t, o, wire.Path{"metadata"})
 	if c.Key() != o.Key() || c.UID() != o.UID() || len(c.Owners()) != 1 {
@@ -107,7 +107,7 @@ func TestCutKeepsScannedMetadata(t *testing.T) {
 	}
 }
 
-func TestRepeatedCutsEqualOneCut(t *testing.T) {
+func TestStrippingFieldsOneByOneEqualsStrippingThemTogether(t *testing.T) {
 	o := scan(t, pod)
 	paths := []wire.Path{{"spec", "containers", "env"}, lastApplied, managedFields, {"kind"}, {"status", "conditions"}}
 	steps := o
@@ -120,13 +120,13 @@ func TestRepeatedCutsEqualOneCut(t *testing.T) {
 	}
 }
 
-func TestCutRejectsEmptyPath(t *testing.T) {
+func TestStrippingEmptyFieldPathFails(t *testing.T) {
 	if _, err := scan(t, pod).Cut(wire.Path{}); err == nil {
 		t.Error("no error")
 	}
 }
 
-func TestCutPodDecodesWithoutStrippedFields(t *testing.T) {
+func TestStrippedFieldsAreAbsentFromDecodedPod(t *testing.T) {
 	o := scan(t, pod)
 	want, err := wire.Decode[corev1.Pod](o)
 	if err != nil {
@@ -159,7 +159,7 @@ func FuzzCut(f *testing.F) {
 	})
 }
 
-func TestCutMatchesDecoderOnRandomObjects(t *testing.T) {
+func TestStrippingJSONFieldsEqualsDeletingThemAfterDecoding(t *testing.T) {
 	for seed := range uint64(5000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 2))}
 		w.object()

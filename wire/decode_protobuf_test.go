@@ -15,7 +15,7 @@ import (
 )
 
 // Guarantee 10: an object reads the same from JSON or protobuf, and from a list or a watch.
-func TestPodIsSameInBothFormats(t *testing.T) {
+func TestPodDecodesIdenticallyFromJSONAndProtobuf(t *testing.T) {
 	for seed := range uint64(200) {
 		p := randomPod(rand.New(rand.NewPCG(seed, 9)))
 		agree(t, scanProtobuf(t, p), &metav1.PartialObjectMetadata{ObjectMeta: p.ObjectMeta})

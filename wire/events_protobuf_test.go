@@ -36,10 +36,10 @@ func badFrames(tb testing.TB) [][]byte {
 	return [][]byte{
 		frame(tb, nil),
 		frame(tb, []byte("\xff\xff")),
-		frame(tb, encodeProtobuf(tb, &metav1.WatchEvent{})), // with an envelope around the event
+		frame(tb, encodeProtobuf(tb, &metav1.WatchEvent{})), // invalid: only the object, not the event, may have a protobuf envelope
 		framed(tb, "ADDED", nil),
 		framed(tb, "ADDED", []byte(`{"metadata":{"name":"a"}}`)),
-		framed(tb, "ADDED", envelope(tb, tagged(1, 2, tagged(1, 2, nil)))), // no name
+		framed(tb, "ADDED", envelope(tb, tagged(1, 2, tagged(1, 2, nil)))), // the object has an empty name
 		framed(tb, "ADDED", envelope(tb, tagged(1, 2, tagged(7, 2, nil)))),
 		framed(tb, "BOOKMARK", envelope(tb, nil)),
 		framed(tb, "SURPRISE", envelope(tb, tagged(1, 2, tagged(1, 2, []byte("a"))))),
@@ -73,7 +73,7 @@ func TestProtobufErrorEventHasStatus(t *testing.T) {
 	}
 }
 
-func TestProtobufErrorEventWithoutStatusGetsFallback(t *testing.T) {
+func TestProtobufErrorEventWithoutStatusGetsGeneratedStatus(t *testing.T) {
 	other := envelope(t, tagged(2, 2, []byte("Failure"))) // has a Status body but no kind
 	for _, object := range [][]byte{nil, []byte("gone"), encodeProtobuf(t, podOf(t, bigPod)), envelope(t, []byte("\xff")), other} {
 		e, err := protobufEvents(framed(t, "ERROR", object)).Next()
@@ -94,7 +94,7 @@ func TestProtobufStreamIsIndependentOfReadSize(t *testing.T) {
 	expect(t, readAll(new(wire.Scanner).Events(wire.Protobuf, iotest.DataErrReader(bytes.NewReader(stream)))), want...)
 }
 
-func TestProtobufEventIsDeliveredOnLastByte(t *testing.T) {
+func TestProtobufEventIsDeliveredAsSoonAsItsLastByteArrives(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan string)
 	go func() {
@@ -119,7 +119,7 @@ func TestProtobufEventIsDeliveredOnLastByte(t *testing.T) {
 	}
 }
 
-// Guarantee 7: a bad object yields one ScanError.
+// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object.
 func TestProtobufStreamContinuesAfterBadFrame(t *testing.T) {
 	for _, bad := range badFrames(t) {
 		lines := readAll(protobufEvents(podEvent(t, "ADDED", "a", "1"), bad, podEvent(t, "ADDED", "b", "2")))
@@ -130,7 +130,7 @@ func TestProtobufStreamContinuesAfterBadFrame(t *testing.T) {
 }
 
 // The error identifies the object, if its name was read before the malformed field.
-func TestProtobufScanErrorHasKey(t *testing.T) {
+func TestProtobufParseErrorNamesTheObject(t *testing.T) {
 	meta := slices.Concat(tagged(1, 2, []byte("web")), tagged(3, 2, []byte("shop")), tagged(6, 2, []byte("41")), tagged(7, 2, nil))
 	_, err := protobufEvents(framed(t, "ADDED", envelope(t, tagged(1, 2, meta)))).Next()
 	bad, ok := errors.AsType[*wire.ScanError](err)
@@ -190,7 +190,7 @@ func FuzzProtobufEvents(f *testing.F) {
 	})
 }
 
-func TestSourceErrorEndsProtobufStream(t *testing.T) {
+func TestReadErrorEndsProtobufStream(t *testing.T) {
 	removed := errors.New("connection reset")
 	whole := podEvent(t, "ADDED", "a", "1")
 	for n := range whole {

@@ -69,7 +69,7 @@ func TestErrorEventHasStatus(t *testing.T) {
 	}
 }
 
-func TestErrorEventWithoutStatusGetsFallback(t *testing.T) {
+func TestErrorEventWithoutStatusIsReportedAsStatus500(t *testing.T) {
 	for _, object := range []string{`{"kind":"Pod","metadata":{"name":"a"}}`, `"gone"`, `{"status":5}`} {
 		e, err := events(`{"type":"ERROR","object":` + object + `}`).Next()
 		if err != nil || e.Status == nil || !strings.Contains(e.Status.Message, object) || e.Status.Code != 500 {
@@ -85,8 +85,8 @@ func TestEventsAllowAnyNumberOfNewlines(t *testing.T) {
 		"ADDED n/a@1 false", "ADDED n/a@1 false", "ADDED /b@2 false", "ADDED n/a@1 false", "EOF")
 }
 
-// Guarantee 6: objects are delivered as they arrive.
-func TestEventIsDeliveredOnLastByte(t *testing.T) {
+// Guarantee 6: each object is delivered as soon as its last byte arrives, without waiting for the rest of the response.
+func TestEventIsDeliveredAsSoonAsItsLastByteArrives(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan string)
 	go func() {
@@ -126,7 +126,7 @@ func TestTruncatedFrameIsUnexpectedEOF(t *testing.T) {
 	}
 }
 
-// Guarantee 7: a bad object yields one ScanError.
+// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object.
 func TestStreamContinuesAfterBadObject(t *testing.T) {
 	good := event("MODIFIED", "good", "5")
 	tests := []struct{ name, frame, want string }{
@@ -150,8 +150,8 @@ func TestStreamContinuesAfterBadObject(t *testing.T) {
 	}
 }
 
-// Guarantee 7: a bad object yields one ScanError. An object truncated at any byte must not consume the next event,
-// for example as an element of an unclosed array.
+// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object. An object truncated at any byte must not consume
+// the next event, for example as an element of an unclosed array.
 func TestMalformedFrameDoesNotLoseNextEvent(t *testing.T) {
 	const object = `{"kind":"Pod","metadata":{"name":"a","namespace":"n","resourceVersion":"7","labels":{"x":"y"}},` +
 		`"spec":{"list":[{"b":[1,2,{}]},{"c":"d"}],"no":false,"n":1.5e3}}`
@@ -183,7 +183,7 @@ func TestMalformedFrameIsReportedImmediately(t *testing.T) {
 	}
 }
 
-func TestSourceErrorIsPermanent(t *testing.T) {
+func TestWatchStreamKeepsFailingAfterReadError(t *testing.T) {
 	reset := errors.New("connection reset")
 	frame := event("ADDED", "a", "1")
 	for _, n := range []int{0, 10, len(frame)} {
@@ -224,7 +224,7 @@ func (e endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestStalledSourceIsError(t *testing.T) {
+func TestReaderThatKeepsReturningZeroBytesFailsWithErrNoProgress(t *testing.T) {
 	if _, err := new(wire.Scanner).Events(wire.JSON, idle{}).Next(); !errors.Is(err, io.ErrNoProgress) {
 		t.Errorf("%v", err)
 	}

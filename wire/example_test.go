@@ -54,7 +54,7 @@ func Example() {
 	// the server has closed the watch
 }
 
-// A PipelineRun reads the status of its children without decoding them.
+// This example extracts status fields while a run's JSON is scanned, so that a controller can read them without decoding the run.
 func ExampleNewFacet() {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	results := wire.NewFacet("status.results[].name")
@@ -74,7 +74,7 @@ func ExampleNewFacet() {
 	value, known = run.Facet(attempts)
 	fmt.Println("attempts before:", value, known)
 
-	// A facet is known only to objects from a Scanner that declared it. Other objects must be decoded.
+	// This object was scanned without asking for the field to be extracted, so the field is unavailable unless the object is decoded.
 	other, _ := wire.Scan(wire.JSON, run.Bytes())
 	value, known = other.Facet(succeeded)
 	fmt.Printf("of another one: %q %v\n", value, known)
@@ -85,7 +85,7 @@ func ExampleNewFacet() {
 	// of another one: "" false
 }
 
-// In protobuf, Cut rejects a path under spec because it does not know those field numbers.
+// This example strips fields from a protobuf object. Fields under spec cannot be stripped, because Cut does not know their field numbers.
 func ExampleObject_Cut_protobuf() {
 	sent := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}},

@@ -64,7 +64,7 @@ func podWithStatus(r *rand.Rand) *corev1.Pod {
 }
 
 // Guarantee 10: an object reads the same from JSON or protobuf, and from a list or a watch.
-func TestFacetIsSameInBothFormats(t *testing.T) {
+func TestExtractedFieldIsSameInJSONAndProtobuf(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	counts := map[string]int{}
 	for seed := range uint64(1000) {
@@ -118,9 +118,9 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, co
 	}
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown. Protobuf merges duplicate messages by
-// concatenating their lists, so [type=Ready] must select the first match overall.
-func TestFacetListsMergeAcrossDuplicateMessages(t *testing.T) {
+// Guarantee 12: a field extracted during a scan equals the decoded field. If a protobuf message occurs twice, the decoder
+// concatenates its lists, so the selector [type=Ready] must pick the first match in the combined list.
+func TestFieldExtractionConcatenatesListsOfDuplicateProtobufMessages(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{
 		{{Type: "Ready", Status: "True"}, {Type: "Ready", Status: "False"}},
@@ -144,8 +144,8 @@ func TestFacetListsMergeAcrossDuplicateMessages(t *testing.T) {
 	}
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown. The fuzzer compares extraction from protobuf
-// with a full decode.
+// Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown. The fuzzer compares extraction from
+// protobuf with a full decode.
 func FuzzProtobufFacets(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
@@ -174,8 +174,8 @@ func FuzzProtobufFacets(f *testing.F) {
 	})
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown.
-func TestUnsupportedProtobufFacetIsUnknown(t *testing.T) {
+// Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown.
+func TestFieldThatCannotBeExtractedFromProtobufIsReportedAsUnknown(t *testing.T) {
 	phase, ip, none := wire.NewFacetOf[corev1.Pod](`status.phase`), wire.NewFacet(`status.podIP`), wire.NewFacet(`status.phase`)
 	raw := encodeProtobuf(t, podOf(t, []byte(pod)))
 	see := func(what string, s *wire.Scanner, raw []byte, f wire.Facet, want string) {
@@ -198,7 +198,7 @@ func TestUnsupportedProtobufFacetIsUnknown(t *testing.T) {
 		envelope(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, tagged(1, 0, []byte{1}))...)), phase, " false")
 }
 
-func TestNewFacetOfPanicsOnUnsupportedPath(t *testing.T) {
+func TestDeclaringUnsupportedProtobufPathForExtractionPanics(t *testing.T) {
 	for path, why := range map[string]string{
 		`status.nothing`:             "no protobuf field nothing",
 		`kind`:                       "no protobuf field kind",

@@ -23,7 +23,7 @@ func facetsOf(tb testing.TB, raw string, facets ...wire.Facet) *wire.Object {
 	return o
 }
 
-func TestFacetReturnsValueAtPath(t *testing.T) {
+func TestFieldExtractionReturnsValueAtPath(t *testing.T) {
 	const run = `{"kind":"TaskRun","metadata":{"name":"a","finalizers":["x","y"],"annotations":{"a.b/c":"note"}},
 		"spec":{"retries":3,"debug":false,"none":null,"list":["p",2,true,null,{}]},
 		"status":{"conditions":[{"status":"True","type":"Ready"},{"reason":"Done","status":"False","type":"Succeeded"},{"type":"Succeeded","status":"late"}],
@@ -70,7 +70,7 @@ func TestFacetReturnsValueAtPath(t *testing.T) {
 	}
 }
 
-func TestScannerExtractsAllFacets(t *testing.T) {
+func TestScannerExtractsAllDeclaredFields(t *testing.T) {
 	paths := []string{`status.results[].name`, `status.conditions[type=A].status`, `status.conditions[type=A].reason`,
 		`status.conditions[type=B].status`, `status.conditions[].type`,
 		`status.conditions[#]`, `status.results[#]`, `spec.x`, `status.conditions[type=A].status`}
@@ -89,7 +89,7 @@ func TestScannerExtractsAllFacets(t *testing.T) {
 	}
 }
 
-func TestFacetIsSameFromEverySource(t *testing.T) {
+func TestExtractedFieldIsSameInWatchEventsListItemsAndCopies(t *testing.T) {
 	phase, ready := wire.NewFacet(`status.phase`), wire.NewFacet(`status.conditions[type=Ready].status`)
 	s := wire.NewScanner(phase, ready)
 	see := func(way string, o *wire.Object) {
@@ -158,7 +158,7 @@ func TestCompressedObjectKeepsExtractedFields(t *testing.T) {
 }
 
 // Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
-func TestEqualFacetValuesAreShared(t *testing.T) {
+func TestEqualExtractedValuesShareMemory(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	s := wire.NewScanner(phase)
 	value := func() string {
@@ -175,8 +175,8 @@ func TestEqualFacetValuesAreShared(t *testing.T) {
 	}
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown.
-func TestUndeclaredOrOversizedFacetIsUnknown(t *testing.T) {
+// Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown.
+func TestUndeclaredOrOversizedFieldIsNotExtracted(t *testing.T) {
 	name, other := wire.NewFacet(`status.results[].name`), wire.NewFacet(`spec.x`)
 	results := func(n, length int) string {
 		item := fmt.Sprintf(`{"name":%q}`, strings.Repeat("x", length))
@@ -196,7 +196,7 @@ func TestUndeclaredOrOversizedFacetIsUnknown(t *testing.T) {
 			}
 		}
 	}
-	// A value that exceeds the size limit is unknown, but other fields are still extracted, in either order.
+	// An oversized field is not extracted. Other fields still are, whether they come before or after it.
 	for what, o := range map[string]*wire.Object{
 		"one long value":  facetsOf(t, results(1, 1025), name, other),
 		"a hostile value": facetsOf(t, results(1, 1<<20), other, name),
@@ -232,14 +232,14 @@ func TestUndeclaredOrOversizedFacetIsUnknown(t *testing.T) {
 	}
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown. The size limit is the same whether the last
-// field is an absent list, an empty list or a string.
-func TestFacetsAreLimitedToOneKiB(t *testing.T) {
+// Guarantee 12: the fields extracted from one object may total 1 KiB, and a field that does not fit is reported as unknown. The limit
+// is the same whether the last field is an absent list, an empty list or a string.
+func TestExtractedFieldsAreLimitedToOneKiBPerObject(t *testing.T) {
 	a := wire.NewFacet(`a`)
 	for size := range 20 {
 		size += 1010
-		first := 3+size <= 1<<10            // encoded as a count, a length and the string
-		last := !first || 3+size+3 <= 1<<10 // plus a count, a length and "0"
+		first := 3+size <= 1<<10            // whether the first field fits in 1 KiB with its 3-byte header
+		last := !first || 3+size+3 <= 1<<10 // whether the second field, which takes 3 bytes, fits too
 		for _, other := range []struct{ path, member string }{{`b[#]`, ``}, {`b[#]`, `,"b":[]`}, {`b`, `,"b":"0"`}} {
 			raw := fmt.Sprintf(`{"a":%q%s}`, strings.Repeat("x", size), other.member)
 			b := wire.NewFacet(other.path)
@@ -256,7 +256,7 @@ func TestFacetsAreLimitedToOneKiB(t *testing.T) {
 	}
 }
 
-func TestNewFacetPanicsOnInvalidPath(t *testing.T) {
+func TestDeclaringInvalidPathForExtractionPanics(t *testing.T) {
 	for _, path := range []string{``, `.`, `a.`, `.a`, `a..b`, `[]`, `[#]`, `[a=b].c`, `a[`, `a[]b`, `a[x]`, `a[=b].c`, `a["b`, `a[""]`,
 		`a[#].b`, `a[#][#]`, `a[].b[]`, `a[].b[#]`, `a[b=c]`, `a[b=c]d`} {
 		func() {
@@ -287,8 +287,8 @@ var fuzzFacets = func() []wire.Facet {
 	return list
 }()
 
-// Guarantee 12: an extracted field (facet) is correct or unknown. The fuzzer compares extraction with a lookup in
-// the decoded object.
+// Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown. The fuzzer compares extraction with a
+// lookup in the decoded object.
 func FuzzFacets(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))
@@ -304,8 +304,8 @@ func FuzzFacets(f *testing.F) {
 	f.Fuzz(checkFacets)
 }
 
-// Guarantee 12: an extracted field (facet) is correct or unknown.
-func TestFacetsMatchDecoderOnRandomObjects(t *testing.T) {
+// Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown.
+func TestExtractedFieldsEqualDecodedFieldsOfRandomObjects(t *testing.T) {
 	for seed := range uint64(5000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 9))}
 		w.object()

@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-func TestCheckTypeComparesFacetTypes(t *testing.T) {
+func TestExtractedFieldMustBeDeclaredForTheWatchedKind(t *testing.T) {
 	type handwritten corev1.Pod
 	replicas := wire.NewFacetOf[autoscalingv2.HorizontalPodAutoscaler]("spec.maxReplicas")
 	for _, c := range []struct {
@@ -35,8 +35,8 @@ func TestCheckTypeComparesFacetTypes(t *testing.T) {
 	}
 }
 
-// Guarantee 12: an extracted field (facet) never has the value of another field.
-func TestFacetOfAnotherTypeRejectsTheObject(t *testing.T) {
+// Guarantee 12: extracting a Service field from a protobuf Pod must fail instead of returning the Pod field with the same number.
+func TestScanFailsIfExtractedFieldIsDeclaredForAnotherKind(t *testing.T) {
 	pod := encodeProtobuf(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
 	for _, only := range []string{"", "Pod"} {
 		scanner := wire.NewScanner(wire.NewFacetOf[corev1.Service]("spec.clusterIP")) // Same protobuf field number as a Pod's restartPolicy.

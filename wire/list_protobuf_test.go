@@ -126,7 +126,7 @@ func TestProtobufListContinuesAfterBadItem(t *testing.T) {
 	}
 }
 
-// Guarantee 6: objects are delivered as they arrive.
+// Guarantee 6: each object is delivered as soon as its last byte arrives, without waiting for the rest of the response.
 func TestProtobufListStreamsItems(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
@@ -283,7 +283,7 @@ func TestProtobufListItemSizeIsLimited(t *testing.T) {
 	}
 }
 
-func TestSourceErrorEndsProtobufList(t *testing.T) {
+func TestReadErrorEndsProtobufList(t *testing.T) {
 	removed := errors.New("connection reset")
 	whole := encodeProtobuf(t, aPodList)
 	for _, n := range []int{0, 3, 5, 20, 1000, len(whole)} {

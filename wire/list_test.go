@@ -60,7 +60,7 @@ func TestListItemsInheritKind(t *testing.T) {
 			if got := string(items[0].Bytes()); got != test.want {
 				t.Errorf("%s, want %s", got, test.want)
 			}
-			// Inserting kind and apiVersion shifts the metadata, and Cut must use the new offset.
+			// The scanner inserts kind and apiVersion into list items, which moves their metadata. Stripping a metadata field must still work.
 			if got := string(cut(t, items[0], wire.Path{"metadata", "name"}).Bytes()); got != strings.Replace(test.want, `"name":"a"`, "", 1) {
 				t.Errorf("without name: %s", got)
 			}
@@ -82,7 +82,7 @@ func TestObjectIsSameFromListAndWatch(t *testing.T) {
 	}
 }
 
-// Guarantee 6: objects are delivered as they arrive.
+// Guarantee 6: each object is delivered as soon as its last byte arrives, without waiting for the rest of the response.
 func TestListStreamsItems(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
@@ -118,7 +118,7 @@ func TestTruncatedListIsError(t *testing.T) {
 	}
 }
 
-// Guarantee 7: a bad object yields one ScanError.
+// Guarantee 7: an invalid object causes one ScanError, and reading continues with the next object.
 func TestListContinuesAfterBadItem(t *testing.T) {
 	var good, bad []string
 	meta, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(

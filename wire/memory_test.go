@@ -46,8 +46,8 @@ var hostile = map[string]string{
 		repeated(20000, func(i int) string { return fmt.Sprintf(`{"type":"Ready","status":"%d"}`, i) }) + `]}}`,
 }
 
-// mostRetained is the maximum memory retained per input byte. Only empty owner references come close; every other
-// input needs less than ten.
+// mostRetained is the most heap bytes that a scanned object may keep per byte of input. An object full of empty ownerReferences comes
+// close to this limit. The other test inputs keep fewer than ten.
 const mostRetained = 32
 
 // Guarantee 8: resource use is bounded for any input.
@@ -115,8 +115,7 @@ func TestTooManyOwnersAreRejected(t *testing.T) {
 	}
 }
 
-// Guarantee 8: resource use is bounded for any input. Size must be accurate, because caches report its sum as
-// their memory use.
+// Guarantee 8: Object.Size must match the heap that the object uses, because caches report the sum of sizes as their memory use.
 func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	for name, raw := range map[string]string{"pod": pod, "big pod": string(bigPod)} {
@@ -140,8 +139,7 @@ func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 	}
 }
 
-// Guarantee 8: resource use is bounded for any input. Each object has a unique extracted value, which Size must
-// include.
+// Guarantee 8: the reported size of a compressed object must match its heap use, including the field values extracted during the scan.
 func TestCompressedSizeMatchesHeapUsage(t *testing.T) {
 	const n = 500
 	s := wire.NewScanner(wire.NewFacet(`status.log`))

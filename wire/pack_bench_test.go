@@ -58,7 +58,7 @@ func BenchmarkUnpack(b *testing.B) {
 	}
 }
 
-// BenchmarkDictionary reports the memory used by a compression dictionary with its decoder, and by a Packer.
+// BenchmarkDictionary reports the memory used by a compression dictionary with its decoder, and by a compressor (Packer).
 func BenchmarkDictionary(b *testing.B) {
 	k := packables[0]
 	samples, o := k.some(b, 1, 40), k.some(b, 2, 1)[0]

@@ -84,7 +84,7 @@ func TestCompressionRoundTrips(t *testing.T) {
 				if err := objectsIdentical(o, back); err != nil {
 					t.Error(err)
 				}
-				// Changed and Cut must also work on the decompressed object.
+				// Comparing and stripping fields must also work on the decompressed object.
 				if wire.Changed(o, back) {
 					t.Errorf("%s has changed", o)
 				}
@@ -96,8 +96,7 @@ func TestCompressionRoundTrips(t *testing.T) {
 	}
 }
 
-// Guarantee 13: compression is lossless. Pack may skip an object, and often skips small random ones that do not
-// shrink.
+// Guarantee 13: compression is lossless. Many small random objects do not shrink, so the test allows them to stay uncompressed.
 func TestCompressionRoundTripsRandomObjects(t *testing.T) {
 	var objects []*wire.Object
 	for seed := range uint64(4000) {
@@ -125,7 +124,7 @@ func TestCompressionRoundTripsRandomObjects(t *testing.T) {
 	}
 }
 
-func TestPackSkipsIncompressibleObject(t *testing.T) {
+func TestIncompressibleObjectStaysUncompressed(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	if p.Pack(scan(t, `{"x":[7]}`)) != nil {
 		t.Error("a tiny object was compressed")
@@ -139,8 +138,8 @@ func TestPackSkipsIncompressibleObject(t *testing.T) {
 	}
 }
 
-// An Object keeps its labels and owners after Cut strips them from its bytes. Decompression could not restore
-// them, so such an object stays uncompressed.
+// Decompression rebuilds an object's labels and owners from its bytes. If those fields were stripped from the bytes, they would be
+// lost, so the object must stay uncompressed.
 func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	for _, path := range []string{"labels", "ownerReferences", "generation", "uid"} {
@@ -156,8 +155,7 @@ func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	}
 }
 
-// The compression dictionary must include a sample of each distinct shape, even a rare one, before it repeats a
-// shape.
+// The compression dictionary must include one sample of each group of similar objects, even a rare group, before a second sample of any.
 func TestDictionaryPrefersDiverseSamples(t *testing.T) {
 	var samples, rare []*wire.Object
 	for i := range 200 {
@@ -190,7 +188,7 @@ func stringNamed(kind string, n int) string {
 
 // Guarantee 13: compression is lossless. An object stays readable after a newer dictionary replaces the one that
 // it was compressed with.
-func TestOldDictionaryStaysReadable(t *testing.T) {
+func TestObjectCompressedWithOldDictionaryStaysReadable(t *testing.T) {
 	k := packables[2]
 	objects := k.some(t, 3, 30)
 	var all []*wire.Packed
@@ -243,7 +241,7 @@ func TestConcurrentDecompressionIsSafe(t *testing.T) {
 
 // Corrupt compressed data may yield an error or different bytes, but never a panic or an object with a different
 // key.
-func TestCorruptBlobIsError(t *testing.T) {
+func TestCorruptCompressedDataNeverPanicsOrChangesObjectKey(t *testing.T) {
 	o := packables[2].some(t, 5, 1)[0]
 	p := packer(t, packables[2].some(t, 1, 8)...).Pack(o)
 	failed := 0
@@ -294,7 +292,7 @@ func FuzzPack(f *testing.F) {
 	})
 }
 
-func TestPackAcceptsBorrowedObject(t *testing.T) {
+func TestObjectStillInReadBufferCanBeCompressed(t *testing.T) {
 	p, err := dictionary(t, scan(t, pod)).Packer()
 	if err != nil {
 		t.Fatal(err)
@@ -320,7 +318,7 @@ func TestPackAcceptsBorrowedObject(t *testing.T) {
 	}
 }
 
-// The fast compression level must also stay within 10% of the default level's size.
+// The output of the fast compression level must be at most 10% larger than that of the default level.
 func TestFastCompressionRoundTrips(t *testing.T) {
 	for _, k := range packables {
 		d := dictionary(t, k.some(t, 1, 40)...)

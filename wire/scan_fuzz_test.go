@@ -58,8 +58,8 @@ var seeds = []string{
 	`{"a":"\u12g4"}`,
 }
 
-// Guarantee 1: a scan agrees with the standard decoder. For every input, either both fail or both return the same
-// metadata.
+// Guarantee 1: the metadata scanner gives the same result as the standard Kubernetes decoder. For every input, either both fail or both return the
+// same metadata.
 func FuzzScan(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))

@@ -69,8 +69,8 @@ func protobufSeeds(tb testing.TB) [][]byte {
 	}
 }
 
-// Guarantee 1: a scan agrees with the standard decoder. Either both fail or both return the same metadata, except
-// for ErrMapEntry and ErrManyOwners.
+// Guarantee 1: the metadata scanner gives the same result as the standard Kubernetes decoder. Either both fail or both return the same metadata,
+// except for ErrMapEntry and ErrManyOwners.
 func FuzzScanProtobuf(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
@@ -197,8 +197,8 @@ func (w tagger) block(depth, number int) []byte {
 	}
 }
 
-// Guarantee 1: a scan agrees with the standard decoder.
-func TestProtobufScanMatchesDecoderOnRandomMessages(t *testing.T) {
+// Guarantee 1: the metadata scanner gives the same result as the standard Kubernetes decoder.
+func TestProtobufScannerAndStandardDecoderReturnSameMetadata(t *testing.T) {
 	good, bad := 0, 0
 	for seed := range uint64(20000) {
 		w := tagger{rand.New(rand.NewPCG(seed, 3))}

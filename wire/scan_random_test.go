@@ -57,8 +57,8 @@ func (w *writer) text() {
 	w.WriteString(w.pick(`"a"`, `"b"`, `"c"`, `""`, `"é"`, `"\u00e9\n"`, `"\ud83d\ude00"`, `"\udead"`, `"7"`))
 }
 
-// odd usually calls its argument, but sometimes writes null or a value of a random type. That must be rare, or no
-// object would be valid.
+// odd usually calls the given function to write a valid value, but occasionally writes null or a value of a random type instead.
+// If that happened often, no generated object would be valid.
 func (w *writer) odd(or func()) {
 	switch w.IntN(40) {
 	case 0:
@@ -156,8 +156,8 @@ func (w *writer) anything(depth int) {
 	}
 }
 
-// Guarantee 1: a scan agrees with the standard decoder.
-func TestScanMatchesDecoderOnRandomObjects(t *testing.T) {
+// Guarantee 1: the metadata scanner gives the same result as the standard Kubernetes decoder.
+func TestJSONScannerAndStandardDecoderReturnSameMetadata(t *testing.T) {
 	passed := 0
 	for seed := range uint64(8000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 1))}

@@ -50,7 +50,7 @@ func TestObjectDoesNotAliasInput(t *testing.T) {
 }
 
 // Keeping one item must not keep the whole list response in memory.
-func TestObjectDoesNotRetainList(t *testing.T) {
+func TestListItemDoesNotKeepWholeResponseInMemory(t *testing.T) {
 	const n = 5000
 	body := strings.NewReader(`{"items":[` + strings.Repeat(`{"metadata":{"name":"a","labels":{"app":"web"}},"x":"`+
 		strings.Repeat("y", 1000)+`"},`, n-1) + `{"metadata":{"name":"z"}}]}`)
@@ -80,7 +80,7 @@ func TestObjectDoesNotRetainList(t *testing.T) {
 }
 
 // Guarantee 2: copied objects do not reference the read buffer, and equal strings are stored once.
-func TestScannerSharesStrings(t *testing.T) {
+func TestScannerInternsRepeatedStrings(t *testing.T) {
 	const item = `{"metadata":{"name":"%s","namespace":"space","labels":{"app.kubernetes.io/name":"web"},"ownerReferences":[{"kind":"TaskRun","uid":"u"}]}}`
 	var s Scanner
 	var objects []*Object
@@ -150,7 +150,7 @@ func TestDuplicateLabelKeepsLastValue(t *testing.T) {
 	}
 }
 
-func TestObjectStringHidesContents(t *testing.T) {
+func TestPrintingObjectShowsOnlyKeyAndResourceVersion(t *testing.T) {
 	o := object(t, `{"metadata":{"namespace":"n","name":"a","resourceVersion":"7"},"data":{"password":"hunter2"}}`)
 	if got := fmt.Sprintf("%v %s", o, o); got != "n/a@7 n/a@7" {
 		t.Error(got)

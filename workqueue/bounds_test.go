@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Guarantee 12: memory is bounded.
+// Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
 func TestNamespacesWithoutKeysAreRemoved(t *testing.T) {
 	q := New(Config[string]{Namespace: func(k string) string { return k }})
 	for i := range 3 * maxCachedIdle {
@@ -49,8 +49,8 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 	})
 }
 
-// Batching limits how long the timer holds the queue's lock.
-func TestTimerPromotesDueKeysInBatches(t *testing.T) {
+// The timer moves expired keys to the ready queue in batches, which limits how long it holds the queue's lock.
+func TestTimerMovesExpiredKeysToReadyQueueInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
 		for i := range 3 * maxDueKeysPerLock {
@@ -62,7 +62,7 @@ func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 		q.makeDueKeysReadyLocked()
 		first := q.ready.len()
 		q.mu.Unlock()
-		time.Sleep(time.Second) // the timer promotes the remaining keys
+		time.Sleep(time.Second) // the timer moves the remaining keys to the ready queue
 		synctest.Wait()
 		if all := q.Len(); first != maxDueKeysPerLock || all != 3*maxDueKeysPerLock {
 			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, maxDueKeysPerLock, 3*maxDueKeysPerLock)
@@ -70,9 +70,9 @@ func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. The test stops the timer to
-// observe a key whose delay has expired but has not been handled yet.
-func TestExpiredDelayIsReportedBeforeTimerFires(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. The test stops the timer to observe a key
+// whose delay has expired but has not been handled yet.
+func TestExpiredDelayCountsAsReconcileTriggerEvenIfTimerIsLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})
@@ -140,9 +140,9 @@ func TestIdleQueueHasNoTimer(t *testing.T) {
 	})
 }
 
-// Guarantee 12: memory is bounded.
-// At 50,000 keys the hash table and the heap have spare capacity, which the limit includes.
-func TestKeyInBackoffUses140Bytes(t *testing.T) {
+// Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
+// The limit of 140 bytes per key includes the unused capacity that the hash table and the heap have at 50,000 keys.
+func TestKeyInBackoffUsesAtMost140Bytes(t *testing.T) {
 	type key struct{ namespace, name string }
 	const n = 50_000
 	keys := make([]key, n)
@@ -178,8 +178,8 @@ func heapAlloc() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// The queue interns at most maxInternedCauses distinct Cause values, and stores the rest per key.
-func TestNumberOfInternedCausesIsBounded(t *testing.T) {
+// To save memory, keys share identical enqueue reasons (Cause values). Beyond maxInternedCauses distinct reasons, each key stores its own.
+func TestNumberOfInternedEnqueueReasonsIsBounded(t *testing.T) {
 	q := New(Config[int]{})
 	for i := range 10 * maxInternedCauses {
 		q.AddAfter(i, time.Hour, Cause{Event: fmt.Sprint("event-", i)})

@@ -35,7 +35,7 @@ func Example() {
 		fmt.Println("run", run, "of", key, "because of", causes)
 		switch run {
 		case 1:
-			q.Add(build, podEvent("7", "9")) // arrives during processing
+			q.Add(build, podEvent("7", "9")) // this event arrives while the key is being reconciled
 			q.Forget(key)
 		case 2:
 			q.AddRateLimited(key, workqueue.Cause{Source: "reconcile", Event: "retry"})

@@ -26,7 +26,7 @@ type flood struct {
 	runs map[string]*floodRun
 }
 
-// A floodRun tracks one run's actual stage, the stage last written to its status, and their times.
+// A floodRun is one simulated run. It records how far the run has progressed, how far its status says it has, and when each changed.
 type floodRun struct {
 	at, written stage
 	since       [stages]time.Duration // when the run reached each stage
@@ -140,7 +140,7 @@ func (f *flood) times() floodTimes {
 	return floodTimes{done[len(done)/2], done[len(done)-1], late[len(late)/2]}
 }
 
-// Guarantee 17: urgent keys go first in their namespace.
+// Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 // Completed runs must not wait behind runs that have yet to start. Prioritizing them must cut the median
 // completion time by 20% and delay the last run by at most 5%.
 func TestCompletedRunsAreReconciledBeforeBacklogOfNewRuns(t *testing.T) {

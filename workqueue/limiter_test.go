@@ -73,7 +73,7 @@ func TestDefaultLimiterUsesLongerOfBackoffAndTokenBucketDelay(t *testing.T) {
 	})
 }
 
-func TestBucketWithZeroBurstAdmitsKeys(t *testing.T) {
+func TestTokenBucketTreatsZeroBurstAsOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := workqueue.Bucket(10, 0)
 		if first, second := next(0, forever), next(0, forever); first != 0 || second != 100*time.Millisecond {
@@ -83,7 +83,7 @@ func TestBucketWithZeroBurstAdmitsKeys(t *testing.T) {
 }
 
 // 10,000 failing keys exhaust the shared token bucket, but Add and AddAfter must not be delayed by it.
-func TestBucketDelaysOnlyRetries(t *testing.T) {
+func TestTokenBucketDelaysOnlyRetries(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for i := range 10_000 {
 			r.AddRateLimited(fmt.Sprint("ns/", i), because("retry"))
@@ -102,7 +102,7 @@ func TestBucketDelaysOnlyRetries(t *testing.T) {
 
 // Retries during an outage must not reserve tokens far into the future. Otherwise the first ordinary failure
 // afterwards would wait 400 s here.
-func TestOutageLeavesNoTokenDebt(t *testing.T) {
+func TestRetriesDuringOutageDoNotRateLimitLaterRetries(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for range 20 {
 			for i := range 500 {

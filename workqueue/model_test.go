@@ -31,32 +31,32 @@ type model struct {
 }
 
 type modelKey struct {
-	held, ready   bool // held by a worker; waiting in a ready queue
-	urgent, plain bool // enqueued by AddUrgent; enqueued by Add or AddLow
+	held, ready   bool // held: a worker is processing the key; ready: the key is waiting for a worker
+	urgent, plain bool // urgent: enqueued by AddUrgent; plain: enqueued by Add or AddLow
 	delays        []modelDelay
 	backoffs      []modelDelay
 	asked, allLow bool
 	ahead         bool // high priority: enqueued by AddUrgent, or retrying an urgent reconcile
 	ranLow        bool
 	ranAhead      bool
-	ranReleased   bool // Release triggered the in-flight reconcile
+	ranReleased   bool // the current reconcile started because Queue.Release ended the key's backoff early
 	renewed       bool // Reset was called during the in-flight reconcile
 	failures      int
 	events        []string // the events that the next Get must report, in order
 }
 
-// A modelDelay is a delay or a backoff.
+// A modelDelay is the reference model's record of one requested delay or retry backoff.
 type modelDelay struct {
 	due   time.Duration
 	event string
 
-	troubled bool          // a backoff that Release may end
-	pause    time.Duration // Release must not end the backoff before this time
-	released bool          // Release has shortened the backoff
+	troubled bool          // the backoff follows a server error, so Queue.Release may end it early
+	pause    time.Duration // the end of the server's Retry-After period, before which the key must not be retried
+	released bool          // Queue.Release has already shortened this backoff
 }
 
-// A modelLane models one priority level. For each namespace it tracks the order of ready keys, the turns that
-// other namespaces took while it waited, and how many urgent keys overtook its other keys.
+// A modelLane holds the ready keys of one priority level, in order, for each namespace. To check fairness, it also records how often
+// other namespaces were served first, and how many urgent keys were served ahead of non-urgent ones.
 type modelLane struct {
 	keys   map[string]map[bool][]string // by namespace, then by whether the key is urgent
 	turns  map[string]map[string]int
@@ -130,14 +130,14 @@ func (k *modelKey) next() (at time.Duration, asked bool) {
 	return 0, k.urgent || k.plain
 }
 
-// pass adds the key's pending delay to its expected events if the delay expires in (before, now].
+// pass simulates time advancing from before to now. If the key's delay expires in that interval, the next Get must report it as a trigger.
 func (k *modelKey) pass(before, now time.Duration) {
 	if d := k.pending(); d != nil && before < d.due && d.due <= now {
 		k.events = append(k.events, d.event)
 	}
 }
 
-// account formats events as the queue should report them, merging those beyond the modelCauses limit.
+// account formats the events that triggered a reconcile as the queue should report them. Events beyond the modelCauses limit are merged.
 func account(events []string) string {
 	var lines []string
 	counts := map[string]int{}
@@ -195,7 +195,7 @@ func (m *model) enqueueNow(name, event string, low, ahead bool) *modelKey {
 	return k
 }
 
-// ask updates a key's priority for one enqueue request. The caller records the type of request.
+// ask updates the modelled key's priority as one enqueue would, and returns the key so that the caller can record the enqueue.
 func (m *model) ask(name string, low, ahead bool) *modelKey {
 	k := m.keys[name]
 	moves := k.ready && (k.allLow && !low || !k.ahead && ahead)
@@ -253,7 +253,7 @@ func (m *model) settle() {
 	}
 }
 
-// got checks that the model allows the key and causes that Get returned, and marks the key as held.
+// got checks the key and triggering events that Get returned against the model, and marks the key as being processed.
 func (m *model) got(name string, causes []workqueue.Cause) {
 	k := m.keys[name]
 	if k == nil || !k.ready {
@@ -455,7 +455,7 @@ func (m *model) fail(name string, counts bool, backoff modelDelay) {
 	}
 }
 
-// release calls Release and checks that it moved only eligible keys, to the expected times.
+// release calls Queue.Release to end up to n backoffs early. It checks that only eligible keys were rescheduled, and to the expected times.
 func (m *model) release(n int) {
 	before := map[string]time.Time{}
 	for _, name := range modelNames {
@@ -493,7 +493,7 @@ func (m *model) release(n int) {
 		}
 		m.nextRelease = want + modelGap
 		d.due, d.troubled, d.released = moved.due, false, true
-		k.pass(m.now-1, m.now) // the first released key is due immediately
+		k.pass(m.now-1, m.now) // the first key whose backoff is shortened becomes ready immediately
 	}
 	synctest.Wait()
 }

@@ -34,8 +34,8 @@ func (r *fixture) due(key string) time.Duration {
 	return time.Until(x.Due)
 }
 
-// Guarantee 16: Release shortens only backoffs caused by server errors.
-func TestReleaseEndsOnlyServerErrorBackoffs(t *testing.T) {
+// Guarantee 16: after an outage, Queue.Release retries keys early, but only those that failed with a server error.
+func TestEarlyRetryAppliesOnlyToKeysThatFailedWithServerErrors(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 5 {
 			k := fmt.Sprint("ns/", i)
@@ -68,9 +68,8 @@ func TestReleaseEndsOnlyServerErrorBackoffs(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs caused by server errors. Keys released by separate calls are still
-// spaced apart by the gap.
-func TestReleaseCallsShareRateLimit(t *testing.T) {
+// Guarantee 16: Queue.Release retries keys early after an outage. The retries keep a minimum interval, even across separate calls.
+func TestEarlyRetriesAfterOutageShareOneRateLimit(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 100 {
 			k := fmt.Sprint("ns/", i)
@@ -94,8 +93,8 @@ func TestReleaseCallsShareRateLimit(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs caused by server errors, and never below the server's Retry-After.
-func TestReleaseRespectsRetryAfter(t *testing.T) {
+// Guarantee 16: Queue.Release retries keys early after an outage, but never before the server's Retry-After has passed.
+func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		for range 4 {
@@ -122,8 +121,8 @@ func TestReleaseRespectsRetryAfter(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs caused by server errors. If the early retry fails too, the key
-// waits out its full backoff, so a flapping server causes no hot loop.
+// Guarantee 16: after an outage, Queue.Release retries keys early, but only those that failed with a server error. If the early retry fails too,
+// the key waits out its full backoff, so a flapping server causes no hot loop.
 func TestFailedEarlyRetryWaitsForFullBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var runs []time.Duration
@@ -138,16 +137,15 @@ func TestFailedEarlyRetryWaitsForFullBackoff(t *testing.T) {
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
-		// Backoff alone would give 24 reconciles. Release adds at most one early retry after each.
+		// Backoff alone would give 24 reconciles. Each of them may be followed by at most one early retry.
 		if len(runs) < 40 || len(runs) > 46 {
 			t.Errorf("%d runs in 10 minutes: %v", len(runs), runs)
 		}
 	})
 }
 
-// Guarantee 16: Release shortens only backoffs caused by server errors. It skips a key whose backoff ends before
-// the next early retry slot.
-func TestReleaseNeverExtendsBackoff(t *testing.T) {
+// Guarantee 16: Queue.Release schedules early retries at intervals. It must skip a key whose backoff would end before its early retry.
+func TestSchedulingEarlyRetryNeverExtendsBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
@@ -174,8 +172,8 @@ func TestReleaseNeverExtendsBackoff(t *testing.T) {
 	})
 }
 
-// A successful or urgent reconcile makes a key eligible for an early retry again.
-func TestKeyCanBeReleasedAgainAfterReconcile(t *testing.T) {
+// Queue.Release does not shorten a key's backoff twice in a row. It may do so again after a successful reconcile or an AddUrgent.
+func TestKeyIsEligibleForEarlyRetryAgainAfterSuccessOrUrgentAdd(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.failWithServerError("ns/a", 0)
@@ -199,8 +197,8 @@ func TestKeyCanBeReleasedAgainAfterReconcile(t *testing.T) {
 	})
 }
 
-// However a key leaves its backoff, it must also leave the list of candidates for an early retry.
-func TestKeyLeavingBackoffIsNotReleased(t *testing.T) {
+// Once a key's backoff ends for any reason, Queue.Release must no longer select the key for an early retry.
+func TestKeyNoLongerInBackoffGetsNoEarlyRetry(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {

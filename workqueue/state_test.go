@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The test computes each state transition with merge and looks for a matching row in the table in doc.go.
+// Each state transition that the merge function computes must have a matching row in the table in doc.go.
 func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
 	const early, late = 5, 9
 	type row struct {

@@ -164,7 +164,7 @@ func TestQueuesHaveNoGoroutines(t *testing.T) {
 }
 
 // Guarantee 14: enqueueing a previously seen key does not allocate.
-func TestKnownKeyDoesNotAllocate(t *testing.T) {
+func TestEnqueueingPreviouslySeenKeyDoesNotAllocate(t *testing.T) {
 	q := workqueue.New(workqueue.Config[key]{Namespace: namespace})
 	keys := someKeys(100)
 	timeout := workqueue.Cause{Source: "reconcile", Event: "requeue-after"}

@@ -13,7 +13,7 @@ func TestHashTableBehavesLikeMapAndShrinks(t *testing.T) {
 	for step := range 200_000 {
 		key := r.IntN(3000)
 		if step%50_000 > 25_000 {
-			key = r.IntN(30) // in this phase the table drains
+			key = r.IntN(30) // this phase mostly removes keys, so that the hash table shrinks
 		}
 		hash := table.hash(key)
 		got, want := table.find(key, hash), model[key]

@@ -28,8 +28,8 @@ func newFixture(t *testing.T, cfg workqueue.Config[string]) *fixture {
 	return &fixture{workqueue.New(cfg), t}
 }
 
-// Explain, Len and Stats first let a timer that is due now fire. Otherwise their result
-// would depend on which goroutine runs first.
+// Explain, like the Len and Stats wrappers below, waits for any expired timer to fire before it queries the queue. Otherwise the
+// result would depend on goroutine scheduling.
 func (r *fixture) Explain(key string) workqueue.Explanation {
 	synctest.Wait()
 	return r.Queue.Explain(key)
@@ -87,8 +87,7 @@ func (r *fixture) is(key string, want workqueue.State) {
 	}
 }
 
-// readyAfter advances time to just before d, when key must not be ready, and
-// then to d, when it must be.
+// readyAfter advances the clock by d, and checks that key becomes ready exactly then and no earlier.
 func (r *fixture) readyAfter(key string, d time.Duration) {
 	r.t.Helper()
 	time.Sleep(d - time.Nanosecond)
@@ -110,7 +109,7 @@ func (r *fixture) empty() {
 	}
 }
 
-// lines formats causes as they appear in the log.
+// lines formats the events that triggered a reconcile as they appear in the log.
 func lines(causes []workqueue.Cause) string {
 	var out []string
 	for _, c := range causes {
@@ -210,7 +209,7 @@ func TestReconcileReplacesPreviousDelay(t *testing.T) {
 	})
 }
 
-func TestAddAfterZeroIsAdd(t *testing.T) {
+func TestAddAfterWithZeroDelayBehavesLikeAdd(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", 0, because("requeue-after"))
 		r.run("ns/a")
@@ -251,7 +250,7 @@ func TestKeysDueTogetherKeepEnqueueOrder(t *testing.T) {
 	})
 }
 
-// The test uses more keys than the timer promotes in one batch.
+// The test uses more keys than the timer moves to the ready queue in one batch.
 func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		const n = 5000
@@ -270,7 +269,7 @@ func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 	})
 }
 
-// Guarantee 5: only AddUrgent and Release end a backoff.
+// Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 func TestAddDoesNotEndABackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
@@ -286,7 +285,7 @@ func TestAddDoesNotEndABackoff(t *testing.T) {
 	})
 }
 
-// Guarantee 5: only AddUrgent and Release end a backoff.
+// Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 func TestAddUrgentEndsABackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
@@ -303,7 +302,7 @@ func TestAddUrgentEndsABackoff(t *testing.T) {
 	})
 }
 
-// Guarantee 5: only AddUrgent and Release end a backoff.
+// Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 // Each failing reconcile updates its object, which enqueues the key again. In client-go that bypasses the backoff
 // and causes a hot loop.
 func TestFailingKeyDoesNotSpinOnItsOwnEvents(t *testing.T) {
@@ -406,9 +405,9 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here each reconcile requeues
-// for a 59-minute timeout, while pod events arrive every minute.
-func TestDelayCauseIsReportedOnlyIfDelayExpires(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here each reconcile requeues for a
+// 59-minute timeout, while pod events arrive every minute.
+func TestDelayIsReportedAsReconcileTriggerOnlyIfItExpires(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {
 			t.Helper()
@@ -431,9 +430,9 @@ func TestDelayCauseIsReportedOnlyIfDelayExpires(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here an event arrives during
-// the reconcile that requests the delay.
-func TestDelayCauseOfDirtyKeyIsDropped(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here an event arrives during the reconcile
+// that requests the delay.
+func TestDelaySupersededByEventIsNotReportedAsReconcileTrigger(t *testing.T) {
 	for _, first := range []string{"event", "delay"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			r.Add("ns/a", because("create"))
@@ -453,9 +452,9 @@ func TestDelayCauseOfDirtyKeyIsDropped(t *testing.T) {
 	}
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired. Here the delay expires while a
-// worker holds the key, before the next event arrives.
-func TestExpiredDelayIsReportedWithLaterEvents(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here the delay expires while a worker
+// holds the key, before the next event arrives.
+func TestExpiredDelayAndLaterEventAreBothReportedAsReconcileTriggers(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -470,8 +469,8 @@ func TestExpiredDelayIsReportedWithLaterEvents(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired.
-func TestRetryCauseIsReportedUnlessUrgentAddCameFirst(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired.
+func TestRetryIsReportedAsReconcileTriggerUnlessUrgentAddEndsBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -491,8 +490,8 @@ func TestRetryCauseIsReportedUnlessUrgentAddCameFirst(t *testing.T) {
 	})
 }
 
-// Guarantee 15: a delay is reported as a reason for a reconcile only if it expired.
-func TestOnlyEffectiveDelayIsReported(t *testing.T) {
+// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired.
+func TestOnlyDelayThatMadeKeyReadyIsReportedAsReconcileTrigger(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("timeout"))
 		r.AddAfter("ns/a", time.Minute, because("poll"))
@@ -519,7 +518,7 @@ func TestOnlyEffectiveDelayIsReported(t *testing.T) {
 	})
 }
 
-// Guarantee 7: Reset clears failures and delays.
+// Guarantee 7: Reset clears a key's failure count and cancels its pending delay or backoff.
 func TestResetClearsFailuresAndDelays(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
@@ -541,7 +540,7 @@ func TestResetClearsFailuresAndDelays(t *testing.T) {
 }
 
 // The object is recreated while the old object is still being reconciled.
-func TestResetWhileProcessingSkipsBackoffOfOldReconcile(t *testing.T) {
+func TestKeyResetDuringFailingReconcileGetsNoBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -571,8 +570,8 @@ func TestResetOfAReadyKeyKeepsItReady(t *testing.T) {
 	})
 }
 
-// Guarantee 8: low-priority keys go last without starving.
-func TestEventsGoBeforeInitialList(t *testing.T) {
+// Guarantee 8: low-priority keys are served after other keys, but are never starved.
+func TestKeysFromWatchEventsAreServedBeforeKeysFromInitialList(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{LowEvery: 4}, func(r *fixture) {
 		for i := range 3 {
 			r.AddLow(fmt.Sprintf("ns/low-%d", i), because("initial"))
@@ -586,7 +585,7 @@ func TestEventsGoBeforeInitialList(t *testing.T) {
 	})
 }
 
-// Guarantee 8: low-priority keys go last without starving.
+// Guarantee 8: low-priority keys are served after other keys, but are never starved.
 func TestLowPriorityKeyIsNotStarved(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{LowEvery: 4}, func(r *fixture) {
 		r.AddLow("ns/low-0", because("resync"))
@@ -673,7 +672,7 @@ func TestNamespacesTakeTurns(t *testing.T) {
 	})
 }
 
-// Guarantee 17: urgent keys go first in their namespace.
+// Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 // This lets a controller record completed runs before it starts new ones.
 func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
@@ -689,7 +688,7 @@ func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 	})
 }
 
-// Guarantee 17: urgent keys go first in their namespace.
+// Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 // Every third Get returns a non-urgent key, even though the urgent keys are re-added while being processed.
 func TestNonUrgentKeyIsNotStarved(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{PlainEvery: 3}, func(r *fixture) {
@@ -708,7 +707,7 @@ func TestNonUrgentKeyIsNotStarved(t *testing.T) {
 	})
 }
 
-// Guarantee 17: urgent keys go first in their namespace.
+// Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 // A failed urgent reconcile is retried before other keys. Once it succeeds, later adds of the key have normal
 // priority.
 func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
@@ -728,7 +727,7 @@ func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
 }
 
 // Guarantee 9: namespaces are served round-robin.
-// Guarantee 17: urgent keys go first in their namespace.
+// Guarantee 17: keys added with AddUrgent are served before other keys of the same namespace.
 func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
 	withQueue(t, cfg, func(r *fixture) {
@@ -743,7 +742,7 @@ func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
 	})
 }
 
-// Namespace a's only low-priority key is promoted before its round-robin turn.
+// The only low-priority key of namespace "a" moves to normal priority. Round-robin must still serve the remaining low-priority keys.
 func TestRoundRobinContinuesAfterNamespaceIsEmptied(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { return k[:1] }}
 	withQueue(t, cfg, func(r *fixture) {
@@ -752,13 +751,13 @@ func TestRoundRobinContinuesAfterNamespaceIsEmptied(t *testing.T) {
 		r.Add("a/1", because("update"))
 		r.run("a/1")
 		r.AddLow("a/2", because("initial"))
-		r.run("a/2") // uses the round-robin position that a/1 left
+		r.run("a/2") // namespace "a" kept its place ahead of "b" in the round-robin order
 		r.run("b/1")
 		r.empty()
 	})
 }
 
-// Guarantee 11: an unpaired Done is ignored.
+// Guarantee 11: calling Done for a key that no worker is processing does not change the key's state.
 // client-go would queue the key twice.
 func TestDoneWithoutGetIsIgnored(t *testing.T) {
 	var unpaired []string
@@ -812,7 +811,7 @@ func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
 	})
 }
 
-func TestBackoffRequestedBeforeShutDownIsDroppedAtDone(t *testing.T) {
+func TestShutDownDropsRetryOfKeyBeingProcessed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -906,7 +905,7 @@ func TestCancelledGetWakesNextWaiter(t *testing.T) {
 			}
 			go take(context.Background())
 			synctest.Wait()
-			go take(ctx) // the last to wait is the first to be woken
+			go take(ctx) // the queue wakes the most recent waiter first, so it will pick this worker
 			synctest.Wait()
 			r.Add("ns/a", because("create"))
 			cancel()
@@ -936,8 +935,8 @@ func TestShutDownWakesEveryWorker(t *testing.T) {
 	})
 }
 
-// Guarantee 12: memory is bounded.
-func TestCausesAreBounded(t *testing.T) {
+// Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
+func TestNumberOfEventsRecordedPerKeyIsBounded(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{MaxCauses: 3}, func(r *fixture) {
 		for i := range 10 {
 			r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: fmt.Sprint("pod-", i)})
@@ -955,7 +954,7 @@ func TestCausesAreBounded(t *testing.T) {
 	})
 }
 
-// Guarantee 12: memory is bounded.
+// Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
 // Keys that fail once and are never passed to Forget must not leak memory.
 func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{MaxRemembered: 100}, func(r *fixture) {
@@ -965,7 +964,7 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 			r.fail(k)
 			time.Sleep(time.Second)
 			r.get(k)
-			r.Done(k) // without Forget
+			r.Done(k) // Forget is not called, so the queue keeps the key's failure count
 		}
 		r.empty()
 		if got := r.Stats().Remembered; got != 100 {
@@ -981,8 +980,8 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 	})
 }
 
-// Guarantee 12: memory is bounded.
-// The test uses far more keys than the queue's free lists can hold.
+// Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
+// The test uses far more keys than the queue keeps spare entries for, so most of the memory must be freed.
 func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
@@ -1082,7 +1081,7 @@ func TestExplainReportsKeyStateAndTimes(t *testing.T) {
 }
 
 // HoldBack delays a key like a backoff, but does not increase its failure count.
-func TestHoldBackIsEndedOnlyByAddUrgent(t *testing.T) {
+func TestThrottledKeyBecomesReadyEarlyOnlyOnAddUrgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := workqueue.New(workqueue.Config[string]{})
 		for _, c := range []struct {

@@ -112,7 +112,7 @@ func TestRoundTripIsLossless(t *testing.T) {
 	}
 }
 
-func TestOrdinaryV1ObjectNeedsNoAnnotation(t *testing.T) {
+func TestTypicalV1ObjectConvertsToV1beta1WithoutExtraAnnotations(t *testing.T) {
 	object := read(t, `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -145,7 +145,7 @@ status: {pipelineResults: [{name: r, value: v}], childReferences: [{name: x-a}]}
 }
 
 // Guarantee 3: an edit made through v1 takes precedence over a v1beta1 field preserved in an annotation.
-func TestEditOverridesPreservedField(t *testing.T) {
+func TestV1EditOverridesV1beta1FieldSavedInAnnotation(t *testing.T) {
 	beta := read(t, `
 apiVersion: tekton.dev/v1beta1
 kind: TaskRun
@@ -196,7 +196,7 @@ taskSpec: {steps: [{name: z, image: i}, {name: b, image: i, ports: [{containerPo
 }
 
 // The expected annotation in this test is the one that upstream Tekton wrote for the same object.
-func TestTektonAnnotationsAreJSON(t *testing.T) {
+func TestConversionAnnotationUsesUpstreamTektonJSONFormat(t *testing.T) {
 	v1 := `{apiVersion: tekton.dev/v1, kind: TaskRun, spec: {}, status: {podName: p}, metadata: {name: x, annotations: {
 		tekton.dev/v1beta1ResourcesResult: '[{"key":"k","value":"v"}]'}}}`
 	beta := "{apiVersion: tekton.dev/v1beta1, kind: TaskRun, metadata: {name: x}, spec: {}, status: {podName: p, resourcesResult: [{key: k, value: v}]}}"
@@ -269,7 +269,7 @@ func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 }
 
 // compressField must reject a value that would exceed the size limit of decodeField.
-func TestOversizedFieldIsNotCompressed(t *testing.T) {
+func TestCompressFieldRejectsValueTooLargeToDecode(t *testing.T) {
 	for size, fits := range map[int]bool{maxDecodedBytes - 2: true, maxDecodedBytes - 1: false} {
 		text, err := compressField(strings.Repeat("0", size))
 		if (err == nil) != fits {
@@ -385,7 +385,7 @@ func FuzzConversion(f *testing.F) {
 		}
 		back := convert(t, jsonRoundTrip(t, converted), from)
 		if _, ok := getAnnotation(object, (converter{toV1: from != V1}).inputPreservedAnnotation()); ok {
-			return // Convert may drop stale preserved fields, so the round trip can differ.
+			return // The input has fields saved in an annotation. Convert drops outdated ones, so the round trip may differ.
 		}
 		dropEmptyAnnotations(object)
 		if !equalJSON(object, back) {

@@ -2,8 +2,8 @@ package conversion
 
 import "testing"
 
-// Keeps must recognize every annotation that conversion writes, so that child objects do not inherit them.
-func TestKeepsRecognizesEveryConversionAnnotation(t *testing.T) {
+// The Keeps function identifies conversion annotations. It must match all of them, or child objects would inherit them from their parent.
+func TestEveryConversionAnnotationIsRecognized(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {
 		for _, f := range fieldsInAnnotations(kind) {

@@ -239,7 +239,7 @@ func FuzzDraw(f *testing.F) {
 	})
 }
 
-func TestEmptyMatrixIsIgnored(t *testing.T) {
+func TestTaskWithEmptyMatrixDoesNotFanOut(t *testing.T) {
 	spec := crds.PipelineSpec{
 		Tasks:   []crds.PipelineTask{{Name: "a", Matrix: &crds.Matrix{}}, {Name: "b", Matrix: &crds.Matrix{Include: []crds.MatrixInclude{{}}}}},
 		Finally: []crds.PipelineTask{{Name: "c", Matrix: &crds.Matrix{Params: crds.Params{}}}},

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-func TestEachFindsInnermostVariableReferences(t *testing.T) {
+func TestNestedVariableReferencesYieldTheInnermost(t *testing.T) {
 	for in, want := range map[string][]string{
 		"":                              nil,
 		"$(params.x) $(date)x$(":        {"params.x", "date"},
@@ -27,7 +27,7 @@ func TestEachFindsInnermostVariableReferences(t *testing.T) {
 	}
 }
 
-func TestEachOfFindsReferencesInStringsArraysAndObjects(t *testing.T) {
+func TestReferencesAreFoundInStringArrayAndObjectValues(t *testing.T) {
 	value := crds.ParamValue{StringVal: "$(a)", ArrayVal: []string{"$(b)", "$(c)"}, ObjectVal: map[string]string{"k": "$(d)"}}
 	var got []string
 	EachOf(value, func(name string) { got = append(got, name) })
@@ -43,7 +43,7 @@ func TestReferenceScanTakesLinearTime(t *testing.T) {
 	}
 }
 
-func TestWholeMatchesOnlyAStringThatIsOneReference(t *testing.T) {
+func TestWholeStringMatchRequiresExactlyOneReference(t *testing.T) {
 	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "",
 		"$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
 		if got, ok := Whole(in); got != want || ok != (want != "") {

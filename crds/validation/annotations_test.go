@@ -80,7 +80,7 @@ func TestUnknownAnnotationsGetAWarningWithAHint(t *testing.T) {
 	}
 }
 
-func TestOnlyUnknownAnnotationsInOurDomainWarnWithoutAHint(t *testing.T) {
+func TestUnknownAnnotationCausesWarningOnlyWithMillracePrefix(t *testing.T) {
 	for name, want := range map[string]string{
 		"millrace.dev/team": "[] [metadata.annotations[millrace.dev/team]: unknown annotation has no effect: remove it, or use a prefix of your own]",
 		"example.com/team":  "[] []", crds.AnnotationReuseRequest: "[] []", "millrace.dev/queue-ticket": "[] []",
@@ -93,7 +93,7 @@ func TestOnlyUnknownAnnotationsInOurDomainWarnWithoutAHint(t *testing.T) {
 	}
 }
 
-func TestInFlightIsTrueForStartedWaitingAndChildTaskRuns(t *testing.T) {
+func TestTaskRunCountsAsInFlightIfStartedWaitingOrOwnedByPipelineRun(t *testing.T) {
 	for text, want := range map[string]bool{
 		"{}": false,
 		"metadata: {ownerReferences: [{kind: Job, controller: true}]}":         false,

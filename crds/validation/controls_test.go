@@ -11,7 +11,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestControlAnnotationsAreValidatedByValueAndKind(t *testing.T) {
+func TestExecutionAnnotationsAreRejectedWithBadValueOrOnWrongKind(t *testing.T) {
 	const wrongKind = "move it to the Pipeline or PipelineRun"
 	for annotation, want := range map[string]struct{ onPipeline, onTask string }{
 		"millrace.dev/fail-fast=true":            {"", wrongKind},
@@ -66,7 +66,7 @@ finally: [{name: last, taskRef: {name: t}, matrix: {include: [{name: i, params: 
 	}
 }
 
-func TestRetryPolicyWithoutEffectIsReported(t *testing.T) {
+func TestValidationReportsRetryAnnotationThatWouldHaveNoEffect(t *testing.T) {
 	policy := map[string]string{crds.AnnotationRetryOn: "75"}
 	run := &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}}
 	run.Annotations = policy

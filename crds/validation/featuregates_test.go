@@ -36,7 +36,7 @@ func TestDisableInlineSpecRejectsEmbeddedSpecs(t *testing.T) {
 	}
 }
 
-func TestStableRejectsBetaFields(t *testing.T) {
+func TestBetaFieldsAreRejectedWhenOnlyStableAPIIsEnabled(t *testing.T) {
 	o := Options{Stable: true}
 	wantRejected(t, TaskRun, o, "taskRef: {resolver: git}, stepSpecs: [{name: a}], sidecarSpecs: [{name: a}]", "taskRef.resolver stepSpecs sidecarSpecs")
 	wantRejected(t, Task, o, "workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w}]}]", "steps[0].workspaces")
@@ -45,7 +45,7 @@ func TestStableRejectsBetaFields(t *testing.T) {
 	wantRejected(t, PipelineRun, o, "pipelineRef: {name: p}, taskRunSpecs: [{pipelineTaskName: a, computeResources: {}}]", "taskRunSpecs[0].computeResources")
 }
 
-func TestBreakpointsAndArtifactsAreValidated(t *testing.T) {
+func TestInvalidBreakpointsAndArtifactReferencesAreRejected(t *testing.T) {
 	o := Options{Alpha: true, Artifacts: true}
 	wantRejected(t, TaskRun, o, "taskRef: {name: t}, debug: {breakpoints: {beforeSteps: [a, a]}}",
 		"debug.breakpoints.onFailure debug.breakpoints.beforeSteps[1]")

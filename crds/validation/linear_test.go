@@ -50,8 +50,8 @@ func TestGraphValidationIsLinear(t *testing.T) {
 	}
 }
 
-// instrument returns a file's source with one step counted per call, loop iteration and
-// element passed to a function of the slices or maps packages.
+// instrument returns a file's source with code added to count operations. The counter increases for each function call, each loop
+// iteration, and each element passed to a function of the slices or maps packages.
 func instrument(t *testing.T, name string) string {
 	t.Helper()
 	source, err := os.ReadFile(name)

@@ -9,8 +9,8 @@ import (
 	"millrace/crds"
 )
 
-// See TestTaskValidationTables for the format of the testdata files.
-func TestPipelineValidationTables(t *testing.T) {
+// See TestTaskValidationMatchesGoldenFiles for the format of the testdata files.
+func TestPipelineValidationMatchesGoldenFiles(t *testing.T) {
 	pipeline := validator(Pipeline, func(o Options) func(*crds.Pipeline) { return o.Defaults.Pipeline })
 	run := validator(PipelineRun, func(o Options) func(*crds.PipelineRun) { return o.Defaults.PipelineRun })
 	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){

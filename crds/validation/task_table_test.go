@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 //	refused spec.steps[1].name: …
 //
 // Update cases separate the old and new objects with "=>". A top-level options key sets the Options for that case.
-func TestTaskValidationTables(t *testing.T) {
+func TestTaskValidationMatchesGoldenFiles(t *testing.T) {
 	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
 		"task.txt":          validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
 		"variables.txt":     validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
@@ -154,7 +154,7 @@ func jsonOf(t *testing.T, object any) string {
 	return string(raw)
 }
 
-func TestResolvedTaskTreatsRemainingReferencesAsLiterals(t *testing.T) {
+func TestVariablesLeftAfterSubstitutionAreValidatedAsPlainText(t *testing.T) {
 	for spec, want := range map[string]string{
 		"steps: [{image: i, onError: $(params.x)}]": "refused spec.taskSpec.steps[0].onError: Unsupported value: " +
 			"\"$(params.x)\": supported values: \"continue\", \"continueAndFail\", \"stopAndFail\"\n",

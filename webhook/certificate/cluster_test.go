@@ -113,7 +113,7 @@ func (c *cluster) loadedBundle(holder string, lag time.Duration) (pem []byte) {
 	return pem
 }
 
-// A replica is a Keeper with its own caBundle cache, which can be stale, and its own clock skew.
+// A replica simulates one webhook pod's certificate manager (Keeper), with its own clock skew and a caBundle cache that can be stale.
 type replica struct {
 	*Keeper
 	*cluster

@@ -60,7 +60,7 @@ func mixedHolders() Published {
 	}
 }
 
-func TestOtherServicesBundlesAreIgnored(t *testing.T) {
+func TestCABundlesOfOtherServicesAreIgnored(t *testing.T) {
 	got, err := mixedHolders().List()
 	must(t, err)
 	want := []Holder{
@@ -72,7 +72,7 @@ func TestOtherServicesBundlesAreIgnored(t *testing.T) {
 	}
 }
 
-func TestPublishUsesResourceVersionPrecondition(t *testing.T) {
+func TestCABundleUpdateUsesResourceVersionPrecondition(t *testing.T) {
 	var requests []string
 	code := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -256,7 +256,7 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	}
 	c.clock = c.clock.Add(5 * time.Minute)
 	r.settle()
-	other.settle() // this replica's propagation delay starts only now
+	other.settle() // this replica first sees the new CA now, and starts waiting for API servers to load it
 	if got = parseSecret(c.secret); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.rejectedBy()) > 0 || len(other.rejectedBy()) > 0 {
 		t.Error("after the propagation delay, want a new serving certificate and both replicas trusted")
 	}
@@ -307,7 +307,7 @@ func TestOverwrittenBundleIsRestored(t *testing.T) {
 	}
 }
 
-func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
+func TestWaitBeforeUsingNewCARestartsIfCABundleLosesIt(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()

@@ -39,7 +39,7 @@ func newRotationState(t *testing.T, now time.Time, cfg Config, m *ages) (s rotat
 	return s
 }
 
-func TestPlanRotationChoosesNextStep(t *testing.T) {
+func TestNextRotationStepDependsOnCertificateAgesAndPublishedCAs(t *testing.T) {
 	cfg := Config{DNSName: service}.withDefaults()
 	now := time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
 	single := func(age time.Duration) *ages { return &ages{cas: []time.Duration{age}, serving: age, published: age} }

@@ -7,7 +7,7 @@ import (
 	"millrace/wire/internal/input"
 )
 
-func TestCollectedValuesRoundTrip(t *testing.T) {
+func TestExtractedFieldValuesSurviveEncodingAndDecoding(t *testing.T) {
 	def, err := Parse("results[]")
 	if err != nil {
 		t.Fatal(err)

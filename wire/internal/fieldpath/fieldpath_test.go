@@ -2,7 +2,7 @@ package fieldpath
 
 import "testing"
 
-func TestIgnoredMatchesBuiltInAndExtraPaths(t *testing.T) {
+func TestIgnoreListMatchesDefaultAndCallerSuppliedPaths(t *testing.T) {
 	ignored := Ignored{{"metadata", "labels"}}
 	all, _ := ignored.All()
 	inMetadata, ends := ignored.Descend(all, 0, []byte("metadata"))
@@ -16,7 +16,7 @@ func TestIgnoredMatchesBuiltInAndExtraPaths(t *testing.T) {
 	}
 }
 
-func TestIgnoredReportsOverflow(t *testing.T) {
+func TestIgnoreListReportsTooManyPaths(t *testing.T) {
 	if _, ok := make(Ignored, MaxPaths-len(alwaysIgnored)).All(); !ok {
 		t.Error("MaxPaths paths do not fit")
 	}

@@ -9,9 +9,9 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-func TestCutResultScansWithoutStrippedField(t *testing.T) {
+func TestMessageStillParsesAfterFieldIsStripped(t *testing.T) {
 	objectMeta := appendBytes(appendTag(nil, 1), []byte("web"))
-	objectMeta = appendBytes(appendTag(objectMeta, 5), bytes.Repeat([]byte("u"), 200)) // needs a two-byte length
+	objectMeta = appendBytes(appendTag(objectMeta, 5), bytes.Repeat([]byte("u"), 200)) // a UID whose length needs a two-byte varint
 	body := appendBytes(appendTag(nil, metadataFieldNumber), objectMeta)
 
 	in := input.Buffer{Data: new(Cutter).Cut([]byte("v1"), []byte("Pod"), body, fieldpath.List{{"metadata", "uid"}})}
