@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// A sample is an object, and whether the API server should accept it.
+// A sample is an admission test case: an object, and whether the API server should accept it.
 type sample struct {
 	Name    string `json:"name"`
 	Verdict string `json:"verdict"` // accept or refuse
@@ -140,7 +140,7 @@ func (s sample) hit(fields []string) bool {
 	})
 }
 
-// within reports whether a field path equals the path above, or is nested in it.
+// within reports whether the first field path equals the second or is nested in it, as spec.steps is in spec.
 func within(path, above string) bool {
 	rest, ok := strings.CutPrefix(path, above)
 	return ok && above != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')

@@ -23,7 +23,7 @@ func refusedByWebhook(code int32, fields ...string) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-func TestCasePassesOnlyIfVerdictAndFieldPathMatch(t *testing.T) {
+func TestAdmissionCasePassesOnlyWithTheExpectedResponseAndFieldPath(t *testing.T) {
 	bySchema := apierrors.NewInvalid(schema.GroupKind{Kind: "Task"}, "x", field.ErrorList{
 		field.Required(field.NewPath("spec", "steps").Index(0).Child("image"), "x")})
 	refuse := func(paths ...string) sample { return sample{Verdict: "refuse", Paths: paths} }
@@ -85,7 +85,7 @@ func TestMalformedCaseFileIsAnError(t *testing.T) {
 	}
 }
 
-func TestCommittedCasesParseAndHaveUniqueNames(t *testing.T) {
+func TestCheckedInAdmissionCasesParseAndHaveUniqueNames(t *testing.T) {
 	samples, err := readSamples(filepath.Join("testdata", "validation.json"))
 	if err != nil {
 		t.Fatal(err)

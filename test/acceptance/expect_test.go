@@ -26,7 +26,7 @@ func TestMalformedExpectCommentIsAnError(t *testing.T) {
 	}
 }
 
-func TestExpectationFailsOnceRunCompletesDifferently(t *testing.T) {
+func TestExpectationIsUnreachableOnceRunCompletesWithAnotherOutcome(t *testing.T) {
 	want := expectation{status: "True"}
 	for c, unreachable := range map[condition]bool{
 		{}:                                  false,

@@ -128,7 +128,7 @@ func runFiles(ctx context.Context, dir, list string, parallel int, timeout time.
 
 var errTimeout = errors.New("timed out")
 
-// choose returns the files to try, as paths below dir.
+// choose returns the YAML files to apply, as paths below dir.
 func choose(dir, list string) ([]string, error) {
 	if dir == "" {
 		return nil, errors.New("-dir is needed: the folder of YAML files to try")

@@ -13,11 +13,11 @@ type chooser struct {
 	*choiceLog
 }
 
-// A choiceLog is shared by the choosers of one input.
+// A choiceLog records the random choices made while generating one test input, so that Shrink can disable them later.
 type choiceLog struct {
 	seed    int
 	allowed func(path string) bool
-	taken   []string // the paths of the choices that differ from the simplest alternative
+	taken   []string // identifies each random choice that added something to the generated YAML
 }
 
 func (c chooser) at(name any) chooser { return chooser{fmt.Sprint(c.path, "/", name), c.choiceLog} }
@@ -35,18 +35,18 @@ func (c chooser) take() bool {
 	return true
 }
 
-// chance is true with the given probability. False must be the simpler alternative.
+// chance returns true with the given probability. Shrinking forces it to false, so callers must generate less YAML for false.
 func (c chooser) chance(name string, percent uint64) bool {
 	c = c.at(name)
 	return c.hash("")%100 < percent && c.take()
 }
 
-// some returns each name with the given probability.
+// some returns a random subset of names. Each name is included with the given probability.
 func (c chooser) some(percent uint64, names ...string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.chance(name, percent) })
 }
 
-// atLeastOne is like some, but returns the last name instead of none.
+// atLeastOne returns a random subset of names, or only the last name if that subset is empty.
 func (c chooser) atLeastOne(percent uint64, names ...string) []string {
 	if chosen := c.some(percent, names...); len(chosen) > 0 {
 		return chosen
@@ -54,8 +54,8 @@ func (c chooser) atLeastOne(percent uint64, names ...string) []string {
 	return names[len(names)-1:]
 }
 
-// pick returns one of the options, of which the first must be the simplest. It takes the option with
-// the highest hash, so the choice does not change when shrinking removes other options.
+// pick returns a pseudo-random option. List the simplest option first, because shrinking a failing input falls back to it.
+// Options are ranked by hash instead of by position, so removing other options does not change the result.
 func pick[T any](c chooser, name string, options ...T) T {
 	c = c.at(name)
 	best := 0

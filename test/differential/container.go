@@ -1,6 +1,6 @@
 package differential
 
-// addEnv adds env variables, whose names are shared by steps, templates and ConfigMaps.
+// addEnv adds random env variables. Steps, templates and ConfigMaps all use the same few names, which tests their precedence.
 func (g *generator) addEnv(c chooser, to object, s scope, percent uint64) {
 	c = c.at("env")
 	for _, name := range c.some(percent, "A", "B", "C") {

@@ -31,7 +31,7 @@ func checkValid(t *testing.T, in Input) {
 	}
 }
 
-func TestInputsAreValidAndCoverTheProfile(t *testing.T) {
+func TestGeneratedRunsAreValidAndUseEveryEnabledFeature(t *testing.T) {
 	features := []string{
 		"kind: TaskRun", "kind: StepAction", "pipelineRef:", "matrix:", "include:", "finally:", "when:", "onError:", "retries:", "runAsUser:",
 		"envFrom:", "stepTemplate:", "podTemplate:", "taskRunSpecs:", "name: $(params.cfg)", "$(steps.s1.results.list[*])", "$(tasks.fetch.results.obj.k)",
@@ -58,14 +58,14 @@ func TestInputsAreValidAndCoverTheProfile(t *testing.T) {
 	}
 }
 
-func TestSeedDeterminesTheInput(t *testing.T) {
+func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	first := Generate(1, Options{}).YAML
 	if !bytes.Equal(first, Generate(1, Options{}).YAML) || bytes.Equal(first, Generate(2, Options{}).YAML) {
 		t.Error("want equal inputs for one seed, and different inputs for two")
 	}
 }
 
-func TestShrinkKeepsOnlyWhatDiffers(t *testing.T) {
+func TestShrinkMinimizesInputWhileItStillFails(t *testing.T) {
 	differs := func(in Input) bool {
 		return bytes.Contains(in.YAML, []byte("envFrom:")) && bytes.Contains(in.YAML, []byte("onError:"))
 	}
@@ -80,7 +80,7 @@ func TestShrinkKeepsOnlyWhatDiffers(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// envFrom and onError each need at most four choices: a task, a step, a stepTemplate or mayFail, and the feature itself.
+		// A minimal input needs at most 8 random choices: envFrom and onError each need one, plus three for the enclosing task and step.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

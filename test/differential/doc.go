@@ -17,5 +17,5 @@
 // same.
 //
 // The comparison has no exemptions. Instead, the generator avoids the differences that
-// docs/tekton.md lists. A comment that starts with "Avoid" marks each such place.
+// docs/tekton.md lists. A comment with the words "Tekton and Millrace differ" marks each such place.
 package differential

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A Profile selects the features that inputs use.
+// A Profile selects the Tekton features that the generated runs may use.
 type Profile string
 
 // The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default.
@@ -31,7 +31,7 @@ type Options struct {
 	PipelinesOnly bool // never generate a standalone TaskRun
 }
 
-// An Input is one run with the objects that it needs.
+// An Input is a generated test case: one TaskRun or PipelineRun, and the objects that it refers to.
 type Input struct {
 	YAML []byte
 
@@ -66,8 +66,8 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	return Input{YAML: bytes.Join(documents, []byte("---\n")), seed: seed, options: options, choices: c.taken}
 }
 
-// Shrink turns off as many of the input's choices as it can while differs stays true. It tries large
-// groups of choices first, and stops when no single choice can be turned off.
+// Shrink minimizes a failing input. It removes randomly chosen features, large groups first, and keeps each removal
+// if differs reports that the smaller input still fails.
 func (in Input) Shrink(differs func(Input) bool) Input {
 	tried := map[string]bool{}
 	for size, shrunk := max(len(in.choices)/2, 1), false; ; shrunk = false {
@@ -98,13 +98,13 @@ func (o object) add(field string, items ...any) {
 	}
 }
 
-// A generator collects the objects of one input.
+// A generator accumulates the Kubernetes objects of one generated test case.
 type generator struct {
 	alpha      bool
-	enums      bool // Avoid a known Tekton difference: passing a pipeline param without an enum to a Task param with one.
-	explicit   bool // Avoid a known Tekton difference: an untyped param in an embedded nested Pipeline.
+	enums      bool // declare enums at every level, because Tekton and Millrace differ if only the Task's param has one
+	explicit   bool // give every param a type, because Tekton and Millrace differ on untyped params in an embedded nested Pipeline
 	objects    []object
-	usesConfig bool // the input needs configObjects
+	usesConfig bool // the generated run refers to ConfigMaps, so they must be created too
 }
 
 func (g *generator) create(kind, name string, spec object) {

@@ -9,8 +9,8 @@ type params struct {
 	variables []variable
 }
 
-// params chooses the params of a definition, and the values that its caller passes. An embedded
-// definition may leave a passed param undeclared.
+// params generates the param declarations of a Task, Pipeline or StepAction, and the values passed to it.
+// For an embedded spec it sometimes omits a declaration, to test param propagation.
 func (g *generator) params(c chooser, caller func(name string) scope, embedded bool) (p params) {
 	c = c.at("params")
 	for _, name := range c.some(45, paramNames()...) {
@@ -32,13 +32,13 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 			effective = caller(name).generate(c.at("value"), t)
 			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") &&
 				(strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
-				// Avoid a known Tekton difference: a StepAction param that starts with an artifact, or with a step result followed by another variable.
+				// Add a prefix: Tekton and Millrace differ if a StepAction param starts with an artifact, or with a step result plus another variable.
 				effective.content = "-" + text
 			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
-			delete(declared, "default") // Avoid a known Tekton difference: an array step result that replaces a StepAction's default.
+			delete(declared, "default") // Not generated, because Tekton and Millrace differ: an array step result that replaces a StepAction's default.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)
@@ -48,14 +48,14 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 	return p
 }
 
-// forAll returns a function that gives every param the same scope.
+// forAll returns a lookup function that lets every param's value refer to the same set of variables, s.
 func forAll(s scope) func(string) scope { return func(string) scope { return s } }
 
-// when returns when expressions, most of which are true.
+// when generates random `when` expressions, most of which evaluate to true.
 func (g *generator) when(c chooser, s scope) []any {
 	c, s = c.at("when"), s.withoutNUL()
 	if g.alpha && c.chance("cel", 60) {
-		// Avoid a known Tekton difference: a substituted value that contains CEL syntax. ConfigMap names never do.
+		// Substitute only ConfigMap names, because Tekton and Millrace differ on substituted values that contain CEL syntax.
 		name := s.configName(c.at("input"))
 		return []any{object{"cel": pick(c, "expression",
 			"'"+name+"' != 'dev'", "'"+name+"' in ['dev', 'prod']", "'"+name+"'.matches('e') && size('"+name+"') > 2")}}

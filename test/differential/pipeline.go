@@ -12,16 +12,16 @@ type pipeline struct {
 
 	name     string
 	embedded bool
-	nested   bool // the pipeline is a task of another one
+	nested   bool // this Pipeline runs as a task of a parent Pipeline
 	mayFail  bool // a task may fail, so the tasks run in sequence to keep the outcome deterministic
 
 	hasWorkspace        bool
 	workspaceNeedsParam bool // only a task with the param "cfg" can use the workspace
 
 	spec      object
-	runParams scope // the params, which embedded tasks inherit
-	scope     scope // also the results of the tasks so far
-	results   scope // the results that a pipeline result can use
+	runParams scope // the Pipeline's params, which embedded tasks inherit
+	scope     scope // the variables that the next task can use: pipeline params and the results of earlier tasks
+	results   scope // the task results that the Pipeline's own results can refer to
 	tasks     []string
 	statuses  []string // the variables that only finally tasks can use
 	artifacts []string // the variables that only embedded tasks can use
@@ -65,7 +65,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("workspaces", object{"name": "w"})
 	}
 	p.runParams = literalScope().with(params.variables...)
-	// Avoid a known Tekton difference: a literal "$(WORD)" in a pipeline task, directly or through a param.
+	// Not generated, because Tekton and Millrace differ: a literal "$(WORD)" in a pipeline task, directly or through a param.
 	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
 	names := []string{"fetch", "build", "test"}
 	if p.nested {
@@ -75,7 +75,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("tasks", p.task(c.at(name), name, false))
 	}
 	if p.nested {
-		return // Avoid a known Tekton difference: results of a nested Pipeline.
+		return // Not generated, because Tekton and Millrace differ: results of a nested Pipeline.
 	}
 	for _, name := range c.at("results").some(40, "a", "list", "obj") {
 		from := p.results
@@ -93,7 +93,7 @@ func (p *pipeline) generate(c chooser, params params) {
 	}
 }
 
-// task generates a pipeline task, and adds its results to the scope.
+// task generates a pipeline task, and makes its results available to later tasks.
 func (p *pipeline) task(c chooser, name string, finally bool) object {
 	pt := object{"name": name}
 	if !finally && len(p.tasks) > 0 && (p.mayFail || c.chance("runAfter", 50)) {
@@ -105,7 +105,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope)
 	}
 	embedded := !c.chance("ref", 40)
-	// Avoid a known Tekton difference: a nested Pipeline in a run that stops after a failure.
+	// Not generated, because Tekton and Millrace differ: a nested Pipeline in a run that stops after a failure.
 	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
 	if nests && embedded {
 		p.explicit = true
@@ -123,13 +123,13 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
 		child.generate(c.at("nested"), params)
 		child.addTo(pt)
-		return pt // Avoid a known Tekton difference: a finally task that reads the status of a nested Pipeline.
+		return pt // Not generated, because Tekton and Millrace differ: a finally task that reads the status of a nested Pipeline.
 	}
 
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Avoid a known Tekton difference: an artifact reference in a param, or in a task that does not run after the producer.
+		// Not generated, because Tekton and Millrace differ: an artifact reference in a param, or in a task that does not run after the producer.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -155,13 +155,13 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	return pt
 }
 
-// scopeOfParam returns what the value of a pipeline task's param can refer to.
+// scopeOfParam returns the variables that may appear in the value of a pipeline task's param.
 func (p *pipeline) scopeOfParam(name string, embedded bool) scope {
 	if !embedded || !p.runParams.has("params."+name) {
 		return p.scope
 	}
-	// Avoid a known Tekton difference: a whole array or object result, or a task status, in a param that shadows a
-	// pipeline param.
+	// This param shadows a pipeline param. Exclude task statuses and whole array or object results from its value,
+	// because Tekton and Millrace differ on them.
 	return p.scope.without(func(v variable) bool {
 		return strings.HasPrefix(v.name, "tasks.") && (v.kind != stringType || !strings.Contains(v.name, ".results."))
 	})
@@ -172,27 +172,27 @@ func (p *pipeline) inheritedScope(own params) scope {
 	s := p.runParams.with(own.variables...)
 	for _, outer := range p.runParams.variables {
 		if i := slices.IndexFunc(own.variables, func(v variable) bool { return v.name == outer.name }); i >= 0 {
-			// The pipeline's value replaces the task's default. Avoid a known Tekton difference: indexing an array param that
-			// shadows a pipeline param.
+			// The task's param shadows a pipeline param, so it may have either value. Leave its length unknown so that no array
+			// index is generated, because Tekton and Millrace differ on indexing such a param.
 			s = s.with(variable{outer.name, outer.kind, value{literals: outer.literals + own.variables[i].literals}})
 		}
 	}
 	return s
 }
 
-// matrix returns a matrix, and declares its params in the task.
-// Avoid two known Tekton differences: a matrix param that shadows another param, and an include entry with a new value.
+// matrix generates a matrix and declares its params in the task. Matrix params never shadow other params, and include
+// entries never add a value to a matrix param, because Tekton and Millrace differ in those cases.
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
-	// Avoid a known Tekton difference: a task's status as a matrix value.
+	// Not generated, because Tekton and Millrace differ: a task's status as a matrix value.
 	s := p.scope.without(func(v variable) bool { return v.name == "tasks.status" || slices.Contains(p.statuses, v.name) })
-	if p.mayLackResults { // Avoid a known Tekton difference: a matrix over the result of a skipped task.
+	if p.mayLackResults { // Not generated, because Tekton and Millrace differ: a matrix over the result of a skipped task.
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
 	if os.minLength == 0 && len(p.tasks) > 1 && !strings.Contains(fmt.Sprint(os.content), ".results.") {
-		os = value{content: []any{"linux"}} // Avoid a known Tekton difference: an empty matrix after another task.
+		os = value{content: []any{"linux"}} // Not generated, because Tekton and Millrace differ: an empty matrix after another task.
 	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
@@ -219,7 +219,7 @@ func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {
 		case !fansOut:
 			p.scope, p.results = p.scope.with(v), p.results.with(v)
 		case !slices.ContainsFunc(t.results, func(r variable) bool { return r.kind != stringType }):
-			v.kind = arrayType // Avoid a known Tekton difference: a matrix task's result in a pipeline result.
+			v.kind = arrayType // Not generated, because Tekton and Millrace differ: a matrix task's result in a pipeline result.
 			p.scope = p.scope.with(v)
 		}
 	}

@@ -38,12 +38,12 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // Avoid a known Tekton difference: a securityContext on a step that refers to a StepAction.
+	addUser(c, container, 20) // Not generated, because Tekton and Millrace differ: a securityContext on a step that refers to a StepAction.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
-	if !guarded { // Avoid a known Tekton difference: a result that is missing because its step was skipped.
+	if !guarded { // Not generated, because Tekton and Millrace differ: a result that is missing because its step was skipped.
 		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
 	}
 	asCommand := c.chance("command", 30)
@@ -62,11 +62,11 @@ func (t *task) stepWhen(c chooser, s scope) []any {
 	if c.chance("whenEnv", 15) {
 		return []any{object{"input": "$(KUBERNETES_SERVICE_PORT)", "operator": "in", "values": []any{"443"}}}
 	}
-	// Avoid a known Tekton difference: a step's when expression that refers to an env variable containing JSON.
+	// Not generated, because Tekton and Millrace differ: a step's when expression that refers to an env variable containing JSON.
 	return t.when(c, s.without(isArtifact).withoutText("$("))
 }
 
-// printFiles returns commands that print the workspace, and try a directory that steps may share.
+// printFiles returns shell commands that print the workspace's files and earlier exit codes, and test if steps can share files in sharedDir.
 func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
@@ -97,11 +97,11 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 		}
 	}
 	if isAction {
-		return script // Avoid a known Tekton difference: a StepAction's script that writes a task result.
+		return script // Not generated, because Tekton and Millrace differ: a StepAction's script that writes a task result.
 	}
 	for _, name := range c.at("results").some(35, resultNames()...) {
 		if slices.Contains(stepResults, name) {
-			continue // Avoid a known Tekton difference: a step that writes a task result and a step result with the same name.
+			continue // Not generated, because Tekton and Millrace differ: a step that writes a task result and a step result with the same name.
 		}
 		if v, command := resultValue(c.at("results").at(name), name, taskResultScope(name)); t.declareResult(name, v) {
 			t.spec.add("results", declaration(name))
@@ -113,8 +113,8 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 
 func resultNames() []string { return []string{"a", "b", "list", "obj"} }
 
-// taskResultScope returns the values that a task result can have. Avoid a known Tekton difference: a result that
-// contains "$(…)".
+// taskResultScope returns the strings from which task results are generated. It excludes those that contain "$(",
+// because Tekton and Millrace differ on such results.
 func taskResultScope(name string) scope {
 	s := literalScope().withoutLiterals("$(")
 	if typeOf(name) == stringType {
@@ -125,7 +125,7 @@ func taskResultScope(name string) scope {
 
 func stepResultScope(name string) scope {
 	s := taskResultScope(name).withoutNUL()
-	if typeOf(name) == stringType { // Avoid a known Tekton difference: a string step result that parses as an array or object.
+	if typeOf(name) == stringType { // Not generated, because Tekton and Millrace differ: a string step result that parses as an array or object.
 		return s.withoutLiterals(`["x"]`).withoutLiterals(`{"k"`)
 	}
 	return s
@@ -153,7 +153,7 @@ func resultValue(c chooser, name string, s scope) (value, string) {
 	return v, "printf '" + escaped.String() + "'"
 }
 
-// writeArtifacts returns the commands that write some artifacts of the step or of the task.
+// writeArtifacts returns shell commands that write random Tekton artifact metadata for the step or its task.
 func (t *task) writeArtifacts(c chooser, step string) (script string) {
 	if !t.alpha {
 		return ""
@@ -174,7 +174,7 @@ func (t *task) writeArtifacts(c chooser, step string) (script string) {
 
 func isArtifact(v variable) bool { return strings.Contains(v.name, "puts") }
 
-// exit returns the command that makes the step fail, if it does.
+// exit randomly decides whether the step fails, and returns the shell command that causes the failure, or "".
 func (t *task) exit(c chooser, name string, step object) string {
 	switch {
 	case c.chance("continue", 12):

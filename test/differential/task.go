@@ -2,7 +2,7 @@ package differential
 
 import "slices"
 
-// A task generates the spec of a Task. The caller sets the fields up to mayFail.
+// A task generates a random Task spec. The caller sets the first group of fields, and generate fills in the second.
 type task struct {
 	*generator
 
@@ -13,19 +13,19 @@ type task struct {
 	mayFail      bool
 
 	spec          object
-	results       []variable // named without a prefix
+	results       []variable // the Task's results, by bare name such as "a" instead of "tasks.build.results.a"
 	stepResults   []variable
 	exitCodePaths []string
 	sharedDir     string
 	hasArtifacts  bool
 }
 
-// generate fills in the spec. An embedded task may leave its workspace undeclared.
+// generate builds a random Task spec. An embedded spec sometimes omits its workspace declaration, to test workspace propagation.
 func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 	t.spec = object{}
 	t.spec.add("params", declaredParams...)
 	context := []string{"context.taskRun.name", "context.taskRun.namespace", "context.task.name"}
-	if embedded || !t.retries { // Avoid a known Tekton difference: the retry count in a referenced Task.
+	if embedded || !t.retries { // Not generated, because Tekton and Millrace differ: the retry count in a referenced Task.
 		context = append(context, "context.task.retry-count")
 	}
 	t.scope = t.scope.withStrings(pick(c, "context", context...))
@@ -55,7 +55,7 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 	}
 }
 
-// declareResult records a task result, unless an earlier step writes it.
+// declareResult adds a result to the generated Task. It returns false if an earlier step already writes a result with that name.
 func (t *task) declareResult(name string, v value) bool {
 	if slices.ContainsFunc(t.results, func(r variable) bool { return r.name == name }) {
 		return false

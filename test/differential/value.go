@@ -61,7 +61,7 @@ func awkwardStrings() []string {
 type value struct {
 	content   any
 	minLength int    // the minimum number of elements, if the value is an array
-	literals  string // every literal that the value contains after substitution
+	literals  string // all literal text that the value can contain after substitution, used to filter out unsuitable values
 }
 
 // A variable can be referred to as $(name).
@@ -73,7 +73,7 @@ type variable struct {
 
 func (v variable) String() string { return v.name }
 
-// A scope holds the variables and literals that are valid in a field.
+// A scope holds the $(variables) and literal strings from which the generator may build a field's value.
 type scope struct {
 	variables []variable
 	literals  []string
@@ -81,7 +81,7 @@ type scope struct {
 
 func literalScope() scope { return scope{literals: awkwardStrings()} }
 
-// with adds variables, which replace those with the same name.
+// with returns a copy of the scope with the given variables added. They replace existing variables of the same name.
 func (s scope) with(variables ...variable) scope {
 	s = s.without(func(old variable) bool {
 		return slices.ContainsFunc(variables, func(v variable) bool { return v.name == old.name })
@@ -158,7 +158,7 @@ func (s scope) generate(c chooser, t valueType) value {
 	}
 }
 
-// text returns one or two literals or references, joined.
+// text generates a string by concatenating one or two random literals or $(variable) references.
 func (s scope) text(c chooser) value {
 	var text, literals string
 	for _, part := range append(c.some(25, "prefix"), "main") {
@@ -179,7 +179,7 @@ func (s scope) configName(c chooser) string {
 	return pick(c, "literal", configNames()...)
 }
 
-// list returns a list of strings, whose last item may expand an array.
+// list generates a random list of strings. Its last item may be an array expansion such as $(params.list[*]).
 func (s scope) list(c chooser) value {
 	s, items, literals := s.withoutNUL(), []any{}, ""
 	for _, name := range c.some(65, "0", "1") {
@@ -193,7 +193,7 @@ func (s scope) list(c chooser) value {
 	return value{items, minLength, literals}
 }
 
-func (s scope) items(c chooser) []any { return s.list(c).content.([]any) } //nolint:forcetypeassert // see list
+func (s scope) items(c chooser) []any { return s.list(c).content.([]any) } //nolint:forcetypeassert // list always returns []any
 
 func (s scope) array(c chooser) value {
 	if v, ok := s.withoutNUL().variableOfType(c.at("whole"), 50, arrayType); ok {

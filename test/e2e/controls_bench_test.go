@@ -40,8 +40,8 @@ func setPodPhase(ns, phase string, pods ...string) error {
 	return err
 }
 
-// BenchmarkFailFast measures, on a watch, the time from a TaskRun's failure until the status of
-// every sibling is TaskRunCancelled.
+// BenchmarkFailFast measures the time from one TaskRun's failure until watch events show that all other TaskRuns
+// of the PipelineRun are cancelled.
 func BenchmarkFailFast(b *testing.B) {
 	for _, siblings := range []int{10, 50} {
 		b.Run(fmt.Sprint(siblings), func(b *testing.B) {
@@ -51,7 +51,7 @@ func BenchmarkFailFast(b *testing.B) {
 			for round := range delays {
 				name := fmt.Sprint("r", round)
 				must(unscheduledMatrix(name, `millrace.dev/fail-fast: "true"`, siblings+1), "create", "-f", "-")
-				for pending := map[string]bool{}; len(pending) <= siblings; { // after Pending, a TaskRun writes nothing more
+				for pending := map[string]bool{}; len(pending) <= siblings; { // wait until all TaskRuns are Pending, so the controller is idle
 					if r := next(); r.reason() == "Pending" && strings.HasPrefix(r.Metadata.Name, name) {
 						pending[r.Metadata.Name] = true
 					}

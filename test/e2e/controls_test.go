@@ -49,7 +49,7 @@ spec:
 	s.wantField("taskrun/r-report", ".status.conditions[0].reason", "Succeeded")
 }
 
-func TestTasksOverAParallelismLimitHaveNoTaskRun(t *testing.T) {
+func TestParallelismLimitDelaysTaskRunCreation(t *testing.T) {
 	t.Parallel()
 	for annotation, waiting := range map[string]string{
 		"max-parallel":        "2 waiting for millrace.dev/max-parallel=2",

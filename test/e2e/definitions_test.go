@@ -63,7 +63,7 @@ func (s space) requireSignature() ed25519.PrivateKey {
 	return private
 }
 
-// signedPipeline returns a Pipeline with the label team=a. One that cannot be decoded stays unsigned.
+// signedPipeline returns a signed Pipeline manifest with the label team=a. If spec cannot be decoded, the manifest is unsigned.
 func signedPipeline(spec string, key ed25519.PrivateKey) string {
 	const format = "{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p, labels: {team: a}, annotations: {tekton.dev/signature: %q}}, spec: %s}"
 	raw, _ := yaml.YAMLToJSON(fmt.Appendf(nil, format, "", spec))
@@ -71,9 +71,9 @@ func signedPipeline(spec string, key ed25519.PrivateKey) string {
 	return fmt.Sprintf(format, base64.StdEncoding.EncodeToString(ed25519.Sign(key, sum)), spec)
 }
 
-// startPipeline creates the PipelineRun "run", which gets its Pipeline in one of five ways.
-// It returns the error if the API server rejects an object. For a rerun, change is called
-// after the source has failed.
+// startPipeline creates the PipelineRun "run" and returns the API server's rejection message, if any. way selects the source of
+// the Pipeline: embedded, by name, a built-in or external resolver, or a rerun of a failed run. For a rerun, change is called
+// between the original run's failure and the rerun.
 func (s space) startPipeline(way string, files *fileServer, spec, pipeline string, change func()) (rejection string) {
 	s.t.Helper()
 	manifest := runYAML("PipelineRun", "run", "pipelineRef: "+files.serve("pipeline", pipeline))
@@ -105,10 +105,10 @@ func (s space) startPipeline(way string, files *fileServer, spec, pipeline strin
 	return ""
 }
 
-// A Pipeline must get the same checks whether it is embedded, referenced by name, resolved or rerun. Each case
-// puts a mistake in the Pipeline. A rerun needs a source run that started, so its mistake is in the Task, which is
-// resolved again.
-func TestChecksForEachPipelineSource(t *testing.T) {
+// A Pipeline must be validated whether it is embedded, referenced by name, fetched by a resolver or reused by a rerun.
+// Some cases make the Pipeline invalid. A rerun needs an original run with a valid Pipeline, so for reruns the test
+// instead breaks the remote Task, which the rerun fetches again.
+func TestAllPipelineSourcesAreValidated(t *testing.T) {
 	const rejected, succeeded = "is invalid", "Succeeded Tasks Completed: 1 (Failed: 0"
 	ways := []string{"embedded", "name", "builtin", "external", "rerun"}
 	settings := newSpace(t)
@@ -118,9 +118,9 @@ func TestChecksForEachPipelineSource(t *testing.T) {
 		return err == nil
 	})
 	for name, test := range map[string]struct {
-		task, step string // the pipeline task's fields other than its name, and the invalid step used for a rerun
+		task, step string // YAML fragments: the pipeline task under test, and the invalid step that the rerun case uses instead
 		revoke     bool
-		want       [5]string // the expected outcome for each entry of ways
+		want       [5]string // the expected outcome for each Pipeline source: embedded, name, builtin, external, rerun
 		field      string
 	}{
 		"unknown": {
@@ -131,7 +131,7 @@ func TestChecksForEachPipelineSource(t *testing.T) {
 			task: "taskSpec: {steps: [{name: s}]}", step: "name: s", field: "steps[0].image",
 			want: [5]string{rejected, rejected, "PipelineValidationFailed", "PipelineValidationFailed", "CouldntGetTask"},
 		},
-		"signature": { // as in Tekton, policies apply only to resolvers
+		"signature": { // as in Tekton, signatures are verified only for Pipelines fetched by a resolver
 			task: "taskRef: REF", revoke: true,
 			want: [5]string{succeeded, succeeded, "ResourceVerificationFailed", "ResourceVerificationFailed", "ResourceVerificationFailed"},
 		},
@@ -236,7 +236,7 @@ spec: {policyName: %[1]s, validationActions: [Deny]}`, s.ns)
 	s.wantField("tasks,pipelines,stepactions,pods", ".items[*].metadata.name", "good-pod")
 }
 
-func TestAliasExpansionFailsOnlyItsRun(t *testing.T) {
+func TestYAMLAliasBombFailsOnlyItsOwnRun(t *testing.T) {
 	t.Parallel()
 	s, files := newSpace(t), serveFiles(t)
 	step := "image: &a " + strings.Repeat("x", 200_000) + ", args: [" + strings.Repeat("*a, ", 1000) + "]"

@@ -19,8 +19,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// BenchmarkDescribe times the whole command on a completed run of 500 tasks. One task really runs,
-// and the 500 are copies of its TaskRun and pod that no controller or kubelet acts on.
+// BenchmarkDescribe times `millrace describe` on a completed PipelineRun of 500 tasks. To keep setup fast, it runs
+// one task and stores 500 copies of its TaskRun and pod, which the controller and the kubelet ignore.
 func BenchmarkDescribe(b *testing.B) {
 	const tasks, ns = 500, "bench-describe"
 	must := func(out string, err error) string {
@@ -44,7 +44,7 @@ func BenchmarkDescribe(b *testing.B) {
 	must("", err)
 	config.QPS = -1
 	client := dynamic.NewForConfigOrDie(config)
-	// store creates an object with its status. It sets the given field of the spec.
+	// store creates an object including its status. It sets spec.<field> to a dummy value so that the controller or scheduler ignores it.
 	store := func(resource, text string, owner *unstructured.Unstructured, field string) *unstructured.Unstructured {
 		object := &unstructured.Unstructured{}
 		must("", json.Unmarshal([]byte(text), object))

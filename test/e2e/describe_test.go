@@ -61,14 +61,14 @@ spec:
 {apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: pending}, spec: {pipelineRef: {name: missing}, status: PipelineRunPending}}
 `
 
-// describeNormalisers remove what depends on timing or on the Kubernetes version.
+// describeNormalisers remove the parts of `millrace describe` output that vary with timing or the Kubernetes version.
 var describeNormalisers = []struct{ pattern, replacement string }{
 	{`, after \w+ in the queue`, ""},
 	{`\d{4}-\d\d-\d\d [\d:]+ UTC`, "TIME"},
 	{`(?m)  +[·░█]+$`, "  BAR"},
 	{`(?m)STEPS  0s +\w+$`, "STEPS  AXIS"},
 	{` +(\d+m)?\d+s\b`, " T"},
-	{`(?m)^\*(.*─ db=)`, " $1"}, // either combination may complete last
+	{`(?m)^\*(.*─ db=)`, " $1"}, // drop the critical-path marker from matrix TaskRuns, because either may finish last
 	{`(waiting for a node: )0/\d+ nodes are available.*(\n  │    .*)*`, "${1}SCHEDULER MESSAGE"},
 }
 

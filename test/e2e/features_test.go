@@ -15,7 +15,7 @@ func (s space) wantField(object, path, want string) {
 }
 
 // The three scenarios run at the same time to keep the suite short.
-func TestArtifactsBreakpointsAndHermeticMode(t *testing.T) {
+func TestArtifactsBreakpointsAndHermeticModeWork(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-api-fields=alpha", "enable-artifacts=true")
 	eventually(t, "the feature flags to apply", func() bool {

@@ -49,7 +49,7 @@ func TestFieldNamesWithWrongCaseStillApply(t *testing.T) {
 	s.wantField("pipelinerun/lax", ".spec.pipelineSpec.tasks[1].runAfter[0]", "test")
 }
 
-func TestUnknownConditionFieldsAreRejected(t *testing.T) {
+func TestUnknownFieldsThatResembleWhenAreRejected(t *testing.T) {
 	s := newSpace(t)
 	for _, validate := range []string{"--validate=false", "--validate=strict"} {
 		out, err := s.try(s.input("misspelt-guard-lax"), "create", validate, "-f", "-")
@@ -59,7 +59,7 @@ func TestUnknownConditionFieldsAreRejected(t *testing.T) {
 	}
 }
 
-func TestStrayFieldsAreDroppedWithAWarning(t *testing.T) {
+func TestHarmlessUnknownFieldsAreDroppedWithAWarning(t *testing.T) {
 	s := newSpace(t)
 	objects := s.input("v1beta1-unknown-field")
 	if out, err := s.try(objects, "create", "--dry-run=server", "-f", "-"); err == nil ||
@@ -88,7 +88,7 @@ func TestVolumeClaimTemplateKeepsItsMetadata(t *testing.T) {
 	s.must("patch", claim, "--type=json", "-p", `[{"op": "remove", "path": "/metadata/finalizers/0"}]`)
 }
 
-func TestGoClientsCanApplyAndLabel(t *testing.T) {
+func TestEmptyFieldsFromGoClientsDoNotChangeTheSpec(t *testing.T) {
 	s := newSpace(t)
 	for range 2 {
 		if out, err := s.try(s.input("ssa-null-spec"), "apply", "--server-side", "-f", "-"); err != nil {
@@ -100,7 +100,7 @@ func TestGoClientsCanApplyAndLabel(t *testing.T) {
 	s.create(s.input("v1beta1-update"))
 	s.untilPipelineRun("beta", "Succeeded")
 	spec := s.must("get", "pipelinerun/beta", "-o", "jsonpath={.spec}")
-	// The patch adds what Tekton's Go types add when they encode the run.
+	// The patch adds a label, plus the null and empty fields that a client using Tekton's Go types would send.
 	s.must("patch", "pipelineruns.v1beta1.tekton.dev/beta", "--type=json", "-p", `[
 		{"op": "add", "path": "/metadata/labels/a", "value": "b"},
 		{"op": "add", "path": "/spec/pipelineSpec/tasks/0/taskSpec/spec", "value": null},
@@ -112,7 +112,7 @@ func TestGoClientsCanApplyAndLabel(t *testing.T) {
 
 func TestControllerChecksUnknownFieldsDuringWebhookOutage(t *testing.T) {
 	s := newSpace(t)
-	// Removing the Service's endpoints would leave the API server's open connections working.
+	// Simulate a webhook outage by changing the port. Removing the Service's endpoints would not break existing connections.
 	usePort := func(port string, admitted bool) {
 		for _, kind := range []string{"mutatingwebhookconfiguration", "validatingwebhookconfiguration"} {
 			s.kubectl("patch", kind, "millrace-webhook", "--type=json",
@@ -153,7 +153,7 @@ func TestControllerChecksUnknownFieldsDuringWebhookOutage(t *testing.T) {
 	}
 }
 
-func TestExplainDescribesEmbeddedSpecs(t *testing.T) {
+func TestKubectlExplainDescribesEmbeddedSpecs(t *testing.T) {
 	s := newSpace(t)
 	out := s.kubectl("explain", "pipelinerun.spec.pipelineSpec.tasks.taskSpec.steps.workingDir")
 	if !strings.Contains(out, "WorkingDir is the initial directory.") {

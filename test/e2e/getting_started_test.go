@@ -12,13 +12,12 @@ import (
 	"testing"
 )
 
-// pageBlock matches a fenced block, and the file name that ends the paragraph before it, if any.
+// pageBlock matches a fenced Markdown code block, optionally preceded by a file name such as `task.yaml`:.
 var pageBlock = regexp.MustCompile("(?s)(?:`([\\w.]+)`:\n\n)?```(\\w*)\n(.*?)```\n")
 
-// TestGettingStarted runs the tutorial. It saves yaml blocks, runs sh blocks, and compares the
-// output of console blocks. The page's indented setup block is left to the caller, who provides
-// the cluster. The page creates its own namespace.
-func TestGettingStarted(t *testing.T) {
+// The test follows the getting-started tutorial: it saves yaml blocks as files, runs sh blocks, and checks the output shown in
+// console blocks. It skips the tutorial's cluster setup, because the cluster already exists.
+func TestGettingStartedTutorialWorks(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("KUBECONFIG") == "" {
 		t.Fatal("KUBECONFIG is not set: this test needs a cluster with Millrace (make test starts one)")
@@ -53,7 +52,7 @@ func readDoc(t *testing.T, name string) string {
 	return string(text)
 }
 
-// A pageShell runs a page's commands in dir, with bin first on the PATH.
+// A pageShell runs the tutorial's shell commands in dir, with bin first on the PATH.
 type pageShell struct {
 	t        *testing.T
 	dir, bin string

@@ -34,7 +34,7 @@ func newLogsSession(t *testing.T) *logsSession {
 	return &logsSession{space: s, env: append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+path, "NS="+s.ns)}
 }
 
-// record runs a command. It omits reports of long waits, which depend on the cluster's speed.
+// record runs a command and saves its output for the golden file, except messages about long waits, which depend on cluster speed.
 func (s *logsSession) record(command string) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), patience)

@@ -33,14 +33,14 @@ func (s space) fault(kind, node string) {
 	}
 }
 
-// prefers returns a pod template for pods that go to node while it is usable, and tolerate its loss for some seconds.
+// prefers returns a pod template with a preferred affinity for node, which tolerates an unreachable node for the given seconds.
 func prefers(node string, seconds int) string {
 	return fmt.Sprintf(`{tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: %d}],
   affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution:
     [{weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}}]}}}`, seconds, node)
 }
 
-// startOn starts TaskRuns that retry one eviction, and whose first attempt stays in its second step.
+// startOn starts TaskRuns on node and waits until each is sleeping in its second step. Each retries once if its pod is evicted.
 func (s space) startOn(node string, names ...string) {
 	s.t.Helper()
 	for _, name := range names {
@@ -74,7 +74,7 @@ func (s space) wantRetried(name, text string) {
 	}
 }
 
-func TestWorkersPartitionDelaysRetryUntilOutOfService(t *testing.T) {
+func TestWorkersPartitionDelaysRetryUntilNodeIsOutOfService(t *testing.T) {
 	s, node := newWorkerSpace(t)
 	other := workers[(slices.Index(workers, node)+1)%len(workers)]
 	s.startOn(node, "cut-off")
@@ -97,7 +97,7 @@ func TestWorkersPartitionDelaysRetryUntilOutOfService(t *testing.T) {
 	if uid := s.must("get", "pod", "early-b-pod", "-o", "jsonpath={.metadata.uid}"); uid == waiting {
 		t.Error("the waiting pod on the unreachable node was adopted")
 	}
-	s.wantField("taskrun/cut-off", ".status.retriesStatus", "") // its step is still running
+	s.wantField("taskrun/cut-off", ".status.retriesStatus", "") // no retry yet: the step still runs on the partitioned node
 
 	s.fault("power-off", node)
 	s.kubectl("taint", "node", node, "node.kubernetes.io/out-of-service=:NoExecute")
@@ -146,7 +146,7 @@ spec:
 	s.wantRetried("r", "Usage of EmptyDir volume")
 }
 
-func TestWorkersCoscheduleLocalVolumes(t *testing.T) {
+func TestWorkersTasksSharingALocalVolumeRunOnOneNode(t *testing.T) {
 	s, _ := newWorkerSpace(t)
 	task := func(name, script string) string {
 		return fmt.Sprintf("{name: %s, workspaces: [{name: w}], taskSpec: {workspaces: [{name: w}], steps: [{image: busybox, script: 'cd /workspace/w; %s'}]}}",

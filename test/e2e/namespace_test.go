@@ -60,7 +60,7 @@ patches:
 	s.waitForRollout(s.ns)
 }
 
-// auditRequests follows a user's requests in the audit log. The returned function stops it, and returns the
+// auditRequests starts collecting a user's requests from the audit log. The returned function stops collecting, and returns the
 // requests that were forbidden or not limited to namespace.
 func auditRequests(t *testing.T, user, namespace string) (violations func() []audit.Request) {
 	t.Helper()

@@ -35,7 +35,7 @@ func TestServerSideApplyKeepsOtherControllersFields(t *testing.T) {
 	s.must("patch", "taskrun", "r", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
 }
 
-// mutatePods appends an item named "added" to a list of each new pod of the namespace that matches condition.
+// mutatePods makes admission append an item named "added" to spec.<list> of each new pod in the namespace that matches condition.
 func (s space) mutatePods(condition, list string) {
 	s.t.Helper()
 	s.create(fmt.Sprintf(`
@@ -68,7 +68,7 @@ spec: {policyName: %[1]s}`, s.ns, condition, list))
 
 // If Millrace's webhook changed pods, the API server would reinvoke earlier webhooks, and one that appends a
 // volume would append it twice.
-func TestNoWebhookChangesPods(t *testing.T) {
+func TestMillraceWebhooksDoNotMutatePods(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.mutatePods("true", "volumes")
@@ -82,7 +82,7 @@ func TestNoWebhookChangesPods(t *testing.T) {
 	}
 }
 
-// wantNoWaitingPod runs a pipeline with prestart, and checks that the pod of its second task was not created early.
+// wantNoWaitingPod runs a pipeline that opts in to early pod creation (prestart), and checks that its second pod was not created early.
 func (s space) wantNoWaitingPod(run string) {
 	s.t.Helper()
 	s.create(gatedPipelineRun(run, true, "x", taskB))

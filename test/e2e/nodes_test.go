@@ -84,8 +84,8 @@ func (s space) untilPod(task, path, contains string) (value string) {
 func (s space) nodeOf(task string) string { return s.untilPod(task, ".spec.nodeName", "") }
 func (s space) finish(task string)        { s.must("label", "pod", task+"-pod", "finish=now") }
 
-// placeRuns creates runs of four parallel tasks at once. It counts, by node, the runs
-// whose pods are all on that node.
+// placeRuns creates n PipelineRuns of four parallel tasks each. It returns how many runs had all their pods on a single node,
+// in total and per node.
 func (s space) placeRuns(n int) (together int, byNode map[string]int) {
 	var all strings.Builder
 	for i := range n {
@@ -155,7 +155,7 @@ func TestNodesRunLeavesCordonedNodeOncePVCIsFree(t *testing.T) {
 	s.untilPipelineRun("r", "Succeeded")
 }
 
-func TestNodesPipelineRunsModeColocatesAllTasks(t *testing.T) {
+func TestNodesCoschedulePipelineRunsPutsAllTasksOnOneNode(t *testing.T) {
 	s := newNodeSpace(t, "pipelineruns")
 	s.create(diskRun("r", "a"+withDisk, "b, runAfter: [a]", "c, runAfter: [b]"))
 	first := s.nodeOf("r-a")

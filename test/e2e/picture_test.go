@@ -21,11 +21,11 @@ const pictureCommand = "$ millrace describe --last"
 var (
 	svgLine = regexp.MustCompile(`<text[^>]*>(.*)</text>`)
 	svgTag  = regexp.MustCompile(`<[^>]*>`)
-	// styledText matches text with the colour that surrounds it, or text without a colour.
+	// styledText matches either text wrapped in ANSI colour codes, or plain text.
 	styledText = regexp.MustCompile("\x1b\\[(\\d+)m([^\x1b]*)\x1b\\[0m|([^\x1b]+)")
 )
 
-// pictureShowsRealOutput checks the README's picture. With UPDATE=1, it first redraws the picture.
+// pictureShowsRealOutput checks that the README's terminal screenshot matches real CLI output. UPDATE=1 regenerates the screenshot.
 func (s space) pictureShowsRealOutput(cli string) {
 	args, update := []string{"-f", "local/picture.yaml"}, os.Getenv("UPDATE") != ""
 	if update {
@@ -43,7 +43,7 @@ func (s space) pictureShowsRealOutput(cli string) {
 	for _, line := range svgLine.FindAllStringSubmatch(readDoc(s.t, "pictures/describe.svg"), -1) {
 		want.WriteString(html.UnescapeString(svgTag.ReplaceAllString(line[1], "")) + "\n")
 	}
-	unmarked := strings.NewReplacer("\n* ", "\n  ", s.ns, "ci") // either of two parallel tasks can be on the critical path
+	unmarked := strings.NewReplacer("\n* ", "\n  ", s.ns, "ci") // ignore the critical-path marker "*", which depends on timing
 	s.expectOutput(unmarked.Replace(pictureCommand+"\n"+got), unmarked.Replace(want.String()))
 }
 

@@ -94,7 +94,7 @@ func (s space) untilCreated(name string) {
 	})
 }
 
-// A cancelled run cancels its tasks. With CancelledRunFinally, finally runs.
+// Cancelling a PipelineRun cancels its TaskRuns. With spec.status CancelledRunFinally, its finally tasks still run.
 func TestCancelledPipelineRunCancelsItsTasks(t *testing.T) {
 	s := newSpace(t)
 	for _, how := range []struct{ name, status, reason, last string }{

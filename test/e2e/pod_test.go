@@ -39,7 +39,7 @@ func TestInjectedSidecarIsAwaitedAndStopped(t *testing.T) {
 	})
 }
 
-func TestPolicyRejectsAReadyPodWithASidecar(t *testing.T) {
+func TestAdmissionRejectsSidecarInPodAnnotatedNoSidecars(t *testing.T) {
 	s := newSpace(t)
 	const step = "{name: step-a, image: busybox}"
 	for spec, rejected := range map[string]bool{
@@ -56,7 +56,7 @@ func TestPolicyRejectsAReadyPodWithASidecar(t *testing.T) {
 	}
 }
 
-func TestFeatureFlagsThatChangeThePod(t *testing.T) {
+func TestFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true", "results-from=sidecar-logs")
 	eventually(t, "the webhook to accept CEL", func() bool {
@@ -92,12 +92,12 @@ func TestEvictedPodIsRetried(t *testing.T) {
 	}
 }
 
-// The kubelet restarts a native sidecar forever, and the steps would wait for it.
+// The kubelet restarts a crashing native sidecar forever, so the run would hang unless the controller failed it.
 func TestCrashLoopingNativeSidecarFailsTheRun(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true")
 	eventually(t, "the feature flags to apply", func() bool {
-		_, err := kubectl(scenario(t, "feature-flags"), "-n", s.ns, "create", "--dry-run=server", "-f", "-") // needs CEL
+		_, err := kubectl(scenario(t, "feature-flags"), "-n", s.ns, "create", "--dry-run=server", "-f", "-") // rejected until CEL is enabled
 		return err == nil
 	})
 	s.create(scenario(t, "broken-sidecar"))

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// gatedPipelineRun returns a PipelineRun whose task a runs until openGate is called, and then emits
-// value as its result r. next holds the other tasks.
+// gatedPipelineRun returns a PipelineRun whose first task, "a", blocks until openGate is called and then writes value
+// to its result "r". next is the YAML of the remaining tasks.
 func gatedPipelineRun(name string, prestart bool, value, next string) string {
 	return fmt.Sprintf(`---
 apiVersion: tekton.dev/v1
@@ -36,7 +36,7 @@ spec:
 `, name, prestart, base64.StdEncoding.EncodeToString([]byte(value)), next)
 }
 
-// openGate makes task a of a gatedPipelineRun exit with code.
+// openGate unblocks the PipelineRun's first task, "a", and makes it exit with the given code.
 func (s space) openGate(run string, code int) {
 	s.t.Helper()
 	s.untilCreated(run + "-a")
@@ -62,7 +62,7 @@ func (s space) untilNoPod(taskRun string) {
 	})
 }
 
-func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
+func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	const value = "$(params.p) $(HOME) $$(HOME) $$ `id` \"q\" \\n é\n-step 9\n$(steps.s.results.r) $"
@@ -90,7 +90,7 @@ func TestPrestartedPodIsAdoptedAndGetsTheSameValues(t *testing.T) {
 	s.openGate("plain", 0)
 	s.untilPipelineRun("plain", "Succeeded")
 
-	// The run without prestart has completed, so the prestarted pod had enough time to run a step too early.
+	// The pod that was created early must not have run a step yet. It had time to do so, because a whole other run has completed.
 	if log := s.must("logs", "early-b-pod", "-c", "step-args"); log != "" {
 		t.Errorf("a step ran early and logged %q", log)
 	}
@@ -144,7 +144,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	s.create(gatedPipelineRun("r", true, "x", `    - {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox, script: echo}]}}`))
 	s.untilWaitingPod("r-b")
 
-	// The quota allows two pods and task a still uses one, so this run can start only if the prestarted pod is deleted.
+	// The quota allows two pods and the first task still uses one, so this run can start only if the prestarted pod is deleted.
 	s.create(runYAML("TaskRun", "real", "taskSpec: {steps: [{image: busybox, script: echo}]}"))
 	s.untilReason("real", "Succeeded")
 	s.openGate("r", 0)

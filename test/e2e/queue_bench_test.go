@@ -15,8 +15,8 @@ import (
 	"millrace/internal/testing/audit"
 )
 
-// BenchmarkQueue measures, on a watch, the time from the completion of a TaskRun to the
-// start of the next in its group. It also counts the controller's writes for each run.
+// BenchmarkQueue measures the time from one TaskRun's completion until the next queued TaskRun in its concurrency group starts.
+// It also counts the controller's API writes per run.
 func BenchmarkQueue(b *testing.B) {
 	needKwok(b)
 	for _, queued := range []int{50, 5000} {
@@ -55,7 +55,7 @@ spec: {%s, taskSpec: {steps: [{image: busybox, script: "true"}]}}`, i, onKwok)
 	before := controllerWrites(b, ns)
 	var delays []time.Duration
 	for i := range handovers {
-		go kubectl("", "-n", ns, "label", "pod", fmt.Sprintf("r%d-pod", i), "finish=now") //nolint:errcheck // the watch would time out
+		go kubectl("", "-n", ns, "label", "pod", fmt.Sprintf("r%d-pod", i), "finish=now") //nolint:errcheck // a failure shows up as a watch timeout
 		freed := until(fmt.Sprint("r", i), "Succeeded")
 		delays = append(delays, until(fmt.Sprint("r", i+1), "").Sub(freed))
 		until(fmt.Sprint("r", i+1), "Running")
@@ -68,7 +68,7 @@ spec: {%s, taskSpec: {steps: [{image: busybox, script: "true"}]}}`, i, onKwok)
 	b.ReportMetric(float64(controllerWrites(b, ns)-before)/handovers, "writes/run")
 }
 
-// watchTaskRuns returns a function that waits for a run to have a reason, or any reason but Queued.
+// watchTaskRuns returns a function that waits until a TaskRun has the given condition reason. "" matches any reason except Queued.
 func watchTaskRuns(b *testing.B, ns, version string) func(name, reason string) time.Time {
 	b.Helper()
 	next := taskRunEvents(b, ns, version)
@@ -81,7 +81,7 @@ func watchTaskRuns(b *testing.B, ns, version string) func(name, reason string) t
 	}
 }
 
-// taskRunEvents starts a watch, and returns a function that waits for the run of its next event.
+// taskRunEvents watches TaskRuns. The returned function blocks until the next watch event, and returns that event's TaskRun.
 func taskRunEvents(b *testing.B, ns, version string) func() run {
 	b.Helper()
 	watch := exec.CommandContext(b.Context(), "kubectl", "get", "--raw",
@@ -94,7 +94,7 @@ func taskRunEvents(b *testing.B, ns, version string) func() run {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = watch.Wait() })
-	time.Sleep(2 * time.Second) // events from before the watch connects would arrive together
+	time.Sleep(2 * time.Second) // let the watch connect first, or early events would arrive in one batch and distort the timings
 	events := json.NewDecoder(out)
 	return func() run {
 		var event struct{ Object run }
@@ -105,7 +105,7 @@ func taskRunEvents(b *testing.B, ns, version string) func() run {
 	}
 }
 
-// controllerWrites counts the writes in a namespace, without events.
+// controllerWrites counts the controller's API writes in a namespace, excluding Events.
 func controllerWrites(b *testing.B, ns string) (n int) {
 	b.Helper()
 	calls, err := audit.Calls(os.Getenv("AUDIT_LOG"), controller, ns)

@@ -65,7 +65,7 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, pol
 }
 
 // The step ignores SIGTERM, so it runs for the pod's grace period after the cancellation.
-func TestCancelledRunKeepsItsSlotWhileAStepRuns(t *testing.T) {
+func TestCancelledRunHoldsConcurrencySlotUntilItsStepExits(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -116,7 +116,7 @@ spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: busybox, scri
 	s.wantField("pipelinerun/h", ".metadata.finalizers[0]", "example.com/archive")
 }
 
-// The test answers the ResolutionRequest, so it decides how long resolution takes.
+// The test acts as the external resolver, so that it controls how long the ResolutionRequest takes.
 func TestSlowResolutionKeepsConcurrencyQueueOrder(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

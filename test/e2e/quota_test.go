@@ -44,7 +44,7 @@ spec:
 	s.wantTaskRuns("r-test-0 r-test-1")
 }
 
-func TestFinallyTimeoutCountsWhileAQuotaBlocksFinally(t *testing.T) {
+func TestFinallyTimesOutWhileQuotaBlocksItsTaskRun(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.limitTaskRuns("1")
@@ -63,7 +63,7 @@ spec:
 		`Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1; timeouts.finally: finally tasks failed to finish within "2s"`)
 }
 
-func TestQuotaOnTasksDoesNotBlockARemoteTask(t *testing.T) {
+func TestQuotaOnTaskObjectsDoesNotBlockRemoteTasks(t *testing.T) {
 	t.Parallel()
 	s, files := newSpace(t), serveFiles(t)
 	s.must("create", "quota", "tasks", "--hard=count/tasks.tekton.dev=0")

@@ -18,7 +18,7 @@ func TestRunWaitsForItsServiceAccount(t *testing.T) {
 	s.untilReason("r", "Succeeded")
 }
 
-func TestRunWaitsWhileAQuotaDemandsLimits(t *testing.T) {
+func TestRunRecoversWhenQuotaRequiringLimitsIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
@@ -70,7 +70,7 @@ spec:
 
 // Task b has two missing working directories. One must be created as the step's user, under a directory that UID
 // 1000 owns. The other must be created as the image's user, under a directory that root owns.
-func TestStepsOfDifferentUsersShareMissingWorkingDirs(t *testing.T) {
+func TestMissingWorkingDirsAreCreatedForStepsOfDifferentUsers(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -97,10 +97,10 @@ spec:
 	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }
 
-// Without an init container for working directories, the pod has at most three containers, so each can have a 4
-// KiB termination message. The second step sleeps, so that the controller writes the status before it reads the
-// first step's log.
-func TestWorkingDirDoesNotLowerTheResultLimit(t *testing.T) {
+// Kubernetes splits 12 KiB of termination messages among a pod's containers. An extra init container for workingDir would leave
+// this pod's steps less than 4 KiB each for results. The second step sleeps so that the controller writes the status
+// before it reads the first step's log.
+func TestWorkingDirDoesNotLowerTheResultSizeLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(runYAML("TaskRun", "r", `taskSpec: {results: [{name: r}], steps: [

@@ -38,7 +38,7 @@ func TestUserErrorsHaveTektonReasons(t *testing.T) {
 	}
 }
 
-func TestQuotaThatDemandsLimitsFailsTheRun(t *testing.T) {
+func TestRunFailsIfQuotaKeepsRejectingPodWithoutLimits(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")

@@ -36,7 +36,7 @@ func BenchmarkLargeRepository(b *testing.B) {
 		files[fmt.Sprint("data/", i)] = string(blob)
 	}
 	host.Git("config", "core.compression", "0")
-	host.Git("config", "pack.window", "0") // a search for deltas would dominate the time
+	host.Git("config", "pack.window", "0") // disable git delta compression, which would dominate the measured time
 	host.Commit(files)
 	ref := resolverRef("git", "url=http://"+serveOnNode(b, host)+"/repo", "pathInRepo=task")
 	idle := controllerMiB(b, "VmRSS")
@@ -47,14 +47,14 @@ func BenchmarkLargeRepository(b *testing.B) {
 	b.ReportMetric(controllerMiB(b, "VmHWM")-idle, "added-MiB")
 }
 
-// BenchmarkTwentyTasks alternates git clone --depth=1 of a 200 MB repository with a
-// PipelineRun of 20 Tasks from it. The Tasks are the last objects of the pack.
+// BenchmarkTwentyTasks compares resolving 20 Tasks from a 200 MB git repository with running git clone --depth=1 on it.
+// The Tasks come last in the packfile, which is the worst case.
 func BenchmarkTwentyTasks(b *testing.B) {
 	const tasks, rounds = 20, 5
 	host, files, blob := remotes.New(b), map[string]string{}, make([]byte, 100_000)
 	for i := range 2000 {
 		_, _ = rand.Read(blob)
-		files[fmt.Sprint("data/", i)] = base64.StdEncoding.EncodeToString(blob) // compressible, so clients must inflate it
+		files[fmt.Sprint("data/", i)] = base64.StdEncoding.EncodeToString(blob) // use compressible data, so that clients pay for decompression
 	}
 	var packs atomic.Int32
 	server := serveOnNode(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -69,7 +69,7 @@ func BenchmarkTwentyTasks(b *testing.B) {
 		files[path] = strings.Replace(remoteTask, "name: remote", fmt.Sprint("name: t", i), 1)
 		pipelineTasks = append(pipelineTasks, fmt.Sprintf("{name: t%d, taskRef: %s}", i, resolverRef("git", "url=http://"+server+"/repo", "pathInRepo="+path)))
 	}
-	host.Git("config", "pack.window", "0") // a search for deltas would dominate the time
+	host.Git("config", "pack.window", "0") // disable git delta compression, which would dominate the measured time
 	host.Commit(files)
 	host.Git("repack", "-ad")
 	loopback := httptest.NewServer(host)
@@ -120,7 +120,7 @@ func timeUntilPods(b *testing.B, run string, n int) time.Duration {
 	return time.Since(start)
 }
 
-// BenchmarkPinnedReference compares 200 runs of one commit with 200 runs of a local Task.
+// BenchmarkPinnedReference compares 200 TaskRuns that fetch their Task from a fixed git commit with 200 that use an in-cluster Task.
 func BenchmarkPinnedReference(b *testing.B) {
 	host := remotes.New(b)
 	var fetches atomic.Int32

@@ -62,7 +62,7 @@ func serveOnNode(tb testing.TB, handler http.Handler, certificates ...tls.Certif
 	return server.Listener.Addr().String()
 }
 
-// resolverRef returns a reference in YAML for params written as name=value.
+// resolverRef returns the YAML of a taskRef or pipelineRef that uses a resolver. Each param is given as name=value.
 func resolverRef(resolver string, params ...string) string {
 	var items []string
 	for _, param := range params {
@@ -131,9 +131,9 @@ func TestPipelineResolvesFromGitAndBundles(t *testing.T) {
 	}
 }
 
-// A single-namespace installation with a private CA and an external git resolver is
-// restarted while a server hangs.
-func TestResolutionSurvivesRestart(t *testing.T) {
+// The controller restarts while its request for a remote definition hangs, and the run must still complete. The test uses a
+// single-namespace installation with a private CA and an external git resolver.
+func TestResolutionSurvivesControllerRestart(t *testing.T) {
 	s := newSpace(t)
 	chain, key, err := cert.GenerateSelfSignedCertKey(nodeIP, nil, nil)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// variableOutput lists what differs between two runs of the same pipeline, with its replacement.
+// variableOutput maps patterns for output that changes between runs, such as generated names, to fixed placeholders.
 var variableOutput = []struct {
 	pattern     *regexp.Regexp
 	replacement string
@@ -34,7 +34,7 @@ func stableOutput(text string) string {
 	return strings.TrimSpace(text)
 }
 
-// expectOutput compares a command's output with want, in which the test's namespace is NS.
+// expectOutput compares a command's output with want. In want, "NS" stands for the test's namespace.
 func (s space) expectOutput(got, want string) {
 	s.t.Helper()
 	if got = stableOutput(strings.ReplaceAll(got, s.ns, "NS")); got != stableOutput(want) {
@@ -142,7 +142,7 @@ Critical path: Ns queueing, Ns pod start, Ns steps
 	s.expectOutput(out, "NS/flaky-xxxxx-r-xxxxx\n[upload : upload] built by flaky-xxxxx-build")
 }
 
-// interruptLeavesTheRunRunning also uses the commands that are printed after Ctrl-C.
+// interruptLeavesTheRunRunning checks that Ctrl-C stops `millrace run` but not the run, and that the follow-up commands it prints work.
 func (s space) interruptLeavesTheRunRunning(cli string) {
 	t := s.t
 	cmd := s.runCommand(cli, `

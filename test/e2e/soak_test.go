@@ -41,12 +41,12 @@ spec:
       echo done >>$log
 `
 
-// A soakKind is one kind of PipelineRun in the soak.
+// A soakKind is a PipelineRun template for the soak test, with its expected outcome.
 type soakKind struct {
 	name, spec string
-	tasks      []string // each item continues "{taskRef: {name: work}, name: "
+	tasks      []string // YAML for each pipeline task: its name, followed by any further fields
 	taskRuns   int
-	reason     string // empty if it depends on the faults
+	reason     string // the expected final condition reason; empty if it depends on the injected faults
 }
 
 func soakKinds() []soakKind {
@@ -76,7 +76,7 @@ spec: {%s
 		name, k.spec, strings.Join(k.tasks, "}, {taskRef: {name: work}, name: "))
 }
 
-func TestSoakWithFailingNodes(t *testing.T) {
+func TestSoakRunsCompleteCorrectlyWhileNodesFail(t *testing.T) {
 	if os.Getenv("SOAK") == "" {
 		t.Skip("runs in make e2e-soak")
 	}
@@ -132,8 +132,8 @@ func (s space) disruptRuns(runs, fault, node, hold string) {
 	s.waitForRollout("tekton-pipelines")
 }
 
-// podsGivenUp reports whether every unfinished pod on the node is being deleted, and every attempt with
-// a timeout there has timed out.
+// podsGivenUp reports whether the cluster has reacted to a node failure: all unfinished pods on the node are being deleted,
+// and all TaskRun attempts on it that have a timeout have timed out.
 func (s space) podsGivenUp(node string) bool {
 	s.t.Helper()
 	pods := listOf[corev1.Pod](s, "pods", "--field-selector=status.phase!=Succeeded,status.phase!=Failed,spec.nodeName="+node)

@@ -15,10 +15,10 @@ import (
 	"testing"
 )
 
-// A single-namespace installation keeps the sink and the cleanup policy away from other tests.
-func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
+// The test installs its own single-namespace controller, so that its CloudEvents sink and pruning policy do not affect other tests.
+func TestMetricsCloudEventsPruneAndLintWork(t *testing.T) {
 	s, cli := newSpace(t), program(t)
-	var events sync.Map // "TYPE SUBJECT" to body
+	var events sync.Map // the bodies of received CloudEvents, keyed by "TYPE SUBJECT"
 	sink := serveOnNode(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if body, err := io.ReadAll(r.Body); err == nil {
 			events.Store(r.Header.Get("Ce-Type")+" "+r.Header.Get("Ce-Subject"), string(body))
@@ -53,7 +53,7 @@ func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
 	exports(`pipelinerun_taskrun_duration_seconds_count{namespace="NS",pipeline="release",reason="Succeeded",status="success",task="build"} 1`)
 	exports(`taskruns_pod_latency_milliseconds_count{namespace="NS",task="build"} 1`)
 
-	// The preview reads a copy of the global policy from a namespace that has no controller.
+	// Give `millrace prune --dry-run` its policy in a separate namespace, so that the controller does not start deleting runs yet.
 	policy := []string{"create", "configmap", "tekton-pruner-default-spec", "--from-literal=global-config=enforcedConfigLevel: namespace"}
 	s.must("create", "configmap", "tekton-pruner-namespace-spec",
 		"--from-literal=ns-config={ttlSecondsAfterFinished: 0, taskRuns: [{selector: [{matchLabels: {keep: 'true'}}], ttlSecondsAfterFinished: 86400}]}")
@@ -74,10 +74,10 @@ func TestMetricsCloudEventsCleanupAndLint(t *testing.T) {
 		return s.must("get", "pipelineruns,taskruns", "-o", "jsonpath={.items[*].metadata.name}") == "pending held kept"
 	})
 
-	preview.lintPredictsAFailedRun(cli) // in this test, to build the binary only once
+	preview.lintPredictsAFailedRun(cli) // tests `millrace lint` here to reuse the CLI binary
 }
 
-func TestTektonsMetricsServiceWorks(t *testing.T) {
+func TestMetricsAreServedUnderTektonsServiceName(t *testing.T) {
 	eventually(t, "run metrics from Tekton's Service", func() bool {
 		text, err := kubectl("", "get", "--raw", "/api/v1/namespaces/tekton-pipelines/services/tekton-pipelines-controller:http-metrics/proxy/metrics")
 		return err == nil && strings.Contains(text, "\ntekton_pipelines_controller_running_taskruns_throttled_by_quota ")

@@ -84,7 +84,7 @@ func TestDebugEndpointsRequireAuthorization(t *testing.T) {
 	}
 }
 
-func TestLogsAreFollowedToTheEnd(t *testing.T) {
+func TestLogsCommandFollowsARunUntilItCompletes(t *testing.T) {
 	s := newSpace(t)
 	s.create(`
 apiVersion: tekton.dev/v1

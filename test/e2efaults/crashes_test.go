@@ -16,8 +16,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// writesOfARun is the number of writes for a run of fromTask: its labels, the initial status, the pod, the pod's
-// ready annotation, the running status and the final status.
+// writesOfARun is the number of API writes that the controller makes for a TaskRun of a labelled Task: the run's labels, its initial
+// status, the pod, the pod's ready annotation, the running status and the final status.
 const writesOfARun = 6
 
 // crashPhases lists the points during a write at which the controller can be killed.

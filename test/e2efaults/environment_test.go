@@ -225,7 +225,7 @@ func (s *testEnv) post(ns, resource, text string) {
 const (
 	quick = `taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}`
 	fails = `taskSpec: {steps: [{name: s, image: busybox, script: "exit 3"}]}`
-	// fromTask refers to a Task with labels. Copying them to the run takes one extra write.
+	// fromTask is a TaskRun spec that refers to a labelled Task. The controller makes one extra write to copy the labels to the run.
 	fromTask = `taskRef: {name: labelled}`
 )
 
@@ -350,7 +350,7 @@ func (s *testEnv) annotate(run string, stop <-chan struct{}) {
 		case <-stop:
 			return
 		case <-tick.C:
-			s.patch(run, fmt.Sprintf(`{"metadata":{"annotations":{"n":"%d"}}}`, n)) //nolint:errcheck // the next tick patches again
+			s.patch(run, fmt.Sprintf(`{"metadata":{"annotations":{"n":"%d"}}}`, n)) //nolint:errcheck // a failed patch is retried 50 ms later
 		}
 	}
 }

@@ -116,8 +116,8 @@ func leaderCutOff(s *testEnv) {
 	s.checkRecovery()
 }
 
-// stolen assigns the Lease to a holder that does not exist, with timestamps skewed by clock. The leader must exit,
-// and its successor must acquire the Lease.
+// stolen overwrites the Lease with a fake holder, whose timestamps are offset by the given duration. The leader must exit,
+// and the restarted controller must acquire the Lease.
 func stolen(clock time.Duration) func(*testEnv) {
 	return func(s *testEnv) {
 		s.start()

@@ -11,9 +11,9 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// plans returns scenarios that replay simulation plans with several steps, tasks or attempts on the real cluster.
-// A plan can rely on only four writes per run, because the controller writes the running status only if it sees
-// the step in time.
+// plans returns scenarios that replay fault schedules from the simulator on the real cluster, for runs with several steps, tasks or
+// retries. Only four writes per run are certain to happen and can be targeted, because the controller skips the running status
+// if a step finishes quickly.
 func plans() []scenario {
 	return []scenario{
 		planned("plan-three-steps-killed", []int{13}, `seed=1 workload="three steps, the middle one fails" crash=3:unanswered`),

@@ -78,7 +78,7 @@ func (w *podRecorder) watch(ctx context.Context, version string) string {
 
 func (w *podRecorder) see(pod *corev1.Pod) {
 	if pod.UID == "" {
-		return // a bookmark
+		return // ignore bookmark events, which describe no pod
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -109,7 +109,7 @@ func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	})
 }
 
-// withoutCreatingPods checks that a run waits for the permission, and then succeeds.
+// withoutCreatingPods revokes the controller's permission to create pods. A run must wait, and succeed once it is restored.
 func withoutCreatingPods(s *testEnv) {
 	s.start()
 	restoreVerbs := s.revokeVerbs("pods", "create")

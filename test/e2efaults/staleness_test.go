@@ -33,7 +33,7 @@ func staleness() []scenario {
 func stale(p simulation.StaleRestart, of workload) func(*testEnv) {
 	return func(s *testEnv) {
 		s.start()
-		var seen string // the list resourceVersion after write number p.Seen
+		var seen string // the stale resourceVersion at which the restarted controller will list
 		watching := make(chan struct{})
 		go func() {
 			defer close(watching)

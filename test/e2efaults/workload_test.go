@@ -19,7 +19,7 @@ import (
 
 // A workload creates runs while a fault is active, and then checks their outcomes.
 type workload struct {
-	begin func(*testEnv) // must not wait for the runs
+	begin func(*testEnv) // creates the runs, and must return without waiting for them to complete
 	end   func(*testEnv)
 }
 

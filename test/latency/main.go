@@ -55,7 +55,7 @@ func main() {
 	}
 }
 
-// A contender is one way to run the same container.
+// A contender is one of the variants whose latency is compared: a bare pod, or a TaskRun that runs the same container.
 type contender struct {
 	name     string
 	resource schema.GroupVersionResource
@@ -102,7 +102,7 @@ func run(n int, image, log string) error {
 	return reportCalls(log, ns.GetName(), 2*(n+1))
 }
 
-// measure alternates between the contenders, so that background load affects them equally. It discards the first
+// measure times the bare pod and the TaskRuns in turn, so that background load affects them equally. It discards the first
 // round, which pulls images and warms caches.
 func measure(ctx context.Context, client dynamic.Interface, ns, image string, n int, all []*contender) error {
 	for turn := range n + 1 {

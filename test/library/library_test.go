@@ -102,7 +102,7 @@ func createPod(t *testing.T, server *apiserver.Server, name string, annotations 
 	}
 }
 
-func TestIndexesWorkInEveryFormatAndTransform(t *testing.T) {
+func TestIndexLookupsWorkWithEveryEncodingAndTransform(t *testing.T) {
 	informers := map[string]informer{"Annotation": {index: indexer.Annotation(annotation)}}
 	for name, facet := range map[string]wire.Facet{
 		"NewFacet annotation":   wire.NewFacet(ownerPath),
@@ -158,7 +158,7 @@ func TestJSONOnlyTransformFailsAtStartupWithProtobuf(t *testing.T) {
 	}
 }
 
-func TestRejectedObjectIsLogged(t *testing.T) {
+func TestObjectRejectedByTransformIsLoggedAndNotCached(t *testing.T) {
 	out := informer{transform: func(o *wire.Object) (*wire.Object, error) {
 		if o.Key().Name == "web" {
 			return nil, errors.New("too large")

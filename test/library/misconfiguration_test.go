@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestWrongKindFailsBeforeSync(t *testing.T) {
+func TestInformerConfiguredWithWrongKindFailsBeforeCacheSync(t *testing.T) {
 	clusterIP := []wire.Facet{wire.NewFacetOf[corev1.Service]("spec.clusterIP")}
 	const wrongFacet = `facet "spec.clusterIP" is declared for k8s.io/api/core/v1.Service, not for "v1 Pod"; pass that kind's Go type`
 	for name, c := range map[string]struct {
@@ -38,7 +38,7 @@ func TestWrongKindFailsBeforeSync(t *testing.T) {
 	}
 }
 
-func TestStrippingAFieldTheKindLacksFailsEvenOnAnEmptyList(t *testing.T) {
+func TestTransformThatStripsAnUnknownFieldFailsEvenWithNoObjects(t *testing.T) {
 	for _, paged := range []bool{false, true} {
 		i := informer{config: reflector.Config{Format: wire.Protobuf, PagedListOnly: paged}, transform: transform.Cut(wire.Path{"status"}), noPods: true}
 		if out := i.run(t); out.err != nil || !out.synced {

@@ -29,9 +29,9 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// TestDocumentedController builds the module in docs/learn/library.md, and runs its binary against the
-// model API server in both JSON and protobuf.
-func TestDocumentedController(t *testing.T) {
+// The test builds the example controller in docs/learn/library.md, and runs it against a simulated API server
+// in both JSON and protobuf.
+func TestDocumentedControllerMirrorsConfigMapsToSecrets(t *testing.T) {
 	binary := buildDocumentedModule(t)
 	for contentType, flag := range map[string]string{"application/json": "-protobuf=false", "application/vnd.kubernetes.protobuf": "-protobuf"} {
 		t.Run(flag, func(t *testing.T) {
@@ -79,7 +79,7 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 		Namespace: key.Namespace, Name: key.Name, Finalizers: []string{"example.com/other"}, Annotations: map[string]string{"example.com/mirror": ""},
 	}}))
 	expect(mirrored+"one", "patch configmaps", "create secrets")
-	// The Secret's event is delayed. Without the gate, this change would cause a second create.
+	// The new Secret's watch event is delayed. The controller must wait for its cache, or this change would make it create the Secret again.
 	must(user.Patch("configmaps", "", key, `{"data":{"token":"two"}}`))
 	expect(mirrored+"two", "patch secrets")
 	must(user.Patch("secrets", "", key, `{"data":{"token":"eA=="}}`))
@@ -101,13 +101,13 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 	expect("finalizers []; foreign token mine", "patch configmaps")
 }
 
-// mirrorCluster is a model API server behind a loopback port. It records the controller's traffic.
+// mirrorCluster is a simulated API server on a loopback port. It records the example controller's requests.
 type mirrorCluster struct {
 	server     *apiserver.Server
 	kubeconfig string
 
 	mu                 sync.Mutex
-	writes, watchTypes []string // writes includes rejected creates
+	writes, watchTypes []string // the controller's writes, including rejected creates, and the content types of its watches
 }
 
 func (*mirrorCluster) Request(apiserver.Request) apiserver.Verdict { return apiserver.Verdict{} }
@@ -124,8 +124,8 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 	t.Helper()
 	c := &mirrorCluster{kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	c.server = apiserver.New(apiserver.Config{Interference: c, OnExchange: func(e apiserver.Exchange) {
-		// Record rejected creates, which mean that the read-your-writes gate failed. Ignore rejected patches:
-		// removing the last finalizer deletes the object, and the gate cannot wait for that deletion.
+		// Record rejected creates, because they show that the controller acted on a stale cache. Ignore rejected patches: removing the
+		// last finalizer deletes the object, and the controller may patch it again before its cache shows the deletion.
 		if e.Actor == "mirror" && (e.Committed() || e.Verb == "create") {
 			c.record(&c.writes, e.Verb+" "+e.Resource)
 		}
@@ -193,7 +193,7 @@ func (c *mirrorCluster) state(key types.NamespacedName) string {
 	return state + "; foreign token " + string(secret.Data["token"])
 }
 
-// buildDocumentedModule builds the blocks of docs/learn/library.md that start with a file name.
+// buildDocumentedModule extracts the example's source files from the code blocks in docs/learn/library.md, and compiles them.
 func buildDocumentedModule(t *testing.T) (binary string) {
 	t.Helper()
 	root, err := filepath.Abs("../..")

@@ -12,14 +12,14 @@ import (
 	"testing"
 )
 
-// planning matches the packages that compute a plan from an observation.
+// planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
 var planning = regexp.MustCompile(`^millrace/reconcile/((taskrun|pipelinerun)/internal/.*|rerun)$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
 var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/(egress|registry)|` +
 	`reconcile(/(call|concurrency|coschedule|internal/shell))?))$`)
 
-func TestPlanningPackagesDependOnNoClient(t *testing.T) {
+func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	checked := 0
 	for _, p := range packages(t) {
 		if !planning.MatchString(p.ImportPath) {

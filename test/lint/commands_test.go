@@ -91,7 +91,7 @@ func checkPathExists(t *testing.T, page, path string) {
 }
 
 // TestCommandsInDocsExist would miss errors if one of its patterns stopped matching.
-func TestCommandPatternsMatchSamplePage(t *testing.T) {
+func TestCommandRegexpsFindCommandsInSampleMarkdown(t *testing.T) {
 	page := "Type `millrace why ci/x`:\n\n    KUBECONFIG=… make demo IMAGE=x\n    make image && go -C internal/image run . push\n\n" +
 		"```sh\ngo test ./examples/foo/...\nkubectl apply -k crds\n```\n"
 	for pattern, want := range map[*regexp.Regexp]string{

@@ -10,7 +10,7 @@ import (
 )
 
 // The diff in the manual's "Adding a resource" section must apply to the current main.go and compile.
-func TestAddResourceDiffCompiles(t *testing.T) {
+func TestDocumentedAddResourceDiffCompiles(t *testing.T) {
 	page, err := os.ReadFile("../../docs/contribute/architecture.md")
 	if err != nil {
 		t.Fatal(err)

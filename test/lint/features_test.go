@@ -35,8 +35,8 @@ func TestLabelAndAnnotationKeysAreDeclaredOnce(t *testing.T) {
 	}
 }
 
-// The limit does not apply to the feature's own packages, the API types, or the wiring of the controller and its commands.
-func TestEachFeatureIsNamedInAtMost12OtherFiles(t *testing.T) {
+// A feature's code must not spread over many files. Its own packages, the API types, and controller and CLI setup code do not count.
+func TestEachFeatureIsReferencedByAtMost12FilesOutsideItsPackages(t *testing.T) {
 	code := productCode(t)
 	for feature, pattern := range map[string]string{
 		"prestart": `[pP]restart`,

@@ -68,8 +68,8 @@ func TestFieldTableListsEveryAPIFieldOnce(t *testing.T) {
 	}
 }
 
-// Each row must name an existing test, or a golden-file case whose input or output contains the row's fields.
-func TestFieldTableNamesTestsThatCoverTheFields(t *testing.T) {
+// Each row of testdata/fields.md must name an existing test, or a golden-file case that contains the row's API fields.
+func TestEveryListedAPIFieldCitesATestThatCoversIt(t *testing.T) {
 	tests := testNames(t)
 	for _, r := range rowsOfDocs(t) {
 		if strings.HasPrefix(r.coveredBy, "Test") {

@@ -15,7 +15,7 @@ import (
 // codeReference matches a Go name followed by a link to its file: `merge` in [workqueue/state.go](workqueue/state.go).
 var codeReference = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
 
-func TestLinkedFilesContainTheNamedIdentifiers(t *testing.T) {
+func TestGoFilesLinkedFromDocsDeclareTheCitedIdentifiers(t *testing.T) {
 	inReadme, code := 0, sources(t, ".go")
 	for name, text := range sources(t, ".md") {
 		for _, at := range codeReference.FindAllStringSubmatch(prose(text), -1) {
@@ -60,7 +60,7 @@ var externalNames = map[string]string{
 	"Predicate": "controller-runtime", "MatchEveryOwner": "controller-runtime", "EnqueueRequestForOwner": "controller-runtime",
 }
 
-func TestClientGoComparisonNamesExistingIdentifiers(t *testing.T) {
+func TestIdentifiersInClientGoComparisonDocExist(t *testing.T) {
 	page, err := os.ReadFile("../../docs/learn/client-go.md")
 	if err != nil {
 		t.Fatal(err)

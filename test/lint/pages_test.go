@@ -75,7 +75,7 @@ func anchors(page string) map[string]bool {
 
 // A code block whose opening fence names a file, such as ```go fifo/pop.go, must match text in that file.
 // A line that contains only … marks omitted text.
-func TestQuotedCodeIsCurrent(t *testing.T) {
+func TestCodeQuotedInDocsMatchesTheSource(t *testing.T) {
 	n := 0
 	for name, text := range sources(t, ".md") {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
@@ -176,7 +176,7 @@ func members(names map[string]bool, s *ast.TypeSpec) {
 		for _, n := range f.Names {
 			names[s.Name.Name+"."+n.Name] = true
 		}
-		if len(f.Names) == 0 { // promoted members are not resolved, so accept any member name
+		if len(f.Names) == 0 { // an embedded field: this check cannot list its promoted members, so it accepts any name
 			names[s.Name.Name+".*"] = true
 		}
 	}
@@ -220,7 +220,7 @@ func exposedMetrics(t *testing.T) (names, prefixes map[string]bool) {
 }
 
 // Every metric that the docs mention must exist, and every metric must be documented. A trailing * matches any suffix.
-func TestMetricsInPagesAreExposed(t *testing.T) {
+func TestDocumentedMetricsMatchExposedMetrics(t *testing.T) {
 	names, prefixes := exposedMetrics(t)
 	is := func(word string) bool {
 		if begin, many := strings.CutSuffix(word, "*"); many {

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/released"
 )
 
-// A ServeMux cannot list its patterns, so TestReleasedRoutes reads them from the source.
+// These regular expressions find HTTP routes in the Go source, because a ServeMux cannot list its routes.
 var (
 	muxPattern   = regexp.MustCompile(`(?m)^\s*\w+\.Handle(?:Func)?\("([^"]*/[^"]*)",`)
 	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+staticFileHandler\(`)
@@ -18,7 +18,7 @@ var (
 	routeFolders = []string{".", "internal/manager", "internal/inspect", "webhook"}
 )
 
-func TestReleasedRoutes(t *testing.T) {
+func TestReleasedRoutesStillExist(t *testing.T) {
 	var entries []string
 	for name, text := range sources(t, ".go") {
 		if strings.HasSuffix(name, "_test.go") || !slices.Contains(routeFolders, filepath.Dir(name)) {

@@ -14,9 +14,9 @@ var (
 	number          = regexp.MustCompile(`\d+`)
 )
 
-// A stage's doc.go numbers its guarantees, and a test names the one that it checks in a
-// comment that starts with "Guarantee N:".
-func TestStageDocsAreShortAndEachGuaranteeIsTested(t *testing.T) {
+// Each informer package, such as reflector or fifo, lists numbered guarantees in its doc.go. Every guarantee needs a test
+// whose comment starts with "Guarantee N:".
+func TestInformerPackageDocsAreShortAndEachGuaranteeHasATest(t *testing.T) {
 	code := sources(t, ".go")
 	for _, stage := range []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard"} {
 		doc := code[stage+"/doc.go"]

@@ -95,7 +95,7 @@ func TestTestsNamedInDocsExist(t *testing.T) {
 }
 
 // The checks of test names in docs would pass trivially if their pattern matched nothing.
-func TestReferencePatternMatchesOnlyTestNames(t *testing.T) {
+func TestRegexpForTestNamesInDocsMatchesOnlyTestNames(t *testing.T) {
 	of := tests(t)
 	n := 0
 	for _, text := range sources(t, ".md") {

@@ -12,11 +12,11 @@ import (
 	"testing"
 )
 
-// withoutParsing are the names in YAML libraries that parse no user input.
+// withoutParsing lists the YAML library identifiers that any package may use, because they do not parse input.
 var withoutParsing = []string{"Marshal", "JSONToYAML", "Node", "MappingNode", "SequenceNode", "ScalarNode"}
 
-// A YAML library has no limit on alias expansion, so one call can exhaust the controller's memory.
-func TestOnlyTheReaderParsesYAML(t *testing.T) {
+// All YAML must be parsed by internal/yamlread, which limits alias expansion. A direct library call could exhaust the controller's memory.
+func TestOnlyPackageYamlreadParsesYAML(t *testing.T) {
 	const format = `{{if and .Module .Module.Main (ne .Name "yamlread")}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
 	cmd := exec.Command("go", "list", "-deps", "-f", format, ".", "./entrypoint/...")
 	cmd.Dir = "../.."

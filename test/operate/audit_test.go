@@ -82,7 +82,7 @@ func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	return counts
 }
 
-// next returns the first Lease renewal after the given time by an eligible replica, and that replica's first write for a run.
+// next finds a new leader's first Lease renewal after the given time, and its first write to a run. eligible selects the pods to consider.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -98,7 +98,7 @@ func first(of []audit.Request, after time.Time, eligible func(pod string) bool) 
 	for _, r := range slices.Backward(of) {
 		switch {
 		case r.Received.Before(after.Add(-time.Minute)):
-			return found, is // the log is in response order, so earlier entries are also too old
+			return found, is // stop searching backwards: the log is chronological, so the remaining entries are too old
 		case r.Received.After(after) && eligible(r.Pod) && (!is || r.Received.Before(found.Received)):
 			found, is = r, true
 		}

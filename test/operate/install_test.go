@@ -24,7 +24,7 @@ type installTest struct {
 	t   *testing.T
 	c   *cluster
 	new docRunner // runs commands in a copy of this checkout
-	// old has a runner for the checkout of each older version, oldest first.
+	// old runs commands in the checkouts of earlier releases, oldest first.
 	old []docRunner
 	// before lists the objects that the cluster had before the first install.
 	before []string

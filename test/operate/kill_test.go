@@ -17,7 +17,7 @@ import (
 	"millrace/internal/testing/cgroup"
 )
 
-// extraRounds is how many times each of the other failure modes is tested after the SIGKILL phase.
+// extraRounds is how often the test repeats each additional way of stopping the leader, such as SIGTERM or pod deletion.
 const extraRounds = 5
 
 // underway is how long a killed leader's last request may take to reach the API server. A new leader cannot appear

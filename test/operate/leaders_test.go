@@ -51,7 +51,7 @@ func (l leaders) problems() []string {
 	return wrong
 }
 
-func TestLeaderCheckReportsNonLeaderWritesAndMissingEvidence(t *testing.T) {
+func TestAuditCheckFailsOnNonLeaderWritesOrIfNoLeaderWrote(t *testing.T) {
 	at := func(second int, pod, resource string) audit.Request {
 		return audit.Request{Received: time.Unix(int64(second), 0), Pod: pod, Verb: "update", Resource: resource}
 	}

@@ -66,13 +66,13 @@ func (h ownerHistory) steadyStateProblems(namespaces []string) []string {
 	return wrong
 }
 
-func TestOwnershipCheckDetectsTwoReplicasInOneNamespace(t *testing.T) {
+func TestAuditCheckDetectsTwoReplicasWritingInOneNamespace(t *testing.T) {
 	at := func(second int, ns, pod string) audit.Request {
 		return audit.Request{Received: time.Unix(int64(second), 0), Namespace: ns, Pod: pod}
 	}
 	for what, c := range map[string]struct {
 		writes         []audit.Request
-		wrong, divided int // the expected numbers of problems
+		wrong, divided int // the expected number of problems during resharding, and with stable shards
 		moves          int
 		replicas       []string
 	}{

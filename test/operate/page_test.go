@@ -48,7 +48,7 @@ func blocks(page, text string) (found []block) {
 	return found
 }
 
-func TestBlocksFindsFencedAndIndentedCode(t *testing.T) {
+func TestMarkdownParserFindsFencedAndIndentedCodeBlocks(t *testing.T) {
 	got := blocks("p", "# One\n\ntext\n\n    a\n\n      b\n\nmore\n    not code, but a line that goes on\n\n## Two\n```sh\nc\n```\n")
 	want := []block{{"p", "One", "a\n\n  b"}, {"p", "Two", "c"}}
 	if !slices.Equal(got, want) {
@@ -88,7 +88,7 @@ func commands(t *testing.T) (all []block) {
 	return all
 }
 
-func TestEachTestedSectionHasCommands(t *testing.T) {
+func TestEachDocSectionRunByTheInstallTestHasCommands(t *testing.T) {
 	all := commands(t)
 	for page, headings := range chapters {
 		for _, heading := range headings {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// The commands of dist/README.md run outside the checkout. They install a release that was built
-// without IMAGE, upgrade to one that was built with it, and uninstall in both ways.
+// The test runs the commands in the release's README from a directory outside the repository. It installs a release built without
+// the IMAGE make variable, upgrades to one built with it, and tries both documented ways to uninstall.
 func TestReleaseFilesInstallUpgradeAndUninstall(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e-release")
@@ -59,7 +59,7 @@ func (p *installTest) buildRelease(variables string) string {
 	return dir
 }
 
-// installRelease runs the install commands, and checks that every part reports version.
+// installRelease runs the install commands, and checks that every installed component reports the given version.
 func (p *installTest) installRelease(commands, version string) {
 	p.t.Helper()
 	layout := p.t.TempDir()

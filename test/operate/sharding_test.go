@@ -30,7 +30,7 @@ type shardingTest struct {
 func (p *installTest) scaleShards() {
 	p.t.Helper()
 	logf("overlays/sharded, with work in %d namespaces", len(teams))
-	sh(p.t, p.new.dir, "make build") // for millrace why
+	sh(p.t, p.new.dir, "make build") // builds the CLI, which the test needs for `millrace why`
 	c := &shardingTest{installTest: p, audited: newAuditRecorder(p.t, p.c, teams...)}
 	for _, team := range teams {
 		c.work = append(c.work, newWorkload(p.t, p.c, team, 1))
@@ -128,7 +128,7 @@ func (c *shardingTest) awaitNewRuns() {
 	c.t.Helper()
 	until := map[*workload]int{}
 	for _, w := range c.work {
-		until[w] = w.ended() + 2 // the first run to complete may have started earlier
+		until[w] = w.ended() + 2 // wait for two completions, because the first may be a run that was already in flight
 	}
 	within(c.t, patience, "a new run to complete in each namespace", func() bool {
 		for _, w := range c.work {
@@ -156,7 +156,7 @@ func (c *shardingTest) checkLeaseListing(command string) {
 	}
 }
 
-// checkWhyQueriesOwner checks that millrace why contacts only the replica that owns the run's namespace.
+// checkWhyQueriesOwner checks that the `millrace why` command contacts only the replica that owns the run's namespace.
 func (c *shardingTest) checkWhyQueriesOwner() {
 	c.t.Helper()
 	for _, w := range c.work {

@@ -64,8 +64,8 @@ func (p *installTest) loadStrayBundle() {
 	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" bundle:1")
 }
 
-// checkRollbackPreflight checks that the documented command names a run with a limited matrix until
-// the run has completed, and that the run does not deploy.
+// checkRollbackPreflight tests the documented pre-rollback command. It must fail and name a running PipelineRun that limits
+// matrix parallelism, which older releases do not support, and must pass once that run has completed.
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	// firstRelease has no concurrency groups or reruns, and prefers a task's default to a pipeline's param.
+	// firstRelease is the oldest release's commit. It lacks concurrency groups and reruns, and lets a Task default override a pipeline param.
 	firstRelease = "383e0e7"
-	// secondRelease accepts YAML that its successor rejected, and has no parallelism limits.
+	// secondRelease is the second release's commit. It lacks parallelism limits, and accepts some YAML that the third release rejects.
 	secondRelease = "a227d94"
-	// heldNamespace has the runs that wait in a step, or in a queue, until the upgrade is complete.
+	// heldNamespace contains the runs that the test keeps blocked or queued until the upgrade is complete.
 	heldNamespace = "held"
 )
 

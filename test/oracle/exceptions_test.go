@@ -1,7 +1,7 @@
 package oracle
 
 // exception names an intended difference between Millrace and client-go that the comparison accepts.
-// TestEveryAllowedInformerDifferenceOccurs has a script for each one.
+// TestEveryAllowedDifferenceFromClientGoInformerIsReproduced has a script for each one.
 type exception string
 
 const (
@@ -57,7 +57,7 @@ func matchException(ours, theirs handlerEvent, watched delivery) (exception, boo
 // observedDeletion reports whether the event is a deletion with a known final state.
 func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isListEquivalentOf reports whether a relist could produce t for a change that a watch delivered as seen.
+// isListEquivalentOf reports whether t is the event that a relist would produce for the same change as the watch event seen.
 func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
 	case seen.observedDeletion():

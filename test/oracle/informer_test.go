@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// coverage counts the intended differences and server responses that the scripts exercised.
+// coverage counts how often the test scenarios hit each allowed difference from client-go, and each kind of server response.
 type coverage struct {
 	used      map[exception]int
 	responses map[string]map[string]int // response counts, keyed by informer
@@ -38,8 +38,8 @@ func add[K comparable](sum, counts map[K]int) {
 	}
 }
 
-// runScript runs a script against both informers and compares them after each settle step. It returns the first
-// mismatch, or "".
+// runScript runs a scenario against the Millrace and client-go informers, and compares them whenever both have had time to
+// recover. It returns the first mismatch, or "".
 func runScript(t *testing.T, s script, compare func(*informerPair) string, r *coverage) (mismatch string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -303,7 +303,7 @@ func TestResyncDeliversSameObjectsAsClientGo(t *testing.T) {
 }
 
 // An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
-func TestEveryAllowedInformerDifferenceOccurs(t *testing.T) {
+func TestEveryAllowedDifferenceFromClientGoInformerIsReproduced(t *testing.T) {
 	for _, each := range []struct {
 		needs    exception
 		of       resource

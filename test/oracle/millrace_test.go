@@ -160,8 +160,8 @@ func (r resource) decodeFields(t *testing.T, o *wire.Object) map[string]any {
 	return fields
 }
 
-// ourFacet returns the field value extracted while scanning. If extraction is disabled, it reads the decoded
-// object instead.
+// ourFacet returns a field value that Millrace extracted from the raw object without decoding it (a facet). If extraction is
+// disabled, it reads the value from the decoded object.
 func ourFacet(o *wire.Object, f wire.Facet, fields map[string]any, with extras) string {
 	values, known := o.FacetValues(f)
 	switch {

@@ -32,7 +32,7 @@ const (
 	dueAtDone queueException = "shutdown drops a delay that expired during processing"
 )
 
-// exception returns the intended difference, if any, that o would trigger in the key's current state.
+// exception returns the known difference from client-go's queue, if any, that the operation would trigger in the key's current state.
 func (q *queues) exception(o op) (queueException, bool) {
 	x := q.ours.Explain(o.Key)
 	now := time.Now()
@@ -92,7 +92,7 @@ var queueScenarios = map[queueException]string{
 }
 
 // An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
-func TestEveryAllowedQueueDifferenceOccurs(t *testing.T) {
+func TestEveryAllowedDifferenceFromClientGoQueueIsReproduced(t *testing.T) {
 	for x, scenario := range queueScenarios {
 		t.Run(string(x), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 // An op is one work queue operation.
 type op struct {
-	Do    string // Add, AddAfter, AddRateLimited or another failure, Forget, Get, Done, ShutDown, or wait
+	Do    string // the queue method to call, such as Add, AddRateLimited, Get or Done, or "wait" to advance the clock
 	Key   string
 	Delay time.Duration // used by AddAfter and wait
 }
@@ -89,8 +89,8 @@ func (q *queues) do(t *testing.T, o op) (mismatch string) {
 	return mismatch
 }
 
-// fail requeues a key with backoff. Millrace's three variants all behave like client-go's AddRateLimited unless a
-// delay bound is reached or Release is called.
+// fail requeues a key with backoff in both queues. Millrace has three methods for this. All must match client-go's
+// AddRateLimited, as long as nothing caps the backoff or ends it early.
 func (q *queues) fail(o op) {
 	q.failed[o.Key] = true
 	q.theirs.AddRateLimited(o.Key)

@@ -29,7 +29,7 @@ type resource struct {
 	// label is the indexed label key, and values are the values to look up. No object has the last value.
 	label  string
 	values []string
-	// facets are the fields that Millrace extracts while scanning each object.
+	// facets are the fields that Millrace extracts from each raw object without decoding it.
 	facets []wire.Facet
 	// recording is the traffic to replay. If it is nil, the server generates objects.
 	recording *recording

@@ -20,7 +20,7 @@ type script struct {
 // extras enables Millrace features that client-go lacks. They must not change the cache contents or events.
 type extras struct {
 	Packed bool // compress idle cached objects
-	Facets bool // extract fields while scanning
+	Facets bool // extract selected fields from raw objects without decoding them
 }
 
 // serverConfig sets a fake server's resource and features.
@@ -41,8 +41,8 @@ type behaviour struct {
 // A step is one action in a script.
 type step struct {
 	do  verb
-	key types.NamespacedName // target of put, remove, recreate, corrupt and reject
-	how string               // the failure mode for down, or the number of changes for replay
+	key types.NamespacedName // the object to change, for steps that change one
+	how string               // the step's argument: how requests fail for a "down" step, or the number of changes for a "replay" step
 }
 
 type verb string
@@ -51,8 +51,8 @@ const (
 	put      verb = "put"      // create or update an object
 	remove   verb = "remove"   // delete an object if it exists
 	recreate verb = "recreate" // delete an object and create it again with a new UID
-	corrupt  verb = "corrupt"  // like put, but the watch event is malformed the first time it is sent
-	reject   verb = "reject"   // like put, but the transform fails the first time it sees this version
+	corrupt  verb = "corrupt"  // write an object, and send a malformed watch event for it once
+	reject   verb = "reject"   // write an object, and make the informer's transform fail on it once
 	replay   verb = "replay"   // apply the next changes from the recording
 	bookmark verb = "bookmark" // send a bookmark on all watches
 	end      verb = "end"      // close all watches cleanly
@@ -216,7 +216,7 @@ func isolatedFaults(seed uint64) script {
 func (a *generator) fault() {
 	faults := 12
 	if a.server.Resource.recording != nil {
-		faults = 9 // the remaining faults need generated objects
+		faults = 9 // use only the first nine fault types, because the others do not work with recorded traffic
 	}
 	switch a.IntN(faults) {
 	case 0:
@@ -266,8 +266,8 @@ func (a *generator) holdOverRelist() {
 	a.add(compact, up, moment, moment, moment, moment, moment, moment, release)
 }
 
-// outage appends a server outage during which objects change. The steps in last run just before the server
-// recovers.
+// outage appends steps that take the server down, change objects and bring it back. Any steps passed as arguments run
+// just before it comes back.
 func (a *generator) outage(last ...verb) {
 	a.down()
 	a.changes(a.IntN(6))

@@ -258,7 +258,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch failure := s.failureMode(); {
 	case !strings.Contains(r.Header.Get("Accept"), s.Resource.contentType(false)):
 		panic("the Accept header does not include " + s.Resource.contentType(false))
-	case failure == "refused": // the request arrived on an existing connection
+	case failure == "refused": // too late to refuse the connection, because the client reused an open one
 		panic(http.ErrAbortHandler)
 	case failure == "reset":
 		s.count(failure)
@@ -417,7 +417,7 @@ func (s *server) watch(w http.ResponseWriter, r *http.Request) {
 	s.streamEvents(w, r, v)
 }
 
-// view records the server state that one watch has already handled.
+// view tracks one watch's progress: the last resourceVersion sent, and the disconnect and bookmark requests handled.
 type view struct{ version, cuts, marked int }
 
 func (s *server) viewLocked(version int) view { return view{version, s.cuts, s.marked} }

@@ -69,7 +69,7 @@ type eventRecorder struct {
 	mu    sync.Mutex
 	last  map[types.NamespacedName]handlerEvent
 	again map[types.NamespacedName]int // number of redeliveries of each unchanged object
-	used  map[exception]int            // intended differences applied while recording
+	used  map[exception]int            // how often each allowed difference from client-go occurred
 	wait  chan struct{}                // if not nil, handlers block until it is closed
 }
 
@@ -91,7 +91,7 @@ func (e *eventRecorder) recordRedelivery(key types.NamespacedName) {
 	e.again[key]++
 }
 
-// waitIfHeld blocks the calling handler between a hold step and the next release step.
+// waitIfHeld blocks the calling event handler while the test scenario has paused the handlers.
 func (e *eventRecorder) waitIfHeld() {
 	e.mu.Lock()
 	wait := e.wait

@@ -69,7 +69,7 @@ func TestDifferential(t *testing.T) {
 
 // A comparison holds the result of running one input on both clusters.
 type comparison struct {
-	want        map[string]any // the reference's outcome
+	want        map[string]any // the outcome on the reference cluster, which the cluster under test must match
 	differences []string
 }
 
@@ -114,7 +114,7 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 	return c
 }
 
-// differences describes how got differs from the reference's outcome.
+// differences describes how the outcome on the cluster under test (got) differs from that on the reference cluster (want).
 func differences(want, got map[string]any) (problems []string) {
 	if *onlyPromises {
 		var promises []promise

@@ -42,7 +42,7 @@ type cluster struct {
 	dynamic    *dynamic.DynamicClient
 	mapper     meta.RESTMapper
 	kubeconfig string
-	prestart   bool // turn prestart on in every PipelineRun
+	prestart   bool // annotate every PipelineRun to create its pods early (prestart)
 }
 
 // newClient connects to the cluster under test.
@@ -73,8 +73,8 @@ type execution struct {
 	lax       bool
 
 	rejected bool
-	created  []createdRun // in the order of the file
-	runs     []run        // as last listed, including children
+	created  []createdRun // the runs that the input file created, in file order
+	runs     []run        // the latest list of the namespace's runs, including child TaskRuns
 }
 
 type createdRun struct{ path, kind, name string }
@@ -161,8 +161,8 @@ func (e *execution) await(t *testing.T, awaited []createdRun) error {
 	})
 }
 
-// poll lists the runs until ready is true for each of them. It slows down, because runs take long
-// when the machine is busy, and frequent lists would make it busier.
+// poll lists the runs until ready is true for all of them. The polling interval grows over time, to avoid adding load
+// to a machine that is already slow.
 func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), *timeout)
@@ -174,7 +174,7 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome describes the runs as last listed. Values that are slow to collect are included only if want has their keys.
+// outcome returns the runs' state in the format of expected.json. It collects expensive values only if want contains their keys.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {
@@ -192,7 +192,7 @@ func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	return o.normalized(e.namespace)
 }
 
-// listRuns lists parents first, so that a completed PipelineRun comes with all its children.
+// listRuns lists PipelineRuns before TaskRuns, so that the result includes every TaskRun of a completed PipelineRun.
 func listRuns(t *testing.T, client cluster, namespace string) (runs []run) {
 	t.Helper()
 	for _, resource := range []string{"pipelineruns", "taskruns"} {

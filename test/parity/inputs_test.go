@@ -34,8 +34,8 @@ func fromRoot(path string) string {
 	return filepath.Join(root, path)
 }
 
-// repositoryInputs returns every file that a user could create in a new namespace to start a run.
-// It leaves out bench and crds, whose runs are samples for encoding and refer to made-up servers.
+// repositoryInputs returns the repository's YAML files that start a run and work in any empty namespace. It skips the bench
+// and crds directories, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
 	check(t, fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
@@ -54,8 +54,8 @@ func repositoryInputs(t *testing.T) (files []string) {
 
 func isRunKind(kind string) bool { return kind == crds.KindTaskRun || kind == crds.KindPipelineRun }
 
-// kindsIn returns the kinds of a file's objects. It returns nil if a document is not a Kubernetes
-// object, as in the planners' golden tests, or needs a particular namespace.
+// kindsIn returns the kinds of the objects in a YAML file. It returns nil if any document is not a Kubernetes object,
+// or needs a particular namespace.
 func kindsIn(t *testing.T, file string) (kinds []string) {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))

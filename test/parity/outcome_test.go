@@ -23,7 +23,7 @@ import (
 
 var entrypointLogLine = regexp.MustCompile(`(?m)^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d |entrypoint: ).*\n?`)
 
-// run has the compared fields of a TaskRun or PipelineRun.
+// run holds the fields of a TaskRun or PipelineRun that are compared with the expected outcome.
 type run struct {
 	metav1.PartialObjectMetadata
 
@@ -50,7 +50,7 @@ func (r run) succeeded() string {
 	return r.Status.Conditions[0].Status
 }
 
-// sortKey orders the children of a matrix by their params.
+// sortKey returns a run's params, which give the TaskRuns of a matrix a stable order.
 func (r run) sortKey() (params []string) {
 	for _, p := range r.Spec.Params {
 		params = append(params, string(p))
@@ -67,7 +67,7 @@ type outcome struct {
 	runs   []run
 	want   map[string]any
 	values map[string]any
-	paths  map[string]string // by run name
+	paths  map[string]string // maps a run's name to its key prefix in expected.json, such as run0/build
 }
 
 func (o *outcome) add(r run, path string) {
@@ -93,7 +93,7 @@ func (o *outcome) add(r run, path string) {
 		if len(order) > 1 {
 			o.values[path+" result order"] = order
 		}
-		// The pod completes after its run, so wait only if the phase was recorded.
+		// A pod reaches its final phase later than its TaskRun, so wait for it only if the expected outcome includes the phase.
 		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.succeeded() == "True" {
 			o.values[key] = o.finalPhase(r.Status.PodName)
 		}

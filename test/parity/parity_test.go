@@ -18,7 +18,7 @@ import (
 	"millrace/test/differential"
 )
 
-// alphaInputs is the folder whose inputs run with the feature flags of the alpha profile.
+// alphaInputs is the folder of YAML files that need alpha feature flags.
 const alphaInputs = "test/parity/alpha"
 
 var (
@@ -57,7 +57,7 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	}
 }
 
-// checkOutcome runs the first of several identical files, and checks what is recorded for each.
+// checkOutcome takes YAML files with identical content, runs one of them, and compares the outcome with each file's recorded outcome.
 func checkOutcome(t *testing.T, client cluster, copies []string, expected map[string]map[string]any, promises map[string][]promise) {
 	t.Helper()
 	want, promised := map[string]any{}, []promise{}
@@ -68,7 +68,7 @@ func checkOutcome(t *testing.T, client cluster, copies []string, expected map[st
 	e := newExecution(t, client, copies[0])
 	defer e.deleteNamespace(t)
 	if err := e.create(t); err != nil {
-		t.Log(err) // a failure only if the file must be accepted, which is checked below
+		t.Log(err) // a rejection may be expected, so only log it; the comparison below decides
 	}
 	awaited := e.created
 	if len(want) == 0 { // wait only for runs with a recorded outcome to check, because the others may need user action
@@ -110,8 +110,8 @@ func groupByContent(t *testing.T, files []string) (groups [][]string) {
 	return groups
 }
 
-// loadExpected returns the recorded values by file. A file in this repository is named by its
-// path from the root.
+// loadExpected returns the expected outcome of each input file. Files in this repository are keyed by their path
+// relative to the repository root.
 func loadExpected(t *testing.T) map[string]map[string]any {
 	t.Helper()
 	folders := strings.Fields(*dirs)

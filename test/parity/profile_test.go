@@ -27,7 +27,7 @@ func selectedProfile(t *testing.T) differential.Profile {
 	return p
 }
 
-// needsFlags is a Task that admission accepts only while the alpha profile's feature flags are set.
+// needsFlags is a Task that the webhook accepts only with the alpha feature flags, so it shows when they have taken effect.
 const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
 	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
 
@@ -53,7 +53,7 @@ func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 			return acceptsProbe(ctx) == wantAccepted, nil
 		}))
 	}
-	original := map[string]*string{} // nil removes a key
+	original := map[string]*string{} // the flag values to restore; nil deletes a flag that was unset
 	for key := range flags {
 		if original[key] = nil; before.Data[key] != "" {
 			original[key] = new(before.Data[key])

@@ -14,11 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A recording lists, for each input, facts such as "run0 succeeded". Its file has one line per
-// input: the path, a colon, and the facts separated by commas.
+// A recording maps each YAML test file to its outcomes on an earlier release, such as "run0 succeeded".
+// On disk, each line has the form "PATH: OUTCOME, OUTCOME".
 type recording map[string][]string
 
-// releases returns the commits in the Makefile's RELEASED.
+// releases returns the commit IDs of earlier releases, from the Makefile's RELEASED variable.
 func releases(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot("Makefile"))
@@ -55,7 +55,7 @@ func loadRecording(t *testing.T, release string) recording {
 // parentPath returns the path of the run that a step or child belongs to, or "".
 func parentPath(path string) string { return path[:max(strings.LastIndex(path, "/"), 0)] }
 
-// factsOf summarizes an outcome for a recording.
+// factsOf summarizes the results of a file's runs as short strings, such as "run0 succeeded" or "TaskRuns 3".
 func factsOf(values map[string]any) (facts []string) {
 	if values["created"] == false {
 		return []string{"rejected"}
@@ -87,7 +87,7 @@ func isPromise(fact string) bool {
 	return strings.HasSuffix(fact, " succeeded") || strings.HasSuffix(fact, " skipped")
 }
 
-// run returns the path of the run that the file itself creates, such as run0.
+// run returns the top-level run that the recorded outcome is about, such as "run0" for "run0/build succeeded".
 func (p promise) run() string { return p.fact[:strings.IndexAny(p.fact, "/ ")] }
 
 // loadWrong returns the recorded outcomes that were bugs and need not be reproduced, as "FILE: FACT". wrong.txt
@@ -130,7 +130,7 @@ func loadPromises(t *testing.T) map[string][]promise {
 func brokenPromises(promises []promise, values map[string]any) (problems []string) {
 	for _, p := range promises {
 		path, property, _ := strings.Cut(p.fact, " ")
-		// A skipped step may run if the failure before it is fixed, so that its TaskRun succeeds.
+		// Running a step that an earlier release skipped is a regression only if the step's TaskRun still does not succeed.
 		ranAfterFailure := values[path+" log"] != nil && values[parentPath(path)+" succeeded"] != "True"
 		if property == "succeeded" && values[p.fact] != "True" || property == "skipped" && ranAfterFailure {
 			problems = append(problems, fmt.Sprintf("on release %s, %s; now: %s", p.release, p.fact, strings.Join(factsOf(values), ", ")))
@@ -139,7 +139,7 @@ func brokenPromises(promises []promise, values map[string]any) (problems []strin
 	return problems
 }
 
-func TestEveryInputIsRecordedForEveryRelease(t *testing.T) {
+func TestEveryYAMLInputHasARecordedOutcomeForEveryRelease(t *testing.T) {
 	inputs := repositoryInputs(t)
 	slices.Sort(inputs)
 	for _, release := range releases(t) {
@@ -149,7 +149,7 @@ func TestEveryInputIsRecordedForEveryRelease(t *testing.T) {
 	}
 }
 
-func TestEveryExemptionMatchesARecordedOutcome(t *testing.T) {
+func TestKnownBugListRefersOnlyToRecordedReleaseOutcomes(t *testing.T) {
 	unused := loadWrong(t)
 	for _, release := range releases(t) {
 		for file, facts := range loadRecording(t, release) {

@@ -35,11 +35,11 @@ var (
 	shortTimeout = regexp.MustCompile(`\b(timeout|pipeline|tasks|finally): *["']?(\d+(\.\d+)?m?s|\d{1,2}m)`)
 )
 
-// A pausedInput has PipelineRuns that wait for a quota after half of their TaskRuns.
+// A pausedInput is a test file whose PipelineRuns are paused halfway by a ResourceQuota, so that the upgrade happens mid-run.
 type pausedInput struct {
 	*execution
 
-	taskRuns int         // how many the release created without a pause
+	taskRuns int         // the number of TaskRuns that the old release created when it ran this file uninterrupted
 	pods     []types.UID // the pods that ran before the upgrade
 }
 
@@ -92,7 +92,7 @@ func canPause(t *testing.T, file string, facts []string, wrong map[string]bool) 
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
 	broken := slices.ContainsFunc(facts[:len(facts)-1], func(fact string) bool { return !isPromise(fact) || wrong[file+": "+fact] })
-	broken = broken || wrong[file+": "+facts[len(facts)-1]] // the number of TaskRuns
+	broken = broken || wrong[file+": "+facts[len(facts)-1]] // the last recorded entry is the TaskRun count, which may also be a known bug
 	return len(facts) > 1 && !broken && !slices.Contains(kindsIn(t, file), crds.KindTaskRun) && !shortTimeout.Match(text)
 }
 

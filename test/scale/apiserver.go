@@ -30,12 +30,12 @@ func (s benchEnv) apiServerUsage() (usage, error) {
 	return server.usage()
 }
 
-// converted waits until the API server's v1beta1 cache has caught up with etcd.
+// converted waits until the API server's watch cache for v1beta1 TaskRuns, which needs the conversion webhook, has caught up with etcd.
 func (c *cluster) converted(ctx context.Context) error {
 	version := ""
 	return poll(ctx, "the v1beta1 cache", func() (bool, error) {
 		request := c.tekton.Get().AbsPath("/apis/tekton.dev/v1beta1/namespaces/default/taskruns").Param("labelSelector", "none")
-		if version != "" { // only the cache answers this request
+		if version != "" { // a list with a resourceVersion is served from the watch cache, so it succeeds only once that cache has caught up
 			return request.Param("resourceVersion", version).Do(ctx).Error() == nil, nil
 		}
 		var list metav1.List
@@ -46,7 +46,7 @@ func (c *cluster) converted(ctx context.Context) error {
 	})
 }
 
-// restartAPIServer measures a restart of the API server while the controller runs.
+// restartAPIServer kills and restarts the API server, and measures its recovery time and peak memory.
 func (s benchEnv) restartAPIServer(ctx context.Context, p *process, namespace string, m numbers) error {
 	server, err := s.apiServer()
 	if err != nil {
@@ -59,7 +59,7 @@ func (s benchEnv) restartAPIServer(ctx context.Context, p *process, namespace st
 		return err
 	}
 	start := time.Now()
-	// up.sh needs the machine's network namespace, which is that of scale.sh.
+	// This process runs in the node's network namespace. Run up.sh in the host's, which the parent process (scale.sh) uses.
 	if out, err := exec.CommandContext(ctx, "nsenter", fmt.Sprintf("--net=/proc/%d/ns/net", os.Getppid()), "devcluster/up.sh").CombinedOutput(); err != nil {
 		return fmt.Errorf("restart the API server: %w: %s", err, out)
 	}
@@ -81,8 +81,8 @@ func (s benchEnv) restartAPIServer(ctx context.Context, p *process, namespace st
 	return err
 }
 
-// outage measures the API server for a minute without a webhook. The first write in that
-// time cannot be converted, so the API server tries to rebuild its v1beta1 cache.
+// outage measures the API server's CPU time and memory growth for one minute while the conversion webhook is down. It creates
+// a TaskRun that cannot be converted, which makes the API server try to rebuild its v1beta1 watch cache.
 func (s benchEnv) outage(ctx context.Context, namespace string, m numbers) error {
 	before, err := s.apiServerUsage()
 	if err != nil {

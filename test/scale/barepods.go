@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// floor measures the pods of n TaskRuns, created directly and with no controller.
+// floor measures the baseline without a controller, by directly creating n pods like those of a TaskRun.
 func floor(ctx context.Context, s benchEnv, n int) (numbers, error) {
 	where := spread("pods")
 	if err := s.namespaces(ctx, where); err != nil {
@@ -55,7 +55,7 @@ func floor(ctx context.Context, s benchEnv, n int) (numbers, error) {
 	return numbers{"rate": float64(n) / took.Seconds(), "api-cpu-each": millisecondsEach(after.cpu-before.cpu, n)}, s.clear(ctx, where)
 }
 
-// samplePod runs one TaskRun and returns its pod's spec, without what the cluster added.
+// samplePod runs one TaskRun and returns its pod's spec, without the fields that Kubernetes filled in.
 func (s benchEnv) samplePod(ctx context.Context, namespace string) (spec corev1.PodSpec, err error) {
 	p, err := s.startShipped(ctx, "pods")
 	if err != nil {

@@ -130,7 +130,7 @@ func (c *cluster) namespaces(ctx context.Context, names []string) error {
 	return all.Wait()
 }
 
-// each calls see with every object of a resource in a namespace, page by page.
+// each lists a resource in a namespace with pagination, and passes every object to the callback.
 func each(ctx context.Context, client rest.Interface, resource, namespace string, see func(head)) error {
 	for next := ""; ; {
 		var list struct {

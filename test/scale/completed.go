@@ -166,8 +166,8 @@ func (s benchEnv) rest(ctx context.Context, p *process, m numbers) error {
 	return s.keepHeap(ctx, p, "rest")
 }
 
-// quiet is how long RSS must go without dropping by 1 MiB for the controller to count as idle. It exceeds the
-// interval between cache compression sweeps.
+// quiet is how long the controller's RSS must stay level (no drop of 1 MiB) before idle memory is measured. It is longer than
+// the interval at which the controller compresses cached objects.
 const quiet = 70 * time.Second
 
 // tiers returns the numbers of cached TaskRuns and pods that are compressed and uncompressed.
@@ -179,8 +179,8 @@ func tiers(all samples) (packed, plain int) {
 	return packed, plain
 }
 
-// A restartCase describes how the controller is replaced: by a new process, as in the single overlay, or by a
-// standby with synced caches, as in the ha overlay.
+// A restartCase describes how a stopped controller is replaced: by a newly started process (single-replica install),
+// or by a standby replica with synced caches (HA install).
 type restartCase struct {
 	id, step, run string
 	signal        syscall.Signal

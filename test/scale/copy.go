@@ -46,7 +46,7 @@ func newOriginal() (*original, error) {
 	}
 	both := o.taskRun + o.pod
 	for _, hex := range distinct(hexPattern.FindAllString(both, -1)) {
-		// Images are the same for each run of a Task.
+		// Do not randomize image digests, because real runs of one Task share them.
 		if !strings.Contains(both, "@sha256:"+hex) {
 			o.hexes = append(o.hexes, hex)
 		}
@@ -105,7 +105,7 @@ func hexOf(random *rand.Rand, n int) string {
 	return string(b)
 }
 
-// podOf returns the pod's JSON with the given UID as that of its TaskRun.
+// podOf returns the copied pod's JSON, with its references to the owning TaskRun set to uid.
 func (t runCopy) podOf(uid string) []byte { return []byte(strings.ReplaceAll(t.pod, t.uid, uid)) }
 
 // withoutStatus removes the status from a run's JSON, so that it can be created as a new run.

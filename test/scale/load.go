@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// load creates a workload's runs all at once and measures them. The rate is measured until the last run completes.
-// CPU time also includes the Events and conversions that follow.
+// load creates a batch of runs at once, and measures throughput until the last one completes. The measured CPU time also
+// covers the Event writes and webhook conversions that continue after that.
 func load(ctx context.Context, s benchEnv, w workload) (n numbers, err error) {
 	if err := s.namespaces(ctx, w.namespaces()); err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func (w workload) execute(ctx context.Context, s benchEnv, p *process) error {
 			if over {
 				return true, nil
 			}
-			// A scrape costs more than a run, so poll quickly only near the end.
+			// Scraping metrics costs the controller more than executing a run, so scrape often only when few runs remain.
 			return false, pause(ctx, min(5*time.Second, time.Duration(w.taskRuns-ended)*10*time.Millisecond))
 		})
 	})

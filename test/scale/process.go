@@ -25,7 +25,7 @@ type process struct {
 }
 
 // start runs the controller as a local process. Outside a pod it needs an explicit entrypoint image, and its
-// webhook is disabled because no Service routes to it. Flags in more take precedence.
+// webhook is disabled because no Service routes to it. Extra flags from the caller override these defaults.
 func (s benchEnv) start(ctx context.Context, part string, more ...string) (*process, error) {
 	p := &process{client: &http.Client{Timeout: 30 * time.Second}, ended: make(chan struct{})}
 	var err error
@@ -42,7 +42,7 @@ func (s benchEnv) start(ctx context.Context, part string, more ...string) (*proc
 	defer log.Close()
 	p.cmd = exec.CommandContext(ctx, s.program, append([]string{"--kubeconfig=" + s.kubeconfig, "--entrypoint-image=" + s.image,
 		"--bind-address=" + p.metrics, "--debug-bind-address=" + p.debug, "--webhook-bind-address="}, more...)...)
-	p.cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // as in the Deployment
+	p.cmd.Env = append(os.Environ(), "GOMEMLIMIT=512000000") // the same limit as in the controller's Deployment
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	// Kill the controller if the benchmark exits.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

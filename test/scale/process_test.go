@@ -48,7 +48,7 @@ func TestStartedReplicasAreStoppedIfAnotherFailsToStart(t *testing.T) {
 			}
 			w.WriteHeader(http.StatusForbidden)
 		}
-		_, _ = fmt.Fprint(w, `{"status":{"token":"t"}}`) // the client reports a failed write
+		_, _ = fmt.Fprint(w, `{"status":{"token":"t"}}`) // a write error would surface as an error in the client
 	}))
 	defer server.Close()
 	c, err := clientsOf(&rest.Config{Host: server.URL})

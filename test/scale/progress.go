@@ -23,7 +23,7 @@ func newProgress(out *os.File) *progress {
 	return &progress{out: out, terminal: term.IsTerminal(int(out.Fd())), began: time.Now()}
 }
 
-// at reports how many of a step's items are done.
+// at prints the progress of a benchmark phase, as the number of completed items out of the total.
 func (p *progress) at(step string, done, all int, note string) {
 	now := time.Now()
 	if !p.terminal && now.Sub(p.lastPrinted) < logInterval {
@@ -33,7 +33,7 @@ func (p *progress) at(step string, done, all int, note string) {
 	p.line(step, fmt.Sprintf("%7s of %7s  %s", thousands(done), thousands(all), note), !p.terminal)
 }
 
-// done prints a step's final result.
+// done prints the final result of a benchmark phase.
 func (p *progress) done(step, what string) { p.line(step, what, true) }
 
 func (p *progress) line(step, what string, keep bool) {

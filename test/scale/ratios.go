@@ -6,7 +6,7 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// addRatios adds the ratios between scenarios that were measured in the same benchmark run.
+// addRatios adds measurements relative to a baseline scenario, such as API server CPU for TaskRuns divided by that for bare pods.
 func addRatios(measured []result) {
 	byPart := map[string]numbers{}
 	for _, r := range measured {
@@ -23,7 +23,7 @@ func addRatios(measured []result) {
 	}
 }
 
-// median returns the median of each row. For missing final events it returns the worst round.
+// median returns each measurement's median over the rounds. For the count of lost completion Events it returns the maximum instead.
 func median(rounds []numbers) numbers {
 	values := map[string][]float64{}
 	for _, n := range rounds {

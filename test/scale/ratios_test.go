@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestRatioIsOmittedWithoutItsBaseline(t *testing.T) {
+func TestRatioIsOmittedIfBaselineScenarioWasNotMeasured(t *testing.T) {
 	few := numbers{"rate": 40, "api-cpu-each": 20}
 	addRatios([]result{{Part: "floor", Numbers: numbers{"rate": 80, "api-cpu-each": 8}}, {Part: "taskruns-few", Numbers: few}})
 	if want := (numbers{"rate": 40, "api-cpu-each": 20, "api-cpu-to-bare": 2.5}); !maps.Equal(few, want) {
@@ -20,14 +20,14 @@ func TestRatioIsOmittedWithoutItsBaseline(t *testing.T) {
 	}
 }
 
-func TestTheMedianDoesNotHideMissingEvents(t *testing.T) {
+func TestRoundsAreSummarizedByMedianButLostEventsByMaximum(t *testing.T) {
 	got := median([]numbers{{"rate": 9, "events-final-missing": 9}, {"rate": 1, "events-final-missing": 1}, {"rate": 2, "events-final-missing": 2}})
 	if want := (numbers{"rate": 2, "events-final-missing": 9}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
-func TestTaskRunAndBarePodScenariosAlternate(t *testing.T) {
+func TestTaskRunAndBarePodBenchmarksRunInAlternatingRounds(t *testing.T) {
 	var order []string
 	all := parts(0)
 	for i, p := range all {

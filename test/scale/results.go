@@ -75,7 +75,7 @@ const (
 	endTable   = "<!-- end of the table of bench-scale -->"
 )
 
-// withTable puts the table into a page, in place of the one between the markers.
+// withTable returns the Markdown page with the results table between its marker comments regenerated.
 func withTable(page []byte, all []result) ([]byte, error) {
 	return benchreport.ReplaceSection(page, beginTable, endTable, func(string) string {
 		if len(all) == 0 {
@@ -90,8 +90,8 @@ func withTable(page []byte, all []result) ([]byte, error) {
 	})
 }
 
-// withOneRate keeps the rate only for the taskruns-few scenario and its bare-pod baseline, so that the page has
-// one throughput figure.
+// withOneRate removes the throughput from all results except the small TaskRun batch and its bare-pod baseline,
+// so that the documentation shows a single throughput figure for Millrace.
 func withOneRate(all []result) []result {
 	all = slices.Clone(all)
 	for i, r := range all {

@@ -14,7 +14,7 @@ type numbers map[string]float64
 
 // A part is one benchmark scenario, shown as a column of the results table.
 type part struct {
-	name  string // matched by -only
+	name  string // the scenario's name, which the -only flag selects
 	title string
 	// measure runs the scenario, and returns its measurements once every run has succeeded.
 	measure func(context.Context, benchEnv) (numbers, error)
@@ -66,7 +66,7 @@ func parts(runs int) []part {
 // alternating rounds.
 func (p part) alternates() bool { return p.name == "taskruns-few" || p.name == "floor" }
 
-// groups returns the selected scenarios. Those measured in alternating rounds share a group, and every other has its own.
+// groups returns the scenarios that match only. Scenarios that must be measured in alternating rounds are grouped; the rest stand alone.
 func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	for _, p := range all {
 		switch {

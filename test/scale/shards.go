@@ -164,8 +164,8 @@ func (p *process) awaitNextReconcile(ctx context.Context) error {
 	})
 }
 
-// runAmong creates one TaskRun in each namespace and waits until all have succeeded. It then calls ended and
-// deletes the runs.
+// runAmong creates one TaskRun in each namespace and waits until all have succeeded. It then invokes the callback
+// and deletes the runs.
 func (s benchEnv) runAmong(ctx context.Context, name string, where []string, ended func() error) (err error) {
 	body, err := workload{name: name}.bodies()
 	if err != nil {

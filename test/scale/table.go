@@ -11,23 +11,23 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// A row is one measured quantity. It has a value for each part of the benchmark that measures it.
+// A row defines one line of the benchmark's results table: a measurement such as peak memory, its format and its target.
 type row struct {
 	id, title string
 	show      func(float64) string
 	target    target
 }
 
-// A target is the limit that a row's values should meet.
+// A target is a performance goal for a measurement, such as at least 30 TaskRuns per second.
 type target struct {
-	text  string // empty if the row has no target
-	parts string // name prefix of the benchmark parts that the target applies to
+	text  string // the goal as shown in the results table, such as "≥ 30"; empty if there is none
+	parts string // the goal applies only to benchmark scenarios whose names start with this prefix
 	met   func(float64) bool
 }
 
 func none() target { return target{} }
 
-// most returns an upper limit for the part of the benchmark that uses completed runs.
+// most returns the performance goal "at most n" for the scenario that fills the cluster with completed runs.
 func most(n float64, text string) target {
 	return target{"≤ " + text, "completed", func(got float64) bool { return got <= n }}
 }
@@ -40,7 +40,7 @@ func atMost(n float64, parts string) target {
 	return target{"≤ " + short(n), parts, func(got float64) bool { return got <= n }}
 }
 
-// rows returns all rows in table order.
+// rows lists every measurement that the results table can show, in display order.
 func rows() []row {
 	seconds := func(n float64) string { return short(n) + " s" }
 	milliseconds := func(n float64) string { return short(n) + " ms" }
@@ -84,8 +84,8 @@ func rows() []row {
 	}
 }
 
-// pageRows returns the rows for bench/README.md. It omits the detailed breakdowns, and the failover
-// times, which have their own section on that page.
+// pageRows returns the measurements to publish in bench/README.md. It omits detailed request, Event and queue figures,
+// and the failover times, which have their own section there.
 func pageRows() []row {
 	omitted := regexp.MustCompile(`^(requests-(post|put|patch|get)|events|events-progress-dropped|.*wait-p\d+|standby-.*)$`)
 	return slices.DeleteFunc(rows(), func(r row) bool { return omitted.MatchString(r.id) })
@@ -102,7 +102,7 @@ func short(n float64) string {
 	return strconv.FormatFloat(n, 'g', 3, 64)
 }
 
-// within formats the upper bound of a histogram bucket, given in seconds.
+// within formats a latency histogram's bucket bound, given in seconds, as text such as "≤ 5 ms".
 func within(n float64) string {
 	switch {
 	case n < 0.001:
@@ -113,7 +113,7 @@ func within(n float64) string {
 	return fmt.Sprintf("≤ %s s", short(n))
 }
 
-// cells builds the results table: a header, and each row that has at least one measured value.
+// cells builds the results table, with a column per benchmark scenario and a row per measurement. It omits empty rows.
 func cells(measured []result, rows []row) benchreport.Table {
 	head := append(make([]string, 0, len(measured)+3), "")
 	for _, r := range measured {

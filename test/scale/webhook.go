@@ -26,7 +26,7 @@ func (s benchEnv) startShipped(ctx context.Context, part string) (*process, erro
 	if err := p.ready(ctx); err != nil {
 		return nil, err
 	}
-	// The newest process replaces the endpoint, because the older one is about to stop.
+	// Point the webhook's EndpointSlice at the new controller process only, because any previous one is about to stop.
 	slice := fmt.Appendf(nil, `{"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice",
 		"metadata": {"name": "scale", "labels": {"kubernetes.io/service-name": "millrace-webhook"}}, "addressType": "IPv4",
 		"endpoints": [{"addresses": [%q]}], "ports": [{"name": "https", "port": %s}]}`, nodeAddress, port)

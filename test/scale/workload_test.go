@@ -20,7 +20,7 @@ import (
 // A fakeServer stores created objects and lists them in pages of two.
 type fakeServer struct {
 	mu    sync.Mutex
-	items map[string][]json.RawMessage // by path
+	items map[string][]json.RawMessage // the created objects, keyed by request URL path
 }
 
 func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -65,7 +65,7 @@ func serve(t *testing.T) (*cluster, *fakeServer) {
 	return c, s
 }
 
-func TestVerifyFailsUnlessEveryRunSucceeded(t *testing.T) {
+func TestWorkloadVerificationFailsUnlessEveryRunSucceeded(t *testing.T) {
 	c, s := serve(t)
 	w := workload{name: "few", runs: 43, taskRuns: 43}
 	var created atomic.Int64
@@ -152,7 +152,7 @@ func TestGeneratedPipelineHasParallelTaskChains(t *testing.T) {
 
 // Every document in kwok.yaml must parse, and a succeeded pod must report the result and start time that the
 // controller reads.
-func TestKwokTerminationMessageHasEntrypointFormat(t *testing.T) {
+func TestKwokPodsReportTerminationMessagesThatTheControllerCanParse(t *testing.T) {
 	raw, err := os.ReadFile("kwok.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +191,7 @@ func TestKwokTerminationMessageHasEntrypointFormat(t *testing.T) {
 	}
 }
 
-func TestInParallelStopsAtTheFirstError(t *testing.T) {
+func TestWorkerPoolStopsAtTheFirstError(t *testing.T) {
 	var done atomic.Int64
 	err := inParallel(t.Context(), 10_000, func(ctx context.Context, n int) error {
 		done.Add(1)

@@ -17,14 +17,14 @@ type writeTracker struct {
 	n            int
 	by           map[string]string          // the last replica that wrote, by namespace
 	ownerChanges map[string]int             // how many times the writer changed, by namespace
-	writers      map[string]map[string]bool // the namespaces written in, by replica
+	writers      map[string]map[string]bool // maps each replica to the set of namespaces in which it wrote
 }
 
 func newWriteTracker() *writeTracker {
 	return &writeTracker{by: map[string]string{}, ownerChanges: map[string]int{}, writers: map[string]map[string]bool{}}
 }
 
-// during records the writes in the audit log while do runs. It returns an error unless every namespace in where had a write.
+// during runs the callback and records the writes that the audit log shows meanwhile. It fails if any given namespace had no write.
 func (w *writeTracker) during(ctx context.Context, log string, where []string, do func(context.Context) error) error {
 	tail, err := audit.FromNow(log)
 	if err != nil {

@@ -51,7 +51,7 @@ func TestWriteTrackerFailsIfANamespaceHasNoWrites(t *testing.T) {
 	}
 }
 
-func TestFailoverCheckRequiresExactlyOneOwnerChange(t *testing.T) {
+func TestShardFailoverCheckFailsIfNoNamespaceMovesOrOneMovesTwice(t *testing.T) {
 	for why, c := range map[string]struct {
 		want  string
 		lines []string

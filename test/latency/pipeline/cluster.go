@@ -20,13 +20,13 @@ import (
 // An object is a JSON object.
 type object = map[string]any
 
-// A cluster is a devcluster with a new namespace for the workloads.
+// A cluster is a connection to a local test cluster, with a fresh namespace for the benchmark's runs.
 type cluster struct {
 	client    rest.Interface
 	state     string // the devcluster's state directory
-	version   string // such as 1.34
+	version   string // the Kubernetes version, such as 1.34
 	namespace string
-	hasCI     bool // the Pipeline of the etcd workload exists
+	hasCI     bool // true once the Pipeline "ci", used to measure etcd writes, has been created
 }
 
 func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
@@ -96,7 +96,7 @@ type status struct {
 	} `json:"results"`
 }
 
-// succeeded returns an error if the pod or run has failed.
+// succeeded reports whether the pod or run has succeeded, and returns an error if it has failed.
 func (s status) succeeded() (bool, error) {
 	if s.Phase == corev1.PodFailed {
 		return false, errors.New("the pod failed")

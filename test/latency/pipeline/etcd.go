@@ -48,7 +48,7 @@ func (c *cluster) revision(ctx context.Context) (int64, error) {
 	return response.Header.Revision, err
 }
 
-// writes replays etcd's history after one revision, up to and including another.
+// writes returns the kilobytes written to etcd in the revision range (before, last], by watching etcd's history.
 func (c *cluster) writes(ctx context.Context, before, last int64) (sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -66,12 +66,12 @@ func (c *cluster) writes(ctx context.Context, before, last int64) (sample, error
 	}
 	written, err := sumWrites(history, last)
 	cancel()
-	_ = cmd.Wait() // a watch ends only when it is killed
+	_ = cmd.Wait() // the error is expected, because the watch command has to be killed
 	return written, err
 }
 
-// sumWrites adds up the keys and values that a watch reports as put, in kilobytes, as etcd's own
-// metric of put bytes does.
+// sumWrites returns the total size in kilobytes of the keys and values in an etcd watch's PUT events.
+// etcd's own metric for written bytes counts the same way.
 func sumWrites(history io.Reader, last int64) (sample, error) {
 	written := sample{}
 	for responses := json.NewDecoder(history); ; {

@@ -1,6 +1,6 @@
-// Pipeline measures a pipeline's overhead and the bytes that it writes to etcd. It runs the same
-// workloads in several setups, called sides: bare pods, a release, this checkout with and without
-// prestart, and optionally Tekton. The sides take turns, so only one runs at a time.
+// Pipeline benchmarks a PipelineRun's time overhead and the bytes that it writes to etcd. It runs the same workloads in several
+// setups, one at a time: bare pods, an earlier Millrace release, this checkout with and without prestart (early pod creation),
+// and optionally Tekton.
 //
 // Each controller has its own devcluster; pipeline.sh starts them. A test checks that the tables in
 // bench/README.md match results.json.
@@ -28,7 +28,7 @@ func main() {
 	}
 }
 
-// The names of the sides, which are also the column titles.
+// These constants name the compared setups, and are the column titles of the results table.
 const (
 	bare     = "Bare pods"
 	tekton   = "Tekton"
@@ -45,7 +45,7 @@ type side struct {
 }
 
 type options struct {
-	current, released, tekton string // kubeconfigs
+	current, released, tekton string // the kubeconfig path of each controller's cluster
 	variant, results, page    string
 	workloads                 []workload
 }
@@ -94,9 +94,9 @@ func run(args []string) error {
 	}
 	for _, s := range sides {
 		if s.name == bare || s.name == prestart {
-			continue // they share the current side's cluster
+			continue // these setups use the same cluster as the current build, which needs only one warm-up
 		}
-		if _, err := noop(ctx, s, "warm-up"); err != nil { // pulls the images
+		if _, err := noop(ctx, s, "warm-up"); err != nil { // a warm-up run pulls the images before timing starts
 			return fmt.Errorf("%s, warm-up: %w", s.name, err)
 		}
 	}
@@ -116,7 +116,7 @@ func run(args []string) error {
 	return err
 }
 
-// connectSides returns the sides in an order in which neighbors use different clusters where possible.
+// connectSides connects to the cluster of each compared setup. It orders the setups to avoid using one cluster twice in a row.
 func connectSides(ctx context.Context, o options) ([]side, error) {
 	ours, err := connect(ctx, o.current)
 	if err != nil {
@@ -140,8 +140,8 @@ func connectSides(ctx context.Context, o options) ([]side, error) {
 	return sides, nil
 }
 
-// alternate takes one sample of each side in turn. Tekton skips every second turn, because it
-// is the slowest side and no target depends on it.
+// alternate measures a workload on each compared setup in turn, for several rounds. It measures Tekton only in every second
+// round, because Tekton is the slowest and no performance target depends on it.
 func alternate(ctx context.Context, w workload, sides []side) (map[string][]sample, error) {
 	samples := map[string][]sample{}
 	for turn := range w.turns {
@@ -149,7 +149,7 @@ func alternate(ctx context.Context, w workload, sides []side) (map[string][]samp
 			if s.name == w.without || s.name == tekton && turn%2 == 1 {
 				continue
 			}
-			// The kubelet polls containers once a second. Start at a random phase of that tick.
+			// The kubelet polls containers once a second. Wait a random time so that measurements do not line up with that polling.
 			if err := pause(ctx, rand.N(time.Second)); err != nil {
 				return nil, err
 			}

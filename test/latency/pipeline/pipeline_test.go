@@ -16,7 +16,7 @@ func totals(values ...float64) (samples []sample) {
 	return samples
 }
 
-func TestSaveReplacesOnlyTheMeasuredWorkloads(t *testing.T) {
+func TestSavingResultsKeepsThoseOfWorkloadsThatWereNotRerun(t *testing.T) {
 	path, page := filepath.Join(t.TempDir(), "results.json"), filepath.Join(t.TempDir(), "page.md")
 	for file, content := range map[string]string{path: "[]", page: beginTables + endTables} {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
@@ -69,7 +69,7 @@ func TestDocumentedTablesMatchRecordedResults(t *testing.T) {
 	}
 }
 
-func TestSumWritesCountsPutsUpToTheLastRevision(t *testing.T) {
+func TestEtcdWriteTotalCountsOnlyPutsUpToTheGivenRevision(t *testing.T) {
 	event := func(kind, key string, size int, revision string) object {
 		return object{"type": kind, "kv": object{"key": []byte(key), "value": make([]byte, size-len(key)), "mod_revision": revision}}
 	}

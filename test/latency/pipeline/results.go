@@ -10,17 +10,17 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// A result holds the samples of one workload on one kind of cluster.
+// A result holds all measurements of one benchmark workload on one cluster configuration.
 type result struct {
 	Cluster  string              `json:"cluster"`
 	Workload string              `json:"workload"`
 	Cores    int                 `json:"cores"`
-	Samples  map[string][]sample `json:"samples"` // by side
+	Samples  map[string][]sample `json:"samples"` // keyed by the compared setup, such as bare pods or Tekton
 }
 
-// save merges the measured results into the file at path, and writes all of them into the page.
+// save merges new results into the JSON file at path, and regenerates the results tables in the Markdown file page.
 func save(path, page string, measured []result) error {
-	// Runs for two Kubernetes versions may complete at the same time.
+	// Take a file lock, because benchmarks for two Kubernetes versions may save their results at the same time.
 	lock, err := os.Open(page)
 	if err != nil {
 		return err

@@ -9,10 +9,10 @@ import (
 	"millrace/internal/testing/benchreport"
 )
 
-// clusterResults are the results of one kind of cluster.
+// clusterResults holds the benchmark results of all workloads on one cluster configuration.
 type clusterResults []result
 
-// byCluster splits results that are sorted by cluster.
+// byCluster groups benchmark results by cluster. The input must already be sorted by cluster.
 func byCluster(all []result) (groups []clusterResults) {
 	for i, r := range all {
 		if i == 0 || r.Cluster != all[i-1].Cluster {
@@ -30,7 +30,7 @@ func (c clusterResults) samples(workload, side string) []sample {
 	return nil
 }
 
-// median returns NaN if the side has no samples.
+// median returns the median of a workload's measurements on one setup, such as bare pods, or NaN if there are none.
 func (c clusterResults) median(workload, side, key string) float64 {
 	samples := c.samples(workload, side)
 	if len(samples) == 0 {
@@ -43,7 +43,7 @@ func (c clusterResults) median(workload, side, key string) float64 {
 	return benchreport.Median(values)
 }
 
-// medians has a column for each side. A total is followed by its number of samples.
+// medians builds a table of median measurements and sample counts, with one column per compared setup, such as bare pods or Tekton.
 func (c clusterResults) medians() benchreport.Table {
 	sides := []string{bare, tekton, released, current, prestart}
 	rows := [][]string{append([]string{c[0].Cluster}, sides...)}
@@ -75,7 +75,7 @@ func (c clusterResults) medians() benchreport.Table {
 	return benchreport.Table{Rows: rows, NumberColumns: len(sides)}
 }
 
-// verdicts has a row for each target and a column for each kind of cluster.
+// verdicts builds a table that shows whether each performance target (row) was met on each cluster (column).
 func verdicts(clusters []clusterResults) benchreport.Table {
 	rows := [][]string{
 		{"Target"},

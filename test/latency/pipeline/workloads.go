@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A sample is one measurement: its total, and for etcd also the kilobytes by kind.
+// A sample is one measurement, stored under the key "total". A measurement of etcd writes also has the kilobytes per resource.
 type sample map[string]float64
 
 const total = "total"
@@ -17,8 +17,8 @@ const total = "total"
 type workload struct {
 	name    string
 	turns   int
-	without string // the side that does not take part
-	// measure runs the workload once. Its objects' names start with name.
+	without string // the name of a setup, such as bare pods, on which this workload is skipped
+	// measure runs the workload once, and uses name as the name prefix of the objects that it creates.
 	measure func(ctx context.Context, s side, name string) (sample, error)
 }
 
@@ -29,7 +29,7 @@ func workloads(rounds int) []workload {
 			return chain(ctx, s, name, func(int) string { return busybox })
 		}},
 		{"pull", (rounds + 1) / 2, bare, func(ctx context.Context, s side, name string) (sample, error) {
-			// The node has no image of this name, and devcluster delays its pull by 3 s.
+			// A unique image name forces a pull. The test cluster delays pulls of slow-pull/ images by 3 s.
 			return chain(ctx, s, name, func(i int) string { return fmt.Sprintf("slow-pull/%s-%s-%d:1", s.namespace, name, i) })
 		}},
 		{"etcd", (rounds + 2) / 3, bare, etcdWrites},
@@ -39,11 +39,11 @@ func workloads(rounds int) []workload {
 const (
 	busybox = "busybox:1"
 	tasks   = 5
-	// Each task appends a y to the result of the previous one.
+	// These are the pipeline's input and expected output. Each of the five tasks appends "y" to the previous task's result.
 	firstValue, lastValue = "x", "xyyyyy"
 )
 
-// noop measures the seconds that one step takes if it does nothing.
+// noop measures the seconds from creation to success of a TaskRun, or a bare pod, that only runs echo.
 func noop(ctx context.Context, s side, name string) (sample, error) {
 	kind, spec := "TaskRun", object{"taskSpec": object{"steps": steps(busybox, "echo hi")}}
 	if s.name == bare {
@@ -54,13 +54,13 @@ func noop(ctx context.Context, s side, name string) (sample, error) {
 	return sample{total: time.Since(start).Seconds()}, err
 }
 
-// work returns the seconds that task i sleeps. They differ, so that the exits fall on different
-// phases of the kubelet's tick.
+// work returns how many seconds task i sleeps. The durations differ so that container exits do not line up with
+// the kubelet's once-a-second polling.
 func work(i int) float64 { return 2.1 + 0.2*float64(i) }
 
 func sleepScript(i int) string { return fmt.Sprintf("sleep %.1f", work(i)) }
 
-// chain measures the seconds that five sequential tasks take beyond their work.
+// chain runs five sequential tasks and returns the overhead in seconds: the elapsed time minus the time that the tasks sleep.
 func chain(ctx context.Context, s side, name string, image func(task int) string) (sample, error) {
 	start := time.Now()
 	var err error
@@ -79,7 +79,7 @@ func chain(ctx context.Context, s side, name string, image func(task int) string
 	return sample{total: overhead}, err
 }
 
-// chainPods creates each pod when the previous one has succeeded, with its termination message.
+// chainPods imitates a pipeline with bare pods. It runs them in sequence, passing each pod's termination message to the next.
 func chainPods(ctx context.Context, s side, name string, image func(task int) string) error {
 	value := firstValue
 	for i := range tasks {
@@ -93,7 +93,7 @@ func chainPods(ctx context.Context, s side, name string, image func(task int) st
 	return checkValue(value)
 }
 
-// checkResult checks the result of a PipelineRun's last task.
+// checkResult returns an error unless the PipelineRun's last task produced the expected result value.
 func (c *cluster) checkResult(ctx context.Context, run string) error {
 	status, err := c.await(ctx, "TaskRun", fmt.Sprintf("%s-t%d", run, tasks-1))
 	if err != nil {
@@ -109,12 +109,12 @@ func checkValue(value string) error {
 	return nil
 }
 
-// etcdWrites measures the kilobytes that etcd stores during a run of five CI-sized tasks.
+// etcdWrites measures the kilobytes written to etcd during a PipelineRun of five Tasks whose size is typical for CI.
 func etcdWrites(ctx context.Context, s side, name string) (sample, error) {
 	if err := s.createCI(ctx); err != nil {
 		return nil, err
 	}
-	name = strings.Replace(name, "etcd-", "ci", 1) // every write repeats the name many times
+	name = strings.Replace(name, "etcd-", "ci", 1) // keep the run's name short, because its length affects the measured bytes
 	before, err := s.revision(ctx)
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func etcdWrites(ctx context.Context, s side, name string) (sample, error) {
 	if _, err := s.run(ctx, "PipelineRun", name, object{"pipelineRef": object{"name": "ci"}}); err != nil {
 		return nil, err
 	}
-	if err := pause(ctx, 5*time.Second); err != nil { // for the kubelet's last writes
+	if err := pause(ctx, 5*time.Second); err != nil { // wait for the kubelet's final pod updates, so that they are counted
 		return nil, err
 	}
 	after, err := s.revision(ctx)
@@ -135,12 +135,12 @@ func etcdWrites(ctx context.Context, s side, name string) (sample, error) {
 	return s.writes(ctx, before, after)
 }
 
-// createCI creates the Pipeline of etcdWrites and its Tasks, once per cluster.
+// createCI creates the Pipeline and Tasks that are used to measure etcd writes, unless the cluster already has them.
 func (s side) createCI(ctx context.Context) error {
 	if s.hasCI {
 		return nil
 	}
-	// English text compresses about as well as a real script. Debian's base-files has this one.
+	// Fill the scripts with words from Debian's copy of the GPL, because English compresses about as well as a real script.
 	license, err := os.ReadFile("/usr/share/common-licenses/GPL-3")
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (s side) createCI(ctx context.Context) error {
 	return s.create(ctx, "Pipeline", "ci", pipelineSpec(func(i int) object { return object{"taskRef": object{"name": fmt.Sprint("t", i)}} }))
 }
 
-// ciTask has three steps with about 2 KB of shell each, and ten documented params.
+// ciTask returns a Task spec of realistic size: three steps with about 2 KB of script each, and ten params with descriptions.
 func ciTask(words []string, i int) object {
 	text := func(at, count int) string { return strings.Join(words[at:at+count], " ") }
 	scripts := make([]string, 3)
@@ -180,7 +180,7 @@ func chainSpec(image func(task int) string) object {
 	return pipelineSpec(func(i int) object { return object{"taskSpec": passingTask(image(i), []string{sleepScript(i)}, nil)} })
 }
 
-// pipelineSpec gives each task the result of the previous one.
+// pipelineSpec returns a Pipeline spec in which each task receives the previous task's result as a param.
 func pipelineSpec(task func(i int) object) object {
 	all, value := make([]object, tasks), firstValue
 	for i := range all {
@@ -191,7 +191,7 @@ func pipelineSpec(task func(i int) object) object {
 	return object{"tasks": all}
 }
 
-// passingTask runs the scripts. The last one also writes the result.
+// passingTask returns a Task spec with one step per script. The last step appends "y" to the param "in" and writes it as the result "out".
 func passingTask(image string, scripts []string, params []object) object {
 	scripts[len(scripts)-1] += "\nprintf %s \"$(params.in)y\" >$(results.out.path)"
 	return object{"params": append([]object{{"name": "in"}}, params...), "results": []object{{"name": "out"}}, "steps": steps(image, scripts...)}
