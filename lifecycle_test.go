@@ -87,8 +87,7 @@ type installation struct {
 	seen       []apiserver.Exchange
 }
 
-// install runs a test against a new installation in a synctest bubble, and returns the requests that the server
-// received.
+// install runs a test against a new installation in a synctest bubble, and returns the requests that the server received.
 func install(t *testing.T, cfg apiserver.Config, test func(*installation)) (seen []apiserver.Exchange) {
 	t.Helper()
 	return installWith(t, cfg, func(*installation) {}, test)
@@ -125,7 +124,7 @@ func installWith(t *testing.T, cfg apiserver.Config, setup, test func(*installat
 				t.Errorf("the server exited with an error: %v", err)
 			}
 			seen = i.seen
-			time.Sleep(24 * time.Hour) // let sleeping goroutines exit, so that the bubble can end
+			time.Sleep(24 * time.Hour) // let sleeping goroutines exit, so that the synctest bubble can end
 		}()
 		test(i)
 	})
@@ -263,7 +262,7 @@ func (i *installation) validate(bundle []byte, object string) (*admissionv1.Admi
 	return review.Response, nil
 }
 
-func TestWebhookIsTrustedBeforeReady(t *testing.T) {
+func TestCABundlesVerifyWebhookCertificateOnceReplicaIsReady(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
 		if got := i.ready(); got != "200 OK ok" {
@@ -432,8 +431,7 @@ func (u leaseListForbidden) Request(r apiserver.Request) apiserver.Verdict {
 	return apiserver.Verdict{Reject: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
 }
 
-// A leader that cannot list Leases never reconciles. The metric must trigger the alert, and /readyz must give the
-// reason.
+// A leader that cannot list Leases never reconciles. Its leader election metric must make the alert fire, and /readyz must explain the problem.
 func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	var over atomic.Bool
 	setup := func(i *installation) { i.flags = []string{"--leader-elect=true"} }
@@ -450,8 +448,8 @@ func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	})
 }
 
-// A rollout stops the old sharded replicas only after the new leader is ready, so readiness must not wait for them.
-func TestLeaderWaitingForShardsIsReady(t *testing.T) {
+// When a rollout switches from sharding to leader election, the old replicas stop only after the new leader is ready, so it must not wait for them.
+func TestLeaderIsReadyWhileWaitingForShardedReplicasToStop(t *testing.T) {
 	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
 		holder, lasts, now := "b", int32(3600), metav1.NowMicro()
@@ -493,7 +491,7 @@ func (f *failingTasks) Request(r apiserver.Request) (v apiserver.Verdict) {
 	return v
 }
 
-func TestConversionDoesNotBlockReadiness(t *testing.T) {
+func TestConversionWebhookErrorOnInitialListDoesNotBlockReadiness(t *testing.T) {
 	other := apierrors.NewInternalError(errors.New("etcd is unavailable"))
 	conversion := apierrors.NewTooManyRequests("storage is (re)initializing: conversion webhook for tekton.dev/v1beta1, Kind=Task failed", 1)
 	var tasks failingTasks

@@ -50,7 +50,7 @@ func unused() map[string]string {
 	}
 }
 
-// Invariant I13 checks that every request is permitted. This test checks the converse, which takes many simulations.
+// Every simulation checks that RBAC permits each request. This test runs many simulations to check that each granted permission is also used.
 func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
@@ -60,14 +60,14 @@ func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 		}
 	}
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.FloodScenario { // it is slow and needs no other permission
+		if w.Name != simulation.FloodScenario { // the flood scenario is slow and uses no additional permission
 			count(simulation.Plan{Seed: 1, Workload: w.Name})
 		}
 	}
 	for seed := range 6 {
 		count(randomPlan(seed + 1))
 	}
-	// Simulations disable the webhook because its keys are random, so count its requests separately.
+	// Simulations disable the webhook because its TLS keys are random, so run it separately to record the permissions that it uses.
 	for _, noWatchList := range []bool{false, true} {
 		for _, e := range install(t, apiserver.Config{NoWatchList: noWatchList}, func(*installation) { time.Sleep(5 * time.Second) }) {
 			if e.Actor == "millrace" {
@@ -78,7 +78,7 @@ func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 	checkGrantsAreUsed(t, granted(t), used, unused())
 }
 
-// checkGrantsAreUsed reports unused permissions that allowed does not list, and obsolete entries of allowed.
+// checkGrantsAreUsed fails the test for each unused RBAC permission that is not on the allowlist, and for each obsolete allowlist entry.
 func checkGrantsAreUsed(t *testing.T, grants []simulation.Grant, used map[simulation.Grant]int, allowed map[string]string) {
 	t.Helper()
 	for _, g := range grants {
@@ -117,10 +117,9 @@ func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 // watchedNamespace is the value of --watch-namespace in these simulations.
 const watchedNamespace = "blue"
 
-// namespacedGrants returns the permissions of manifests/overlays/namespaced: the controller's ClusterRole as a Role,
-// and the install Role. A test in hack/tools/manifests checks that the overlay has exactly these. Unlike in the
-// overlay, the simulated controller runs outside the watched namespace, so it also needs to create Events for its own
-// ConfigMaps.
+// namespacedGrants returns the permissions of manifests/overlays/namespaced: the controller's ClusterRole as a Role, and the install Role. A test in
+// hack/tools/manifests checks that the overlay has exactly these. Unlike in the overlay, the simulated controller runs outside the watched namespace,
+// so it also needs to create Events for its own ConfigMaps.
 func namespacedGrants(t *testing.T) []simulation.Grant {
 	t.Helper()
 	raw, err := os.ReadFile("manifests/base/rbac.yaml")
@@ -189,7 +188,7 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	excused := unused()
 	excused["get serviceaccounts"] = "needed only if the ServiceAccount of a new namespace is not cached yet"
 	for _, right := range []string{"get nodes", "create tokenreviews.authentication.k8s.io", "create subjectaccessreviews.authorization.k8s.io"} {
-		delete(excused, right) // the overlay does not grant it
+		delete(excused, right) // the namespaced overlay does not grant this permission, so it needs no allowlist entry
 	}
 	checkGrantsAreUsed(t, grants, used, excused)
 }

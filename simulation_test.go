@@ -52,7 +52,8 @@ const (
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// The default numbers of seeds, replayed seeds, replays per seed, and systematic plans per kind and workload.
+// Defaults for the number of random seeds, of seeds checked for determinism, of runs per checked seed, and of single-fault plans per workload and
+// fault kind.
 var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
 
 func TestMain(m *testing.M) {
@@ -71,7 +72,7 @@ func runController(ctx context.Context, on simulation.Machine, more ...string) e
 		"--leader-elect-lease-duration=45s", "--leader-elect-renew-deadline=30s", "--leader-elect-retry-period=7s",
 		"--resync-period=4m37s",   // two resyncs fall in the final idle period
 		"--debug-bind-address=",   // a simulated machine has only one listener
-		"--webhook-bind-address=", // random keys would make replays differ
+		"--webhook-bind-address=", // disable the webhook, whose random TLS keys would make simulations nondeterministic
 	}, more...)
 	cfg, err := config.Parse(args, func(string) string { return "" })
 	if err != nil {
@@ -91,8 +92,8 @@ func simulate(t *testing.T, p simulation.Plan) *simulation.Result {
 	return simulateWith(t, p, program, grants)
 }
 
-// installedFor returns the program and its permissions. The features, prestart and controls
-// workloads also get those of manifests/components/pruning.
+// installedFor returns the controller to simulate and its RBAC permissions. For the Features, Prestart and Controls workloads, it enables pruning and
+// adds the permissions from manifests/components/pruning.
 func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
 	t.Helper()
 	grants := granted(t)
@@ -138,8 +139,7 @@ func readGrants(t *testing.T, file string) []simulation.Grant {
 	return grants
 }
 
-// silenceKlog discards client-go's log, which would report every injected fault. The simulation captures the
-// controller's log.
+// silenceKlog discards client-go's log, which would report every injected fault. The simulation captures the controller's log.
 func silenceKlog(t *testing.T) {
 	t.Helper()
 	flags := flag.NewFlagSet("klog", flag.ContinueOnError)
@@ -152,8 +152,8 @@ func silenceKlog(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// simulateAndCompare runs a plan. For a systematic plan, it also compares the outcomes with the fault-free result,
-// which it caches in clean.
+// simulateAndCompare runs a plan. For a single-fault plan, it also compares each run's outcome with a fault-free simulation of the same workload. The
+// clean map caches those simulations.
 func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
 	r := simulate(t, p)
@@ -181,7 +181,7 @@ func fromEnvironment(name string, otherwise int) int {
 	return otherwise
 }
 
-// onlyIf skips the test if the environment selects simulations through any variable other than the given ones.
+// onlyIf skips the test if an environment variable that selects simulations, such as SEED or PLANS, is set and is not among the arguments.
 func onlyIf(t *testing.T, asked ...string) {
 	t.Helper()
 	others := slices.DeleteFunc([]string{seedEnv, planEnv, seedsEnv, replaysEnv, plansEnv, childEnv}, func(name string) bool {
@@ -192,10 +192,10 @@ func onlyIf(t *testing.T, asked ...string) {
 	}
 }
 
-// firstSeed returns FROM, or 1. It selects the random seeds and the sample of systematic plans.
+// firstSeed returns the environment variable FROM, which defaults to 1. It determines the random seeds and which single-fault plans are sampled.
 func firstSeed() int { return fromEnvironment(fromEnv, 1) }
 
-// seeds returns randomized plans for consecutive seeds from firstSeed. SEEDS sets their number, which defaults to few.
+// seeds returns random-fault plans for consecutive seeds, starting at firstSeed. The environment variable SEEDS overrides the given count.
 func seeds(few int) (plans []simulation.Plan) {
 	n, from := fromEnvironment(seedsEnv, few), firstSeed()
 	for i := range n {
@@ -220,12 +220,12 @@ func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 		s.Plans, s.Lasted.Hours(), s.Requests, s.all(), s.least(), len(s.Violations))
 }
 
-func TestPrestartBreaksNoInvariant(t *testing.T) {
+func TestPodPrestartBreaksNoInvariantUnderFaults(t *testing.T) {
 	onlyIf(t)
 	checkPrestartCoverage(t, simulateFirstSeeds(t, simulation.Prestart, fewPrestartSeeds))
 }
 
-func TestControlsBreakNoInvariant(t *testing.T) {
+func TestFailFastParallelismAndRetryControlsBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	checkControlsCoverage(t, simulateFirstSeeds(t, simulation.Controls, fewControlsSeeds))
 }
@@ -243,14 +243,13 @@ func simulateFirstSeeds(t *testing.T, workload string, n schedule.Seed) (s summa
 	return s
 }
 
-// fewControlsSeeds is the number of seeds needed for fail fast, the parallelism limits and retry policies to take
-// effect.
+// fewControlsSeeds is the number of seeds needed for fail-fast, the parallelism limits and retry policies to take effect.
 const fewControlsSeeds = 4
 
-// fewQuotaSeeds is the number of seeds needed to reach each kind of quota, whatever the first seed.
+// fewQuotaSeeds is how many consecutive seeds it takes for runs to exceed each of the TaskRun, pod and PVC quotas at least once.
 const fewQuotaSeeds = 50
 
-// checkControlsCoverage fails if the invariants held only because a control had no effect.
+// checkControlsCoverage fails the test if fail-fast, a parallelism limit or a retry policy never took effect, which would leave it untested.
 func checkControlsCoverage(t *testing.T, s summary) {
 	t.Helper()
 	c := s.Controls
@@ -268,7 +267,7 @@ func checkControlsCoverage(t *testing.T, s summary) {
 // fewPrestartSeeds is the number of seeds needed to see prestarted pods adopted, replaced and discarded.
 const fewPrestartSeeds = 8
 
-// checkPrestartCoverage fails if the invariants held only because pods were not prestarted.
+// checkPrestartCoverage fails the test unless the simulations exercised prestarted pods. Without them, the prestart invariants pass trivially.
 func checkPrestartCoverage(t *testing.T, s summary) {
 	t.Helper()
 	c := s.Prestart
@@ -306,19 +305,19 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// After a failover, the new leader must not recreate a child whose deletion it saw as a standby.
 		`seed=407 workload="features" chaos=1`,
-		// I10 must allow for deletions that a slow relist, first list or watch has yet to deliver.
+		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.
 		`seed=462 workload="storm" chaos=1`,
 		// A pod that a webhook denies must be retried with backoff during the grace period.
 		`seed=211 workload="storm" chaos=1`,
-		// A stale TaskRun, from before its wait for quota, must not cause the deletion of its pod.
+		// The controller must not delete a TaskRun's pod because a stale cache shows the TaskRun as it was before it waited for quota.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
 		// A completed child must not be cancelled because the cache still shows it running.
 		`seed=20787 workload="pipeline: restart in the middle" stale=taskruns:20:21`,
 		// A PipelineRun must continue without a resync if a child completes before childReferences lists it.
 		`seed=20787 workload="pipeline: retries" only="user run: blue/p" stale=pipelineruns:1:3`,
-		// I16 must allow a task not to start if another one failed before the new process saw the PipelineRun.
+		// Invariant I16 must allow a task not to start if another one failed before the new process saw the PipelineRun.
 		`seed=20787 workload="pipeline: finally after a failure" stale=pipelineruns:1:3`,
 		// A stale view of a cancelled and completed PipelineRun must not start a task.
 		`seed=20787 workload="pipeline: cancel" stale=pipelineruns:8:20`,
@@ -330,7 +329,7 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20787 workload="cancel of a run whose pod is kept" stale=pods:2:5`,
 		// A terminated step must not lose its results because a stale cache shows it running.
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
-		// A run whose pod lost its owner must not start a retry beside that pod.
+		// If a run's pod loses its owner reference, the run must not start a retry while that pod is still running.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
 		// A pod must not be recreated if the watch shows its start and deletion during the reconcile.
 		`seed=6352222 workload="storm" chaos=1`,
@@ -360,7 +359,7 @@ func TestSimulationIsDeterministic(t *testing.T) {
 		t.Skip("SEEDS is set without REPLAYS")
 	}
 	if os.Getenv(seedsEnv) == "" && !race.Enabled {
-		some = append(some, randomPlan(207911)) // an outage breaks several requests at one instant
+		some = append(some, randomPlan(207911)) // with this seed, an outage fails several requests at the same instant
 	}
 	var all []simulation.Plan
 	for range replays {
@@ -408,7 +407,7 @@ func difference(a, b *simulation.Result) string {
 	return ""
 }
 
-// plans returns the systematic plans that PLANS, ONLY and FROM select.
+// plans returns the single-fault plans that the environment variables PLANS, ONLY and FROM select.
 func plans(t *testing.T) (all []simulation.Plan) {
 	t.Helper()
 	for i, w := range simulation.Workloads() {
@@ -434,7 +433,7 @@ func plans(t *testing.T) (all []simulation.Plan) {
 	return all
 }
 
-func TestSystematicFaultsKeepOutcomes(t *testing.T) {
+func TestSystematicFaultsDoNotChangeRunOutcomes(t *testing.T) {
 	onlyIf(t, plansEnv)
 	var s summary
 	kinds := map[string]int{}
@@ -544,7 +543,7 @@ func simulateSharded(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 // shardedRBAC holds the permissions that the sharded overlay adds.
 const shardedRBAC = "manifests/overlays/sharded/rbac.yaml"
 
-// sharedEnv sets the number of seeds for sharded simulations, starting at FROM. By default, only a few run.
+// sharedEnv names the environment variable that sets how many seeds the sharded simulations run. By default, they run only a few.
 const sharedEnv = "SHARED"
 
 // shardedPlans returns the plans for sharded simulations. They run sequentially, without worker processes.

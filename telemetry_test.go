@@ -57,7 +57,7 @@ func spansOf(c *tracetest.Collector) spans {
 	return all
 }
 
-// parent returns the stage of a span's parent, "-" for a root span, or "?" if the parent was not collected.
+// parent returns the first word of the parent span's name, "-" for a root span, or "?" if the parent was not collected.
 func (all spans) parent(s *tracepb.Span) string {
 	if len(s.GetParentSpanId()) == 0 {
 		return "-"
@@ -82,7 +82,7 @@ func stage(s *tracepb.Span) string {
 	}
 }
 
-func TestTaskRunTraceCoversEventToWrite(t *testing.T) {
+func TestTaskRunTraceHasSpansFromWatchEventToAPIWrite(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step")
 	all := spansOf(collector)
@@ -222,7 +222,7 @@ func number(t *testing.T, text string) int {
 	return n
 }
 
-func TestZeroSampleRateDoesNotTraceOrdinaryRuns(t *testing.T) {
+func TestZeroSampleRateExportsNoSpansForSuccessfulRun(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step", "--tracing-sampling-rate-per-million=0")
 	if tree := collector.Tree(); tree != "" {

@@ -43,8 +43,7 @@ func newTestApp(t *testing.T, server http.RoundTripper) *app {
 	return a
 }
 
-// Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in
-// memory, uncompressed.
+// Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in memory, uncompressed.
 func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newTestApp(t, bulkServer(2000))
@@ -167,7 +166,7 @@ func podOf(t *testing.T, run, phase string) *wire.Object {
 
 // During a backlog, a run whose pod has just finished must not wait for all new runs to start. Other pod updates keep
 // normal priority, so that they coalesce into one reconcile.
-func TestRunWithFinishedPodGoesBeforeNewRuns(t *testing.T) {
+func TestRunWithFinishedPodIsDequeuedBeforeNewRuns(t *testing.T) {
 	s := newTestApp(t, nil)
 	s.TakeOver()
 	notify(s.taskRuns, created(runOf(t, s.taskRunFacets, "waits", "Unknown", ""), false))
@@ -187,9 +186,8 @@ func TestRunWithFinishedPodGoesBeforeNewRuns(t *testing.T) {
 	}
 }
 
-// A completed PipelineRun must be enqueued once the caches show both its completion and a running child, whichever
-// arrives first.
-func TestLateChildEnqueuesCompletedPipelineRun(t *testing.T) {
+// A completed PipelineRun must be enqueued once the caches show both its completion and a running child, whichever arrives first.
+func TestCompletedPipelineRunIsEnqueuedIfAChildIsStillRunning(t *testing.T) {
 	for _, kind := range []struct {
 		name     string
 		informer func(*app) *manager.Informer
@@ -255,7 +253,7 @@ func runHarness(t *testing.T, fill, test func(w *harness)) {
 		ctx, cancel := context.WithCancel(t.Context())
 		parts, ctx := errgroup.WithContext(ctx)
 		parts.Go(func() error { return w.Work(ctx) })
-		synctest.Wait() // from here on handlers enqueue
+		synctest.Wait() // wait for startup, after which the event handlers enqueue keys
 		for _, c := range w.Informers() {
 			parts.Go(func() error { return c.Run(ctx, c.FIFO, c.Handlers...) })
 			c.FIFO.Begin()
@@ -369,8 +367,7 @@ func TestResyncOfCompletedTaskRunsDoesNoWork(t *testing.T) {
 	})
 }
 
-// A resync enqueues every completed PipelineRun, but decodes none and sends no API request. A resync of their TaskRuns
-// does not enqueue them.
+// A resync enqueues every completed PipelineRun, but decodes none and sends no API request. A resync of their TaskRuns does not enqueue them.
 func TestResyncOfCompletedPipelineRunsDoesNoWork(t *testing.T) {
 	const runs = 10_000
 	runHarness(t, func(w *harness) {
@@ -440,7 +437,7 @@ func TestLateChildPredicatesMatchOnlyRunningChildOfCompletedParent(t *testing.T)
 	}
 }
 
-// Nothing drains the queue here, so an event that is queued often enough shows as dropped.
+// Nothing drains the CloudEvent queue in this test. If a standby replica queued events, the queue would overflow and the dropped metric would rise.
 func TestStandbyQueuesNoCloudEvents(t *testing.T) {
 	s := newTestApp(t, nil)
 	s.API.Settings.Take("config-events", "1", map[string]string{"sink": "http://sink.example"})
@@ -460,10 +457,10 @@ func TestStandbyQueuesNoCloudEvents(t *testing.T) {
 	}
 	dropped("0")
 	s.TakeOver()
-	dropped("644") // 900 events for a queue of 256
+	dropped("644") // the leader queues 900 events, of which only 256 fit
 }
 
-// waitingPodOf returns a running pod that waits for a TaskRun of the PipelineRun "parent".
+// waitingPodOf returns a running pod that the PipelineRun "parent" created ahead of the named TaskRun.
 func waitingPodOf(t *testing.T, run string) *wire.Object {
 	t.Helper()
 	o, err := wire.NewScanner(wire.NewFacetOf[corev1.Pod]("status.phase")).Scan(wire.JSON,
@@ -477,7 +474,7 @@ func waitingPodOf(t *testing.T, run string) *wire.Object {
 	return o
 }
 
-func TestWaitingPodEnqueuesItsPipelineRunOnTheLeader(t *testing.T) {
+func TestPrestartedPodEventEnqueuesItsPipelineRunOnlyOnTheLeader(t *testing.T) {
 	s := newTestApp(t, nil)
 	for _, want := range []string{"", "parent"} {
 		notify(s.pods, created(waitingPodOf(t, "child"), false))
@@ -488,7 +485,7 @@ func TestWaitingPodEnqueuesItsPipelineRunOnTheLeader(t *testing.T) {
 	}
 }
 
-func TestPodLatencyIsRecordedAtAdoption(t *testing.T) {
+func TestPodLatencyIsRecordedOnlyWhenTaskRunAdoptsPrestartedPod(t *testing.T) {
 	left, waiting := podLeftPending(wire.NewFacetOf[corev1.Pod]("status.phase")), waitingPodOf(t, "child")
 	if left(created(waiting, false)) {
 		t.Error("recorded for a pod without a TaskRun")

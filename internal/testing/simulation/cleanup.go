@@ -12,16 +12,16 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The namespaces and limits of the simulated cleanup policy. keepingLevels lists further namespaces.
+// The namespaces in which the simulated cleanup policy deletes finished runs, with the TTL of one and the history limit of the other.
 const (
 	expiring, cleanupTTL    = "expiring", 40 * time.Second
 	limited, cleanupHistory = "limited", 1
 
-	// The TTL annotation, with -1 or an invalid value, exempts a run in both namespaces.
+	// exemption is the TTL annotation. A run that sets it to -1 or to an invalid value must never be cleaned up.
 	exemption = "pruner.tekton.dev/ttlSecondsAfterFinished"
 )
 
-// cleanupUsers sets the policy and creates runs. Some reuse a name around the time that it expires.
+// cleanupUsers configures automatic cleanup and creates runs. Some runs are recreated with the same name around the time that their TTL expires.
 func cleanupUsers(w *World) {
 	policy := func(ns, name, key, format string, args ...any) {
 		w.configMap(ns, name, map[string]string{key: fmt.Sprintf(format, args...)})
@@ -65,7 +65,7 @@ func (w *World) configMap(ns, name string, data map[string]string) {
 	_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Data: data})
 }
 
-// A finishedRun is a finished run that is neither a child nor exempt.
+// A finishedRun is a completed run that cleanup may delete: no PipelineRun owns it, and no annotation exempts it.
 type finishedRun struct {
 	key                types.NamespacedName
 	resource           string
@@ -94,8 +94,7 @@ func asFinishedRun(resource string, o *apiserver.Object) *finishedRun {
 
 type finishedRuns map[types.UID]*finishedRun
 
-// selects reports whether the cleanup policy deletes r. If stale is set, deleted runs count towards the history limit,
-// as they may in a stale cache.
+// selects reports whether the cleanup policy deletes r. If stale is set, deleted runs count towards the history limit, as they may in a stale cache.
 func (all finishedRuns) selects(r *finishedRun, now time.Time, stale bool) bool {
 	newer := 0
 	for _, other := range all {
@@ -128,7 +127,7 @@ func (all finishedRuns) see(e apiserver.Exchange, report report) {
 	}
 }
 
-// cleanupFollowsPolicy checks each deletion, and that no selected run is left in the end.
+// cleanupFollowsPolicy checks that the controller deletes only runs that exceed the TTL or history limit, and that no such run remains at the end.
 func cleanupFollowsPolicy(f *Facts, report report) Check {
 	all := finishedRuns{}
 	return Check{

@@ -15,17 +15,17 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// In these namespaces every run expires after cleanupTTL, unless a setting keeps it.
+// In these namespaces, cleanup deletes each finished run after cleanupTTL, unless an annotation, label or ConfigMap protects the run.
 const (
-	marked     = "marked"     // runs carry annotations or labels that are meant to keep them
-	enforced   = "enforced"   // enforcedConfigLevel ignores annotations
-	overruled  = "overruled"  // enforcedConfigLevel ignores the namespace's ConfigMap
+	marked     = "marked"     // runs in this namespace have annotations or labels to protect them from cleanup
+	enforced   = "enforced"   // in this namespace, the cleanup policy ignores the TTL annotations of runs
+	overruled  = "overruled"  // in this namespace, the global cleanup policy overrides the namespace's ConfigMap
 	misreading = "misreading" // prefix of the namespaces with an invalid ConfigMap
 
-	notice = time.Hour // between the Event about an ignored setting and a deletion
+	notice = time.Hour // how long cleanup must wait to delete a run after warning that it ignores the user's retention setting
 )
 
-// keepingLevels returns the enforcedConfigLevel of each namespace in which settings can keep runs.
+// keepingLevels returns the pruner's enforcedConfigLevel setting for each namespace in which users try to protect runs from cleanup.
 func keepingLevels() map[string]string {
 	levels := map[string]string{marked: "resource", enforced: "namespace", overruled: "resource"}
 	for ns := range invalidConfigMaps() {
@@ -51,7 +51,7 @@ func invalidConfigMaps() map[string]map[string]string {
 	}
 }
 
-// A keepMark is a label or annotation with which a user means to keep a run.
+// A keepMark is a label or annotation that a user sets to protect a run from cleanup.
 type keepMark struct {
 	name, key, value string
 	label            bool
@@ -82,8 +82,8 @@ func (m keepMark) isOn(o *apiserver.Object) bool {
 	return ok && value == m.value
 }
 
-// keepUsers create the runs that cleanup must keep. Ignored settings appear late, so that
-// their notice period does not end while the controller must be idle.
+// keepUsers creates runs that users try to protect from cleanup. If the policy overrides the protection, cleanup deletes the run an hour after a
+// warning. Such runs are created late, so that the deletion does not fall in the final period in which the controller must not write.
 func keepUsers(w *World) {
 	seed, late := w.Plan.Seed, w.workload.Duration-10*time.Minute
 	at := func(from time.Duration, ns, name string) time.Duration {
@@ -110,7 +110,7 @@ func keepUsers(w *World) {
 	w.creates(at(late, overruled, "run"), overruled, "run", oneStep)
 }
 
-// createsKept creates a TaskRun with a keepMark. It randomly adds a finalizer, or copies the run with all its metadata.
+// createsKept creates a TaskRun that m protects from cleanup. At random, it also adds a finalizer or creates a copy with the same metadata.
 func (w *World) createsKept(at time.Duration, ns string, m keepMark) {
 	seed, key := w.Plan.Seed, types.NamespacedName{Namespace: ns, Name: m.name}
 	spec, expect := oneStep(drawer(seed, key.String()))
@@ -134,7 +134,7 @@ func (w *World) createsKept(at time.Duration, ns string, m keepMark) {
 	}
 }
 
-// createsKeptChild creates a PipelineRun in which one task has a keepMark.
+// createsKeptChild creates a PipelineRun in which one task has the label or annotation m, which protects it from cleanup.
 func (w *World) createsKeptChild(at time.Duration, ns string, m keepMark) {
 	name := "child-" + m.name
 	w.does(at, "user run", ns+"/"+name, func() {
@@ -164,8 +164,8 @@ type keptRuns struct {
 	report           report
 }
 
-// noKeptRunDeleted checks I20b: cleanup deletes no run that a user tried to keep, unless an Event gave an hour's
-// notice.
+// noKeptRunDeleted checks invariant I20b: cleanup never deletes a run that a user tried to protect, unless an Event warned at least an hour earlier
+// that the protection is ignored.
 func noKeptRunDeleted(_ *Facts, report report) Check {
 	k := &keptRuns{runs: map[types.UID]*apiserver.Object{}, reported: map[types.UID]time.Time{}, report: report}
 	return Check{OnExchange: k.see}
@@ -192,7 +192,7 @@ func (k *keptRuns) see(e apiserver.Exchange) {
 	}
 }
 
-// checkDeletion checks the deleted run and its children.
+// checkDeletion reports a violation if the deleted run, or one of its child runs, was protected from cleanup.
 func (k *keptRuns) checkDeletion(e apiserver.Exchange) {
 	early := func(uid types.UID) bool { return k.reported[uid].IsZero() || e.At.Sub(k.reported[uid]) < notice }
 	if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && early(k.ignoredConfigMap) {

@@ -24,12 +24,12 @@ type outcome struct {
 
 // An exception is an acceptable difference from the fault-free outcome.
 type exception struct {
-	workload, reason string // the workload, and the final reason that is also acceptable
+	workload, reason string // the workload that the exception applies to, and the alternative final reason that its runs may have
 	pods             int    // 1 allows more pods and attempts than without faults; -1 allows fewer
 	because          string
 }
 
-// notStarted is the outcome of a task that legitimately got no TaskRun. See PipelineRun.excusedTasks.
+// notStarted is the outcome of a pipeline task that correctly got no TaskRun, because another task failed first.
 const notStarted = "not begun"
 
 // covers reports whether the exception allows the outcome got instead of want.
@@ -39,7 +39,7 @@ func (x exception) covers(workload string, want, got outcome) bool {
 		(pods == 0 || pods == x.pods) && (attempts == 0 || attempts == pods)
 }
 
-// exceptions lists the acceptable differences. A test limits the list to ten entries.
+// exceptions lists the cases in which an injected fault may change a run's outcome. A test limits the list to ten entries.
 func exceptions() []exception {
 	return []exception{
 		{"cancel", succeeded, 0, "the pod completed while the controller was down, before it could act on the cancellation"},
@@ -55,7 +55,7 @@ func exceptions() []exception {
 	}
 }
 
-// Compare checks I16 for a plan with a single fault: every run must have the same outcome and pod count as without it.
+// Compare checks invariant I16 for a plan with a single fault: every run must have the same outcome and pod count as without it.
 func Compare(clean, faulty *Result) []Violation {
 	var found []Violation
 	want, got := clean.outcomes(), faulty.outcomes()

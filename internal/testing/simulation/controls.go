@@ -14,15 +14,15 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// Controls is the randomized workload of fail fast, the parallelism limits, the retry policy and quotas.
+// Controls names the randomized workload that exercises fail-fast, parallelism limits, retry policies and ResourceQuotas.
 const Controls = "controls"
 
 const (
-	// controlsDuration is the length of the fault period in the Controls workload.
+	// controlsDuration is the length of the fault injection period in the Controls workload.
 	controlsDuration = 10 * time.Minute
 	// controlledWork is the time allowed for one run, including the wait in a concurrency group.
 	controlledWork = 6 * time.Minute
-	// catalogResolver returns the Pipeline that was published under the name in its param.
+	// catalogResolver names a simulated remote resolver that looks up a Pipeline by the request's "name" param.
 	catalogResolver = "catalog"
 )
 
@@ -34,8 +34,7 @@ func controlsWorkload() Workload {
 	}
 }
 
-// controlWorkloads returns workloads for fail fast, parallelism and retries that are short enough to inject a fault at
-// every write.
+// controlWorkloads returns workloads for fail-fast, parallelism and retries that are short enough to inject a fault at every write.
 func controlWorkloads() []Workload {
 	one := func(spec crds.PipelineSpec, expect Expect, controls map[string]string) func(*World) {
 		return func(w *World) {
@@ -92,8 +91,8 @@ func controlWorkloads() []Workload {
 	}
 }
 
-// controlUsers create runs in two bursts during the faults. They create more after the controller
-// has recovered, when the invariants can also require it to act promptly.
+// controlUsers creates two bursts of runs while faults are being injected. It creates more runs after the controller has recovered, because only then
+// can the invariants check how quickly the controller reacts.
 func controlUsers(w *World) {
 	seed, ns := w.Plan.Seed, "controlled"
 	if seed.Happens(0.3, "cleanup") {
@@ -101,7 +100,7 @@ func controlUsers(w *World) {
 		w.expiresRuns()
 	}
 	w.account(ns)
-	w.flags(map[string]string{"enable-api-fields": "alpha"}) // for nested pipelines
+	w.flags(map[string]string{"enable-api-fields": "alpha"}) // nested pipelines require the alpha API
 	w.resolvesUnsteadily()
 	w.runsCustomTasks()
 	bursts := []time.Duration{
@@ -133,18 +132,18 @@ func recordsFailure(e apiserver.Exchange) bool {
 	return retried || stateOf(e.Resource, e.After).failed
 }
 
-// crashesAfter kills the leader just after its next write that matches. If its downtime outlasts
-// the Lease, another replica takes over.
+// crashesAfter kills the leader just after its next write for which matches returns true. If downtime exceeds the Lease duration, another replica
+// takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, downtime time.Duration) {
 	written := func(e apiserver.Exchange) bool { return isController(e.Actor) && e.Committed() && matches(e) }
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 30*time.Millisecond, kind), kind, downtime)
 }
 
-// createsControlled creates a random PipelineRun. It may then rerun it, or interfere with it.
+// createsControlled creates a random PipelineRun. At random, it then reruns, cancels or deletes the run, or cancels or deletes one of its TaskRuns.
 func (w *World) createsControlled(at time.Duration, ns, name string) {
 	d := dice{w.Plan.Seed, name}
 	then := d.below(16, "then")
-	const gracefulStop, cancelsChild = 2, 5 // these may keep the failing task from starting, so no task may be endless
+	const gracefulStop, cancelsChild = 2, 5 // after these actions fail-fast may never trigger, so every task must finish by itself
 	p := drawControlled(d, then != gracefulStop && then != cancelsChild)
 	if d.happens(0.3, "prestart") {
 		p.annotations = optedIn(p.annotations)
@@ -180,8 +179,8 @@ func (w *World) createsControlled(at time.Duration, ns, name string) {
 	}
 }
 
-// publishes may move a run's embedded pipeline to a Pipeline object or to a resolver. The
-// definition then carries the controls, or has other values that the run's must override.
+// publishes randomly leaves a run's pipeline embedded, or moves it to a Pipeline object or a resolver. A moved Pipeline gets either the run's
+// fail-fast, parallelism and retry annotations, or conflicting values that the run's own annotations must override.
 func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 	source := d.below(4, "source")
 	if source > 1 {
@@ -216,7 +215,7 @@ func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 	})
 }
 
-// otherValues returns the same annotations with values that would break an invariant.
+// otherValues returns the same annotation keys with different values, so that an invariant fails if the controller uses the wrong set.
 func otherValues(controls map[string]string) map[string]string {
 	other := map[string]string{
 		crds.AnnotationFailFast: fmt.Sprint(controls[crds.AnnotationFailFast] != "true"), crds.AnnotationMaxParallel: "9",
@@ -240,7 +239,7 @@ func (w *World) rerunsControlled(ns, name string, p controlledPipeline) {
 	})
 }
 
-// createsRetried creates a TaskRun with a retry policy. It may be in a group, or be cancelled.
+// createsRetried creates a TaskRun with a retry policy. At random, the run joins a concurrency group or is cancelled.
 func (w *World) createsRetried(at time.Duration, ns, name string) {
 	d := dice{w.Plan.Seed, name}
 	policy := drawRetryPolicy(d)
@@ -260,8 +259,7 @@ func (w *World) createsRetried(at time.Duration, ns, name string) {
 	}
 }
 
-// runsCustomTasks is the controller of custom tasks. A CustomRun succeeds after some seconds,
-// unless it is cancelled first.
+// runsCustomTasks is the controller of custom tasks. A CustomRun succeeds after some seconds, unless it is cancelled first.
 func (w *World) runsCustomTasks() {
 	complete := func(run *apiserver.Object, status, reason string) func() {
 		return func() {

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// The invariants search messages for task names, so no name is a word or a part of another name.
+// These task names are neither English words nor substrings of each other, because the invariants search status messages for them.
 const (
 	firstTask   = "t-first"
 	failingTask = "t-failing"
@@ -25,7 +25,7 @@ const (
 	reportTask  = "f-report"
 )
 
-// flakyRetries is the number of retries of a flakyStep.
+// flakyRetries is the retries value of tasks whose step fails in its first attempts.
 const flakyRetries = 2
 
 // dice makes the random choices for one run.
@@ -42,13 +42,13 @@ func (d dice) sleeps(most time.Duration, what string) string {
 	return sleeping(d.seed.Between(0, most, "sleeps", what, d.name))
 }
 
-// A controlledPipeline is a PipelineRun of the controls workload.
+// A controlledPipeline is a generated PipelineRun with fail-fast, parallelism and retry settings, and its expected outcome.
 type controlledPipeline struct {
 	spec        crds.PipelineRunSpec
 	expect      Expect
-	controls    map[string]string // annotations for the run or its Pipeline
+	controls    map[string]string // fail-fast, parallelism and retry annotations, to be set on the run or its Pipeline
 	annotations map[string]string // other annotations of the run
-	alwaysFails bool              // false if only a task with retries fails, which an eviction can change
+	alwaysFails bool              // a task without retries fails, so the run is certain to fail
 }
 
 func newControlledPipeline() controlledPipeline {
@@ -58,8 +58,8 @@ func newControlledPipeline() controlledPipeline {
 	}
 }
 
-// drawControlled returns a random pipeline with random controls. If endless is set, a pipeline
-// that must fail fast may have a task that only a cancellation ends.
+// drawControlled returns a random pipeline with random fail-fast, parallelism and retry settings. If endless is set and fail-fast is certain to
+// trigger, the pipeline may include a task that runs until it is cancelled.
 func drawControlled(d dice, endless bool) controlledPipeline {
 	p := newControlledPipeline()
 	p.drawLimits(d)
@@ -77,7 +77,7 @@ func drawControlled(d dice, endless bool) controlledPipeline {
 	}
 	p.addOtherKinds(d)
 	if endless && p.alwaysFails && p.expect.Controls.FailFast && d.happens(0.6, "endless") {
-		// It is last in pipeline order, so it cannot keep a failing task from its slot.
+		// Add the endless task last, so that under a parallelism limit it cannot prevent the failing task from starting.
 		p.spec.PipelineSpec.Tasks = append(p.spec.PipelineSpec.Tasks, pipelineTask("t-endless", sleeping(time.Hour)))
 		p.expect.Runs["t-endless"] = 1
 	}
@@ -97,7 +97,7 @@ func (p *controlledPipeline) drawLimits(d dice) {
 	}
 }
 
-// add appends a task, which may follow the first one. If it fails, the failure may be ignored.
+// add appends t to the pipeline. At random, t runs after the first task and, if it is going to fail, gets onError: continue.
 func (p *controlledPipeline) add(d dice, t crds.PipelineTask, fails bool) {
 	if p.expect.Runs[firstTask] > 0 && d.happens(0.5, t.Name+" follows") {
 		t = after(t, firstTask)
@@ -113,7 +113,7 @@ func (p *controlledPipeline) add(d dice, t crds.PipelineTask, fails bool) {
 	p.expect.Runs[t.Name] = combinationsOf(t)
 }
 
-// combinationsOf returns the number of children that a task needs.
+// combinationsOf returns the number of matrix combinations of a task, or 1 if it has no matrix.
 func combinationsOf(t crds.PipelineTask) int {
 	if t.Matrix == nil {
 		return 1
@@ -121,7 +121,7 @@ func combinationsOf(t crds.PipelineTask) int {
 	return len(t.Matrix.Params[0].Value.ArrayVal)
 }
 
-// addRetried adds a task with a retry policy, which it sets in one of three places.
+// addRetried adds a task with a retry policy. The policy annotations go on the whole pipeline, on the embedded task or in taskRunSpecs.
 func (p *controlledPipeline) addRetried(d dice) {
 	policy, t := drawRetryPolicy(d), pipelineTask(retriedTask)
 	step, fails := flakyStep(d, policy, 0)
@@ -169,7 +169,7 @@ func matrixOf(words ...string) crds.PipelineTask {
 func (p *controlledPipeline) addMatrix(d dice, chanceOfLimit float64) {
 	words := make([]string, 3+d.below(2, "combinations"))
 	for i := range words {
-		words[i] = sleeping(time.Duration(i+1)*time.Millisecond + time.Duration(d.below(6, fmt.Sprint("combination ", i)))*time.Second) // distinct values
+		words[i] = sleeping(time.Duration(i+1)*time.Millisecond + time.Duration(d.below(6, fmt.Sprint("combination ", i)))*time.Second) // keep values unique
 	}
 	fails := d.happens(0.35, "a combination fails")
 	if fails {
@@ -214,8 +214,8 @@ func (p *controlledPipeline) addOtherKinds(d dice) {
 	}
 }
 
-// addFinally may add finally tasks. The first gets the status of all tasks, and that of the matrix.
-// The second gets the reason of the matrix.
+// addFinally adds up to two finally tasks. The first takes $(tasks.status) and the matrix task's status as a param. The second takes the matrix
+// task's reason.
 func (p *controlledPipeline) addFinally(d dice) {
 	status, notify := "$(tasks.status)", pipelineTask("f-notify", "sleep=6s")
 	if p.expect.Runs[matrixTask] > 0 {

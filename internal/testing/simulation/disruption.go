@@ -17,16 +17,16 @@ type disruption struct {
 	kind      string
 	chance    float64       // probability per disruptionInterval
 	low, high time.Duration // range of its duration
-	// trigger, if set, selects the exchange that starts the disruption, at most delay later.
+	// trigger, if set, selects an API call. The disruption starts within delay after that call.
 	trigger func(apiserver.Exchange) bool
 	delay   time.Duration
-	// begin starts the disruption and returns the function that ends it, or nil. If counted is set, the start counts as
-	// one fault. Otherwise each affected request counts.
+	// begin starts the disruption and returns the function that ends it, or nil. In the fault statistics, the disruption counts once if counted is
+	// set, and otherwise once per affected request.
 	begin   func(w *World, name string, trigger apiserver.Exchange) (end func())
 	counted bool
 }
 
-// disruptionInterval is how often the simulation draws whether each disruption happens.
+// disruptionInterval is how often the simulation randomly decides whether to start each disruption.
 const disruptionInterval = 5 * time.Minute
 
 func runCreated(e apiserver.Exchange) bool {
@@ -230,7 +230,7 @@ func (w *World) damagePod(kind string, key types.NamespacedName, damage func(*co
 	w.facts.disturbOwner(o, kind)
 	w.facts.disturbNext(run, metav1.GetControllerOf(o).UID, kind)
 	w.mu.Unlock()
-	w.listen(func(e apiserver.Exchange) { // a recreated run will find the damaged pod
+	w.listen(func(e apiserver.Exchange) { // a run that is recreated with the same name is also affected by the modified pod
 		if runCreated(e) && e.Key == run {
 			made := w.facts.Runs[e.After.GetUID()]
 			made.Disturbances = append(made.Disturbances, kind)
@@ -244,8 +244,7 @@ func (w *World) damagePod(kind string, key types.NamespacedName, damage func(*co
 // claimCollected is the fault that makes the garbage collector delete a PVC.
 const claimCollected = "claim gets an owner that is not there"
 
-// damageClaim modifies a PVC that a run still owns. The run's outcome may change only if the PVC gets deleted as a
-// result.
+// damageClaim modifies a PVC that a run still owns. The run's outcome may change only if the PVC gets deleted as a result.
 func (w *World) damageClaim(kind string, key types.NamespacedName, damage func(*corev1.PersistentVolumeClaim)) {
 	o, ok := w.Server.Object("persistentvolumeclaims", key)
 	if !ok || metav1.GetControllerOf(o) == nil {
@@ -337,7 +336,7 @@ func (w *World) disruptLink(name string, begin, end func(*apiserver.Link)) func(
 	return func() { end(link) }
 }
 
-// disrupt schedules the random disruptions of the fault period.
+// disrupt schedules the random disruptions of the fault injection period.
 func (w *World) disrupt(until time.Duration) {
 	for _, d := range disruptions() {
 		for at := disruptionInterval / 2; at < until; at += disruptionInterval {
@@ -358,7 +357,7 @@ func (w *World) disrupt(until time.Duration) {
 	}
 }
 
-// startDisruption starts a disruption, unless it would outlast the fault period.
+// startDisruption starts a disruption, unless it would outlast the fault injection period.
 func (w *World) startDisruption(d disruption, name string, until time.Duration, trigger apiserver.Exchange) {
 	length := w.Plan.Seed.Between(d.low, d.high, d.kind, "lasts", name)
 	if time.Since(w.begun)+length > until {
@@ -383,8 +382,8 @@ func (w *World) countFault(kind string) {
 	w.facts.Faults[kind]++
 }
 
-// listen registers a callback for every exchange and returns a function that removes it. The callback runs with w.mu
-// held and must not call the server.
+// listen registers a callback for every API call and returns a function that removes it. The callback runs with w.mu held and must not call the
+// server.
 func (w *World) listen(to func(apiserver.Exchange)) (over func()) {
 	l := &listener{to}
 	w.mu.Lock()
@@ -399,7 +398,7 @@ func (w *World) listen(to func(apiserver.Exchange)) (over func()) {
 
 type listener struct{ notify func(apiserver.Exchange) }
 
-// counts counts each matching exchange as a fault of the given kind, until the returned function is called.
+// counts counts each matching API call as a fault of the given kind, until the returned function is called.
 func (w *World) counts(kind string, of func(apiserver.Exchange) bool) (over func()) {
 	return w.listen(func(e apiserver.Exchange) {
 		if of(e) {
@@ -408,7 +407,7 @@ func (w *World) counts(kind string, of func(apiserver.Exchange) bool) (over func
 	})
 }
 
-// afterNext schedules do to run once, wait after the next matching exchange.
+// afterNext schedules do to run once, wait after the next matching API call.
 func (w *World) afterNext(is func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
 	l := &listener{}
 	l.notify = func(e apiserver.Exchange) {

@@ -41,8 +41,7 @@ func descriptionOf(id string) string {
 	return "the model itself"
 }
 
-// relevant returns a filter for the timeline. It keeps faults, violations, process starts and exits, and the lines
-// about runs that a violation names.
+// relevant returns a filter for the timeline. It keeps faults, violations, process starts and exits, and the lines about runs that a violation names.
 func (r *Result) relevant() func(Line) bool {
 	about := r.runsNamedBy(r.Violations...)
 	return func(l Line) bool {

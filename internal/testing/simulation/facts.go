@@ -17,16 +17,16 @@ import (
 type Facts struct {
 	Start, FaultsEnd, QuietStart, End time.Time // each is zero until that moment is reached
 
-	Runs           map[types.UID]*Run // TaskRuns
+	Runs           map[types.UID]*Run // all TaskRuns, by UID
 	PipelineRuns   map[types.UID]*PipelineRun
-	Faults         map[string]int    // by kind
-	PodsCreated    map[types.UID]int // by run
-	ClaimsCreated  map[types.UID]int // PVCs, by run
+	Faults         map[string]int    // number of injected faults, by kind
+	PodsCreated    map[types.UID]int // number of pods created, by run UID
+	ClaimsCreated  map[types.UID]int // number of PVCs created, by run UID
 	claims         map[types.NamespacedName]bool
 	Outages        []Outage
 	Shutdowns      []Shutdown
 	Violations     []Violation
-	Metrics        map[string]string // by pod, at the end
+	Metrics        map[string]string // the final /metrics output of each controller pod
 	Leaks          string            // stacks of leaked goroutines
 	ObjectCounts   map[string]int    // final counts by resource; pods count only if labelled with a TaskRun
 	LatestVersions map[string]uint64 // version of the last change before the metrics were read, by resource
@@ -47,7 +47,7 @@ type Facts struct {
 
 	Exits  []UnexpectedExit
 	dead   map[string]bool // processes that were killed
-	exited map[string]bool // processes that returned by themselves or on request
+	exited map[string]bool // controller processes that exited without being killed
 
 	logs  lockedBuffer
 	links []*apiserver.Link
@@ -107,7 +107,7 @@ type Outage struct {
 	Dials    int // connection attempts during the outage
 }
 
-// A Shutdown is the exit of a process that was asked to stop.
+// A Shutdown is the exit of a controller process that was asked to stop.
 type Shutdown struct {
 	Actor string
 	Took  time.Duration
@@ -127,7 +127,7 @@ func newFacts(w *World) *Facts {
 	}
 }
 
-// see updates the facts from one exchange.
+// see updates the recorded state from one API request and its response.
 func (f *Facts) see(e apiserver.Exchange) {
 	f.seeAccess(e)
 	f.seeQuotaRejection(e)
@@ -164,7 +164,7 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	if e.Before == nil {
 		run := newRun(e)
 		if p := f.parent(e.After); p != nil {
-			run.Expect = Expect{Work: p.Expect.TaskWork, Controls: p.Expect.Controls.inherited()} // ignore the expectation inherited from the parent
+			run.Expect = Expect{Work: p.Expect.TaskWork, Controls: p.Expect.Controls.inherited()} // discard the expected outcome copied from the parent
 		}
 		f.Runs[e.After.GetUID()] = &run
 		return
@@ -208,14 +208,14 @@ const expectAnnotation = "simulation/expect"
 
 // expectation decodes the expected outcome that the workload stored in the run's annotation.
 func expectation(o *apiserver.Object) (x Expect) {
-	// A run without the annotation is only required to complete.
+	// If the expected-outcome annotation is missing, any outcome is accepted as long as the run completes.
 	_ = json.Unmarshal([]byte(o.GetAnnotations()[expectAnnotation]), &x)
 	return x
 }
 
 func (x Expect) annotation() map[string]string { return map[string]string{expectAnnotation: text(x)} }
 
-// disturbOwner records a disturbance on the run that owns o.
+// disturbOwner records that a fault affected o, so the run that owns o may have a different outcome than expected.
 func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	if owner := metav1.GetControllerOf(o); owner != nil {
 		if run := f.Runs[owner.UID]; run != nil {
@@ -226,7 +226,7 @@ func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	}
 }
 
-// disturbNext records a disturbance on a recreated run, which may be waiting for the deleted run's pod to be removed.
+// disturbNext records that a fault on a deleted run's pod may change the outcome of a new run with the same name, which needs that pod name.
 func (f *Facts) disturbNext(key types.NamespacedName, gone types.UID, kind string) {
 	for uid, run := range f.Runs {
 		if run.Key == key && uid != gone && !run.Deleted && run.Completed.IsZero() {
@@ -250,8 +250,7 @@ func (f *Facts) longestAllowance() time.Duration {
 // startOfPod is the time allowed for the containers of one pod to start.
 const startOfPod = 15 * time.Second
 
-// allowance returns how long the run may take: its steps, one pod start per possible attempt, and delays from node
-// faults.
+// allowance returns how long the run may take: its steps, one pod start per possible attempt, and delays from node faults.
 func (r *Run) allowance() time.Duration {
 	attempts := 1 + apiserver.As[crds.TaskRun](r.Last).Spec.Retries
 	return r.Expect.Work + time.Duration(attempts)*startOfPod + r.lostTime()

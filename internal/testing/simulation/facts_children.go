@@ -13,17 +13,17 @@ import (
 // runVisibility records which controller processes have seen a PipelineRun.
 type runVisibility struct {
 	shownTo map[string]bool // processes that have received any version of the run
-	// failedUnobserved lists the tasks that failed while no live process knew the PipelineRun: the TaskRun's creator
-	// crashed right after the create, and the process that recorded the failure had not received the PipelineRun yet.
+	// failedUnobserved lists the tasks that failed while no running controller process knew the PipelineRun: the TaskRun's creator crashed right
+	// after the create, and the process that recorded the failure had not received the PipelineRun yet.
 	failedUnobserved []string
 }
 
 // childVisibility records which process created a child run, and which processes could know that it existed.
 type childVisibility struct {
 	by              string
-	creatorSurvived bool // the creator made another write for the PipelineRun afterwards
+	creatorSurvived bool // the controller process that created the child lived to make another write for the PipelineRun
 	responseLost    bool // the create response was lost, and no process accessed the parent while the child was unfinished
-	noticed         bool // a watch delivered the child to its creator, or it was updated
+	noticed         bool // the child was updated, or the process that created it received its watch event
 	deleted         bool
 	met             []string // the other processes that could have seen the child before it was deleted
 	// forgotten is true if the child was deleted before childReferences listed it, its creator has exited, and the next
@@ -31,7 +31,7 @@ type childVisibility struct {
 	forgotten bool
 }
 
-// accessedBy records that a process is working on the PipelineRun, and so can find its existing children.
+// accessedBy records that a controller process is working on the PipelineRun, and so can find its existing children.
 func (p *PipelineRun) accessedBy(actor string) {
 	for _, c := range p.Children {
 		c.responseLost = c.responseLost && c.Done
@@ -66,8 +66,8 @@ func (f *Facts) childDeleted(p *PipelineRun, c *Child) {
 	c.forgotten = f.leftNoRecord(p, c) && len(c.met) == 0
 }
 
-// forgetUnseenBy marks the deleted children that a process cannot know of when it continues the run.
-// It does not help that another process, such as a standby, saw them.
+// forgetUnseenBy marks as forgotten the deleted child runs that the controller process actor never saw and can find no record of. The process may
+// create them again, even if another replica saw them.
 func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 	for _, c := range p.Children {
 		c.forgotten = c.forgotten || c.deleted && !slices.Contains(c.met, actor) && (f.leftNoRecord(p, c) || c.looksUncreated())
@@ -78,8 +78,8 @@ func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 // Nothing is repeated if such a child is created again, because it never started.
 func (c *Child) looksUncreated() bool { return c.responseLost && !c.noticed }
 
-// remember clears forgotten for a deleted child that the run's status has a reference to. The writer
-// must have had it from a list of all namespaces, whose items the trace does not show.
+// remember clears the forgotten flag of each deleted child run that status.childReferences lists. The reference proves that the controller saw the
+// child, which can happen through a cluster-wide list whose items the simulation does not record.
 func (p *PipelineRun) remember() {
 	for _, c := range p.Children {
 		if c.forgotten && !p.replaced(c) && references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c) {
@@ -97,13 +97,13 @@ func (p *PipelineRun) replaced(c *Child) bool {
 	return false
 }
 
-// leftNoRecord reports whether a child's creator has exited, and the run has no reference to it.
+// leftNoRecord reports whether the controller process that created a child run has exited, and status.childReferences does not list the child.
 func (f *Facts) leftNoRecord(p *PipelineRun, c *Child) bool {
 	return (f.dead[c.by] || f.exited[c.by]) && !references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c)
 }
 
-// excusedTasks returns the tasks that legitimately never started, because another task failed before any live process
-// knew the PipelineRun. Finally tasks are never excused.
+// excusedTasks returns the tasks that are allowed never to start, because another task failed before the restarted controller had seen the
+// PipelineRun. It never returns finally tasks.
 func (p *PipelineRun) excusedTasks() (names []string) {
 	last := apiserver.As[crds.PipelineRun](p.Last)
 	spec := last.Status.PipelineSpec
@@ -119,12 +119,12 @@ func (p *PipelineRun) excusedTasks() (names []string) {
 	return names
 }
 
-// stoppedBy reports whether the task is in failedUnobserved and its failure stops the pipeline.
+// stoppedBy reports whether task t failed before the restarted controller had seen the PipelineRun, and that failure stops the pipeline.
 func (p *PipelineRun) stoppedBy(t crds.PipelineTask) bool {
 	return slices.Contains(p.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue
 }
 
-// expected returns the expected number of children per task, leaving out excusedTasks.
+// expected returns the expected number of child runs per task, omitting tasks that an earlier failure prevented from starting.
 func (p *PipelineRun) expected() map[string]int {
 	expected := maps.Clone(p.Expect.Runs)
 	for _, name := range p.excusedTasks() {
@@ -133,7 +133,7 @@ func (p *PipelineRun) expected() map[string]int {
 	return expected
 }
 
-// seeAccess records that a process knows a PipelineRun because it has listed, read or written it.
+// seeAccess records that a controller process knows a PipelineRun because it has listed, read or written it.
 func (f *Facts) seeAccess(e apiserver.Exchange) {
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
 	if isController(e.Actor) && answered && listsChildren(e.Request) {
@@ -152,8 +152,7 @@ func (f *Facts) seeAccess(e apiserver.Exchange) {
 	}
 }
 
-// listsChildren reports whether a request lists child runs in one namespace, as a reconciler does when its cache may be
-// stale.
+// listsChildren reports whether a request lists child runs in one namespace, as a reconciler does when its cache may be stale.
 func listsChildren(r apiserver.Request) bool {
 	return r.Verb == "list" && r.Key.Namespace != "" && r.OnlyName == "" && slices.Contains([]string{"taskruns", "customruns", "pipelineruns"}, r.Resource)
 }
@@ -166,7 +165,7 @@ func (f *Facts) listedIn(namespace, actor string) {
 	}
 }
 
-// seeEvent records that a watch has delivered a PipelineRun or a child run to a process.
+// seeEvent records that a watch has delivered a PipelineRun or a child run to a controller process.
 func (f *Facts) seeEvent(e apiserver.Event) {
 	if e.Object == nil {
 		return
@@ -184,14 +183,14 @@ func (f *Facts) seeEvent(e apiserver.Event) {
 	}
 }
 
-// writtenBy records that a process wrote for the PipelineRun, and so survived the creation of its earlier children.
+// writtenBy records that a controller process made a write for the PipelineRun, which shows that it did not crash while creating earlier child runs.
 func (p *PipelineRun) writtenBy(actor string) {
 	for _, c := range p.Children {
 		c.creatorSurvived = c.creatorSurvived || c.by == actor
 	}
 }
 
-// childEnded adds the child's task to failedUnobserved if it failed while no live process knew the PipelineRun.
+// childEnded records the child run's task in failedUnobserved if it failed before the restarted controller had seen the PipelineRun.
 func (p *PipelineRun) childEnded(c *Child, e apiserver.Exchange) {
 	if e.After == nil || e.Resource != "taskruns" || apiserver.As[crds.TaskRun](e.After).Succeeded().Status != corev1.ConditionFalse {
 		return

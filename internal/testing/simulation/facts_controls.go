@@ -22,11 +22,11 @@ type ExpectedControls struct {
 	MaxParallel       int         `json:"maxParallel,omitempty"`
 	MatrixMaxParallel int         `json:"matrixMaxParallel,omitempty"`
 	Retry             RetryPolicy `json:"retry,omitzero"` // applies to the TaskRun, or to the pipeline task that has retries
-	// Invalid names a task that needs a result that its predecessors do not provide.
+	// Invalid names a pipeline task that must fail validation, because it uses a result that earlier tasks do not provide.
 	Invalid string `json:"invalid,omitempty"`
 }
 
-// inherited returns the controls of a child, which has no limits of its own.
+// inherited returns the settings expected on a child run. A child does not inherit its parent's parallelism limits.
 func (c *ExpectedControls) inherited() *ExpectedControls {
 	if c == nil {
 		return nil
@@ -36,7 +36,7 @@ func (c *ExpectedControls) inherited() *ExpectedControls {
 
 // A RetryPolicy specifies which failures are retried, and when.
 type RetryPolicy struct {
-	On      []string      `json:"on,omitempty"` // reasons and exit codes; empty for all
+	On      []string      `json:"on,omitempty"` // the failure reasons and exit codes to retry; empty retries every failure
 	Backoff time.Duration `json:"backoff,omitempty"`
 }
 
@@ -55,15 +55,15 @@ func (p RetryPolicy) annotations() map[string]string {
 	return all
 }
 
-// ControlCounts counts how often each control had an effect. The invariants maintain them.
+// ControlCounts counts how often fail-fast, parallelism limits, retry policies and quotas took effect in a simulation.
 type ControlCounts struct {
-	FailedFast int // children that fail fast cancelled
-	RunFull    int // children that took the last slot of their run
-	MatrixFull int // children that took the last slot of their matrix
+	FailedFast int // child runs cancelled by fail-fast
+	RunFull    int // times that a PipelineRun reached its parallelism limit
+	MatrixFull int // times that a matrix reached its parallelism limit
 	Delayed    int // retries after a backoff
-	NotRetried int // failures that a retry policy did not list
+	NotRetried int // failures that were not retried because the retry policy did not list their cause
 
-	TaskRunsOverQuota, PodsOverQuota, PVCsOverQuota int // rejected creates
+	TaskRunsOverQuota, PodsOverQuota, PVCsOverQuota int // create requests that a ResourceQuota rejected
 }
 
 // Add adds other's counts.
@@ -82,7 +82,7 @@ func isRunResource(resource string) bool {
 	return resource == "taskruns" || resource == "pipelineruns" || resource == "customruns"
 }
 
-// A runState is what the three kinds of run have in common.
+// A runState holds the state that TaskRuns, CustomRuns and PipelineRuns have in common.
 type runState struct {
 	done, failed bool
 	cancelled    bool   // spec.status asks it to stop
@@ -109,12 +109,12 @@ func stateOf(resource string, o *apiserver.Object) (s runState) {
 	return s
 }
 
-// A childHistory records when things happened to a child in the API server. Times are zero until then.
+// A childHistory records when a child run was created, cancelled and ended. Each time is zero until that happens.
 type childHistory struct {
 	created   time.Time
-	cancelled time.Time // by the controller
-	ended     time.Time // it completed or was deleted
-	failed    bool      // it completed with a failure, or as cancelled
+	cancelled time.Time // when the controller cancelled the child run
+	ended     time.Time // when the child run completed or was deleted
+	failed    bool      // the child run completed unsuccessfully, which includes cancellation
 	stopped   bool      // a user or the controller had cancelled it before it ended
 }
 
@@ -131,7 +131,7 @@ func (h *childHistory) record(e apiserver.Exchange) {
 // unfinishedAfter reports whether the child had not ended by that time.
 func (h *childHistory) unfinishedAfter(t time.Time) bool { return h.ended.IsZero() || h.ended.After(t) }
 
-// recoveredBy reports whether no fault can delay the controller at that time or later.
+// recoveredBy reports whether, at time t, fault injection is over and the controller has had time to recover.
 func (f *Facts) recoveredBy(t time.Time) bool {
 	return f.faultless || !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > recoveryTime
 }
@@ -146,7 +146,7 @@ func (f *Facts) controlledRuns() (all []*PipelineRun) {
 	return all
 }
 
-// controlledChild returns the child run that an exchange changes, if its parent has ExpectedControls.
+// controlledChild returns the child run that an API call changes, if its parent has ExpectedControls.
 func (f *Facts) controlledChild(e apiserver.Exchange) (*PipelineRun, *Child) {
 	if !isRunResource(e.Resource) || !e.Committed() || e.After == nil {
 		return nil, nil
@@ -180,7 +180,7 @@ func (p *PipelineRun) isFinally(task string) bool {
 	return position >= len(specOf(p).Tasks)
 }
 
-// interruptedBy reports whether the run may have been cancelled, stopped, deleted or out of time by then.
+// interruptedBy reports whether the run may have been cancelled, stopped, deleted or timed out by time t.
 func (p *PipelineRun) interruptedBy(t time.Time) bool {
 	run := apiserver.As[crds.PipelineRun](p.Last)
 	if p.Deleted && p.Completed.IsZero() || run.Spec.Status != "" {
@@ -200,7 +200,7 @@ func (p *PipelineRun) interruptedBy(t time.Time) bool {
 	return expired(run.Status.StartTime, forTasks) || expired(run.Status.FinallyStartTime, limits.Finally)
 }
 
-// leafRun returns a TaskRun or a CustomRun.
+// leafRun returns the TaskRun or CustomRun with this UID, or nil.
 func (f *Facts) leafRun(uid types.UID) *Run { return cmp.Or(f.Runs[uid], f.customRuns[uid]) }
 
 func (f *Facts) seeCustomRun(e apiserver.Exchange) {

@@ -11,25 +11,24 @@ import (
 
 // FaultFacts holds the observations that the RBAC and fault-specific checks need.
 type FaultFacts struct {
-	// Grants are the RBAC permissions from the manifests; nil allows everything. Used counts the requests that each
-	// allowed.
+	// Grants are the RBAC permissions from the manifests; nil allows everything. Used counts the requests that each permission allowed.
 	Grants []Grant
 	Used   map[Grant]int
 	// SilentWatches are the watches that a client closed because they sent nothing.
 	SilentWatches []SilentWatch
-	// Samples are the metrics that were scraped during the fault period.
+	// Samples are the metrics that were scraped during the fault injection period.
 	Samples []Sample
-	// Flood holds the measurements of FloodScenario.
+	// Flood holds the queueing times measured when one namespace has a large backlog of runs. See FloodScenario.
 	Flood Flood
 }
 
-// A SilentWatch was accepted and then sent nothing until the client closed it.
+// A SilentWatch is a watch on which the API server sent nothing until the client closed it.
 type SilentWatch struct {
 	Watch    apiserver.Request
 	From, To time.Time
 }
 
-// A Sample is one scrape of a process's metrics.
+// A Sample is one scrape of a controller process's metrics.
 type Sample struct {
 	Pod     string
 	At      time.Time

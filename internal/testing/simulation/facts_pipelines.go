@@ -33,7 +33,7 @@ type Child struct {
 	childHistory
 }
 
-// childCounts counts the children of each task, except deleted ones that no process can know about.
+// childCounts counts the child runs of each task, except those that were deleted before the controller could observe them.
 func (p *PipelineRun) childCounts() map[string]int {
 	made := map[string]int{}
 	for _, c := range p.Children {
@@ -58,7 +58,7 @@ func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{},
 			runVisibility: runVisibility{shownTo: map[string]bool{}}}
 		if run.Parent != nil {
-			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // ignore the expectation inherited from the parent
+			run.Expect = Expect{Controls: run.Parent.Expect.Controls.inherited()} // discard the expected outcome copied from the parent
 		}
 		f.PipelineRuns[e.After.GetUID()] = run
 	} else if run := f.PipelineRuns[e.Before.GetUID()]; run != nil {
@@ -72,8 +72,7 @@ func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 	f.seeChild(e, done)
 }
 
-// seeChild tracks the children of PipelineRuns. It reads the task label only at creation, because faults may remove
-// labels.
+// seeChild tracks the children of PipelineRuns. It reads the task label only at creation, because faults may remove labels.
 func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool) {
 	if e.Before == nil {
 		if p := f.parent(e.After); p != nil {
@@ -104,7 +103,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 	}
 }
 
-// isDisturbed reports whether a PipelineRun or any descendant has a disturbance, or a descendant was deleted.
+// isDisturbed reports whether a fault or user action may have changed the outcome of a PipelineRun or of any run below it.
 func (f *Facts) isDisturbed(p *PipelineRun) bool {
 	troubled := len(p.Disturbances) > 0
 	for uid := range p.Children {

@@ -10,12 +10,12 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// PrestartCounts counts waiting pods by what the controller did with them.
+// PrestartCounts counts the pods that were created ahead of their TaskRuns, by what the controller later did with them.
 type PrestartCounts struct {
 	Created   int
 	Adopted   int
-	Replaced  int // deleted while their TaskRun needed a pod
-	Discarded int // deleted while no TaskRun needed the pod
+	Replaced  int // prestarted pods that the controller deleted although their TaskRun still needed a pod
+	Discarded int // prestarted pods that the controller deleted because no TaskRun needed them
 }
 
 // Add adds other's counts.
@@ -28,18 +28,18 @@ func (c *PrestartCounts) Add(other PrestartCounts) {
 
 // A prestartedPod tracks a pod that was created ahead of its TaskRun. It is called waiting until the TaskRun adopts it.
 type prestartedPod struct {
-	last    *apiserver.Object // nil once it is gone
+	last    *apiserver.Object // latest version of the pod; nil after its deletion
 	parent  types.UID         // the PipelineRun that created it
-	taskRun types.UID         // empty until it is adopted
+	taskRun types.UID         // the TaskRun that adopted the pod, or empty
 	faults  []string          // pod faults, which may affect a run only if it adopts the pod
-	damaged bool              // a foreign writer changed its labels or owner
+	damaged bool              // another API client changed the pod's labels or owner reference
 }
 
 func isWaiting(pod *apiserver.Object) bool {
 	return pod != nil && pod.GetLabels()[crds.LabelWaiting] != ""
 }
 
-// isAdoption reports whether the exchange turns a waiting pod into a TaskRun's pod.
+// isAdoption reports whether the API call is the update with which a TaskRun takes ownership of a prestarted pod.
 func isAdoption(e apiserver.Exchange) bool {
 	return e.Resource == "pods" && e.Committed() && e.After != nil && isWaiting(e.Before) && !isWaiting(e.After)
 }
@@ -93,8 +93,8 @@ func (f *Facts) needsPod(parent types.UID, name string) bool {
 	return false
 }
 
-// disturbPod records a pod fault. A fault of a waiting pod that is never adopted must not change
-// the outcome of any run.
+// disturbPod records that a fault affected a pod, so its run may have a different outcome than expected. For a prestarted pod, that applies only once
+// a TaskRun adopts it.
 func (f *Facts) disturbPod(o metav1.Object, kind string) {
 	if pod := f.prestarted[o.GetUID()]; pod != nil && pod.taskRun == "" {
 		pod.faults = append(pod.faults, kind)
@@ -105,7 +105,7 @@ func (f *Facts) disturbPod(o metav1.Object, kind string) {
 	}
 }
 
-// waitingPods returns the pods that exist and have not been adopted, sorted by UID.
+// waitingPods returns the existing prestarted pods that no TaskRun has adopted, sorted by UID.
 func (f *Facts) waitingPods() []*prestartedPod {
 	var uids []types.UID
 	for uid, pod := range f.prestarted {

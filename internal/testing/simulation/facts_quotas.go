@@ -11,7 +11,7 @@ import (
 // longestBackoff is how long the controller may wait before it repeats a rejected create.
 const longestBackoff = 30 * time.Second
 
-// A quotaRejection is a create of a PipelineRun's child or PVC that exceeded a quota.
+// A quotaRejection records that a ResourceQuota rejected the creation of a PipelineRun's child run or PVC.
 type quotaRejection struct {
 	at   time.Time
 	name string
@@ -35,8 +35,7 @@ func (f *Facts) seeQuotaRejection(e apiserver.Exchange) {
 	}
 }
 
-// waitedForQuota reports whether a quota rejected one of the run's creates so shortly before this
-// child's creation that the run was still backing off.
+// waitedForQuota reports whether the creation of child run c may have been delayed by the backoff after a ResourceQuota rejection.
 func (p *PipelineRun) waitedForQuota(c *Child) bool {
 	return slices.ContainsFunc(p.quotaRejections, func(r quotaRejection) bool {
 		return !r.at.After(c.created) && c.created.Sub(r.at) < longestBackoff+promptly

@@ -17,15 +17,15 @@ type faultDraws struct {
 
 	mu      sync.Mutex
 	stopped bool
-	fired   map[string]string        // kind by name
-	first   map[string]time.Duration // when it happened first, by name
+	fired   map[string]string        // the kind of each fault that occurred, by fault name
+	first   map[string]time.Duration // when each fault first occurred, by fault name
 }
 
 func newFaultDraws(p Plan) *faultDraws {
 	return &faultDraws{seed: p.Seed, chaos: p.Chaos, only: p.Only, begun: time.Now(), fired: map[string]string{}, first: map[string]time.Duration{}}
 }
 
-// happens draws whether the named fault occurs. Plan.Only can suppress it.
+// happens randomly decides whether the named fault occurs. It returns false if Plan.Only excludes the fault.
 func (l *faultDraws) happens(kind string, chance float64, name string) bool {
 	name = kind + ": " + name
 	if l.chaos == 0 || !l.seed.Happens(chance*l.chaos, name) {
@@ -34,7 +34,7 @@ func (l *faultDraws) happens(kind string, chance float64, name string) bool {
 	return l.allowed(kind, name)
 }
 
-// allowed reports whether the fault period is still on and Plan.Only permits the fault. If so, it records the fault.
+// allowed reports whether the fault injection period is still on and Plan.Only permits the fault. If so, it records the fault.
 func (l *faultDraws) allowed(kind, name string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

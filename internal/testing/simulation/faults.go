@@ -208,7 +208,7 @@ func updates(r apiserver.Request) bool {
 	return work(r) && (r.Verb == "patch" || r.Verb == "update")
 }
 
-// IsWorkloadWrite reports whether a request writes a run, a pod or a PVC. These writes are the crash points of plans.
+// IsWorkloadWrite reports whether a request writes a run, a pod or a PVC. The simulation can crash the controller at each such write.
 func IsWorkloadWrite(r apiserver.Request) bool { return work(r) }
 
 func work(r apiserver.Request) bool {
@@ -226,7 +226,7 @@ func statusError(code int, reason metav1.StatusReason, message string) *apierror
 
 // FaultKinds returns the sorted names of all random faults, including disruptive user actions.
 func FaultKinds() []string {
-	var kinds []string //nolint:prealloc // appended from five lists
+	var kinds []string //nolint:prealloc // The total length of the five lists is not known here.
 	kinds = append(kinds, "told to stop at a write", "user cancels a run", "user deletes a run", "user recreates a run",
 		"user orphans a pod", "user deletes a pod", "user edits a Task", nodeAhead, nodeBehind)
 	for _, f := range requestFaults() {
@@ -245,18 +245,17 @@ func FaultKinds() []string {
 	return slices.Compact(kinds)
 }
 
-// failedForRejection reports whether an attempt has failed for one of the finalRejections.
+// failedForRejection reports whether the condition shows a failure caused by a permanent rejection of the run's pod or PVC.
 func failedForRejection(c crds.Condition) bool {
 	return strings.HasPrefix(c.Message, "failed to create ") && containsAny(c.Message, finalRejections())
 }
 
-// finalRejections identify the rejections of a pod or PVC that may fail an attempt.
+// finalRejections returns message fragments of the pod and PVC rejections that are allowed to fail a TaskRun attempt.
 func finalRejections() []string {
 	return []string{limitRange().Error(), webhookDenied().Error(), noServiceAccount().Error(), "because it is being terminated"}
 }
 
-// awaitedRejections returns the messages of rejections that the run did not cause. The run must wait instead of
-// failing.
+// awaitedRejections returns the messages of pod rejections that are not caused by the run's spec. After these, the run must wait instead of failing.
 func awaitedRejections() []string {
 	return []string{"exceeded quota", webhookUnavailable().Error(), "cannot create resource"}
 }

@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 )
 
-// Features is the randomized workload of the opt-in features.
+// Features names the randomized workload that exercises opt-in features, such as concurrency groups, reruns and cleanup.
 const Features = "features"
 
 func featureUsers(w *World) {
@@ -67,7 +67,7 @@ func runMeta(ns, name string, expect Expect, annotations ...map[string]string) m
 	return meta
 }
 
-// queueUsers create bursts of runs in a few groups, and cancel or delete some.
+// queueUsers creates bursts of runs in a few concurrency groups, and cancels or deletes some of the runs.
 func queueUsers(w *World) {
 	seed, namespaces := w.Plan.Seed, []string{"queues", "queues-2"}
 	groups := []map[string]string{group(1, crds.ConcurrencyQueue), group(2, crds.ConcurrencyQueue), group(1, crds.ConcurrencyCancel)}
@@ -109,13 +109,13 @@ func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotati
 		if pipeline {
 			spec, expect := failsWithFinally(draw)
 			ofTask := maps.Clone(annotations)
-			delete(ofTask, crds.AnnotationPrestart) // invalid on a task
+			delete(ofTask, crds.AnnotationPrestart) // this annotation is not allowed on a pipeline task
 			spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = ofTask
 			_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta(expect), Spec: spec})
 			return
 		}
 		kinds := []runTemplate{oneStep, succeedsOnThirdAttempt}
-		if w.Plan.Workload == Features { // systematic plans compare pod counts, which a short timeout changes
+		if w.Plan.Workload == Features { // the other workloads need predictable pod counts, so they get no short timeout
 			kinds = append(kinds, tooSlow)
 		}
 		spec, expect := kinds[w.Plan.Seed.Below(len(kinds), "kind", name)](draw)

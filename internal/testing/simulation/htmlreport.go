@@ -43,7 +43,7 @@ type lane struct {
 	Marks       []mark
 }
 
-// filter shows the rows of one run.
+// filter is an option in the HTML report that shows only the timeline rows of one run.
 type filter struct {
 	Name   string
 	N      int
@@ -66,7 +66,7 @@ type row struct {
 // mark is a fault or violation in the overview strip at the top of the page.
 type mark struct {
 	Row    int
-	Left   float64 // percent
+	Left   float64 // horizontal position, in percent
 	Breach bool
 	Text   string
 }
@@ -112,7 +112,7 @@ func (r *Result) page(commit string) page {
 	return p
 }
 
-// The lanes of every report, in order. The lanes of the replicas go before kubeletLane.
+// The timeline columns that every report has, in order. One column per controller replica is inserted before kubeletLane.
 const (
 	usersLane, serverLane, kubeletLane = "users", "API server", "kubelets"
 )
@@ -132,7 +132,7 @@ func (r *Result) lanes() []lane {
 	return append(lanes, lane{Name: kubeletLane, Class: "kubelets"})
 }
 
-// laneOf returns the lane of an actor. All processes of a replica share one lane.
+// laneOf returns the timeline column for an API client. A controller replica keeps its column across restarts.
 func laneOf(actor string) string {
 	switch {
 	case isController(actor):

@@ -72,7 +72,7 @@ func TestHTMLReportIsSelfContainedAndEscaped(t *testing.T) {
 	}
 }
 
-func TestHTMLReportLinksAndFiltersHaveTargets(t *testing.T) {
+func TestHTMLReportLinksAndFiltersReferToExistingElements(t *testing.T) {
 	_, raw := aTimeline().Report("abcdef1")
 	html := string(raw)
 	ids := map[string]int{}
@@ -128,7 +128,7 @@ func TestHTMLReportTagsAreBalanced(t *testing.T) {
 	}
 }
 
-func TestHTMLReportPutsEachLineInItsActorsColumn(t *testing.T) {
+func TestHTMLReportPutsEachTimelineEntryInTheColumnOfItsSource(t *testing.T) {
 	p := aTimeline().page("abcdef1")
 	var lanes []string
 	for _, l := range p.Lanes {

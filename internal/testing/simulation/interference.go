@@ -13,7 +13,7 @@ import (
 type interference struct {
 	plan      Plan
 	draws     *faultDraws
-	terminate func(actor string) // sends SIGTERM to a process
+	terminate func(actor string) // sends SIGTERM to a controller process
 	now       func() uint64      // returns the server's resourceVersion
 	quick     bool               // deliver watch events with almost no latency
 
@@ -21,11 +21,11 @@ type interference struct {
 	events   []eventFault
 
 	withholder *withholder
-	trace      *Trace // nil unless systematic plans may be derived
+	trace      *Trace // records the controller's writes; nil in simulations with random faults
 	ban        func(apiserver.Request) (string, *apiserver.Verdict)
 
 	mu     sync.Mutex
-	writes int           // workload writes received so far
+	writes int           // number of run, pod and PVC writes received so far
 	asOf   uint64        // the stale resourceVersion for Plan.StaleRestart
 	shown  chan struct{} // non-nil while the stale view is served; closed when it ends
 }
@@ -70,7 +70,7 @@ func (i *interference) requestFault(r apiserver.Request, name string) apiserver.
 func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	// Concurrency groups rely on Kubernetes' guarantee that a list without a resourceVersion is current.
+	// Never serve a stale list of a concurrency group's runs: the controller relies on a list without a resourceVersion being current.
 	if i.shown != nil && r.Resource == i.plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
 		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
 	}
@@ -100,7 +100,7 @@ func (i *interference) staleLocked(s StaleRestart) (v apiserver.Verdict, due boo
 	return apiserver.Verdict{Kill: apiserver.AfterResponse, Fault: "killed after its answer"}, true
 }
 
-// freeze starts serving the stale view of Plan.StaleRestart. It is called once the old process has been killed.
+// freeze starts serving outdated objects to the restarted controller, as Plan.StaleRestart specifies. It runs after the old process is killed.
 func (i *interference) freeze() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -109,7 +109,7 @@ func (i *interference) freeze() {
 	}
 }
 
-// thaw ends the stale view of Plan.StaleRestart and releases the event withheld for Plan.MissedEvent.
+// thaw stops serving outdated objects (Plan.StaleRestart) and delivers the delayed watch event (Plan.MissedEvent).
 func (i *interference) thaw() {
 	i.withholder.resume()
 	i.mu.Lock()
@@ -137,7 +137,7 @@ func (i *interference) Event(e apiserver.Event) apiserver.EventVerdict {
 	return v
 }
 
-// hold blocks the watch events of a resource while its stale view is served.
+// hold blocks the watch events of a resource for as long as the server is serving outdated objects of that resource.
 func (i *interference) hold(resource string) {
 	i.mu.Lock()
 	shown := i.shown

@@ -5,8 +5,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// An Invariant is a property that must hold under every fault. To add one, list it in Invariants and add a violating
-// trace to invariant_test.go.
+// An Invariant is a property that must hold under every fault. To add one, list it in Invariants and add a violating trace to invariant_test.go.
 type Invariant struct {
 	ID          string
 	Description string
@@ -16,8 +15,7 @@ type Invariant struct {
 // report records a violation of an invariant.
 type report func(format string, args ...any)
 
-// A Check holds the callbacks with which an invariant observes one simulation. Any of them may be nil. They are never
-// called concurrently.
+// A Check holds the callbacks with which an invariant observes one simulation. Any of them may be nil. They are never called concurrently.
 type Check struct {
 	OnExchange func(apiserver.Exchange)
 	OnEvent    func(apiserver.Event) // called when the server sends a watch event

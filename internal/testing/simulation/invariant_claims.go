@@ -10,8 +10,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// usedPVCNotRecreated checks part of I3: a retry must find the data that earlier attempts left in the workspace. A PVC
-// that is deleted before any step has started is empty, so the controller may recreate it.
+// usedPVCNotRecreated checks part of invariant I3: a retry must find the data that earlier attempts left in the workspace. A PVC that is deleted
+// before any step has started is empty, so the controller may recreate it.
 func usedPVCNotRecreated(f *Facts, report report) Check {
 	made := map[types.NamespacedName]bool{} // PVC names are derived from the run's UID
 	names := map[types.UID]int{}

@@ -16,9 +16,8 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// noFalseSuccess checks I29: a task that is reported as succeeded ran all its matrix combinations. It compares the
-// user's spec with the commands that kubelets started, so it shares no bookkeeping and no matrix code with the
-// controller.
+// noFalseSuccess checks invariant I29: a task that is reported as succeeded ran all its matrix combinations. It compares the user's spec with the
+// commands that kubelets started, so it shares no bookkeeping and no matrix code with the controller.
 func noFalseSuccess(f *Facts, report report) Check {
 	k := successCheck{Facts: f, report: report, records: podRecords{}, definitions: map[definitionKey]crds.PipelineSpec{}, runs: map[types.UID]*requestedRun{}}
 	return Check{OnStep: k.seeStep, OnExchange: func(e apiserver.Exchange) {
@@ -51,14 +50,14 @@ type successCheck struct {
 // A definitionKey identifies a Pipeline by its name, or by a resolver and its first param.
 type definitionKey struct{ namespace, resolver, name string }
 
-// A requestedRun is a PipelineRun as its user wrote it, and the commands that have run for it.
+// A requestedRun holds a PipelineRun's spec as the user submitted it, and the step commands that have run for it.
 type requestedRun struct {
 	*PipelineRun
 
 	embedded *crds.PipelineSpec
 	ref      definitionKey
 	source   *requestedRun         // the run that this one reruns, or nil
-	commands map[string][][]string // by pipeline task
+	commands map[string][][]string // arguments of the step commands that started, by pipeline task name
 }
 
 // seeRequest records the PipelineRuns and Pipelines that users and resolvers provide.
@@ -81,7 +80,7 @@ func (k successCheck) seeRequest(e apiserver.Exchange) {
 
 func (k successCheck) newRequestedRun(run *crds.PipelineRun) *requestedRun {
 	r := &requestedRun{PipelineRun: k.PipelineRuns[run.UID], embedded: run.Spec.PipelineSpec, commands: map[string][][]string{}}
-	if r.Parent != nil { // the controller wrote this run's spec
+	if r.Parent != nil { // a nested run's spec comes from the controller, not from a user
 		tasks := k.tasksOf(k.runs[r.Parent.Last.GetUID()])
 		r.embedded = tasks[slices.IndexFunc(tasks, hasName(r.Parent.Children[run.UID].Task))].PipelineSpec
 		return r
@@ -121,7 +120,7 @@ func (k successCheck) tasksOf(r *requestedRun) []crds.PipelineTask {
 	return slices.Concat(spec.Tasks, spec.Finally)
 }
 
-// seeStep credits a command to its pipeline task, and to the tasks in which that pipeline is nested.
+// seeStep records a started step command under its pipeline task. For a nested pipeline, it also records it under each enclosing task.
 func (k successCheck) seeStep(s kubelet.StepStart) {
 	record := k.records[s.UID]
 	if record == nil || k.Runs[record.run] == nil {
@@ -133,8 +132,7 @@ func (k successCheck) seeStep(s kubelet.StepStart) {
 	}
 }
 
-// A combination maps the names of a matrix's params to values. A task without a matrix has one,
-// which is empty.
+// A combination maps each matrix param name to one value. A task without a matrix has a single, empty combination.
 type combination map[string]string
 
 func combinations(t crds.PipelineTask) []combination {
@@ -172,7 +170,7 @@ func (c combination) words(t crds.PipelineTask) (words []string) {
 	return words
 }
 
-// ran reports whether a pod of the run, or of a run that it may reuse, started the combination.
+// ran reports whether a pod started the step for matrix combination c, either in this run or in the original run that it reruns.
 func (r *requestedRun) ran(t crds.PipelineTask, c combination) bool {
 	want := c.words(t)
 	return slices.ContainsFunc(r.commands[t.Name], func(words []string) bool {
@@ -180,7 +178,7 @@ func (r *requestedRun) ran(t crds.PipelineTask, c combination) bool {
 	}) || r.source != nil && !r.isFinally(t.Name) && r.source.ran(t, c)
 }
 
-// failedVisibly reports whether the combination had a child of its own that failed or was deleted.
+// failedVisibly reports whether a child run was created for matrix combination c and then failed or was deleted.
 func (k successCheck) failedVisibly(r *requestedRun, t crds.PipelineTask, c combination) bool {
 	for uid, child := range r.Children {
 		if child.Task != t.Name || !child.failed && !child.deleted {
@@ -201,8 +199,8 @@ func (k successCheck) failedVisibly(r *requestedRun, t crds.PipelineTask, c comb
 	return r.source != nil && k.failedVisibly(r.source, t, c)
 }
 
-// requireAllRan reports the matrix combinations of a task that never ran. claim describes the observation that implies
-// that they did. If mayFail is set, a combination whose TaskRun failed counts as having run.
+// requireAllRan reports a violation if any matrix combination of task t never ran. claim says, for the error message, why all should have run. If
+// mayFail is set, a combination whose TaskRun failed counts as having run.
 func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods
@@ -233,7 +231,7 @@ func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange
 
 var statusVariable = regexp.MustCompile(`^\$\(tasks\.(?:([^.]+)\.)?(?:status|reason)\)$`)
 
-// checkStatusesRead compares the params of a finally task, word by word, with those of its TaskRun.
+// checkStatusesRead checks that a finally task receives the status Succeeded only for tasks that ran all their matrix combinations.
 func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTask, run *crds.TaskRun) {
 	for _, written := range finally.Params {
 		i := slices.IndexFunc(run.Spec.Params, func(p crds.Param) bool { return p.Name == written.Name })
@@ -252,8 +250,8 @@ func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTa
 	}
 }
 
-// checkResultsUsed checks the tasks whose results an expression aggregates. As in Tekton, a failed
-// task has results too.
+// checkResultsUsed checks that each task whose results the expression references ran all its matrix combinations. Failed combinations count as having
+// run, because Tekton also exposes the results of failed tasks.
 func (k successCheck) checkResultsUsed(r *requestedRun, expression, claim string) {
 	for _, t := range k.tasksOf(r) {
 		if strings.Contains(expression, "."+t.Name+".results.") {
@@ -262,7 +260,7 @@ func (k successCheck) checkResultsUsed(r *requestedRun, expression, claim string
 	}
 }
 
-// checkCompletion checks the final condition and the results of a run.
+// checkCompletion checks that a PipelineRun reports success, or a result, only if the tasks involved ran all their matrix combinations.
 func (k successCheck) checkCompletion(r *requestedRun, run *crds.PipelineRun) {
 	for _, result := range run.Status.Results {
 		for _, declared := range k.pipelineOf(r).Results {

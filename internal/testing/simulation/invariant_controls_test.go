@@ -25,14 +25,13 @@ var (
 	tenSeconds  = ExpectedControls{Retry: RetryPolicy{Backoff: 10 * time.Second}}
 )
 
-// failedFast is a trace in which a fails and b is cancelled.
+// failedFast is a test script in which task a fails and the controller then cancels task b.
 const failedFast = "create a; create b; fail a; cancel b a; fail b; "
 
-// allButMatrix is a trace in which the tasks that do not depend on the matrix run, and half of the matrix.
+// allButMatrix is a test script that runs the tasks that do not depend on the matrix, and only one of the two matrix combinations.
 const allButMatrix = "run a; run b; run ignored; run t-matrix-0; "
 
-// controlTraces are test traces in the syntax of fixture.controlled. {correct|violation} marks the places where the
-// valid and the violating trace differ.
+// controlTraces holds test scripts for fixture.controlled, by invariant ID. Where a script has {x|y}, x satisfies the invariant and y violates it.
 var controlTraces = map[string][]tracePair{
 	"I26": {
 		choice(fastFailure, "create a; create b; {fail|succeed} a; cancel b a"),
@@ -110,7 +109,7 @@ var controlTraces = map[string][]tracePair{
 	},
 }
 
-// choice returns the two traces that a text with {correct|violation} stands for.
+// choice expands a script with {x|y} placeholders into a valid script that uses each x and an invariant-violating script that uses each y.
 func choice(controls ExpectedControls, trace string) tracePair {
 	var traces [2]string
 	for rest := trace; rest != ""; {
@@ -123,7 +122,7 @@ func choice(controls ExpectedControls, trace string) tracePair {
 	return tracePair{func(l *fixture) { l.controlled(controls, traces[0]) }, func(l *fixture) { l.controlled(controls, traces[1]) }}
 }
 
-// controlled creates a PipelineRun after the fault period and applies a trace of "VERB CHILD ARGUMENTS" events.
+// controlled creates a PipelineRun after fault injection has ended, and runs a script of commands such as "create a; fail a" on its child runs.
 func (l *fixture) controlled(controls ExpectedControls, trace string) {
 	l.Helper()
 	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)

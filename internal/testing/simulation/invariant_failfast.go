@@ -11,11 +11,11 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// promptly is how soon a recovered controller must react to a failure or a cancellation.
+// promptly is the time within which the controller must react to a failure or cancellation when no fault delays it.
 const promptly = time.Second
 
-// failures returns the children that fail a run, in the order in which they ended. A deleted child
-// counts, but not one that the controller cancelled, an ignored failure or a finally task.
+// failures returns the failed or deleted child runs that cause a PipelineRun to fail, ordered by end time. It omits finally tasks, failures with
+// onError: continue, and failures caused by the controller's own cancellation.
 func (f *Facts) failures(p *PipelineRun) (all []*Child) {
 	for _, c := range p.orderedChildren() {
 		t, _ := p.task(c.Task)
@@ -27,8 +27,7 @@ func (f *Facts) failures(p *PipelineRun) (all []*Child) {
 	return all
 }
 
-// firstFailure returns the first child that completed with a failure that must stop the run, or nil.
-// A user's cancellation of a child is not one.
+// firstFailure returns the first child run whose failure must stop the PipelineRun, or nil. It ignores child runs that a user cancelled.
 func (f *Facts) firstFailure(p *PipelineRun) *Child {
 	for _, c := range f.failures(p) {
 		if t, _ := p.task(c.Task); c.failed && !c.stopped && t.OnError != crds.PipelineTaskContinue && !c.forgotten {
@@ -38,7 +37,7 @@ func (f *Facts) firstFailure(p *PipelineRun) *Child {
 	return nil
 }
 
-// invalidTask returns the task that the workload made invalid, once its predecessors have succeeded.
+// invalidTask returns the name of the deliberately invalid pipeline task if all tasks that it depends on have succeeded, and "" otherwise.
 func (f *Facts) invalidTask(p *PipelineRun) string {
 	task := p.Expect.Controls.Invalid
 	for _, predecessor := range predecessorsOf(specOf(p), task) {
@@ -55,8 +54,7 @@ func (f *Facts) invalidTask(p *PipelineRun) string {
 	return task
 }
 
-// namedFailure returns the task that a message names. It is empty unless the message names
-// exactly one task, and that task has failed.
+// namedFailure returns the task that a message names. It is empty unless the message names exactly one task, and that task has failed.
 func (f *Facts) namedFailure(p *PipelineRun, message string) string {
 	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(f.failures(p), func(c *Child) bool { return c.Task == named[0].Name }) {
@@ -69,7 +67,7 @@ func mentions(message, task string) bool {
 	return task != "" && strings.Contains(message, `"`+task+`"`)
 }
 
-// failsFast checks I26: with fail fast, the first failure cancels the other tasks and fails the run.
+// failsFast checks invariant I26: with fail-fast, the first failure cancels the other tasks and fails the run.
 func failsFast(f *Facts, report report) Check {
 	check := failFastCheck{f, report, map[types.UID]failFastStart{}}
 	return Check{
@@ -97,17 +95,16 @@ type failFastCheck struct {
 	*Facts
 
 	report  report
-	started map[types.UID]failFastStart // by PipelineRun
+	started map[types.UID]failFastStart // the first fail-fast cancellation, by PipelineRun UID
 }
 
-// A failFastStart is the first cancellation that fail fast caused in a run.
+// A failFastStart records when, and by which controller process, a PipelineRun's first child was cancelled because of fail-fast.
 type failFastStart struct {
 	at    time.Time
 	actor string
 }
 
-// cancellation checks that the controller cancels a child only because of fail fast or because the PipelineRun is
-// ending.
+// cancellation checks that the controller cancels a child only because of fail-fast or because the PipelineRun is ending.
 func (k failFastCheck) cancellation(p *PipelineRun, c *Child, e apiserver.Exchange) {
 	if p.interruptedBy(e.At) || !p.Completed.IsZero() {
 		return
@@ -127,7 +124,7 @@ func (k failFastCheck) cancellation(p *PipelineRun, c *Child, e apiserver.Exchan
 	}
 }
 
-// creation checks that only finally tasks start after a failure, and that they see it.
+// creation checks that after a task fails under fail-fast, only finally tasks are created, and that their $(tasks.status) is Failed.
 func (k failFastCheck) creation(p *PipelineRun, c *Child, e apiserver.Exchange) {
 	first := k.firstFailure(p)
 	if !p.Expect.Controls.FailFast || first == nil {
@@ -143,8 +140,8 @@ func (k failFastCheck) creation(p *PipelineRun, c *Child, e apiserver.Exchange) 
 	}
 }
 
-// statusesSeenBy returns the values of $(tasks.status) and of the matrix's status that a new TaskRun of reportTask
-// received.
+// statusesSeenBy returns the values that the finally task reportTask received for $(tasks.status) and for the matrix task's status. For any other
+// task, both are empty.
 func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
 	if c.Task != reportTask {
 		return "", ""
@@ -153,8 +150,8 @@ func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
 	return all, matrix
 }
 
-// completion checks that finally has run, and that the run is Failed and names the first failure.
-// An invalid task changes only the reason and the task that is named.
+// completion checks that a PipelineRun that failed fast ran its finally tasks, has the reason Failed, and names the first failed task. If a task was
+// invalid, the run must instead report a validation failure that names that task.
 func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
 	if p.Expect.Controls == nil || !p.Expect.Controls.FailFast || p.interruptedBy(p.Completed) {
 		return
@@ -179,14 +176,14 @@ func (k failFastCheck) completion(p *PipelineRun, run *crds.PipelineRun) {
 		k.report("%s has failed fast, and ends with %s: %s", p.Key, c.Reason, c.Message)
 		return
 	}
-	// Failures within about a second have the same timestamp.
+	// Timestamps have one-second precision, so the controller may name any task that failed at about the same time as the first.
 	asEarly := func(c *Child) bool { return c.Task == named && c.ended.Sub(first.ended) < 2*promptly }
 	if k.recoveredBy(p.Created) && !slices.ContainsFunc(k.failures(p), asEarly) {
 		k.report("%s names %s, but %s failed first", p.Key, named, first.Task)
 	}
 }
 
-// promptness checks that a recovered controller cancels the other tasks at once.
+// promptness checks that, when no fault delays it, the controller cancels the remaining tasks within a second of the first failure.
 func (k failFastCheck) promptness(p *PipelineRun) {
 	first := k.firstFailure(p)
 	if !p.Expect.Controls.FailFast || first == nil || !k.recoveredBy(first.ended) || p.interruptedBy(first.ended.Add(promptly)) {

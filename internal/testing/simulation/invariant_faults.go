@@ -16,8 +16,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// silentWatchIsDropped checks that a client closes a watch that has sent nothing for 90 s (fault 5). A healthy watch
-// gets a bookmark every minute.
+// silentWatchIsDropped checks that a client closes a watch that has sent nothing for 90 s (fault 5 in README.md). A healthy watch gets a bookmark
+// every minute.
 func silentWatchIsDropped(f *Facts, report report) Check {
 	const maxDelay = 95 * time.Second
 	return Check{OnEnd: func() {
@@ -29,9 +29,8 @@ func silentWatchIsDropped(f *Facts, report report) Check {
 	}}
 }
 
-// rejectionsAreAwaitedOrReported is the invariant of fault 17. While its pod is rejected, a TaskRun
-// may be cancelled or time out. Otherwise it may fail only with one of the finalRejections in
-// its message. I2 detects a run that is never retried.
+// rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times
+// out, it must keep waiting, or fail with a message that quotes a permanent rejection. Invariant I2 detects a run that waits forever.
 func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 	refused := map[types.NamespacedName]string{} // the last rejection of each run that has no pod
 	pods := map[types.NamespacedName]int{}       // number of existing pods, by run
@@ -65,8 +64,8 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 	}}
 }
 
-// memoryIsBounded checks I10: cache and queue sizes are bounded by the number of objects. Recently deleted objects
-// count too, because their watch events may still be in flight.
+// memoryIsBounded checks invariant I10: cache and queue sizes are bounded by the number of objects. Recently deleted objects count too, because their
+// watch events may still be in flight.
 func memoryIsBounded(f *Facts, report report) Check {
 	gone, slow, started := deletions{byResource: map[string][]deletion{}}, slowReads{}, processStarts{}
 	var met []sizeSample
@@ -97,8 +96,7 @@ func memoryIsBounded(f *Facts, report report) Check {
 	}
 }
 
-// A sizeSample pairs the metrics of a process with the number of existing and recently deleted objects of each
-// resource.
+// A sizeSample pairs the metrics of a controller process with the number of existing and recently deleted objects of each resource.
 type sizeSample struct {
 	Sample
 
@@ -106,8 +104,8 @@ type sizeSample struct {
 	queueable map[string]int // the objects whose keys may be in a work queue
 }
 
-// leaderAwaitsFirstList reports whether a leader's workers cannot start yet. Until they do, its
-// queues keep the key of every run that is deleted.
+// leaderAwaitsFirstList reports whether the leader is still waiting for an informer's initial list. Its workers have not started then, so the keys of
+// deleted runs stay in its work queues.
 func leaderAwaitsFirstList(metrics string) bool {
 	standby := metric(metrics, `leader_election_master_status{name="`+leaseName+`"}`) == 0
 	return !standby && slices.ContainsFunc(resourcesOf(metrics), func(resource string) bool {
@@ -118,7 +116,7 @@ func leaderAwaitsFirstList(metrics string) bool {
 // listLag is how many resourceVersions a list from a lagging server is behind.
 const listLag = 20
 
-// processStarts records, by pod, the server's resourceVersion at the first request of its latest process.
+// processStarts maps each controller pod to the API server's resourceVersion at the time that the pod's current process sent its first request.
 type processStarts map[string]processStart
 
 type processStart struct {
@@ -204,8 +202,8 @@ func (d *deletions) see(e apiserver.Exchange) {
 	}
 }
 
-// slowReads records, by pod and resource, when an informer's list or watch with the "slow network"
-// fault opened. While it is open, any deletion after the cache's version may still be undelivered.
+// slowReads records when each informer started a list or watch that the "slow network" fault delays, by controller pod and resource. While that
+// request is open, the informer's cache may still hold deleted objects.
 type slowReads map[[2]string]time.Time
 
 func (w slowReads) see(e apiserver.Exchange) {
@@ -220,8 +218,8 @@ func (w slowReads) see(e apiserver.Exchange) {
 	}
 }
 
-// recent counts the existing objects, and the deleted ones that a process may still hold: those of the
-// last 15 minutes, which covers a partition, those after the version from, and those behind a slow read.
+// recent returns how many objects of each resource a controller may have cached: the existing ones, plus deleted ones that it may not have heard
+// about. Those were deleted in the last 15 minutes (enough for a network partition), after resourceVersion from, or during a slow read.
 func (d *deletions) recent(s Sample, slow slowReads, from int) map[string]int {
 	counts := maps.Clone(s.Objects)
 	for resource, all := range d.byResource {

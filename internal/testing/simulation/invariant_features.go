@@ -42,7 +42,7 @@ func asGroupRun(resource string, o *apiserver.Object) groupRun {
 	return r
 }
 
-// groupRuns returns the existing runs of all groups. A run whose labels were removed has left its group.
+// groupRuns returns the existing runs that belong to any concurrency group. A run whose labels were removed no longer belongs to one.
 func (f *Facts) groupRuns() (all []groupRun) {
 	add := func(resource string, run *Run) {
 		if r := asGroupRun(resource, run.Last); r.group != "" && !run.Deleted && len(r.GetLabels()) > 0 {
@@ -58,7 +58,7 @@ func (f *Facts) groupRuns() (all []groupRun) {
 	return all
 }
 
-// stepOwner returns the run of a group for which the pod is running a step, if any.
+// stepOwner returns the top-level run that owns pod o, if the pod is running a step and that run is in a concurrency group.
 func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
 	if o == nil || resource != "pods" {
 		return groupRun{}
@@ -77,7 +77,7 @@ func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
 	return asGroupRun(resource, run)
 }
 
-// withinLimit checks I17: a concurrency group never has more running runs than its limit.
+// withinLimit checks invariant I17: a concurrency group never has more running runs than its limit.
 func withinLimit(f *Facts, report report) Check {
 	pods := map[types.NamespacedName]*apiserver.Object{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -106,8 +106,8 @@ func withinLimit(f *Facts, report report) Check {
 	}}
 }
 
-// mayStillJoin reports whether a run is resolving a definition, and either names the group or may
-// inherit it from that definition.
+// mayStillJoin reports whether a run that is still resolving its remote Task or Pipeline could enter the concurrency group: either its own annotation
+// names the group, or it could inherit the annotation from the resolved object.
 func mayStillJoin(resource string, o *apiserver.Object, group string) bool {
 	if o == nil || o.GetDeletionTimestamp() != nil || stateOf(resource, o).cancelled {
 		return false
@@ -118,15 +118,14 @@ func mayStillJoin(resource string, o *apiserver.Object, group string) bool {
 		reason = apiserver.As[crds.TaskRun](o).Succeeded().Reason
 	} else {
 		reason = apiserver.As[crds.PipelineRun](o).Succeeded().Reason
-		inherits = reason == string(crds.PipelineRunReasonResolvingPipelineRef) // not from its Tasks
+		inherits = reason == string(crds.PipelineRunReasonResolvingPipelineRef) // a PipelineRun inherits a group only from its Pipeline
 	}
 	named := o.GetAnnotations()[crds.AnnotationConcurrencyGroup]
 	return strings.HasPrefix(reason, "Resolving") && (named == "" && inherits || named == group)
 }
 
-// releases reports whether a write unblocks a queued run that was waiting for an older run to resolve its definition.
-// That happens when the older run gets its queue label, which precedes its status update, or can no longer join the
-// group.
+// releases reports whether a write unblocks a queued run that was waiting for an older run to resolve its remote Task or Pipeline. The wait ends when
+// the older run gets its queue label or can no longer join the concurrency group.
 func releases(e apiserver.Exchange, queued groupRun) bool {
 	const label = "millrace.dev/queue"
 	group := queued.GetAnnotations()[crds.AnnotationConcurrencyGroup]
@@ -137,8 +136,8 @@ func releases(e apiserver.Exchange, queued groupRun) bool {
 	return !mayStillJoin(e.Resource, e.After, group) || e.Before.GetLabels()[label] != e.After.GetLabels()[label]
 }
 
-// noStarvation is I18: once the faults have stopped, a queued run starts promptly when a slot is
-// freed, or when it no longer has to wait for an older run that was resolving.
+// noStarvation checks invariant I18: once faults have stopped, a queued run starts promptly when its concurrency group has a free slot and no older
+// run is still resolving its remote Task or Pipeline.
 func noStarvation(f *Facts, report report) Check {
 	const maxDelay = 10 * time.Second
 	freed := map[string]time.Time{}

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 )
 
-// groupTraces are traces in which a queued run starts just after a write to a resolving run.
+// groupTraces holds test cases in which a run queued in a concurrency group starts just after an update to a run that awaits remote resolution.
 var groupTraces = map[string][]tracePair{
 	"I18": {
 		{startsAfter(older, "", resolved), startsAfter(newer, "", resolved)},
@@ -24,8 +24,8 @@ const (
 	resolved     = `{"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}}`
 )
 
-// startsAfter queues a run in the group "ours", patches a resolving run, and starts the queued run.
-// The resolving run was created at the offset from the queued one, and may name a group.
+// startsAfter queues a run in the concurrency group "ours", applies patch to a second run that awaits remote resolution, and starts the first. offset
+// is the second run's creation time relative to the first, and group is its concurrency group, if any.
 func startsAfter(offset time.Duration, group, patch string) func(*fixture) {
 	return func(l *fixture) {
 		l.Helper()

@@ -11,8 +11,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// podLogsAreKept checks I5c: the controller deletes a started pod only on cancellation or timeout, so users can read
-// the logs of failed runs. The check runs at the end because the pod is deleted before the status records the reason.
+// podLogsAreKept checks invariant I5c: the controller deletes a started pod only on cancellation or timeout, so users can read the logs of failed
+// runs. The check runs at the end because the pod is deleted before the status records the reason.
 func podLogsAreKept(f *Facts, report report) Check {
 	type removal struct {
 		pod types.NamespacedName

@@ -14,8 +14,8 @@ import (
 
 // The invariants in this file detect the injected bugs (see package mutation) that no other invariant detects.
 
-// timestampsAreConsistent checks I4b: lastTransitionTime changes only with the condition's status, results appear only
-// at completion, and no timeout fires early.
+// timestampsAreConsistent checks invariant I4b: lastTransitionTime changes only with the condition's status, results appear only at completion, and
+// no timeout fires early.
 func timestampsAreConsistent(_ *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := taskRunUpdate(e)
@@ -38,7 +38,7 @@ func timestampsAreConsistent(_ *Facts, report report) Check {
 	}}
 }
 
-// completedRunPodStops checks I5b: at the end of the simulation, no completed run has a running pod.
+// completedRunPodStops checks invariant I5b: at the end of the simulation, no completed run has a running pod.
 func completedRunPodStops(f *Facts, report report) Check {
 	records := podRecords{}
 	return Check{
@@ -55,10 +55,9 @@ func completedRunPodStops(f *Facts, report report) Check {
 	}
 }
 
-// reconcilesAreBounded checks I6b: without faults, an attempt takes at most 20 reconciles, including resyncs. A polled
-// ResolutionRequest and a PipelineRun in a concurrency group each count as an attempt. A sidecar restart adds four, one
-// per watch event, and recording the final state of sidecars adds two. A prestarted pod adds four: for the scheduling
-// of its predecessor, its creation, its own scheduling, and its adoption or deletion.
+// reconcilesAreBounded checks invariant I6b: without faults, the controller reconciles at most 20 times per TaskRun attempt, including resyncs. Each
+// polled ResolutionRequest and each PipelineRun in a concurrency group gets the same budget. The budget grows by four per sidecar restart, by two for
+// recording the final state of sidecars, and by four per prestarted pod, to cover the extra watch events.
 func reconcilesAreBounded(f *Facts, report report) Check {
 	const each, forRestart, forFinalState, forWaitingPod = 20, 4, 2, 4
 	var finalStates, requests float64
@@ -94,7 +93,7 @@ func reconcilesAreBounded(f *Facts, report report) Check {
 	}
 }
 
-// attemptsOf counts the attempts of TaskRuns, and the PipelineRuns that are nested or in a group.
+// attemptsOf returns the number of TaskRun attempts plus the number of PipelineRuns that are nested or in a concurrency group.
 func attemptsOf(f *Facts) (n float64) {
 	for uid := range f.Runs {
 		n += float64(max(1, f.PodsCreated[uid]))
@@ -107,7 +106,7 @@ func attemptsOf(f *Facts) (n float64) {
 	return n
 }
 
-// reconciles returns the number of reconciles of all processes.
+// reconciles returns the number of reconciles of all controller processes.
 func reconciles(f *Facts) (total float64) {
 	for _, text := range f.Metrics {
 		total += sum(text, "controller_runtime_reconcile_total{")
@@ -126,22 +125,22 @@ func sum(text, prefix string) float64 {
 	return total
 }
 
-// An UnexpectedExit is the exit of a process that was not asked to stop.
+// An UnexpectedExit is the exit of a controller process that was not asked to stop.
 type UnexpectedExit struct {
 	Actor string
 	At    time.Time
 	Err   error
 }
 
-// noUnexpectedExit checks I9b: a process exits only on SIGTERM, after losing its Lease, or during startup. An API error
-// must never cause an exit.
+// noUnexpectedExit checks invariant I9b: a controller process exits only on SIGTERM, after losing its Lease, or during startup. An API error must
+// never cause an exit.
 func noUnexpectedExit(f *Facts, report report) Check {
 	type change struct {
 		at     time.Time
 		holder string
 	}
 	var holders []change
-	renewed := map[string]time.Time{} // when the last renewal of a process was sent
+	renewed := map[string]time.Time{} // when each controller process last sent a Lease renewal
 	begun := map[string]bool{}        // processes that have sent a list or watch
 	holderAt := func(at time.Time) (holder string) {
 		for _, c := range holders {
@@ -167,9 +166,8 @@ func noUnexpectedExit(f *Facts, report report) Check {
 		OnEnd: func() {
 			for _, q := range f.Exits {
 				pod, _, _ := strings.Cut(q.Actor, ".")
-				// The process measures the renew deadline from its first attempt, which the server may have delayed by
-				// several seconds. If an outage drops the last response, the deadline starts one retry period and one
-				// request earlier.
+				// A leader may exit somewhat less than RenewDeadline after its last recorded Lease renewal. Its timer starts at its first attempt,
+				// which the server may have delayed by seconds, or one retry period earlier if an outage dropped the last response.
 				if begun[q.Actor] && holderAt(q.At) == pod && q.At.Sub(renewed[q.Actor]) < f.RenewDeadline-f.RetryPeriod-time.Second {
 					report("%s exited unexpectedly while holding the Lease: %v", q.Actor, q.Err)
 				}
@@ -178,7 +176,7 @@ func noUnexpectedExit(f *Facts, report report) Check {
 	}
 }
 
-// retriesAreRateLimited checks I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
+// retriesAreRateLimited checks invariant I11b: a worker retries a rejected request at most once per second, averaged over 30 s.
 func retriesAreRateLimited(_ *Facts, report report) Check {
 	const window, most = 30 * time.Second, 30
 	type what struct {
@@ -188,7 +186,7 @@ func retriesAreRateLimited(_ *Facts, report report) Check {
 	refused := map[what][]time.Time{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		others := e.Verb == "list" || e.Verb == "watch" || e.Resource == "leases" || e.Resource == "events"
-		// Runs share a ServiceAccount. Each one's retries are counted when it creates its pod.
+		// Ignore lookups of a missing ServiceAccount, because many runs share it. Each run's retries are measured by its pod creations.
 		shared := e.Resource == "serviceaccounts" && e.Code == http.StatusNotFound
 		if !isController(e.Actor) || others || shared || e.Code < 400 {
 			return

@@ -12,10 +12,9 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// oldestStartsFirst checks I17b: the runs of a concurrency group start in creation order. It compares only runs of the
-// same kind that were created in different seconds, because watches of different kinds are unordered and a restart
-// loses sub-second order. It skips groups with a limit above 1, where runs that are admitted together start in any
-// order.
+// oldestStartsFirst checks invariant I17b: the runs of a concurrency group start in creation order. It compares only runs of the same kind that were
+// created in different seconds, because watches of different kinds are unordered and a restart loses sub-second order. It skips groups with a limit
+// above 1, where runs that are admitted together start in any order.
 func oldestStartsFirst(_ *Facts, report report) Check {
 	o := startOrder{newest: map[[2]string]start{}, settled: map[types.UID]bool{}, arrived: map[arrival]time.Time{}}
 	return Check{
@@ -34,7 +33,7 @@ func oldestStartsFirst(_ *Facts, report report) Check {
 type startOrder struct {
 	newest  map[[2]string]start   // the newest started run, by resource and group
 	settled map[types.UID]bool    // runs that have started, or left the queue because their labels were removed
-	arrived map[arrival]time.Time // when a watch first delivered a run intact
+	arrived map[arrival]time.Time // when each controller process first received an uncorrupted watch event for each run
 }
 
 type arrival struct {
@@ -68,15 +67,15 @@ func (o startOrder) see(e apiserver.Exchange, report report) {
 	}
 }
 
-// overtook reports whether first is newer than run, as far as its controller could know. The
-// server's clock can jump, and the event for a creation can be corrupt.
+// overtook reports whether a started run (first) jumped the queue: it has a later creationTimestamp than the other run, and also reached the
+// controller later. Both are required, because injected faults can skew the server's clock or corrupt a watch event.
 func (o startOrder) overtook(first start, run groupRun) bool {
 	known := o.arrived[arrival{first.actor, run.GetUID()}]
 	return first.GetCreationTimestamp().After(run.GetCreationTimestamp().Time) &&
 		!known.IsZero() && known.Before(o.arrived[arrival{first.actor, first.GetUID()}])
 }
 
-// ownTasksAreNotSuperseded checks I17c: a TaskRun is never cancelled in favour of another task of the same PipelineRun.
+// ownTasksAreNotSuperseded checks invariant I17c: a TaskRun is never cancelled in favour of another task of the same PipelineRun.
 func ownTasksAreNotSuperseded(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		_, after, ok := taskRunUpdate(e)

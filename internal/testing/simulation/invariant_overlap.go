@@ -10,11 +10,11 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// noOverlappingAttempts checks I1b: a retry gets no pod while the previous pod may still run. Unlike I1, it counts a
-// pod that is being deleted or stopped, because such a pod keeps running on an unreachable node.
+// noOverlappingAttempts checks invariant I1b: a retry gets no pod while the previous pod may still run. Unlike I1, it counts a pod that is being
+// deleted or stopped, because such a pod keeps running on an unreachable node.
 func noOverlappingAttempts(_ *Facts, report report) Check {
-	lastPod := map[types.UID]*apiserver.Object{} // by run; nil once the pod is gone
-	runOf := map[types.UID]types.UID{}           // by pod
+	lastPod := map[types.UID]*apiserver.Object{} // the latest pod of each run, by run UID; nil after the pod's deletion
+	runOf := map[types.UID]types.UID{}           // maps a pod's UID to its run's UID
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if run, ok := createdFor(e, "pods"); ok {
 			if earlier := lastPod[run]; earlier != nil && mayRunSteps(apiserver.As[corev1.Pod](earlier)) {
@@ -29,7 +29,7 @@ func noOverlappingAttempts(_ *Facts, report report) Check {
 	}}
 }
 
-// mayRunSteps reports whether a bound pod has neither completed its steps nor failed one.
+// mayRunSteps reports whether a pod is scheduled to a node, has unfinished steps and has no failed step.
 func mayRunSteps(pod *corev1.Pod) bool {
 	if pod.Spec.NodeName == "" || stepsEnded(pod) {
 		return false

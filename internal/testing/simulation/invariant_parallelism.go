@@ -25,8 +25,7 @@ func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) 
 	return inRun, inTask
 }
 
-// withinParallelism checks I27: a run or matrix never has more unfinished children than its limit. Only a creation can
-// raise that number.
+// withinParallelism checks invariant I27: a run or matrix never has more unfinished children than its limit. Only a creation can raise that number.
 func withinParallelism(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		p, c := f.controlledChild(e)
@@ -50,8 +49,8 @@ func withinParallelism(f *Facts, report report) Check {
 	}}
 }
 
-// noIdleSlot checks I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This
-// also verifies that a nested pipeline inherits no limit. I2 and I16 detect a task that never starts.
+// noIdleSlot checks invariant I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This also verifies that a
+// nested pipeline inherits no limit. Invariant I2 and I16 detect a task that never starts.
 func noIdleSlot(f *Facts, report report) Check {
 	const maxDelay = 2 * time.Second
 	below := func(n, limit int) bool { return limit == 0 || n < limit }
@@ -74,7 +73,7 @@ func noIdleSlot(f *Facts, report report) Check {
 	}}
 }
 
-// readyAt reports whether the predecessors of a task had ended by then.
+// readyAt reports whether all tasks that the given task depends on had ended by time t.
 func (p *PipelineRun) readyAt(task string, t time.Time) bool {
 	predecessors := predecessorsOf(specOf(p), task)
 	for _, other := range p.Children {
@@ -85,21 +84,21 @@ func (p *PipelineRun) readyAt(task string, t time.Time) bool {
 	return true
 }
 
-// overtook reports whether the child first started ahead of c, although c was ready and earlier in the pipeline.
+// overtook reports whether one child run (first) started ahead of another (c) that was also ready and comes earlier in the pipeline.
 func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
 	before := first.created.Add(-promptly)
 	if !f.recoveredBy(before) || c.created.Sub(first.created) < promptly || !p.readyAt(c.Task, before) {
 		return false
 	}
 	if first.Task == c.Task {
-		return c.Key.Name < first.Key.Name // the names end with a one-digit index
+		return c.Key.Name < first.Key.Name // matrix TaskRun names end in a one-digit index, so they sort in matrix order
 	}
 	_, position := p.task(c.Task)
 	_, positionOfFirst := p.task(first.Task)
 	return position < positionOfFirst && (c.Task != matrixTask || p.Expect.Controls.MatrixMaxParallel == 0)
 }
 
-// wholeMatrices checks I27c: a partly started matrix never counts as succeeded, and only fail fast stops it early.
+// wholeMatrices checks invariant I27c: a partly started matrix never counts as succeeded, and only fail-fast stops it early.
 func wholeMatrices(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if p, c := f.controlledChild(e); c != nil && e.Before == nil {
@@ -120,7 +119,7 @@ func wholeMatrices(f *Facts, report report) Check {
 	}}
 }
 
-// checkUseOfMatrix checks the matrix results and the matrix status that a new child receives as params.
+// checkUseOfMatrix checks that a new child run receives one result per matrix combination, and never the status Succeeded for a partly run matrix.
 func (f *Facts) checkUseOfMatrix(p *PipelineRun, c *Child, e apiserver.Exchange, report report) {
 	if all, matrix := statusesSeenBy(c, e); (all == succeeded || matrix == succeeded) && f.missingCombinations(p) > 0 && p.childCounts()[matrixTask] > 0 {
 		report("%s gets the statuses %s and %s although the matrix has only partly started", c.Key, all, matrix)
@@ -133,8 +132,7 @@ func (f *Facts) checkUseOfMatrix(p *PipelineRun, c *Child, e apiserver.Exchange,
 	}
 }
 
-// missingCombinations counts the combinations that neither have a child nor succeeded in the
-// source of a rerun.
+// missingCombinations counts the matrix combinations that have no child run. For a rerun, it omits those that can be reused from the original run.
 func (f *Facts) missingCombinations(p *PipelineRun) int {
 	source := types.NamespacedName{Namespace: p.Key.Namespace, Name: p.Last.GetAnnotations()[crds.AnnotationRerunOf]}
 	started := map[taskKey]bool{}
@@ -148,7 +146,7 @@ func (f *Facts) missingCombinations(p *PipelineRun) int {
 	return p.Expect.Runs[matrixTask] - len(started)
 }
 
-// reusable reports whether a rerun may keep the outcome of this child of its source.
+// reusable reports whether a rerun may reuse the outcome of c, a child of the original PipelineRun, instead of running it again.
 func (c *Child) reusable(rerun *PipelineRun) bool {
 	t, _ := rerun.task(c.Task)
 	return !c.failed || t.OnError == crds.PipelineTaskContinue && c.cancelled.IsZero()

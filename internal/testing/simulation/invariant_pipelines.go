@@ -14,7 +14,7 @@ import (
 
 // This file checks the PipelineRun part of each invariant. The TaskRun checks also cover the children of PipelineRuns.
 
-// pipelineRunsComplete checks part of I2: every PipelineRun completes soon after the faults stop.
+// pipelineRunsComplete checks part of invariant I2: every PipelineRun completes soon after the faults stop.
 func pipelineRunsComplete(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
@@ -43,8 +43,8 @@ func pipelineRunsComplete(f *Facts, report report) Check {
 	}}
 }
 
-// tasksRunOnceInOrder checks part of I3: a task gets one child run, or one per matrix combination, and only after its
-// predecessors have completed.
+// tasksRunOnceInOrder checks part of invariant I3: a task gets one child run, or one per matrix combination, and only after its predecessors have
+// completed.
 func tasksRunOnceInOrder(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if !isRunResource(e.Resource) || !e.Committed() || e.Before != nil {
@@ -98,7 +98,7 @@ func predecessorsOf(spec crds.PipelineSpec, task string) (names []string) {
 	return names
 }
 
-// pipelineRunUpdate returns the old and new object if the exchange is a controller update of a PipelineRun.
+// pipelineRunUpdate returns the old and new object if the API call is a controller update of a PipelineRun.
 func pipelineRunUpdate(e apiserver.Exchange) (before, after *crds.PipelineRun, ok bool) {
 	if e.Resource != "pipelineruns" || !isController(e.Actor) || !e.Committed() || e.Before == nil || e.After == nil {
 		return nil, nil, false
@@ -106,7 +106,7 @@ func pipelineRunUpdate(e apiserver.Exchange) (before, after *crds.PipelineRun, o
 	return apiserver.As[crds.PipelineRun](e.Before), apiserver.As[crds.PipelineRun](e.After), true
 }
 
-// pipelineRunStatusMonotonic checks part of I4: the status of a PipelineRun never regresses.
+// pipelineRunStatusMonotonic checks part of invariant I4: the status of a PipelineRun never regresses.
 func pipelineRunStatusMonotonic(_ *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := pipelineRunUpdate(e)
@@ -134,8 +134,8 @@ func pipelineRunStatusMonotonic(_ *Facts, report report) Check {
 	}}
 }
 
-// pipelineRunCompletesLast checks part of I5: a PipelineRun completes only after its children have completed or been
-// cancelled, and gets no writes afterwards.
+// pipelineRunCompletesLast checks part of invariant I5: a PipelineRun completes only after its children have completed or been cancelled, and gets no
+// writes afterwards.
 func pipelineRunCompletesLast(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := pipelineRunUpdate(e)
@@ -154,14 +154,14 @@ func pipelineRunCompletesLast(f *Facts, report report) Check {
 	}}
 }
 
-// finallyTimesOut checks I30: timeouts.finally expires on time. It counts from the first attempt to create a finally
-// task, because a quota may reject every attempt.
+// finallyTimesOut checks invariant I30: timeouts.finally expires on time. It counts from the first attempt to create a finally task, because a quota
+// may reject every attempt.
 func finallyTimesOut(f *Facts, report report) Check {
-	const slack = 3 * promptly // for timestamps in whole seconds, and the cancellation of the children
+	const slack = 3 * promptly // allows for one-second timestamp precision and for the time to cancel the child runs
 	return Check{OnEnd: func() {
 		for _, p := range f.PipelineRuns {
 			limits := apiserver.As[crds.PipelineRun](p.Last).Spec.Timeouts
-			if limits == nil || limits.Finally == nil || limits.Finally.Duration == 0 || p.Completed.IsZero() { // I2 reports a run that never completes
+			if limits == nil || limits.Finally == nil || limits.Finally.Duration == 0 || p.Completed.IsZero() { // unfinished runs are checked elsewhere
 				continue
 			}
 			if start := p.finallyStart(); !start.IsZero() && f.recoveredBy(start) && p.Completed.Sub(start) > limits.Finally.Duration+slack {
@@ -183,8 +183,8 @@ func (f *Facts) stopping(uid types.UID) bool {
 	return apiserver.As[crds.TaskRun](last).IsCancelled() || last.GetDeletionTimestamp() != nil
 }
 
-// samePipelineRunOutcomes checks part of I16: childReferences lists every child that the controller could have
-// observed, and an undisturbed PipelineRun has the same outcome as without faults.
+// samePipelineRunOutcomes checks part of invariant I16: childReferences lists every child run that the controller could have observed, and a
+// PipelineRun has its expected outcome unless a fault or user action legitimately changed it.
 func samePipelineRunOutcomes(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
@@ -207,7 +207,7 @@ func (p *PipelineRun) compare(last *crds.PipelineRun, report report) {
 	if c := last.Succeeded(); c.Reason != p.Expect.Reason {
 		report("completed with %s (%s), want %s as without faults", c.Reason, c.Message, p.Expect.Reason)
 	}
-	late := p.Expect.Reason == string(crds.PipelineRunReasonTimedOut) // the timeout may precede the first task
+	late := p.Expect.Reason == string(crds.PipelineRunReasonTimedOut) // the run may time out before its first task starts
 	if got, want := fmt.Sprint(p.childCounts()), fmt.Sprint(p.expected()); got != want && !p.Expect.Partial && !(late && len(p.Children) == 0) {
 		report("has the child counts %s, want %s as without faults", got, want)
 	}

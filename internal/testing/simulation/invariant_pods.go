@@ -19,7 +19,7 @@ type podRecord struct {
 	owned       bool            // the run is still the pod's controller owner
 	live        bool            // steps are unfinished, and the pod is not being deleted or stopped
 	started     bool            // the kubelet has reported the start of the first step
-	deliveredTo map[string]bool // processes whose watch has delivered the start of the first step
+	deliveredTo map[string]bool // controller processes that received a watch event showing that the first step started
 	inStatus    bool            // the run's status records the start of a step
 }
 
@@ -76,7 +76,7 @@ func (p podRecords) seeEvent(e apiserver.Event) {
 	}
 }
 
-// knownTo reports whether a process can know that the pod's first step has started.
+// knownTo reports whether a controller process can know that the pod's first step has started.
 func (l *podRecord) knownTo(actor string) bool {
 	return l.started && (l.deliveredTo[actor] || l.inStatus)
 }
@@ -100,8 +100,7 @@ func stepsEnded(pod *corev1.Pod) bool {
 	return ended > 0 && ended == len(pod.Spec.Containers)
 }
 
-// firstStepRan reports whether the first step has started. A container that was terminated without starting does not
-// count.
+// firstStepRan reports whether the first step has started. A container that was terminated without starting does not count.
 func firstStepRan(pod *corev1.Pod) bool {
 	for _, s := range pod.Status.ContainerStatuses {
 		if s.Name == pod.Spec.Containers[0].Name {
@@ -126,8 +125,8 @@ func (p podRecords) of(run types.UID) []*podRecord {
 	return all
 }
 
-// createdFor reports whether the exchange is a create of this resource by the controller, and returns the owning run.
-// Adopting a prestarted pod counts as a create, so adoptions must satisfy the same invariants.
+// createdFor reports whether the controller created an object of this resource in the API call, and returns the UID of the owning run. A TaskRun's
+// adoption of a prestarted pod also counts as a creation, so that the same invariants apply.
 func createdFor(e apiserver.Exchange, resource string) (run types.UID, ok bool) {
 	if e.Resource != resource || !e.Committed() || e.Before != nil && !isAdoption(e) || !isController(e.Actor) || isWaiting(e.After) {
 		return "", false
@@ -163,8 +162,7 @@ func podName(run string, attempt int) string {
 	return fmt.Sprint(run, "-pod-retry", attempt)
 }
 
-// atMostOneLivePod checks I1: a TaskRun has at most one live pod across all attempts, and never names another run's
-// pod.
+// atMostOneLivePod checks invariant I1: a TaskRun has at most one live pod across all attempts, and never names another run's pod.
 func atMostOneLivePod(_ *Facts, report report) Check {
 	records := podRecords{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -192,8 +190,8 @@ func atMostOneLivePod(_ *Facts, report report) Check {
 	}}
 }
 
-// startedPodNotRecreated checks part of I3: a pod whose first step has started is never recreated. It applies only if a
-// watch event or the run's status showed that start to the controller. See docs/contribute/decisions.md.
+// startedPodNotRecreated checks part of invariant I3: a pod whose first step has started is never recreated. It applies only if a watch event or the
+// run's status showed that start to the controller. See docs/contribute/decisions.md.
 func startedPodNotRecreated(f *Facts, report report) Check {
 	records := podRecords{}
 	return Check{
@@ -204,7 +202,7 @@ func startedPodNotRecreated(f *Facts, report report) Check {
 				}
 				for _, earlier := range records.of(run) {
 					if earlier.key != e.Key {
-						continue // the pod of another attempt
+						continue // this pod belongs to a different attempt of the run
 					}
 					if earlier.knownTo(e.Actor) {
 						report("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",

@@ -15,13 +15,13 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// noEarlyStep checks part of I21: a prestarted pod runs no step before it is adopted and its predecessors have
-// completed. It observes the actual start of commands instead of the pod status.
+// noEarlyStep checks part of invariant I21: a prestarted pod runs no step before it is adopted and its predecessors have completed. It observes the
+// actual start of commands instead of the pod status.
 func noEarlyStep(f *Facts, report report) Check {
 	return Check{OnStep: func(s kubelet.StepStart) {
 		pod := f.prestarted[s.UID]
 		if pod == nil {
-			return // not prestarted; I3 checks the order of normal pods
+			return // not prestarted; invariant I3 checks the order of normal pods
 		}
 		parent := f.PipelineRuns[pod.parent]
 		if parent == nil || parent.Children[pod.taskRun] == nil {
@@ -37,8 +37,8 @@ func noEarlyStep(f *Facts, report report) Check {
 	}}
 }
 
-// noEarlyDeadline is part of I21. A kubelet counts activeDeadlineSeconds from the start of the
-// pod, so an adopted pod's deadline must allow for the time that the pod waited.
+// noEarlyDeadline checks part of invariant I21: a prestarted pod's activeDeadlineSeconds must include the time that the pod waited for its TaskRun,
+// because the kubelet counts from the start of the pod.
 func noEarlyDeadline(f *Facts, report report) Check {
 	bound := map[types.UID]time.Time{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -64,8 +64,8 @@ func noEarlyDeadline(f *Facts, report report) Check {
 	}}
 }
 
-// sameValues checks I22: a step of a prestarted pod gets the same arguments and environment as in a normal pod. It also
-// checks the normal pods of opted-in runs, which validates the expected values.
+// sameValues checks invariant I22: a step gets the same arguments and environment in a prestarted pod as in a normal pod. To confirm that the
+// expected values are right, it also checks the normal pods of runs that enable prestart.
 func sameValues(f *Facts, report report) Check {
 	records := podRecords{}
 	return Check{OnExchange: records.see, OnStep: func(s kubelet.StepStart) {
@@ -103,7 +103,7 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 		return nil, nil, false
 	}
 	_, retry, _ := strings.Cut(s.Pod.Name, "-pod-retry")
-	attempt, _ := strconv.Atoi(retry) // 0 for the first pod
+	attempt, _ := strconv.Atoi(retry) // the first attempt's pod name has no retry suffix, which gives 0
 	pairs := []string{"$(context.task.retry-count)", strconv.Itoa(attempt), "$(context.taskRun.uid)", string(run.UID)}
 	for _, p := range run.Spec.Params {
 		pairs = append(pairs, "$(params."+p.Name+")", p.Value.StringVal)
@@ -120,8 +120,8 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 	return append(kubelet.Expand(args, env), strings.Fields(substitute(step.Script))...), env, true
 }
 
-// noRepeatedStep checks I23: a step of a prestarted pod runs once. I3 covers the case in which an actor other than the
-// controller deleted the earlier pod.
+// noRepeatedStep checks invariant I23: a step of a prestarted pod runs once. Invariant I3 covers the case in which an actor other than the controller
+// deleted the earlier pod.
 func noRepeatedStep(f *Facts, report report) Check {
 	type stepKey struct {
 		run            types.UID
@@ -151,8 +151,8 @@ func noRepeatedStep(f *Facts, report report) Check {
 	}
 }
 
-// noLeakedPod checks I24: no unadopted prestarted pod remains at the end. It ignores pods with damaged labels or owner
-// references, which the controller cannot recognize.
+// noLeakedPod checks invariant I24: no unadopted prestarted pod remains at the end. It ignores pods with damaged labels or owner references, which
+// the controller cannot recognize.
 func noLeakedPod(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, pod := range f.waitingPods() {
@@ -163,11 +163,11 @@ func noLeakedPod(f *Facts, report report) Check {
 	}}
 }
 
-// waitingPodsGiveWay is I25: once the faults have stopped, a TaskRun's pod promptly gets the quota
-// or the room on a node that a waiting pod holds. Each namespace has its own quota or node.
+// waitingPodsGiveWay checks invariant I25: once faults have stopped, an idle prestarted pod must promptly free its quota or node capacity when a
+// TaskRun's pod needs it. Each namespace has its own quota or node.
 func waitingPodsGiveWay(f *Facts, report report) Check {
 	const maxDelay = 20 * time.Second
-	blocked := map[string]apiserver.Exchange{} // by namespace: the first rejection since a TaskRun's pod got a node
+	blocked := map[string]apiserver.Exchange{} // by namespace: the API call that first showed a TaskRun's pod lacking quota or a node
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		for ns, first := range blocked {
 			if e.At.Sub(first.At) > maxDelay {
@@ -188,7 +188,7 @@ func waitingPodsGiveWay(f *Facts, report report) Check {
 	}}
 }
 
-// isBlocked reports whether the exchange denies a TaskRun's pod its quota or a node.
+// isBlocked reports whether the API call shows that a TaskRun's pod exceeds a quota or is unschedulable.
 func (f *Facts) isBlocked(e apiserver.Exchange) bool {
 	if e.Committed() {
 		return e.After != nil && !isWaiting(e.After) && slices.ContainsFunc(apiserver.As[corev1.Pod](e.After).Status.Conditions,

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// prestartTraces are traces of a PipelineRun whose second task, b, has a waiting pod.
+// prestartTraces holds test cases, by invariant ID, for a PipelineRun whose second task, b, has a pod created ahead of its TaskRun.
 var prestartTraces = map[string][]tracePair{
 	"I1": {{
 		func(l *fixture) { l.prestarted("a ends", "b", "adopt") },
@@ -78,7 +78,7 @@ func (l *fixture) prestarted(events ...string) {
 	l.then(events...)
 }
 
-// then applies the events that concern the prestarted pod, and passes all others to fixture.pipeline.
+// then runs the named test steps in order. It handles those for the prestarted pod itself, and passes the others to fixture.pipeline.
 func (l *fixture) then(events ...string) {
 	l.Helper()
 	controller := l.server.Actor(leader)
@@ -145,7 +145,7 @@ func (l *fixture) discard(withVersion bool) {
 	l.must(l.server.Actor(leader).Delete("pods", podOfB, options))
 }
 
-// step starts the command of b with an argument and the variable LATE.
+// step simulates the start of task b's step, with the given argument and the given value of the environment variable LATE.
 func (l *fixture) step(argument, variable string) {
 	pod, _ := l.server.Object("pods", podOfB)
 	l.check.OnStep(kubelet.StepStart{

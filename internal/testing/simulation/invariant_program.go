@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// noWritesWhenIdle checks I6: an idle controller writes nothing except Lease renewals and delayed Events.
+// noWritesWhenIdle checks invariant I6: an idle controller writes nothing except Lease renewals and delayed Events.
 func noWritesWhenIdle(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if !f.QuietStart.IsZero() && isController(e.Actor) && work(e.Request) {
@@ -20,7 +20,7 @@ func noWritesWhenIdle(f *Facts, report report) Check {
 	}}
 }
 
-// cachesConverge checks I7 through the metrics: in the end, the caches match the server and the queues are empty.
+// cachesConverge checks invariant I7 through the metrics: in the end, the caches match the server and the queues are empty.
 func cachesConverge(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
@@ -75,7 +75,7 @@ func queues() map[string]string {
 	return map[string]string{"taskrun": "taskruns", "pipelinerun": "pipelineruns"}
 }
 
-// writesAreGuarded checks I8: only the leader writes, and it uses UID or resourceVersion preconditions.
+// writesAreGuarded checks invariant I8: only the leader writes, and it uses UID or resourceVersion preconditions.
 func writesAreGuarded(f *Facts, report report) Check {
 	lease := leaseLog{sent: map[string]time.Time{}}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -100,7 +100,7 @@ func missingPrecondition(e apiserver.Exchange) string {
 	case e.Resource == "pods" && e.UID == "":
 		return "UID"
 	case e.Verb == "delete" && isWaiting(e.Before) && e.ResourceVersion == "":
-		return "resourceVersion" // an adoption keeps the UID
+		return "resourceVersion" // a UID precondition is not enough, because a pod keeps its UID when a TaskRun adopts it
 	default:
 		return ""
 	}
@@ -108,7 +108,7 @@ func missingPrecondition(e apiserver.Exchange) string {
 
 // leaseLog tracks the holder and the renewals of the leader Lease.
 type leaseLog struct {
-	sent   map[string]time.Time // by actor: when its last renewal was sent
+	sent   map[string]time.Time // when each controller process last sent a Lease renewal
 	holder string
 	since  time.Time
 }
@@ -126,7 +126,7 @@ func (l *leaseLog) see(e apiserver.Exchange) {
 	}
 }
 
-// check reports a write that a process sent when it could no longer assume that it was the leader.
+// check reports a write that a controller process sent when it could no longer assume that it was the leader.
 func (l *leaseLog) check(e apiserver.Exchange, maxDelay time.Duration, report report) {
 	last, ok := l.sent[e.Actor]
 	if !ok {
@@ -139,7 +139,7 @@ func (l *leaseLog) check(e apiserver.Exchange, maxDelay time.Duration, report re
 	}
 }
 
-// shutdownIsClean checks I9: a process stops within 30 s and leaks no goroutines.
+// shutdownIsClean checks invariant I9: a controller process stops within 30 s and leaks no goroutines.
 func shutdownIsClean(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		if f.Leaks != "" {
@@ -153,8 +153,8 @@ func shutdownIsClean(f *Facts, report report) Check {
 	}}
 }
 
-// backsOff checks I11: rejected lists and watches are retried at most once per second, averaged over 30 s, and
-// connection attempts are limited similarly. Each run backs off separately, so lists are counted per label selector.
+// backsOff checks invariant I11: rejected lists and watches are retried at most once per second, averaged over 30 s, and connection attempts are
+// limited similarly. Each run backs off separately, so lists are counted per label selector.
 func backsOff(f *Facts, report report) Check {
 	const window = 30 * time.Second
 	type who struct{ actor, resource, selector string }
@@ -174,7 +174,7 @@ func backsOff(f *Facts, report report) Check {
 			}
 		},
 		OnEnd: func() {
-			const resources = 7 // one each for the Lease, Events and worker writes, and four for all informers together
+			const resources = 7 // independent retry loops allowed per replica: Lease, Events, worker writes, and four for informers
 			for _, o := range f.Outages {
 				if o.To.IsZero() {
 					continue
@@ -189,8 +189,8 @@ func backsOff(f *Facts, report report) Check {
 
 var secret = regexp.MustCompile(canary)
 
-// secretsAreNotDisclosed checks I12: the canary value never appears in Events, conditions, labels, logs or metrics. It
-// may appear in a run's spec, resolved spec and results.
+// secretsAreNotDisclosed checks invariant I12: a test secret never appears in Events, conditions, labels, logs or metrics. It may appear in a run's
+// spec, resolved spec and results.
 func secretsAreNotDisclosed(f *Facts, report report) Check {
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {

@@ -14,8 +14,8 @@ import (
 // A taskKey identifies a task, or one combination of its matrix.
 type taskKey struct{ task, params string }
 
-// reusedOnce checks I19: a rerun keeps the original run's PVC, and repeats a succeeded task only if its status reports
-// that.
+// reusedOnce checks invariant I19: a rerun reuses the original run's PVC, and does not repeat a task that already succeeded unless the rerun's status
+// says that the task is repeated.
 func reusedOnce(f *Facts, report report) Check {
 	done := map[types.UID]map[taskKey]bool{} // by rerun: the tasks that had succeeded in the original run
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -52,8 +52,7 @@ func announces(p *PipelineRun, task string) bool {
 	return slices.Contains(repeats, repeat{task})
 }
 
-// succeededWork returns the tasks that a PipelineRun completed successfully or reused, even if their TaskRuns are
-// deleted.
+// succeededWork returns the tasks that a PipelineRun completed successfully or reused, even if their TaskRuns are deleted.
 func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[taskKey]bool) map[taskKey]bool {
 	all := map[taskKey]bool{}
 	for uid, p := range f.PipelineRuns {
@@ -71,7 +70,7 @@ func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[t
 	return all
 }
 
-// hasSucceededWork reports whether a TaskRun, or any in a nested PipelineRun, has succeeded.
+// hasSucceededWork reports whether uid identifies a succeeded TaskRun, or a nested PipelineRun that contains one.
 func (f *Facts) hasSucceededWork(uid types.UID) bool {
 	p := f.PipelineRuns[uid]
 	if run := f.customRuns[uid]; run != nil {

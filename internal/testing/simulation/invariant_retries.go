@@ -21,8 +21,8 @@ func (f *Facts) retryPolicyOf(uid types.UID) (RetryPolicy, bool) {
 	return RetryPolicy{}, false
 }
 
-// causesOf returns what a retry policy can list to match a failed attempt: its reason, and the exit
-// code of its failed step. PodEvicted stands for every disruption.
+// causesOf returns the retry policy entries that would match a failed attempt: its reason and the exit code of its failed step. PodEvicted also
+// matches pod deletion, node shutdown and node reboot.
 func causesOf(attempt crds.TaskRunStatus) []string {
 	c, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 	causes := []string{c.Reason}
@@ -41,8 +41,7 @@ func causesOf(attempt crds.TaskRunStatus) []string {
 	return causes
 }
 
-// retriedAttempt returns the failed attempt that a write moves to retriesStatus, or first keeps in
-// the status for a backoff.
+// retriedAttempt returns the failed attempt if the status update schedules a retry, either by appending to retriesStatus or by starting a backoff.
 func retriedAttempt(before, after *crds.TaskRun) (crds.TaskRunStatus, bool) {
 	if n := len(before.Status.RetriesStatus); len(after.Status.RetriesStatus) > n {
 		return after.Status.RetriesStatus[n], true
@@ -67,7 +66,7 @@ func holdsAttempt(run *crds.TaskRun) bool {
 	return held
 }
 
-// retriesListedCauses checks I28: a failed attempt is retried if and only if the retry policy lists its cause.
+// retriesListedCauses checks invariant I28: a failed attempt is retried if and only if the retry policy lists its cause.
 func retriesListedCauses(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := taskRunUpdate(e)
@@ -100,8 +99,7 @@ type backoff struct {
 	shown     string    // the pod name and start time that the status must show during the backoff
 }
 
-// retriesAfterBackoff checks I28b: a retry starts when its backoff ends. Timestamps have whole seconds, so a retry may
-// be a second early.
+// retriesAfterBackoff checks invariant I28b: a retry starts when its backoff ends. Timestamps have whole seconds, so a retry may be a second early.
 func retriesAfterBackoff(f *Facts, report report) Check {
 	waits := map[types.UID]*backoff{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -153,7 +151,7 @@ func (f *Facts) checkStartOfRetry(e apiserver.Exchange, run *Run, due time.Time,
 // backoffPrecision allows for timestamps in whole seconds, and for the latency of a write.
 const backoffPrecision = 1500 * time.Millisecond
 
-// check requires a waiting run to report the wait, to keep its timeout, and to be cancellable.
+// check verifies that a TaskRun in retry backoff has the reason ToBeRetried, keeps its pod name and start time, and stops promptly if cancelled.
 func (b *backoff) check(f *Facts, e apiserver.Exchange, run *crds.TaskRun, report report) {
 	if run.IsCancelled() && b.cancelled.IsZero() {
 		b.cancelled = e.At

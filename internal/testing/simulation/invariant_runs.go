@@ -16,7 +16,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// taskRunsComplete checks part of I2: every TaskRun completes soon after the faults stop.
+// taskRunsComplete checks part of invariant I2: every TaskRun completes soon after the faults stop.
 func taskRunsComplete(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for _, run := range f.Runs {
@@ -43,7 +43,7 @@ func condition(o *apiserver.Object) string {
 	return fmt.Sprintf("Succeeded %s %s: %s", c.Status, c.Reason, c.Message)
 }
 
-// taskRunUpdate returns the old and new object if the exchange is a controller update of a TaskRun.
+// taskRunUpdate returns the old and new object if the API call is a controller update of a TaskRun.
 func taskRunUpdate(e apiserver.Exchange) (before, after *crds.TaskRun, ok bool) {
 	if e.Resource != "taskruns" || !isController(e.Actor) || !e.Committed() || e.Before == nil || e.After == nil {
 		return nil, nil, false
@@ -51,7 +51,7 @@ func taskRunUpdate(e apiserver.Exchange) (before, after *crds.TaskRun, ok bool) 
 	return apiserver.As[crds.TaskRun](e.Before), apiserver.As[crds.TaskRun](e.After), true
 }
 
-// taskRunStatusMonotonic checks part of I4: the status of a TaskRun never regresses.
+// taskRunStatusMonotonic checks part of invariant I4: the status of a TaskRun never regresses.
 func taskRunStatusMonotonic(_ *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := taskRunUpdate(e)
@@ -76,7 +76,7 @@ func taskRunStatusMonotonic(_ *Facts, report report) Check {
 	}}
 }
 
-// checkAttempts checks how a status update changes the current attempt and retriesStatus.
+// checkAttempts checks that a status update only appends to retriesStatus, one failed attempt at a time, and never exceeds spec.retries.
 func checkAttempts(before, after *crds.TaskRun, report report) {
 	old, now := before.Status.RetriesStatus, after.Status.RetriesStatus
 	if len(now) < len(old) || len(old) > 0 && text(old) != text(now[:len(old)]) {
@@ -141,8 +141,7 @@ func text(v any) string {
 	return string(raw)
 }
 
-// onlySidecarsStopped recognizes the one write that a completed TaskRun may get: the
-// final state of sidecars that had not terminated.
+// onlySidecarsStopped reports whether a status update only records that sidecars terminated. No other update of a completed TaskRun is allowed.
 func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
 	if len(before.Sidecars) != len(after.Sidecars) {
 		return false
@@ -157,10 +156,10 @@ func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
 	return stopped && reflect.DeepEqual(before, after)
 }
 
-// completedTaskRunIsFinal checks part of I5: a completed TaskRun gets no writes, pods or PVCs. A create is a violation
-// only if its sender had already observed the completion.
+// completedTaskRunIsFinal checks part of invariant I5: a completed TaskRun gets no writes, pods or PVCs. A create is a violation only if its sender
+// had already observed the completion.
 func completedTaskRunIsFinal(_ *Facts, report report) Check {
-	ended := map[types.UID]map[string]time.Time{} // when each process learned of the completion, by run
+	ended := map[types.UID]map[string]time.Time{} // when each controller process learned of the completion, by run
 	know := func(run types.UID, actor string, since time.Time) {
 		if ended[run] == nil {
 			ended[run] = map[string]time.Time{}
@@ -195,7 +194,7 @@ func completedTaskRunIsFinal(_ *Facts, report report) Check {
 	}
 }
 
-// sameTaskRunOutcomes checks part of I16: a TaskRun without disturbances has the same outcome as without faults.
+// sameTaskRunOutcomes checks part of invariant I16: a TaskRun has its expected outcome unless a fault or user action legitimately changed it.
 func sameTaskRunOutcomes(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for uid, run := range f.Runs {

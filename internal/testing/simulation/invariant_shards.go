@@ -11,8 +11,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// ShardedInvariants returns the invariants for sharded replicas, which have no leader and each cache only their own
-// namespaces.
+// ShardedInvariants returns the invariants for sharded replicas, which have no leader and each cache only their own namespaces.
 func ShardedInvariants() []Invariant {
 	alone := []string{"I7", "I8", "I9b"}
 	all := slices.DeleteFunc(Invariants(), func(i Invariant) bool { return slices.Contains(alone, i.ID) })
@@ -22,8 +21,8 @@ func ShardedInvariants() []Invariant {
 	)
 }
 
-// shardCachesConverge checks I7s through the metrics: the object counts of all shards add up to the server's, and at
-// least one cache has the latest resourceVersion. A replica without a shard has no caches or queues.
+// shardCachesConverge checks invariant I7s through the metrics: the object counts of all shards add up to the server's, and at least one cache has
+// the latest resourceVersion. A replica without a shard has no caches or queues.
 func shardCachesConverge(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
@@ -62,7 +61,7 @@ func cachedObjects(metrics, resource string) (count float64) {
 	return count
 }
 
-// eachShardCachesAllNodes checks the cache of every replica that watches pods. Nodes belong to no shard.
+// eachShardCachesAllNodes checks that every replica that watches pods also caches every Node, because Nodes are not sharded.
 func eachShardCachesAllNodes(f *Facts, report report) {
 	for pod, metrics := range f.Metrics {
 		if metric(metrics, `informer_store_objects{resource="pods",tier="plain"}`) < 0 {
@@ -127,8 +126,8 @@ func (l *assignmentLog) allows(e apiserver.Exchange, maxDelay time.Duration) boo
 	})
 }
 
-// shardsWriteOwnNamespaces checks I8s: a shard writes only to its own namespaces. It hashes namespaces with the
-// Kubernetes library instead of the controller's code.
+// shardsWriteOwnNamespaces checks invariant I8s: a shard writes only to its own namespaces. It hashes namespaces with the Kubernetes library instead
+// of the controller's code.
 func shardsWriteOwnNamespaces(f *Facts, report report) Check {
 	var claimed assignmentLog
 	return Check{OnExchange: func(e apiserver.Exchange) {

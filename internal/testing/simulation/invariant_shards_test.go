@@ -14,7 +14,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-func TestWriteOutsideOwnShardIsAViolation(t *testing.T) {
+func TestInvariantDetectsWriteToAnotherShardsNamespace(t *testing.T) {
 	const first, second = "0x0000000000000000-0x8000000000000000", "0x8000000000000000-0x10000000000000000"
 	mine, others := first, second
 	if !(&assignment{text: first}).holds("blue") {
@@ -62,7 +62,7 @@ func TestWriteOutsideOwnShardIsAViolation(t *testing.T) {
 	}
 }
 
-func TestShardCachesMustAddUpToServerState(t *testing.T) {
+func TestInvariantRequiresShardCacheSizesToSumToServerObjectCount(t *testing.T) {
 	const (
 		one   = "informer_store_objects{resource=\"pods\",tier=\"plain\"} 1\ninformer_store_resource_version{resource=\"pods\"} 5\n"
 		two   = "informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\ninformer_store_resource_version{resource=\"pods\"} 9\n"

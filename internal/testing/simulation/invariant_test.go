@@ -16,7 +16,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A fixture applies a scripted trace to a model API server and feeds the exchanges to one invariant.
+// A fixture tests one invariant: it makes scripted calls to a fake API server and collects the violations that the invariant reports.
 type fixture struct {
 	*testing.T
 
@@ -26,8 +26,8 @@ type fixture struct {
 	found        []string
 	dropResponse bool              // the client does not receive the response
 	sent         time.Duration     // how long ago the request was sent
-	later        time.Duration     // is added to the time of each exchange
-	rerun        *apiserver.Object // if set, it owns new children
+	later        time.Duration     // offset added to the timestamp of each API call
+	rerun        *apiserver.Object // if set, this PipelineRun owns the child runs that the fixture creates
 }
 
 const leader = "millrace-0.1"
@@ -85,7 +85,7 @@ func (l *fixture) pod(name string, of *apiserver.Object) {
 	l.must(l.server.Actor(leader).Create("pods", podFor(name, of)))
 }
 
-// retriesDeletedPod creates the second attempt's pod while the first is terminating in this phase.
+// retriesDeletedPod creates the pod of a retry while the first attempt's pod, which has the given phase, is still terminating.
 func (l *fixture) retriesDeletedPod(phase string) {
 	l.Helper()
 	run := l.run()
@@ -165,10 +165,10 @@ func (l *fixture) succeeds() {
 		`"status":"True","reason":"Succeeded"}]}`)
 }
 
-// A tracePair is a valid trace and a similar trace that violates an invariant.
+// A tracePair holds two similar sequences of API calls: one satisfies an invariant and the other violates it.
 type tracePair struct{ valid, violating func(*fixture) }
 
-// taskRunTraces holds the trace pairs for TaskRuns, by invariant ID.
+// taskRunTraces holds valid and violating sequences of API calls for TaskRuns, by invariant ID.
 var taskRunTraces = map[string][]tracePair{
 	"I1b": {{
 		func(l *fixture) { l.retriesDeletedPod("Failed") },
@@ -244,7 +244,7 @@ var taskRunTraces = map[string][]tracePair{
 		},
 	}, {
 		func(l *fixture) { l.run(); l.status(firstAttempt); l.status(secondAttempt) },
-		// The exit code of a terminated step changes when the attempt moves to retriesStatus.
+		// A terminated step's exit code must not change when its attempt moves to retriesStatus.
 		func(l *fixture) {
 			l.run()
 			l.status(firstAttempt)
@@ -252,7 +252,7 @@ var taskRunTraces = map[string][]tracePair{
 		},
 	}, {
 		func(l *fixture) { l.run(); l.status(secondAttempt) },
-		func(l *fixture) { l.run(); l.status(secondAttempt); l.status(thirdAttempt) }, // spec.retries is 1
+		func(l *fixture) { l.run(); l.status(secondAttempt); l.status(thirdAttempt) }, // a third attempt exceeds spec.retries, which is 1
 	}, {
 		func(l *fixture) { l.run(); l.status(`{"taskSpec":{"steps":[{"image":"a"}]}}`); l.succeeds() },
 		func(l *fixture) {
@@ -385,9 +385,9 @@ var taskRunTraces = map[string][]tracePair{
 		},
 	}, {
 		func(l *fixture) { l.run(); l.succeeds() },
-		func(l *fixture) { l.run(); l.status(secondAttempt); l.succeeds() }, // without faults, the run needs no retry
+		func(l *fixture) { l.run(); l.status(secondAttempt); l.succeeds() }, // a violation, because no fault explains the retry
 	}, {
-		// Damage to a deleted run's pod excuses the failure of a recreated run that is waiting for the pod's name.
+		// A recreated run may fail if a fault affected the deleted run's pod, because the new run needs the same pod name.
 		func(l *fixture) {
 			l.recreateAndFail(func(first, _ types.UID) { l.facts.disturbNext(aRun, first, "pod loses its owner") })
 		},
@@ -397,7 +397,7 @@ var taskRunTraces = map[string][]tracePair{
 	}},
 }
 
-// recreateAndFail deletes and recreates the run, calls then with both UIDs, and fails the new run.
+// recreateAndFail deletes and recreates the run, passes the old and new UIDs to the callback, and then fails the new run.
 func (l *fixture) recreateAndFail(then func(first, now types.UID)) {
 	l.Helper()
 	first := l.run()
@@ -464,7 +464,7 @@ func (l *fixture) rejectedWatches(n int) {
 	}
 }
 
-func TestEachInvariantDetectsAViolatingTrace(t *testing.T) {
+func TestEachInvariantAcceptsValidAndRejectsViolatingAPICalls(t *testing.T) {
 	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // some invariants are tested by mutating the controller
 	if err != nil {
 		t.Fatal(err)
@@ -507,7 +507,7 @@ func TestWriteAfterLosingLeaseIsAViolation(t *testing.T) {
 		After: l.must(l.server.Actor("user").Patch("taskruns", "", aRun, `{"metadata":{"labels":{"x":"y"}}}`)),
 	}
 	l.check.OnExchange(late)
-	if len(l.found) != 2 { // one for the expired renewal, one for the new holder
+	if len(l.found) != 2 { // two violations: the writer's Lease had expired, and another replica held it
 		t.Errorf("got violations %q, want 2", l.found)
 	}
 }

@@ -9,8 +9,7 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// withholder implements Plan.MissedEvent. It stalls one watch at the chosen event, and delivers later events once the
-// watch resumes.
+// withholder implements Plan.MissedEvent. It stalls one watch at the chosen event, and delivers later events once the watch resumes.
 type withholder struct {
 	plan *MissedEvent
 	seed schedule.Seed
@@ -20,15 +19,15 @@ type withholder struct {
 	numbers numbering
 	due     chan struct{} // closed when the watch may resume
 	off     bool
-	last    int // how many changes the object had when the watch resumed
+	last    int // number of changes to the delayed event's object at the time that the watch resumed
 }
 
 func newWithholder(p Plan, note func(string, ...any)) *withholder {
 	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see numbers each change. If the awaited change belongs to the stalled watch, it can never be delivered, so its commit
-// resumes the watch.
+// see numbers each committed change. If it is the change that ends the stall (MissedEvent.Until) and the stalled watch itself would have to deliver
+// it, see resumes the watch now to avoid a deadlock.
 func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -38,7 +37,7 @@ func (b *withholder) see(e apiserver.Exchange) {
 	}
 }
 
-// seeEvent returns the change that a delivered event carries, and resumes the watch if that is the awaited change.
+// seeEvent returns the object change in a delivered watch event. If that change is MissedEvent.Until, it resumes the stalled watch.
 func (b *withholder) seeEvent(e apiserver.Event) Change {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -65,8 +64,8 @@ func (b *withholder) resumeLocked() {
 	}
 }
 
-// hides blocks at the withheld event until the watch resumes. It reports true for that event and for the object's
-// changes during the stall, which are skipped if they have been superseded.
+// hides blocks the watch event that the plan delays until the watch resumes. For that event, and for later changes to the same object during the
+// stall, it returns true and tells the server to skip the event if a newer version exists.
 func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {
@@ -101,7 +100,7 @@ func (b *withholder) wait() {
 	case <-limit.C:
 		b.resume()
 	}
-	sleep(b.draw("released")) // avoid a tie with the goroutine that resumed the watch
+	sleep(b.draw("released")) // let the goroutine that resumed the watch run first, to keep the order deterministic
 	b.note("⚡ the watch of %s goes on", b.plan.Event.Resource)
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// If overlapping outages were recorded separately, I11 would count connection attempts against the wrong period.
+// If overlapping outages were recorded separately, invariant I11 would count connection attempts against the wrong period.
 func TestOverlappingOutagesAreMerged(t *testing.T) {
 	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Config{})
 	first, second := w.takeDown(), w.takeDown()

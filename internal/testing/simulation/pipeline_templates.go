@@ -12,7 +12,7 @@ import (
 // pipelineTemplates. Keep it small, because randomized simulations create many runs.
 type pipelineTemplate func(draw) (crds.PipelineRunSpec, Expect)
 
-func pipelineTemplates() []pipelineTemplate { //nolint:ireturn // the elements are functions
+func pipelineTemplates() []pipelineTemplate { //nolint:ireturn // The slice holds functions, not interfaces.
 	return []pipelineTemplate{fromPipeline, forked, secondTry, failsWithFinally, withSkippedTask, outOfTime, smallMatrix}
 }
 
@@ -20,7 +20,7 @@ func executes(spec crds.PipelineSpec) crds.PipelineRunSpec {
 	return crds.PipelineRunSpec{PipelineSpec: &spec}
 }
 
-// fromPipeline refers to the Pipeline "release" in the run's namespace.
+// fromPipeline returns a PipelineRun spec that references the Pipeline "release" in the run's namespace.
 func fromPipeline(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	return crds.PipelineRunSpec{

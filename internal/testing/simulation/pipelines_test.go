@@ -15,7 +15,7 @@ import (
 
 var aPipelineRun = types.NamespacedName{Namespace: "blue", Name: "p"}
 
-// pipelineTraces holds the trace pairs for a PipelineRun with two sequential tasks, a and b.
+// pipelineTraces holds valid and violating sequences of API calls, by invariant ID, for a PipelineRun with two sequential tasks, a and b.
 var pipelineTraces = map[string][]tracePair{
 	"I2": {{
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "ends") },
@@ -28,9 +28,9 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b") },
 		func(l *fixture) { l.pipeline("run", "a", "b") },
 	}, {
-		// A deleted child may be recreated only if no live process can know that it existed.
+		// A deleted child may be recreated only if no running controller process can know that it existed.
 		func(l *fixture) { l.recreateChild(true, nothing) },
-		func(l *fixture) { l.recreateChild(false, nothing) }, // the creator is still alive
+		func(l *fixture) { l.recreateChild(false, nothing) }, // a violation: the controller process that created the child is still running
 	}, {
 		func(l *fixture) { l.recreateChild(true, nothing) },
 		func(l *fixture) { l.recreateChild(true, func() { l.pipeline("told") }) }, // childReferences lists the child
@@ -43,19 +43,18 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.recreateChild(true, nothing) },
 		func(l *fixture) { l.recreateChild(true, func() { l.shows(successor, "a") }) },
 	}, {
-		// A graceful stop loses in-memory state just as a crash does. Only the process that takes over must have seen
-		// the child.
+		// After a graceful shutdown, as after a crash, the new leader may recreate a deleted child run unless the new leader itself saw it.
 		func(l *fixture) { l.recreateChild(false, func() { l.stopsAndShows("millrace-1.1") }) },
 		func(l *fixture) { l.recreateChild(false, func() { l.stopsAndShows(successor) }) },
 	}, {
-		// The response is lost, and the child is deleted before the creator's watch delivers it.
+		// The controller may recreate a child run if the create response was lost and the child was deleted before its watch event arrived.
 		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("b") },
 		func(l *fixture) { l.loseCreateResponse(func() { l.shows(leader, "b") }); l.pipeline("b") },
 	}, {
 		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("b") },
 		func(l *fixture) { l.loseCreateResponse(func() { l.pipeline("b ends") }); l.pipeline("b") },
 	}, {
-		// A reference to a deleted child proves that its writer knew of it.
+		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
 		func(l *fixture) { l.deletedAfterCrash(); l.pipeline("a") },
 		func(l *fixture) { l.deletedAfterCrash(); l.pipeline("told", "a") },
 	}},
@@ -96,7 +95,7 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.pipeline("run"); l.scrapedPipelines(1) },
 		func(l *fixture) { l.pipeline("run"); l.scrapedPipelines(2) },
 	}, {
-		// Only a leader that still waits for a first list keeps the keys of deleted runs.
+		// The key of a long-deleted run may stay in a work queue only while the leader is waiting for an informer's initial list.
 		func(l *fixture) { l.scrapedAfterDeletion(1, 0) },
 		func(l *fixture) { l.scrapedAfterDeletion(1, 1) },
 	}, {
@@ -109,7 +108,7 @@ var pipelineTraces = map[string][]tracePair{
 	}},
 	"I16": {{
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "told", "ends") },
-		func(l *fixture) { l.pipeline("run", "a", "a ends", "told", "ends") }, // b has not run
+		func(l *fixture) { l.pipeline("run", "a", "a ends", "told", "ends") }, // a violation: the PipelineRun completes without running task b
 	}, {
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "told", "ends") },
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "ends") }, // childReferences is empty
@@ -126,13 +125,13 @@ var pipelineTraces = map[string][]tracePair{
 			l.pipeline("run", "a", "a ends", "b")
 			l.childGone("b")
 			l.pipeline("forgotten", "fails")
-		}, // the create response arrived
+		}, // a violation: the controller received the create response, so childReferences must list b
 	}, {
-		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("told", "fails") }, // listing b is also valid
+		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("told", "fails") }, // childReferences may also list the deleted child b
 		func(l *fixture) {
 			l.loseCreateResponse(func() { l.pipeline("goes on") })
 			l.pipeline("forgotten", "fails")
-		}, // the leader wrote the run while b existed
+		}, // a violation: the leader updated the PipelineRun while child b existed, so childReferences must list b
 	}, {
 		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("forgotten", "fails") },
 		func(l *fixture) {
@@ -148,10 +147,10 @@ var pipelineTraces = map[string][]tracePair{
 		},
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "forgotten", "ends", "b") }, // the create was sent after completion
 	}, {
-		// Task b need not start if task a fails while no live process knows the PipelineRun.
+		// Task b need not start if task a fails before the restarted controller has seen the PipelineRun.
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
 		func(l *fixture) {
-			l.failFirstTask("with c", "a", "c", func() { // the successor's watch delivered the PipelineRun
+			l.failFirstTask("with c", "a", "c", func() { // the restarted controller received a watch event for the PipelineRun
 				run, _ := l.server.Object("pipelineruns", aPipelineRun)
 				l.facts.seeEvent(apiserver.Event{Watch: apiserver.Request{Actor: successor, Resource: "pipelineruns"}, Object: run})
 			})
@@ -159,19 +158,19 @@ var pipelineTraces = map[string][]tracePair{
 	}, {
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
 		func(l *fixture) {
-			l.failFirstTask("with c", "a", "c", func() { // the successor listed the PipelineRun
+			l.failFirstTask("with c", "a", "c", func() { // the restarted controller listed the PipelineRun
 				l.facts.see(apiserver.Exchange{Request: apiserver.Request{Actor: successor, Verb: "list", Resource: "pipelineruns"}, Code: 200})
 			})
 		},
 	}, {
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
-		func(l *fixture) { l.failFirstTask("with c", "a", "c", func() { l.pipeline("goes on") }) }, // the creator of a is still alive
+		func(l *fixture) { l.failFirstTask("with c", "a", "c", func() { l.pipeline("goes on") }) }, // the controller did not crash after creating task a
 	}, {
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
 		func(l *fixture) { l.failFirstTask("with c", "a", "", nothing) }, // the finally task did not run
 	}, {
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
-		func(l *fixture) { l.failFirstTask("with c, whatever becomes of a", "a", "c", nothing) }, // a has onError: continue
+		func(l *fixture) { l.failFirstTask("with c, whatever becomes of a", "a", "c", nothing) }, // task a has onError: continue, so b must run
 	}},
 }
 
@@ -185,8 +184,8 @@ func (l *fixture) successorListsChildren() {
 	l.facts.see(apiserver.Exchange{Request: list, Code: 200})
 }
 
-// loseCreateResponse completes task a and creates the child b, dropping the response. It then calls meanwhile and
-// deletes b.
+// loseCreateResponse completes task a and creates the TaskRun of task b, dropping the create response. It then runs the meanwhile callback and
+// deletes that TaskRun.
 func (l *fixture) loseCreateResponse(meanwhile func()) {
 	l.Helper()
 	l.pipeline("run", "a", "a ends")
@@ -197,8 +196,8 @@ func (l *fixture) loseCreateResponse(meanwhile func()) {
 	l.childGone("b")
 }
 
-// recreateChild creates the child a, calls meanwhile, and kills the leader if dies is set. It then deletes the child,
-// and the successor recreates it.
+// recreateChild creates the TaskRun of task a, runs the meanwhile callback, and kills the leader if dies is set. It then deletes the TaskRun and
+// recreates it as the next leader.
 func (l *fixture) recreateChild(dies bool, meanwhile func()) {
 	l.Helper()
 	l.pipeline("run", "a")
@@ -208,26 +207,26 @@ func (l *fixture) recreateChild(dies bool, meanwhile func()) {
 	l.must(l.server.Actor(successor).Create("taskruns", l.childOf("a")))
 }
 
-// stopsAndShows stops the leader, and sends another process the watch event of the child a.
+// stopsAndShows shuts down the leader, and delivers the watch event for task a's TaskRun to the controller process actor.
 func (l *fixture) stopsAndShows(actor string) {
 	l.facts.exited[leader] = true
 	l.shows(actor, "a")
 }
 
-// shows sends a process the watch event of a task's child.
+// shows delivers the watch event for a pipeline task's TaskRun to the controller process actor.
 func (l *fixture) shows(actor, task string) {
 	child, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-" + task})
 	l.facts.seeEvent(apiserver.Event{Watch: apiserver.Request{Actor: actor, Resource: "taskruns"}, Object: child})
 }
 
-// deletedAfterCrash creates the child a, kills its creator and deletes the child.
+// deletedAfterCrash creates the TaskRun of task a, kills the controller process that created it, and deletes the TaskRun.
 func (l *fixture) deletedAfterCrash() {
 	l.pipeline("run", "a")
 	l.facts.dead[leader] = true
 	l.childGone("a")
 }
 
-// scrapedAfterDeletion reports one queued key, an hour after the only TaskRun was deleted.
+// scrapedAfterDeletion fakes a metrics scrape that shows one key in the work queue an hour after the only TaskRun was deleted.
 func (l *fixture) scrapedAfterDeletion(leading, firstLists int) {
 	l.pipeline("run", "a")
 	l.childGone("a")
@@ -244,8 +243,8 @@ func (l *fixture) childGone(task string) {
 	l.must(l.server.Actor("user").Delete("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-" + task}, metav1.DeleteOptions{}))
 }
 
-// failFirstTask creates the first child as the leader and calls meanwhile. The successor then fails that child, creates
-// the finally task last unless it is "", and completes the PipelineRun without task b.
+// failFirstTask creates the first task's TaskRun as the leader and runs the meanwhile callback. The next leader then fails that TaskRun, creates the
+// finally task that last names (if any), and completes the PipelineRun without running task b.
 func (l *fixture) failFirstTask(spec, first, last string, meanwhile func()) {
 	l.Helper()
 	run := twoTasks()
@@ -264,7 +263,7 @@ func (l *fixture) failFirstTask(spec, first, last string, meanwhile func()) {
 		`{"status":{"childReferences":[`+told+`],"completionTime":"2026-01-01T00:00:09Z",`+fails))
 }
 
-func TestOutcomeDistinguishesExcusedTaskFromMissingTaskRun(t *testing.T) {
+func TestMissingTaskRunIsAcceptedOnlyIfAnotherTaskFailedDuringControllerRestart(t *testing.T) {
 	for want, meanwhile := range map[string]func(l *fixture) func(){
 		notStarted: func(*fixture) func() { return nothing },
 		"":         func(l *fixture) func() { return func() { l.pipeline("goes on") } },
@@ -281,7 +280,7 @@ func TestOutcomeDistinguishesExcusedTaskFromMissingTaskRun(t *testing.T) {
 	}
 }
 
-// pipelineStatus maps each trace event to a status patch for the PipelineRun.
+// pipelineStatus maps the name of each test step to the status patch that it applies to the PipelineRun.
 var pipelineStatus = map[string]string{
 	"starts":                        `{"startTime":"2026-01-01T00:00:05Z"}`,
 	"starts again":                  `{"startTime":"2026-01-01T00:00:06Z"}`,
@@ -336,7 +335,7 @@ func twoTasks() *crds.PipelineRun {
 	return run
 }
 
-// childOf returns a TaskRun for the task that the first word of event names.
+// childOf returns a TaskRun for a pipeline task. The task's name is the first word of event, such as "a" in "a ends".
 func (l *fixture) childOf(event string) *crds.TaskRun {
 	task, _, _ := strings.Cut(event, " ")
 	run, _ := l.server.Object("pipelineruns", aPipelineRun)

@@ -21,15 +21,15 @@ type Plan struct {
 	// Only, if not nil, restricts the plan to the named faults and user actions. Shrink uses it to minimize a plan.
 	Only map[string]bool
 
-	// A systematic plan sets one of these to inject a single fault at a fixed point.
+	// At most one of these is set, to inject a single fault at a fixed point instead of random faults.
 	Crash        *Crash
 	StaleRestart *StaleRestart
 	MissedEvent  *MissedEvent
 }
 
-// Crash kills the process at one of its writes (Leases and Events aside).
+// Crash kills the controller process at one of its API writes. Writes of Leases and Events are not counted.
 type Crash struct {
-	Write int // 1-based
+	Write int // the number of the write at which the process is killed, starting at 1
 	When  apiserver.Phase
 }
 
@@ -37,13 +37,13 @@ type Crash struct {
 // breaks the API server's consistency guarantees. The Sieve controller tester calls it time travel.
 type StaleRestart struct {
 	Resource   string
-	Seen, Lost int // the resource is shown as of write Seen, the process dies after write Lost
+	Seen, Lost int // the controller is killed after write number Lost, and then sees the resource as it was at write number Seen
 }
 
-// MissedEvent withholds the change Event from a process until the change Until arrives, or for maxWithholdTime.
-// Versions that are superseded by then are never delivered, as after a relist.
+// MissedEvent delays one watch event (Event) until another change (Until) reaches the controller, or for at most maxWithholdTime. Object versions
+// that are superseded in the meantime are never delivered, as after a relist.
 type MissedEvent struct {
-	Actor        string // the process
+	Actor        string // the controller process whose watch event is delayed
 	Event, Until Change
 }
 
@@ -51,10 +51,10 @@ type MissedEvent struct {
 type Change struct {
 	Resource string
 	Key      types.NamespacedName
-	Nth      int // counts the changes under this name; 1 is the creation
+	Nth      int // position among the changes to objects with this name; 1 is the creation
 }
 
-// String names the change: pods/blue/a-pod#3.
+// String formats the change as resource/namespace/name#number, such as pods/blue/a-pod#3.
 func (c Change) String() string {
 	return fmt.Sprintf("%s/%s/%s#%d", c.Resource, c.Key.Namespace, c.Key.Name, c.Nth)
 }

@@ -21,9 +21,9 @@ import (
 //	seed=7 workload="cancel" stale=pods:2:5
 //	seed=7 workload="cancel" unseen=millrace-0.1:pods/blue/a-pod#3:taskruns/blue/a#2
 //
-// chaos enables random faults, and only keeps just the named faults and actions. The second plan
-// crashes before the response to the third write. The third crashes after the fifth write and then
-// shows pods as of the second. The last withholds the pod's third change until the run's second.
+// In the first example, "chaos" enables random faults and "only" restricts them to the named ones. The second crashes the controller before it gets
+// the response to its third write. The third crashes it after its fifth write and then serves pods as they were at its second write. The last delays
+// the watch event for the pod's third change until the TaskRun's second change arrives.
 func (p Plan) String() string {
 	words := []string{fmt.Sprintf("seed=%d workload=%s", p.Seed, quoted(p.Workload))}
 	if p.Chaos != 0 {
@@ -49,7 +49,7 @@ func (p Plan) String() string {
 
 func quoted(s string) string { return strings.ReplaceAll(strconv.Quote(s), "'", `\u0027`) }
 
-// phaseNames returns the plan syntax for each phase at which a process can crash.
+// phaseNames returns the plan syntax for each phase at which a controller process can crash.
 func phaseNames() map[apiserver.Phase]string {
 	return map[apiserver.Phase]string{
 		apiserver.BeforeActing: "unsent", apiserver.BeforeResponse: "unanswered", apiserver.AfterResponse: "answered",

@@ -14,13 +14,13 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// Prestart is the randomized workload of pipelines that create their pods early.
+// Prestart names the randomized workload in which PipelineRuns create pods ahead of their TaskRuns.
 const Prestart = "prestart"
 
-// prestartDuration is the length of the fault period in the Prestart workload.
+// prestartDuration is the length of the fault injection period in the Prestart workload.
 const prestartDuration = 15 * time.Minute
 
-// prestartUsers create opted-in PipelineRuns, and combine them with one other feature.
+// prestartUsers creates PipelineRuns that prestart their pods. Some also use a randomly chosen feature: concurrency groups, reruns or cleanup.
 func prestartUsers(w *World) {
 	const ns = "early"
 	seed := w.Plan.Seed
@@ -122,8 +122,8 @@ func (w *World) prestartsAndInterferes(at time.Duration, ns, name string) {
 	}
 }
 
-// crashesNearWaitingPod kills the leader soon after its next write to a waiting pod. If
-// its downtime outlasts the Lease, another replica takes over.
+// crashesNearWaitingPod kills the leader soon after its next write to a prestarted pod that no TaskRun has adopted. If downtime exceeds the Lease
+// duration, another replica takes over.
 func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 	const kind = "killed near a waiting pod"
 	name := "down for " + downtime.String()
@@ -133,7 +133,7 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 3*time.Second, kind, name), kind, downtime)
 }
 
-// killsAfter waits for the first matching write after the time at. It then may kill the writer, after the given delay.
+// killsAfter waits, from the given time, for a write that matches. After delay, it randomly decides whether to kill the writing process.
 func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time.Duration, kind string, downtime time.Duration) {
 	name := "down for " + downtime.String()
 	w.Agenda.After(at, func() {
@@ -151,8 +151,7 @@ func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time
 // tight is the namespace in which only two pods can run at once.
 const tight = "tight"
 
-// A scarcity limits the pods in the namespace "tight", either by a quota or by a pod template that selects a small
-// node.
+// A scarcity limits the pods in the namespace "tight", either by a quota or by a pod template that selects a small node.
 type scarcity struct{ template *crds.PodTemplate }
 
 func (w *World) limitsQuota() scarcity {
@@ -167,7 +166,7 @@ func (w *World) limitsNode() scarcity {
 }
 
 func (s scarcity) apply(what pipelineTemplate) pipelineTemplate {
-	const others = time.Minute // how long other runs may use up the capacity
+	const others = time.Minute // extra time allowed for waiting while other runs occupy the quota or node
 	return func(draw draw) (crds.PipelineRunSpec, Expect) {
 		spec, expect := what(draw)
 		spec.TaskRunTemplate.PodTemplate = s.template
@@ -192,9 +191,8 @@ func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 	})
 }
 
-// deleteOrphanedPods deletes the pods in the namespace "tight" whose owner reference a fault removed. The controller
-// must not touch them, so they could use up the capacity forever. Prestarted pods are left for the controller to
-// delete.
+// deleteOrphanedPods deletes the pods in the namespace "tight" whose owner reference a fault removed. The controller must not touch them, so they
+// could use up the capacity forever. Prestarted pods are left for the controller to delete.
 func (w *World) deleteOrphanedPods() {
 	for _, pod := range w.Server.Objects("pods") {
 		if pod.GetNamespace() == tight && controllerUID(pod) == "" && !isWaiting(pod) {

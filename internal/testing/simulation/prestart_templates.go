@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-func prestartTemplates() []pipelineTemplate { //nolint:ireturn // the elements are functions
+func prestartTemplates() []pipelineTemplate { //nolint:ireturn // The slice holds functions, not interfaces.
 	return []pipelineTemplate{
 		chainOfResults, resultWithReference, fanIn, failureBeforeTwoTasks, retriedSuccessor, matrixSuccessor, successorTimesOut,
 		fromPipeline, failsWithFinally, withSkippedTask, outOfTime,
@@ -31,8 +31,7 @@ func resultOf(task string) []crds.PipelineResult {
 	return []crds.PipelineResult{{Name: "r", Value: crds.NewString("$(tasks." + task + ".results.r)")}}
 }
 
-// chainOfResults passes a result containing "$$" through three tasks. The kubelet unescapes "$$" everywhere except in
-// scripts.
+// chainOfResults passes a result containing "$$" through three tasks. The kubelet unescapes "$$" everywhere except in scripts.
 func chainOfResults(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{
@@ -43,7 +42,7 @@ func chainOfResults(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: succeeded, Work: 2 * work, Runs: map[string]int{"a": 1, "b": 1, "c": 1}, Results: `r="$$abc`}
 }
 
-// resultWithReference has a result that only a kubelet can expand, so the waiting pod is replaced.
+// resultWithReference passes on a result with a $(VAR) reference. Only the kubelet can expand that, so the prestarted pod must be replaced.
 func resultWithReference(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{
@@ -71,7 +70,7 @@ func failureBeforeTwoTasks(draw draw) (crds.PipelineRunSpec, Expect) {
 	}}), Expect{Reason: string(crds.PipelineRunReasonFailed), Work: work, Runs: map[string]int{"bad": 1}}
 }
 
-// retriedSuccessor retries a task that adopted its first pod, while the next task's pod waits.
+// retriedSuccessor returns a pipeline in which a task fails in its prestarted pod and is retried, while the next task's prestarted pod waits.
 func retriedSuccessor(draw draw) (crds.PipelineRunSpec, Expect) {
 	spec, expect := secondTry(draw)
 	shaky := after(spec.PipelineSpec.Tasks[0], "top")
@@ -88,7 +87,7 @@ func matrixSuccessor(draw draw) (crds.PipelineRunSpec, Expect) {
 	return spec, expect
 }
 
-// successorTimesOut has a task whose pod waits for longer than the task's timeout.
+// successorTimesOut returns a pipeline in which a prestarted pod waits for the previous task for longer than its own task's timeout.
 func successorTimesOut(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(30*time.Second, 90*time.Second, "work")
 	endless := after(pipelineTask("endless", sleeping(time.Hour)), "top")

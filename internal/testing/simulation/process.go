@@ -21,8 +21,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Program is the controller under test. It runs until ctx is cancelled, and takes all I/O and randomness from the
-// Machine.
+// Program is the controller under test. It runs until ctx is cancelled, and takes all I/O and randomness from the Machine.
 type Program func(ctx context.Context, on Machine) error
 
 // Machine is the simulated environment of one controller process.
@@ -37,7 +36,7 @@ type Machine struct {
 
 // process is one execution of a replica, from its start to its exit.
 type process struct {
-	downtime time.Duration // delays its restart
+	downtime time.Duration // extra delay before the process is restarted
 
 	pod, actor string
 	link       *apiserver.Link
@@ -49,7 +48,7 @@ type process struct {
 	stall      *stall // nil unless its handlers are stalled; guarded by World.mu
 }
 
-// start starts a controller process in a pod. It must run on the agenda's goroutine.
+// start starts a controller process in a pod. It must be called from the simulation's scheduler goroutine (World.Agenda).
 func (w *World) start(pod string) {
 	if w.ending || w.alive[pod] != nil {
 		return
@@ -83,11 +82,10 @@ func (w *World) start(pod string) {
 	})
 }
 
-// reseedJitter reseeds client-go's global source of jitter after a process has exited. An event recorder that is
-// shutting down draws a nondeterministic number of values, which would affect later processes. The caller lets virtual
-// time pass first, so that the recorder has finished.
+// reseedJitter reseeds client-go's global source of jitter after a controller process has exited. An event recorder that is shutting down draws a
+// nondeterministic number of values, which would affect later processes. The caller lets virtual time pass first, so that the recorder has finished.
 func (w *World) reseedJitter(dead string) {
-	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // the only way to control the global source
+	jitter.Seed(int64(w.Plan.Seed.Draw("jitter after", dead))) //nolint:staticcheck // Only the deprecated Seed controls the global random source.
 }
 
 func (w *World) connect(actor string) *apiserver.Link {
@@ -106,10 +104,10 @@ func (w *World) dialsLocked() int {
 	return n
 }
 
-// onExit records that a process has returned, and schedules its restart.
+// onExit records that a controller process has returned, and schedules its restart.
 func (w *World) onExit(p *process, err error) {
 	if p.dead {
-		return // onKill has already handled it
+		return // the process was killed, and onKill has already scheduled its restart
 	}
 	w.notef("%s has ended: %v", p.actor, err)
 	w.mu.Lock()
@@ -131,7 +129,7 @@ func (w *World) scheduleRestart(p *process) {
 	w.Agenda.After(p.downtime+w.Plan.Seed.Between(500*time.Millisecond, 8*time.Second, "again", p.actor), func() { w.start(p.pod) })
 }
 
-// onKill cleans up after a killed process, whose link is already disconnected, and schedules its restart.
+// onKill cleans up after a killed controller process, which is already disconnected from the API server, and schedules its restart.
 func (w *World) onKill(actor string) {
 	for _, p := range w.alive {
 		if p.actor == actor && !p.dead {
@@ -140,7 +138,7 @@ func (w *World) onKill(actor string) {
 			w.facts.dead[actor] = true
 			w.mu.Unlock()
 			w.notef("%s is dead", actor)
-			p.stop() // its goroutines must exit, but they can no longer reach the server
+			p.stop() // let the killed process's goroutines exit; they can no longer reach the API server
 			w.scheduleRestart(p)
 			if w.Plan.StaleRestart != nil {
 				w.interference.freeze()
@@ -156,7 +154,7 @@ func (w *World) kill(p *process) {
 	w.onKill(p.actor)
 }
 
-// terminate simulates sending SIGTERM to a process.
+// terminate simulates sending SIGTERM to a controller process.
 func (w *World) terminate(actor string) {
 	for _, p := range w.alive {
 		if p.actor == actor && p.terminated.IsZero() {
@@ -182,7 +180,7 @@ func (w *World) anyLink(name string) *apiserver.Link {
 	return nil
 }
 
-// stopAll terminates all processes and waits for them to exit.
+// stopAll terminates all controller processes and waits for them to exit.
 func (w *World) stopAll() {
 	done := make(chan struct{})
 	w.Agenda.After(0, func() {
@@ -194,10 +192,10 @@ func (w *World) stopAll() {
 	})
 	<-done
 	w.processes.Wait()
-	sleep(time.Second) // let their scheduled exit callbacks run
+	sleep(time.Second) // let the exit callbacks of the stopped processes run
 }
 
-// log returns the log destination of all processes.
+// log returns the log destination of all controller processes.
 func (w *World) log() io.Writer { return &w.facts.logs }
 
 // lockedBuffer is a buffer that is safe for concurrent use.
@@ -275,7 +273,7 @@ func (w *World) scrape() {
 func (d *pipeListener) get(path string) string {
 	transport := &http.Transport{DialContext: d.dial, DisableKeepAlives: true}
 	client := &http.Client{Transport: transport, Timeout: time.Minute}
-	response, err := client.Get("http://metrics" + path) //nolint:noctx // it has a timeout
+	response, err := client.Get("http://metrics" + path) //nolint:noctx // The HTTP client has a timeout.
 	if err != nil {
 		return ""
 	}

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// slowResolver reads the delay and the outcome of each request from its param, which encodes a slowRun.
+	// slowResolver names a simulated remote resolver. A param of each request tells it how long to wait and what to answer.
 	slowResolver = "slow"
-	// queueing is how long a run may wait in a concurrency group. I18 separately checks that no slot stays idle.
+	// queueing is how long a run may wait in a concurrency group. Invariant I18 separately checks that no slot stays idle.
 	queueing = 8 * time.Minute
 )
 
@@ -43,8 +43,8 @@ func queueWorkloads() []Workload {
 	}
 }
 
-// mixedQueueUsers create bursts in which runs resolve slowly or fail to, have finalizers,
-// nest pipelines or are copies of queued runs.
+// mixedQueueUsers creates bursts of unusual runs in concurrency groups: runs whose remote resolution is slow or fails, runs with finalizers, runs
+// with nested pipelines, and copies of queued runs.
 func mixedQueueUsers(w *World) {
 	const ns = "mixed-queues"
 	seed, policies := w.Plan.Seed, []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}
@@ -73,7 +73,7 @@ func mixedQueueUsers(w *World) {
 	w.createsPipeline(seed.Between(0, faultPeriod-time.Minute, "matrix in a group"), ns, "matrix", matrixInGroup)
 }
 
-// matrixInGroup has a matrix whose combinations share a group with cancel-in-progress.
+// matrixInGroup returns a pipeline whose matrix TaskRuns are all in one concurrency group with the cancel-in-progress policy.
 func matrixInGroup(draw draw) (crds.PipelineRunSpec, Expect) {
 	spec, expect := smallMatrix(draw)
 	spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = map[string]string{
@@ -83,11 +83,11 @@ func matrixInGroup(draw draw) (crds.PipelineRunSpec, Expect) {
 	return spec, expect
 }
 
-// A slowRun is a run in a group of limit 1 whose definition comes from slowResolver.
+// A slowRun is a run whose Task or Pipeline comes from a slow remote resolver. It is in a concurrency group with a limit of 1.
 type slowRun struct {
 	pipeline bool
 	policy   string
-	inherits bool // only the definition names the group
+	inherits bool // the concurrency group annotation is on the resolved Task or Pipeline, not on the run
 	fails    bool
 	delay    time.Duration
 }
@@ -124,7 +124,7 @@ func (w *World) resolvesSlowly() {
 	})
 }
 
-// answer is the patch of the ResolutionRequest's status.
+// answer returns the status patch with which the resolver completes the run's ResolutionRequest.
 func (r slowRun) answer() string {
 	if r.fails {
 		return `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"ResolutionFailed","message":"no such file"}]}}`
@@ -138,8 +138,7 @@ func (r slowRun) answer() string {
 	return fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(text(definition))))
 }
 
-// joinsWithFinalizer creates a PipelineRun in a concurrency group and soon deletes it. A finalizer keeps it for three
-// minutes.
+// joinsWithFinalizer creates a PipelineRun in a concurrency group and soon deletes it. A finalizer keeps it for three minutes.
 func (w *World) joinsWithFinalizer(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		meta := runMeta(ns, name, Expect{Work: queueing}, annotations)
@@ -152,7 +151,7 @@ func (w *World) joinsWithFinalizer(at time.Duration, ns, name string, annotation
 	})
 }
 
-// joinsNested creates a PipelineRun whose nested pipeline has a retried task in the same group.
+// joinsNested creates a PipelineRun in a concurrency group. Its nested pipeline has a task that is retried and names the same group.
 func (w *World) joinsNested(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		inner, _ := secondTry(drawer(w.Plan.Seed, ns+"/"+name))

@@ -13,10 +13,10 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// PartialMatrix is the workload in which a quota admits half of a matrix until the run times out.
+// PartialMatrix names the workload in which a ResourceQuota blocks half of a matrix's TaskRuns until the PipelineRun times out.
 const PartialMatrix = "quota: a partial matrix"
 
-// ampleQuota is the limit of a quota that has been lifted.
+// ampleQuota is a ResourceQuota limit that no run reaches. Setting it effectively removes the quota.
 const ampleQuota = 100
 
 func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Duration: d} }
@@ -48,9 +48,8 @@ func resultsOfMatrix() []crds.PipelineResult {
 	return []crds.PipelineResult{{Name: "all", Type: crds.ParamTypeArray, Value: crds.NewString("$(tasks." + matrixTask + ".results.r[*])")}}
 }
 
-// createsUnderQuota creates a random PipelineRun with a matrix, in a namespace of its own that has a
-// quota on TaskRuns, pods or PVCs. Either the quota is lifted and the run must end as without it,
-// or the run times out or is stopped first.
+// createsUnderQuota creates a random PipelineRun with a matrix in its own namespace, which has a ResourceQuota on TaskRuns, pods or PVCs. Either the
+// quota is raised in time and the run must have its normal outcome, or the run times out or is cancelled first.
 func (w *World) createsUnderQuota(at time.Duration, ns string) {
 	const name = "q"
 	d := dice{w.Plan.Seed, ns}
@@ -60,14 +59,14 @@ func (w *World) createsUnderQuota(at time.Duration, ns string) {
 	lifted := true
 	switch ending := d.below(8, "ending"); {
 	case ending < 2:
-		lifted = resource != "persistentvolumeclaims" || limit == 0 // the run needs only one PVC
+		lifted = resource != "persistentvolumeclaims" || limit == 0 // a quota of one PVC is enough for the run and need not be raised
 		wait = d.seed.Between(0, wait, "lifted early", ns)
 	default:
 		p.expect.Reason, lifted = "", d.happens(0.5, "lifted late")
 		if how := p.drawInterruption(d, wait); how != "" {
 			w.cancelsPipeline(at+wait, ns, name, how)
 		}
-		wait += d.seed.Between(time.Second, 15*time.Second, "lifted after", ns) // early enough for the finally tasks to run
+		wait += d.seed.Between(time.Second, 15*time.Second, "lifted after", ns) // raise the quota in time for the finally tasks to run
 		if d.happens(0.25, "rerun") {
 			w.rerunsControlled(ns, name, p)
 		}
@@ -86,7 +85,7 @@ func (w *World) createsUnderQuota(at time.Duration, ns string) {
 	})
 }
 
-// drawMatrixPipeline returns a pipeline that shows the outcome of a matrix in as many ways as possible.
+// drawMatrixPipeline returns a random pipeline with a matrix whose outcome is used by a later task, and possibly by finally tasks and results.
 func drawMatrixPipeline(d dice) controlledPipeline {
 	p := newControlledPipeline()
 	if d.happens(0.5, "has controls") {
@@ -104,14 +103,14 @@ func drawMatrixPipeline(d dice) controlledPipeline {
 		p.expect.Runs["t-deploy"] = 1
 	}
 	p.addFinally(d)
-	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // I16 cannot predict the results of a failed matrix
+	if !slices.Contains(p.matrix().Matrix.Params[0].Value.ArrayVal, "exit=3") { // a failed matrix has unpredictable results
 		p.spec.PipelineSpec.Results, p.expect.Results = resultsOfMatrix(), "all="
 	}
 	maps.Copy(p.annotations, p.controls)
 	return p
 }
 
-// drawQuota returns a resource and a limit that the run will reach.
+// drawQuota randomly chooses the resource and limit of a ResourceQuota that the run will exhaust.
 func (p *controlledPipeline) drawQuota(d dice) (resource string, limit int) {
 	switch d.below(5, "resource") {
 	case 0:
@@ -124,8 +123,8 @@ func (p *controlledPipeline) drawQuota(d dice) (resource string, limit int) {
 	}
 }
 
-// drawInterruption sets timeouts that end the run even if its quota is never lifted. Either one
-// expires after wait, or the user must then set the returned spec.status.
+// drawInterruption randomly chooses how a run that a quota blocks will end. It either sets a timeout that expires after wait and returns "", or
+// returns the spec.status with which the user must cancel or stop the run.
 func (p *controlledPipeline) drawInterruption(d dice, wait time.Duration) crds.PipelineRunSpecStatus {
 	const finally = 20 * time.Second
 	p.spec.Timeouts = &crds.TimeoutFields{Pipeline: duration(3 * time.Minute), Finally: duration(finally)}
@@ -146,7 +145,7 @@ func (p *controlledPipeline) drawInterruption(d dice, wait time.Duration) crds.P
 	return ""
 }
 
-// conflictsOnQuota rejects some creates as quota admission does when it cannot record the new usage.
+// conflictsOnQuota rejects some create requests with a conflict, as ResourceQuota admission does when it fails to update the quota's usage.
 func (w *World) conflictsOnQuota(ns, resource string) {
 	const kind = "conflict on a ResourceQuota"
 	conflicts := func(r apiserver.Request) bool {

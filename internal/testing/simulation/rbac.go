@@ -87,8 +87,8 @@ func (g Grant) Allows(r apiserver.Request) bool {
 		(g.Name == "" || g.Name == cmp.Or(r.Key.Name, r.OnlyName))
 }
 
-// requestsArePermitted checks I13: the RBAC rules permit every request of the controller. It also fills Facts.Used,
-// with which tests find unused permissions across many plans.
+// requestsArePermitted checks invariant I13: the RBAC rules permit every request of the controller. It also fills Facts.Used, with which tests find
+// unused permissions across many plans.
 func requestsArePermitted(f *Facts, report report) Check {
 	told := map[Grant]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {

@@ -82,7 +82,7 @@ func TestReadmeCountsEndToEndScenariosPerFault(t *testing.T) {
 	}
 }
 
-func TestOutcomeExceptionsAreFewAndJustified(t *testing.T) {
+func TestAtMostTenOutcomeChangesAreAllowedUnderFaultsAndEachHasAReason(t *testing.T) {
 	if n := len(exceptions()); n > 10 {
 		t.Errorf("got %d exceptions to the fault-free outcomes, want at most 10", n)
 	}

@@ -20,7 +20,7 @@ func rerunUsers(w *World) {
 		w.reruns(w.Plan.Seed.Between(0, faultPeriod-5*time.Minute, "rerun", name), "reruns", name, nil)
 	}
 	w.cleansUp(w.Plan.Seed.Between(0, faultPeriod-time.Minute, "cleanup"), "reruns", "tidy", nil)
-	w.flags(map[string]string{"enable-api-fields": "alpha"}) // for nested pipelines
+	w.flags(map[string]string{"enable-api-fields": "alpha"}) // nested pipelines require the alpha API
 	w.resolvesUnsteadily()
 	seed := w.Plan.Seed
 	for i, m := range []mixedRerun{{resolverFails: seed.Happens(0.5, "unsteady")}, {deletesRecord: true}} {
@@ -49,8 +49,7 @@ func (w *World) cleansUp(at time.Duration, ns, name string, annotations map[stri
 	})
 }
 
-// reruns creates a PipelineRun in which one matrix combination fails, and reruns it. It
-// deletes the source as soon as the rerun has a status.
+// reruns creates a PipelineRun in which one matrix combination fails, and reruns it. It deletes the original run as soon as the rerun has a status.
 func (w *World) reruns(at time.Duration, ns, name string, annotations map[string]string) {
 	each := after(pipelineTask("each", "sleep=2s", "exit=$(params.code)"), "top")
 	each.TaskSpec.Params = crds.ParamSpecs{{Name: "code"}}
@@ -78,7 +77,7 @@ func (w *World) reruns(at time.Duration, ns, name string, annotations map[string
 }
 
 func (w *World) expectOfRerun(source Expect) Expect {
-	if w.Plan.Chaos > 0 { // any task of the source may have failed; I19 compares with what happened
+	if w.Plan.Chaos > 0 { // random faults can fail any task of the original run, so the rerun's outcome is unpredictable
 		return Expect{Runs: source.Runs}
 	}
 	source.Runs = map[string]int{"each": 1, "clean": 1}
@@ -86,7 +85,7 @@ func (w *World) expectOfRerun(source Expect) Expect {
 }
 
 const (
-	// unsteadyResolver is slow, and fails some requests whose param allows it.
+	// unsteadyResolver names a slow simulated resolver. It randomly fails requests whose "fails" param is true.
 	unsteadyResolver = "unsteady"
 	// labelCopy marks a run that a user copied from a rerun.
 	labelCopy = "example.com/copy"
@@ -99,8 +98,8 @@ type mixedRerun struct {
 	finalizer     bool // a finalizer delays the deletion of the original run
 }
 
-// mixedPipeline fails in its last task and in a nested pipeline, after an ignored failure,
-// a retry, a remote Task and a matrix with an ignored failure.
+// mixedPipeline returns a pipeline for testing reruns. It has a matrix with an ignored failure, a retried task and a remote Task, followed by a
+// nested pipeline and a task that both fail.
 func mixedPipeline(resolverFails bool) (crds.PipelineRunSpec, Expect) {
 	lint := pipelineTask("lint", "exit=$(params.code)")
 	lint.OnError, lint.TaskSpec.Params = crds.PipelineTaskContinue, crds.ParamSpecs{{Name: "code"}}
@@ -119,8 +118,8 @@ func mixedPipeline(resolverFails bool) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Work: 3 * time.Minute, Runs: map[string]int{"lint": 2, "publish": 1, "remote": 1, "within": 1, "notify": 1, "clean": 1}}
 }
 
-// rerunsMixed creates a run and reruns it. It then deletes the source, copies the rerun
-// as the Dashboard does, and reruns the rerun.
+// rerunsMixed creates a PipelineRun and reruns it. It then deletes the original run, copies the rerun as the Tekton Dashboard would, and reruns the
+// rerun.
 func (w *World) rerunsMixed(at time.Duration, ns, name string, m mixedRerun) {
 	spec, expect := mixedPipeline(m.resolverFails)
 	create := func(meta metav1.ObjectMeta) {

@@ -23,7 +23,7 @@ type reusedConnections struct {
 	actor string
 
 	mu   sync.Mutex
-	sent map[string]int // by method and URL
+	sent map[string]int // number of requests sent, by method and URL
 }
 
 func newReusedConnections(next http.RoundTripper, seed schedule.Seed, actor string) *reusedConnections {
@@ -37,8 +37,7 @@ func (o *reusedConnections) RoundTrip(req *http.Request) (*http.Response, error)
 	old := req.Method == http.MethodGet && o.seed.Happens(0.5, "by an old connection", o.actor, url, nth)
 	resp, err := o.next.RoundTrip(req)
 	if err != nil {
-		// An outage breaks all requests at one instant. Without a delay for each, the Go
-		// scheduler would decide which worker sees its error first.
+		// An outage breaks all requests at one instant. Without a delay for each, the Go scheduler would decide which worker sees its error first.
 		select {
 		case <-time.After(o.seed.Between(time.Microsecond, time.Millisecond, "broken", o.actor, req.Method, url, nth)):
 		case <-req.Context().Done():
@@ -50,12 +49,10 @@ func (o *reusedConnections) RoundTrip(req *http.Request) (*http.Response, error)
 	return o.next.RoundTrip(req)
 }
 
-// reseedJitter makes client-go's jitter depend on the virtual time alone. Its event
-// recorder and leader elector draw from the global source after a request, and the number
-// of earlier draws varies: a recorder that shuts down picks at random between its next
-// event and stopping.
+// reseedJitter seeds the global random source from the virtual time, to make client-go's retry jitter reproducible. Seeding once is not enough,
+// because an event recorder that is shutting down consumes an unpredictable number of random values.
 func (o *reusedConnections) reseedJitter() {
-	jitter.Seed(int64(o.seed.Draw("jitter", fmt.Sprint(time.Now().UnixNano())))) //nolint:staticcheck // the only way to control the global source
+	jitter.Seed(int64(o.seed.Draw("jitter", fmt.Sprint(time.Now().UnixNano())))) //nolint:staticcheck // client-go uses the global random source.
 }
 
 // count numbers the requests that have the same method and URL.

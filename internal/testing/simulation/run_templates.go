@@ -39,7 +39,7 @@ func embedded(steps ...crds.Step) crds.TaskRunSpec {
 
 func sleeping(d time.Duration) string { return "sleep=" + d.Round(time.Millisecond).String() }
 
-func runTemplates() []runTemplate { //nolint:ireturn // the elements are functions
+func runTemplates() []runTemplate { //nolint:ireturn // The slice holds functions, not interfaces.
 	return []runTemplate{
 		oneStep, failingMiddle, withResults, fromTask, tooSlow, continuesOnError, slowStep, scripted, stepResults, fromAction,
 		succeedsOnThirdAttempt, exhaustsRetries, twiceTooSlow, stepTimesOutOnce,
@@ -66,7 +66,7 @@ func withResults(draw draw) (crds.TaskRunSpec, Expect) {
 	return spec, Expect{Reason: succeeded, Work: work, Results: "colour=red,token=" + canary}
 }
 
-// fromTask runs the Task "build" of the namespace, which users edit.
+// fromTask returns a TaskRun spec that references the Task "build", which simulated users edit during the simulation.
 func fromTask(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 6*time.Second, "work")
 	return crds.TaskRunSpec{
@@ -117,7 +117,7 @@ func stepResults(draw draw) (crds.TaskRunSpec, Expect) {
 	return spec, Expect{Reason: succeeded, Work: work, Results: "seen=green,said=green"}
 }
 
-// fromAction runs the StepAction "greet" of the namespace.
+// fromAction returns a TaskRun spec whose step references the StepAction "greet".
 func fromAction(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	ref := crds.Step{Name: "greet", Ref: &crds.Ref{Name: "greet"},
@@ -139,7 +139,7 @@ func greet(ns string) *crds.StepAction {
 	return a
 }
 
-// withRetries sets spec.retries. The first step misbehaves only while the retry count is less than until.
+// withRetries sets spec.retries, and limits the first step's scripted failure to the attempts whose retry count is below the until argument.
 func withRetries(spec crds.TaskRunSpec, retries, until int) crds.TaskRunSpec {
 	spec.Retries = retries
 	first := &spec.TaskSpec.Steps[0]
@@ -159,7 +159,7 @@ func exhaustsRetries(draw draw) (crds.TaskRunSpec, Expect) {
 	return withRetries(embedded(stepOf("try", sleeping(work), "exit=5")), 1, 9), Expect{Reason: failed, Work: 2 * work, Attempts: 2, Results: "attempt=1"}
 }
 
-// twiceTooSlow times out in both attempts. Each attempt gets the full timeout.
+// twiceTooSlow returns a TaskRun spec that times out, is retried, and times out again. Each attempt gets the full timeout.
 func twiceTooSlow(draw draw) (crds.TaskRunSpec, Expect) {
 	spec, expect := tooSlow(draw)
 	spec.Retries = 1
@@ -255,7 +255,7 @@ func sharedClaim(draw draw) (crds.TaskRunSpec, Expect) {
 	return withWorkspace(embedded(stepOf("only", sleeping(work))), to), Expect{Reason: succeeded, Work: work + 6*time.Second}
 }
 
-// buildTask returns the Task that fromTask refers to. Each edition has different step arguments.
+// buildTask returns the Task "build". Its step arguments depend on edition, so that users can simulate editing it.
 func buildTask(ns string, edition int) *crds.Task {
 	t := &crds.Task{Spec: crds.TaskSpec{
 		Params: crds.ParamSpecs{{Name: "words"}, {Name: "token"}},

@@ -12,8 +12,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Scenarios returns workloads that inject their own faults and check one property in addition to the invariants. No
-// systematic plans are derived from them.
+// Scenarios returns workloads that inject their own fixed faults and have one extra check besides the invariants. Unlike Workloads, they are not
+// repeated with a crash at every write.
 func Scenarios() []Workload {
 	refusals := []struct {
 		kind, says string
@@ -30,7 +30,7 @@ func Scenarios() []Workload {
 	for _, r := range refusals {
 		check, lasts := waitsAndSaysWhy(r.says), time.Minute
 		switch r.kind {
-		case "ServiceAccount": // lifted within the grace period
+		case "ServiceAccount": // the rejections stop before the controller's one-minute grace period ends
 			lasts = 45 * time.Second
 		case "LimitRange", "webhook":
 			check, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
@@ -51,7 +51,7 @@ func Scenarios() []Workload {
 	)
 }
 
-// FloodScenario is the scenario of two namespaces, one with FloodSize runs and one with one.
+// FloodScenario names the fairness scenario, in which one namespace has FloodSize runs and another has a single run.
 const FloodScenario = "flood"
 
 // soon is a time by which the controller has synced its caches and acquired its Lease.
@@ -73,7 +73,7 @@ func flood(w *World) {
 	w.creates(floodBegins+time.Second, "brook", "only", oneStep)
 }
 
-// namespacesAreFair checks I14: a backlog of runs in one namespace does not delay a run in another.
+// namespacesAreFair checks invariant I14: a backlog of runs in one namespace does not delay a run in another.
 func namespacesAreFair(f *Facts, report report) Check {
 	const namespaces = 2
 	began := map[types.NamespacedName]time.Time{} // when the controller first wrote for each run
@@ -121,8 +121,8 @@ func namespacesAreFair(f *Facts, report report) Check {
 
 // Flood holds the measurements of FloodScenario.
 type Flood struct {
-	Waiting       int           // backlog of the busy namespace when the single run arrived
-	Service, Wait time.Duration // mean worker time per run, and the single run's wait for its pod
+	Waiting       int           // runs waiting in the busy namespace when the other namespace's run was created
+	Service, Wait time.Duration // mean time that a worker spends on a run, and how long the quiet namespace's run waited for its pod
 }
 
 // oneHangs creates a run whose API requests hang for ten minutes, and 40 normal runs.
@@ -138,7 +138,7 @@ func oneHangs(w *World) {
 	}
 }
 
-// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24).
+// othersAreNotDelayed checks that hanging requests for one run do not delay other runs (fault 24 in README.md).
 func othersAreNotDelayed(f *Facts, report report) Check {
 	return Check{OnEnd: func() {
 		hung := f.Faults["calls for one run hang"]
@@ -176,7 +176,7 @@ func refusedFor(err *apierrors.StatusError, lasts time.Duration) func(*World) {
 	}
 }
 
-// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod (fault 17).
+// waitsAndSaysWhy checks that a run reports the rejection in its condition while it waits for its pod (fault 17 in README.md).
 func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		return Check{OnExchange: func(e apiserver.Exchange) {
@@ -193,8 +193,8 @@ func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 	}
 }
 
-// failsAndSaysWhy checks that a lasting rejection of its pod fails a run within ten seconds after the
-// grace period.
+// failsAndSaysWhy checks that a run whose pod is persistently rejected fails with the rejection in its message, at most ten seconds after the grace
+// period ends.
 func failsAndSaysWhy(why string, grace time.Duration) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		return Check{OnEnd: func() {

@@ -14,8 +14,7 @@ import (
 
 const settingsConfigMap = "config-defaults"
 
-// setsDefaults schedules a write of config-defaults with only default-timeout-minutes. An empty value deletes the
-// ConfigMap.
+// setsDefaults schedules a write of config-defaults with only default-timeout-minutes. An empty value deletes the ConfigMap.
 func (w *World) setsDefaults(at time.Duration, minutes string) {
 	w.does(at, "user changes a setting", "default-timeout-minutes "+minutes, func() {
 		key := types.NamespacedName{Namespace: namespace, Name: settingsConfigMap}
@@ -39,8 +38,7 @@ func (w *World) flags(data map[string]string) {
 	_, _ = w.Server.Actor("cluster").Create("configmaps", flags)
 }
 
-// hitsDefaultTimeout returns an hour-long run without a timeout, which the default timeout must end after the given
-// time.
+// hitsDefaultTimeout returns an hour-long run without a timeout, which the default timeout must end after the given time.
 func hitsDefaultTimeout(after time.Duration) runTemplate {
 	return func(draw) (crds.TaskRunSpec, Expect) {
 		return embedded(stepOf("endless", sleeping(time.Hour))), Expect{Reason: timedOut, Work: after}
@@ -53,9 +51,8 @@ func lasting(work time.Duration) runTemplate {
 	}
 }
 
-// aShorterTimeout lowers the default timeout to one minute while a run has already taken longer. That run keeps its
-// original timeout, and the next run gets the new one. The change comes late enough for a crashed controller to have
-// recovered.
+// aShorterTimeout lowers the default timeout to one minute while a run has already taken longer. That run keeps its original timeout, and the next
+// run gets the new one. The change comes late enough for a crashed controller to have recovered.
 func aShorterTimeout(w *World) {
 	w.account("blue")
 	w.creates(soon, "blue", "before", lasting(2*time.Minute+30*time.Second))
@@ -63,8 +60,7 @@ func aShorterTimeout(w *World) {
 	w.creates(soon+70*time.Second, "blue", "after", hitsDefaultTimeout(time.Minute))
 }
 
-// settingBecomesInvalid mistypes the default timeout, so the last valid value applies. It then deletes the ConfigMap,
-// so Tekton's default applies.
+// settingBecomesInvalid mistypes the default timeout, so the last valid value applies. It then deletes the ConfigMap, so Tekton's default applies.
 func settingBecomesInvalid(w *World) {
 	w.account("blue")
 	w.setsDefaults(soon, "1")
@@ -84,8 +80,7 @@ func invalidSettingAtStartup(w *World) {
 
 const settingFixedAt = soon + time.Minute
 
-// reportsInvalidSetting checks that an Event on the ConfigMap names the invalid key and value, and that no pod is
-// created before the time until.
+// reportsInvalidSetting checks that an Event on the ConfigMap names the invalid key and value, and that no pod is created before the given time.
 func reportsInvalidSetting(wrong string, until time.Duration) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
 		told := false

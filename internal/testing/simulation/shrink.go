@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// A Reproducer runs plans, possibly in parallel. It returns the index and Result.Fired of the first plan that still
-// violates the invariant, or -1.
+// A Reproducer runs plans, possibly in parallel. It returns the index and Result.Fired of the first plan that still violates the invariant, or -1.
 type Reproducer func([]Plan) (first int, fired []string)
 
 // Shrink minimizes a failing plan by removing the faults and user actions that the violation does not need. If ctx is
@@ -23,8 +22,8 @@ func Shrink(ctx context.Context, failing *Result, violation Violation, breaks Re
 	return restricted(s.plan, s.needed)
 }
 
-// guesses returns subsets that are likely to reproduce the violation, smallest first. They select faults and user
-// actions by the runs that they name, and by whether they precede the violation.
+// guesses returns subsets of the faults and user actions that are likely to reproduce the violation, smallest first. It prefers those that involve
+// the runs named in the violation and that happened before it.
 func (s *shrinking) guesses(failing *Result, violation Violation) [][]string {
 	about := failing.runsNamedBy(violation)
 	others := slices.DeleteFunc(failing.runs(), func(run string) bool { return slices.Contains(about, run) })
@@ -53,7 +52,7 @@ func namesAny(text string, runs []string) bool {
 }
 
 type shrinking struct {
-	ctx    context.Context //nolint:containedctx // lives only for one call of Shrink
+	ctx    context.Context //nolint:containedctx // The struct lives only for one call of Shrink.
 	plan   Plan
 	breaks Reproducer
 	needed []string
@@ -72,7 +71,7 @@ func (s *shrinking) try(cases [][]string) (first int) {
 	return first
 }
 
-// minimize leaves out as many units as it can: first halves, then smaller parts.
+// minimize removes as many groups of faults as it can while the plan still fails. It tries removing half of them first, then smaller chunks.
 func (s *shrinking) minimize(units [][]string) {
 	for parts := min(2, len(units)); parts > 0 && s.ctx.Err() == nil; {
 		var cases [][][]string
@@ -99,7 +98,7 @@ func withoutChunk(units, part [][]string) [][]string {
 	})
 }
 
-// prune removes the names that are no longer needed from units, and drops empty units.
+// prune removes from each group the faults that have already been eliminated, and drops groups that become empty.
 func (s *shrinking) prune(units [][]string) [][]string {
 	var left [][]string
 	for _, unit := range units {

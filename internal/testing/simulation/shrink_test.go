@@ -111,7 +111,7 @@ func TestCancelledShrinkReturnsSmallestPlanSoFar(t *testing.T) {
 	}
 }
 
-func TestNamesRunMatchesOnlyWholeNames(t *testing.T) {
+func TestRunNameSearchMatchesOnlyWholeNames(t *testing.T) {
 	for text, want := range map[string]bool{
 		"blue/run-3 has not ended":                           true,
 		"blue/run-3: step-only had ended":                    true,

@@ -13,9 +13,8 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// staggered delays each request by a time that depends on the request and its caller.
-// The server draws latencies and faults from a request's number. Without the delay, the
-// Go scheduler would decide that number in two cases:
+// staggered delays each request by a time that depends on the request and its caller. The server draws latencies and faults from a request's number.
+// Without the delay, the Go scheduler would decide that number in two cases:
 //
 //   - The workers of a new shard range start at one instant and send similar requests.
 //   - A request is cancelled at the instant it is sent, and may or may not arrive.
@@ -39,8 +38,8 @@ func (s staggered) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// eventBody returns the body of a request for an Event. Only the body distinguishes two Events that one reconcile
-// records at the same instant, because they have the same name and no caller values.
+// eventBody returns the body of a request that writes a Kubernetes Event. The request's delay is derived from it, because nothing else distinguishes
+// two Events that one reconcile records at the same instant.
 func eventBody(req *http.Request) string {
 	if req.GetBody == nil || !strings.Contains(req.URL.Path, "/events") {
 		return ""
@@ -50,11 +49,11 @@ func eventBody(req *http.Request) string {
 		return ""
 	}
 	defer body.Close()
-	text, _ := io.ReadAll(body) // it is in memory
+	text, _ := io.ReadAll(body) // reading an in-memory body cannot fail
 	return string(text)
 }
 
-// callerSink remembers a logger's values, which name a worker's controller and key.
+// callerSink is a log sink that stores the logger's key-value pairs, which identify the controller and the object being reconciled.
 type callerSink struct {
 	klog.LogSink
 

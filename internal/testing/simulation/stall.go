@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A stall blocks the event handlers of one resource in one process (fault 24). The server keeps sending watch events.
+// A stall blocks the event handlers of one resource in one process (fault 24 in README.md). The server keeps sending watch events.
 type stall struct {
 	resource string
 	over     chan struct{}
@@ -18,7 +18,7 @@ type stall struct {
 
 const stalls = "a handler stalls"
 
-// stallHandlers blocks a process's handlers for a resource until end is called.
+// stallHandlers blocks a controller process's handlers for a resource until end is called.
 func (w *World) stallHandlers(p *process, resource string) (end func()) {
 	s := &stall{resource, make(chan struct{})}
 	w.mu.Lock()
@@ -32,7 +32,7 @@ func (w *World) stallHandlers(p *process, resource string) (end func()) {
 	}
 }
 
-// handling runs before a process handles a change. During a stall, it blocks until the stall ends or the process stops.
+// handling runs before a controller process handles a change. During a stall, it blocks until the stall ends or the process stops.
 func (w *World) handling(ctx context.Context, p *process, resource string) {
 	w.mu.Lock()
 	s := p.stall
@@ -65,10 +65,9 @@ func stallsPodHandlers(w *World) {
 	}
 }
 
-// progressesWithoutPodEvents checks that stalled pod handlers do not block runs (fault 24). Pods are created promptly
-// because the TaskRun informer still works. Runs complete within a minute because a worker whose write is missing from
-// the cache for 30 s reads from the API server. That includes the run whose pod event is stuck in the handler, because
-// the cached pod lacks its ready annotation.
+// progressesWithoutPodEvents checks that runs make progress while the pod event handlers are blocked (fault 24 in README.md). Pods must be created
+// promptly, because the TaskRun informer still works. Runs must complete within a minute, because a worker reads from the API server when its own pod
+// create or update has not reached the cache for 30 s.
 func progressesWithoutPodEvents(f *Facts, report report) Check {
 	return Check{
 		OnExchange: func(e apiserver.Exchange) {
@@ -85,7 +84,7 @@ func progressesWithoutPodEvents(f *Facts, report report) Check {
 			held := 0
 			for _, run := range f.Runs {
 				switch took := run.Completed.Sub(run.Created); {
-				case run.Completed.IsZero(): // I2 reports this
+				case run.Completed.IsZero(): // invariant I2 reports runs that never complete
 				case run.Completed.After(f.Start.Add(soon + stallsFor + 30*time.Second)):
 					report("%s took %s and completed over 30 s after the stall ended", run.Key, took)
 				case took > run.allowance()+time.Minute:

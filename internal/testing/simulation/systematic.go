@@ -39,7 +39,7 @@ func crashes(base Plan, t *Trace) []Plan {
 func timeTravels(base Plan, t *Trace) []Plan {
 	var plans []Plan
 	for lost, w := range t.Writes {
-		next := map[string]time.Time{} // by resource: the time of the last stale view chosen
+		next := map[string]time.Time{} // by resource: the point in time that the previous plan rolls the resource back to
 		for seen := lost; seen > 0; seen-- {
 			earlier := t.Writes[seen-1]
 			if !t.related(w, earlier.object) {
@@ -51,7 +51,7 @@ func timeTravels(base Plan, t *Trace) []Plan {
 					to = w.At
 				}
 				if t.between(earlier.At, to, w, resource) == 0 {
-					continue // the stale view would be identical
+					continue // this plan would serve the same outdated objects as the previous one
 				}
 				next[resource] = earlier.At
 				p := base

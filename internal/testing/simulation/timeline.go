@@ -32,8 +32,8 @@ func (l Line) IsViolation() bool { return strings.HasPrefix(l.Text, "✗") }
 type lines struct {
 	all  []Line
 	hash uint64
-	runs map[object]string // the run of each object that belongs to one
-	of   map[string]string // the PipelineRun of a run
+	runs map[object]string // maps an object to the name of the run that it belongs to
+	of   map[string]string // maps a child run's name to its PipelineRun's name
 }
 
 func newLines() lines {
@@ -113,7 +113,7 @@ func (w *World) notef(format string, args ...any) {
 	w.lines.note(time.Since(w.begun), fmt.Sprintf(format, args...))
 }
 
-// Timeline prints the lines that match the filter only, or all lines if it is nil.
+// Timeline prints the timeline. If the filter is not nil, it prints just the matching lines.
 func (r *Result) Timeline(out io.Writer, only func(Line) bool) {
 	for _, l := range r.Lines {
 		if only == nil || only(l) {

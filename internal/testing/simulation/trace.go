@@ -14,7 +14,7 @@ import (
 
 // A Trace records the controller's writes and the watch events that it received. Systematic derives plans from it.
 type Trace struct {
-	Writes     []Write    // in order of arrival; plans number them from 1
+	Writes     []Write    // in the order that the server received them; a Plan refers to them by 1-based position
 	Deliveries []Delivery // in order of delivery, without the initial events of watches
 
 	changes []changed
@@ -26,7 +26,7 @@ type object struct {
 	key      types.NamespacedName
 }
 
-// Write is one write of a process, whether it was committed or not.
+// Write is one write of a controller process, whether it was committed or not.
 type Write struct {
 	Actor string
 	At    time.Time // when the server received it
@@ -41,7 +41,7 @@ type changed struct {
 	at     time.Time
 }
 
-// Delivery is one change that a watch delivered to a process.
+// Delivery is one change that a watch delivered to a controller process.
 type Delivery struct {
 	Change
 
@@ -63,8 +63,8 @@ func (t *Trace) seeEvent(e apiserver.Event, c Change, at time.Time) {
 	}
 }
 
-// changed records a change, and relates each run to itself, its Task or Pipeline, its ServiceAccount and the objects it
-// owns.
+// changed records that an object changed, and which runs it affects: the run that it is, the run that owns it, or the runs that reference it as their
+// Task, Pipeline or ServiceAccount.
 func (t *Trace) changed(e apiserver.Exchange) {
 	o := object{e.Resource, e.Key}
 	if e.Committed() {
@@ -95,7 +95,7 @@ func (t *Trace) changed(e apiserver.Exchange) {
 	}
 }
 
-// of identifies an object in the namespace of the exchange.
+// of returns the key of the named object in the same namespace as the API call e.
 func (t *Trace) of(e apiserver.Exchange, resource, name string) object {
 	return object{resource, types.NamespacedName{Namespace: e.Key.Namespace, Name: name}}
 }
@@ -106,7 +106,7 @@ func (t *Trace) concerns(o, run object) {
 	}
 }
 
-// between counts the changes to a resource between from and to that relate to the run of the write w.
+// between counts how often objects of a resource changed in the given time range. It counts only objects related to the run that w was made for.
 func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	for _, c := range t.changes {
 		if c.object.resource == resource && c.at.After(from) && c.at.Before(to) && t.related(w, c.object) {
@@ -127,8 +127,8 @@ func (t *Trace) before(w Write) []Delivery {
 	return told
 }
 
-// related reports whether an object relates to the run of a write. Creating a TaskRun also counts as a write for its
-// PipelineRun. Updating it does not, because the TaskRun reconciler does not read siblings.
+// related reports whether object o belongs to, or is used by, the run that write w was made for. Creating a TaskRun counts as a write for its
+// PipelineRun too. Updating a TaskRun does not, because the TaskRun reconciler does not read sibling TaskRuns.
 func (t *Trace) related(w Write, o object) bool {
 	runs := t.runs[w.object]
 	if w.object.resource == "taskruns" && !w.creates {
@@ -137,7 +137,7 @@ func (t *Trace) related(w Write, o object) bool {
 	return slices.ContainsFunc(runs, func(run object) bool { return slices.Contains(t.runs[o], run) })
 }
 
-// numbering numbers the changes of each object.
+// numbering assigns consecutive numbers to the changes of each object, so that a Plan can refer to them.
 type numbering struct {
 	count map[object]int
 	nth   map[version]int
@@ -147,12 +147,12 @@ type numbering struct {
 type version struct {
 	object
 	uid     types.UID
-	version uint64 // 0: the deletion
+	version uint64 // the resourceVersion, or 0 for the object's deletion
 }
 
 func newNumbering() numbering { return numbering{count: map[object]int{}, nth: map[version]int{}} }
 
-// see numbers the change that an exchange committed, if any.
+// see assigns the next number to the object change that an API call committed, if any.
 func (c numbering) see(e apiserver.Exchange) (Change, bool) {
 	if !e.Committed() {
 		return Change{}, false
@@ -173,7 +173,7 @@ func (c numbering) see(e apiserver.Exchange) (Change, bool) {
 func (c numbering) of(e apiserver.Event) Change {
 	key := e.Object.Key()
 	v := version{object{e.Watch.Resource, key}, e.Object.GetUID(), e.Object.Version()}
-	if e.Type == "DELETED" && c.nth[v] == 0 { // with a known version, the object only stopped matching the selector
+	if e.Type == "DELETED" && c.nth[v] == 0 { // a real deletion, not an update that made the object stop matching the watch's selector
 		v.version = 0
 	}
 	return Change{e.Watch.Resource, key, c.nth[v]}

@@ -36,7 +36,7 @@ func (w *World) createPipeline(ns, name, drawn string, what pipelineTemplate) {
 	_, _ = w.user.Create("pipelineruns", run)
 }
 
-// does schedules a user action, unless Plan.Only excludes it. It adds up to a millisecond of jitter to avoid ties.
+// does schedules a user action, unless Plan.Only excludes it. It adds up to a millisecond of jitter, so that no two actions are simultaneous.
 func (w *World) does(at time.Duration, kind, name string, do func()) {
 	w.Agenda.After(at+w.Plan.Seed.Between(0, time.Millisecond, kind, name), func() {
 		if w.Plan.Only != nil && !w.Plan.Only[kind+": "+name] {

@@ -18,7 +18,7 @@ type Workload struct {
 	Duration time.Duration
 	// Users schedules the user actions.
 	Users func(*World)
-	// PodFaults are fixed faults, by pod name.
+	// PodFaults are faults that are always injected into the named pods, whatever the seed.
 	PodFaults map[string]kubelet.PodFault
 	// Replicas is the number of controller replicas. Default: 1.
 	Replicas int
@@ -79,7 +79,7 @@ func workload(name string) Workload {
 	panic(fmt.Sprintf("there is no workload %q", name))
 }
 
-// randomUsers creates runs throughout the fault period, and edits Tasks and settings.
+// randomUsers creates runs throughout the fault injection period, and edits Tasks and settings.
 func randomUsers(w *World) {
 	namespaces := []string{"blue", "green", "red"}
 	w.tasks(namespaces...)
@@ -147,7 +147,7 @@ func (w *World) randomPipelineRun(name string, namespaces []string) {
 	}
 }
 
-// Workloads returns the workloads from which systematic plans are derived.
+// Workloads returns the short workloads that tests repeat many times, with a single fault injected at a different point each time.
 func Workloads() []Workload {
 	const first = 5 * time.Second // the controller has synced its caches and holds the Lease by then
 	one := func(what runTemplate) func(*World) {

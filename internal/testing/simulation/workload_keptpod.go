@@ -25,8 +25,7 @@ func longRun(draw) (crds.TaskRunSpec, Expect) {
 	return embedded(stepOf("long", sleeping(30*time.Minute))), Expect{Reason: cancelled, Work: 5 * time.Second}
 }
 
-// isStoppedAndKept checks that the run is cancelled, and that its pod still exists and was stopped by
-// activeDeadlineSeconds.
+// isStoppedAndKept checks that the run is cancelled, and that its pod still exists and was stopped by activeDeadlineSeconds.
 func isStoppedAndKept(f *Facts, report report) Check {
 	key := types.NamespacedName{Namespace: "blue", Name: "a-pod"}
 	var last *apiserver.Object

@@ -24,7 +24,7 @@ const (
 	leaseName = "millrace-controller"
 )
 
-// The phases of a simulation that follow the fault period.
+// The phases of a simulation that follow the fault injection period.
 const (
 	// recoveryTime is how long runs may take to complete after the last fault, in addition to their own duration.
 	recoveryTime = 2 * time.Minute
@@ -44,8 +44,7 @@ type Config struct {
 	Invariants []Invariant
 	// Replicas overrides the workload's number of controller replicas.
 	Replicas int
-	// Stagger orders the requests that a process sends at the same instant. Sharded simulations need it to be
-	// deterministic.
+	// Stagger orders the requests that a controller process sends at the same instant. Sharded simulations need it to be deterministic.
 	Stagger bool
 }
 
@@ -58,14 +57,14 @@ type World struct {
 	setting      Config
 	draws        *faultDraws
 	interference *interference
-	trace        *Trace // for systematic plans; nil with random faults
+	trace        *Trace // records writes and watch events for Systematic; nil in simulations with random faults
 	kubelet      *kubelet.Kubelet
 	user         apiserver.Actor
 	begun        time.Time
 	workload     Workload
 
 	processes sync.WaitGroup
-	alive     map[string]*process // by pod name; used only on the agenda's goroutine
+	alive     map[string]*process // running controller processes, by pod name; accessed only from Agenda callbacks
 	lives     map[string]int      // number of process starts, by pod name
 	ending    bool
 
@@ -74,9 +73,9 @@ type World struct {
 	facts    *Facts
 	checks   []Check
 	requests int
-	writes   int  // committed workload writes by the controller
+	writes   int  // the controller's committed writes of runs, pods and PVCs
 	owners   int  // committed changes that may concern the garbage collector
-	busy     bool // a workload object has changed since watchForWork
+	busy     bool // a run, pod, PVC or Task has changed since the last call of watchForWork
 	bans     []*ban
 	downs    int // number of active disruptions that keep the server down
 
@@ -96,7 +95,7 @@ func Simulate(p Plan, s Config) *Result {
 	parts.Wait()
 	sleep(time.Millisecond) // virtual time advances only after exiting goroutines have finished
 	if w.leaks(); w.facts.Leaks != "" {
-		sleep(24 * time.Hour) // let sleeping goroutines exit, so that the bubble can end
+		sleep(24 * time.Hour) // let sleeping goroutines exit, so that the synctest bubble can end
 	}
 	return w.result()
 }
@@ -139,7 +138,7 @@ func newWorld(p Plan, s Config) *World {
 	return w
 }
 
-// runPhases runs the fault period, the recovery and the idle period.
+// runPhases runs the fault injection period, the recovery and the idle period.
 func (w *World) runPhases() {
 	for i := range cmp.Or(w.setting.Replicas, w.workload.replicas(w.Plan)) {
 		w.Agenda.After(w.Plan.Seed.Between(0, time.Second, "start", fmt.Sprint(i)), func() { w.start(fmt.Sprint("millrace-", i)) })
@@ -163,7 +162,7 @@ func (w *World) runPhases() {
 	w.scrape()
 }
 
-// mark sets one of the facts' times to now.
+// mark stores the current time in *at, a field of Facts that records when a simulation phase starts or ends.
 func (w *World) mark(at *time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -179,7 +178,7 @@ func (w *World) longestAllowance() time.Duration {
 // sleep waits for d of virtual time.
 func sleep(d time.Duration) { <-time.After(d) }
 
-// endFaults ends the fault period.
+// endFaults ends the fault injection period.
 func (w *World) endFaults() {
 	w.draws.stop()
 	w.interference.thaw()
@@ -187,7 +186,7 @@ func (w *World) endFaults() {
 	w.notef("nothing goes wrong from now on")
 }
 
-// onExchange is called for each exchange, with the server's lock held.
+// onExchange is called for each API call, with the server's lock held.
 func (w *World) onExchange(e apiserver.Exchange) {
 	w.kubelet.OnExchange(e)
 	w.interference.withholder.see(e)
@@ -266,7 +265,7 @@ func (w *World) onUnknownPath(path string) {
 	w.violated(Invariant{ID: "the model"})("%s is not modelled; add it to apiserver/resources.go", path)
 }
 
-// isController reports whether an actor is a process of the controller under test.
+// isController reports whether an actor is a controller process of the controller under test.
 func isController(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
 
 // podFault chooses the fault, if any, for a pod.
@@ -354,7 +353,7 @@ func (w *World) removeListenerLocked(l *listener) {
 	w.listeners = slices.DeleteFunc(slices.Clone(w.listeners), func(other *listener) bool { return other == l })
 }
 
-// foreignWriter annotates a run every 50 ms.
+// foreignWriter simulates another API client that causes write conflicts by annotating a run every 50 ms.
 func (w *World) foreignWriter(name string, key types.NamespacedName) (end func()) {
 	over, n := false, 0
 	var write func()
@@ -382,8 +381,7 @@ func (w *World) worked() bool {
 	return w.busy
 }
 
-// takeDown makes the server unavailable until every caller has called its up function. Overlapping calls form one
-// Outage.
+// takeDown makes the server unavailable until every caller has called its up function. Overlapping calls form one Outage.
 func (w *World) takeDown() (up func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -425,8 +423,8 @@ type Result struct {
 	Hash       uint64
 	Duration   time.Duration
 	Requests   int
-	Writes     int                      // committed workload writes by the controller
-	Faults     map[string]int           // by kind
+	Writes     int                      // the controller's committed writes of runs, pods and PVCs
+	Faults     map[string]int           // number of injected faults, by kind
 	Fired      []string                 // the faults and user actions that happened, named as in Plan.Only
 	FirstFired map[string]time.Duration // first occurrence of each entry of Fired
 	Facts      *Facts
