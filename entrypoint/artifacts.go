@@ -46,7 +46,7 @@ func (s stepRunner) artifactText(ref string) string {
 	}
 	values, err := s.artifactValues(ref)
 	if err != nil {
-		logf("$(%s) is not replaced: %v", ref, err)
+		logf("cannot substitute the artifact reference $(%s): %v", ref, err)
 		return "$(" + ref + ")"
 	}
 	return string(values)

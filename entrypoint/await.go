@@ -75,7 +75,7 @@ func parseLateValues(raw []byte, step string, predicted []string) (args []string
 		if index, err := strconv.Atoi(string(element)); err == nil && index >= 0 && index < len(predicted) {
 			args[j] = predicted[index]
 		} else if element[0] != '"' || json.Unmarshal(element, &args[j]) != nil {
-			return nil, nil, fmt.Errorf("args[%d] must be a string or an index below %d", j, len(predicted))
+			return nil, nil, fmt.Errorf("args[%d] must be a string or an index into the container's %d arguments", j, len(predicted))
 		}
 	}
 	return args, steps[i].Env, nil

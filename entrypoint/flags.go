@@ -71,12 +71,12 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	index := f.Int("step", -1, "the step's `index`, which sets the defaults of -wait_file, -post_file, "+
 		"-step_metadata_dir, -links_dir and -script_file, and adds -workspace "+workspaceDir)
 	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
-	f.Func("workspace", "`directory` that a result may link into; may be repeated", repeatedFlag(&s.workspaceDirs))
+	f.Func("workspace", "`directory` that a symlinked result file may point into; may be repeated", repeatedFlag(&s.workspaceDirs))
 	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
 	f.BoolVar(&s.replaceProcess, "exec", false, "replace this process with the command")
 	f.Func("wait_file", "comma-separated `files` to wait for", commaListFlag(&s.waitFiles))
 	f.BoolVar(&s.waitForContent, "wait_file_content", false, "also wait until each -wait_file is non-empty")
-	f.StringVar(&s.postFile, "post_file", "", "`file` to write at the end, with .err added when the step failed")
+	f.StringVar(&s.postFile, "post_file", "", "`file` to write when the step completes, with .err added when the step failed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
 	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
@@ -86,7 +86,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "the kubelet's size limit for the termination message, in `bytes`")
 	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message if it exceeds -max_message")
-	f.IntVar(&s.maxOverflowBytes, "overflow_up_to", 0, "compress a message of at most this many `bytes`, and log it if it still exceeds -max_message")
+	f.IntVar(&s.maxOverflowBytes, "overflow_up_to", 0, "maximum `bytes` of a termination message that is compressed or logged if it exceeds -max_message")
 	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message; the results sidecar logs them")
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")
@@ -105,7 +105,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.BoolVar(&s.keepAliveAfterSuccess, "stay", false, "for native sidecars: after the command succeeds, wait for a stop signal and then exit with 0")
-	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "how long to keep running if the command exits earlier")
+	f.DurationVar(&s.minLifetime, "min_lifetime", 0, "minimum time that the entrypoint keeps running, even if the command exits sooner")
 	c := &s.credentials
 	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to write credential files to, in addition to HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the credential Secrets are mounted")
@@ -131,7 +131,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&entrypoint, "entrypoint", "", "the `command` to run; its arguments follow --")
 	var archWords []string
 	f.Func("arch_word", "one word of the image's command for an architecture, as `GOARCH=word`; may be repeated", repeatedFlag(&archWords))
-	defaultWords := f.Uint("default_words", 0, "how many leading `words` of the command -arch_word replaces")
+	defaultWords := f.Uint("default_words", 0, "number of `words` at the start of the command to replace with the -arch_word values")
 
 	err := f.Parse(args)
 	if *index >= 0 { // also after an error, so that the later steps learn of it

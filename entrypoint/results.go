@@ -135,7 +135,7 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 		return "", false, nil
 	}
 	if before, ok := s.symlinkedResultValues[file.name]; ok && file.kind.isTaskLevel() && value == before && isSymlink(file.path) {
-		return "", false, fmt.Errorf("result %q is another container's link to a file that this step did not write; copy the file instead", file.name)
+		return "", false, fmt.Errorf("result %q is a symlink from another container, and this step did not change its target; copy the file instead", file.name)
 	}
 	if !utf8.Valid(content) {
 		logf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", file.name)

@@ -68,7 +68,7 @@ func (sub *resultSubstituter) stopIfResultMissing(field ...resultTemplate) {
 			continue
 		}
 		if _, err := sub.readResult(p.Ref); errors.Is(err, fs.ErrNotExist) {
-			logf("%s was not written, so it and the remaining references to step results are not replaced", formatAsVariable(p.Ref))
+			logf("step result %s was not written; this and all later step result references stay unsubstituted", formatAsVariable(p.Ref))
 			sub.hitMissingResult = true
 		}
 	}

@@ -17,7 +17,7 @@ func makeSharedDir(dir string) error {
 func createWorkingDirs(dirs []string) {
 	for _, dir := range dirs {
 		if err := makeSharedDir(dir); err != nil {
-			logf("leaving the working directory to the container runtime: %v", err)
+			logf("cannot create the working directory, so the container runtime will create it: %v", err)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (p *Pool) Run(ctx context.Context) error {
 			return fmt.Errorf("pool %s: %w", p.name, err)
 		}
 	}
-	log.V(1).Info("Workers start", "workers", p.cfg.Workers)
+	log.V(1).Info("Starting workers", "workers", p.cfg.Workers)
 
 	workCtx, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer interrupt(nil)

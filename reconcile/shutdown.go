@@ -36,5 +36,5 @@ func (p *Pool) waitForWorkers(ctx context.Context, workers *sync.WaitGroup, inte
 	}
 	interrupt(errDrainTimeout)
 	<-exited
-	return fmt.Errorf("pool %s: reconciles in flight were interrupted %v after the stop", p.name, p.cfg.DrainTimeout)
+	return fmt.Errorf("pool %s: interrupted the reconciles that were still running %v after shutdown began", p.name, p.cfg.DrainTimeout)
 }

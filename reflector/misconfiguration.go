@@ -16,7 +16,7 @@ import (
 
 // errKindUnconfirmed abandons a streaming list that starts with an object of an unexpected kind.
 // Either that object or the configuration is wrong, and the kind of a paged list shows which.
-var errKindUnconfirmed = errors.New("the first object has an unexpected kind")
+var errKindUnconfirmed = errors.New("the first object of the streaming list has an unexpected kind")
 
 // checkFinalBookmark checks the configuration against the bookmark that ends a streaming list, which
 // has the resource's kind.
@@ -79,7 +79,7 @@ func (r *Reflector) itemTypeOf(ctx context.Context, list metav1.TypeMeta) (metav
 	}
 	discovered, err := r.discoverKind(ctx)
 	if err != nil && classify(err) != endNotFound && classify(err) != endForbidden {
-		return item, fmt.Errorf("discover the kind: %w", err)
+		return item, fmt.Errorf("discover the resource's kind: %w", err)
 	}
 	if discovered != "" {
 		item.Kind = discovered

@@ -37,7 +37,7 @@ func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error
 	if holder == "" || holder == l.cfg.Identity || l.expiredLocked(lease, requestedAt) {
 		return "", nil
 	}
-	return fmt.Sprintf("leader Lease %s, which %s holds, covers all namespaces", lease.Name, holder), nil
+	return fmt.Sprintf("leader Lease %s is held by %s, an unsharded replica that reconciles all namespaces", lease.Name, holder), nil
 }
 
 // A Leader waits for sharded replicas to stop before an unsharded replica starts work. It is safe

@@ -82,7 +82,7 @@ func parseBuckets(text string) (buckets []Cell, err error) {
 			return nil, err
 		}
 		if c.Bytes, err = strconv.ParseInt(bytes, 10, 64); err != nil || c.Bytes < 0 {
-			return nil, fmt.Errorf("weight %q: want a number of bytes", entry)
+			return nil, fmt.Errorf("invalid shard weight %q: want a number of bytes", entry)
 		}
 		buckets = append(buckets, c)
 	}

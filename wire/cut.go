@@ -72,7 +72,7 @@ func (o *Object) stripProtobuf(paths []Path) (*Object, error) {
 	apiVersion, kind, body := o.protobufParts()
 	for _, p := range paths {
 		if !protoscan.CanResolve(apiVersion, kind, fieldpath.Path(p)) {
-			return nil, fmt.Errorf("cut %s out of %s %s: %w", p, kind, o.key, ErrPath)
+			return nil, fmt.Errorf("strip field %s from %s %s: %w", p, kind, o.key, ErrPath)
 		}
 	}
 	cutter := new(protoscan.Cutter)

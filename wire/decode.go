@@ -27,7 +27,7 @@ func (o *Object) unmarshalProtobuf(into any, value reflect.Value) error {
 	apiVersion, kind, body := o.protobufParts()
 	// body needs no copy, because generated Unmarshal methods do not retain their input.
 	if err := t.Unmarshal(body); err != nil {
-		return fmt.Errorf("unmarshal: %w", err)
+		return fmt.Errorf("unmarshal protobuf: %w", err)
 	}
 	// The kind is in the envelope, so Unmarshal did not set it.
 	if t, ok := into.(interface{ GetObjectKind() schema.ObjectKind }); ok {

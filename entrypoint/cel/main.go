@@ -33,7 +33,7 @@ func evaluate(parts []string) (bool, error) {
 		if i%2 == 1 {
 			var err error
 			if part, err = place.Literal(part); err != nil {
-				return false, fmt.Errorf("a step result %w", err)
+				return false, fmt.Errorf("a step result reference in the expression %w", err)
 			}
 		}
 		source.WriteString(part)

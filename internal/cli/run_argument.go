@@ -88,7 +88,7 @@ func (f *runFlags) resolve(c *cobra.Command, args []string) (runRef, error) {
 		}
 		return ref, err
 	case len(args) == 0:
-		return runRef{}, &usageError{errors.New("no run is named; pass its name, or --last for the newest")}
+		return runRef{}, &usageError{errors.New("no run was specified; pass its name, or --last for the newest")}
 	}
 	ref, err := f.parse(c.Context(), args[0])
 	if err != nil {

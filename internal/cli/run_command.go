@@ -100,7 +100,7 @@ func (o *runOptions) build(c *cobra.Command, choice string) (*run.Run, error) {
 		c.PrintErrln("millrace: warning:", terminal.Plain(warning, ""))
 	}
 	if len(r.External) > 0 {
-		c.PrintErrln("Read by the cluster, not from the files:", terminal.Plain(strings.Join(r.External, ", "), ""))
+		c.PrintErrln("Not in the files, so resolved in the cluster:", terminal.Plain(strings.Join(r.External, ", "), ""))
 	}
 	o.namespace = cmp.Or(o.namespace, r.Object.GetNamespace())
 	r.Object.SetNamespace(o.namespace)

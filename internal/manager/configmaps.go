@@ -48,6 +48,6 @@ func (p *process) publishConfigMaps(ctx context.Context) {
 		_, err = client.Patch(ctx, infoConfigMap, types.MergePatchType, patch, metav1.PatchOptions{})
 	}
 	if err != nil {
-		log.Error(err, "Cannot publish the version; apply this version's manifests and restart", "configMap", infoConfigMap)
+		log.Error(err, "Cannot write the Millrace version to the ConfigMap; apply this version's manifests and restart", "configMap", infoConfigMap)
 	}
 }

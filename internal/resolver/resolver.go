@@ -136,7 +136,7 @@ func (s *Service) pollFetch(ctx context.Context, q resolution.Query, notify func
 				return current, current.err
 			}
 			if ref.refetchCount >= maxRefetches {
-				return fetchState{}, fmt.Errorf("documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
+				return fetchState{}, fmt.Errorf("resolved documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
 			}
 			ref.fetch = nil
 			ref.refetchCount++

@@ -31,7 +31,7 @@ func checksum(raw []byte, withDefaults bool) ([]byte, error) {
 	case crds.KindStepAction:
 		return normalizedChecksum(raw, func(*crds.StepActionSpec) {})
 	default:
-		return nil, fmt.Errorf("kind %q has no checksum", meta.Kind)
+		return nil, fmt.Errorf("cannot compute a checksum for unsupported kind %q", meta.Kind)
 	}
 }
 
@@ -48,7 +48,7 @@ func normalizedChecksum[Spec any](raw []byte, normalize func(*Spec)) ([]byte, er
 		return nil, err
 	}
 	if len(dropped) > 0 {
-		return nil, fmt.Errorf("a signature cannot cover %w: remove the field", dropped[0])
+		return nil, fmt.Errorf("cannot verify the signature of a document with %w: remove the field", dropped[0])
 	}
 	m := object.Metadata
 	for _, key := range []string{crds.AnnotationSignature, corev1.LastAppliedConfigAnnotation, "kubectl-client-side-apply"} {

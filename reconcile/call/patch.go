@@ -32,7 +32,7 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 		change, err := fieldPatch(oldStatus.Field(i), newStatus.Field(i))
 		name := jsonName(oldStatus.Type().Field(i))
 		if err != nil {
-			return nil, fmt.Errorf("compare statuses: %s: %w", name, err)
+			return nil, fmt.Errorf("compute the patch for status.%s: %w", name, err)
 		}
 		if change == nil {
 			continue

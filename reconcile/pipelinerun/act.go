@@ -63,7 +63,7 @@ func (r *Reconciler) performAction(ctx context.Context, key types.NamespacedName
 	case planner.DeleteObject:
 		return false, r.cleanUpObject(ctx, o.Run, a)
 	default:
-		panic(fmt.Sprintf("action %T", action))
+		panic(fmt.Sprintf("unknown action type %T", action))
 	}
 }
 

@@ -159,7 +159,7 @@ func (c *APIClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun
 func postJSON(ctx context.Context, request *restclient.Request, object any) (string, error) {
 	raw, err := json.Marshal(object)
 	if err != nil {
-		return "", fmt.Errorf("encode: %w", err)
+		return "", fmt.Errorf("encode the request body: %w", err)
 	}
 	return call.Write(ctx, request.SetHeader("Content-Type", "application/json"), raw)
 }

@@ -74,7 +74,7 @@ func (r rerunSourceLoader) findDashboardOriginal(ctx context.Context, run *crds.
 	switch copied, err := r.parts.Client.GetPipelineRun(ctx, types.NamespacedName{Namespace: run.Namespace, Name: name}); {
 	case apierrors.IsNotFound(err):
 	case err != nil:
-		return "", fmt.Errorf("get the PipelineRun that the Dashboard copied: %w", err)
+		return "", fmt.Errorf("get the original PipelineRun of a Tekton Dashboard rerun: %w", err)
 	case copied.Annotations[crds.AnnotationRerunOf] == run.Annotations[crds.AnnotationRerunOf]:
 		return name, nil
 	}
@@ -129,7 +129,7 @@ func (r rerunSourceLoader) getSourceRun(ctx context.Context, run *crds.PipelineR
 	case apierrors.IsNotFound(err), err == nil && source.DeletionTimestamp != nil:
 		return nil, "it does not exist in this namespace or is being deleted" + rerun.RerunAll, nil
 	case err != nil:
-		return nil, "", fmt.Errorf("get the source of the rerun: %w", err)
+		return nil, "", fmt.Errorf("get the PipelineRun that is being rerun: %w", err)
 	case r.parts.Objects == nil:
 		return nil, "this controller has no ObjectClient" + rerun.RerunAll, nil
 	}

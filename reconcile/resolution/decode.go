@@ -41,7 +41,7 @@ func decodeDocument[T any](data []byte, kind string) (d decodedDocument[T], err 
 	}
 	for _, guard := range []string{"when", "runAfter"} {
 		if line, lost := read.LostLists[guard]; lost {
-			return d, fmt.Errorf("cannot read the resolved document: line %d: a second %s replaces this one: merge the two lists", line, guard)
+			return d, fmt.Errorf("cannot read the resolved document: line %d: a duplicate %s key overrides this one: merge the two lists", line, guard)
 		}
 	}
 	current, warnings, err := toCurrentVersion(read.JSON, reflect.TypeFor[T](), kind, version)

@@ -84,7 +84,7 @@ func describeAction(action plan.Action) string {
 	case plan.AdoptPod:
 		return "adopt pod"
 	case plan.DiscardPod:
-		return "delete waiting pod"
+		return "delete prestarted pod"
 	case plan.MarkPodReady:
 		return "mark pod ready"
 	case plan.StopPod:
@@ -92,7 +92,7 @@ func describeAction(action plan.Action) string {
 	case plan.UnblockPod:
 		return "check the other pods of the coscheduling group"
 	default:
-		return "fall back"
+		return "fall back to the init container"
 	}
 }
 
@@ -133,7 +133,7 @@ func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName
 		r.fallBackToInitContainer(ctx, key, o, a)
 		return false, nil
 	default:
-		panic(fmt.Sprintf("action %T", action))
+		panic(fmt.Sprintf("unknown action type %T", action))
 	}
 }
 
@@ -149,11 +149,11 @@ func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o 
 func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.NamespacedName, o *observation) error {
 	current, err := r.deps.Client.GetTaskRun(ctx, key)
 	if err != nil {
-		return fmt.Errorf("read the run before its pod is deleted: %w", err)
+		return fmt.Errorf("cannot get the latest TaskRun, so its pod was not deleted: %w", err)
 	}
 	if current.ResourceVersion != o.Run.ResourceVersion {
 		return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns},
-			key.Name, errors.New("the run has changed since it was observed"))
+			key.Name, errors.New("the TaskRun has changed since this reconcile read it"))
 	}
 	return nil
 }
@@ -299,7 +299,7 @@ func taskRefName(run *crds.TaskRun) string {
 func (r *Reconciler) markPodReady(ctx context.Context, key types.NamespacedName, a plan.MarkPodReady) error {
 	marker, ok := r.deps.Client.(ReadyMarker)
 	if !ok {
-		return errors.New("the pod waits for the ready annotation: implement ReadyMarker in the Client")
+		return errors.New("cannot set the pod's ready annotation: the Client must implement ReadyMarker")
 	}
 	version, err := marker.MarkPodReady(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
 	r.deps.Gate.Wrote(key, r.deps.Caches.Pods, version)

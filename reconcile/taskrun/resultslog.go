@@ -40,7 +40,7 @@ func (r *Reconciler) readResultsLog(ctx context.Context, o *observation) error {
 	}
 	transient := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
 	if transient && time.Since(status.FinishedAt(o.Pod)) < logRetryPeriod {
-		return fmt.Errorf("read the log of the results: %w", err)
+		return fmt.Errorf("read results from the container log: %w", err)
 	}
 	o.ResultsLogErr = err
 	o.ResultsLog = append([]byte{}, log...)

@@ -105,7 +105,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		default:
 			if err = retry.waitToRetry(ctx, err); err != nil {
-				err = fmt.Errorf("log of %s of %s: %w", c, key, err)
+				err = fmt.Errorf("read the log of %s in TaskRun %s: %w", c, key, err)
 			}
 		}
 		if err != nil {
@@ -123,9 +123,9 @@ func (p *logPrinter) flushPartialLine(label string, position *logPosition) {
 // lostLogError returns the error for a log that is no longer available.
 func (c container) lostLogError(key types.NamespacedName, position *logPosition, cause error) error {
 	if position.hasOutput() {
-		return fmt.Errorf("log of %s of %s: output may be incomplete: %w", c, key, cause)
+		return fmt.Errorf("read the log of %s in TaskRun %s: output may be incomplete: %w", c, key, cause)
 	}
-	return fmt.Errorf("log of %s of %s: %w", c, key, cause)
+	return fmt.Errorf("read the log of %s in TaskRun %s: %w", c, key, cause)
 }
 
 // pollRun returns the latest TaskRun as soon as it changes, or when the wait duration has passed.

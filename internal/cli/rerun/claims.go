@@ -109,7 +109,7 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 			since = r.Status.StartTime
 		}
 		if r.Metadata.Annotations[crds.AnnotationRerunOf] == source.Name && len(r.Status.ChildReferences) > 0 {
-			p.warnf("%s is already a rerun of %s, and its work is not reused; rerun %[1]s to reuse it", r.Metadata.Name, source.Name)
+			p.warnf("%s is already a rerun of %s; to reuse the tasks that succeeded in that rerun too, rerun %[1]s instead", r.Metadata.Name, source.Name)
 		}
 	}
 	if !slices.ContainsFunc(source.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {

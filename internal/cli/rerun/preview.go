@@ -45,7 +45,7 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
 		return p
 	} else if err != nil {
-		p.Err = fmt.Errorf("cannot list what a rerun reuses: %w", err)
+		p.Err = fmt.Errorf("cannot determine which tasks the rerun would reuse: %w", err)
 	}
 	p.Steps = plan.Steps
 	p.warnIfPipelineChanged(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")

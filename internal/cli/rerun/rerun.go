@@ -33,7 +33,7 @@ func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, o
 		return nil, err
 	}
 	if parent := metav1.GetControllerOf(source); parent != nil && parent.Kind == crds.KindPipelineRun {
-		return nil, fmt.Errorf("PipelineRun %s is nested in %q; rerun that one", key, parent.Name)
+		return nil, fmt.Errorf("PipelineRun %s is nested in %q; rerun the parent instead", key, parent.Name)
 	}
 	if onlyFailed && !source.IsDone() {
 		return nil, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)

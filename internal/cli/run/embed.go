@@ -224,7 +224,7 @@ func (e *embedder) embedNestedPipeline(referrer *lint.Object, t *crds.PipelineTa
 			return err
 		}
 		if slices.Contains(s.enclosing, local) {
-			return fmt.Errorf("%s runs itself; remove the reference", describe(local))
+			return fmt.Errorf("%s refers to itself recursively; remove the reference", describe(local))
 		}
 		pipeline := definition[crds.Pipeline](local)
 		if err := cmp.Or(checkPassedParams(local, pipeline.Spec.Params, t), e.checkNestedMetadata(local, s)); err != nil {

@@ -153,8 +153,8 @@ func (install Install) explainError(pod string, body []byte, err error) error {
 		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, "+
 			"or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("ask pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)",
+		return fmt.Errorf("query controller pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)",
 			pod, install.ServiceAccount, err, message)
 	}
-	return fmt.Errorf("ask pod %s: %w (%s)", pod, err, message)
+	return fmt.Errorf("query controller pod %s: %w (%s)", pod, err, message)
 }

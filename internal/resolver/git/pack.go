@@ -24,7 +24,7 @@ const (
 )
 
 // errObjectOverLimit means that an object or its base is too large, or its delta chain too long.
-var errObjectOverLimit = errors.New("object skipped")
+var errObjectOverLimit = errors.New("git object was skipped while reading the pack")
 
 // A missingBaseError means that a delta's base object has not been indexed yet.
 type missingBaseError struct{ base plumbing.Hash }
@@ -109,7 +109,7 @@ func (p *Pack) indexNextObject(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case p.scannedObjects > maxObjects:
-		return egress.Errorf("the commit has more than %d objects: use the repo and org params", maxObjects)
+		return egress.Errorf("the commit has more than %d objects: use the repo and org params instead of url", maxObjects)
 	case header.length > maxInflatedBytes-p.inflatedBytes:
 		return egress.TooLarge("decompressed repository", maxInflatedBytes)
 	}

@@ -58,7 +58,7 @@ func (s *Session) readRefs(response io.Reader, names []string) (string, error) {
 			s.capabilities = strings.Fields(capabilities)
 		}
 		if line == "object-format=sha256" || first && s.supports("object-format=sha256") {
-			return "", egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
+			return "", egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params instead of url")
 		}
 		if _, stateless := s.conn.(*httpConnection); stateless && first && plumbing.IsHash(s.revision) {
 			break // the hash is already known; only an SSH stream must be read to the end of the refs

@@ -111,7 +111,7 @@ func (c Cluster) descendantsUpToDate(ctx context.Context, namespace, name string
 			err = json.Unmarshal(raw, &list)
 		}
 		if err != nil {
-			return false, fmt.Errorf("list its %s: %w", resource, err)
+			return false, fmt.Errorf("list the run's child %s: %w", resource, err)
 		}
 		for _, child := range list.Items {
 			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 ||

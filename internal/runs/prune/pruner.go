@@ -107,7 +107,7 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 		}
 		switch err := p.deleteRun(ctx, d); {
 		case errors.Is(err, errCacheStale):
-			klog.FromContext(ctx).Info("Postponed a deletion", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
+			klog.FromContext(ctx).Info("Postponed the deletion of a finished run", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
 		case err == nil:
 			klog.FromContext(ctx).Info("Deleted a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name), "reason", d.Reason)
 			p.Trace.Deleted(d.Resource)

@@ -28,12 +28,12 @@ func findLateValues(stored, final *corev1.Container) (lateValues, error) {
 	have, haveErr := expandContainer(stored)
 	want, wantErr := expandContainer(final)
 	if haveErr != nil || wantErr != nil {
-		return late, errors.New("an argument or variable is too long or is not text")
+		return late, errors.New("a step argument or environment variable is too long or is not valid text")
 	}
 	for _, variable := range final.Env {
 		if value := want.env[variable.Name]; value != have.env[variable.Name] {
 			if strings.Contains(value, unknownMark) || readAtContainerStart(variable.Name) {
-				return late, fmt.Errorf("only the kubelet can set variable %s", variable.Name)
+				return late, fmt.Errorf("env var %s changed after pod creation, but only the kubelet can set it", variable.Name)
 			}
 			late.Env[variable.Name] = value
 		}
@@ -51,7 +51,7 @@ func findLateValues(stored, final *corev1.Container) (lateValues, error) {
 		} else if !strings.Contains(argument, unknownMark) {
 			late.Args = append(late.Args, argument)
 		} else {
-			return late, errors.New("a late argument refers to a variable that only the kubelet knows")
+			return late, errors.New("an argument changed after the pod was prestarted and uses an environment variable that only the kubelet can resolve")
 		}
 	}
 	return late, nil
@@ -64,7 +64,7 @@ const unknownMark = "\x00"
 // maxStringBytes is Linux's limit for one argument or NAME=value, without the final NUL.
 const maxStringBytes = 128<<10 - 1
 
-var errCannotExpand = errors.New("cannot expand")
+var errCannotExpand = errors.New("cannot expand $(VAR) references in the container's args and env")
 
 // An expansion holds a container's arguments and environment after the kubelet's $(NAME) expansion.
 type expansion struct {

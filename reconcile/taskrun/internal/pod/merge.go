@@ -124,18 +124,18 @@ func strategicMerge(base, override corev1.Container) (corev1.Container, error) {
 	var merged corev1.Container
 	original, err := json.Marshal(base)
 	if err != nil {
-		return merged, fmt.Errorf("encode: %w", err)
+		return merged, fmt.Errorf("encode the container: %w", err)
 	}
 	patch, err := json.Marshal(override)
 	if err != nil {
-		return merged, fmt.Errorf("encode: %w", err)
+		return merged, fmt.Errorf("encode the container: %w", err)
 	}
 	raw, err := strategicpatch.StrategicMergePatch(original, patch, corev1.Container{})
 	if err != nil {
-		return merged, fmt.Errorf("merge: %w", err)
+		return merged, fmt.Errorf("merge the container specs: %w", err)
 	}
 	if err := json.Unmarshal(raw, &merged); err != nil {
-		return merged, fmt.Errorf("decode: %w", err)
+		return merged, fmt.Errorf("decode the merged container: %w", err)
 	}
 	return merged, nil
 }

@@ -96,12 +96,12 @@ func decompressMessage(message string) (string, error) {
 	}
 	raw, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
-		return "", fmt.Errorf("compressed: %w", err)
+		return "", fmt.Errorf("cannot decompress: %w", err)
 	}
 	text, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(raw)), maxDecompressedBytes+1))
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("compressed: %w", err)
+		return "", fmt.Errorf("cannot decompress: %w", err)
 	case len(text) > maxDecompressedBytes:
 		return "", fmt.Errorf("the decompressed message exceeds %d bytes", maxDecompressedBytes)
 	}

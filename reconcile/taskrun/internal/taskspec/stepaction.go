@@ -145,9 +145,9 @@ func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	}
 	switch {
 	case action.Image == "":
-		return errors.New("it has no image: set spec.image")
+		return errors.New("the StepAction has no image: set spec.image")
 	case action.Script != "" && len(action.Command) > 0:
-		return errors.New("it has both a script and a command: remove one of them")
+		return errors.New("the StepAction has both a script and a command: remove one of them")
 	case len(missing) > 0:
 		return fmt.Errorf("non-existent params in Step: %v", missing)
 	case len(extra) > 0:
