@@ -7,43 +7,50 @@ package crds
 // KeyPrefix starts the keys of Millrace's labels and annotations.
 const KeyPrefix = "millrace.dev/"
 
-// Users write these annotations on a run, or on the Task or Pipeline from which the run inherits
-// them. Admission and lint validate them.
+// Users write these annotations on a run or its definition, to put the run into a concurrency group. Read by concurrency.
 const (
-	// These put a run into a concurrency group. Read by concurrency.
 	AnnotationConcurrencyPrefix = "millrace.dev/concurrency"
 	AnnotationConcurrencyGroup  = "millrace.dev/concurrency-group"
 	AnnotationConcurrencyLimit  = "millrace.dev/concurrency-limit"
 	AnnotationConcurrencyPolicy = "millrace.dev/concurrency-policy"
+)
 
-	// Read by controls, which copies the first three to the status when a PipelineRun starts.
+// Users write these annotations on a run or its definition. Read by controls, which copies the first three to the status.
+const (
 	AnnotationFailFast          = "millrace.dev/fail-fast"           // "true" cancels the running tasks when one task fails
 	AnnotationMaxParallel       = "millrace.dev/max-parallel"        // limits a PipelineRun's unfinished children
 	AnnotationMatrixMaxParallel = "millrace.dev/matrix-max-parallel" // limits the unfinished combinations of a matrix
 	AnnotationRetryOn           = "millrace.dev/retry-on"            // lists the failure reasons and step exit codes that a TaskRun retries
 	AnnotationRetryBackoff      = "millrace.dev/retry-backoff"       // the delay before a TaskRun's first retry; see RetryDelay
+)
 
+// Users write these annotations on a PipelineRun. It can inherit the first from its Pipeline.
+const (
 	// AnnotationPrestart set to "true" creates each task's pod while its predecessors run. Read by pipelinerun and preflight.
 	AnnotationPrestart = "millrace.dev/prestart"
 	// AnnotationRerunOf names a completed PipelineRun whose succeeded tasks a new one reuses. Read by rerun, pipelinerun and prune.
 	AnnotationRerunOf = "millrace.dev/rerun-of"
 )
 
-// The controller writes these keys in the metadata of runs.
+// Package concurrency writes and reads these keys on runs.
 const (
-	// Written and read by concurrency.
 	LabelQueue             = "millrace.dev/queue"         // a hash of the name of the run's concurrency group
 	LabelSlot              = "slot.millrace.dev/"         // plus the group's hash: the UID of the member that a run or pod belongs to
 	AnnotationQueueTicket  = "millrace.dev/queue-ticket"  // the run's group and its place in the queue, as JSON
 	AnnotationParentQueues = "millrace.dev/parent-queues" // the group hashes of a child run's ancestors
+)
 
-	// Written by pipelinerun on a child run, and read by the child's reconciler.
+// Package pipelinerun writes these keys on a child run, and the child's reconciler reads them.
+const (
 	LabelCoschedule           = "millrace.dev/coschedule"       // the group of pods that must share a node; also read by coschedule and prestart
 	AnnotationLiterals        = "millrace.dev/literals"         // which text in the spec came from results, and must not be expanded
 	AnnotationBindingDefaults = "millrace.dev/binding-defaults" // the enclosing Pipelines' defaults for references in workspace bindings, as JSON
 	AnnotationPipelineClaims  = "millrace.dev/pipeline-claims"  // the child's PVCs that its pipeline created, separated by commas
 	AnnotationLegacyParams    = "millrace.dev/legacy-params"    // set on a nested run whose parent was started by 0.1.0
+)
 
+// These annotations are on runs.
+const (
 	// AnnotationStatusMessage says why a PipelineRun was cancelled. Written by pipelinerun and concurrency, and read by pipelinerun and describe.
 	AnnotationStatusMessage = "millrace.dev/status-message"
 	// AnnotationReuseRequest is RUN/SOURCE, so that a copy of a rerun under another name reuses no tasks. Written by pipelinerun, and read by rerun.
@@ -58,8 +65,10 @@ const (
 	StatusDefaultTimeout  = "millrace.dev/default-timeout"  // the default timeout when the run started; written and read by frozen
 	StatusWorkspaceClaims = "millrace.dev/workspace-claims" // set once an attempt may have written to its PVCs; written and read by taskrun
 	StatusFailedAttempt   = "millrace.dev/failed-attempt"   // the condition of an attempt whose retry waits, as JSON; written and read by retrywait
+)
 
-	// Written and read by pipelinerun. The commands describe and preflight read some of them.
+// Package pipelinerun writes and reads these status annotations. The commands describe and preflight read some of them.
+const (
 	StatusSubstituted     = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
 	StatusAssistants      = "millrace.dev/affinity-assistants" // StatefulSet names, separated by commas
 	StatusFailedFirst     = "millrace.dev/failed-first"        // the task that made the run fail fast
@@ -69,8 +78,10 @@ const (
 	StatusMistyped        = "millrace.dev/mistyped."           // plus a task: a result whose type does not match the task's param
 	StatusBindingParams   = "millrace.dev/binding-params."     // plus a task: the references in workspace bindings that its own params replace
 	StatusBindingDefaults = "millrace.dev/binding-defaults."   // plus a task: the references in workspace bindings for which it may have a param
+)
 
-	// Written and read by rerun and pipelinerun.
+// Packages rerun and pipelinerun write and read these status annotations.
+const (
 	StatusOrigin          = "millrace.dev/origin"            // NAME/UID of the first run in a series of reruns; also read by prune
 	StatusReused          = "millrace.dev/reused"            // the reused children, as JSON
 	StatusRepeated        = "millrace.dev/repeated"          // the tasks that run again although they succeeded, as JSON

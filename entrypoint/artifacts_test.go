@@ -19,7 +19,7 @@ func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 		"-script", "#!/bin/sh\necho \"$A\" '", "-script_artifact", "steps.0.outputs.o", "-script", "'", "-script_file", script)
 	p.allSucceed()
 	steps[0].wantMessage("5/"+own, description, "6/"+shared, "{}")
-	steps[1].wantMessage().wantStderr("$(steps.0.inputs.o) is not replaced")
+	steps[1].wantMessage().wantStderr("cannot substitute the artifact reference $(steps.0.inputs.o)")
 	equal(t, "output", steps[1].stdout.String(), values+"$(steps.0.inputs.o) "+values+"\n")
 
 	collector := p.collector("-artifacts", "-steps", "step-0,step-1", "-run_dir", p.path("run"))

@@ -82,9 +82,9 @@ func TestPrestartedStepFailsIfItsValuesFileIsInvalid(t *testing.T) {
 	for values, message := range map[string]string{
 		`[{`:                         "unexpected end of JSON input",
 		`[]`:                         "no entry for step 0",
-		`[{"args":[99]}]`:            "args[0] must be a string or an index below",
-		`[{"args":[0,-1]}]`:          "args[1] must be a string or an index below",
-		`[{"args":[null]}]`:          "args[0] must be a string or an index below",
+		`[{"args":[99]}]`:            "args[0] must be a string or an index into the container's",
+		`[{"args":[0,-1]}]`:          "args[1] must be a string or an index into the container's",
+		`[{"args":[null]}]`:          "args[0] must be a string or an index into the container's",
 		`[{"env":{"A":"a\u0000b"}}]`: `set prestart environment variable "A"`,
 	} {
 		p := newPod(t)

@@ -90,7 +90,7 @@ func Example_shuttingDown() {
 	// signal
 	// soft stop: it goes on
 	// hard stop: the drain timeout expired during shutdown
-	// stopped: pool foo: reconciles in flight were interrupted 2s after the stop
+	// stopped: pool foo: interrupted the reconciles that were still running 2s after shutdown began
 	// left for the next process: 1
 }
 

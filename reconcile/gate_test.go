@@ -167,7 +167,7 @@ func TestKeyStopsWaitingForStalledCacheAfterThreeTimeouts(t *testing.T) {
 		if got := runs.list(); len(waits.list()) != 3 || len(got) != 2 || got[1] != 37*time.Second {
 			t.Errorf("waits %v, runs after %v; want three waits and a run after 37s", waits.list(), got)
 		}
-		line := "Reconcile postponed until the cache shows the key's own writes"
+		line := "Reconcile postponed until the cache reflects the writes of this key's earlier reconciles"
 		r.wantLog(line, line, line)
 		r.stopCleanly()
 	})

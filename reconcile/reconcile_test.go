@@ -540,7 +540,7 @@ func TestDrainTimeoutInterruptsReconciles(t *testing.T) {
 		if took := time.Since(begun); took != 6*time.Second {
 			t.Errorf("stopped after %v, want 5s and the second that the reconcile needed", took)
 		}
-		if stopped == nil || stopped.Error() != "pool test: reconciles in flight were interrupted 5s after the stop" {
+		if stopped == nil || stopped.Error() != "pool test: interrupted the reconciles that were still running 5s after shutdown began" {
 			t.Errorf("Run = %v", stopped)
 		}
 		if cause == nil || !errors.Is(err, cause) || !errors.Is(err, context.Canceled) {

@@ -123,7 +123,7 @@ func TestShardPollsSlowlyAfterErrorOrWhileUnshardedLeaderIsActive(t *testing.T) 
 		go func() {
 			ended <- m.Run(ctx, func(ctx context.Context, r Range) error { began <- r; <-ctx.Done(); return nil })
 		}()
-		if n := server.listsDuring(10 * time.Second); n < 10 || n > 11 || log.count("covers all namespaces") != 1 || !m.Led() {
+		if n := server.listsDuring(10 * time.Second); n < 10 || n > 11 || log.count("reconciles all namespaces") != 1 || !m.Led() {
 			t.Errorf("%d lists in ten seconds beside a leader: want one a second; the log:\n%s", n, log)
 		}
 		server.failing.Store(true)

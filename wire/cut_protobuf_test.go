@@ -82,7 +82,7 @@ func TestStrippingUnsupportedProtobufPathFails(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
-	const want = "cut spec.containers.env out of Pod ci/hello-pod: wire: this path is not supported in protobuf; " +
+	const want = "strip field spec.containers.env from Pod ci/hello-pod: wire: this path is not supported in protobuf; " +
 		"use a path under metadata, the whole status of a kind that has one, or wire.JSON"
 	if _, err := scanProtobuf(t, p).Cut(path(t, "spec.containers.env")); err == nil || err.Error() != want {
 		t.Errorf("got error %v, want %s", err, want)

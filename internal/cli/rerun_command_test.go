@@ -127,7 +127,7 @@ func TestRerunListsItsTasksAndWarnsIfPVCOrPipelineChanged(t *testing.T) {
 		"earlier rerun": {func(c *rerunCluster, run string) {
 			c.put("pipelineruns/b", run, ranAt(3, "True"),
 				"{metadata: {annotations: {millrace.dev/rerun-of: a}}, status: {annotations: {millrace.dev/origin: a/a}}}")
-		}, "Warning: b is already a rerun of a, and its work is not reused; rerun b to reuse it\n"},
+		}, "Warning: b is already a rerun of a; to reuse the tasks that succeeded in that rerun too, rerun b instead\n"},
 		"same Pipeline": {func(c *rerunCluster, _ string) {
 			refers(c, "{name: p}", "[{name: clone}, {name: deploy, runAfter: [clone]}]")
 		}, ""},
@@ -182,7 +182,7 @@ func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
 	c.forbidden = "taskruns"
 	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--failed")
 	if want := "Warning: cannot check whether a later TaskRun has used the same PVC: Forbidden\n" +
-		"Warning: cannot list what a rerun reuses: get TaskRun a-clone: Forbidden\n"; code != 0 || out != "ci/copy\n" || errOut != want {
+		"Warning: cannot determine which tasks the rerun would reuse: get TaskRun a-clone: Forbidden\n"; code != 0 || out != "ci/copy\n" || errOut != want {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
 }

@@ -42,7 +42,7 @@ func (r *Reconciler) syncWaitingPods(ctx context.Context, key types.NamespacedNa
 		requeue, err = r.parts.Prestart.Sync(ctx, o.Run, upcoming)
 	}
 	if err != nil {
-		klog.FromContext(ctx).V(2).Info("Cannot update the run's prestarted pods; retrying", "err", err)
+		klog.FromContext(ctx).V(2).Info("Cannot update the run's waiting pods; retrying", "err", err)
 		return prestartRetry
 	}
 	return requeue

@@ -44,7 +44,7 @@ func (m *Manager) deletePods(ctx context.Context, deletions []deletion, state *r
 		err := m.parts.Client.DeletePod(ctx, d.pod)
 		switch {
 		case err == nil:
-			klog.FromContext(ctx).V(2).Info("Deleted a prestarted pod", "pod", d.pod.Name, "because", d.why)
+			klog.FromContext(ctx).V(2).Info("Deleted a waiting pod", "pod", d.pod.Name, "because", d.why)
 			if name := taskRunOf(d.pod); state != nil && d.why == GaveWay {
 				state.attempts[name] = attempt{tries: state.attempts[name].tries, notBefore: time.Now().Add(giveWayPause)}
 			}
@@ -52,7 +52,7 @@ func (m *Manager) deletePods(ctx context.Context, deletions []deletion, state *r
 			requeue = pure.Soonest(requeue, m.failDeletion(d.pod, conflictRetry))
 		default:
 			requeue = pure.Soonest(requeue, m.failDeletion(d.pod, errorRetry))
-			errs = errors.Join(errs, fmt.Errorf("delete prestarted pod %s: %w", d.pod.Name, err))
+			errs = errors.Join(errs, fmt.Errorf("delete waiting pod %s: %w", d.pod.Name, err))
 		}
 	}
 	return requeue, errs

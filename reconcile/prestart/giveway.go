@@ -58,7 +58,7 @@ func (m *Manager) giveWay(ctx context.Context, key types.NamespacedName) (requeu
 	defer cancel()
 	retry, err := m.deletePods(ctx, deletions, m.stateOf(key))
 	if err != nil {
-		klog.FromContext(ctx).V(2).Info("Cannot delete the run's prestarted pods; retrying", "err", err)
+		klog.FromContext(ctx).V(2).Info("Cannot delete the run's waiting pods; retrying", "err", err)
 	}
 	return pure.Soonest(requeue, retry)
 }

@@ -203,16 +203,16 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 	switch {
 	case err == nil:
 		m.parts.Count(Created)
-		log.Info("Created a prestarted pod")
+		log.Info("Created a waiting pod")
 		return attempt{tries: tries + 1, uncached: true, closed: true}
 	case apierrors.IsAlreadyExists(err):
 		return attempt{tries: tries + 1, closed: true}
 	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
 		m.parts.Count(Rejected)
-		log.Info("The prestarted pod was rejected; the TaskRun will create its own", "err", err)
+		log.Info("The waiting pod was rejected; the TaskRun will create its own", "err", err)
 		return attempt{closed: true}
 	default:
-		log.Info("Cannot create a prestarted pod", "err", err)
+		log.Info("Cannot create a waiting pod", "err", err)
 		return attempt{tries: tries + 1, notBefore: time.Now().Add(errorRetry << tries)}
 	}
 }

@@ -84,7 +84,7 @@ func describeAction(action plan.Action) string {
 	case plan.AdoptPod:
 		return "adopt pod"
 	case plan.DiscardPod:
-		return "delete prestarted pod"
+		return "delete waiting pod"
 	case plan.MarkPodReady:
 		return "mark pod ready"
 	case plan.StopPod:

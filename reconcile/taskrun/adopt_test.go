@@ -216,7 +216,7 @@ func TestUnhealthyOrMismatchedPrestartedPodIsReplaced(t *testing.T) {
 	condition := func(kind corev1.PodConditionType, status corev1.ConditionStatus) corev1.PodStatus {
 		return corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: kind, Status: status, Message: "no room"}}}
 	}
-	const differs = "it differs from the pod that the run needs"
+	const differs = "the waiting pod differs from the pod that the run needs"
 	for name, test := range map[string]struct {
 		result  string
 		change  func(c *cluster)
@@ -230,9 +230,9 @@ func TestUnhealthyOrMismatchedPrestartedPodIsReplaced(t *testing.T) {
 		"webhook changed env":     {"", func(c *cluster) { c.pod().Spec.Containers[0].Env[0].Value = "x" }, differs},
 		"webhook removed env":     {"", func(c *cluster) { c.pod().Spec.Containers[0].Env = nil }, differs},
 		"webhook wrapped command": {"", func(c *cluster) { c.pod().Spec.Containers[0].Command[0] = "wrapper" }, differs},
-		"NUL":                     {"a\x00b", nil, "step-a: an argument or variable is too long or is not text"},
-		"Service variable":        {"$(KUBERNETES_PORT)", nil, "step-a: only the kubelet can set variable A"},
-		"large values":            {strings.Repeat("\n", 70<<10), nil, "the late values are too large for an annotation"},
+		"NUL":                     {"a\x00b", nil, "step-a: a step argument or environment variable is too long or is not valid text"},
+		"Service variable":        {"$(KUBERNETES_PORT)", nil, "step-a: env var A changed after pod creation, but only the kubelet can set it"},
+		"large values":            {strings.Repeat("\n", 70<<10), nil, "the args and env values to pass to the waiting pod are too large for an annotation"},
 		"earlier PipelineRun":     {"", func(c *cluster) { c.pod().OwnerReferences = parentOwner("earlier-uid") }, "it was created for another run"},
 		"orphan":                  {"", func(c *cluster) { c.pod().OwnerReferences = nil }, "it was created for another run"},
 		"cannot pull":             {"", func(c *cluster) { c.kubelet(unpullable()) }, "it cannot start: ImagePullBackOff"},

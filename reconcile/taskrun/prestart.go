@@ -99,7 +99,7 @@ func (c *APIClient) DiscardPod(ctx context.Context, key types.NamespacedName, ui
 	return c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx).Error()
 }
 
-var errNoAdopter = errors.New("cannot adopt the run's prestarted pod: the Client must implement Adopter")
+var errNoAdopter = errors.New("cannot adopt the run's waiting pod: the Client must implement Adopter")
 
 // adoptPod adopts the waiting pod. If that fails with a known outcome, it reads the pod for the next
 // plan: the kubelet may have updated it, or an earlier reconcile may have adopted it.
@@ -141,7 +141,7 @@ func discardPod(ctx context.Context, r *Reconciler, key types.NamespacedName, o 
 	}
 	switch err := client.DiscardPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID, a.Version); {
 	case err == nil:
-		klog.FromContext(ctx).V(2).Info("Deleted a prestarted pod instead of adopting it", "pod", a.Name, "because", a.Because)
+		klog.FromContext(ctx).V(2).Info("Deleted a waiting pod instead of adopting it", "pod", a.Name, "because", a.Because)
 		o.Waiting = nil
 		return false, nil
 	case apierrors.IsNotFound(err), apierrors.IsConflict(err):

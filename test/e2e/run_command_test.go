@@ -111,7 +111,7 @@ spec:
   params: [{name: version, value: "1,0"}, {name: words, value: ["x,y", z]}, {name: repo, value: {url: a=1}}]
   workspaces: [{name: cache, emptyDir: {}}]`, "-f", "-"), 0)
 	referenced, _, _ = strings.Cut(referenced, "\n\n")
-	s.expectOutput(referenced, "Read by the cluster, not from the files: Pipeline \"release\"\nCreated PipelineRun NS/referenced-xxxxx\n"+logs)
+	s.expectOutput(referenced, "Not in the files, so resolved in the cluster: Pipeline \"release\"\nCreated PipelineRun NS/referenced-xxxxx\n"+logs)
 }
 
 func (s space) failedRunCanBeRerun(cli string) {

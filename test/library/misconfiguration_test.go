@@ -45,7 +45,7 @@ func TestTransformThatStripsAnUnknownFieldFailsEvenWithNoObjects(t *testing.T) {
 			t.Errorf("pods, paged %t: got error %v, synced %t", paged, out.err, out.synced)
 		}
 		i.resource = "configmaps"
-		if out := i.run(t); !errors.Is(out.err, wire.ErrPath) || !strings.Contains(out.err.Error(), "cut status out of ConfigMap") || out.synced {
+		if out := i.run(t); !errors.Is(out.err, wire.ErrPath) || !strings.Contains(out.err.Error(), "strip field status from ConfigMap") || out.synced {
 			t.Errorf("configmaps, paged %t: got error %v, synced %t; want ErrPath before syncing", paged, out.err, out.synced)
 		}
 	}

@@ -182,7 +182,7 @@ func TestAllPodsAreQueriedIfReadingLeasesIsForbidden(t *testing.T) {
 		"first pod is a standby":           {standbyReplica(), respondWith(http.StatusOK, report), report, ""},
 		"only a standby knows the run":     {standbyReplica(), unassignedReplica(), "does not lead", ""},
 		"first pod returns an error":       {broken, respondWith(http.StatusOK, report), report, ""},
-		"run is unknown and one pod fails": {broken, unassignedReplica(), "", "ask pod millrace-a: "},
+		"run is unknown and one pod fails": {broken, unassignedReplica(), "", "query controller pod millrace-a: "},
 		"no pod has a shard":               {unassignedReplica(), unassignedReplica(), "", "no taskrun or pipelinerun of that name is known: ci/build"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -95,7 +95,7 @@ func parseExchange(text string) (*Exchange, error) {
 func (e *Exchange) parseRequest(line string) error {
 	words := strings.Fields(line)
 	if len(words) < 2 || len(words)%2 != 0 {
-		return fmt.Errorf("invalid request line %q: want METHOD PATH [OPTION VALUE]...", line)
+		return fmt.Errorf("invalid request line %q: want METHOD PATH and optional OPTION VALUE pairs", line)
 	}
 	e.method, e.path = words[0], words[1]
 	for words = words[2:]; len(words) > 0; words = words[2:] {

@@ -19,7 +19,7 @@ const maxAnnotationBytes = 256 << 10
 // value removes the key.
 type Adoption struct{ Labels, Annotations map[string]*string }
 
-var errPodDiffers = errors.New("the prestarted pod differs from the pod that the run needs")
+var errPodDiffers = errors.New("the waiting pod differs from the pod that the run needs")
 
 // Adopt compares a stored waiting pod with the ordinary pod that its TaskRun would create. The
 // error says why the steps would not get exactly the same pod, arguments and environment.
@@ -56,7 +56,7 @@ func Adopt(waiting, ordinary *corev1.Pod) (Adoption, error) {
 	a.Labels[layout.LabelTaskRun] = new(ordinary.Labels[layout.LabelTaskRun]) // a pod that lost this label is not cached
 	a.Annotations[crds.AnnotationLateValues] = new(string(encodeJSON(late)))
 	if annotationBytes(waiting.Annotations, a.Annotations) > maxAnnotationBytes {
-		return Adoption{}, errors.New("the args and env values to pass to the prestarted pod are too large for an annotation")
+		return Adoption{}, errors.New("the args and env values to pass to the waiting pod are too large for an annotation")
 	}
 	return a, nil
 }

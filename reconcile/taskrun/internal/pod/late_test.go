@@ -22,7 +22,8 @@ func lateContainer(value, derived string, args ...string) *corev1.Container {
 }
 
 func TestDiffOfPrestartedAndFinalContainerListsChangedArgsAndEnv(t *testing.T) {
-	const unknownArgument, notText = "a late argument refers to a variable that only the kubelet knows", "an argument or variable is too long or is not text"
+	const unknownArgument = "an argument changed after the pod was prestarted and uses an environment variable that only the kubelet can resolve"
+	const notText = "a step argument or environment variable is too long or is not valid text"
 	envFrom := func(c *corev1.Container) { c.EnvFrom = []corev1.EnvFromSource{{}} }
 	gpu := func(c *corev1.Container) {
 		c.Resources.Limits = corev1.ResourceList{"example.com/gpu": resource.MustParse("1")}
@@ -42,7 +43,7 @@ func TestDiffOfPrestartedAndFinalContainerListsChangedArgsAndEnv(t *testing.T) {
 		"expanded only once": {lateContainer("$$(FIXED)", "$(LATE)$(FIXED)", "$(DERIVED)"), nil,
 			`{"args":["$(FIXED)f$"],"env":{"DERIVED":"$(FIXED)f$","LATE":"$(FIXED)"}}`},
 		"Secret in an argument":   {lateContainer("?", "d", "x$(SECRET)"), nil, unknownArgument},
-		"Secret in a variable":    {lateContainer("$(SECRET)", "d"), nil, "only the kubelet can set variable LATE"},
+		"Secret in a variable":    {lateContainer("$(SECRET)", "d"), nil, "env var LATE changed after pod creation, but only the kubelet can set it"},
 		"Service variable":        {lateContainer("?", "d", "$(KUBERNETES_SERVICE_HOST)"), nil, unknownArgument},
 		"envFrom":                 {lateContainer("?", "d", "$(date)"), envFrom, unknownArgument},
 		"envFrom is not involved": {lateContainer("?", "d", "$(FIXED)"), envFrom, `{"args":["f$"]}`},

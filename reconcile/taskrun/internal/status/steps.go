@@ -61,13 +61,14 @@ func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 		}
 		status, reported := findContainerStatus(pod.Status.ContainerStatuses, container.Name)
 		old, _ := find(previous, func(s crds.StepState) bool { return s.Container == container.Name })
-		if old.Terminated != nil && !messageWasRestored(old.Terminated, status.State.Terminated) {
+		switch {
+		case old.Terminated != nil && !messageWasRestored(old.Terminated, status.State.Terminated):
 			states = append(states, old)
-		} else if reported {
+		case reported:
 			state := stepState(status)
 			state.Provenance = old.Provenance
 			states = append(states, state)
-		} else if old.Provenance != nil {
+		case old.Provenance != nil:
 			states = append(states, old)
 		}
 	}
