@@ -28,7 +28,7 @@ func (s *stepRunner) appendCompressedScript(encoded string) error {
 	}
 	compressed, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil || len(compressed) < gzipHeaderBytes || string(compressed[:len(gzipPrefix)]) != gzipPrefix {
-		return errors.New("want gzip in base64, without a file name")
+		return errors.New("want base64-encoded gzip data whose header has no file name")
 	}
 	text, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(compressed[gzipHeaderBytes:])), int64(remaining)+1))
 	switch {

@@ -29,7 +29,7 @@ func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsG
 		return nil, fmt.Errorf("list the controller's pods: %w", err)
 	}
 	if len(pods.Items) == 0 {
-		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--controller-namespace)",
+		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: if Millrace is installed in another namespace, set --controller-namespace",
 			install.Namespace, install.Labels)
 	}
 	add := func(matches func(*corev1.Pod) bool) {

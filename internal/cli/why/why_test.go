@@ -247,7 +247,7 @@ func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 	}
 	c.pods = nil
 	if err := In(t.Context(), rc, install(), question("build"), io.Discard); err == nil ||
-		!strings.Contains(err.Error(), "is it installed elsewhere? (--controller-namespace)") {
+		!strings.Contains(err.Error(), "if Millrace is installed in another namespace, set --controller-namespace") {
 		t.Error(err)
 	}
 }

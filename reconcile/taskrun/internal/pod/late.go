@@ -51,7 +51,7 @@ func findLateValues(stored, final *corev1.Container) (lateValues, error) {
 		} else if !strings.Contains(argument, unknownMark) {
 			late.Args = append(late.Args, argument)
 		} else {
-			return late, errors.New("an argument changed after the pod was prestarted and uses an environment variable that only the kubelet can resolve")
+			return late, errors.New("an argument changed after the pod was created and uses an environment variable that only the kubelet can resolve")
 		}
 	}
 	return late, nil
