@@ -50,8 +50,6 @@ linters:
     - tagliatelle
     # With aligned tags, adding a field changes the lines around it.
     - tagalign
-    # Comments and schema markers are as long as they are; gofmt agrees.
-    - lll
     # Slice types such as Conditions need value receivers to read and pointer receivers to append.
     - recvcheck
     # Hot paths have benchmarks. Other code may use fmt.Sprintf.
@@ -124,6 +122,9 @@ linters:
       disable:
         - fieldalignment # Fields are ordered for readability.
         - shadow # Shadowing err in an inner scope is idiomatic.
+    lll:
+      line-length: 160
+      tab-width: 4
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -159,6 +160,9 @@ linters:
       # Close is deferred only for readers. Writers are closed explicitly, and that error is checked.
       - source: '^\s*defer .*\.Close\(\)'
         linters: [errcheck]
+      # A kubebuilder marker cannot span lines.
+      - source: '^\s*// \+kubebuilder:'
+        linters: [lll]
       - path: _test\.go
         linters:
           # Tables of test cases may be package variables.
