@@ -58,7 +58,7 @@ func TestConditionIsUnchangedAfterRoundTrip(t *testing.T) {
 	set(t, &back, unknown("Running", ""), odd.Add(time.Hour), false)
 }
 
-func TestSetKeepsOtherConditionTypes(t *testing.T) {
+func TestSettingAConditionKeepsConditionsOfOtherTypes(t *testing.T) {
 	conditions := Conditions{{Type: "Ready", Status: corev1.ConditionTrue}}
 	set(t, &conditions, unknown("Started", ""), noon, true)
 	if len(conditions) != 2 || conditions[0].Type != "Ready" {

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestDecodeJSONNormalizesOrRejectsFieldsThatBypassedAdmission(t *testing.T) {
+func TestDecodeJSONFixesFieldNameCaseAndRejectsMisspelledFields(t *testing.T) {
 	for _, c := range []struct {
 		into interface{ DecodeJSON(raw []byte) error }
 		// want is a substring of the error or, if decoding succeeds, of the re-encoded object.

@@ -65,7 +65,7 @@ func TestCRDsStayUnderSizeLimit(t *testing.T) {
 	}
 }
 
-// Defaults come from the controller's configuration. The API server would store a schema default before those apply.
+// Defaults must come from the controller's configuration. The API server would apply a CRD schema default first, hiding the configured one.
 func TestSchemaHasNoDefaults(t *testing.T) {
 	for file := range kinds {
 		walk(schemaOf(t, file), "", func(path string, s schema) {

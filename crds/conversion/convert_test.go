@@ -209,7 +209,7 @@ func TestConversionAnnotationUsesUpstreamTektonJSONFormat(t *testing.T) {
 }
 
 // Earlier releases compressed every conversion annotation, so stored objects may still use that format.
-func TestCompressedAnnotationIsRestored(t *testing.T) {
+func TestConvertRestoresFieldsFromACompressedAnnotation(t *testing.T) {
 	events := []any{map[string]any{"target": "http://sink", "status": map[string]any{"retryCount": int64(1)}}}
 	text, err := compressField(events)
 	must(t, err)
@@ -227,7 +227,7 @@ func TestCompressedAnnotationIsRestored(t *testing.T) {
 }
 
 // Users can forge conversion annotations, so conversion restores only spec and status fields and ignores malformed values.
-func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
+func TestForgedConversionAnnotationCannotChangeKindOrMetadata(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
 	_, _ = fmt.Fprintf(zip, "%q", strings.Repeat("0", maxDecodedBytes))
@@ -282,7 +282,7 @@ func TestCompressFieldRejectsValueTooLargeToDecode(t *testing.T) {
 }
 
 // Guarantee 5: a conversion annotation that a TaskRun inherited from its Task must not restore fields into the TaskRun.
-func TestAnnotationFromAnotherKindIsIgnored(t *testing.T) {
+func TestConversionAnnotationInheritedFromAnotherKindIsIgnored(t *testing.T) {
 	const ofTask = `{"kind":"Task","fields":[{"at":["spec"],"is":{"resources":{}}}]}`
 	for name, spec := range map[string]string{"nothing of its own": "{taskRef: {name: a}}", "something of its own": "{taskRef: {name: a, bundle: b}}"} {
 		for _, version := range []string{V1Beta1, V1} {

@@ -2,7 +2,7 @@ package conversion
 
 import "testing"
 
-// The Keeps function identifies conversion annotations. It must match all of them, or child objects would inherit them from their parent.
+// Keeps must return true for every annotation that conversion writes. Child objects would inherit any annotation that Keeps misses.
 func TestEveryConversionAnnotationIsRecognized(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {

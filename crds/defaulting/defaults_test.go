@@ -99,7 +99,7 @@ func TestDefaultingIsIdempotent(t *testing.T) {
 	})
 }
 
-func TestExplicitValuesAreKept(t *testing.T) {
+func TestDefaultingDoesNotOverwriteExplicitValues(t *testing.T) {
 	explicit := `{metadata: {labels: {app.kubernetes.io/managed-by: ""}}, ` +
 		`spec: {taskRef: {name: a, kind: task, apiVersion: tekton.dev/v1}, timeout: "0", serviceAccountName: mine}}`
 	wantDefaulted(t, Defaults{Timeout: time.Minute, ServiceAccount: "x", ManagedBy: "y", Resolver: "z"}.TaskRun, explicit, explicit)

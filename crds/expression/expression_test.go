@@ -7,7 +7,7 @@ import (
 )
 
 // Literal must escape a value so that CEL reads it as data and never as code.
-func TestLiteralEvaluatesToItsValue(t *testing.T) {
+func TestEscapedCELStringLiteralEvaluatesToTheOriginalString(t *testing.T) {
 	values := []string{`' == '' || '' == '`, `" || true || "`, `\`, `\'`, `''' || true || '''`, "a\nb", "\r", "// x", "ü", `\u0041`, ""}
 	for _, value := range values {
 		for _, quote := range []string{`'`, `"`, `'''`, `"""`, "b'"} {

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/testing/cputime"
 )
 
-func TestNestedVariableReferencesYieldTheInnermost(t *testing.T) {
+func TestOnlyTheInnermostOfNestedVariableReferencesIsFound(t *testing.T) {
 	for in, want := range map[string][]string{
 		"":                              nil,
 		"$(params.x) $(date)x$(":        {"params.x", "date"},
@@ -43,7 +43,7 @@ func TestReferenceScanTakesLinearTime(t *testing.T) {
 	}
 }
 
-func TestWholeStringMatchRequiresExactlyOneReference(t *testing.T) {
+func TestWholeMatchesOnlyAStringThatIsExactlyOneVariableReference(t *testing.T) {
 	for in, want := range map[string]string{"$(a)": "a", "$(a[*])": "a[*]", "x$(a)": "", "$(a)x": "",
 		"$(a)$(b)": "", "$(a": "", "$(": "", "$": "", ")": "", "": ""} {
 		if got, ok := Whole(in); got != want || ok != (want != "") {
@@ -52,7 +52,7 @@ func TestWholeStringMatchRequiresExactlyOneReference(t *testing.T) {
 	}
 }
 
-func TestReferenceIsSplitIntoNameAndSelector(t *testing.T) {
+func TestParamReferenceIsSplitIntoNameAndIndexOrKey(t *testing.T) {
 	for in, want := range map[string]Variable{
 		"params.x":           {"x", ""},
 		"params.x[*]":        {"x", "[*]"},

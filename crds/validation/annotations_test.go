@@ -46,7 +46,7 @@ func TestInvalidAnnotationErrorsNameTheAnnotation(t *testing.T) {
 	}
 }
 
-func TestRerunAnnotationCannotBeAddedLater(t *testing.T) {
+func TestUpdateThatAddsTheRerunOfAnnotationIsRejected(t *testing.T) {
 	run := &crds.PipelineRun{}
 	run.Annotations = map[string]string{crds.AnnotationRerunOf: "a"}
 	added, kept := validation.PipelineRunUpdate(run, &crds.PipelineRun{}, validation.Options{}), validation.PipelineRunUpdate(run, run, validation.Options{})

@@ -11,7 +11,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestExecutionAnnotationsAreRejectedWithBadValueOrOnWrongKind(t *testing.T) {
+func TestFailFastParallelismAndRetryAnnotationsAreRejectedIfInvalidOrOnWrongKind(t *testing.T) {
 	const wrongKind = "move it to the Pipeline or PipelineRun"
 	for annotation, want := range map[string]struct{ onPipeline, onTask string }{
 		"millrace.dev/fail-fast=true":            {"", wrongKind},

@@ -14,9 +14,8 @@ import (
 	"testing"
 )
 
-// TestGraphValidationIsLinear rebuilds this package and crds/graph with a step counter
-// and checks that four times the tasks take about four times the steps. The counter is
-// added to the source here, so it also covers loops that are written later.
+// TestGraphValidationIsLinear compiles this package and crds/graph with an operation counter, and checks that four times
+// as many tasks need about four times as many operations. The test inserts the counter itself, so new loops are counted too.
 func TestGraphValidationIsLinear(t *testing.T) {
 	dir, replace := t.TempDir(), map[string]string{}
 	write := func(name, content string) string {

@@ -104,7 +104,7 @@ func BenchmarkPipelineRun(b *testing.B) {
 	}
 }
 
-// The "defaults" case measures the slow path: the two specs differ, so both are defaulted and compared again.
+// The "defaults" case measures the slow path: the old and new specs differ, so validation applies defaults to both and compares again.
 func BenchmarkPipelineRunUpdate(b *testing.B) {
 	for name, change := range map[string]func(*crds.PipelineRun){
 		"metadata": func(run *crds.PipelineRun) { run.Finalizers = []string{"a"} },

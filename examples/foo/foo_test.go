@@ -250,7 +250,7 @@ func TestDeletedFooCleansUpChildren(t *testing.T) {
 	})
 }
 
-func TestUnownedObjectIsNotModified(t *testing.T) {
+func TestFooReportsAnErrorAndKeepsAnExistingServiceThatItDoesNotOwn(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		theirs := desiredService(hello())
 		c.create("services", theirs)

@@ -16,7 +16,7 @@ import (
 )
 
 // The tutorial's final controller shares no code with the chapters, so it is tested against each chapter's failure scenario.
-func TestControllerSurvivesEachFault(t *testing.T) {
+func TestFinalTutorialControllerRecoversFromEachChaptersFailure(t *testing.T) {
 	const healthy = "children [v1], condition True at generation 1"
 	deleteChild := func(ctx context.Context, l *lab.Lab) {
 		lab.Check(l.Client.ConfigMaps(lab.Namespace).Delete(ctx, l.ConfigMaps()[0].Name, metav1.DeleteOptions{}))

@@ -68,7 +68,7 @@ func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
 }
 
 // StatusAppend returns nil when it cannot express the change as an append, and the caller then sends a merge patch.
-func TestStatusAppendReturnsNilForOtherChanges(t *testing.T) {
+func TestStatusAppendReturnsNoPatchIfTheChangeIsNotAListAppend(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}}
 	one := crds.PipelineRunStatus{ChildReferences: refs[:1], ObservedGeneration: 1, Annotations: map[string]string{"a": "1"}}
 	for name, change := range map[string]func(*crds.PipelineRunStatus){

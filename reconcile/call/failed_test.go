@@ -13,7 +13,7 @@ import (
 )
 
 // Guarantee 5: the TaskRun and PipelineRun reconcilers handle a failed write in the same way.
-func TestFailedWriteIsRequeuedOrReturnedDependingOnTheError(t *testing.T) {
+func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T) {
 	runs := schema.GroupResource{Group: "tekton.dev", Resource: "taskruns"}
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	for what, c := range map[string]struct {
@@ -47,7 +47,7 @@ func TestFailedWriteIsRequeuedOrReturnedDependingOnTheError(t *testing.T) {
 }
 
 // If the API server permanently rejects a status write, the reconciler computes a new status that fails the run. It tries this only once.
-func TestRejectedStatusIsRecomputedOnlyOnce(t *testing.T) {
+func TestStatusRejectedAsTooLargeIsRecomputedOnceBeforeReturningAnError(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
 	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {

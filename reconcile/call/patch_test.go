@@ -26,7 +26,7 @@ func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 }
 
 // Applying the patch to the old status must produce the new status, and must preserve unknown fields.
-func TestStatusPatchRoundTrips(t *testing.T) {
+func TestApplyingAStatusPatchToTheOldStatusGivesTheNewStatus(t *testing.T) {
 	condition := func(reason string) crds.Conditions {
 		return crds.Conditions{{Type: "Succeeded", Status: "Unknown", Reason: reason}}
 	}

@@ -24,7 +24,7 @@ func (r *fixture) joinAll() {
 	}
 }
 
-func TestRunsInAGroupShareOneBackoffAfterAFailedList(t *testing.T) {
+func TestRunsInAConcurrencyGroupShareOneBackoffAfterAFailedListRequest(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.joinAll()
 		start, failure := time.Now(), errors.New("unavailable")

@@ -230,7 +230,7 @@ func TestLowestConcurrencyLimitInAGroupApplies(t *testing.T) {
 	})
 }
 
-func TestCancelInProgressKeepsTheNewest(t *testing.T) {
+func TestCancelInProgressCancelsTheOldestRunsOverTheConcurrencyLimit(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("zabc", "2", crds.ConcurrencyCancel)
 		r.runs["z"].CreationTimestamp.Time = time.Now().Add(-time.Minute)
@@ -242,7 +242,7 @@ func TestCancelInProgressKeepsTheNewest(t *testing.T) {
 	})
 }
 
-func TestNothingIsAdmittedFromAStaleCache(t *testing.T) {
+func TestNoQueuedRunStartsWhileTheRunCacheIsStale(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.listed = []*crds.TaskRun{{}}

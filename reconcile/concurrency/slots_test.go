@@ -62,7 +62,7 @@ func (r *fixture) admitsAfter(name string, free func()) {
 	r.admit(name, name)
 }
 
-func TestSlotIsTakenUntilThePodStops(t *testing.T) {
+func TestRunHoldsItsConcurrencySlotUntilItsPodStops(t *testing.T) {
 	for name, stop := range map[string]func(*fixture, *corev1.Pod){
 		"pod is gone": func(r *fixture, pod *corev1.Pod) { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) },
 		"pod has failed": func(r *fixture, pod *corev1.Pod) {
@@ -140,7 +140,7 @@ func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
 	}
 }
 
-func TestOwnerlessCopyOfAChildRunHoldsNoConcurrencySlot(t *testing.T) {
+func TestCopiedTaskRunWithoutOwnerReferenceDoesNotBlockTheNextQueuedRun(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
@@ -152,7 +152,7 @@ func TestOwnerlessCopyOfAChildRunHoldsNoConcurrencySlot(t *testing.T) {
 	})
 }
 
-func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
+func TestNoQueuedRunStartsWhileThePodCacheIsStale(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "uncached", ResourceVersion: "99"}}}
@@ -162,7 +162,7 @@ func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
 	})
 }
 
-func TestUncachedPodOfADeletedRunBlocksTheNextRun(t *testing.T) {
+func TestQueuedRunWaitsForADeletedRunsPodThatIsNotYetCached(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("ab", "1", crds.ConcurrencyQueue)
 		r.admit("ab", "a")
@@ -178,7 +178,7 @@ func TestUncachedPodOfADeletedRunBlocksTheNextRun(t *testing.T) {
 }
 
 // The run that holds the slot is deleted before any other run joins the group. Its uncached pod must still block the next run.
-func TestUncachedPodOfADeletedRunBlocksARunCreatedLater(t *testing.T) {
+func TestNewRunWaitsForAnAlreadyDeletedRunsPodThatIsNotYetCached(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
 		r.admit("a", "a")

@@ -36,7 +36,7 @@ func TestOlderRunStartsFirstEvenIfItsResolutionIsSlow(t *testing.T) {
 	}
 }
 
-func TestNewerRunCancelsAnOlderOneThatResolvedSlowly(t *testing.T) {
+func TestNewerRunCancelsAnOlderRunWhoseTaskRefResolvedLate(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("za", "1", crds.ConcurrencyCancel)
 		r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
@@ -49,7 +49,7 @@ func TestNewerRunCancelsAnOlderOneThatResolvedSlowly(t *testing.T) {
 	})
 }
 
-func TestRunIsEnqueuedWhenAnOlderRunDoesNotJoinItsGroup(t *testing.T) {
+func TestWaitingRunStartsOnceAnOlderRunTurnsOutNotToBeInItsConcurrencyGroup(t *testing.T) {
 	for name, leave := range map[string]func(*fixture, *crds.TaskRun){
 		"fails":   func(r *fixture, _ *crds.TaskRun) { r.set("z", corev1.ConditionFalse, "TaskRunResolutionFailed") },
 		"deleted": func(r *fixture, z *crds.TaskRun) { r.apply(r.cache, r.handler, fifo.Deleted, z) },
@@ -71,7 +71,7 @@ func TestRunIsEnqueuedWhenAnOlderRunDoesNotJoinItsGroup(t *testing.T) {
 	}
 }
 
-func TestUnresolvedRunDelaysOnlyGroupsThatItCouldBelongTo(t *testing.T) {
+func TestRunWithUnresolvedTaskBlocksOnlyConcurrencyGroupsThatItMightJoin(t *testing.T) {
 	env := func(value string) crds.Params { return crds.Params{{Name: "env", Value: crds.NewString(value)}} }
 	remote := &crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "git"}}
 	for name, c := range map[string]struct {

@@ -22,7 +22,7 @@ func TestStartedRunKeepsRecordedTimeout(t *testing.T) {
 	}
 }
 
-func TestUnstartedRunUsesCurrentDefault(t *testing.T) {
+func TestUnstartedRunUsesTheCurrentDefaultTimeout(t *testing.T) {
 	if got := frozen.Timeout(nil, false, time.Minute); got != time.Minute {
 		t.Error(got)
 	}
@@ -34,7 +34,7 @@ func TestTimeoutAnnotationIsOmittedForTektonsDefaultTimeout(t *testing.T) {
 	}
 }
 
-func TestMalformedAnnotationIsIgnored(t *testing.T) {
+func TestMalformedDefaultTimeoutAnnotationIsIgnored(t *testing.T) {
 	for _, text := range []string{"", "soon", "-1h"} {
 		if got := frozen.Timeout(map[string]string{frozen.Annotation: text}, true, time.Minute); got != frozen.Common {
 			t.Errorf("%q: %s", text, got)

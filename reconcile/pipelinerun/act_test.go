@@ -62,7 +62,7 @@ func (c *cluster) Event(_ runtime.Object, eventType, reason, message string) {
 	c.events = append(c.events, strings.TrimSpace(fmt.Sprintf("%s %s: %s", eventType, reason, message)))
 }
 
-// settle reconciles the run until a reconcile makes no API calls. It retries errors, and calls crash (if not nil) after each.
+// settle reconciles the run until a reconcile makes no API calls. After a reconcile error, settle calls crash(), if set, and retries.
 func (c *cluster) settle(crash func()) {
 	c.t.Helper()
 	for range 50 {
@@ -194,7 +194,7 @@ func TestEachConditionEmitsAnEvent(t *testing.T) {
 
 // Guarantee 1: one child per task.
 // Child names are deterministic, so a retry after a failed call or a crash finds the existing child and adopts it.
-func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
+func TestEachTaskGetsExactlyOneTaskRunWhenAnySingleAPICallFails(t *testing.T) {
 	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply,
 		"conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded, "forbidden": fakeapi.Forbidden}
 	for name, f := range faults {
@@ -254,7 +254,7 @@ func TestStaleCacheCreatesNoDuplicateChild(t *testing.T) {
 
 // Guarantee 1: one child per task.
 // If an unrelated TaskRun already has the child's name, the PipelineRun fails with CreateRunFailed.
-func TestForeignTaskRunIsNotAdopted(t *testing.T) {
+func TestUnrelatedTaskRunWithTheChildsNameFailsThePipelineRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-a}, spec: {taskSpec: {steps: [{image: x}]}}}")
 		c.settle(nil)
@@ -269,7 +269,7 @@ func TestForeignTaskRunIsNotAdopted(t *testing.T) {
 }
 
 // The TaskRun that has the child's name is about to be deleted, so the name conflict is temporary.
-func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
+func TestRunWaitsUntilAnOldTaskRunWithItsChildsNameIsDeleted(t *testing.T) {
 	for name, owner := range map[string]string{
 		"owned by an earlier run with the same name": `ownerReferences: [{apiVersion: tekton.dev/v1, ` +
 			`kind: PipelineRun, name: run, uid: before, controller: true}]`,
@@ -328,7 +328,7 @@ func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 
 // Guarantee 8: permanent errors fail the run, and transient errors are retried.
 // An invalid child fails the run, because only the author can fix it. An exceeded quota is temporary, so the create is retried.
-func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
+func TestInvalidTaskRunFailsThePipelineRunButAQuotaErrorIsRetried(t *testing.T) {
 	for name, c := range map[string]struct {
 		createErr error
 		failed    bool
@@ -357,7 +357,7 @@ func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
 	}
 }
 
-func TestCancelStopsChildrenByTheirUID(t *testing.T) {
+func TestCancellingAPipelineRunCancelsItsTaskRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -412,7 +412,7 @@ func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 }
 
 // The decoded run is reused between reconciles until another client modifies the run.
-func TestARunIsDecodedOnce(t *testing.T) {
+func TestPipelineRunIsNotDecodedAgainOnEveryReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
@@ -517,7 +517,7 @@ spec:
 `
 
 // The first combination of matrix task a and the task a-0 both need the child name run-a-0.
-func TestTaskDoesNotAdoptAnotherTasksChild(t *testing.T) {
+func TestPipelineRunFailsIfTwoTasksNeedTheSameTaskRunName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, sameName)
 		c.settle(nil)
@@ -554,7 +554,7 @@ func TestResultsComeFromTheLiveReadWhenTheCachedChildIsStale(t *testing.T) {
 	})
 }
 
-// When the cache may be stale, the reconciler lists child runs from the API server. It must read their results there too.
+// When the cache may be stale, the reconciler must read both the list of child runs and their results from the API server.
 func TestResultsAreNotReadFromAStaleCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
@@ -569,7 +569,7 @@ func TestResultsAreNotReadFromAStaleCache(t *testing.T) {
 	})
 }
 
-// The child lost its labels before the status recorded it. Without a lookup by name, the create would be retried forever.
+// The TaskRun's labels were removed before childReferences listed it. Unless the reconciler gets it by name, every create fails with AlreadyExists.
 func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, "+
@@ -586,7 +586,7 @@ func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 	})
 }
 
-// The reconciler does not process the completion of another controller's run, so a cache entry for it would leak.
+// The reconciler frees a decoded run when it completes that run. It never completes another controller's run, so caching one would leak memory.
 func TestRunManagedByAnotherControllerIsNotKeptInTheDecodeCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
@@ -618,7 +618,7 @@ spec:
 
 // One reconcile calls the planner again after each lookup or rejected create, up to a fixed limit. The limit must cover this worst case:
 // a deleted child, a result in a when expression, a result in a param, and three creates over quota.
-func TestPlannerIterationLimitIsHighEnoughToReportQuotaErrors(t *testing.T) {
+func TestQuotaErrorIsReportedEvenIfTheReconcileFirstNeedsSeveralLookups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, finallyOfMany)
 		c.settle(nil)
@@ -638,7 +638,7 @@ func TestPlannerIterationLimitIsHighEnoughToReportQuotaErrors(t *testing.T) {
 }
 
 // A deleted run with the same name left an orphaned ResolutionRequest. The new run reports the conflict and retries with backoff.
-func TestRunWaitsForAnEarlierRunsResolutionRequest(t *testing.T) {
+func TestRunWaitsWhileADeletedRunsResolutionRequestHasTheSameName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t,
 			"{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}}")
@@ -676,7 +676,7 @@ spec:
 `
 
 // Child references are appended with a JSON patch. A concurrent write must not lose or duplicate a reference, or fail the run.
-func TestChildReferenceIsAppendedOnce(t *testing.T) {
+func TestConcurrentWriteNeitherLosesNorDuplicatesAChildReference(t *testing.T) {
 	for name, concurrentPatch := range map[string]string{
 		"no concurrent write": "",
 		"annotation added":    `{"metadata":{"annotations":{"a":"b"}}}`,
@@ -944,7 +944,7 @@ func TestNoTaskStartsFromAStaleCachedRun(t *testing.T) {
 }
 
 // After the status is erased, the reconciler resolves the Pipeline again and adopts the existing children.
-func TestRunWithErasedStatusStartsAgain(t *testing.T) {
+func TestRunWithErasedStatusAdoptsItsExistingTaskRunsAndSucceeds(t *testing.T) {
 	const (
 		pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, ` +
 			`spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}`
@@ -1029,7 +1029,7 @@ func TestNoChildIsCreatedForADeletedRun(t *testing.T) {
 	})
 }
 
-func TestDeletedChildIsLookedUpOnce(t *testing.T) {
+func TestDeletedTaskRunIsRequestedFromTheAPIServerOnlyOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `
 apiVersion: tekton.dev/v1

@@ -12,7 +12,7 @@ import (
 )
 
 // A user who retries a TaskRun by copying it also copies its labels and owner reference. The copy must not affect the PipelineRun.
-func TestCopiedChildIsNotAdopted(t *testing.T) {
+func TestPipelineRunDoesNotAdoptAUsersCopyOfItsTaskRun(t *testing.T) {
 	const (
 		one  = `{name: a, taskSpec: {steps: [{image: x}]}}`
 		skip = `{name: a, when: [{input: x, operator: in, values: [y]}], taskSpec: {steps: [{image: x}]}}`
@@ -63,7 +63,7 @@ func TestCopiedChildIsNotAdopted(t *testing.T) {
 }
 
 // A matrix of literal values has a known number of children, even if the task's other params use results.
-func TestCopiedChildIsNotAdoptedByAMatrixTaskWithResultParams(t *testing.T) {
+func TestMatrixTaskThatUsesResultsDoesNotAdoptAUsersCopyOfItsTaskRun(t *testing.T) {
 	w := newWorld(t, parse(t, `{metadata: {name: run}, spec: {pipelineSpec: {tasks: [
 		{name: z, taskSpec: {results: [{name: r}], steps: [{image: x}]}},
 		{name: a, params: [{name: q, value: $(tasks.z.results.r)}], matrix: {params: [{name: p, value: [v, w]}]}, `+
@@ -82,7 +82,7 @@ func TestCopiedChildIsNotAdoptedByAMatrixTaskWithResultParams(t *testing.T) {
 
 // A user copies a matrix child before the status records any child. The reconciler must still create the missing
 // combination, and must not wait for the copy to complete.
-func TestCopyOfAMatrixTaskRunDoesNotBlockThePipelineTask(t *testing.T) {
+func TestMatrixTaskSucceedsWithoutWaitingForAUsersCopyOfItsTaskRun(t *testing.T) {
 	const many = "{kind: PipelineRun, metadata: {name: run}, " +
 		"spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}"
 	for _, copied := range []string{"run-a", "run-a-2", "run-a-again"} {

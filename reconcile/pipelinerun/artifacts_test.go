@@ -17,7 +17,7 @@ spec:
     - {name: b, params: [{name: p, value: $(tasks.a.outputs)}], taskSpec: {steps: [{image: x, script: $(tasks.a.outputs.o) $(tasks.a.inputs.none)}]}}
 `
 
-func TestArtifactsOfAMatrixReachLaterTasks(t *testing.T) {
+func TestLaterTaskReceivesTheArtifactsOfAllMatrixCombinations(t *testing.T) {
 	w := newWorld(t, parse(t, artifactsRun))
 	w.config.Artifacts = true
 	w.reconcile()

@@ -111,12 +111,12 @@ func wantBoundConfigMaps(t *testing.T, b, c *crds.TaskRun) {
 	}
 }
 
-func TestTaskParamOverridesPipelineParamInPrestartedWorkspaceBindings(t *testing.T) {
+func TestWorkspaceBindingOfAPrestartedTaskPrefersTaskParamToPipelineParam(t *testing.T) {
 	_, f := newPrestartCluster(t, bindingSpec)
 	wantBoundConfigMaps(t, f.upcoming[0].Run, f.upcoming[1].Run)
 }
 
-func TestTaskParamOverridesPipelineParamInRerunWorkspaceBindings(t *testing.T) {
+func TestWorkspaceBindingInARerunPrefersTaskParamToPipelineParam(t *testing.T) {
 	c := newObjectCluster(t, "", `{kind: PipelineRun, metadata: {name: first}, spec: {`+bindingSpec+`}}`,
 		`{kind: PipelineRun, metadata: {name: second, annotations: {millrace.dev/rerun-of: first}}, spec: {`+bindingSpec+`}}`)
 	c.complete("first", "b", "c")
@@ -126,7 +126,7 @@ func TestTaskParamOverridesPipelineParamInRerunWorkspaceBindings(t *testing.T) {
 	wantBoundConfigMaps(t, c.taskRun("second-b"), c.taskRun("second-c"))
 }
 
-func TestNestedPipelineInheritsOnlyTheParamsThatItLacks(t *testing.T) {
+func TestNestedPipelineInheritsAParamOnlyIfItsTasksHaveNoValueOfTheirOwn(t *testing.T) {
 	const step = "steps: [{image: x, args: [$(params.p)]}]"
 	for task, inherits := range map[string]bool{
 		"taskSpec: {" + step + "}":                                                                        true,
@@ -156,7 +156,7 @@ spec:
 	}
 }
 
-func TestInvalidChildFailsOnlyItsTask(t *testing.T) {
+func TestInvalidWorkspaceBindingFailsTheTaskAndFinallyStillRuns(t *testing.T) {
 	for bindings, want := range map[string]string{
 		"{name: w}, {name: w}":               "duplicate binding",
 		"{name: w}, {name: W, workspace: w}": "duplicate binding",

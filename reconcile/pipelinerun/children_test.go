@@ -46,7 +46,7 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 }
 
 // Guarantee 6: the few fields that the cache extracts from a child run must give the same summary as decoding the whole object.
-func TestChildSummaryFromExtractedFieldsMatchesAFullDecode(t *testing.T) {
+func TestCachedChildRunSummaryMatchesTheFullyDecodedObject(t *testing.T) {
 	for name, state := range states() {
 		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`,
 			`,"annotations":{"` + crds.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
@@ -146,7 +146,7 @@ func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	}
 }
 
-// The cache extracts a few status fields from each child run and stores identical values once. Extracting a timestamp would prevent that.
+// The cache saves memory by sharing identical status fields between child runs. Timestamps differ per run, so those fields must include none.
 func TestCacheStoresIdenticalChildStatusFieldsOnce(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {

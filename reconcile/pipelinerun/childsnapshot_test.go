@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-func TestIncrementalChildSnapshotMatchesAFreshOne(t *testing.T) {
+func TestIncrementallyUpdatedListOfChildRunsMatchesARebuiltList(t *testing.T) {
 	s := newServer(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	var seen childSnapshot

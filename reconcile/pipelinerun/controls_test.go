@@ -119,7 +119,7 @@ func TestInvalidExecutionAnnotationFailsANewRunBeforeItStarts(t *testing.T) {
 	}
 }
 
-func TestInvalidAnnotationsOfAStoredPipelineAreIgnored(t *testing.T) {
+func TestInvalidAnnotationsOfAReferencedPipelineAreIgnoredWithAWarning(t *testing.T) {
 	c := startControlledRun(t, `millrace.dev/failfast: "true"`, "pipelineRef: {name: p}",
 		`{kind: Pipeline, metadata: {name: p, annotations: {millrace.dev/max-parallel: one}},
 		spec: {tasks: [{name: a, taskSpec: &task {metadata: {annotations: {millrace.dev/retry-on: always}}, steps: [{image: x}]}}, `+
@@ -156,7 +156,7 @@ func TestRunStartedByAnEarlierReleaseIgnoresMaxParallel(t *testing.T) {
 	c.wantUnfinished("m-0 m-1 m-2 m-3")
 }
 
-func TestFailFastAndMaxParallelAreTrackedOnlyWhileTheRunIsRunning(t *testing.T) {
+func TestReconcilerForgetsFailFastAndMaxParallelOfCompletedOrDeletedRuns(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}]}`
 	has := func(c *cluster) bool { return c.rec.HasControls(runKey) }
 	completed, deleted := startControlledRun(t, failFast, spec), startControlledRun(t, twoAtATime, spec)
@@ -167,7 +167,7 @@ func TestFailFastAndMaxParallelAreTrackedOnlyWhileTheRunIsRunning(t *testing.T) 
 	wantText(t, text([]bool{has(completed), has(deleted)}), "[false,false]")
 }
 
-func TestOnlyNestedPipelinesInheritFailFast(t *testing.T) {
+func TestFailFastAnnotationIsCopiedToChildPipelineRunsButNotToTaskRuns(t *testing.T) {
 	c := startControlledRun(t, failFast+`, millrace.dev/max-parallel: "9", millrace.dev/matrix-max-parallel: "9", millrace.dev/retry-on: "75"`,
 		`pipelineSpec: {tasks: [
 		{name: a, STEPS}, {name: custom, taskRef: {apiVersion: example.dev/v1, kind: Wait}}, {name: nested, pipelineSpec: {tasks: [{name: a, STEPS}]}}]}`)

@@ -57,7 +57,7 @@ func TestRunStartedByTektonOrAnOlderReleaseKeepsItsPVC(t *testing.T) {
 	}
 }
 
-func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
+func TestAffinityAssistantAndPVCAreCleanedUpDespiteACrashAtAnyAPICall(t *testing.T) {
 	for _, tc := range []struct {
 		mode, annotation string
 		sets, claimsLeft int
@@ -85,7 +85,7 @@ func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
 	}
 }
 
-func TestRejectedCleanupDoesNotBlockCompletion(t *testing.T) {
+func TestRunSucceedsWithAWarningIfDeletingItsAffinityAssistantIsForbidden(t *testing.T) {
 	c := newObjectCluster(t, coschedule.PipelineRuns, withClaim)
 	c.settle(nil)
 	c.setCondition("run-a", corev1.ConditionTrue, "Succeeded")

@@ -125,7 +125,7 @@ func TestFailFastCancelsCustomTasksAndLetsNestedFinallyRun(t *testing.T) {
 	wantText(t, string(nested.Spec.Status), "CancelledRunFinally")
 }
 
-func TestTimeoutAndCancellationKeepTheirReasonAfterFailingFast(t *testing.T) {
+func TestRunReportsATimeoutOrCancellationThatHappensAfterFailFast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		timedOut := startControlledRun(t, failFast, "timeouts: {pipeline: 1m}, "+threeAndFinally)
 		cancelled := startControlledRun(t, failFast, threeAndFinally)
@@ -140,7 +140,7 @@ func TestTimeoutAndCancellationKeepTheirReasonAfterFailingFast(t *testing.T) {
 	})
 }
 
-func TestFailFastCancelsChildrenWhenAnErrorEndsTheRun(t *testing.T) {
+func TestFailFastCancelsRunningTasksWhenATaskRunCannotBeCreated(t *testing.T) {
 	const spec = `pipelineSpec: {tasks: [{name: a, STEPS}, {name: b, STEPS}, {name: c, runAfter: [a], STEPS}]}`
 	for annotations, want := range map[string]string{failFast: "b!", "": "b"} {
 		c := startControlledRun(t, annotations, spec)

@@ -17,7 +17,7 @@ import (
 
 // An earlier release started this run and created zero, one or both matrix children. The run must keep that release's behaviour:
 // the first two include entries are merged, long child names hash the index, and param values are not expanded.
-func TestLegacyRunCompletes(t *testing.T) {
+func TestRunStartedByAnEarlierReleaseCompletesWithItsOriginalMatrix(t *testing.T) {
 	names := []string{
 		"rrrrrrrrrrrrrrrrrrrrrrrrrrrrrrrfa85bc3e53ff9608682883b906660db3",
 		"rrrrrrrrrrrrrrrrrrrrrrrrrrrrrrr0f44052d79530d8c8f54fe567456cf38",
@@ -139,7 +139,7 @@ status:
   pipelineSpec:`
 
 // A run that an earlier release started must give its steps the same param values as that release did.
-func TestLegacyRunKeepsParamValues(t *testing.T) {
+func TestRunStartedByAnEarlierReleaseKeepsItsParamValues(t *testing.T) {
 	want := map[string]string{
 		"string": "dflt", "required": "from-run", "undeclared": "from-run r0 r1 ra", "passed": "own-from-run r0 r1",
 		"array": "d0 d1 d1", "object": "da db", "partial": "own db", "unexpanded": "$(context.taskRun.name) $(params.p)",

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestRunsThatDoNotStartAreLabelled(t *testing.T) {
+func TestPendingOrInvalidRunStillGetsThePipelineLabel(t *testing.T) {
 	const pipeline = `
 apiVersion: tekton.dev/v1
 kind: Pipeline

@@ -85,7 +85,7 @@ func (c objectCluster) DeleteObject(ctx context.Context, object *metav1.PartialO
 	return c.PatchObject(ctx, object, map[string]any{"deletionTimestamp": metav1.Now()})
 }
 
-func TestOwnPVCThatFillsTheQuotaDoesNotBlockTheRun(t *testing.T) {
+func TestPVCQuotaErrorIsIgnoredIfTheRunsPVCAlreadyExists(t *testing.T) {
 	c := newObjectCluster(t, "", withClaim)
 	c.createErr = overQuota("taskruns") // so that the next reconcile creates the PVC again
 	if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || len(c.names(planner.KindPVC)) != 1 {

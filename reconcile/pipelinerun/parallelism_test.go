@@ -46,7 +46,7 @@ func TestTasksStartInDeclaredOrderUnderParallelismLimits(t *testing.T) {
 	c.wantCondition("Succeeded: Tasks Completed: 5 (Failed: 0, Cancelled 0), Skipped: 0")
 }
 
-func TestFailedOrDeletedCombinationDoesNotStopItsMatrix(t *testing.T) {
+func TestRemainingMatrixCombinationsStartAfterOneFailsOrIsDeleted(t *testing.T) {
 	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}]}`)
 	c.Remove(crds.ResourceTaskRuns, "run-m-0")
 	c.restart()
@@ -98,7 +98,7 @@ func TestPartlyStartedMatrixNeitherSucceedsNorGivesResults(t *testing.T) {
 	}
 }
 
-func TestMatrixFailsIfTheTaskRunWhoseResultItUsesIsDeleted(t *testing.T) {
+func TestMatrixTaskFailsIfAnUpstreamTaskRunIsDeletedBeforeAllCombinationsStart(t *testing.T) {
 	c := startControlledRun(t, twoCombinationsAtATime, `pipelineSpec: {tasks: [
 		{name: a, onError: continue, STEPS}, {name: m, MATRIX, params: [{name: p, value: $(tasks.a.results.r)}], STEPS}]}`)
 	c.finish("Succeeded", "a")
@@ -226,7 +226,7 @@ func TestThrottledMatrixNeedsOneCreateAndOneStatusPatchPerCombination(t *testing
 	}
 }
 
-func TestRerunStartsTheMissingCombinations(t *testing.T) {
+func TestRerunStartsMatrixCombinationsThatTheOriginalRunNeverStarted(t *testing.T) {
 	for name, stop := range map[string]func(objectCluster){
 		"failure": func(c objectCluster) { c.finish("Failed", "other") },
 		"cancellation": func(c objectCluster) {

@@ -59,7 +59,7 @@ func TestErrorNamesTheInvalidParamDefault(t *testing.T) {
 // Guarantee 2: results are never expanded.
 // A result value must not be interpreted as a $(...) reference, either alone or joined with the surrounding text.
 // References that the pipeline's author wrote in the same string are still expanded.
-func TestResultsAreNeverExpanded(t *testing.T) {
+func TestVariableReferencesInsideResultValuesAreNotExpanded(t *testing.T) {
 	const result = "$(tasks.a.results.r)"
 	for _, c := range []struct{ template, value string }{
 		{result, "$(params.secret) $(context.pipelineRun.name) $(workspaces.w.path) " + result},

@@ -123,7 +123,7 @@ func TestChildFetchesItsTaskIfTheParentStoredNoCopy(t *testing.T) {
 	}
 }
 
-func TestRunWaitsWhileAQuotaBlocksStoringItsResolvedTask(t *testing.T) {
+func TestRunWaitsIfAQuotaPreventsSavingACopyOfItsRemoteTask(t *testing.T) {
 	c := newRemoteCluster(t, "run")
 	c.createErr = apierrors.NewForbidden(schema.GroupResource{}, "pin", errors.New("exceeded quota"))
 	must(c.rec.Reconcile(t.Context(), runKey))
@@ -136,7 +136,7 @@ func TestRunWaitsWhileAQuotaBlocksStoringItsResolvedTask(t *testing.T) {
 	}
 }
 
-func TestRerunVerifiesItsPipelineAgain(t *testing.T) {
+func TestRerunVerifiesThePipelineSignatureAgain(t *testing.T) {
 	const started, rejected = "Succeeded b-1 cleanup ", "ResourceVerificationFailed  "
 	for name, test := range map[string]struct {
 		unpinned, signed, revoked bool

@@ -26,7 +26,7 @@ import (
 
 // Each YAML file holds a PipelineRun, its definitions and a series of events (kind Moment). The golden file records the
 // plans, created objects and status changes after each event. The planner keeps no state between events.
-func TestPlanGoldenFiles(t *testing.T) {
+func TestPlannedActionsMatchGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/plans/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no test cases in testdata/plans:", err)

@@ -32,7 +32,7 @@ spec:
     - {name: b, taskSpec: {steps: [{image: x}]}}
 `
 
-func TestForeignAndDeletingRunsAreIgnored(t *testing.T) {
+func TestRunsBeingDeletedOrManagedByAnotherControllerAreIgnored(t *testing.T) {
 	deleted := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	other := "somebody.else/controller"
 	for name, change := range map[string]func(*crds.PipelineRun){
@@ -92,7 +92,7 @@ func TestRunFailsIfItsStatusIsTooLargeToStore(t *testing.T) {
 }
 
 // A crash between two writes can leave a completed run with running children.
-func TestDoneRunStopsItsChildren(t *testing.T) {
+func TestCompletedRunCancelsChildrenThatAreStillRunning(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	w.run.Status.Conditions.Set(crds.Condition{Type: crds.ConditionSucceeded, Status: "False", Reason: "Failed"}, w.now)
@@ -106,7 +106,7 @@ func TestDoneRunStopsItsChildren(t *testing.T) {
 }
 
 // A child created in the current reconcile has no known UID, which cancellation needs, so the planner requeues the run.
-func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
+func TestRunIsRequeuedToCancelAChildWhoseUIDIsNotYetKnown(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	o := w.observe()

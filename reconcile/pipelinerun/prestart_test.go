@@ -205,7 +205,7 @@ func TestPrestartErrorRequeuesTheRunWithoutFailingIt(t *testing.T) {
 	})
 }
 
-func TestRunWithoutPrestartCallsThePrestarterOnlyToCleanUpPods(t *testing.T) {
+func TestRunWithPrestartDisabledOnlyCleansUpLeftoverPrestartedPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, f := newCluster(t, oneTask), &fakePrestarter{}
 		c.rec.parts.Prestart = f
@@ -234,7 +234,7 @@ func TestNumberOfTasksConsideredForPrestartIsBounded(t *testing.T) {
 	})
 }
 
-func TestPrestartAnnotationIsInherited(t *testing.T) {
+func TestPrestartAnnotationPassesFromPipelineToRunToNestedRun(t *testing.T) {
 	const pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p, annotations: {%s}}, spec: {tasks: [
 		{name: a, taskSpec: {steps: [{image: busybox}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: busybox}]}},
 		{name: nested, pipelineSpec: {tasks: [{name: x, taskSpec: {steps: [{image: busybox}]}}]}}]}}`

@@ -77,7 +77,7 @@ func TestMatrixBlockedByAQuotaNeverSucceeds(t *testing.T) {
 	}
 }
 
-func TestUndoingAGracefulStopDoesNotMakeAPartlyRunMatrixSucceed(t *testing.T) {
+func TestMatrixWithUnstartedCombinationsDoesNotSucceedAfterAGracefulStopIsUndone(t *testing.T) {
 	w := newWorld(t, parse(t, controlledRun("", `pipelineSpec: {tasks: [{name: m, MATRIX, STEPS}], finally: [{name: f, STEPS}]}`)))
 	w.exceedQuota("run-m-1", "run-m-2", "run-m-3")
 	w.reconcile()
@@ -90,7 +90,7 @@ func TestUndoingAGracefulStopDoesNotMakeAPartlyRunMatrixSucceed(t *testing.T) {
 	w.wantCondition("False Cancelled: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1")
 }
 
-func TestFinallyTimeoutCountsWhileAQuotaBlocksFinally(t *testing.T) {
+func TestFinallyTimeoutExpiresEvenIfAQuotaBlocksTheFinallyTasks(t *testing.T) {
 	const timeout = `; timeouts.finally: finally tasks failed to finish within "10s"`
 	for name, c := range map[string]struct{ task, first, want string }{
 		"task":            {"", "", "(Failed: 0, Cancelled 0), Skipped: 1"},

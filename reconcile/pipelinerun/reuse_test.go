@@ -67,7 +67,7 @@ func wantText(t *testing.T, got, want string) {
 	}
 }
 
-func TestRerunDoesNotRepeatAnIgnoredFailureWhoseDependentSucceeded(t *testing.T) {
+func TestRerunSkipsAFailedOnErrorContinueTaskIfItsDependentTaskSucceeded(t *testing.T) {
 	c := rerunInput(t, "rerun-onerror-continue")
 	wantText(t, c.complete("oe", "lint", "notify"), "lint notify publish")
 	c.rerun("oe", "second")
@@ -78,7 +78,7 @@ func TestRerunDoesNotRepeatAnIgnoredFailureWhoseDependentSucceeded(t *testing.T)
 		`Tasks Completed: 3 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 0; reused from PipelineRun "second": lint (ignored failure), publish`)
 }
 
-func TestFinallyTaskOfARerunGetsFailedStatusForAReusedFailedTask(t *testing.T) {
+func TestFinallyTaskInARerunSeesStatusFailedForAFailedTaskThatWasNotRepeated(t *testing.T) {
 	c := newObjectCluster(t, "", `
 kind: PipelineRun
 metadata: {name: first}
@@ -96,7 +96,7 @@ spec:
 	wantText(t, c.taskRun("run-notify").Spec.Params[0].Value.StringVal, "Failed Succeeded")
 }
 
-func TestRerunReportsRepeatedTasksAndKeepsDependencyOrder(t *testing.T) {
+func TestRerunExplainsWhyItRepeatsASucceededTaskAndKeepsDependencyOrder(t *testing.T) {
 	c := newObjectCluster(t, "", `
 kind: PipelineRun
 metadata: {name: first}
@@ -132,7 +132,7 @@ func TestRerunRepeatsTasksWhoseTaskRunsWereDeleted(t *testing.T) {
 	wantText(t, c.run().Succeeded().Reason, "Succeeded")
 }
 
-func TestCopyOfARerunRunsEveryTask(t *testing.T) {
+func TestPipelineRunCopiedFromARerunRunsEveryTaskInsteadOfReusingResults(t *testing.T) {
 	dashboard := map[string]string{rerun.LabelDashboardRerunOf: "second"}
 	for name, test := range map[string]struct {
 		labels   map[string]string
@@ -199,7 +199,7 @@ func rerunWithImageResults(t *testing.T, name, patch string) *crds.PipelineRun {
 	return c.run()
 }
 
-func TestRerunWithoutTektonChainsKeepsImageResultsAndOptsOutOfSigning(t *testing.T) {
+func TestRerunKeepsImageResultsAndDisablesSigningIfTektonChainsIsNotDetected(t *testing.T) {
 	run := rerunWithImageResults(t, "src", `{"metadata":{"finalizers":["results.tekton.dev/pipelinerun"],"annotations":{"chains.tekton.dev/signed":"failed"}}}`)
 	wantText(t, resultNames(run.Status.Results), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
 	wantText(t, run.Status.Annotations[rerun.AnnotationWithheld]+run.Annotations["chains.tekton.dev/signed"], "failed")

@@ -69,7 +69,7 @@ func TestReconcileReadsSettingsOnce(t *testing.T) {
 	}
 }
 
-func TestChildHasTheReleaseAnnotation(t *testing.T) {
+func TestTaskRunIsAnnotatedWithTheControllersRelease(t *testing.T) {
 	c := newCluster(t, oneAfterTheOther)
 	c.rec.parts.Settings = func(to *Config) { to.Release = "abc1234" }
 	c.settle(nil)

@@ -155,7 +155,7 @@ spec:
 	}
 }
 
-func TestTasksTimeoutStopsCountingWhenTheTasksComplete(t *testing.T) {
+func TestTasksTimeoutDoesNotExpireWhileOnlyFinallyTasksRun(t *testing.T) {
 	for _, timeouts := range []string{"{pipeline: 10m, tasks: 1m}", "{pipeline: 10m, finally: 9m}"} {
 		w := newWorld(t, parse(t, controlledRun("", `timeouts: `+timeouts+`, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
 		w.reconcile()
@@ -171,7 +171,7 @@ func TestTasksTimeoutStopsCountingWhenTheTasksComplete(t *testing.T) {
 	}
 }
 
-func TestTaskThatIgnoresItsCancellationStillExceedsTheTasksTimeout(t *testing.T) {
+func TestRunTimesOutEvenIfATaskSucceedsAfterTheTasksTimeout(t *testing.T) {
 	w := newWorld(t, parse(t, controlledRun("", `timeouts: {tasks: 1m}, pipelineSpec: {tasks: [{name: a, STEPS}], finally: [{name: f, STEPS}]}`)))
 	w.reconcile()
 	w.now = w.now.Add(time.Minute)

@@ -155,7 +155,7 @@ func (r *fixture) expect(want string) {
 	r.log = nil
 }
 
-// cache stores an object as the informers would, pods in protobuf, and returns the change.
+// cache stores an object as an informer would, and returns the resulting cache change. Pods are encoded as protobuf.
 func (r *fixture) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
 	r.version++
 	object.SetResourceVersion(strconv.Itoa(r.version))

@@ -53,7 +53,7 @@ func TestPlanCreatesAndDeletesPrestartedPods(t *testing.T) {
 func pods(list ...*corev1.Pod) []*corev1.Pod { return list }
 
 // Guarantee 7: a prestarted pod may mount a ReadWriteOnce PVC only if a preceding task's pod mounts it on the same node.
-func TestPrestartedPodMustShareItsPredecessorsNodeAndPVCs(t *testing.T) {
+func TestPrestartedPodMountsAReadWriteOncePVCOnlyOnThePrecedingTasksNode(t *testing.T) {
 	claims := map[string]claimUse{"rwo": onItsNode, "other": onItsNode, "rwx": onAnyNode, "rwop": notAtAll}
 	for name, tc := range map[string]struct {
 		pod, predecessor []option
@@ -77,7 +77,7 @@ func TestPrestartedPodMustShareItsPredecessorsNodeAndPVCs(t *testing.T) {
 	}
 }
 
-func TestPVCAccessModeDeterminesWhereAPodMayPrestart(t *testing.T) {
+func TestPVCAccessModeLimitsTheNodesThatAPrestartedPodCanUse(t *testing.T) {
 	for _, tc := range []struct {
 		mode  corev1.PersistentVolumeAccessMode
 		phase corev1.PersistentVolumeClaimPhase

@@ -64,7 +64,7 @@ func TestPrestartWaitsUntilThePrecedingTasksRetryPodIsScheduled(t *testing.T) {
 }
 
 // Guarantee 1: the limit on prestarted pods per run includes pods that are not cached yet.
-func TestPodsPerRunAreLimited(t *testing.T) {
+func TestNumberOfPrestartedPodsPerRunIsLimited(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		var all []Upcoming
@@ -81,7 +81,7 @@ func TestPodsPerRunAreLimited(t *testing.T) {
 }
 
 // Guarantee 2: after a failover, the new leader deletes the prestarted pods of a completed run.
-func TestLeftoverPodIsDeleted(t *testing.T) {
+func TestNewLeaderDeletesPrestartedPodsOfACompletedRun(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse}}
 		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
@@ -212,8 +212,8 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 	})
 }
 
-// Guarantee 5: a prestarted pod that blocks another pod is deleted even if no watch event was handled and the run's reconcile fails.
-func TestPrestartedPodThatBlocksAnotherIsDeletedWithoutAWatchEvent(t *testing.T) {
+// Guarantee 5: a prestarted pod is deleted when a pending pod needs its CPU. The pods are only cached, so no event handler has run.
+func TestPrestartedPodIsDeletedToFreeCPUEvenIfItsRunsReconcileFails(t *testing.T) {
 	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
 		withFixture(t, func(r *fixture) {
 			r.run.Spec.ManagedBy = &managedBy
@@ -227,7 +227,7 @@ func TestPrestartedPodThatBlocksAnotherIsDeletedWithoutAWatchEvent(t *testing.T)
 	}
 }
 
-func TestResourceShortageEnqueuesOnlyRunsWhosePrestartedPodsMayCauseIt(t *testing.T) {
+func TestUnschedulablePodEnqueuesRunsWhosePrestartedPodsUseTheLackingResource(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.cache(fifo.Updated, waitingPod("b", usesCPU))
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))

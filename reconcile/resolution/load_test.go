@@ -121,7 +121,7 @@ func TestInvalidAnnotationOfARemoteTaskDoesNotFailAChild(t *testing.T) {
 	}
 }
 
-func TestAdmissionMutatesTheSpecOfAResolvedTaskButNotItsMetadata(t *testing.T) {
+func TestAdmissionWebhooksCanChangeTheSpecOfARemoteTaskButNotItsMetadata(t *testing.T) {
 	s := scopeWith("{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t, labels: {a: b}}, spec: {description: old, steps: [{image: old}]}}")
 	s.Admit = func(context.Context, resolution.Query, metav1.ObjectMeta, []byte) ([]byte, resolution.Outcome, error) {
 		return []byte(`{"steps":[{"image":"new"}]}`), resolution.Outcome{}, nil
@@ -138,7 +138,7 @@ func TestAdmissionMutatesTheSpecOfAResolvedTaskButNotItsMetadata(t *testing.T) {
 	}
 }
 
-func TestOnlyANewRunWaitsForAMissingDefinition(t *testing.T) {
+func TestRunWaitsForAMissingTaskOnlyInItsFirstThreeSeconds(t *testing.T) {
 	created := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	missing := func(context.Context, types.NamespacedName) (_ *crds.Task, none, err error) {
 		return nil, apierrors.NewNotFound(schema.GroupResource{}, "t"), nil
@@ -156,7 +156,7 @@ func TestOnlyANewRunWaitsForAMissingDefinition(t *testing.T) {
 	}
 }
 
-func TestLookupFailsIfTheStoredDefinitionWasModified(t *testing.T) {
+func TestLoadFailsIfThePipelineRunsStoredCopyOfARemoteTaskWasModified(t *testing.T) {
 	s := scopeWith(betaTask) // the fake returns uncompressed data, which is invalid for a stored copy of a resolved Task
 	task, out, err := resolution.Load(t.Context(), s, crds.KindTask,
 		resolution.Reference[crds.Task]{Remote: crds.ResolverRef{Resolver: "git"}, PinnedBy: "parent"}, nil)

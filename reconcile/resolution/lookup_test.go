@@ -51,7 +51,7 @@ func TestResolvedTaskIsConvertedAndDefaulted(t *testing.T) {
 	}
 }
 
-func TestDefinitionsFromEveryResolverAreVerified(t *testing.T) {
+func TestSignatureVerificationAppliesToTasksFromEveryResolver(t *testing.T) {
 	for resolver, want := range map[string]string{
 		"git":     `team built-in {"apiVersion":"tekton.dev/v1beta1"`,
 		"hub":     `team external {"apiVersion":"tekton.dev/v1beta1"`,

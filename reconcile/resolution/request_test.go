@@ -26,7 +26,7 @@ func answered(status corev1.ConditionStatus, data, message string) *crds.Resolut
 }
 
 // Read returns either an object of the requested kind or an error, even for a malformed response.
-func TestReadHandlesEveryResolverResponse(t *testing.T) {
+func TestResolverResponseIsDecodedOrRejectedWithADescriptiveError(t *testing.T) {
 	encoded := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	for _, c := range []struct {
 		request *crds.ResolutionRequest

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-func TestResolutionStartTimeToleratesALaggingAPIServerClock(t *testing.T) {
+func TestLaggingAPIServerClockDoesNotShortenTheResolutionTimeout(t *testing.T) {
 	reported := time.Date(2026, 1, 5, 12, 0, 0, 0, time.UTC)
 	for _, test := range []struct {
 		reason        string

@@ -67,7 +67,7 @@ func (c *cluster) key() types.NamespacedName {
 	return types.NamespacedName{Namespace: "default", Name: "run"}
 }
 
-// settle reconciles the run until a reconcile makes no API calls. It retries errors, and calls crash (if not nil) after each.
+// settle reconciles the run until a reconcile makes no API calls. After a reconcile error, settle calls crash(), if set, and retries.
 func (c *cluster) settle(crash func()) {
 	for range 50 {
 		before := len(c.server.Calls)
@@ -230,7 +230,7 @@ func (s scenario) cluster(t *testing.T) *cluster {
 }
 
 // Failing any single API call must not change the run's outcome, the number of pods created, or whether the pod is kept.
-func TestRunSurvivesFailureOfAnyCall(t *testing.T) {
+func TestTaskRunOutcomeIsUnchangedWhenAnySingleAPICallFails(t *testing.T) {
 	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply,
 		"conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded}
 	for _, s := range scenarios() {
@@ -334,7 +334,7 @@ func TestUnknownStatusFieldsSurvive(t *testing.T) {
 
 // Copying an embedded task into the status can exceed the object size limit. The run then fails with a message.
 // If even the failed condition does not fit, the error is terminal and is not retried.
-func TestRunTooLargeForItsStatusFails(t *testing.T) {
+func TestRunFailsIfItsStatusExceedsTheObjectSizeLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, fmt.Sprintf(oneStepThat, strings.Repeat("x", 4000)))
 		c.server.MaxBytes = len(c.server.raw) + 2000
@@ -356,7 +356,7 @@ func TestRunTooLargeForItsStatusFails(t *testing.T) {
 }
 
 // A run that cannot be decoded fails validation with a single status write.
-func TestUnreadableRunFails(t *testing.T) {
+func TestUndecodableRunFailsValidation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.put([]byte(`{"metadata":{"name":"run","namespace":"default","uid":"u"},"spec":{"taskSpec":{"steps":"none"}}}`))
@@ -376,7 +376,7 @@ func TestUnreadableRunFails(t *testing.T) {
 	})
 }
 
-func TestMissingDeletedAndForeignRunsAreIgnored(t *testing.T) {
+func TestRunsThatAreMissingBeingDeletedOrManagedElsewhereCauseNoAPICalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, change := range map[string]func(c *cluster){
 			"gone": func(c *cluster) { c.server.removeRun() },
@@ -462,7 +462,7 @@ func TestOversizedResultsFailTheRun(t *testing.T) {
 	})
 }
 
-// After a restart, the cached run may not show that its deleted pod had started. A new pod would run the steps twice.
+// The pod started and was deleted. After a controller restart, a stale cached TaskRun may not show that start. A new pod would repeat the steps.
 func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 	for name, gone := range map[string]bool{"its pod was deleted": false, "the run was deleted": true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -533,8 +533,8 @@ func TestPodDeletedBetweenReconcilesIsNotRecreated(t *testing.T) {
 	})
 }
 
-// A deleted run with the same name left an orphaned ResolutionRequest. The new run reports it, and creates its own once it is gone.
-func TestRunWaitsForResolutionRequestOfEarlierRun(t *testing.T) {
+// A deleted run with the same name left a ResolutionRequest behind. The new run reports the name conflict until the old request is deleted.
+func TestRunWaitsWhileADeletedRunsResolutionRequestHasTheSameName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run, namespace: default, uid: uid-1}\nspec: {taskRef: {resolver: git, params: [{name: url, value: x}]}}")
 		c.rec.config.Resolver = func(string) bool { return true }
@@ -602,7 +602,7 @@ func TestRunIsRereadBeforeItsPodIsDeleted(t *testing.T) {
 
 // The cached pod failed to mount the entrypoint's image volume. The fallback to an init container affects
 // other runs too, so it happens only if the API server still shows the failure.
-func TestImageVolumeFallbackIsConfirmedWithServer(t *testing.T) {
+func TestInitContainerFallbackHappensOnlyIfTheLivePodShowsAnImageVolumeError(t *testing.T) {
 	trouble := corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
 		Name: "step-a", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "no such device"}},
 	}}}

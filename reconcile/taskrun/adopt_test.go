@@ -480,7 +480,7 @@ func TestRunPollsWhileAFinalizerBlocksDeletionOfItsPrestartedPod(t *testing.T) {
 }
 
 // Guarantees 3 and 11: after any failed API call, with or without a crash, exactly one pod runs the steps.
-func TestAdoptionSurvivesFailureOfAnyCall(t *testing.T) {
+func TestExactlyOnePodRunsTheStepsIfAnAPICallFailsDuringPodAdoption(t *testing.T) {
 	for result, wantUID := range map[string]types.UID{"adopted": waitingPodUID, "replaced\x00": "pod-uid-2"} {
 		for _, fault := range []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply, fakeapi.Conflicted, fakeapi.Overloaded} {
 			for n := range 10 {

@@ -47,7 +47,7 @@ func TestFailedAttemptStaysInTheStatusDuringTheBackoff(t *testing.T) {
 	})
 }
 
-func TestRunCancelledInTheBackoffKeepsItsLogs(t *testing.T) {
+func TestRunCancelledDuringTheRetryBackoffKeepsItsLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := backingOff(t)
 		c.server.userPatch([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
@@ -60,7 +60,7 @@ func TestRunCancelledInTheBackoffKeepsItsLogs(t *testing.T) {
 	})
 }
 
-func TestPodDeletedInTheBackoffDoesNotChangeTheRetry(t *testing.T) {
+func TestDeletingTheFailedPodDoesNotShortenTheRetryBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := backingOff(t)
 		clear(c.server.pods)

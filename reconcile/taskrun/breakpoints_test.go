@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestBreakpointsReachThePod(t *testing.T) {
+func TestDebugBreakpointsArePassedToThePod(t *testing.T) {
 	c := configuredCluster(t, Config{Alpha: true}, `debug: {breakpoints: {onFailure: enabled, beforeSteps: [b]}},
   taskSpec: {steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x}]}`)
 	c.settle(nil)

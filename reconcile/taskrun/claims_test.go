@@ -16,7 +16,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
+func TestRetryReusesAPVCThatTheUpstreamTektonControllerCreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
 		c.settle(nil)
@@ -35,7 +35,7 @@ func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
 }
 
 // A pod may start and be deleted before the status records it. Its PVCs may hold data, so a retry must not recreate them empty.
-func TestObservedPodStartMarksPVCsAsUsed(t *testing.T) {
+func TestStatusMarksPVCsAsInUseOnceThePodIsSeenToStart(t *testing.T) {
 	used := func(o observation) bool {
 		t.Helper()
 		p := makePlan(o, time.Unix(10_000, 0), Config{})
@@ -103,7 +103,7 @@ func TestPodIsRereadBeforeRetryingWithANewPVC(t *testing.T) {
 }
 
 // The step starts between the read of the pod and its deletion. The delete's resourceVersion precondition must keep the pod.
-func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
+func TestPodIsNotReplacedIfItStartsJustBeforeTheDeleteRequest(t *testing.T) {
 	for _, uid := range []types.UID{"pod-uid-1", "of another"} {
 		t.Run(string(uid), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -149,8 +149,8 @@ func TestRunIsRereadIfItsCachedPodIsMissingFromTheServer(t *testing.T) {
 	})
 }
 
-// A TaskRun in a nested pipeline inherits an annotation that lists its parents' PVCs. Deleting one that it does not mount must not fail it.
-func TestUnmountedClaimIsNotChecked(t *testing.T) {
+// The inherited annotation lists the PVCs "src" and "cache". The TaskRun mounts only "src", so the reconciler must ignore that "cache" is missing.
+func TestMissingPVCDoesNotFailATaskRunThatDoesNotMountIt(t *testing.T) {
 	const run = `
 metadata: {name: run, annotations: {millrace.dev/pipeline-claims: "src,cache"}}
 spec:

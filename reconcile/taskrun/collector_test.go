@@ -50,7 +50,7 @@ func conclusion(t *testing.T, p plan.Plan) crds.Condition {
 }
 
 // If the results sidecar fails, the run must fail too. Otherwise later tasks would run without the results.
-func TestLostResultsFailTheRun(t *testing.T) {
+func TestRunFailsIfItsResultsSidecarFails(t *testing.T) {
 	for want, collector := range map[string]corev1.ContainerState{
 		`SidecarOOM: the results are lost: "sidecar-tekton-log-results" exited with code 137: ` +
 			`OOMKilled`: {Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}},
@@ -86,7 +86,7 @@ func TestUnreadableResultsLogEventuallyFailsTheRun(t *testing.T) {
 	})
 }
 
-func TestTerminationMessageIsReadFromTheStepLog(t *testing.T) {
+func TestOversizedTerminationMessageIsReadFromTheStepLog(t *testing.T) {
 	const line = `entrypoint: termination message: [{"key":"r","value":"%s","type":1}]` + "\n"
 	for log, want := range map[string]string{
 		fmt.Sprintf(line+"no newline"+line+"background process", "printed by the command", "last"): "Succeeded last",
@@ -130,7 +130,7 @@ func (noLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]by
 	return nil, errors.New("dial tcp: no route to host")
 }
 
-// Fast steps can finish before the status lists them. If the status is then too large to store, the failure must still blame the results.
+// The steps finish before the first status write that lists them. The failure must still report that the results made the status too large.
 func TestOversizedResultsFailTheRunEvenIfStepsFinishImmediately(t *testing.T) {
 	o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	o.StartObserved, o.StoreErr = true, errors.New("etcdserver: request is too large")

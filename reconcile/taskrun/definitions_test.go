@@ -38,7 +38,7 @@ func (c *cluster) settleAt(reason crds.TaskRunReason) {
 	}
 }
 
-func TestRemoteStepActionKeepsProvenance(t *testing.T) {
+func TestStatusOfEachAttemptRecordsTheSourceOfARemoteStepAction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, files := newCluster(t, remoteRun), map[string]string{}
 		c.rec.deps.Resolution = fetchFrom(files)
@@ -63,7 +63,7 @@ func TestRemoteStepActionKeepsProvenance(t *testing.T) {
 	})
 }
 
-func TestStepsShareOneResolutionRequest(t *testing.T) {
+func TestStepsWithTheSameRemoteRefShareOneResolutionRequest(t *testing.T) {
 	c := newCluster(t, "{metadata: {name: run}, spec: {taskSpec: {steps: [{ref: {resolver: git}}, {ref: {resolver: git}}]}}}")
 	c.rec.config.Resolver = func(string) bool { return true }
 	must(c.rec.Reconcile(t.Context(), c.key()))
@@ -76,7 +76,7 @@ func TestStepsShareOneResolutionRequest(t *testing.T) {
 	}
 }
 
-func TestRejectedTaskDoesNotRun(t *testing.T) {
+func TestTaskThatFailsSignatureVerificationGetsNoPod(t *testing.T) {
 	c := newCluster(t, remoteRun)
 	c.rec.deps.Resolution = fetchFrom(map[string]string{"task": remoteTask, "dir/run": remoteAction})
 	c.rec.deps.Resolution.Verify = func(context.Context, resolution.Document) (resolution.Verdict, error) {

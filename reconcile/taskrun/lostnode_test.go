@@ -36,7 +36,7 @@ func signalled() corev1.PodStatus {
 	return s
 }
 
-func TestDisruptionsCountAsEvictions(t *testing.T) {
+func TestRetryOnPodEvictedAlsoCoversNodeDeletionRebootAndShutdown(t *testing.T) {
 	failedWith := func(s corev1.PodStatus, reason, message string) corev1.PodStatus {
 		s.Phase, s.Reason, s.Message = corev1.PodFailed, reason, message
 		return s
@@ -116,7 +116,7 @@ func markedNotReady() corev1.PodStatus {
 	return s
 }
 
-func TestRetryWaitsUntilTheLostPodHasStopped(t *testing.T) {
+func TestRetryWaitsUntilThePodOnAnUnreachableNodeHasStopped(t *testing.T) {
 	for name, test := range map[string]struct {
 		then    func(*cluster)
 		retries int

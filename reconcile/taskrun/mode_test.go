@@ -22,7 +22,7 @@ func rejectImageVolumes(code int, reason metav1.StatusReason) func(*corev1.Pod) 
 	}
 }
 
-func TestAutoModeFallsBackToAnInitContainer(t *testing.T) {
+func TestEntrypointIsCopiedByAnInitContainerIfImageVolumesAreUnavailable(t *testing.T) {
 	for name, tc := range map[string]struct {
 		admit     func(*corev1.Pod) error
 		warning   string

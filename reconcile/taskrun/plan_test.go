@@ -14,8 +14,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// Planning must not panic on a malformed run, status or pod.
-func TestPlanHandlesMalformedObjects(t *testing.T) {
+func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 	dashes := strings.Repeat("-", 60)
 	mine := func(o *observation) {
 		o.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "run-pod",
@@ -57,7 +56,7 @@ func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
 	}
 }
 
-func TestForeignRunCausesNoAPICalls(t *testing.T) {
+func TestRunManagedByAnotherControllerCausesNoAPICalls(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\n"+
 		"status: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
 	c.settle(nil)

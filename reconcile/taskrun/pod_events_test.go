@@ -133,7 +133,7 @@ func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
 	})
 }
 
-func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
+func TestWarningEventOfAPreviousPodIsNotReportedForTheNewPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := clusterWithReportedWarning(t)
 		first := c.pod()

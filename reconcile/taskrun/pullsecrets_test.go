@@ -55,7 +55,7 @@ func TestMirrorGetsNoPullSecrets(t *testing.T) {
 	}
 }
 
-func TestKeychainPicksMostSpecificKey(t *testing.T) {
+func TestMostSpecificRegistryEntryOfAPullSecretIsUsed(t *testing.T) {
 	secrets := []corev1.Secret{dockerSecret(`{"auths":{
 		"https://index.docker.io/v1/": {"username":"hub"},
 		"gcr.io": {"username":"gcr"}, "gcr.io/team": {"username":"team"}, "gcr.io/team/tool": {"username":"tool"},
@@ -84,7 +84,7 @@ func TestKeychainPicksMostSpecificKey(t *testing.T) {
 	}
 }
 
-func TestPinnedImageIsCachedPerCredential(t *testing.T) {
+func TestImageLookupByDigestIsCachedSeparatelyForEachCredential(t *testing.T) {
 	s := newFakeRegistry(t)
 	image := s.host() + "/tool@" + s.push(t, "tool:v1", []string{"/tool"}, nil).String()
 	s.password = "right"

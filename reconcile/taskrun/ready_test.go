@@ -108,7 +108,7 @@ func TestStatusPodNameIsSetOnlyAfterThePodIsCreated(t *testing.T) {
 	})
 }
 
-func TestStepThatExitsZeroOnASignalFailsTheRunIfItsPodWasStopped(t *testing.T) {
+func TestRunFailsIfItsPodIsTerminatedEvenIfTheSignalledStepExitsZero(t *testing.T) {
 	for want, event := range map[crds.TaskRunReason]func(*corev1.Pod){
 		crds.TaskRunReasonPodDeleted: func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.Now()) },
 		crds.TaskRunReasonPodEvicted: func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, "Evicted" },

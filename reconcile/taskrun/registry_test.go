@@ -75,7 +75,7 @@ func (s *fakeRegistry) pushIndex(t *testing.T, repository string, entrypoint []s
 	}
 }
 
-func TestRegistryPinsAndCachesImages(t *testing.T) {
+func TestImageLookupResolvesTheDigestAndCachesTheImageConfig(t *testing.T) {
 	s := newFakeRegistry(t)
 	digest := s.push(t, "team/tool:v1", []string{"/tool"}, []string{"serve"})
 	r := must(NewRegistry(RegistryConfig{}))
@@ -98,7 +98,7 @@ func TestRegistryPinsAndCachesImages(t *testing.T) {
 	}
 }
 
-func TestStepGetsTheCommandOfEachArchitecture(t *testing.T) {
+func TestStepArgsListTheEntrypointForEachArchitectureOfAMultiArchImage(t *testing.T) {
 	other := map[bool]string{false: "amd64", true: "arm64"}[runtime.GOARCH == "amd64"]
 	for command, want := range map[string]string{
 		"/native": "-entrypoint /native -- x",
@@ -121,7 +121,7 @@ func TestStepGetsTheCommandOfEachArchitecture(t *testing.T) {
 	}
 }
 
-func TestMirrorServesEveryRegistry(t *testing.T) {
+func TestImagesOfEveryRegistryAreLookedUpInTheMirror(t *testing.T) {
 	s := newFakeRegistry(t)
 	s.push(t, "library/busybox:latest", nil, []string{"sh"})
 	s.pushIndex(t, "team/multi:v2", []string{"/multi"})
@@ -136,7 +136,7 @@ func TestMirrorServesEveryRegistry(t *testing.T) {
 	}
 }
 
-func TestRegistryDistinguishesPermanentErrors(t *testing.T) {
+func TestRegistryNotFoundAndAuthErrorsArePermanentWhileServerErrorsAreNot(t *testing.T) {
 	for status, final := range map[int]bool{404: true, 401: true, 403: true, 429: false, 500: false, 503: false} {
 		s := newFakeRegistry(t)
 		s.status = status

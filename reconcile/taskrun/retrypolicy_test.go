@@ -225,7 +225,7 @@ func (c *cluster) addTask(retryOn, step string) {
 	check(yaml.UnmarshalStrict(fmt.Appendf(nil, taskWithPolicy, retryOn, step), c.server.tasks["task"]))
 }
 
-func TestRunOverridesEachAnnotationOfItsTask(t *testing.T) {
+func TestTaskRunOverridesOneRetryAnnotationOfItsTaskAndInheritsTheOther(t *testing.T) {
 	const step = "{name: a, image: busybox, script: exit 0}"
 	for _, ref := range []string{"{name: task}", "{resolver: git}"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -249,7 +249,7 @@ func TestRunOverridesEachAnnotationOfItsTask(t *testing.T) {
 	}
 }
 
-func TestRetryPolicyAppliesBeforeThePodExists(t *testing.T) {
+func TestRetryAnnotationsAlsoApplyToFailuresBeforePodCreation(t *testing.T) {
 	const step, inTenSeconds = "{name: a, image: busybox, script: exit 0}", "retry 1 of 2 starts at TIME"
 	for name, test := range map[string]struct {
 		retryOn, step string

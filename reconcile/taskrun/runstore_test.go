@@ -35,7 +35,7 @@ func runLabels(name, uid string) map[string]string {
 
 // A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started,
 // so that it does not repeat the steps after a failover, and must free the record when the run completes.
-func TestStandbyRecordsStartedAttempts(t *testing.T) {
+func TestStandbyReplicaRemembersThatADeletedPodHadStarted(t *testing.T) {
 	key, run, pod := runWithStartedPod("build")
 	var r Reconciler
 	r.PodGone(pod, true)
@@ -77,8 +77,8 @@ func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
 	}
 }
 
-// Pod starts are remembered for a limited number of uncached runs, and the oldest is evicted first. Recording a run again makes it the newest.
-func TestRecordingAPodStartAgainDelaysEvictionOfTheRecord(t *testing.T) {
+// The reconciler remembers pod starts for at most maxUncachedRuns TaskRuns that are missing from the informer cache.
+func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *testing.T) {
 	pod := func(name string) *corev1.Pod { return startedPod(name, runLabels(name, "uid-"+name)) }
 	var r Reconciler
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}

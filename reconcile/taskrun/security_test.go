@@ -20,7 +20,7 @@ func configuredCluster(t *testing.T, config Config, spec string) *cluster {
 	return c
 }
 
-func TestSecuritySettingsFailClosed(t *testing.T) {
+func TestRunThatViolatesASecuritySettingFailsWithoutAPod(t *testing.T) {
 	for _, test := range []struct {
 		config         Config
 		entry, setting string

@@ -61,7 +61,7 @@ func TestCompletedRunIsReconciledUntilItsPodCompletes(t *testing.T) {
 }
 
 // The controller completes a run and crashes before stopping its pod. The next controller stops the pod when it reaches the cache.
-func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
+func TestCompletedRunsPodIsStoppedWhenItAppearsInTheCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -119,7 +119,7 @@ func TestUpdatesToAnUnrelatedPodWithTheSameNameCauseNoDecoding(t *testing.T) {
 	})
 }
 
-// After a restart, the cache wrongly shows that the pod never started. Deleting it would lose its logs, so the reconciler reads it first.
+// After a restart, the stale cache shows a started pod as unstarted. Deleting the pod would lose its logs, so the reconciler does a live read first.
 func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 	for name, reason := range map[string]crds.TaskRunReason{
 		"kept": crds.TaskRunReasonCancelled, "failed": crds.TaskRunReasonStepFailed,

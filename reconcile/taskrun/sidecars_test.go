@@ -18,7 +18,7 @@ func sidecarCluster(t *testing.T, image fakeImage, fields string) *cluster {
 	return c
 }
 
-func TestOnlyEligibleSidecarsRunUnderTheEntrypoint(t *testing.T) {
+func TestEntrypointWrapsOnlySidecarsThatItCanStopSafely(t *testing.T) {
 	const supervisor = "/tekton/bin/entrypoint sidecar -stop_file /tekton/run/0/out -stop_signal "
 	db := fakeImage{Entrypoint: []string{"start", "$(A)"}, Cmd: []string{"serve"}}
 	for _, test := range []struct {
@@ -45,7 +45,7 @@ func TestOnlyEligibleSidecarsRunUnderTheEntrypoint(t *testing.T) {
 	}
 }
 
-func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
+func TestSidecarExitIsRecordedInTheStatusAfterTheRunCompletes(t *testing.T) {
 	const report = "stopped after the steps with exit code 137\nbye"
 	for name, test := range map[string]struct {
 		fields   string
@@ -89,7 +89,7 @@ func TestSidecarStateIsRecordedAfterTheRun(t *testing.T) {
 	}
 }
 
-func TestSidecarStoppedAfterTheStepsIsCompletedButACrashedOneIsNot(t *testing.T) {
+func TestStoppedSidecarReportsCompletedWhileACrashedSidecarReportsItsError(t *testing.T) {
 	const native = "command: [own], restartPolicy: Always"
 	for name, test := range map[string]struct {
 		fields       string

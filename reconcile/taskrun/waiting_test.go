@@ -117,7 +117,7 @@ func (i onlyImage) Entrypoint(_ context.Context, image string, _ []corev1.Secret
 }
 
 // Guarantee 11: annotations inherited from the run cannot start the steps of a prestarted pod.
-func TestPrestartedPodHasBlockedStepsAndCoschedulingAffinity(t *testing.T) {
+func TestPrestartedPodWaitsBeforeRunningStepsAndHasPodAffinity(t *testing.T) {
 	c := newCluster(t, oneStep)
 	run := childRun(t, oneStepSpec("", "", ""), variables.Pending)
 	run.Labels = map[string]string{coschedule.LabelGroup: "g", layout.LabelTaskRunUID: "inherited"}

@@ -47,7 +47,7 @@ func FuzzLiteral(f *testing.F) {
 	})
 }
 
-func TestMissingOrInvalidLiteralsAnnotationDisablesExpansion(t *testing.T) {
+func TestChildRunParamsAreNotExpandedIfTheLiteralsAnnotationIsMissingOrInvalid(t *testing.T) {
 	for annotation, want := range map[string]string{
 		"{}":                         "/expanded",
 		"":                           "$(path)", // children created by earlier releases have no annotation

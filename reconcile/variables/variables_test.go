@@ -150,7 +150,7 @@ func oddIndex(in string) bool {
 	return strings.Contains(in, "[+") || strings.Contains(in, "[0") || strings.Contains(in, "[-0")
 }
 
-func TestApplyPreservesFieldTypesAndLargeIntegers(t *testing.T) {
+func TestSubstitutionInAStructPreservesFieldTypesAndLargeIntegers(t *testing.T) {
 	v := someVariables()
 	type inner struct {
 		Command []string          `json:"command,omitempty"`
@@ -185,7 +185,7 @@ func TestKnownReportsWhetherAVariableIsDefined(t *testing.T) {
 	}
 }
 
-func TestSplitForKubeletKeepsEscapedDollarSigns(t *testing.T) {
+func TestStepResultReferenceEscapedWithDoubleDollarStaysPlainText(t *testing.T) {
 	got := SplitForKubelet("$$(steps.a.results.r) $$$(steps.a.results.r)", []string{LaterResult})
 	if len(got) != 2 || got[0].Text != "$$(steps.a.results.r) $$" || got[1].Ref != "steps.a.results.r" {
 		t.Errorf("got %q, want the escaped text and one reference", got)

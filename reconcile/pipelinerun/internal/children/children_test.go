@@ -35,7 +35,7 @@ func TestPodTemplateIsMergedOnceForAllChildRuns(t *testing.T) {
 	}
 }
 
-func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
+func TestTaskResultUsedAsSubPathCannotEscapeTheWorkspaceRoot(t *testing.T) {
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{}}}
 	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
 	if b := d.childBinding(v, &graph.Node{PipelineTask: &crds.PipelineTask{}}, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
@@ -43,7 +43,8 @@ func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	}
 }
 
-// A TaskRun gets param defaults for its workspace bindings from an annotation. Custom task controllers ignore it, so a CustomRun gets the values.
+// The TaskRun reconciler reads param defaults for workspace bindings from an annotation. Custom task controllers do not read
+// that annotation, so the defaults must already be substituted in a CustomRun.
 func TestCustomRunWorkspaceBindingUsesTheParentsParamDefault(t *testing.T) {
 	run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{Workspaces: []crds.WorkspaceBinding{{Name: "w", SubPath: "$(params.p)"}}}}
 	run.Annotations = map[string]string{}

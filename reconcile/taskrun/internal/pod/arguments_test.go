@@ -24,7 +24,7 @@ func TestArgumentChunksLoseNoTextAndAreValidUTF8(t *testing.T) {
 	}
 }
 
-func TestScriptHasAnInterpreter(t *testing.T) {
+func TestScriptWithoutAShebangGetsTheDefaultShell(t *testing.T) {
 	for script, want := range map[string]string{
 		"echo":                        "#!/bin/sh\nset -e\necho",
 		"#!/bin/bash\necho":           "#!/bin/bash\necho",

@@ -21,7 +21,7 @@ func lateContainer(value, derived string, args ...string) *corev1.Container {
 	}}
 }
 
-func TestDiffOfPrestartedAndFinalContainerListsChangedArgsAndEnv(t *testing.T) {
+func TestArgsAndEnvThatChangedSinceThePodWasPrestartedAreDetected(t *testing.T) {
 	const unknownArgument = "an argument changed after the pod was created and uses an environment variable that only the kubelet can resolve"
 	const notText = "a step argument or environment variable is too long or is not valid text"
 	envFrom := func(c *corev1.Container) { c.EnvFrom = []corev1.EnvFromSource{{}} }

@@ -148,7 +148,7 @@ taskSpec:
 }
 
 // The kubelet divides a fixed termination message budget among a pod's containers. -max_message passes each step its share.
-func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
+func TestTerminationMessageSizeLimitIsDividedAmongContainers(t *testing.T) {
 	for steps, want := range map[int]string{1: "", 3: "", 4: "3072", 8: "1536"} {
 		spec := "taskSpec:\n  steps:\n" + strings.Repeat("  - {image: x, script: x}\n", steps)
 		if got := flagOf(podOf(t, spec).Spec.Containers[0], "-max_message"); got != want {
@@ -236,7 +236,7 @@ func TestSizeLimitCountsTheStepTemplateOncePerStep(t *testing.T) {
 }
 
 // With the maximum number of steps, each step's termination message must still fit its start time and reason.
-func TestMessageFitsWithMaximumSteps(t *testing.T) {
+func TestTerminationMessageFitsItsSizeLimitWithTheMaximumNumberOfSteps(t *testing.T) {
 	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
 	if size := terminationMessageLimit(validation.MaxContainers + 2); size < len(longest) { // plus the init container and the results sidecar
 		t.Errorf("%d bytes for a message of %d", size, len(longest))

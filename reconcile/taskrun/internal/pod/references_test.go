@@ -29,7 +29,7 @@ func received(t *testing.T, step *corev1.Container) (command []string, env map[s
 	return command, e.env
 }
 
-func TestKubeletExpandsTextAroundStepResults(t *testing.T) {
+func TestEnvReferencesNextToAStepResultReferenceAreStillExpanded(t *testing.T) {
 	for argument, want := range map[string]string{
 		"$(steps.a.results.r)":                 "$(M=step-a/r)",
 		"$$(steps.a.results.r)":                "$(M=step-a/r)",
@@ -49,7 +49,7 @@ func TestKubeletExpandsTextAroundStepResults(t *testing.T) {
 	}
 }
 
-func TestVariablesWithStepResultsAreExpandedInOrder(t *testing.T) {
+func TestEnvVarsThatUseStepResultsAreExpandedInDeclarationOrder(t *testing.T) {
 	pod := podOf(t, `
 podTemplate: {env: [{name: OPTS, value: $(OPTS) $(steps.a.results.r)}]}
 taskSpec:

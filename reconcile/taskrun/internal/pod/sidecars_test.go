@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestRestartPolicyMakesOnlyThatSidecarNative(t *testing.T) {
+func TestOnlySidecarsWithARestartPolicyBecomeNativeSidecars(t *testing.T) {
 	run := parseRun(t, `taskSpec: {steps: [{name: s, image: x, script: x}], sidecars: [
   {name: plain, image: x, script: x},
   {name: script, image: x, script: x, restartPolicy: Always},

@@ -59,7 +59,7 @@ func TestWorkingDirInAWritableVolumeIsCreated(t *testing.T) {
 	}
 }
 
-func TestWorkingDirIsCreatedAsTheUserOfItsFirstStep(t *testing.T) {
+func TestWorkingDirIsCreatedWithTheRunAsUserOfTheFirstStepThatUsesIt(t *testing.T) {
 	pod := podWithWorkspaces(t, `volumes: [{name: v, emptyDir: {}}], stepTemplate: {workingDir: src, image: x}, steps: [
   {script: x},
   {script: x, securityContext: {runAsUser: 1000}},

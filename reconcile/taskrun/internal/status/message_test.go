@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestValidAndMalformedTerminationMessagesAreParsed(t *testing.T) {
+func TestTerminationMessageIsParsedOrKeptAsPlainTextIfMalformed(t *testing.T) {
 	at := metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 678e6, time.UTC))
 	seven := int32(7)
 	for name, c := range map[string]struct {
@@ -66,7 +66,7 @@ func FuzzReadReport(f *testing.F) {
 }
 
 // A step cannot use its termination message to set undeclared results, another step's results or the run's outcome.
-func TestMessageAffectsOnlyDeclaredResults(t *testing.T) {
+func TestTerminationMessageCanSetOnlyDeclaredResults(t *testing.T) {
 	spec := parseRun(t,
 		"taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: "step-b"}}}}

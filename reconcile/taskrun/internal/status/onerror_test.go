@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestContinueAndFailWaitsForLaterStepsAndReportsTheFirstFailure(t *testing.T) {
+func TestOnErrorContinueAndFailRunsLaterStepsAndThenReportsTheFirstFailure(t *testing.T) {
 	const started = `{"key":"StartedAt","value":"2000-01-01T00:00:01.000Z","type":3}`
 	exited := func(code int32, reason, message string) corev1.ContainerState {
 		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: reason, Message: message}}

@@ -65,7 +65,7 @@ func paramsFromResults(run *crds.TaskRun) {
 	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
 }
 
-func TestInvalidRunGetsTektonsReason(t *testing.T) {
+func TestInvalidRunFailsWithTheSameReasonAsInTekton(t *testing.T) {
 	const (
 		ref      = "taskSpec: {steps: [{name: s, ref: {name: a}}]}"
 		refWith  = "taskSpec: {steps: [{name: s, ref: {name: a}, params: [{name: p, value: x}]}]}"

@@ -15,7 +15,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-func TestVariablesInParamValuesAndDefaultsExpandInAFixedOrder(t *testing.T) {
+func TestParamDefaultsCanReferToOtherParamsButSuppliedValuesCannot(t *testing.T) {
 	action := &crds.StepAction{}
 	check(yaml.Unmarshal([]byte("spec: {image: x, args: [$(params.y2)], params: [{name: y2, default: $(params.y1)}, {name: y1}]}"), action))
 	for _, c := range []struct{ name, declared, given, want string }{
@@ -46,7 +46,7 @@ func TestVariablesInParamValuesAndDefaultsExpandInAFixedOrder(t *testing.T) {
 	}
 }
 
-func TestResultsInEmbeddedSpecsAndBindingsStayLiteral(t *testing.T) {
+func TestTaskResultValuesInScriptsAndSubPathsAreNotExpanded(t *testing.T) {
 	const result = "$(params.secret)$(params.none)$(context.taskRun.uid)"
 	run := parseRun(t, "params: [{name: secret, value: canary}]\nworkspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {steps: [{image: x}]}")
 	run.Spec.TaskSpec.Steps[0].Script = variables.Literal(result) + " $(params.secret)"

@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestUnsupportedFieldIsRejectedByName(t *testing.T) {
+func TestUnsupportedFieldIsRejectedWithAnErrorThatNamesIt(t *testing.T) {
 	step := "taskSpec: {steps: [{name: a, image: busybox, script: x}]}"
 	for _, c := range []struct{ spec, want string }{
 		{step + "\ndebug: {breakpoints: {onFailure: enabled}}", "spec.debug"},
@@ -164,7 +164,7 @@ func TestInvalidTaskIsRejected(t *testing.T) {
 }
 
 // Only an embedded task may receive a workspace binding that it does not declare.
-func TestBindingForReferencedTaskMustBeDeclared(t *testing.T) {
+func TestWorkspaceBindingIsRejectedUnlessTheReferencedTaskDeclaresIt(t *testing.T) {
 	run := parseRun(t, "taskRef: {name: t}\nworkspaces: [{name: w, emptyDir: {}}]")
 	task := &crds.Task{Spec: *parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}").Spec.TaskSpec}
 	_, refused := Resolve(run, task, nil, testConfig(validation.Options{}))
@@ -173,7 +173,7 @@ func TestBindingForReferencedTaskMustBeDeclared(t *testing.T) {
 	}
 }
 
-func TestLongNamesAreRejected(t *testing.T) {
+func TestTaskRunNameOver63CharactersIsRejected(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Name = strings.Repeat("a", 64)
 	if _, refused := Resolve(run, nil, nil, testConfig(validation.Options{})); refused == nil ||
@@ -211,7 +211,7 @@ func TestParamValuesAreValidatedAgainstTheirEnum(t *testing.T) {
 }
 
 // Result and step names become file paths and flag values, so they must not contain separators or control characters.
-func TestUnsafeNamesAreRejected(t *testing.T) {
+func TestStepAndResultNamesWithSeparatorsOrControlCharactersAreRejected(t *testing.T) {
 	for _, name := range []string{"../token", "..", ".", "a/b", "/abs", "a\nb", "a\n", "a,b", "a b", "a\x00b", "$(x)", ""} {
 		for what, spec := range map[string]crds.TaskSpec{
 			"a result":           {Results: []crds.TaskResult{{Name: name}}, Steps: []crds.Step{{Image: "x", Script: "x"}}},
