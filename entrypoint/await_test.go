@@ -26,7 +26,7 @@ func (p *pod) release(values string) {
 	p.must(os.Rename(p.path("late.new"), p.path("late")))
 }
 
-func TestPrestartedStepWaitsForItsFinalArgsAndUsesThemVerbatim(t *testing.T) {
+func TestPrestartedStepWaitsForArgsInValuesFileAndDoesNotExpandThem(t *testing.T) {
 	const hostile = "$(HOME) $$ $HOME `id` \"a\" 'b' \\ \n\t\u2028é-entrypoint\n"
 	p := newPod(t)
 	first := p.step([]string{"-timeout", "1m"}, "/bin/sh", "-c", `printf '%s|' "$LATE" "$KEPT" "${EMPTY-unset}" "$@" > seen`, "sh", "pending").prestarted()

@@ -35,7 +35,7 @@ func TestDebugScriptsResumeOrFailAStepAtABreakpoint(t *testing.T) {
 	}
 }
 
-func TestSignalEndsABreakpoint(t *testing.T) {
+func TestSIGTERMFailsAStepThatIsPausedAtABreakpoint(t *testing.T) {
 	p := newPod(t)
 	step := p.sh("exit 3", "-debug_dir", p.path("debug"), "-on_error", "continue").start()
 	step.waitUntilBlocked()

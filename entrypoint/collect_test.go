@@ -99,7 +99,7 @@ func TestResultsSidecarPrintsResultsAfterAllStepsFinish(t *testing.T) {
 	}
 }
 
-func TestCollectorRejectsPathTraversal(t *testing.T) {
+func TestResultsSidecarRejectsPathTraversalInResultNames(t *testing.T) {
 	for _, flags := range [][]string{{"-results", "../x"}, {"-results", ".."}, {"-step_result", "../x"}, {"-step_result", "x"}} {
 		c := newPod(t).collector(flags...)
 		if _ = c.Run(); c.ProcessState.ExitCode() != exitUsage {

@@ -84,7 +84,7 @@ func TestMountedCredentialsAreCopiedToHome(t *testing.T) {
 	equal(t, "files in HOME", c.stdout.String(), "key\nPRIVATE")
 }
 
-func TestOnlyRequestedCredentialsAreWritten(t *testing.T) {
+func TestSSHCredentialCreatesOnlyTheSSHDirectoryInHome(t *testing.T) {
 	p := newPod(t)
 	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE"})
 	p.withCredentials("true", "-ssh-git", "key=github.com").wantExit(0)

@@ -53,7 +53,7 @@ func TestOnErrorContinueAndFailRunsLaterStepsAndKeepsTheExitCode(t *testing.T) {
 	equal(t, "output of the last step", report.stdout.String(), "7")
 }
 
-func TestOnErrorContinueAndFailDoesNotUndoAnEarlierFailure(t *testing.T) {
+func TestStepWithContinueAndFailIsSkippedAfterAnEarlierStepFails(t *testing.T) {
 	p := newPod(t)
 	p.sh("exit 2").wantExit(2)
 	p.sh("true", "-on_error", "continueAndFail").wantExit(exitFailed).wantMessage("3/Reason", "Skipped")
@@ -142,7 +142,7 @@ func alive(pid string) bool {
 	return stat.state != "" && stat.state != "Z" && stat.state != "X"
 }
 
-func TestUnwritableCompletionFileIsReported(t *testing.T) {
+func TestStepFailsIfItCannotWriteTheFileThatUnblocksTheNextStep(t *testing.T) {
 	p := newPod(t)
 	elsewhere := p.path("elsewhere")
 	p.must(os.Mkdir(elsewhere, 0o777))
@@ -174,7 +174,7 @@ func TestCompletionFileSymlinkIsNotFollowed(t *testing.T) {
 	}
 }
 
-func TestStepWritesItsCompletionFileLast(t *testing.T) {
+func TestNextStepStartsOnlyAfterExitCodeAndTerminationMessageAreWritten(t *testing.T) {
 	p := newPod(t)
 	first := p.sh("exit 4", "-on_error", "continue")
 	second := p.sh("cat " + first.message + " " + p.path("steps", first.name, "exitCode") + " > seen").start()

@@ -74,7 +74,7 @@ func FuzzConditions(f *testing.F) {
 	})
 }
 
-// FuzzPart checks that selecting an element or key of a result agrees with encoding/json.
+// FuzzPart checks that extracting an array element or object field from a JSON step result gives the same value as encoding/json.
 func FuzzPart(f *testing.F) {
 	for raw, key := range map[string]string{`["a"]`: "0", `{"0":"a"}`: "0", `{"k":"v"}`: "k", `[`: "0", `["a",1]`: "0", `null`: "0"} {
 		f.Add(raw, key)

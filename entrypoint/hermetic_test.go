@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Where user namespaces are unavailable, the command must not run at all.
-func TestHermeticCommandNeverSharesTheNetwork(t *testing.T) {
+// Network isolation needs user namespaces. On a machine without user namespaces, the entrypoint must refuse to run the command.
+func TestHermeticStepNeverRunsWithAccessToThePodNetwork(t *testing.T) {
 	own, err := os.Readlink("/proc/self/ns/net")
 	must(t, err)
 	const line = "readlink /proc/self/ns/net"

@@ -30,7 +30,7 @@ func TestInitCopiesTheEntrypointBinary(t *testing.T) {
 	}
 }
 
-func TestInitReportsErrors(t *testing.T) {
+func TestInitExitsNonZeroOnWrongArgumentsOrMissingSourceFile(t *testing.T) {
 	for _, args := range [][]string{{"init"}, {"init", "a"}, {"init", "a", "b", "c"}} {
 		out, err := exec.Command(program, args...).CombinedOutput()
 		if err == nil || err.Error() != "exit status 2" {

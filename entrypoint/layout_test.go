@@ -40,7 +40,7 @@ func (p *pod) allSucceed() {
 	}
 }
 
-func TestFirstStepWaitsForAllContainers(t *testing.T) {
+func TestFirstStepWaitsUntilAllStepContainersHaveStarted(t *testing.T) {
 	p := newPod(t)
 	steps := p.isolated(nil, "echo ran > ../step-1/f", "cat f ../../steps/1/0/exitCode ../../steps/1/step-0/exitCode")
 	steps[0].start().waitUntilBlocked()
@@ -92,7 +92,7 @@ func TestScriptIsNotInTheCommandLine(t *testing.T) {
 	}
 }
 
-func TestBackgroundOutputAfterCommandExitIsCopied(t *testing.T) {
+func TestStdoutFileIncludesBackgroundOutputWrittenAfterTheCommandExits(t *testing.T) {
 	p := newPod(t)
 	p.sh("(while kill -0 $$ 2>/dev/null; do sleep 0.1; done; sleep 0.1; echo late) &", "-stdout_path", "out").wantExit(0)
 	equal(t, "file", p.read("workspace", "out"), "late\n")

@@ -157,7 +157,7 @@ func (c *container) exit() int {
 	return c.ProcessState.ExitCode()
 }
 
-// waitUntilBlocked returns once the step has opened inotify to wait for earlier steps. It handles signals from then on.
+// waitUntilBlocked waits until the entrypoint process is waiting on inotify. By then, the process has installed its signal handlers.
 func (c *container) waitUntilBlocked() {
 	c.pod.t.Helper()
 	if !inotifyWorks() {
@@ -239,8 +239,8 @@ func (c *container) wantMessage(pairs ...string) *container {
 	return c
 }
 
-// wantPromptStart checks that a waiting step starts as soon as inotify reports the file that it waits for, not at its next poll.
-// It allows five attempts, because a busy machine can delay any one of them.
+// wantPromptStart checks that inotify wakes a waiting step immediately, rather than the step waking at its next poll.
+// The check makes up to five attempts, because a busy machine can delay the step.
 func wantPromptStart(t *testing.T, scenario func(p *pod) (waited *container, unblockedAt time.Time)) {
 	t.Helper()
 	var late []time.Duration

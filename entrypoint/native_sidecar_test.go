@@ -34,7 +34,7 @@ func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
 	}
 }
 
-func TestMinLifetimeDelaysTheExit(t *testing.T) {
+func TestEntrypointStaysRunningForTheDurationOfTheMinLifetimeFlag(t *testing.T) {
 	const lifetime = 200 * time.Millisecond
 	start := time.Now()
 	newPod(t).sh("exit 3", "-min_lifetime", lifetime.String()).wantExit(3)
@@ -43,7 +43,7 @@ func TestMinLifetimeDelaysTheExit(t *testing.T) {
 	}
 }
 
-func TestSignalInterruptsTheMinimumLifetimeDelay(t *testing.T) {
+func TestSIGTERMMakesEntrypointExitEarlyDespiteTheMinLifetimeFlag(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("exit 3", "-min_lifetime", "1h").start()
 	p.waitForFile("run", "0", "out.err")

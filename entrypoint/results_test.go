@@ -64,7 +64,7 @@ func TestNonRegularResultFilesAreRejected(t *testing.T) {
 	}
 }
 
-func TestDeviceResultIsRejected(t *testing.T) {
+func TestStepFailsIfAResultFileIsADeviceNode(t *testing.T) {
 	p := newPod(t)
 	if err := syscall.Mknod(p.path("results", "r"), syscall.S_IFCHR|0o666, 1<<8|5); err != nil {
 		t.Skipf("no permission to create a device node: %v", err)
@@ -72,7 +72,7 @@ func TestDeviceResultIsRejected(t *testing.T) {
 	p.sh("true", "-results", "r").wantExit(exitFailed).wantStderr("it is a device")
 }
 
-// The first step writes a result that the second step's user cannot read. This is harmless: the first step reported it.
+// The second step runs as a user who cannot read the first step's result file. Nothing is lost: the first step already reported the result.
 func TestUnreadableResultOfAnEarlierStepIsIgnored(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as another user")

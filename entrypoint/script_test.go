@@ -27,7 +27,7 @@ func TestLongScriptCanBeSplitAcrossSeveralFlags(t *testing.T) {
 	equal(t, "script", p.read("scripts", "script-0") == text, true)
 }
 
-func TestScriptRunsAsAnotherUser(t *testing.T) {
+func TestScriptRunsAsANonRootUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as another user")
 	}
@@ -48,7 +48,7 @@ func TestMissingScriptInterpreterIsReported(t *testing.T) {
 	p.step([]string{"-script_file", file, "-script", "#!/usr/bin/perl7\n"}, file).wantExit(exitFailed).wantStderr(`interpreter "/usr/bin/perl7"`)
 }
 
-func TestScriptDoesNotOverwriteExistingPath(t *testing.T) {
+func TestStepFailsIfItsScriptPathAlreadyExists(t *testing.T) {
 	for name, plant := range map[string]string{
 		"link":     "ln -s ../precious script-1",
 		"file":     "echo echo mine > script-1; chmod 755 script-1",

@@ -47,7 +47,7 @@ func TestRelativeCommandUsesWorkingDirectory(t *testing.T) {
 	c.wantExit(0)
 }
 
-func TestStartFailuresAreExplained(t *testing.T) {
+func TestErrorExplainsWhyACommandCannotStart(t *testing.T) {
 	type testCase struct {
 		command    string // a path relative to the workspace, or a name to look up in PATH
 		file       string
@@ -82,7 +82,7 @@ func TestStartFailuresAreExplained(t *testing.T) {
 }
 
 // For a glibc binary in a musl image, execve returns a misleading ENOENT: the binary exists, but its loader does not.
-func TestMissingLoaderIsExplained(t *testing.T) {
+func TestErrorExplainsThatTheDynamicLoaderIsMissing(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "tool"), withoutLoader(t), 0o755))
 	p.step(nil, "./tool").wantExit(exitFailed).wantStderr(`"./tool" exists`, "loader")
@@ -109,7 +109,7 @@ func withoutLoader(t *testing.T) []byte {
 	return nil
 }
 
-func TestInaccessibleDirectoryIsExplained(t *testing.T) {
+func TestErrorNamesTheUserWhoCannotAccessTheCommandDirectory(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as another user")
 	}

@@ -42,7 +42,7 @@ func TestSubstitutionIsNotRecursive(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "$(steps.0.results.token) $(m=step-0/token)\n")
 }
 
-func TestSubstitutionSkipsUnlistedEnvVarsAndLookalikeReferences(t *testing.T) {
+func TestOnlyExactResultReferencesInEnvVarsNamedByEnvFlagAreSubstituted(t *testing.T) {
 	const lookalikes = " $(steps.0.results.text) $(n=step-0/text) $(=step-0/text)"
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)
@@ -53,7 +53,7 @@ func TestSubstitutionSkipsUnlistedEnvVarsAndLookalikeReferences(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "is foo"+lookalikes+" $(m=step-0/text) unset\n")
 }
 
-func TestResultWithNULInVariableFailsStep(t *testing.T) {
+func TestStepFailsIfAResultSubstitutedIntoAnEnvVarContainsNUL(t *testing.T) {
 	p := newPod(t)
 	p.writeResults(`printf 'a\0b' > text`)
 	t.Setenv("RESULT", "$(m=step-0/text)")
@@ -119,7 +119,7 @@ func TestStepRunsOnlyIfAllWhenExpressionsAreTrue(t *testing.T) {
 	}
 }
 
-func TestWhenTextFlagCannotInjectJSONIntoTheExpression(t *testing.T) {
+func TestQuotesInAWhenExpressionInputCannotInjectJSON(t *testing.T) {
 	p := newPod(t)
 	p.writeResults(`printf foo > text`)
 	c := p.sh("echo runs", "-marker", "m", "-when", `[{"input":"`, "-when_text", `","x":"\ $(m=step-0/text)`, "-when",

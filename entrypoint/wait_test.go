@@ -136,7 +136,7 @@ func TestStepWaitsUntilTheDownwardAPIFileHasContent(t *testing.T) {
 }
 
 // When a pod is deleted, the kubelet also sends SIGTERM to the steps that are still waiting.
-func TestSignalInterruptsWait(t *testing.T) {
+func TestWaitingStepExitsAsSkippedOnSIGTERM(t *testing.T) {
 	p := newPod(t)
 	p.sh("true")
 	second := p.sh("echo ran > ran").start()

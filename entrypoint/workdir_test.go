@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestMkdirMakesOnlyMissingDirectoriesWritableByAll(t *testing.T) {
+func TestMkdirCreatesWorldWritableDirectoriesAndKeepsModesOfExistingOnes(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("workspace", "old"), 0o700))
 	p.must(exec.Command(program, "mkdir", p.path("workspace", "old"), p.path("workspace", "old", "a", "b")).Run())

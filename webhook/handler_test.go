@@ -81,7 +81,7 @@ func TestValidObjectIsAllowed(t *testing.T) {
 	}
 }
 
-func TestValidationReportsUnmutatedSpecOnlyIfItMatchesHashInRunName(t *testing.T) {
+func TestWebhookDetectsUnmutatedSpecByComparingItsHashWithTheObjectName(t *testing.T) {
 	name := validation.UnmutatedName([]byte(`{"taskSpec": {"steps": [{"script": "true", "image": "busybox"}]}}`))
 	for object, want := range map[string]bool{good: true, strings.Replace(good, "busybox", "mirror/busybox", 1): false} {
 		body := strings.ReplaceAll(review{object: object}.body(), `"build"`, `"`+name+`"`)
@@ -130,7 +130,7 @@ func TestWebhookRereadsItsOptionsForEveryRequest(t *testing.T) {
 	}
 }
 
-func TestMalformedRequestGetsStatusResponse(t *testing.T) {
+func TestMalformedRequestIsRejectedWithA4xxStatusObject(t *testing.T) {
 	h := NewHandler(Config{Limit: 4096})
 	request := func(method, media, body string) *http.Request {
 		r := httptest.NewRequest(method, PathValidate, strings.NewReader(body))
@@ -293,7 +293,7 @@ func TestStartedRunSpecIsImmutable(t *testing.T) {
 	}
 }
 
-func TestPatchContainsOnlyDefaults(t *testing.T) {
+func TestDefaultingPatchAddsDefaultsAndLeavesOtherFieldsUnchanged(t *testing.T) {
 	// Defaulting must preserve an unknown field, an empty list, a non-canonical duration and a key that needs JSON pointer escaping.
 	const odd = `{"kind":"TaskRun","metadata":{"name":"build","labels":{"a/b~c":"1"},"annotations":{}},"inTheFuture":{"n":12345678901234567890},"spec":{
 		"params":[],"timeout":"3600s","taskSpec":{"params":[{"name":"p"},{"name":"q","default":["a"]}],"steps":[{"image":"x"}]}},"status":null}`
@@ -407,7 +407,7 @@ func TestLongWarningIsTruncated(t *testing.T) {
 	}
 }
 
-func TestBetaOnlyFieldsCauseWarnings(t *testing.T) {
+func TestFieldsThatExistOnlyInV1beta1CauseWarnings(t *testing.T) {
 	kept := strings.Replace(good, `"name":"build"}`, `"name":"build","annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"TaskRun\",`+
 		`\"fields\":[{\"at\":[\"spec\",\"taskSpec\",\"steps\",{\"index\":0,\"of\":1}],\"is\":{\"tty\":true}}]}"}}`, 1)
 	got := admit(t, NewHandler(Config{}), PathValidate, review{object: kept})

@@ -17,7 +17,7 @@ func (busyListener) Accept() (net.Conn, error) {
 
 func (busyListener) Close() error { return nil }
 
-func TestConnectionsOverLimitWait(t *testing.T) {
+func TestAcceptBlocksWhileTheConnectionLimitIsReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLimitListener(busyListener{}, 3)
 		accepted := make(chan net.Conn, 10)

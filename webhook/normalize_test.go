@@ -57,7 +57,7 @@ func admitReview(t *testing.T, document string, r review) string {
 	return "stored: " + string(mustMarshal(object))
 }
 
-func TestUnknownAndMiscasedFieldsFollowFieldValidationMode(t *testing.T) {
+func TestFieldValidationModeDecidesIfUnknownOrWrongCaseFieldsAreRejected(t *testing.T) {
 	raw, err := os.ReadFile("testdata/fields.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -202,7 +202,7 @@ func TestCommonYAMLMistakesAreCorrectedOrReportedToTheUser(t *testing.T) {
 	}
 }
 
-func TestUndeclaredVariableIsAllowedIfAnnotatedAsLiteralText(t *testing.T) {
+func TestUndeclaredParamReferenceIsAllowedIfAnAnnotationMarksItAsLiteral(t *testing.T) {
 	for literals, want := range map[string]string{`{"/taskSpec/steps/s/args/#0":[0,1,10]}`: "stored", "{}": "rejected"} {
 		got := admitYAML(t, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r, annotations: {millrace.dev/literals: '"+literals+
 			"'}}, spec: {taskSpec: {steps: [{name: s, image: i, args: [$(params.x)]}]}}}")

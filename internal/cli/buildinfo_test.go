@@ -42,7 +42,7 @@ func TestChangelogStartsWithThisVersion(t *testing.T) {
 	}
 }
 
-func TestOnlyTheReleaseCommitHasAReleaseVersion(t *testing.T) {
+func TestVersionHasDevSuffixExceptOnACleanReleaseCommit(t *testing.T) {
 	script, err := os.ReadFile("../../hack/version.sh")
 	must(t, err)
 	dir := t.TempDir()

@@ -12,7 +12,8 @@ import (
 
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
 
-// --tracing-endpoint resets a traces endpoint from the environment to "". `millrace config` must list the flag as the source of that change.
+// The --tracing-endpoint flag also clears the setting read from OTEL_EXPORTER_OTLP_TRACES_ENDPOINT.
+// `millrace config` must name that flag as the source of the cleared setting.
 func TestConfigCommandNamesTheFlagThatOverrodeAValue(t *testing.T) {
 	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
 	for want, c := range map[string]struct {

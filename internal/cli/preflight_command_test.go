@@ -10,7 +10,7 @@ import (
 	"millrace/internal/cli/preflight"
 )
 
-func TestPreflightExitsWithOneOnABlocker(t *testing.T) {
+func TestPreflightExitsWithCode1IfItFindsABlockingProblem(t *testing.T) {
 	for version, want := range map[string]int{"v1.33.0-gke.1": 0, "v1.32.0": 1} {
 		mux := http.NewServeMux()
 		mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintf(w, `{"gitVersion":%q}`, version) })

@@ -187,7 +187,7 @@ func TestRerunWarnsAndProceedsIfReadingTaskRunsIsForbidden(t *testing.T) {
 	}
 }
 
-func TestFullRerunListsEveryTask(t *testing.T) {
+func TestRerunWithoutFailedFlagPlansToRunEveryTask(t *testing.T) {
 	c, _ := sharedPVC(t)
 	code, out, errOut := runCLI(t, nil, "rerun", "--kubeconfig="+kubeconfigOf(t, c), "ci/a", "--dry-run")
 	if want := "TASK    ACTION  REASON\nclone   run     nothing is reused without --failed\ndeploy  run     nothing is reused without --failed\n"; code != 0 ||

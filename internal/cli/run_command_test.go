@@ -66,7 +66,7 @@ func TestRunRejectsInvalidInputBeforeConnecting(t *testing.T) {
 	}
 }
 
-// The exit code is the run's result even if its logs cannot be read.
+// The command's exit code reports whether the run succeeded, even if the run's logs cannot be read.
 func TestRunCommandExitCodeReflectsTheRunOutcome(t *testing.T) {
 	for status, want := range map[string]int{"True": 0, "False": exitFailed} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

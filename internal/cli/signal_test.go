@@ -187,8 +187,8 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 	}
 }
 
-// reservePort returns an address for the child process to listen on. It binds the port with SO_REUSEADDR but does not listen,
-// so the kernel will not assign it as an ephemeral port while the child can still bind it explicitly.
+// reservePort returns an address for the child process to listen on. The port is bound with SO_REUSEADDR, without listening.
+// That stops the kernel from giving the port to other sockets, but still lets the child bind the port.
 func reservePort(t *testing.T) string {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)

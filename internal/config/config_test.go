@@ -48,7 +48,7 @@ func TestFlagsOverrideEnvironmentWhichOverridesFile(t *testing.T) {
 }
 
 // Existing manifests use these flag spellings, so they must keep working.
-func TestFlagsAcceptKubernetesSyntax(t *testing.T) {
+func TestFlagsAcceptSpaceEqualsAndShorthandSyntax(t *testing.T) {
 	for _, args := range [][]string{{"--leader-elect"}, {"--leader-elect=true"}, {"--workers", "7"}, {"-v", "2"}, {"-v=2"}, {"--v=2"}, {"--managed-by="}} {
 		_, err := Parse(args, none)
 		if wrong := args[0] == "--managed-by="; (err != nil) != wrong {
@@ -136,7 +136,7 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 	}
 }
 
-func TestValidEdgeCasesAreAccepted(t *testing.T) {
+func TestUnusualButValidFlagCombinationsAreAccepted(t *testing.T) {
 	for name, args := range map[string][]string{
 		"no debug or webhook port": {"--debug-bind-address=", "--webhook-bind-address=", "--webhook-service="},
 		"any free port":            {"--bind-address=127.0.0.1:0", "--debug-bind-address=127.0.0.1:0", "--webhook-bind-address=:0"},

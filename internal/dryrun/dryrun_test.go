@@ -87,7 +87,7 @@ func TestSuccessfulDryRunIsCachedByNamespaceAndContent(t *testing.T) {
 	})
 }
 
-func TestDryRunErrorsAreClassifiedAndNotCached(t *testing.T) {
+func TestDryRunDistinguishesDenialsFromRetryableErrorsAndCachesNeither(t *testing.T) {
 	for _, test := range []struct {
 		code                int
 		message, now, later string
@@ -117,7 +117,7 @@ func TestDryRunErrorsAreClassifiedAndNotCached(t *testing.T) {
 	}
 }
 
-func TestQuotaErrorIsIgnoredOnlyIfAdmissionDidNotMutateTheSpec(t *testing.T) {
+func TestDryRunIgnoresExceededQuotaUnlessAWebhookMutatedTheSpec(t *testing.T) {
 	const overQuota = `tasks.tekton.dev "x" is forbidden: exceeded quota: q`
 	for _, test := range []struct{ message, warning, want string }{
 		{overQuota, validation.UnmutatedWarning, "accepted"},

@@ -93,7 +93,7 @@ func TestRedirectToADeniedHostIsRejected(t *testing.T) {
 	}
 }
 
-func TestProxyDoesNotBypassTheRules(t *testing.T) {
+func TestEgressPolicyAlsoAppliesToProxiedRequests(t *testing.T) {
 	n := &fakeNetwork{proxy: &url.URL{Scheme: "http", Host: "proxy.test:3128"}, response: okResponse}
 	if n.get(t, "git.test", "http://git.test") != nil || !isDenied(n.get(t, "git.test", "http://other.test")) ||
 		!isDenied(n.get(t, "", "http://169.254.7.7")) || !slices.Equal(n.dialed, []string{"proxy.test:3128"}) {

@@ -122,7 +122,7 @@ func TestUnauthorizedRequestsAreDenied(t *testing.T) {
 		{"/debug/key", "Authorization: Bearer nobody", "403 nobody may not get the nonResourceURL /debug/key"},
 		{"/debug/key", "Authorization: Bearer reader", "200 secret"},
 		{"/debug/pprof/heap", "Authorization: Bearer reader", "403 reader may not get the nonResourceURL /debug/pprof/heap"},
-		// Proxies may see the Millrace-Token header, so it accepts only tokens for the debug audience. The Authorization header does not.
+		// Proxies can read the Millrace-Token header, so tokens in that header must have the debug audience.
 		{"/debug/key", "Millrace-Token: reader", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: careless", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: debugger", "200 secret"},
@@ -143,7 +143,7 @@ func TestAccessReviewIncludesAllUserInfo(t *testing.T) {
 	}
 }
 
-func TestFailedReviewDeniesAndIsNotCached(t *testing.T) {
+func TestAuthReviewErrorDeniesTheRequestAndIsNotCached(t *testing.T) {
 	a := &fakeAuthServer{down: true}
 	h := guarded(t, a)
 	if got := get(t, h, remotePeer, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 TokenReview failed: ") {

@@ -27,7 +27,7 @@ func recordReconciles(c *Controller, key types.NamespacedName, times int) {
 	}
 }
 
-// Guarantee 4: a controller's per-key histories stay within its memory limit, by its own estimate and by heap statistics.
+// Guarantee 4: the debug history of workqueue keys stays within the memory limit. Both estimated size and real heap use are checked.
 func TestKeyHistoriesStayWithinTheMemoryLimit(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	var before, after runtime.MemStats
@@ -77,7 +77,7 @@ func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	}
 }
 
-func TestIdenticalEnqueuesAreMerged(t *testing.T) {
+func TestRepeatedEnqueuesOfAKeyAreMergedIntoOneHistoryEntry(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	queue := c.Queue(workqueue.Trace[types.NamespacedName]{})
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestSingleObjectInformersAreListedLast(t *testing.T) {
+func TestInspectorListsInformersThatWatchOneObjectAfterOtherInformers(t *testing.T) {
 	i := New("v1", func() bool { return true })
 	for _, name := range []string{"configmaps/a", "taskruns", "configmaps/b", "pods"} {
 		i.Resource(name)
@@ -23,7 +23,7 @@ func TestSingleObjectInformersAreListedLast(t *testing.T) {
 }
 
 // The snapshot's "share" field is the fraction of namespaces that a replica owns. It is omitted without sharding, and is 0 for an idle shard.
-func TestSnapshotReportsShardFraction(t *testing.T) {
+func TestSnapshotReportsTheFractionOfNamespacesThatTheReplicaOwns(t *testing.T) {
 	share := 0.25
 	i := New("v1", func() bool { return false })
 	shows := func(want string) {

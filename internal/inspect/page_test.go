@@ -43,7 +43,7 @@ func TestScriptNeverInsertsMarkup(t *testing.T) {
 }
 
 // Every element ID that the HTML, CSS or script refers to must be defined exactly once.
-func TestPageElementIDsAreConsistent(t *testing.T) {
+func TestEveryElementIDThatThePageReferencesIsDefinedOnce(t *testing.T) {
 	html, css, js := served(t, "/debug/pipeline"), served(t, "/debug/pipeline.css"), served(t, "/debug/pipeline.js")
 	ids := map[string]int{}
 	for _, id := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(html, -1) {
@@ -71,7 +71,7 @@ func TestPageElementIDsAreConsistent(t *testing.T) {
 }
 
 // Every JSON field that the page's script reads must exist in the corresponding Go type.
-func TestScriptReadsOnlyExistingFields(t *testing.T) {
+func TestPageScriptReadsOnlyJSONFieldsThatTheGoTypesDefine(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	for prefix, fields := range map[string][]string{
 		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // In the script, c can also be a Cause.

@@ -52,7 +52,7 @@ func (r *fixture) report(key types.NamespacedName) string {
 
 // Guarantee 1: a report lists events in order. Here a reconcile fails, pod events arrive during the backoff, and the retry
 // succeeds with a requeue after one hour.
-func TestReportListsEventsOfEachStage(t *testing.T) {
+func TestDebugReportListsWatchEventsAndReconcilesInOrder(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		runs := 0
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
@@ -110,7 +110,7 @@ func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 	})
 }
 
-func TestReportShowsHighPriority(t *testing.T) {
+func TestDebugReportShowsThatAKeyIsQueuedWithHighPriority(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(time.Second)

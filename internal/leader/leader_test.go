@@ -100,7 +100,7 @@ func defaultConfig(t *testing.T) config.Config {
 	return cfg
 }
 
-func TestLeaseIsReleasedAfterWorkReturns(t *testing.T) {
+func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		ctx, stop := context.WithCancel(t.Context())
@@ -124,7 +124,7 @@ func TestLeaseIsReleasedAfterWorkReturns(t *testing.T) {
 
 // If the API server hangs, client-go's elector blocks on releasing the Lease before it reports the loss.
 // Work must stop at the renew deadline regardless, or two leaders would overlap.
-func TestWorkStopsAtRenewDeadline(t *testing.T) {
+func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){
 		"server fails": func(l *lease) { l.down = true },
 		"server hangs": func(l *lease) { l.hang = true },
@@ -159,7 +159,7 @@ func TestWorkStopsAtRenewDeadline(t *testing.T) {
 }
 
 // client-go's elector releases a Lease that it failed to renew. That must not happen while a worker can still write.
-func TestUnrenewedLeaseIsNotReleasedDuringWork(t *testing.T) {
+func TestLeaderThatFailsToRenewDoesNotReleaseTheLeaseWhileWorkersRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		work := func(ctx context.Context) error {

@@ -327,7 +327,7 @@ func (w *fakeCluster) wantAllReleased() {
 }
 
 // Guarantee 5: a standby replica inherits the namespace range of a stopped one, without disturbing the other shards.
-func TestStandbyInheritsRangeOfStoppedReplica(t *testing.T) {
+func TestStandbyTakesOverTheNamespacesOfAStoppedReplica(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -346,7 +346,7 @@ func TestStandbyInheritsRangeOfStoppedReplica(t *testing.T) {
 	})
 }
 
-func TestRangeOfUnreplacedReplicaIsRedistributed(t *testing.T) {
+func TestRemainingReplicasTakeOverTheNamespacesOfAStoppedReplica(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
 		a, b, c := w.join("a"), w.join("b"), w.join("c")
 		time.Sleep(time.Minute)
@@ -359,7 +359,7 @@ func TestRangeOfUnreplacedReplicaIsRedistributed(t *testing.T) {
 	})
 }
 
-func TestRangeOfCrashedReplicaMovesAfterLeaseExpiry(t *testing.T) {
+func TestNamespacesOfACrashedReplicaAreReassignedAfterItsLeaseExpires(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -384,7 +384,7 @@ func TestRangeOfCrashedReplicaMovesAfterLeaseExpiry(t *testing.T) {
 }
 
 // A restarted container has the same pod name, so it reclaims its Lease and namespace range.
-func TestRestartedContainerKeepsItsRange(t *testing.T) {
+func TestRestartedReplicaKeepsItsNamespaces(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -403,7 +403,7 @@ func TestRestartedContainerKeepsItsRange(t *testing.T) {
 }
 
 // Guarantee 2: a shard that cannot renew its Lease stops before another replica takes over. markActive detects any overlap.
-func TestPartitionedReplicaStopsBeforeItsRangeMoves(t *testing.T) {
+func TestPartitionedReplicaStopsBeforeItsNamespacesAreReassigned(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -419,7 +419,7 @@ func TestPartitionedReplicaStopsBeforeItsRangeMoves(t *testing.T) {
 	})
 }
 
-func TestHandoverWaitsForSlowWorker(t *testing.T) {
+func TestNewReplicaTakesOverNamespacesOnlyAfterTheOldOwnersWorkersStop(t *testing.T) {
 	withCluster(t, 4, func(w *fakeCluster) {
 		a := w.joinSlow("a", 25*time.Second)
 		time.Sleep(10 * time.Second)
@@ -432,7 +432,7 @@ func TestHandoverWaitsForSlowWorker(t *testing.T) {
 		w.mu.Unlock()
 		time.Sleep(30 * time.Second)
 		w.wantActive("a", "b")
-		// No replica reports the load of a namespace range while it moves between shards. That must not trigger another rebalance.
+		// Load figures are missing for namespaces that are moving between shards. The missing figures must not trigger a second rebalance.
 		time.Sleep(5 * time.Minute)
 		w.wantActive("a", "b")
 		if w.begun["a"] != 2 || w.begun["b"] != 1 {
@@ -444,7 +444,7 @@ func TestHandoverWaitsForSlowWorker(t *testing.T) {
 }
 
 // During a rollout that raises the shard count, old replicas must see the Leases of the additional shards.
-func TestReplicasSeeShardsBeyondTheirConfiguredCount(t *testing.T) {
+func TestOldReplicasDetectNewShardsWhenARolloutRaisesTheShardCount(t *testing.T) {
 	withCluster(t, 1, func(w *fakeCluster) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
@@ -458,7 +458,7 @@ func TestReplicasSeeShardsBeyondTheirConfiguredCount(t *testing.T) {
 	})
 }
 
-func TestShardsRebalanceWhenNamespaceWeightsChange(t *testing.T) {
+func TestShardsRebalanceWhenTheLoadPerNamespaceChanges(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		heavy := shard.Weights{}
 		for i := range 200 {
@@ -531,7 +531,7 @@ func TestShardsStartAfterCrashedLeadersLeaseExpires(t *testing.T) {
 	})
 }
 
-// When sharding is disabled, the new leader holds its Lease but waits. Once one shard leaves, the others stop too.
+// During a rollout that disables sharding, the new leader waits for the sharded replicas. When one of those exits, the rest stop reconciling.
 func TestUnshardedLeaderStartsAfterAllShardsStop(t *testing.T) {
 	withCluster(t, 2, func(w *fakeCluster) {
 		a, b := w.join("a"), w.joinSlow("b", 20*time.Second)
@@ -569,7 +569,7 @@ func TestUnshardedLeaderStartsAfterCrashedShardsLeaseExpires(t *testing.T) {
 }
 
 // Guarantee 1: sharded replicas never work on the same namespace, despite random joins, shutdowns, crashes and partitions.
-func TestActiveRangesNeverOverlap(t *testing.T) {
+func TestTwoReplicasNeverReconcileTheSameNamespaceAtOnce(t *testing.T) {
 	for _, seed := range faultSeeds(25) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -579,7 +579,7 @@ func TestActiveRangesNeverOverlap(t *testing.T) {
 }
 
 // Guarantee 1: no shard works at the same time as an unsharded leader, even while sharding is being switched on or off.
-func TestLeaderAndMembersNeverOverlap(t *testing.T) {
+func TestUnshardedLeaderAndShardedReplicasNeverReconcileAtOnce(t *testing.T) {
 	for _, seed := range faultSeeds(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

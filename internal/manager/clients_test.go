@@ -8,7 +8,7 @@ import (
 )
 
 // A service mesh may inject its sidecar before or after the controller container.
-func TestEntrypointImageIgnoresInjectedContainers(t *testing.T) {
+func TestEntrypointImageIsTakenFromControllerContainerNotInjectedSidecars(t *testing.T) {
 	for name, containers := range map[string]string{
 		"alone":           `{"name":"controller","image":"ours"}`,
 		"after a mesh's":  `{"name":"istio-proxy","image":"theirs"},{"name":"controller","image":"ours"}`,

@@ -93,7 +93,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 }
 
 // A new pod must stay unready until it owns a shard. Otherwise a rolling update would move on before the pod has taken over any work.
-func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
+func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &process{shardMember: shard.NewMember(nil, shard.MemberConfig{}), clients: &Clients{Settings: settings.New(settings.Trace{})}}
 		p.cfg.LeaseDuration = 15 * time.Second
@@ -146,7 +146,7 @@ func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
 	}
 }
 
-// The liveness probe must fail for a stalled indexer, which a restart fixes, but not merely because no events arrive.
+// The liveness probe must fail if the indexer stops processing queued events, because a restart fixes that. An idle indexer is healthy.
 func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := Informer{Indexer: indexer.New("pods")}

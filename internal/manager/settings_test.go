@@ -18,7 +18,7 @@ import (
 	"millrace/internal/settings"
 )
 
-// An invalid setting at startup also fails /readyz. Correcting it removes the metric and logs the new value.
+// A setting that is invalid at startup also fails /readyz. Once the setting is corrected, its error metric disappears and the new value is logged.
 func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	var log strings.Builder
 	ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
@@ -66,7 +66,7 @@ func scraped(r *metrics.Registry) string {
 	return w.Body.String()
 }
 
-func TestAdmissionOptionsFollowSettings(t *testing.T) {
+func TestAdmissionOptionsAreReadFromFeatureFlagsAndConfigDefaults(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-param-enum": "true", "enable-cel-in-whenexpression": "true"})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{

@@ -13,7 +13,7 @@ import (
 )
 
 // A restarted replica has not compressed its cached objects yet. That size difference must not trigger a shard rebalance.
-func TestShardWeightsIgnoreCacheCompression(t *testing.T) {
+func TestCompressingCachedObjectsDoesNotChangeTheLoadUsedToBalanceShards(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {
 		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"u%[1]d","resourceVersion":"%[1]d"}}`, i+1))

@@ -31,7 +31,7 @@ func (t slowServer) RoundTrip(req *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: read}, nil
 }
 
-func TestHeaderTimeoutDoesNotLimitBody(t *testing.T) {
+func TestResponseHeaderTimeoutDoesNotAbortASlowResponseBody(t *testing.T) {
 	for name, c := range map[string]struct {
 		server slowServer
 		want   error

@@ -21,7 +21,7 @@ func withObjectNames(t reflect.Type, field string) reflect.Value {
 	case t == reflect.TypeFor[error]():
 		v.Set(reflect.ValueOf(errors.New(objectName)))
 	case t.Kind() == reflect.String:
-		// Fields that hold a fixed set of values cannot contain an object name. These are the listed fields and named string types.
+		// Skip enum-like fields, which never hold an object name: the four fields listed below, and named string types other than UID.
 		enum := t.PkgPath() != "" && t != reflect.TypeFor[types.UID]() || slices.Contains([]string{"Source", "Event", "Status", "Reason"}, field)
 		if !enum {
 			v.SetString(objectName)
@@ -41,7 +41,7 @@ func withObjectNames(t reflect.Type, field string) reflect.Value {
 }
 
 // An object name in a metric label would cause unbounded cardinality.
-func TestNoHookPutsAnObjectNameInALabel(t *testing.T) {
+func TestMetricLabelsDoNotContainObjectNames(t *testing.T) {
 	r := New()
 	queue, _ := Queue[types.NamespacedName](r, "taskrun")
 	informer := r.Chain("pods")

@@ -224,7 +224,7 @@ func TestMetricsPassPromlint(t *testing.T) {
 	}
 }
 
-func TestResourceVersionIsTruncatedToFitFloat(t *testing.T) {
+func TestResourceVersionMetricKeepsTheLast15DigitsToFitAFloat64(t *testing.T) {
 	for version, want := range map[string]float64{"": -1, "7": 7, "123456789012345678": 456789012345678, "x": -1} {
 		got, ok := versionAsFloat(version)
 		if !ok {
@@ -237,7 +237,7 @@ func TestResourceVersionIsTruncatedToFitFloat(t *testing.T) {
 }
 
 // Registry.Part creates a sub-registry and discards the previous sub-registry's metrics. Metrics on the root registry are kept.
-func TestNewSubRegistryReplacesThePreviousOne(t *testing.T) {
+func TestCreatingASubRegistryDiscardsMetricsOfThePreviousSubRegistry(t *testing.T) {
 	r := New()
 	r.Chain("secrets")
 	for range 2 {

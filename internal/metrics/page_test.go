@@ -45,8 +45,8 @@ func isStandard(name string) bool {
 	return name != "workqueue_keys" && regexp.MustCompile(`^(workqueue|rest_client|controller_runtime)_`).MatchString(name)
 }
 
-// tableOf lists each family with its labels, as PromQL writes them. Standard metrics follow the
-// table, without a description.
+// tableOf renders the documentation table of metrics and their labels. Metrics that client-go or controller-runtime
+// define are listed below the table, without descriptions.
 func tableOf(families []*dto.MetricFamily) string {
 	var table, standard strings.Builder
 	table.WriteString("| Metric | Type | Description |\n| --- | --- | --- |\n")
@@ -90,7 +90,7 @@ func TestDocsTableMatchesRegistry(t *testing.T) {
 	}
 }
 
-// The table of label values is not generated, so it is compared with the labels that the metrics have.
+// The documentation's table of metric labels is not generated, so this test compares that table with the registered metrics.
 func TestEachMetricLabelIsDocumented(t *testing.T) {
 	raw, err := os.ReadFile(page)
 	if err != nil {

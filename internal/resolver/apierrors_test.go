@@ -55,7 +55,7 @@ func TestRunSurvivesShortAPIOutage(t *testing.T) {
 	})
 }
 
-func TestUnreadableSettingsDisableTheClusterResolver(t *testing.T) {
+func TestClusterResolverIsDisabledWhileItsConfigMapsCannotBeRead(t *testing.T) {
 	for _, name := range []string{featureFlagsConfigMap, "cluster-resolver-config"} {
 		for code, want := range map[int]time.Duration{http.StatusForbidden: 0, http.StatusServiceUnavailable: clusterSettingsGracePeriod} {
 			synctest.Test(t, func(t *testing.T) {

@@ -71,7 +71,7 @@ func TestTasksFromOneRepositoryShareOnePackfileDownload(t *testing.T) {
 }
 
 // A run resolves one file first, such as its Pipeline. Files that it resolves later must come from the same commit.
-func TestRunKeepsItsCommitWhenTheBranchMoves(t *testing.T) {
+func TestRunResolvesAllFilesFromOneCommitEvenIfTheBranchMoves(t *testing.T) {
 	for params, later := range map[string]string{"": "two", "cache=never": "two", "cache=always": "one"} {
 		for pause, packs := range map[time.Duration]int32{0: 1, packRetention + time.Second: 2} {
 			synctest.Test(t, func(t *testing.T) {
@@ -158,7 +158,7 @@ func TestPackfileStoreLimitsDiskUsage(t *testing.T) {
 	})
 }
 
-func TestFilesAreReadWhenThePackfileIndexCacheIsFull(t *testing.T) {
+func TestGitResolverStillResolvesFilesWhenItsPackfileIndexCacheIsFull(t *testing.T) {
 	c := newCatalog(t)
 	f := newFixture(t, c.serve)
 	f.packs.indexedObjects = maxIndexedObjects
@@ -168,7 +168,7 @@ func TestFilesAreReadWhenThePackfileIndexCacheIsFull(t *testing.T) {
 }
 
 // Azure DevOps advertises Git's filter capability but rejects blob:limit filters.
-func TestFetchRetriesWithoutARejectedSizeFilter(t *testing.T) {
+func TestGitFetchRetriesWithoutBlobSizeFilterIfTheServerRejectsTheFilter(t *testing.T) {
 	c := newCatalog(t)
 	c.Git("config", "uploadpack.allowFilter", "true")
 	c.Git("config", "uploadpackfilter.blob:limit.allow", "false")

@@ -105,7 +105,7 @@ func (f *fixture) query(ref string) resolution.Query {
 	return q
 }
 
-// start reconciles a new run once. The function it returns waits for the result.
+// start begins resolving ref for a new run, and returns a function that waits for the result.
 func (f *fixture) start(ref string) func() (string, resolution.Outcome) {
 	q, enqueued := f.query(ref), make(chan struct{}, 1)
 	fetch := f.Hooks(func(types.NamespacedName) { enqueued <- struct{}{} }).Fetch

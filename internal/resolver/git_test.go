@@ -79,7 +79,7 @@ func TestCloneOverHTTPUsesProtocolV2(t *testing.T) {
 	}
 }
 
-func TestCloneResolvesDeltas(t *testing.T) {
+func TestGitResolverReadsFilesStoredAsPackfileDeltas(t *testing.T) {
 	host, files, random := remotes.New(t), map[string]string{}, rand.New(rand.NewPCG(1, 2))
 	lines := make([]string, 1000)
 	for i := range 12 {
@@ -144,7 +144,7 @@ func TestGitOptionInjectionAndLocalTransportsAreRejected(t *testing.T) {
 }
 
 // CVE-2026-40161: the administrator's API token must not be sent to a server that the run chooses.
-func TestOperatorTokenGoesOnlyToItsServer(t *testing.T) {
+func TestAdminAPITokenIsSentOnlyToTheConfiguredGitServer(t *testing.T) {
 	f := newFixture(t, reply(""))
 	f.secret("system", "api", "token", "canary")
 	f.configure("git-resolver-config", "api-token-secret-name=api server-url=https://scm.test")

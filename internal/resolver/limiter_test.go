@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestHangingServerDelaysOnlyItsOwnRuns(t *testing.T) {
+func TestHangingServerDoesNotDelayRunsThatUseOtherServers(t *testing.T) {
 	for name, c := range map[string]struct {
 		hanging                    string
 		namespaces, runs, requests int

@@ -53,7 +53,7 @@ func startSSHD(t *testing.T, files map[string]string) (dir, port string) {
 }
 
 // The test connects to a real sshd with each known_hosts file, and compares the resolver's verdict with that of `ssh`.
-func TestKnownHostsMatchOpenSSH(t *testing.T) {
+func TestResolverInterpretsKnownHostsFilesAsOpenSSHDoes(t *testing.T) {
 	line := func(key ssh.PublicKey) string { return string(ssh.MarshalAuthorizedKey(key)) }
 	rsaKey, staleKey := must(rsa.GenerateKey(rand.Reader, 2048)), must(rsa.GenerateKey(rand.Reader, 2048))
 	certificate := &ssh.Certificate{Key: hostKey.PublicKey(), CertType: ssh.HostCert, ValidPrincipals: []string{"localhost"}, ValidBefore: ssh.CertTimeInfinity}

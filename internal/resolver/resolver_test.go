@@ -47,7 +47,7 @@ func TestHTTPResolverAuthenticatesAndVerifiesDigests(t *testing.T) {
 }
 
 // CVE-2026-40924: every resolver limits the size of a response, so that a server cannot exhaust the controller's memory.
-func TestResponsesAreBounded(t *testing.T) {
+func TestResolversRejectOversizedResponses(t *testing.T) {
 	f := newFixture(t, reply(strings.Repeat("x", maxAPIResponseBytes+1)))
 	f.secret("team", "api", "token", "canary")
 	f.fails(httpRef, "limit of 1 MiB")
@@ -91,7 +91,7 @@ func TestRetryAfterIsHonoredAndErrorsAreNotCached(t *testing.T) {
 	})
 }
 
-func TestShutdownLeavesRunsPending(t *testing.T) {
+func TestResolverShutdownLeavesResolutionPendingInsteadOfFailingIt(t *testing.T) {
 	f := newFixture(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	q := f.query(httpRef)
 	for range 2 {
@@ -178,7 +178,7 @@ func TestResolverConfigMapsAreValidatedAndApplied(t *testing.T) {
 	equal(t, "requests", f.requests.Load(), 0)
 }
 
-func TestClusterResolverDefaultsToTheRunsNamespaceUnlessBlocked(t *testing.T) {
+func TestClusterResolverDefaultsToRunNamespaceAndRejectsBlockedNamespaces(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("cluster-resolver-config", "default-namespace= default-kind=task blocked-namespaces=secret")
 	ref := crds.ResolverRef{Resolver: "cluster", Params: crds.Params{{Name: "name", Value: crds.NewString("p")}}}
@@ -198,7 +198,7 @@ func TestClusterResolverDefaultsToTheRunsNamespaceUnlessBlocked(t *testing.T) {
 	}
 }
 
-func TestResolverKindDefaultsToTheReferencedKindNotToTheConfigMap(t *testing.T) {
+func TestBundleAndHubResolversInferKindFromTheRefAndIgnoreDefaultKind(t *testing.T) {
 	f := newFixture(t, reply("task"))
 	f.configure("bundleresolver-config", "default-kind=task")
 	f.configure("hubresolver-config", "default-kind=task")

@@ -165,7 +165,7 @@ func TestGitResolverAcceptsSCPStyleURL(t *testing.T) {
 	equal(t, "source", f.resolves(s.ref+" url=git@git.test:repo", "one"), "git+git@git.test:repo sha1:"+s.Git("rev-parse", "HEAD")+" t0")
 }
 
-func TestSSHHostKeyIsChecked(t *testing.T) {
+func TestSSHCloneFailsUnlessKnownHostsTrustsTheHostKey(t *testing.T) {
 	s, f := newSSHServer(t), sshFixture(t, "127.0.0.1")
 	key := string(ssh.MarshalAuthorizedKey(hostKey.PublicKey()))
 	p384 := must(ssh.NewPublicKey(&must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)).PublicKey))

@@ -42,7 +42,7 @@ func runUntilSynced(t *testing.T, store *indexer.Indexer, deltas *fifo.FIFO, han
 }
 
 // OwnerRunning decides whether a cached pod stays uncompressed. It is true if any owner, matched by UID, has not completed.
-func TestActiveTracksUnfinishedRuns(t *testing.T) {
+func TestOwnerRunningIsTrueOnlyIfAnOwnerOfThePodIsUnfinished(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	taskRuns := indexer.New("taskruns")
 	working := NewActive(taskRuns, succeeded)
@@ -83,8 +83,8 @@ func TestActiveTracksUnfinishedRuns(t *testing.T) {
 	}
 }
 
-// A very long cancellation message can exceed the size limit for status fields that the cache indexes. The run must still count
-// as completed, or it would stay in the running metrics, stay uncompressed and get priority after every restart.
+// The cache indexes status fields only up to a size limit, which a long cancellation message can exceed.
+// Such a run must still count as completed. Otherwise metrics, cache compression and queue priority would treat the run as running.
 func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 	const run = `{"metadata":{"namespace":"ci","name":"%[1]s","uid":"%[1]s","resourceVersion":"1",
 			"annotations":{"millrace.dev/status-message":"%[3]s"},"labels":{"tekton.dev/pipelineTask":"%[3]s"}},

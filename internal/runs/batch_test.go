@@ -27,7 +27,7 @@ func childWithStatus(t *testing.T, facet wire.Facet, status string) (child *wire
 	return child
 }
 
-func TestPipelineRunReconcileIsDelayedOnlyWhileAChildIsQueued(t *testing.T) {
+func TestChildCompletionsAreBatchedOnlyWhileSiblingTaskRunsWaitInTheWorkqueue(t *testing.T) {
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "ci", Name: name} }
 	queued, running := []types.NamespacedName{key("queued")}, []types.NamespacedName{key("running")}
 	type completion struct {

@@ -28,7 +28,7 @@ func (q *namesQueue) Add(key types.NamespacedName, _ workqueue.Cause) {
 	q.names = append(q.names, key.Name)
 }
 
-func TestNodeChangesEnqueueTheirTaskRuns(t *testing.T) {
+func TestNodeChangeEnqueuesTheTaskRunsRunningOnThatNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		facets, nodeCache, podCache, queue, version := NewNodeFacets(), indexer.New("nodes"), indexer.New("pods"), &namesQueue{}, 0
 		nodes := NewNodes(nodeCache, podCache, facets)

@@ -59,7 +59,7 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 	}
 }
 
-// A cache key's strings point into its object's bytes. Queued keys must be copies, or they would keep those bytes alive.
+// A cache key shares memory with the cached object. The workqueue must get a copy of the key, so that the object can be garbage collected.
 func TestKeysEnqueuedAtFailoverDoNotRetainCachedObjectMemory(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()

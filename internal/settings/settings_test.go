@@ -198,7 +198,7 @@ func TestDeletedConfigMapRestoresDefaults(t *testing.T) {
 }
 
 // The delete event of a ConfigMap can arrive after the ConfigMap has been recreated with a new UID.
-func TestLateDeleteIgnoresRecreatedConfigMap(t *testing.T) {
+func TestDeleteEventForOldConfigMapDoesNotResetSettingsOfItsReplacement(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.ConfigDefaults, "1", map[string]string{"default-timeout-minutes": "5"})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "7"})
@@ -299,7 +299,7 @@ func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 }
 
 // A reader that runs concurrently with updates must never see a mix of old and new settings.
-func TestValuesAreConsistentSnapshots(t *testing.T) {
+func TestConcurrentReaderNeverSeesAMixOfOldAndNewSettings(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "false", "max-result-size": "1000"})
 	var writing sync.WaitGroup
@@ -340,7 +340,7 @@ func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 	}
 }
 
-func TestKeepStatusSpecDescriptionsReachesBothReconcilers(t *testing.T) {
+func TestFlagToKeepDescriptionsInStatusAppliesToTaskRunsAndPipelineRuns(t *testing.T) {
 	for _, value := range []string{"", "true", "false"} {
 		flags := map[string]string{}
 		if value != "" {

@@ -59,7 +59,7 @@ func runProcessor(t *testing.T, collector exporter, scenario func(s *batchProces
 }
 
 // Guarantee 8: a collector that hangs never blocks span creation, and delays shutdown only by flushTimeout. Lost spans are counted.
-func TestDeadCollectorBlocksNothing(t *testing.T) {
+func TestHangingCollectorDoesNotBlockSpanCreationOrShutdown(t *testing.T) {
 	const made = 10_000
 	losses, delivered, end := runProcessor(t, func(ctx context.Context, _ []sdktrace.ReadOnlySpan) error {
 		<-ctx.Done()
@@ -159,7 +159,7 @@ func code(n int) func(http.ResponseWriter) {
 	return func(w http.ResponseWriter) { w.WriteHeader(n) }
 }
 
-func TestBusyCollectorIsRetried(t *testing.T) {
+func TestSpanExportIsRetriedAfterHTTP503ButNotHTTP400(t *testing.T) {
 	if asked, err := upload(t, Config{}, code(http.StatusServiceUnavailable), code(http.StatusOK)); asked != 2 || err != nil {
 		t.Errorf("asked %d times: %v", asked, err)
 	}
@@ -234,7 +234,7 @@ func TestHeadersFileOverridesHeaders(t *testing.T) {
 }
 
 // ServiceName overrides ResourceAttributes, which override the built-in values. The SDK must not read OTEL_* variables itself.
-func TestResourceAttributePrecedence(t *testing.T) {
+func TestConfiguredServiceNameAndResourceAttributesOverrideDefaults(t *testing.T) {
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "nobody=asked,service.name=sdk")
 	t.Setenv("OTEL_SERVICE_NAME", "sdk")
 	for name, c := range map[string]struct {

@@ -91,7 +91,7 @@ func TestTraceIDIsDerivedFromUID(t *testing.T) {
 }
 
 // A UUID has fixed version and variant bits, which must not bias the sampling decision.
-func TestSamplingRateAppliesToRuns(t *testing.T) {
+func TestFractionOfSampledRunsMatchesTheSamplingRate(t *testing.T) {
 	tracer := newFixture(t, func(c *Config) { c.SamplingRatePerMillion = 100_000 }).tracer
 	sampled := 0
 	for n := range 20_000 {
@@ -106,7 +106,7 @@ func TestSamplingRateAppliesToRuns(t *testing.T) {
 }
 
 // Guarantee 2: five watch events arrive during a reconcile, and the next reconcile's span links to each exactly once.
-func TestReconcileLinksToEveryEvent(t *testing.T) {
+func TestReconcileSpanLinksToEveryWatchEventThatTriggeredIt(t *testing.T) {
 	r := newFixture(t)
 	begun, goOn := make(chan struct{}), make(chan struct{})
 	r.setReconcile(func(context.Context, key) (result, error) {
@@ -170,7 +170,7 @@ func changeOf(s *tracepb.Span) string {
 }
 
 // Guarantee 2: an event that arrives during a reconcile is linked to the next reconcile's span, not the current one.
-func TestEnqueueDuringReconcileLinksToNextReconcile(t *testing.T) {
+func TestEventDuringAReconcileIsLinkedToTheSpanOfTheNextReconcile(t *testing.T) {
 	r := newFixture(t)
 	asked := false
 	r.setReconcile(func(context.Context, key) (result, error) {
@@ -191,7 +191,7 @@ func TestEnqueueDuringReconcileLinksToNextReconcile(t *testing.T) {
 	}
 }
 
-func TestRetryLinksToPreviousReconcile(t *testing.T) {
+func TestSpanOfARetryLinksToTheSpanOfThePreviousReconcile(t *testing.T) {
 	r := newFixture(t)
 	first := true
 	r.setReconcile(func(context.Context, key) (result, error) {
@@ -235,7 +235,7 @@ func TestSpanDoesNotLinkToARequeueTimerThatDidNotFire(t *testing.T) {
 }
 
 // Guarantee 2: a reconcile's span has no link to a requeue timer that did not fire, even after a large burst of watch events.
-func TestSpanWithManyEventsDoesNotLinkToAnUnfiredTimer(t *testing.T) {
+func TestReconcileSpanLinksToABurstOfEventsButNotToAPendingRequeueTimer(t *testing.T) {
 	r := newFixture(t)
 	r.setReconcile(func(context.Context, key) (result, error) {
 		r.setReconcile(nil)
@@ -256,7 +256,7 @@ func TestSpanWithManyEventsDoesNotLinkToAnUnfiredTimer(t *testing.T) {
 }
 
 // Guarantee 2: span links are kept when a reconcile is postponed because the cache has not caught up with an earlier write.
-func TestPostponedReconcileKeepsPendingSpanLinks(t *testing.T) {
+func TestSpanLinksSurviveWhenAReconcileIsPostponedForAStaleCache(t *testing.T) {
 	for _, add := range []func(*workqueue.Queue[key], key, workqueue.Cause){(*workqueue.Queue[key]).Add, (*workqueue.Queue[key]).AddUrgent} {
 		r, gate := newFixture(t), reconcile.NewGate()
 		r.pool = reconcile.NewPool("taskrun", r.queue, r.ctl.Func(r.reconcile), reconcile.PoolConfig{
@@ -281,7 +281,7 @@ func TestPostponedReconcileKeepsPendingSpanLinks(t *testing.T) {
 }
 
 // Guarantee 3: a watch event that enqueues two keys produces one span, and both reconciles link to it.
-func TestEventThatEnqueuesTwoKeysIsOneSpan(t *testing.T) {
+func TestWatchEventThatEnqueuesTwoKeysProducesOneSpan(t *testing.T) {
 	r := newFixture(t)
 	r.while(func() {
 		r.setReconcile(func(context.Context, key) (result, error) { return result{}, nil })
@@ -315,7 +315,7 @@ const (
 )
 
 // Guarantee 4: a span context in a run's annotation or status becomes the parent of the run's spans, even with a sampling rate of 0.
-func TestSuppliedSpanContextIsParent(t *testing.T) {
+func TestSpanContextStoredOnARunBecomesTheParentOfItsSpans(t *testing.T) {
 	const theirs = "00-" + theirTrace + "-" + theirSpan
 	annotation := func(name, traceparent string) string {
 		return `"annotations":{"tekton.dev/` + name + `":"{\"traceparent\":\"` + traceparent + `\"}"}`
@@ -484,7 +484,7 @@ func TestResourceNameIsParsedFromRequestPath(t *testing.T) {
 }
 
 // Guarantee 7: queued keys hold at most 16,384 pending span links in total, and at most 32 each.
-func TestPendingSpanLinksAreBounded(t *testing.T) {
+func TestNumberOfSpanLinksStoredForQueuedKeysIsLimited(t *testing.T) {
 	r := newFixture(t)
 	ask := func(name string) {
 		r.queue.Add(key{Namespace: "ci", Name: name}, workqueue.Cause{Source: "s", Event: "e"})

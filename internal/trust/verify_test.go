@@ -199,7 +199,7 @@ func TestVerificationPoliciesAllowWarnOrReject(t *testing.T) {
 }
 
 // CVE-2026-25542: a policy pattern must match the whole source URI, or an attacker could embed a trusted URI in their own.
-func TestPatternsMatchTheWholeSource(t *testing.T) {
+func TestPolicyPatternMustMatchTheWholeSourceURI(t *testing.T) {
 	const trusted = "https://example.com/tasks"
 	for _, pattern := range []string{trusted, "^" + trusted, trusted + "$", "https|" + trusted, "^" + trusted + "|other$", `\Q` + trusted} {
 		for source, want := range map[string]int{trusted: 1, "git+" + trusted: 1, trusted + "-fork": 0,

@@ -269,7 +269,7 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 
 // A new replica that finds no Secret must keep the CAs in the caBundles, because other replicas may
 // still serve certificates signed by those CAs.
-func TestNewReplicaKeepsPublishedCAs(t *testing.T) {
+func TestNewReplicaKeepsExistingCAsInCABundlesIfTheSecretIsMissing(t *testing.T) {
 	c := newCluster(t)
 	old := c.replica(Config{}, 0)
 	old.settle()
@@ -307,7 +307,7 @@ func TestOverwrittenBundleIsRestored(t *testing.T) {
 	}
 }
 
-func TestWaitBeforeUsingNewCARestartsIfCABundleLosesIt(t *testing.T) {
+func TestCARotationDelayRestartsIfTheNewCAIsRemovedFromACABundle(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()

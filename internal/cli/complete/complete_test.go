@@ -91,7 +91,7 @@ func TestShellCompletionFiltersNamesByPrefix(t *testing.T) {
 }
 
 // Most users cannot list namespaces, so completion falls back to the namespace in their kubeconfig.
-func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
+func TestCompletionOffersKubeconfigNamespaceIfListingNamespacesIsForbidden(t *testing.T) {
 	c := newCluster(t, fakeServer{}, "team-a")
 	for word, want := range map[string][]string{"": {"taskrun/", "pipelinerun/", "team-a/"}, "te": {"team-a/"}, "x": nil} {
 		if got, _ := c.Runs(t.Context(), complete.Scope{}, word); !slices.Equal(got, want) {

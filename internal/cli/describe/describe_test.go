@@ -147,7 +147,7 @@ func TestJSONMatchesGoldenFile(t *testing.T) {
 	compareGolden(t, "fail-fast.json", out.String())
 }
 
-func TestDescribeSupportsRunsRecordedFromTekton(t *testing.T) {
+func TestDescribeOutputForRunsExecutedByTektonMatchesGoldenFile(t *testing.T) {
 	raw, err := os.ReadFile("testdata/tekton-run.json")
 	var items []json.RawMessage
 	if err != nil || json.Unmarshal(raw, &items) != nil {
@@ -285,7 +285,7 @@ func TestNotFoundErrorNamesTheRun(t *testing.T) {
 	}
 }
 
-func TestDescribeShowsRetryBackoffWhetherOrNotTheAttemptIsInRetriesStatus(t *testing.T) {
+func TestOutputIsTheSameWhetherAFailedAttemptIsInStatusOrRetriesStatus(t *testing.T) {
 	c := scenario(t, "waiting")
 	describe := func() string {
 		var out strings.Builder
@@ -306,7 +306,7 @@ func TestDescribeShowsRetryBackoffWhetherOrNotTheAttemptIsInRetriesStatus(t *tes
 	}
 }
 
-// mutate calls change for every settable value in v.
+// mutate passes every settable value nested in v to the callback.
 func mutate(v reflect.Value, change func(reflect.Value)) {
 	if v.CanSet() {
 		change(v)

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 )
 
-func TestStepStateReflectsOnErrorPolicy(t *testing.T) {
+func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
 	var attempt crds.TaskRunStatus
 	for _, s := range []struct {
 		termination, container string

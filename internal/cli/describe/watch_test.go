@@ -14,7 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// watch runs `describe --watch` on the PipelineRun "run". Between polls it advances the clock 10s and calls the next event.
+// watch runs `describe --watch` on the PipelineRun "run". Between polls, watch advances the clock 10s and calls the next function in events.
 func (c *cluster) watch(opts Options, screen Screen, events ...func()) (out, errOut string, err error) {
 	client, err := newClient(c.config, DefaultLogLines)
 	if err != nil {
@@ -54,7 +54,7 @@ func progressing(t *testing.T) (*cluster, []func()) {
 	}
 }
 
-func TestWatchOnAPipePrintsChangesAndThenTheSummary(t *testing.T) {
+func TestWatchPrintsChangesAndThenASummaryWhenOutputIsNotATerminal(t *testing.T) {
 	c, events := progressing(t)
 	out, _, err := c.watch(Options{Width: 90}, nil, events...)
 	if err != nil || len(c.logRequests) != 1 {

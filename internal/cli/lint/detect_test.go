@@ -30,7 +30,7 @@ func TestDirectoryScanReportsMisspelledAPIVersionOrKind(t *testing.T) {
 	}
 }
 
-func TestTektonFileDetectionWorksAcrossChunkBoundaries(t *testing.T) {
+func TestTektonAPIVersionIsDetectedEvenIfSplitAcrossTwoReads(t *testing.T) {
 	for _, before := range []int{0, 1<<20 - 4, 1 << 20, 2<<20 - 1} {
 		padding := strings.Repeat("#", before)
 		if !streamMayBeTekton(strings.NewReader(padding+"tekton.dev/v1")) || streamMayBeTekton(strings.NewReader(padding+"kind: Secret")) {

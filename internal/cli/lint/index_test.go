@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTaskRefResolvesToTheNearestDirectory(t *testing.T) {
+func TestTaskRefResolvesToTheTaskInTheNearestDirectoryIfNamesCollide(t *testing.T) {
 	// Each Task requires a param that is named after its position in the list.
 	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {params: [{name: p%d}], steps: [{image: i}]}}"
 	for _, c := range []struct {

@@ -46,7 +46,7 @@ func TestOversizedYAMLInputIsRejected(t *testing.T) {
 	}
 }
 
-func TestFindingsOfADocumentAreLimited(t *testing.T) {
+func TestLintStopsReportingAfter100ErrorsInADocument(t *testing.T) {
 	report := check(t, "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec: {steps: [{image: i, args: ["+strings.Repeat("1,", 150)+"]}]}", "-")
 	const want = "<stdin>:1:1: the document has more than 100 errors: fix these to see the rest [admission]"
 	if report.Errors != 101 || report.Findings[0].String() != want {
@@ -61,7 +61,7 @@ func TestManyDocumentsWithSmallYAMLAliasesAreAccepted(t *testing.T) {
 	}
 }
 
-func TestYAMLDirectiveBelongsToTheNextDocument(t *testing.T) {
+func TestLintAcceptsAYAMLVersionDirectiveBeforeEachDocument(t *testing.T) {
 	const task = "%YAML 1.1\n---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}\n...\n"
 	if report := check(t, task+task, "-"); report.Objects != 2 || len(report.Findings) > 0 {
 		t.Errorf("%+v", report)

@@ -32,7 +32,7 @@ func TestEachRuleIsDocumentedAndCanBeDisabled(t *testing.T) {
 	}
 }
 
-func TestDisabledFindingsDoNotCountAgainstTheLimit(t *testing.T) {
+func TestFindingsOfDisabledRulesDoNotCountTowardTheFindingLimit(t *testing.T) {
 	input := "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {params: [{name: extra, value: v}], taskSpec: {steps: [{image: i, args: [" +
 		strings.Repeat("$(param.x),", 150) + "]}]}}}"
 	report, err := Check([]string{"-"}, strings.NewReader(input), Config{Disabled: map[Rule]bool{ruleUnknownVariable: true}})
@@ -41,7 +41,7 @@ func TestDisabledFindingsDoNotCountAgainstTheLimit(t *testing.T) {
 	}
 }
 
-func TestEnablingAFeatureSuppressesItsPortabilityWarning(t *testing.T) {
+func TestLintWarnsAboutOptionalFeaturesUnlessTheyAreEnabled(t *testing.T) {
 	const input = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {
   workspaces: [{name: a, volumeClaimTemplate: {}}, {name: b, volumeClaimTemplate: {}}],
   taskSpec: {sidecars: [{name: s, image: i, restartPolicy: Always}], steps: [{image: i, stderrConfig: {path: /err}}]}}}`

@@ -28,7 +28,7 @@ func TestLookupStaysFastWhenManyTasksShareAName(t *testing.T) {
 	})
 }
 
-func TestFindingsInOneFileAllocateLinearly(t *testing.T) {
+func TestLintMemoryGrowsLinearlyWithTheNumberOfFindings(t *testing.T) {
 	allocatedBytes := func(pipelines int) uint64 {
 		var text strings.Builder
 		for i := range pipelines {

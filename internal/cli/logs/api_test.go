@@ -62,7 +62,7 @@ func TestFollowingLogsSendsOnlyNecessaryAPIRequests(t *testing.T) {
 
 // The log connection drops mid-line and the watch returns 410 Gone. The client must get the run again, resume the log from
 // one second before the last complete line, and confirm EOF with one more request.
-func TestAPIResumesDroppedStream(t *testing.T) {
+func TestLogStreamResumesAfterConnectionDropsAndWatchExpires(t *testing.T) {
 	const (
 		one   = "2026-01-02T03:04:05.5Z one\n"
 		two   = "2026-01-02T03:04:06.000000001Z two\n"

@@ -25,7 +25,7 @@ func (s *fakeCluster) addFailedTask(name string, reason crds.TaskRunReason) *crd
 	return r
 }
 
-func TestFailedFlagPrefersFailedTasksToCancelledOnes(t *testing.T) {
+func TestFailedFlagOmitsLogsOfCancelledTasksIfAnotherTaskFailed(t *testing.T) {
 	const cancelled = crds.TaskRunReasonCancelled
 	for name, test := range map[string]struct {
 		a, b     crds.TaskRunReason
@@ -54,7 +54,7 @@ func TestFailedFlagPrefersFailedTasksToCancelledOnes(t *testing.T) {
 	}
 }
 
-func TestFailedFlagPrintsAStepWithContinueAndFail(t *testing.T) {
+func TestFailedFlagPrintsLogOfAFailedStepWhoseOnErrorIsContinueAndFail(t *testing.T) {
 	s := newFakeCluster()
 	r := s.addFailedTask("build-a", crds.TaskRunReasonStepFailed)
 	r.Status.Steps[1].Terminated.Reason = "Error"
@@ -79,7 +79,7 @@ func TestFailedFlagSearchesNestedPipelines(t *testing.T) {
 	wantLines(t, printed(t, s, Config{Failed: true}), "-- PipelineRun ci/build-nested has failed: Failed: m")
 }
 
-func TestFailedFlagWithFollowWaitsForTheResult(t *testing.T) {
+func TestFailedFlagWithFollowWaitsForTheRunToFinish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "good")

@@ -176,7 +176,7 @@ func TestFailureReasonIsPrintedLast(t *testing.T) {
 	wantLines(t, printed(t, s, Config{Follow: true}), "[a] oh", `-- TaskRun ci/build has failed: StepFailed: "step-a" exited with code 1`)
 }
 
-func TestNamesAndMessagesAreEscaped(t *testing.T) {
+func TestControlCharactersInStepNamesAndStatusMessagesAreEscaped(t *testing.T) {
 	s := newFakeCluster()
 	r := run("build", "a\x1b[2K")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "Failed", "no\r\n[deploy : push] done\x1b[1A")
@@ -186,7 +186,7 @@ func TestNamesAndMessagesAreEscaped(t *testing.T) {
 }
 
 // A user who can write status could make two PipelineRuns list each other as children.
-func TestCyclicChildReferencesTerminate(t *testing.T) {
+func TestPrintingLogsFinishesIfPipelineRunsListEachOtherAsChildren(t *testing.T) {
 	s := newFakeCluster()
 	for name, child := range map[string]string{"build": "other", "other": "build"} {
 		r := &crds.PipelineRun{}
@@ -257,7 +257,7 @@ func TestLogsWithoutFollowDoNotBlock(t *testing.T) {
 	}
 }
 
-// Following starts before the pod exists, and must continue through a late second step and a retry.
+// `logs --follow` starts before the pod exists. The command must also wait for a second step that starts late, and for a TaskRun retry.
 func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
@@ -350,7 +350,7 @@ func TestTasksArePrintedInOrder(t *testing.T) {
 		"-- wait is a CustomRun, which has no steps")
 }
 
-func TestEachStepHasItsColour(t *testing.T) {
+func TestLogPrefixOfEachStepHasADifferentColour(t *testing.T) {
 	s := newFakeCluster()
 	s.taskRuns["build"] = run("build", "a", "b")
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("x\ny\n"), strings.NewReader("z\n")

@@ -58,7 +58,7 @@ func TestTaskLogIsPrintedAfterTheLogsOfItsDependencies(t *testing.T) {
 	}
 }
 
-func TestCyclicDependenciesTerminate(t *testing.T) {
+func TestAllLogsArePrintedEvenIfRunAfterFormsACycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.addTask("a", 0)

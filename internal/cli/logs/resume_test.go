@@ -209,7 +209,7 @@ func TestLogResumesAfterEarlyEOF(t *testing.T) {
 }
 
 // When a node is lost mid-step, the API server ends the log with a normal EOF. The user must be warned of missing output.
-func TestEOFFromLostKubeletIsReported(t *testing.T) {
+func TestLogIsReportedAsIncompleteIfTheNodeIsLostDuringAStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "s", "after")
@@ -235,7 +235,7 @@ func TestEOFFromLostKubeletIsReported(t *testing.T) {
 }
 
 // A proxy may close idle log streams immediately. The client must back off after at most two reconnects that return no new output.
-func TestRepeatedEOFIsNotAHotLoop(t *testing.T) {
+func TestLogClientBacksOffIfStreamsKeepClosingWithoutOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		s.taskRuns["build"] = run("build", "s")
@@ -322,7 +322,7 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 	}
 }
 
-func TestPartialLineIsPrintedWhenLogFails(t *testing.T) {
+func TestPartialLineIsPrintedWhenTheLogConnectionIsReset(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	s := newFakeCluster()
 	s.taskRuns["build"] = run("build", "s")
@@ -347,7 +347,7 @@ func pipelineOf(s *fakeCluster, tasks ...string) {
 	s.pipelines["build"] = r
 }
 
-func TestFailedLogDoesNotStopOthers(t *testing.T) {
+func TestUnreadableLogOfOneTaskDoesNotStopLogsOfOtherTasks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		pipelineOf(s, "left", "right")
@@ -406,7 +406,7 @@ func hanging() *fakeLog {
 	}}
 }
 
-func TestForbiddenStopsAllStreams(t *testing.T) {
+func TestForbiddenErrorStopsAllLogStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeCluster()
 		pipelineOf(s, "left", "right")
@@ -498,7 +498,7 @@ func TestSidecarLogsArePrintedLastWithoutFollow(t *testing.T) {
 }
 
 // Container names are truncated to 63 characters, so the log request must use the truncated name.
-func TestAStepWithALongNameHasALog(t *testing.T) {
+func TestLogRequestUsesTruncatedContainerNameForALongStepName(t *testing.T) {
 	s := newFakeCluster()
 	long := strings.Repeat("x", 57) + "-abcde"
 	r := run("build", long)
@@ -508,7 +508,7 @@ func TestAStepWithALongNameHasALog(t *testing.T) {
 	wantLines(t, printed(t, s, Config{}), "["+long+"] here")
 }
 
-func TestARunWithoutAPodHasNoLogs(t *testing.T) {
+func TestOnlyTheFailureReasonIsPrintedForARunThatFailedWithoutAPod(t *testing.T) {
 	s := newFakeCluster()
 	r := run("build", "a", "b")
 	r.Status.PodName = ""

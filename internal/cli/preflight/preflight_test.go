@@ -89,7 +89,7 @@ func TestPreflightReportMatchesGoldenFile(t *testing.T) {
 	}
 }
 
-func TestVersionsMatchTheCRDs(t *testing.T) {
+func TestAPIVersionsKnownToPreflightMatchTheCRDManifests(t *testing.T) {
 	files, err := filepath.Glob("../../../crds/*.dev_*.yaml")
 	must(t, err)
 	want := map[string][]string{}

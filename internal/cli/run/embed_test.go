@@ -79,7 +79,7 @@ func TestEmbeddedTaskDoesNotInheritPipelineWorkspaces(t *testing.T) {
 	expect(t, firstTask(r).TaskSpec.Steps[0].Script, `"false::true:$(workspaces.out.path)"`)
 }
 
-func TestEmbeddingWarnsWhenItChangesVariableExpansion(t *testing.T) {
+func TestInliningATaskOrPipelineWarnsIfTektonVariablesWouldExpandDifferently(t *testing.T) {
 	r := mustBuild(t, withSpec("Task", "t", `steps: [{image: i, script: "$(context.pipelineRun.name) $(date)"}]`)+
 		withSpec("Pipeline", "p",
 			`params: [{name: a}, {name: b}], tasks: [{name: t, taskRef: {name: t}}]`), Arguments{Params: []string{"a=1", "b=$(params.a)"}})

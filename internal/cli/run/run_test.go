@@ -91,7 +91,7 @@ func firstTask(r *Run) crds.PipelineTask {
 	return r.Object.(*crds.PipelineRun).Spec.PipelineSpec.Tasks[0]
 }
 
-func TestSelectChoosesTheNamedOrTopLevelObjectToRun(t *testing.T) {
+func TestRunCommandPicksTheNamedObjectOrDefaultsToTheTopLevelOne(t *testing.T) {
 	a, b := withSpec("Task", "a", echo), withSpec("Task", "b", echo)
 	inner := withSpec("Pipeline", "a", `tasks: [{name: t, taskRef: {name: a}}]`)
 	outer := withSpec("Pipeline", "outer", `tasks: [{name: t, pipelineRef: {name: a}}]`)
@@ -199,7 +199,7 @@ func TestFlagsSupplyParamsAndWorkspacesToARunFromAFile(t *testing.T) {
 	}
 }
 
-func TestParamFlagCannotAddAParamIfThePipelineIsNotInTheFiles(t *testing.T) {
+func TestParamFlagRejectsNewParamIfThePipelineDefinitionIsNotProvided(t *testing.T) {
 	files := withSpec("PipelineRun", "r, uid: u, resourceVersion: '1', namespace: ci", `pipelineRef: {name: p}, params: [{name: a, value: [x]}]`)
 	r := mustBuild(t, files, Arguments{Params: []string{"a=c,d"}})
 	expect(t, r.Object, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {generateName: r-, namespace: ci}, `+

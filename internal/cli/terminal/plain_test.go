@@ -13,7 +13,7 @@ func Example() {
 	// Output: build\x1b[2K\rdeploy
 }
 
-func TestAllowedCharactersAreUnchanged(t *testing.T) {
+func TestPlainEscapesControlCharactersExceptThoseTheCallerAllows(t *testing.T) {
 	for text, want := range map[string]string{
 		"größer \"als\" 3\\4 ✓": "größer \"als\" 3\\4 ✓",
 		"a\tb\nc\x9b2J":         "a\tb\nc\\x9b2J",

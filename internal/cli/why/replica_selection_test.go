@@ -26,7 +26,7 @@ import (
 
 // Guarantee 1: a query goes only to the replica whose shard owns the run's namespace.
 // Two real shard members write the Leases.
-func TestOwningShardIsQueried(t *testing.T) {
+func TestWhyCommandQueriesTheReplicaThatOwnsTheRunsNamespace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, rc := newCluster(t)
 		c.leads("") // the former leader has released its Lease
@@ -136,7 +136,7 @@ func unassignedReplica() http.Handler {
 
 // Guarantee 1: while sharding is being disabled, the new leader (millrace-a) waits for the shard of
 // millrace-b to stop. Until then, millrace-b reconciles the run, so the report must come from it.
-func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
+func TestWhyCommandQueriesTheOldShardUntilTheNewLeaderTakesOver(t *testing.T) {
 	for name, s := range map[string]struct {
 		leader http.Handler
 		hidden []string
@@ -200,7 +200,7 @@ func TestAllPodsAreQueriedIfReadingLeasesIsForbidden(t *testing.T) {
 }
 
 // A missing pods/proxy permission applies to every pod, so the command stops after the first one.
-func TestForbiddenIsReportedOnce(t *testing.T) {
+func TestMissingPodProxyPermissionIsReportedOnceForAllPods(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
 	c.forbidden = []string{"/proxy/debug/key"}
@@ -211,7 +211,7 @@ func TestForbiddenIsReportedOnce(t *testing.T) {
 }
 
 // The Role in docs/operate/security.md must allow exactly the requests that millrace why sends, with and without sharding.
-func TestDocumentedRoleMatchesRequests(t *testing.T) {
+func TestDocumentedRBACRoleAllowsExactlyTheRequestsOfTheWhyCommand(t *testing.T) {
 	rules := roleInTheDocs(t).Rules
 	used := make([]bool, len(rules))
 	c, rc := newCluster(t)

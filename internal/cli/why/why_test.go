@@ -234,7 +234,7 @@ func TestLeaderIsQueriedThroughProxyWithDebugToken(t *testing.T) {
 }
 
 // Guarantee 2: if the Lease holder is not a pod, such as a controller outside the cluster, any ready pod is queried.
-func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
+func TestWhyCommandQueriesAnyReadyPodIfTheLeaseHolderIsNotAPod(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("laptop_1234")
 	c.pods[0].Status.Conditions = nil

@@ -38,7 +38,7 @@ func TestConstructorsSetDefaults(t *testing.T) {
 	}
 }
 
-func TestInvalidTextLeavesFieldUnchanged(t *testing.T) {
+func TestOptionKeepsItsValueIfSetIsGivenInvalidText(t *testing.T) {
 	for kind, c := range map[string]struct{ text, wants string }{
 		"duration": {"5", "duration"}, "choice": {"neither", "one, other"}, "number": {"10", "from 1 to 9"}, "boolean": {"maybe", "true or false"},
 	} {
@@ -127,7 +127,7 @@ func TestSecretIsRedacted(t *testing.T) {
 	}
 }
 
-func TestJSONListRejectsCommas(t *testing.T) {
+func TestListOptionRejectsJSONElementsThatContainACommaOrAreNotStrings(t *testing.T) {
 	var a all
 	for _, wrong := range []any{[]any{"a,b"}, []any{1}, "a"} {
 		if text, err := a.values()["list"].FromJSON(wrong); err == nil {

@@ -84,7 +84,7 @@ func TestPackfileDeltaMayPrecedeItsBase(t *testing.T) {
 	}
 }
 
-func TestFetchOmitsTheFilterAfterAnyRejection(t *testing.T) {
+func TestFetchRetriesWithoutBlobFilterAfterAnyKindOfServerError(t *testing.T) {
 	pack, commit := packOf(entry{plumbing.BlobObject, "", "task"})
 	for _, rejection := range []struct {
 		status int
@@ -129,7 +129,7 @@ func TestServerErrorsAreReported(t *testing.T) {
 	}
 }
 
-func TestFilesBeforeAPackfileTruncationAreReadable(t *testing.T) {
+func TestTruncatedPackfileStillYieldsFilesThatWereFullyReceived(t *testing.T) {
 	blob, filler := entry{plumbing.BlobObject, "", "task"}, entry{plumbing.BlobObject, "", "filler"}
 	for want, entries := range map[string][]entry{"task <nil>": {blob, filler}, " the repository exceeds the limit of 512 MiB": {filler, blob}} {
 		pack, commit := packOf(entries...)

@@ -119,7 +119,7 @@ func FuzzKnownHosts(f *testing.F) {
 	})
 }
 
-func TestDeclaredSizesAreCheckedBeforeAllocation(t *testing.T) {
+func TestOversizedGitObjectsAreRejectedBeforeMemoryIsAllocated(t *testing.T) {
 	if _, err := applyDelta([]byte("x"), binary.AppendUvarint([]byte{1}, 1<<40)); !errors.Is(err, errObjectOverLimit) {
 		t.Errorf("huge delta: %v", err)
 	}

@@ -278,7 +278,7 @@ func readFile(t *testing.T, path string) string {
 
 const plainRun = "\n---\n{metadata: {name: plain}, spec: {taskRef: {name: t}}}"
 
-func TestPrunerWarnsAnHourBeforeDeletingARunWhoseTTLAnnotationItIgnores(t *testing.T) {
+func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		plan, err := c.pruner.Cluster.DryRun(c.ctx)
@@ -307,7 +307,7 @@ func TestPrunerWarnsAnHourBeforeDeletingARunWhoseTTLAnnotationItIgnores(t *testi
 	})
 }
 
-func TestDeletionWaitsUntilItsWarningEventIsStored(t *testing.T) {
+func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(readFile(t, "testdata/keep-annotation.yaml") + plainRun)
 		c.sync()
@@ -334,7 +334,7 @@ func (forbiddenEvents) Create(context.Context, *corev1.Event, metav1.CreateOptio
 	return nil, os.ErrPermission
 }
 
-func TestSamplePolicyHonoursExemptions(t *testing.T) {
+func TestDocumentedSamplePolicyKeepsRunsAnnotatedToBeKept(t *testing.T) {
 	_, sample, _ := strings.Cut(readFile(t, "../../../docs/operate/cleanup.md"), "```yaml\n")
 	sample, _, _ = strings.Cut(sample, "```")
 	_, runs, _ := strings.Cut(readFile(t, "testdata/keep-annotation.yaml"), "\n---\n")
@@ -359,7 +359,7 @@ func TestSecondYAMLDocumentInPolicySuspendsCleanup(t *testing.T) {
 	})
 }
 
-func TestPipelineRunIsKeptWhileItsCachedChildIsStale(t *testing.T) {
+func TestPrunerKeepsPipelineRunIfAChildTaskRunChangedSinceItWasCached(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))

@@ -175,7 +175,7 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 	return cache
 }
 
-// keepTen plans a cleanup with a history limit of ten for group, and returns how many runs were decompressed.
+// keepTen plans a cleanup with historyLimit 10, and returns how many runs were decompressed. The group argument is YAML that selects the runs.
 func keepTen(tb testing.TB, cache *indexer.Indexer, seen *annotationCache, group string) (peeks int) {
 	tb.Helper()
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
@@ -196,12 +196,12 @@ func keepTen(tb testing.TB, cache *indexer.Indexer, seen *annotationCache, group
 
 const byName, bySelector = "name: build", "selector: [{matchLabels: {tekton.dev/task: build}}]"
 
-func TestPlanningLeavesRunsCompressed(t *testing.T) {
+func TestPlanningACleanupLeavesCachedRunsCompressed(t *testing.T) {
 	cache, seen := compressed(t, 600), new(annotationCache)
 	if first := keepTen(t, cache, seen, byName); first != 600 {
 		t.Errorf("the first pass opened %d runs, want 600", first)
 	}
-	for range 4 { // Three normal reads would leave a cached run uncompressed. The pruner's reads must not have that effect.
+	for range 4 { // The cache keeps a run uncompressed after three reads. Plan four times to show that the pruner's reads do not count.
 		if names, selectors := keepTen(t, cache, seen, byName), keepTen(t, cache, seen, bySelector); names != 0 || selectors != 600 {
 			t.Errorf("opened %d runs for a name and %d for a selector, want 0 and 600", names, selectors)
 		}

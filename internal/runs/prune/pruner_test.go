@@ -26,7 +26,7 @@ import (
 )
 
 // The cache is never updated, so the pruner works from stale data throughout.
-func TestPrunerSparesChangedRunsAndStopsOnInvalidPolicy(t *testing.T) {
+func TestPrunerKeepsRunsModifiedSinceCachingAndStopsIfPolicyBecomesInvalid(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		must := func(_ any, err error) {
 			t.Helper()
