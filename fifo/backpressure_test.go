@@ -30,8 +30,8 @@ func (s *lockedStore) take(e fifo.Entry) error {
 	return s.store.take(e)
 }
 
-// Guarantee 14: the queue is bounded and never blocks a watch.
-// Every object in the initial list is new, so the producer must wait for the consumer to bound memory.
+// Guarantee 14: a full queue blocks the producer only during the initial list, never during a watch or a relist.
+// The initial list queues a copy of every object, so without blocking the queue's memory use would have no limit.
 func TestFullQueueBlocksProducerOnlyDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &lockedStore{store: store{}}

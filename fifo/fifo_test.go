@@ -18,8 +18,8 @@ func TestUpdatedObjectKeepsItsQueuePosition(t *testing.T) {
 	r.expect("c Updated u3@6 →6", "a Updated u1@7 →7")
 }
 
-// Guarantee 5: the store lacks a popped change until the consumer has processed it, so the FIFO compares new events with the popped change.
-func TestNewEventsAreComparedWithObjectStillBeingProcessed(t *testing.T) {
+// Guarantee 5: a popped object reaches the store only after the consumer processes it. Until then, the FIFO itself must remember the object.
+func TestRelistDetectsDeletionOfObjectPoppedButNotYetStored(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
@@ -34,7 +34,7 @@ func TestNewEventsAreComparedWithObjectStillBeingProcessed(t *testing.T) {
 	r.expect("a Deleted u1@2+1 unseen →3")
 }
 
-// Guarantee 5: the store lacks a popped change until the consumer has processed it, so the FIFO compares new events with the popped change.
+// Guarantee 5: once a deletion is popped, the FIFO treats the object as deleted, even if the consumer has not removed it from the store yet.
 func TestObjectCountsAsDeletedWhileItsDeletionIsBeingProcessed(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2")

@@ -86,7 +86,7 @@ func newFixture(tb testing.TB, cfg fifo.Config) *fixture {
 	return &fixture{FIFO: fifo.New(s, cfg), t: tb, store: s}
 }
 
-// has fills the store through an initial list at resourceVersion 1.
+// has fills the store with the given objects, by delivering them as an initial list at resourceVersion 1.
 func (r *fixture) has(objects ...*wire.Object) *fixture {
 	r.t.Helper()
 	r.Begin()

@@ -58,7 +58,7 @@ func TestQueueIsBoundedByObjectCount(t *testing.T) {
 	r.expect("a Added u1@1 Updated u1@5001+4999 →5001")
 }
 
-func TestAlreadySeenResourceVersionIsNotQueued(t *testing.T) {
+func TestDuplicateEventWithSameResourceVersionQueuesNoUpdate(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "7"))
 	r.do("+a/u1@7 ~a/u1@7")
 	r.expect("Bookmark →7")

@@ -55,7 +55,8 @@ func (s *server) write() {
 	}
 }
 
-// held reports whether the server stored version o of the object at resourceVersion since or later. A nil o means that the object did not exist.
+// held reports whether o was the server's current version of the object at any time from the given resourceVersion onward.
+// A nil o stands for "the object does not exist".
 func (s *server) held(key types.NamespacedName, o *wire.Object, since int) bool {
 	version := func(o *wire.Object) string {
 		if o == nil {
@@ -86,7 +87,7 @@ type stream struct {
 	last      string // the last resourceVersion that the consumer received
 	busy      bool   // the consumer is processing an entry
 
-	// If corrupts is set, lists are never aborted but contain unparsable objects.
+	// corrupts selects the fault to inject into lists: unparsable objects if true, aborted lists if false.
 	corrupts bool
 	unread   map[types.NamespacedName]bool
 }
@@ -159,7 +160,7 @@ func (s *stream) changes() {
 	}
 }
 
-// consume randomly pops one entry, unless the consumer is already processing one.
+// consume decides at random whether to pop an entry. It does nothing while another entry is being processed.
 func (s *stream) consume() {
 	if !s.busy && !s.r.Idle() && s.IntN(3) == 0 {
 		s.pop(0)
@@ -210,8 +211,8 @@ func (s *stream) pop(meanwhile int) {
 	}
 }
 
-// deletesNothingAlive returns an error if e deletes an object that still exists on the server. It checks only simulations with
-// unparsable objects. The other simulations abort lists, after which the watch legitimately replays old deletions.
+// deletesNothingAlive returns an error if the entry deletes an object that still exists on the server. The check is skipped if the
+// test injects aborted lists, because the watch that resumes after an aborted list may replay old deletions.
 func (s *stream) deletesNothingAlive(e fifo.Entry) error {
 	is := s.now[e.Key.Name]
 	for _, d := range e.Deltas {
@@ -242,7 +243,7 @@ func (s *stream) checkFreshness(resourceVersion string) error {
 }
 
 // Guarantee 6: after processing a FIFO entry, the consumer has received every change up to that entry's resourceVersion.
-func TestConsumerConvergesUnderRandomOperations(t *testing.T) {
+func TestStoreEventuallyMatchesServerAfterRandomEventsAndRelists(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &stream{

@@ -127,7 +127,7 @@ func TestQueueingAnEventAllocatesOnlyObjectCopyAndQueueEntry(t *testing.T) {
 }
 
 // Guarantee 2: an object that is already cached at the same resourceVersion is not queued or copied.
-func TestUnchangedRelistCopiesNothing(t *testing.T) {
+func TestRelistDoesNotCopyUnchangedObjects(t *testing.T) {
 	const n = 500
 	var items []string
 	for i := range n {

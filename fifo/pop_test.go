@@ -74,7 +74,7 @@ func TestPopReturnsWhenContextIsDone(t *testing.T) {
 }
 
 // Corresponds to client-go's TestDeltaFIFO_PopShouldUnblockWhenClosed.
-func TestCloseWakesTheConsumer(t *testing.T) {
+func TestBlockedPopReturnsErrClosedWhenQueueIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFixture(t, fifo.Config{})
 		done := make(chan error)

@@ -8,7 +8,7 @@ import (
 
 // Guarantee 12: refetching one object does not advance the resourceVersion that the FIFO reports to its consumer.
 // A refetched object carries its own resourceVersion, which may be older than the watch's position.
-func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
+func TestRefetchingOneObjectDoesNotAdvanceQueueResourceVersion(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("bookmark@20")
 	r.expect("Bookmark →20")
@@ -26,7 +26,7 @@ func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
 }
 
 // The result of refetching one object merges with its queued deltas, as a watch event would. After Close, the result is dropped.
-func TestRefetchResultsAreMergedLikeEvents(t *testing.T) {
+func TestRefetchedObjectIsMergedWithQueuedDeltasOfSameKey(t *testing.T) {
 	r := newFixture(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("~a/u1@2 +b/u3@3")
 	if err := r.Found(obj(t, "a", "u9", "4")); err != nil { // recreated with a new UID

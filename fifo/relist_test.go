@@ -22,7 +22,7 @@ func TestRelistDetectsAddsUpdatesAndDeletions(t *testing.T) {
 }
 
 // Corresponds to client-go's TestDeltaFIFOW_ReplaceMakesDeletionsForObjectsOnlyInQueue.
-func TestRelistDeletesObjectThatIsOnlyQueued(t *testing.T) {
+func TestRelistDetectsDeletionOfObjectQueuedButNotYetStored(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 ~a/u1@2 begin commit@3")
 	r.expect("a Deleted u1@2+2 unseen →3")
@@ -59,16 +59,16 @@ func TestRelistKeepsUnparsableObject(t *testing.T) {
 	r.do("~b/u2@2 +w/u4@3") // queue deltas for two objects before the relist starts
 	r.do("begin ?a ?b ?w ?unheard-of commit@9")
 	r.expect("b Updated u2@2 →2", "w Added u4@3 →3", "c Deleted u3 unseen →9")
-	// Keep ("?" in the script) protects an object from deletion only during the current list, and has no effect outside a list.
+	// "?a" reports object a as unparsable. That prevents the deletion of a only in the current list, not in later lists.
 	r.do("begin ?a abort ?a begin =b/u2@2 ?w commit@10")
 	r.expect("a Deleted u1 unseen →10")
-	// A DELETED event during a streaming list removes the object, even if an earlier Keep call ("?") protected it.
+	// A DELETED event during a streaming list removes object b, even though the list reported b as unparsable ("?b").
 	r.do("begin ?b -b/u2@11 ?w commit@12")
 	r.expect("b Deleted u2@11 →12")
 }
 
 // Guarantee 11: a relist does not delete a cached object whose list item cannot be parsed.
-func TestRelistKeepsUnparsableObjectBeingProcessed(t *testing.T) {
+func TestUnparsableListItemDoesNotDeleteObjectPoppedButNotYetStored(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {
@@ -118,7 +118,7 @@ func popOne(r *fixture) {
 }
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
-func TestEmptyInitialListSyncsAfterItsBookmark(t *testing.T) {
+func TestQueueIsSyncedOnlyAfterBookmarkOfEmptyInitialListIsPopped(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("begin commit@4")
 	if r.synced() {
@@ -131,7 +131,7 @@ func TestEmptyInitialListSyncsAfterItsBookmark(t *testing.T) {
 }
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
-func TestEventsAndAbortedListDoNotMarkSynced(t *testing.T) {
+func TestWatchEventsAndAbortedListDoNotMarkQueueAsSynced(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("+a/u1@1 begin =b/u2@2 abort bookmark@3")
 	r.pop()
@@ -147,7 +147,7 @@ func TestEventsAndAbortedListDoNotMarkSynced(t *testing.T) {
 
 // Guarantee 7: the FIFO is synced only after the initial list is processed.
 // Corresponds to client-go's TestDeltaFIFO_HasSyncedCorrectOnDeletion.
-func TestInitialListSyncsDespiteDeletions(t *testing.T) {
+func TestQueueBecomesSyncedEvenIfInitialObjectsAreDeletedBeforePop(t *testing.T) {
 	r := newFixture(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@1 commit@2 begin commit@3")
 	r.expect("a Deleted u1@1+1 unseen →", "b Deleted u2@1+1 unseen →3")

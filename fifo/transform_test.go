@@ -126,7 +126,7 @@ func TestRelistKeepsObjectRejectedByTransform(t *testing.T) {
 	}
 }
 
-func TestTransformMustNotChangeIdentity(t *testing.T) {
+func TestAddFailsIfTransformChangesNameUIDOrResourceVersion(t *testing.T) {
 	for name, other := range map[string]*wire.Object{
 		"none":                    nil,
 		"another name":            obj(t, "b", "u1", "1"),

@@ -110,7 +110,7 @@ func TestEnqueueChoosesPriorityByEventTypeAndRecordsTheEvent(t *testing.T) {
 }
 
 // Guarantee 3: a recreated object does not inherit the failure count of the deleted object with the same name.
-func TestRecreatedObjectResetsFailures(t *testing.T) {
+func TestRecreatingObjectResetsItsWorkqueueFailureCount(t *testing.T) {
 	b := &recordingQueue{}
 	h := Enqueue("taskruns", b)
 	h(deleted(object(t, "1", 1)))
@@ -132,7 +132,7 @@ const (
 var taskRun = schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}
 
 // Guarantee 5: a change to an object enqueues each of its current and previous owners that has the configured group and kind.
-func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
+func TestOnlyOwnersOfConfiguredGroupAndKindAreEnqueued(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueOwner("pods", taskRun, b)
 	h(created(object(t, "1", 1, other+"p", ours+"x", foreign+"f", core+"c", older+"y", ours+"x")))
@@ -161,7 +161,7 @@ func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 }
 
 // Guarantee 5: a change to an object enqueues each of its current and previous owners that has the configured group and kind.
-func TestEnqueueClusterOwnerOmitsTheNamespace(t *testing.T) {
+func TestClusterScopedOwnerIsEnqueuedWithoutNamespace(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueClusterOwner("pods", schema.GroupKind{Kind: "Node"}, b)
 	h(updated(object(t, "1", 1, "v1/Node/x"), object(t, "2", 1, "v1/Node/y", ours+"z")))
@@ -189,7 +189,7 @@ func TestChildChangeEnqueuesOwnerUrgentlyOnlyIfPredicateMatches(t *testing.T) {
 }
 
 // Guarantee 6: handlers accept changes whose old or new object is nil.
-func TestNilObjectStillEnqueuesKey(t *testing.T) {
+func TestKeyIsEnqueuedEvenIfOldOrNewObjectIsNil(t *testing.T) {
 	full := object(t, "1", 1, ours+"x")
 	for _, typ := range []indexer.ChangeType{indexer.Created, indexer.Updated, indexer.Deleted, indexer.Generic} {
 		for _, c := range []indexer.Change{{}, {Old: full}, {New: full}, {FinalStateUnknown: true}, {Resync: true}, {Initial: true}} {
@@ -223,7 +223,7 @@ func TestUpdateMatchingCustomPredicateIsEnqueuedAsUrgent(t *testing.T) {
 }
 
 // Guarantee 4: by default, a change to a child object does not end its owner's backoff.
-func TestEnqueueMappedEnqueuesEveryMappedKey(t *testing.T) {
+func TestEveryKeyReturnedByMapFunctionIsEnqueued(t *testing.T) {
 	b := &recordingQueue{}
 	h := EnqueueMapped("tasks", b, func(c indexer.Change) []types.NamespacedName {
 		return []types.NamespacedName{{Namespace: "n", Name: c.Old.ResourceVersion()}, {Namespace: "m", Name: c.New.ResourceVersion()}}

@@ -89,7 +89,7 @@ func ExampleIndexer_WaitFor() {
 	// <nil>
 }
 
-// This index uses a facet (a field extracted when the object arrives), so maintaining the index decodes nothing.
+// This example indexes pods by phase. The phase is extracted when each pod is first parsed, so indexing needs no full decode.
 func ExampleAddIndex() {
 	phase := wire.NewFacet("status.phase")
 	scanner := wire.NewScanner(phase)

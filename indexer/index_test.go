@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestIndexTracksObjectChanges(t *testing.T) {
+func TestIndexLookupsReflectAddsUpdatesAndDeletes(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	expect := func(value, want string) {
@@ -95,7 +95,7 @@ func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 // Guarantee 12: if an index function panics on an object, other objects and indexes are unaffected.
 // A non-deterministic index function may panic on an object that it indexed earlier. The indexer must then remove the
 // object's entries without knowing its index values.
-func TestImpureIndexFunctionLeavesNoStaleEntries(t *testing.T) {
+func TestDeletedObjectIsRemovedFromIndexEvenIfIndexFunctionPanics(t *testing.T) {
 	broken := false
 	x := indexer.New("things")
 	index := indexer.AddIndex(x, "moody", func(o *wire.Object, add func(string)) {
@@ -186,7 +186,7 @@ func TestIndexValueWithoutObjectsIsRemoved(t *testing.T) {
 	if runs.Values() != 0 {
 		t.Errorf("%d values left", runs.Values())
 	}
-	// The heap limit allows for spare map capacity, but is exceeded if each of the 20,000 unused index values leaks an empty set.
+	// 200 bytes per index value allows for spare map capacity. Leaking an empty set for each removed value would exceed that limit.
 	if grown := heapInUse() - heap; grown > n*200 {
 		t.Errorf("%d bytes more than before", grown)
 	}

@@ -54,7 +54,7 @@ func TestApplyingDeltasReturnsMatchingChangeNotifications(t *testing.T) {
 	}
 }
 
-func TestNotificationKeepsInitialListFlagAndMergeCountOfDelta(t *testing.T) {
+func TestApplyCopiesInitialAndMergedFieldsFromDeltaToNotification(t *testing.T) {
 	d := added(obj(t, "a", "u1", "1"))
 	d.Initial, d.Merged = true, 4
 	if got := showAll(indexer.New("things").Apply(entry("a", "", d))); got != "create a - u1@1 initial +4" {
@@ -62,7 +62,7 @@ func TestNotificationKeepsInitialListFlagAndMergeCountOfDelta(t *testing.T) {
 	}
 }
 
-func TestNotificationReturnsOldObjectOnlyIfThereIsNoNewOne(t *testing.T) {
+func TestObjectAccessorReturnsNewObjectAndFallsBackToOld(t *testing.T) {
 	old, now := obj(t, "a", "u1", "1"), obj(t, "a", "u1", "2")
 	if (indexer.Change{Old: old, New: now}).Object() != now || (indexer.Change{Old: old}).Object() != old {
 		t.Error("Object must return New if it is set, and Old otherwise")

@@ -107,7 +107,7 @@ func (m *model) sorted(objects map[types.NamespacedName]*wire.Object) []*wire.Ob
 	})
 }
 
-// applyToMirror applies a change to the mirror, and fails the test if the change contradicts earlier ones.
+// applyToMirror applies a change notification to the test's own copy of the cache. The test fails if the change contradicts that copy.
 func (m *model) applyToMirror(c indexer.Change) {
 	has := m.mirror[c.Key]
 	switch c.Type {
@@ -134,7 +134,7 @@ func (m *model) applyToMirror(c indexer.Change) {
 	}
 }
 
-// pop applies one FIFO entry, then checks the cache and its indexes against the mirror.
+// pop applies one FIFO entry, then compares the cache and its indexes with the copy that the test built from change notifications.
 func (m *model) pop() {
 	m.must(m.f.Pop(context.Background(), func(e fifo.Entry) error {
 		for _, c := range m.x.Apply(e) {
@@ -200,7 +200,7 @@ func (m *model) same(what string, got, want []types.NamespacedName) {
 }
 
 // Guarantee 2: replaying the change notifications reproduces the cache contents.
-func TestCacheIndexesAndChangesAgreeUnderRandomOperations(t *testing.T) {
+func TestReplayingNotificationsReproducesCacheAfterRandomOperations(t *testing.T) {
 	for seed := range uint64(60) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			m := newModel(t, seed)

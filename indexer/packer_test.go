@@ -75,7 +75,7 @@ func after(d time.Duration) {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-func TestIdleObjectIsCompressedUntilReadTwice(t *testing.T) {
+func TestIdleObjectIsCompressedAndRepeatedReadsStoreItUncompressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := makePods(t, 100)
 		x := indexerWith(t, pods...)
@@ -131,9 +131,9 @@ func listed(x *indexer.Indexer, objects ...*wire.Object) {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-// The idle time of initially listed objects is unknown, so they are compressed without waiting for
-// PackConfig.After. One read, such as a new leader's first reconcile, does not prevent that.
-func TestFirstSweepCompressesInitialList(t *testing.T) {
+// Objects from the initial list may have been idle for a long time, so they are compressed without the usual idle period.
+// An object that was read only once, as in a new leader's first reconcile, is still compressed.
+func TestInitiallyListedObjectsAreCompressedWithoutWaitingForIdlePeriod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		listed(x, makePods(t, 100)...)
@@ -249,7 +249,7 @@ func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 		})
 	}
 	all.Go(func() {
-		// A compression pass blocks the initial list, so run one only per 50 objects. One per object would take minutes on a single CPU.
+		// Run one compression pass per 50 listed objects. Each pass blocks the list, so a pass per object would take minutes on one CPU.
 		for next := 0; ctx.Err() == nil; time.Sleep(50 * time.Microsecond) {
 			if n := x.Stats().Objects; n >= min(next, len(pods)) {
 				next = n + 50
@@ -315,7 +315,7 @@ func TestCompressionStatsExcludeObjectsReadDuringCompression(t *testing.T) {
 	})
 }
 
-func TestSlowCompressionTraceHookDoesNotBlockInitialList(t *testing.T) {
+func TestInitialListProceedsWhileCompressionStatsCallbackIsBlocked(t *testing.T) {
 	x := indexer.New("things")
 	pods := makePods(t, 100)
 	listed(x, pods...)
@@ -492,9 +492,9 @@ func recordSweeps(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 }
 
 // Guarantee 11: compressing cached objects affects only speed and memory.
-// When new objects compress poorly, the Packer trains a new dictionary as soon as the wasted bytes exceed the size of a dictionary.
-// The old dictionary is freed with the last object that uses it.
-func TestStaleCompressionDictionaryIsReplaced(t *testing.T) {
+// The compression dictionary is retrained once poor compression of new objects has cost more memory than a new dictionary would.
+// The old dictionary is freed when no object uses it any more.
+func TestDictionaryIsRetrainedWhenNewObjectsCompressPoorly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexerWith(t, makePods(t, 100)...)
 		list := recordSweeps(t, x)
@@ -540,7 +540,7 @@ func TestStaleCompressionDictionaryIsReplaced(t *testing.T) {
 // Guarantee 11: compressing cached objects affects only speed and memory.
 // A dictionary always compresses its training samples better than later objects. That alone must not trigger
 // retraining, or a busy cluster would accumulate hundreds of dictionaries a day.
-func TestEffectiveCompressionDictionaryIsKept(t *testing.T) {
+func TestDictionaryIsNotRetrainedWhileNewObjectsCompressWell(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexerWith(t)
 		list := recordSweeps(t, x)
@@ -565,7 +565,7 @@ func TestEffectiveCompressionDictionaryIsKept(t *testing.T) {
 	})
 }
 
-func TestPackerStopsPromptly(t *testing.T) {
+func TestBackgroundCompressionStopsImmediatelyWhenContextIsCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexerWith(t, makePods(t, 70)...)
 		packer := indexer.NewPacker(x, indexer.PackConfig{})

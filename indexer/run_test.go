@@ -125,7 +125,7 @@ func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 	})
 }
 
-func TestEmptyListSyncs(t *testing.T) {
+func TestCacheBecomesSyncedAfterEmptyInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
@@ -168,7 +168,7 @@ func TestRunDrainsClosedFIFO(t *testing.T) {
 	})
 }
 
-func TestConcurrentRunFails(t *testing.T) {
+func TestRunReturnsErrorIfIndexerIsAlreadyRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t)
 		synctest.Wait()

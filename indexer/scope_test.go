@@ -14,7 +14,7 @@ import (
 	"millrace/indexer"
 )
 
-func TestLookupThatConfusesNamespacedAndClusterScopeIsLoggedOnce(t *testing.T) {
+func TestLookupLogsOneHintIfKeyHasMissingOrUnexpectedNamespace(t *testing.T) {
 	for _, c := range []struct{ cached, requested, want string }{
 		{"", "ci", "with handler.EnqueueClusterOwner"},
 		{"ci", "", "with handler.EnqueueOwner"},

@@ -104,9 +104,9 @@ func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 }
 
 // Guarantee 6: listing the cache returns a consistent snapshot, sorted by key.
-// The namespaces sort next to each other, and include the empty one of cluster-scoped objects.
+// The test uses namespaces that are adjacent in sort order, including the empty namespace of cluster-scoped objects.
 func TestListReturnsOnlyOneNamespace(t *testing.T) {
-	for _, each := range []int{1, 30} { // small results are copied, large ones use a snapshot
+	for _, each := range []int{1, 30} { // small and large lists use different code paths
 		x := indexer.New("things")
 		namespaces := []string{"", "a", "a-b", "a.", "aa", "b"}
 		for _, ns := range namespaces {
@@ -190,7 +190,7 @@ func TestUpdateWithSameIndexValuesDoesNotAllocate(t *testing.T) {
 	indexer.AddIndex(x, "app", indexer.Label("app"))
 	put(x, obj(t, "a", "u1", "1", "app=web", "^o1", "^o2"))
 	e := entry("a", "2", updated(obj(t, "a", "u1", "2", "app=web", "^o1", "^o2")))
-	if n := testing.AllocsPerRun(100, func() { x.Apply(e) }); n > 1 { // Apply allocates the returned slice; Run reuses its own
+	if n := testing.AllocsPerRun(100, func() { x.Apply(e) }); n > 1 { // the one allowed allocation is the slice that Apply returns
 		t.Errorf("%v allocations", n)
 	}
 }

@@ -91,7 +91,7 @@ func TestWaitForIsBoundedByItsContext(t *testing.T) {
 	})
 }
 
-func TestWaitForRejectsIncomparableVersion(t *testing.T) {
+func TestWaitForRejectsResourceVersionThatIsNotAPositiveInteger(t *testing.T) {
 	for _, version := range []string{"", "0", "abc", "-1"} {
 		if err := indexer.New("pods").WaitFor(t.Context(), version); err == nil {
 			t.Errorf("%q", version)
@@ -100,7 +100,7 @@ func TestWaitForRejectsIncomparableVersion(t *testing.T) {
 }
 
 // An aggregated API may return non-numeric resourceVersions. Waiters must then fail instead of blocking forever.
-func TestWaitersFailWhenVersionsBecomeIncomparable(t *testing.T) {
+func TestBlockedWaitForFailsIfCacheGetsNonNumericResourceVersion(t *testing.T) {
 	for _, before := range []string{"", "10"} {
 		synctest.Test(t, func(t *testing.T) {
 			x := indexer.New("pods")
@@ -154,7 +154,7 @@ func TestWaitersFailWhenResourceVersionGoesBackward(t *testing.T) {
 	})
 }
 
-func TestCacheResourceVersionCanGoBackward(t *testing.T) {
+func TestCacheReportsLastAppliedResourceVersionEvenIfItIsLower(t *testing.T) {
 	x := indexer.New("pods")
 	at(x, "10")
 	at(x, "7")

@@ -98,7 +98,7 @@ func within(t *testing.T, d time.Duration) context.Context {
 }
 
 // Guarantee 8: a reconcile waits until the caches contain the writes of the key's previous reconcile.
-func TestReconcileWaitsForOwnWrites(t *testing.T) {
+func TestReconcileWaitsUntilCacheHasWritesOfPreviousReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		var seen []int
@@ -132,7 +132,7 @@ func TestReconcileWaitsForOwnWrites(t *testing.T) {
 
 // Guarantee 8: a reconcile waits until the caches contain the writes of the key's previous reconcile.
 // After three timed-out waits for the cache, the key is reconciled anyway and must read from the API server.
-func TestKeyStopsWaitingForStalledCacheAfterThreeTimeouts(t *testing.T) {
+func TestKeyIsReconciledAnywayAfterThreeTimeoutsWaitingForStaleCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -192,7 +192,7 @@ func TestShutdownInterruptsWaitForCache(t *testing.T) {
 	})
 }
 
-func TestReconcileWaitsUntilEachCacheHasItsLatestWrite(t *testing.T) {
+func TestWaitBlocksUntilEveryCacheReachesHighestWrittenResourceVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, runs, gate := newCache(1), newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "9")
@@ -223,8 +223,8 @@ func TestReconcileWaitsUntilEachCacheHasItsLatestWrite(t *testing.T) {
 	})
 }
 
-// Completing the wait for one write must not clear a newer write recorded during that wait.
-func TestWriteRecordedDuringCacheWaitBlocksTheNextWait(t *testing.T) {
+// A second write is recorded while Wait is blocked on the first. The next Wait call must block until the cache has the second write.
+func TestNextWaitBlocksUntilCacheHasWriteMadeDuringPreviousWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "2")
@@ -279,7 +279,7 @@ func TestReconcileMustBypassCacheAfterEtcdRestore(t *testing.T) {
 
 // After an etcd restore, a new write can have a lower resourceVersion than an earlier one. The next reconcile must wait for the cache
 // to show the new write, and must treat the earlier write as possibly lost.
-func TestWriteAfterEtcdRestoreIsAwaitedDespiteLowerResourceVersion(t *testing.T) {
+func TestWaitBlocksUntilCacheHasWriteMadeAfterEtcdRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -313,8 +313,8 @@ func TestReconcileMustBypassCacheIfResourceVersionsAreIncomparable(t *testing.T)
 	})
 }
 
-// A key stops waiting for a lagging cache only after three consecutive timeouts, so a successful wait must reset the count.
-func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
+// After three consecutive timeouts waiting for the cache, a reconcile bypasses the cache. A successful wait must restart that count.
+func TestNonConsecutiveCacheWaitTimeoutsDoNotCauseCacheBypass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -335,9 +335,9 @@ func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	})
 }
 
-// A successful wait for the cache usually deletes the key's state, including its timeout count. While a write's outcome is
-// unknown that state is kept, so the count must be reset explicitly.
-func TestSuccessfulCacheWaitResetsTimeoutCountDespiteUnknownWriteOutcome(t *testing.T) {
+// The count of consecutive cache timeouts must restart when the cache catches up. This also applies to a key that is
+// flagged (by Gate.Doubt) because one of its API writes may or may not have succeeded.
+func TestTimeoutCountResetsWhenCacheCatchesUpEvenIfAWriteMayHaveFailed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -359,7 +359,7 @@ func TestSuccessfulCacheWaitResetsTimeoutCountDespiteUnknownWriteOutcome(t *test
 	})
 }
 
-func TestKeyWithUnknownWriteOutcomeBypassesCacheUntilFlagIsCleared(t *testing.T) {
+func TestUnknownWriteOutcomeMarksCacheUntrustedUntilClearIsCalled(t *testing.T) {
 	pods, gate := newCache(5), reconcile.NewGate()
 	gate.Doubt(keyA)
 	gate.Wrote(keyA, pods, "4")

@@ -69,7 +69,7 @@ func (stubCache) Rewinds() int                          { return 0 }
 
 // Guarantee 9: hot loops and repeated panics are throttled.
 // Each reconcile updates its own object, and the resulting watch event triggers the next reconcile.
-func TestOwnWriteHotLoopIsThrottled(t *testing.T) {
+func TestReconcileThatKeepsTriggeringItselfByWritingIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate, runs := reconcile.NewGate(), 0
 		var r *fixture

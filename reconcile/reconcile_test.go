@@ -112,7 +112,7 @@ func (r *fixture) wantLog(want ...string) {
 
 // Guarantee 3: the worker pool handles each reconcile result as documented.
 // The test observes how the pool handles each return value and looks for a matching row in the table in doc.go.
-func TestPoolHandlesResultsAsDocumented(t *testing.T) {
+func TestEachReconcileResultIsRequeuedOrDroppedAsDocumented(t *testing.T) {
 	doc, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)
@@ -272,7 +272,7 @@ func TestConcurrencyMatchesWorkerCount(t *testing.T) {
 }
 
 // Guarantee 4: a reconcile that panics is retried like a failed one, and other keys are unaffected.
-func TestPanicFailsOnlyItsKey(t *testing.T) {
+func TestPanickingReconcileIsRetriedWithoutAffectingOtherKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var outcomes []string
 		panics := 0
@@ -285,7 +285,7 @@ func TestPanicFailsOnlyItsKey(t *testing.T) {
 		r := start(t, fn, reconcile.PoolConfig{Trace: reconcile.Trace{
 			OnPanic: func(_ key, p *reconcile.PanicError) {
 				panics++
-				if !strings.Contains(string(p.Stack), "TestPanicFailsOnlyItsKey") {
+				if !strings.Contains(string(p.Stack), "TestPanickingReconcileIsRetriedWithoutAffectingOtherKeys") {
 					t.Errorf("the stack does not show where it was:\n%s", p.Stack)
 				}
 			},
@@ -460,7 +460,7 @@ func TestConflictBackoffIsCapped(t *testing.T) {
 }
 
 // Guarantee 6: server errors, conflicts and authorization errors each have their own retry backoff limits.
-func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
+func TestForbiddenErrorIsRetriedWithBackoffOf1To30Seconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		given := time.Now().Add(10 * time.Minute)
 		var runs []time.Time
@@ -487,7 +487,7 @@ func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
 }
 
 // Guarantee 10: shutdown drains reconciles in flight.
-func TestShutdownFinishesOnlyReconcilesInFlight(t *testing.T) {
+func TestShutdownFinishesRunningReconcilesAndStartsNoNewOnes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var finished []string
 		fn := func(ctx context.Context, k key) (reconcile.Result, error) {
@@ -592,7 +592,7 @@ func TestSuccessIsNotLoggedByDefault(t *testing.T) {
 }
 
 // Guarantee 11: a failed reconcile logs one line, and a successful one logs nothing by default.
-func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
+func TestFailedReconcileIsLoggedWithKeyAndTriggeringEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fn := func(context.Context, key) (reconcile.Result, error) {
 			return reconcile.Result{}, errors.New("no")
@@ -643,7 +643,7 @@ func TestTriggeringEventsArePassedToReconcilerAndTraceHooks(t *testing.T) {
 	})
 }
 
-func TestContextOutsideReconcileHasNoTriggeringEvents(t *testing.T) {
+func TestAskingForTriggeringEventsOutsideAReconcileReturnsNil(t *testing.T) {
 	if got := reconcile.Causes(context.Background()); got != nil {
 		t.Errorf("Causes = %v", got)
 	}

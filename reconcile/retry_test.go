@@ -108,7 +108,7 @@ func (r *fixture) enqueueRepeatedly(k key, each, during time.Duration) {
 
 // Guarantee 7: backoffs end early after an outage.
 // A Retry-After delay is never shortened, even if other keys succeed.
-func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
+func TestKeyWaitsForRetryAfterEvenIfOtherReconcilesSucceed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Duration
 		begun := time.Now()
@@ -139,7 +139,8 @@ func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
 }
 
 // Guarantee 7: backoffs end early after an outage.
-// Only one key gets server errors. Successes of other keys may end its backoff early, but not twice in a row.
+// One key always gets server errors while other keys succeed. Those successes may trigger an early retry of the failing key,
+// but a full backoff must follow each early retry.
 func TestPersistentServerErrorDoesNotHotLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs, others := 0, 0
@@ -164,7 +165,7 @@ func TestPersistentServerErrorDoesNotHotLoop(t *testing.T) {
 }
 
 // A 4xx response shows that the API server has recovered. A 503 or a local error does not.
-func TestBackoffEndsEarlyOnlyWhenServerResponds(t *testing.T) {
+func TestBackoffAfter503EndsEarlyWhenAnotherReconcileSucceedsOrGets4xx(t *testing.T) {
 	for _, c := range []struct {
 		err      error
 		released bool

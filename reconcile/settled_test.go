@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func TestRunMarkedAsUpToDateIsForgottenWhenResourceVersionChanges(t *testing.T) {
+func TestRunNoLongerCountsAsReconciledOnceItsResourceVersionChanges(t *testing.T) {
 	var s Settled
 	key := types.NamespacedName{Name: "run"}
 	s.AddWithout(key, "1", "pod", "uid")

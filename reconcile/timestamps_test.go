@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestStartTimeUsesLocalClock(t *testing.T) {
+func TestStartTimeUsesLocalClockUnlessCreationTimestampIsSlightlyAhead(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for ahead, want := range map[time.Duration]time.Duration{
 		-time.Hour:                     -700 * time.Millisecond,

@@ -15,7 +15,7 @@ func failure(code int32, reason metav1.StatusReason, message string) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
-func TestClassifyMapsErrorsToEndReasons(t *testing.T) {
+func TestListAndWatchErrorsAreClassifiedByStatusCodeAndReason(t *testing.T) {
 	for _, c := range []struct {
 		err  error
 		want endReason

@@ -65,8 +65,7 @@ type scenario struct {
 	once   sync.Once
 }
 
-// runScenario runs a test function against a scripted server. Unless cfg.Rand is set, jitter is zero, so backoffs
-// and watch timeouts take their minimum values.
+// runScenario runs a test function against a scripted server. Unless cfg.Rand is set, backoffs and watch timeouts have no jitter.
 func runScenario(t *testing.T, cfg Config, script []response, test func(*scenario)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -253,7 +252,6 @@ func (s *scenario) pass(d time.Duration) {
 	s.forget()
 }
 
-// forget empties the log.
 func (s *scenario) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

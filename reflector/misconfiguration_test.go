@@ -31,7 +31,7 @@ func TestFirstObjectOfWrongKindDoesNotStopReflector(t *testing.T) {
 }
 
 // Guarantee 15: the check for a misconfigured Kind must accept a CRD whose listKind is not its kind plus "List".
-func TestCustomListKindIsResolvedByDiscovery(t *testing.T) {
+func TestConfiguredKindIsCheckedByDiscoveryWhenCRDHasCustomListKind(t *testing.T) {
 	discovery := response{send(`{"resources":[{"name":"pods/status","kind":"Other"},{"name":"pods","kind":"Foo"}]}`)}
 	notFound, unavailable := response{fail(404, status(404, "NotFound", "", ""))}, response{fail(503, status(503, "ServiceUnavailable", "", ""))}
 	for _, c := range []struct {

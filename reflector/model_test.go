@@ -27,7 +27,7 @@ func newRand(seed uint64) rand.Source { return rand.NewPCG(seed, seed) }
 // Guarantee 10: the sink eventually matches the API server.
 // The server injects random faults for 30 minutes and then recovers. The sink must soon match the server, and the
 // request rate must stay bounded throughout.
-func TestSinkConvergesUnderRandomFaults(t *testing.T) {
+func TestSinkEventuallyMatchesServerAfterRandomFaults(t *testing.T) {
 	seeds := uint64(40)
 	if testing.Short() {
 		seeds = 10
@@ -239,8 +239,8 @@ func (m *model) change() {
 	m.changed = make(chan struct{})
 }
 
-// restore simulates restoring etcd from a backup: resourceVersions go backward and all watches drop. A client can detect a restore
-// only while the server's resourceVersion is below the last one it saw, so the backup is old enough to leave time for that.
+// restore simulates restoring etcd from a backup: resourceVersions go backward and all watches drop. It goes back far enough that
+// the reflector can notice the lower resourceVersion before new writes raise it again.
 func (m *model) restore() {
 	if m.version < 400 {
 		return

@@ -165,7 +165,7 @@ func TestReflectorBacksOffIfServerRejectsEveryContentType(t *testing.T) {
 
 // With KEP-5958, the Accept header can ask the server to omit managedFields. Older servers ignore that parameter. If a server
 // rejects it, the reflector retries without it.
-func TestRequestToOmitManagedFieldsIsDroppedIfServerRejectsIt(t *testing.T) {
+func TestReflectorStopsAskingToOmitManagedFieldsIfServerRejectsOption(t *testing.T) {
 	no := response{fail(406, status(406, "NotAcceptable", "drop", ""))}
 	for _, c := range []struct {
 		format  wire.Format
@@ -197,7 +197,7 @@ func TestRequestToOmitManagedFieldsIsDroppedIfServerRejectsIt(t *testing.T) {
 // Guarantee 11: the response body, not the Accept header, determines how it is decoded.
 // A proxy may return an HTML login page with status 200. The error must quote the response, and retries must back
 // off.
-func TestUnknownWatchFormatIsReported(t *testing.T) {
+func TestWatchResponseThatIsNeitherJSONNorProtobufIsReportedAsError(t *testing.T) {
 	rubbish := response{send("\n<html>login</html>\n")}
 	runScenario(t, Config{}, []response{rubbish, {list("10", "")}, rubbish, rubbish, {open}}, func(s *scenario) {
 		s.after(time.Second, `
@@ -223,7 +223,7 @@ func TestUnknownWatchFormatIsReported(t *testing.T) {
 }
 
 // Guarantee 11: the response body, not the Accept header, determines how it is decoded.
-func TestUnknownListFormatIsReported(t *testing.T) {
+func TestListResponseThatIsNeitherJSONNorProtobufIsReportedAsError(t *testing.T) {
 	for name, c := range map[string]struct{ response, want string }{
 		"page": {"<html>", `list pods: the response is neither JSON nor Kubernetes protobuf: it starts with "<html>"`},
 		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`,

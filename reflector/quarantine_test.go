@@ -21,7 +21,7 @@ func malformed(name, resourceVersion string) string {
 // Guarantee 1: no object is skipped silently.
 // An object that the sink rejects is reported and refetched with backoff until the sink accepts it. It neither
 // blocks other events nor causes a relist.
-func TestRejectedObjectIsRefetched(t *testing.T) {
+func TestObjectIsFetchedAgainWhenSinkReturnsErrorForIt(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("bad", "6")), endOfInitial("9"),
 			event("MODIFIED", pod("bad", "10")), event("ADDED", pod("b", "11")), quiet(1, "12")},
@@ -74,7 +74,7 @@ func TestRejectedObjectIsRefetched(t *testing.T) {
 // Guarantee 1: no object is skipped silently.
 // Skipping an unparsable event could lose a deletion permanently. The reflector refetches the object and keeps the
 // watch running.
-func TestUnparsableEventIsRefetched(t *testing.T) {
+func TestObjectIsFetchedAgainWhenItsWatchEventCannotBeParsed(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "6")), endOfInitial("9"),
 			event("DELETED", malformed("a", "10")), event("MODIFIED", malformed("b", "11")), quiet(1, "12")},
@@ -155,7 +155,7 @@ func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
 // Guarantee 2: a truncated or partly unparsable list does not delete cached objects.
 // An unparsable list item must not be treated as deleted. If its name is readable, the cached object is kept and refetched;
 // otherwise the reflector schedules a relist. Refetching stops once a complete list no longer contains the object.
-func TestUnparsableListItemIsKept(t *testing.T) {
+func TestUnparsableListItemDoesNotDeleteCachedObject(t *testing.T) {
 	bad := `{"metadata":{"name":"odd","namespace":"default","resourceVersion":"6","labels":[]}}`
 	same := response{list("9", "", bad)}
 	runScenario(t, Config{}, []response{
@@ -238,7 +238,7 @@ func TestRefetchResponseIsDiscardedAfterNewerWatchEvent(t *testing.T) {
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A newer event invalidates an in-flight refetch even if the sink rejects that event too. The reflector refetches
 // again at the watch's current resourceVersion.
-func TestRefetchResponseIsDiscardedEvenIfNewerWatchEventWasRejected(t *testing.T) {
+func TestStaleRefetchResponseIsDiscardedEvenIfSinkRejectedNewerEvent(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "", pod("bad", "10"))},
@@ -279,7 +279,7 @@ func TestRefetchDoesNotBlockWatch(t *testing.T) {
 
 // If the server cannot list one object at an exact resourceVersion, the reflector relists when the current watch
 // ends.
-func TestUnsupportedRefetchCausesRelist(t *testing.T) {
+func TestReflectorRelistsIfServerCannotListOneObjectAtExactVersion(t *testing.T) {
 	for name, no := range map[string]act{
 		"expired":   fail(410, expiredStatus),
 		"not known": fail(400, status(400, "BadRequest", "field label not supported", "")),
@@ -348,7 +348,7 @@ func TestRefetchResponseWithDifferentObjectIsDiscarded(t *testing.T) {
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // A server that ignores resourceVersionMatch may respond at a different resourceVersion. Using such a response, or
 // an incomplete page, could delete a live object or overwrite a newer version.
-func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
+func TestRefetchResponseAtUnrequestedResourceVersionIsDiscarded(t *testing.T) {
 	for name, no := range map[string]act{
 		"empty list at an older version":  list("8", ""),
 		"empty list at a newer version":   list("15", ""),
@@ -409,7 +409,7 @@ func TestRestartingWatchDoesNotResetRefetchRateLimit(t *testing.T) {
 
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
 // Refetches run only while a watch is open, so they add no load during an outage.
-func TestNoRefetchDuringOutage(t *testing.T) {
+func TestRejectedObjectsAreNotRefetchedWhileAPIServerIsDown(t *testing.T) {
 	runScenario(t, Config{}, []response{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *scenario) {
 		s.pass(0)
 		s.setDown(true)
@@ -455,7 +455,7 @@ func TestNumberOfPendingRefetchesIsBounded(t *testing.T) {
 }
 
 // Guarantee 12: refetches of unparsable or rejected objects are rate-limited, and never overwrite a newer version.
-func TestRefetchesBackOff(t *testing.T) {
+func TestDelayBetweenFailedRefetchesOfAnObjectGrows(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
 	key := types.NamespacedName{Name: "a"}

@@ -7,7 +7,7 @@ import (
 )
 
 // Guarantee 14: after an outage, the first reflector to reach the API server signals the others, which retry without finishing their backoff.
-func TestRecoverySignalEndsBackoffAfterOutage(t *testing.T) {
+func TestBackoffEndsEarlyWhenAnotherReflectorReachesAPIServer(t *testing.T) {
 	pulse := &Pulse{}
 	runScenario(t, Config{Pulse: pulse}, []response{synced("9", quiet(1, "15"), reset), {open}}, func(s *scenario) {
 		s.pass(30 * time.Second)
@@ -29,7 +29,7 @@ func TestRecoverySignalEndsBackoffAfterOutage(t *testing.T) {
 	})
 }
 
-func TestSuccessfulRequestSendsRecoverySignal(t *testing.T) {
+func TestSuccessfulRequestNotifiesOtherReflectorsThatServerIsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pulse := &Pulse{}
 		s := serve(t, []response{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
@@ -49,7 +49,7 @@ func TestSuccessfulRequestSendsRecoverySignal(t *testing.T) {
 
 // Guarantee 14: a reflector retries early when another reflector reaches the API server. That must not cause a hot loop if the
 // others keep succeeding while this one keeps failing.
-func TestEarlyRetriesAfterRecoverySignalAreRateLimited(t *testing.T) {
+func TestFailingReflectorDoesNotHotLoopWhileOtherReflectorsSucceed(t *testing.T) {
 	pulse := &Pulse{}
 	runScenario(t, Config{Pulse: pulse}, []response{{hang}}, func(s *scenario) {
 		s.setDown(true)
@@ -72,7 +72,7 @@ func TestEarlyRetriesAfterRecoverySignalAreRateLimited(t *testing.T) {
 	})
 }
 
-func TestRecoverySignalDoesNotShortenWaitAfter4xxOrRetryAfter(t *testing.T) {
+func TestBackoffAfter4xxOrRetryAfterContinuesWhenOtherReflectorsSucceed(t *testing.T) {
 	for name, first := range map[string]response{
 		"Retry-After": {fail(503, status(503, "ServiceUnavailable", "", `{"retryAfterSeconds":5}`))},
 		"denied":      {fail(403, status(403, "Forbidden", "no", ""))},

@@ -71,7 +71,7 @@ func TestWatchEventsDuringStreamingListAreMergedIntoTheList(t *testing.T) {
 
 // Guarantee 5: a watch that closes normally is resumed immediately.
 // The API server closes watches every few minutes. The reflector must reconnect without a backoff or a relist.
-func TestCleanCloseResumesFromLastVersion(t *testing.T) {
+func TestCleanlyClosedWatchResumesFromLastResourceVersion(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9", quiet(2, "15")),
 		{event("ADDED", pod("a", "16")), pause(time.Minute), event("MODIFIED", pod("a", "17"))},
@@ -115,7 +115,7 @@ func TestPaginatedListReachesSinkAsOneList(t *testing.T) {
 }
 
 // Time spent waiting for a full sink must not count towards the idle timeout or the streaming list's deadline.
-func TestListWaitsForSinkBackpressure(t *testing.T) {
+func TestListWaitsForFullSinkWithoutTimingOut(t *testing.T) {
 	cfg := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
 	runScenario(t, cfg, []response{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), event("ADDED", pod("c", "11")), open},
@@ -232,7 +232,7 @@ func TestVersionOfTheListComesFromItsLastPage(t *testing.T) {
 
 // After the server rejects a streaming list, the reflector uses paginated lists for half an hour before trying
 // again.
-func TestFallbackToPagingIsRemembered(t *testing.T) {
+func TestReflectorUsesPagingFor30MinutesAfterStreamingListIsRejected(t *testing.T) {
 	gone := event("ERROR", expiredStatus)
 	runScenario(t, Config{}, []response{
 		{fail(422, noWatchList)},
@@ -451,7 +451,7 @@ func TestHTTP410RightAfterPaginatedListCausesUnpaginatedRelist(t *testing.T) {
 // Guarantee 3: a list never returns older state than was already observed.
 // If the server cannot serve the last observed resourceVersion, the reflector relists without one to get the
 // latest state.
-func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
+func TestRelistUsesConsistentReadIfLastResourceVersionIsUnavailable(t *testing.T) {
 	older := func(name string, code int, text string) {
 		t.Run(name, func(t *testing.T) {
 			runScenario(t, Config{}, []response{
@@ -502,7 +502,7 @@ func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 // Guarantee 7: a 410 causes a relist, and an outage does not.
 // During an outage the backoff grows to its limit. Afterwards the watch resumes from its last resourceVersion, and
 // a healthy watch resets the backoff.
-func TestOutageBacksOffAndResumesWatch(t *testing.T) {
+func TestReflectorBacksOffDuringOutageThenResumesWatchWithoutRelist(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9", quiet(1, "15"), reset),
 		{event("ADDED", pod("a", "16")), quiet(1, "17"), reset},
@@ -781,8 +781,8 @@ func TestIdleWatchTimesOut(t *testing.T) {
 			2m30s add a@16
 			4m0s WATCH rv=16
 		`)
-		// This server normally sends bookmarks. If it accepts a watch and sends none, its resourceVersions may
-		// have gone backward, so the reflector relists.
+		// The server sent bookmarks earlier, but sends none on the new watch. The server's resourceVersion may have gone
+		// backward, as after an etcd restore, so the reflector relists.
 		s.after(4*time.Minute, `
 			5m30s failed 1, wait 800ms
 			5m30.8s WATCH rv=16
@@ -890,7 +890,7 @@ func TestTruncatedListIsAborted(t *testing.T) {
 // Guarantee 6: the reflector never retries in a hot loop.
 // Watches that close immediately are retried with growing delays. A watch that delivers a new event resets the
 // delay to the minimum.
-func TestShortWatchesBackOff(t *testing.T) {
+func TestWatchesThatCloseImmediatelyAreRetriedWithBackoff(t *testing.T) {
 	runScenario(t, Config{}, []response{
 		synced("9"), {headers}, {headers},
 		{event("ADDED", pod("a", "10"))},
@@ -947,7 +947,7 @@ func TestResyncStartsAfterInitialList(t *testing.T) {
 	})
 }
 
-// The context is cancelled after a streaming list commits, but before the watch takes over its connection.
+// The context is cancelled just after a streaming list completes, before the reflector starts to read watch events from the same response.
 func TestReflectorStopsIfCancelledBetweenListAndWatch(t *testing.T) {
 	runScenario(t, Config{}, []response{{pause(time.Second), endOfInitial("9"), open}}, func(s *scenario) {
 		s.mu.Lock()

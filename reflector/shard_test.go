@@ -103,7 +103,7 @@ func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 // Guarantee 13: before its first list, the reflector checks whether the API server supports shard selectors.
 // For custom resources, the server may apply the shard selector without returning shardInfo. Sending the selector
 // is safe if the sink also filters by shard.
-func TestShardSelectorIsSentWithoutConfirmedSupportIfClientAlsoFilters(t *testing.T) {
+func TestReflectorThatFiltersLocallySendsShardSelectorUnlessServerRejectsIt(t *testing.T) {
 	rejects := response{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {
 		reply response
@@ -159,7 +159,7 @@ func TestCheckForServerSideShardingIsRetriedAfterTransientError(t *testing.T) {
 
 // Guarantee 8: the reflector reconnects if a connection stops delivering data.
 // After the request that checks for sharding support times out, the retry sets "Connection: close" to discard a dead connection.
-func TestCheckForServerSideShardingAbandonsDeadConnection(t *testing.T) {
+func TestShardingSupportCheckIsRetriedWithConnectionCloseAfterTimeout(t *testing.T) {
 	var closes []bool
 	note := func(_ http.ResponseWriter, r *http.Request) { closes = append(closes, r.Close) }
 	runScenario(t, Config{ShardSelector: half}, []response{{note, hang},

@@ -17,7 +17,7 @@ func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 	for _, c := range []struct {
 		in   State
 		end  endReason
-		how  string // preconditions that the arrange function sets up for this case
+		how  string // describes the starting conditions of this test case
 		want string
 	}{
 		{Probing, endComplete, "", "watch-listing"},
@@ -116,9 +116,8 @@ func TestEachRequestOutcomeLeadsToExpectedNextState(t *testing.T) {
 }
 
 // Guarantee 6: the reflector never retries in a hot loop.
-// For every repeating sequence of three request outcomes, the reflector makes at most 12 requests between two
-// backoffs.
-func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
+// The test repeats every combination of three request results in a loop. The reflector must back off after at most 12 requests.
+func TestNoSequenceOfRequestResultsMakesReflectorHotLoop(t *testing.T) {
 	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired,
 		endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}
 	for first := range endings {
@@ -238,8 +237,8 @@ func TestSuccessfulListDoesNotResetBackoff(t *testing.T) {
 	}
 }
 
-// Only the first request after an idle timeout closes its connection, even if a backoff comes between the two.
-func TestRequestAfterIdleTimeoutClosesConnection(t *testing.T) {
+// After a watch times out, its connection may be dead. The first request after the backoff must send "Connection: close"; later ones must not.
+func TestOnlyFirstRequestAfterIdleTimeoutSetsConnectionClose(t *testing.T) {
 	p := loopState{state: Watching, rv: "10"}.nextState(requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
 	if p.state != BackingOff || !p.connMayBeDead {
 		t.Fatalf("after the idle timeout: state %v, connMayBeDead %v", p.state, p.connMayBeDead)

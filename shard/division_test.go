@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/sharding"
 )
 
-func TestHashMatchesAPIMachinery(t *testing.T) {
+func TestNamespaceHashEqualsAPIMachineryShardingHash(t *testing.T) {
 	for _, name := range []string{"", "default", "team-1", "tekton-pipelines"} {
 		if got, want := formatHash(Hash(name)), "0x"+sharding.HashField(name); got != want {
 			t.Errorf("%q: %s, want %s", name, got, want)
@@ -17,7 +17,7 @@ func TestHashMatchesAPIMachinery(t *testing.T) {
 	}
 }
 
-func TestSelectorMatchesServerSyntax(t *testing.T) {
+func TestHashRangeIsFormattedAsAPIServerShardSelector(t *testing.T) {
 	for r, want := range map[Range]string{
 		{}:              "",
 		{To: 1 << 62}:   "shardRange(object.metadata.namespace, '0x0000000000000000', '0x4000000000000000')",
@@ -38,7 +38,7 @@ func TestSelectorMatchesServerSyntax(t *testing.T) {
 }
 
 // Namespace names that differ only in a number have nearby hashes. Equal hash ranges would leave most shards empty, so ranges are sized by load.
-func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
+func TestNamespacesDifferingOnlyInNumericSuffixFallInSameHashRange(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
 		filled[Hash(fmt.Sprintf("bench-%03d", i))>>60] = true
@@ -177,7 +177,7 @@ func TestInvalidShardAssignmentsAreRejected(t *testing.T) {
 	}
 }
 
-// Adding or removing a shard shifts its neighbours' hash ranges. Apart from a removed shard's own load, at most about half the load may move.
+// When a shard is added or removed, the other shards may hand over at most about half of the total load.
 func TestAddingOrRemovingShardMovesAtMostHalfTheLoad(t *testing.T) {
 	forEachRebalance(t, func(w *fixture, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {
@@ -233,7 +233,7 @@ func TestOverloadedShardIsRebalanced(t *testing.T) {
 	}
 }
 
-func TestHashBucketWeightsRoundTrip(t *testing.T) {
+func TestLoadPerHashBucketSurvivesFormattingAndParsing(t *testing.T) {
 	for seed := range uint64(100) {
 		buckets := newFixture(seed).weights.Summarize()
 		if len(buckets) > maxBuckets+hashSegments+maxBuckets {

@@ -57,7 +57,7 @@ func TestShardIgnoresLeaderLeaseThatIsReleasedOrHeldByItself(t *testing.T) {
 }
 
 // An unsharded controller becomes leader after the shard has claimed its namespaces but before it starts reconciling. The shard must not start.
-func TestShardRechecksLeaderLeaseAfterClaimingARange(t *testing.T) {
+func TestShardDoesNotStartIfUnshardedControllerBecomesLeaderDuringStartup(t *testing.T) {
 	s, _, m := twoShardsWithLeaderLease(t)
 	if _, ok, again, err := m.tryClaimRange(t.Context()); ok || !again || err != nil {
 		t.Fatalf("the first step was not to claim: %v %v %v", ok, again, err)
@@ -88,7 +88,8 @@ func (b unreadableLeaderLease) Get(ctx context.Context, name string, o metav1.Ge
 	return b.fakeLeases.Get(ctx, name, o)
 }
 
-// An unsharded leader waits until other replicas release their namespace ranges. It ignores a range that it held itself before a restart.
+// A leader that runs without sharding waits until all shards release their namespaces. It does not wait for its own shard Lease,
+// which is left over from before a restart.
 func TestUnshardedLeaderWaitsUntilShardsReleaseTheirNamespaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeLeases()
@@ -147,7 +148,7 @@ func (k *failingLister) listsDuring(d time.Duration) int64 {
 }
 
 // If the image is upgraded before its Role, the leader may lack permission to list Leases.
-func TestLeaderReportsListErrorsAndBacksOff(t *testing.T) {
+func TestLeaderReportsNotReadyAndBacksOffWhileListingLeasesFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &logBuffer{}
 		server := &failingLister{fakeLeases: newFakeLeases()}

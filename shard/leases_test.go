@@ -15,7 +15,7 @@ import (
 func newFakeLeases() *fakeLeases { return &fakeLeases{leases: map[string]*coordinationv1.Lease{}} }
 
 // A slow List returns stale Leases that may have been renewed since, so its latency must not count towards their expiry.
-func TestSlowListDoesNotExpireLeases(t *testing.T) {
+func TestLatencyOfListRequestDoesNotCountTowardsLeaseExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeLeases()
 		s.setLease(t, leaseName(1), "b", nil)

@@ -20,7 +20,7 @@ func twoShards(t *testing.T) (*fakeLeases, *Leases, *Member) {
 	return s, l, NewMember(l, MemberConfig{Poll: time.Second, Settle: 15 * time.Second})
 }
 
-// tryStart calls tryClaimRange up to steps times, and reports whether the member may start work and on which range.
+// tryStart makes up to the given number of attempts to claim a namespace range. It returns the range and whether the replica may start work.
 func (m *Member) tryStart(t *testing.T, steps int) (r Range, ok bool) {
 	t.Helper()
 	for range steps {
@@ -35,9 +35,9 @@ func (m *Member) tryStart(t *testing.T, steps int) (r Range, ok bool) {
 	return r, ok
 }
 
-// Guarantee 1: a running shard always records its namespace range on its Lease. If a write to release the range fails, the next
-// Lease renewal removes the record instead. A shard that is reassigned the same range must therefore record it again.
-func TestShardRecordsItsRangeOnLeaseAgainAfterFailedRelease(t *testing.T) {
+// Guarantee 1: a running shard's Lease always has an annotation with the shard's namespace range. Here the shard fails to remove
+// the annotation and then restarts on the same range. The next Lease renewal must keep the annotation.
+func TestLeaseKeepsRangeAnnotationWhenShardRestartsAfterFailingToRemoveIt(t *testing.T) {
 	s, l, m := twoShards(t)
 	half, ok := m.tryStart(t, 2)
 	if !ok || half != (Range{To: 1 << 63}) {
@@ -76,7 +76,7 @@ func TestShardDoesNotStartAfterLosingItsLease(t *testing.T) {
 }
 
 // Guarantee 1: a shard stops when its Lease no longer records its namespace range, because another replica could then take those namespaces.
-func TestShardStopsWhenItsLeaseNoLongerRecordsItsRange(t *testing.T) {
+func TestShardStopsWhenItsLeaseLosesTheNamespaceRangeAnnotation(t *testing.T) {
 	for what, happens := range map[string]func(s *fakeLeases){
 		"the Lease is deleted":  func(s *fakeLeases) { delete(s.leases, leaseName(0)) },
 		"another has the Lease": func(s *fakeLeases) { s.setLease(t, leaseName(0), "c", nil) },

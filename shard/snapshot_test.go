@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// An empty shard must report a weight of zero, not an unknown weight, or rebalancing would never give it namespaces.
-func TestEmptyShardReportsZeroWeight(t *testing.T) {
+// A shard without objects must report its load as zero, not as unknown. Otherwise rebalancing would never give the shard namespaces.
+func TestShardWithoutObjectsReportsZeroLoad(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{rangeClaimAnnotation: half.String()}}}

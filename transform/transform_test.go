@@ -61,7 +61,7 @@ func TestTransformIsIdempotent(t *testing.T) {
 }
 
 // Guarantee 2: stripping fields does not change the key, UID, resourceVersion or labels that an Object reports.
-func TestStrippingFieldsKeepsParsedMetadata(t *testing.T) {
+func TestKeyUIDAndLabelsStayReadableAfterMetadataIsStripped(t *testing.T) {
 	o := scan(t, pod)
 	made := apply(t, transform.Cut(wire.Path{"metadata"}), o)
 	label, _ := made.Label("app")

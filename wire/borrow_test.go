@@ -81,8 +81,8 @@ func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	check(t, what, facts(got), facts(want))
 }
 
-// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
-func TestObjectInReadBufferEqualsSeparatelyParsedObject(t *testing.T) {
+// Guarantee 11: a list or watch returns objects that point into its read buffer. They must equal objects parsed from their own bytes.
+func TestZeroCopyObjectFromListOrWatchEqualsDirectlyParsedObject(t *testing.T) {
 	forEachBorrowed(t, func(way string, o *wire.Object) {
 		want := scanStandalone(t, o.Format())
 		sameObject(t, way, o, want)
@@ -103,7 +103,7 @@ func TestObjectInReadBufferEqualsSeparatelyParsedObject(t *testing.T) {
 	})
 }
 
-// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
+// Guarantee 11: stripping fields returns a copy that does not point into the read buffer, so caching the result needs no second copy.
 func TestStrippingFieldsCopiesObjectOutOfReadBuffer(t *testing.T) {
 	for _, paths := range [][]wire.Path{
 		{managedFields, lastApplied},
@@ -129,8 +129,8 @@ func TestStrippingFieldsCopiesObjectOutOfReadBuffer(t *testing.T) {
 	})
 }
 
-// Guarantee 11: an object that still points into the read buffer behaves like any other, and storing it takes only one copy.
-func TestEventIsCopiedOnce(t *testing.T) {
+// Guarantee 11: a watch event's object is copied once if the caller keeps it, and not at all otherwise.
+func TestWatchEventObjectIsCopiedOnceIfKeptAndNeverIfDiscarded(t *testing.T) {
 	frame := `{"type":"MODIFIED","object":` + string(bigPod) + `}`
 	r := new(wire.Scanner).Events(wire.JSON, &repeatReader{of: []byte(frame)})
 	size := len(bigPod)

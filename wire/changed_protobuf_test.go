@@ -133,7 +133,7 @@ func TestSameObjectInJSONAndProtobufCountsAsChanged(t *testing.T) {
 }
 
 // Protobuf field 3 is the status of a Pod but the type of a Secret.
-func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
+func TestChangeToSecretTypeIsDetectedWhenStatusIsIgnored(t *testing.T) {
 	secret := func(kind string) *wire.Object {
 		s := &corev1.Secret{Type: corev1.SecretType(kind)}
 		s.Kind, s.APIVersion = "Secret", "v1"
@@ -144,8 +144,8 @@ func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
 	}
 }
 
-// Changed can ignore the status of a protobuf object only if it knows that the kind stores its status in field 3. This test checks
-// that knowledge against every built-in kind that can be watched.
+// To ignore status changes, wire.Changed must know which kinds store their status in protobuf field 3. This test checks
+// every built-in kind that can be watched.
 func TestProtobufStatusFieldIsRecognizedForBuiltInKinds(t *testing.T) {
 	known := 0
 	for gvk, typ := range scheme.Scheme.AllKnownTypes() {

@@ -11,7 +11,7 @@ import (
 
 // The stripped copy shares metadata with the original. That must not keep the original's bytes from being garbage
 // collected.
-func TestStrippedObjectDoesNotRetainOriginal(t *testing.T) {
+func TestOriginalObjectCanBeGarbageCollectedAfterFieldsAreStripped(t *testing.T) {
 	two := strings.Replace(pod, `"ownerReferences":[`, `"ownerReferences":[{"kind":"Job","name":"j","uid":"u"},`, 1)
 	for _, raw := range []string{pod, two, `{"metadata":{"name":"a","managedFields":[]}}`} {
 		o := scan(t, raw)

@@ -69,7 +69,7 @@ func TestDecodeTypeMismatchIsDecodeError(t *testing.T) {
 	}
 }
 
-func TestListItemDecodesWithKind(t *testing.T) {
+func TestDecodedListItemGetsKindAndAPIVersionFromItsList(t *testing.T) {
 	items, _, err := list(`{"kind":"PodList","apiVersion":"v1","items":[` + pod + `]}`)
 	if err != nil {
 		t.Fatal(err)

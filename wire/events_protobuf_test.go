@@ -64,7 +64,7 @@ func TestProtobufBookmarkMarksInitialEventsEnd(t *testing.T) {
 	expect(t, readAll(protobufEvents(framed(t, "BOOKMARK", envelope(t, tagged(1, 2, twice))))), "BOOKMARK /@9 true", "EOF")
 }
 
-func TestProtobufErrorEventHasStatus(t *testing.T) {
+func TestProtobufWatchErrorEventIsDecodedAsStatus(t *testing.T) {
 	status := apierrors.NewResourceExpired("too old resource version: 1 (5)").Status()
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	e, err := protobufEvents(framed(t, "ERROR", encodeProtobuf(t, &status))).Next()
@@ -73,7 +73,7 @@ func TestProtobufErrorEventHasStatus(t *testing.T) {
 	}
 }
 
-func TestProtobufErrorEventWithoutStatusGetsGeneratedStatus(t *testing.T) {
+func TestProtobufErrorEventWithoutStatusIsReportedAsStatus500(t *testing.T) {
 	other := envelope(t, tagged(2, 2, []byte("Failure"))) // has a Status body but no kind
 	for _, object := range [][]byte{nil, []byte("gone"), encodeProtobuf(t, podOf(t, bigPod)), envelope(t, []byte("\xff")), other} {
 		e, err := protobufEvents(framed(t, "ERROR", object)).Next()
@@ -83,7 +83,7 @@ func TestProtobufErrorEventWithoutStatusGetsGeneratedStatus(t *testing.T) {
 	}
 }
 
-func TestProtobufStreamIsIndependentOfReadSize(t *testing.T) {
+func TestProtobufWatchYieldsSameEventsHoweverInputIsChunked(t *testing.T) {
 	stream := bytes.Join([][]byte{podEvent(t, "ADDED", "a", "1"),
 		framed(t, "MODIFIED", encodeProtobuf(t, podOf(t, bigPod))), framed(t, "ADDED", nil), protobufBookmark(t, "9", nil)}, nil)
 	want := readAll(protobufEvents(stream))

@@ -61,7 +61,7 @@ func TestBookmarkMarksInitialEventsEnd(t *testing.T) {
 		"BOOKMARK /@9 true", "BOOKMARK /@9 true", "BOOKMARK /@9 false", "BOOKMARK /@9 false", "BOOKMARK /@10 false", "EOF")
 }
 
-func TestErrorEventHasStatus(t *testing.T) {
+func TestWatchErrorEventIsDecodedAsStatus(t *testing.T) {
 	e, err := events(`{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","metadata":{},` +
 		`"status":"Failure","message":"too old resource version: 1 (5)","reason":"Expired","code":410}}`).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 {
@@ -78,7 +78,7 @@ func TestErrorEventWithoutStatusIsReportedAsStatus500(t *testing.T) {
 	}
 }
 
-func TestEventsAllowAnyNumberOfNewlines(t *testing.T) {
+func TestAnyNumberOfNewlinesBetweenWatchEventsIsAccepted(t *testing.T) {
 	one := event("ADDED", "a", "1")
 	indented := "\r\n\t{\n \"object\" : {\n\"metadata\" : { \"name\":\"b\",\n\"resourceVersion\":\"2\"}\n}\n,\n\"type\" :\n\"ADDED\" }\n\n"
 	expect(t, readAll(events(strings.TrimSpace(one)+strings.TrimSpace(one)+indented+one)),
@@ -167,7 +167,7 @@ func TestMalformedFrameDoesNotLoseNextEvent(t *testing.T) {
 	}
 }
 
-func TestMalformedFrameIsReportedImmediately(t *testing.T) {
+func TestMalformedWatchEventIsReportedWithoutWaitingForMoreInput(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan error)
 	go func() {

@@ -118,9 +118,9 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, co
 	}
 }
 
-// Guarantee 12: a field extracted during a scan equals the decoded field. If a protobuf message occurs twice, the decoder
-// concatenates its lists, so the selector [type=Ready] must pick the first match in the combined list.
-func TestFieldExtractionConcatenatesListsOfDuplicateProtobufMessages(t *testing.T) {
+// Guarantee 12: field extraction must agree with the standard decoder. If a pod's status is encoded several times, the decoder
+// concatenates the conditions, so the path selector [type=Ready] must pick the first match in the combined list.
+func TestExtractedConditionEqualsDecodedOneWhenProtobufRepeatsPodStatus(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{
 		{{Type: "Ready", Status: "True"}, {Type: "Ready", Status: "False"}},
@@ -198,7 +198,7 @@ func TestFieldThatCannotBeExtractedFromProtobufIsReportedAsUnknown(t *testing.T)
 		envelope(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, tagged(1, 0, []byte{1}))...)), phase, " false")
 }
 
-func TestDeclaringUnsupportedProtobufPathForExtractionPanics(t *testing.T) {
+func TestRequestingExtractionOfUnsupportedProtobufFieldPanics(t *testing.T) {
 	for path, why := range map[string]string{
 		`status.nothing`:             "no protobuf field nothing",
 		`kind`:                       "no protobuf field kind",

@@ -70,7 +70,7 @@ func TestFieldExtractionReturnsValueAtPath(t *testing.T) {
 	}
 }
 
-func TestScannerExtractsAllDeclaredFields(t *testing.T) {
+func TestScannerExtractsEveryRequestedField(t *testing.T) {
 	paths := []string{`status.results[].name`, `status.conditions[type=A].status`, `status.conditions[type=A].reason`,
 		`status.conditions[type=B].status`, `status.conditions[].type`,
 		`status.conditions[#]`, `status.results[#]`, `spec.x`, `status.conditions[type=A].status`}
@@ -176,7 +176,7 @@ func TestEqualExtractedValuesShareMemory(t *testing.T) {
 }
 
 // Guarantee 12: a field extracted during a scan either equals the decoded field or is reported as unknown.
-func TestUndeclaredOrOversizedFieldIsNotExtracted(t *testing.T) {
+func TestScannerReportsUnrequestedOrOversizedFieldAsUnknown(t *testing.T) {
 	name, other := wire.NewFacet(`status.results[].name`), wire.NewFacet(`spec.x`)
 	results := func(n, length int) string {
 		item := fmt.Sprintf(`{"name":%q}`, strings.Repeat("x", length))
@@ -232,8 +232,7 @@ func TestUndeclaredOrOversizedFieldIsNotExtracted(t *testing.T) {
 	}
 }
 
-// Guarantee 12: the fields extracted from one object may total 1 KiB, and a field that does not fit is reported as unknown. The limit
-// is the same whether the last field is an absent list, an empty list or a string.
+// Guarantee 12: the scanner extracts at most 1 KiB of field values per object, and reports fields that do not fit as unknown.
 func TestExtractedFieldsAreLimitedToOneKiBPerObject(t *testing.T) {
 	a := wire.NewFacet(`a`)
 	for size := range 20 {
@@ -256,7 +255,7 @@ func TestExtractedFieldsAreLimitedToOneKiBPerObject(t *testing.T) {
 	}
 }
 
-func TestDeclaringInvalidPathForExtractionPanics(t *testing.T) {
+func TestRequestingExtractionOfInvalidFieldPathPanics(t *testing.T) {
 	for _, path := range []string{``, `.`, `a.`, `.a`, `a..b`, `[]`, `[#]`, `[a=b].c`, `a[`, `a[]b`, `a[x]`, `a[=b].c`, `a["b`, `a[""]`,
 		`a[#].b`, `a[#][#]`, `a[].b[]`, `a[].b[#]`, `a[b=c]`, `a[b=c]d`} {
 		func() {

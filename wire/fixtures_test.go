@@ -1,6 +1,6 @@
 package wire_test
 
-// pod is a pod of a TaskRun as a server sends it in a list: without kind.
+// pod is the JSON of a TaskRun's pod. Like an item of a list response, it has no kind or apiVersion.
 const pod = `{` + podMembers
 
 const podMembers = `"metadata":{"name":"hello-pod","namespace":"ci","uid":"7b0d2c9e-4c1f-4f0e-8f43-7f7a0c2b9a11","resourceVersion":"10472",` +

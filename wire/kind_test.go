@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-func TestExtractedFieldMustBeDeclaredForTheWatchedKind(t *testing.T) {
+func TestTypeCheckRejectsFieldPathDefinedForAnotherKindOrAPIVersion(t *testing.T) {
 	type handwritten corev1.Pod
 	replicas := wire.NewFacetOf[autoscalingv2.HorizontalPodAutoscaler]("spec.maxReplicas")
 	for _, c := range []struct {
@@ -36,7 +36,7 @@ func TestExtractedFieldMustBeDeclaredForTheWatchedKind(t *testing.T) {
 }
 
 // Guarantee 12: extracting a Service field from a protobuf Pod must fail instead of returning the Pod field with the same number.
-func TestScanFailsIfExtractedFieldIsDeclaredForAnotherKind(t *testing.T) {
+func TestExtractingServiceFieldFromProtobufPodReturnsErrWrongKind(t *testing.T) {
 	pod := encodeProtobuf(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
 	for _, only := range []string{"", "Pod"} {
 		scanner := wire.NewScanner(wire.NewFacetOf[corev1.Service]("spec.clusterIP")) // Same protobuf field number as a Pod's restartPolicy.

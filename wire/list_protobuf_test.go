@@ -60,7 +60,7 @@ var aPodList = func() *corev1.PodList {
 	return list
 }()
 
-func TestProtobufListIsIndependentOfReadSize(t *testing.T) {
+func TestProtobufListYieldsSameItemsHoweverInputIsChunked(t *testing.T) {
 	var streamed bytes.Buffer
 	encoder := protobuf.NewSerializerWithOptions(nil, nil, protobuf.SerializerOptions{StreamingCollectionsEncoding: true})
 	if err := encoder.Encode(aPodList, &streamed); err != nil {
@@ -127,7 +127,7 @@ func TestProtobufListContinuesAfterBadItem(t *testing.T) {
 }
 
 // Guarantee 6: each object is delivered as soon as its last byte arrives, without waiting for the rest of the response.
-func TestProtobufListStreamsItems(t *testing.T) {
+func TestProtobufListItemsAreDeliveredBeforeResponseEnds(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
 	done := make(chan error)

@@ -22,7 +22,7 @@ func list(body string) ([]*wire.Object, wire.ListMeta, error) {
 	return items, meta, err
 }
 
-func TestListMetadataIsReadInAnyPosition(t *testing.T) {
+func TestListMetadataIsParsedWhetherItPrecedesOrFollowsItems(t *testing.T) {
 	const meta, items, kind = `"metadata":{"resourceVersion":"77","continue":"next","remainingItemCount":3}`,
 		`"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]`, `"kind":"PodList","apiVersion":"v1"`
 	for _, body := range []string{
@@ -83,7 +83,7 @@ func TestObjectIsSameFromListAndWatch(t *testing.T) {
 }
 
 // Guarantee 6: each object is delivered as soon as its last byte arrives, without waiting for the rest of the response.
-func TestListStreamsItems(t *testing.T) {
+func TestListItemsAreDeliveredBeforeResponseEnds(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
 	done := make(chan error)
@@ -176,7 +176,7 @@ func TestEmptyListIsAccepted(t *testing.T) {
 	}
 }
 
-func TestListIsIndependentOfReadSize(t *testing.T) {
+func TestListYieldsSameItemsHoweverInputIsChunked(t *testing.T) {
 	body := `{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":[` + strings.Repeat(pod+` , `, 40) + pod + `]}`
 	whole, _, err := list(body)
 	if err != nil {

@@ -46,8 +46,8 @@ var hostile = map[string]string{
 		repeated(20000, func(i int) string { return fmt.Sprintf(`{"type":"Ready","status":"%d"}`, i) }) + `]}}`,
 }
 
-// mostRetained is the most heap bytes that a scanned object may keep per byte of input. An object full of empty ownerReferences comes
-// close to this limit. The other test inputs keep fewer than ten.
+// mostRetained limits the heap that a parsed object may use, in bytes per byte of input. The worst case is an object full of
+// empty ownerReferences; the other test inputs need less than 10 bytes per byte.
 const mostRetained = 32
 
 // Guarantee 8: resource use is bounded for any input.

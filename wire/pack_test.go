@@ -138,8 +138,8 @@ func TestIncompressibleObjectStaysUncompressed(t *testing.T) {
 	}
 }
 
-// Decompression rebuilds an object's labels and owners from its bytes. If those fields were stripped from the bytes, they would be
-// lost, so the object must stay uncompressed.
+// Decompression parses an object's labels and owners from its encoded metadata. An object whose metadata was stripped
+// would lose its labels and owners, so it must stay uncompressed.
 func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	for _, path := range []string{"labels", "ownerReferences", "generation", "uid"} {
@@ -155,8 +155,8 @@ func TestObjectWithStrippedMetadataIsNotCompressed(t *testing.T) {
 	}
 }
 
-// The compression dictionary must include one sample of each group of similar objects, even a rare group, before a second sample of any.
-func TestDictionaryPrefersDiverseSamples(t *testing.T) {
+// Only 4 of the 200 training samples have the rare content. The compression dictionary must still include that content.
+func TestDictionaryAlsoCompressesObjectsThatAreRareInTrainingSamples(t *testing.T) {
 	var samples, rare []*wire.Object
 	for i := range 200 {
 		kind := "common"

@@ -69,8 +69,8 @@ func protobufSeeds(tb testing.TB) [][]byte {
 	}
 }
 
-// Guarantee 1: the metadata scanner gives the same result as the standard Kubernetes decoder. Either both fail or both return the same metadata,
-// except for ErrMapEntry and ErrManyOwners.
+// Guarantee 1: the metadata scanner and the standard Kubernetes decoder either both fail or return the same metadata.
+// As an exception, only the scanner rejects malformed map entries (ErrMapEntry) and too many owners (ErrManyOwners).
 func FuzzScanProtobuf(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)

@@ -57,8 +57,8 @@ func (w *writer) text() {
 	w.WriteString(w.pick(`"a"`, `"b"`, `"c"`, `""`, `"é"`, `"\u00e9\n"`, `"\ud83d\ude00"`, `"\udead"`, `"7"`))
 }
 
-// odd usually calls the given function to write a valid value, but occasionally writes null or a value of a random type instead.
-// If that happened often, no generated object would be valid.
+// odd usually calls the given function to write a valid value. Occasionally it writes null or a value of a random type instead,
+// rarely enough that some generated objects stay valid.
 func (w *writer) odd(or func()) {
 	switch w.IntN(40) {
 	case 0:

@@ -109,7 +109,7 @@ func TestScannerInternsRepeatedStrings(t *testing.T) {
 	same("an owner's uid", string(a.owners[0].UID), string(b.owners[0].UID))
 }
 
-func TestInternerIsBoundedAndKeepsRepeatedStrings(t *testing.T) {
+func TestStringInternerLimitsItsSizeWithoutEvictingFrequentStrings(t *testing.T) {
 	var in interner
 	repeats := in.get("repeats")
 	for i := range 50 * maxInternedStrings {

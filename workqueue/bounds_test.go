@@ -50,7 +50,7 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 }
 
 // The timer moves expired keys to the ready queue in batches, which limits how long it holds the queue's lock.
-func TestTimerMovesExpiredKeysToReadyQueueInBatches(t *testing.T) {
+func TestKeysWhoseRequeueDelayExpiredBecomeReadyInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
 		for i := range 3 * maxDueKeysPerLock {
@@ -70,9 +70,9 @@ func TestTimerMovesExpiredKeysToReadyQueueInBatches(t *testing.T) {
 	})
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. The test stops the timer to observe a key
-// whose delay has expired but has not been handled yet.
-func TestExpiredDelayCountsAsReconcileTriggerEvenIfTimerIsLate(t *testing.T) {
+// Guarantee 15: an expired AddAfter delay is reported as a reason for the next reconcile, even if the queue's timer has not fired yet.
+// The test stops the timer to simulate a late timer.
+func TestExpiredAddAfterIsReportedAsReconcileReasonEvenIfTimerIsLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})

@@ -26,7 +26,7 @@ type flood struct {
 	runs map[string]*floodRun
 }
 
-// A floodRun is one simulated run. It records how far the run has progressed, how far its status says it has, and when each changed.
+// A floodRun is one simulated run. It records the run's actual stage, the stage last written to its status, and timestamps.
 type floodRun struct {
 	at, written stage
 	since       [stages]time.Duration // when the run reached each stage

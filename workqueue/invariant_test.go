@@ -70,7 +70,7 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 	}
 }
 
-// This test uses enough keys that the queue evicts the entries of idle keys. TestQueueMatchesModel uses too few keys for that.
+// This test uses enough keys that the queue evicts the entries of idle keys, which the tests in model_test.go do not cover.
 func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
 	const keys, steps, maxHeld = 4 * maxCachedIdle, 60_000, 300
 	synctest.Test(t, func(t *testing.T) {

@@ -100,9 +100,9 @@ func TestTokenBucketDelaysOnlyRetries(t *testing.T) {
 	})
 }
 
-// Retries during an outage must not reserve tokens far into the future. Otherwise the first ordinary failure
-// afterwards would wait 400 s here.
-func TestRetriesDuringOutageDoNotRateLimitLaterRetries(t *testing.T) {
+// Retries during an outage must not reserve the rate limiter's tokens far into the future. Otherwise a key that first fails
+// after the outage would wait 400 s for its retry.
+func TestManyRetriesDuringOutageDelayALaterRetryByAtMost30Seconds(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *fixture) {
 		for range 20 {
 			for i := range 500 {

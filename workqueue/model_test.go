@@ -130,7 +130,7 @@ func (k *modelKey) next() (at time.Duration, asked bool) {
 	return 0, k.urgent || k.plain
 }
 
-// pass simulates time advancing from before to now. If the key's delay expires in that interval, the next Get must report it as a trigger.
+// pass advances the model's clock for one key. If the key's requeue delay expires, the next Get must report the delay as a reconcile reason.
 func (k *modelKey) pass(before, now time.Duration) {
 	if d := k.pending(); d != nil && before < d.due && d.due <= now {
 		k.events = append(k.events, d.event)
@@ -195,7 +195,7 @@ func (m *model) enqueueNow(name, event string, low, ahead bool) *modelKey {
 	return k
 }
 
-// ask updates the modelled key's priority as one enqueue would, and returns the key so that the caller can record the enqueue.
+// ask updates a key's priority in the reference model for one enqueue, and returns the key's state.
 func (m *model) ask(name string, low, ahead bool) *modelKey {
 	k := m.keys[name]
 	moves := k.ready && (k.allLow && !low || !k.ahead && ahead)
@@ -235,7 +235,7 @@ func (m *model) leave(name string) {
 	keys[k.ahead] = slices.Delete(keys[k.ahead], i, i+1)
 }
 
-// settle marks due keys as ready, earliest first.
+// settle marks each key whose scheduled time has come as ready, earliest first.
 func (m *model) settle() {
 	for {
 		first, at := "", time.Duration(0)
@@ -591,7 +591,7 @@ var weights = []int{0, 0, 0, 1, 1, 2, 3, 3, 4, 4, 4, 5, 6, 7, 7, 7, 7, 7, 8, 8, 
 
 // This test compares the queue with a reference model on random call sequences. It covers guarantees 1 to 12 and
 // 15 to 17 of doc.go.
-func TestQueueMatchesModel(t *testing.T) {
+func TestQueueMatchesReferenceImplementationOnRandomCalls(t *testing.T) {
 	const runs, steps = 150, 300
 	for seed := range uint64(runs) {
 		synctest.Test(t, func(t *testing.T) {

@@ -35,7 +35,7 @@ func (r *fixture) due(key string) time.Duration {
 }
 
 // Guarantee 16: after an outage, Queue.Release retries keys early, but only those that failed with a server error.
-func TestEarlyRetryAppliesOnlyToKeysThatFailedWithServerErrors(t *testing.T) {
+func TestOnlyBackoffsCausedByServerErrorsAreShortenedAfterOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 5 {
 			k := fmt.Sprint("ns/", i)
@@ -69,7 +69,7 @@ func TestEarlyRetryAppliesOnlyToKeysThatFailedWithServerErrors(t *testing.T) {
 }
 
 // Guarantee 16: Queue.Release retries keys early after an outage. The retries keep a minimum interval, even across separate calls.
-func TestEarlyRetriesAfterOutageShareOneRateLimit(t *testing.T) {
+func TestRetriesAreSpacedOutWhenManyBackoffsAreShortenedAfterOutage(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for i := range 100 {
 			k := fmt.Sprint("ns/", i)
@@ -94,7 +94,7 @@ func TestEarlyRetriesAfterOutageShareOneRateLimit(t *testing.T) {
 }
 
 // Guarantee 16: Queue.Release retries keys early after an outage, but never before the server's Retry-After has passed.
-func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
+func TestBackoffIsNeverShortenedBelowRetryAfter(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		for range 4 {
@@ -123,7 +123,7 @@ func TestEarlyRetryRespectsRetryAfter(t *testing.T) {
 
 // Guarantee 16: after an outage, Queue.Release retries keys early, but only those that failed with a server error. If the early retry fails too,
 // the key waits out its full backoff, so a flapping server causes no hot loop.
-func TestFailedEarlyRetryWaitsForFullBackoff(t *testing.T) {
+func TestKeyGetsFullBackoffIfItFailsAgainAfterShortenedBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var runs []time.Duration
 		start := time.Now()
@@ -144,8 +144,8 @@ func TestFailedEarlyRetryWaitsForFullBackoff(t *testing.T) {
 	})
 }
 
-// Guarantee 16: Queue.Release schedules early retries at intervals. It must skip a key whose backoff would end before its early retry.
-func TestSchedulingEarlyRetryNeverExtendsBackoff(t *testing.T) {
+// Guarantee 16: after an outage, Queue.Release reschedules retries a fixed interval apart. No retry may end up later than it was.
+func TestReschedulingRetriesAfterOutageNeverPostponesARetry(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
@@ -173,7 +173,7 @@ func TestSchedulingEarlyRetryNeverExtendsBackoff(t *testing.T) {
 }
 
 // Queue.Release does not shorten a key's backoff twice in a row. It may do so again after a successful reconcile or an AddUrgent.
-func TestKeyIsEligibleForEarlyRetryAgainAfterSuccessOrUrgentAdd(t *testing.T) {
+func TestBackoffCanBeShortenedAgainAfterSuccessfulReconcileOrAddUrgent(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.failWithServerError("ns/a", 0)
@@ -198,7 +198,7 @@ func TestKeyIsEligibleForEarlyRetryAgainAfterSuccessOrUrgentAdd(t *testing.T) {
 }
 
 // Once a key's backoff ends for any reason, Queue.Release must no longer select the key for an early retry.
-func TestKeyNoLongerInBackoffGetsNoEarlyRetry(t *testing.T) {
+func TestReschedulingRetriesAfterOutageSkipsKeysNoLongerInBackoff(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {

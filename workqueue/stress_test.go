@@ -79,7 +79,7 @@ func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 		})
 	}
 	adding.Wait()
-	for k := range keys { // a backoff may be pending, and a drain would drop it
+	for k := range keys { // end any backoffs first, because Drain drops keys that are in backoff
 		q.AddUrgent(k, because("last"))
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

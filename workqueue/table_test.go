@@ -49,7 +49,7 @@ func TestHashTableBehavesLikeMapAndShrinks(t *testing.T) {
 	}
 }
 
-func TestTableHandlesCollisions(t *testing.T) {
+func TestHashTableFindsRemainingKeysAfterCollidingKeysAreRemoved(t *testing.T) {
 	table := newEntryTable[int]()
 	var entries []*keyEntry[int]
 	for key := range 200 {

@@ -145,7 +145,7 @@ func TestAddsAreDeduplicated(t *testing.T) {
 
 // Guarantee 1: one worker holds a key at a time.
 // Guarantee 2: no add is lost.
-func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
+func TestKeyAddedWhileBeingProcessedIsRequeuedOnceAfterDone(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		running := r.get("ns/a")
@@ -184,7 +184,7 @@ func TestAddCancelsPendingAddAfter(t *testing.T) {
 }
 
 // Guarantee 4: a key that is enqueued several times runs at the earliest requested time.
-func TestEarliestDelayWins(t *testing.T) {
+func TestKeyWithSeveralAddAfterCallsBecomesReadyAtEarliestTime(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
@@ -197,7 +197,7 @@ func TestEarliestDelayWins(t *testing.T) {
 }
 
 // Unlike in client-go, a reconcile can replace an earlier requeue delay with a later one.
-func TestReconcileReplacesPreviousDelay(t *testing.T) {
+func TestAddAfterDuringReconcileReplacesDelayRequestedBeforeReconcile(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		time.Sleep(30 * time.Second)
@@ -225,7 +225,7 @@ func TestAddAfterWithZeroDelayBehavesLikeAdd(t *testing.T) {
 }
 
 // A delay starts when AddAfter is called, not at Done.
-func TestDelayExpiringWhileProcessingMakesKeyReadyAtDone(t *testing.T) {
+func TestKeyIsReadyRightAfterDoneIfAddAfterExpiredDuringProcessing(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -305,7 +305,7 @@ func TestAddUrgentEndsABackoff(t *testing.T) {
 // Guarantee 5: a plain Add does not end a key's retry backoff early; only the AddUrgent and Release methods do.
 // Each failing reconcile updates its object, which enqueues the key again. In client-go that bypasses the backoff
 // and causes a hot loop.
-func TestFailingKeyDoesNotSpinOnItsOwnEvents(t *testing.T) {
+func TestFailingKeyStaysInBackoffWhenItsOwnWritesEnqueueIt(t *testing.T) {
 	for _, when := range []string{"before", "after", "both"} {
 		t.Run(when, func(t *testing.T) {
 			withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
@@ -405,9 +405,9 @@ func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 	})
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here each reconcile requeues for a
-// 59-minute timeout, while pod events arrive every minute.
-func TestDelayIsReportedAsReconcileTriggerOnlyIfItExpires(t *testing.T) {
+// Guarantee 15: Get reports why a key is reconciled. Here every reconcile calls AddAfter with 59 minutes. If a watch event
+// enqueues the key sooner, Get must report only the event.
+func TestGetReportsAddAfterAsReconcileReasonOnlyIfItsDelayElapsed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		reconcile := func(want string) {
 			t.Helper()
@@ -430,9 +430,9 @@ func TestDelayIsReportedAsReconcileTriggerOnlyIfItExpires(t *testing.T) {
 	})
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here an event arrives during the reconcile
-// that requests the delay.
-func TestDelaySupersededByEventIsNotReportedAsReconcileTrigger(t *testing.T) {
+// Guarantee 15: Add and AddAfter are both called during one reconcile, in either order. The key is ready again at once,
+// so Get must report only the Add as the reason for the next reconcile.
+func TestGetReportsOnlyAddAsReconcileReasonWhenAddCancelsAddAfter(t *testing.T) {
 	for _, first := range []string{"event", "delay"} {
 		withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 			r.Add("ns/a", because("create"))
@@ -452,9 +452,9 @@ func TestDelaySupersededByEventIsNotReportedAsReconcileTrigger(t *testing.T) {
 	}
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired. Here the delay expires while a worker
-// holds the key, before the next event arrives.
-func TestExpiredDelayAndLaterEventAreBothReportedAsReconcileTriggers(t *testing.T) {
+// Guarantee 15: during one reconcile, an AddAfter delay expires and then a watch event arrives. Get must report both as
+// reasons for the next reconcile.
+func TestGetReportsBothExpiredAddAfterAndLaterAddAsReconcileReasons(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -469,8 +469,8 @@ func TestExpiredDelayAndLaterEventAreBothReportedAsReconcileTriggers(t *testing.
 	})
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired.
-func TestRetryIsReportedAsReconcileTriggerUnlessUrgentAddEndsBackoff(t *testing.T) {
+// Guarantee 15: Get reports "retry" as a reason for a reconcile only if the backoff elapsed, not if AddUrgent ended the backoff early.
+func TestGetReportsRetryAsReconcileReasonOnlyIfBackoffElapsed(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -490,8 +490,8 @@ func TestRetryIsReportedAsReconcileTriggerUnlessUrgentAddEndsBackoff(t *testing.
 	})
 }
 
-// Guarantee 15: the queue lists a requeue delay among a reconcile's triggers only if that delay expired.
-func TestOnlyDelayThatMadeKeyReadyIsReportedAsReconcileTrigger(t *testing.T) {
+// Guarantee 15: if several requeue delays are requested for a key, Get reports only the delay that made the key ready.
+func TestGetReportsOnlyEarliestOfSeveralAddAfterCallsAsReconcileReason(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Hour, because("timeout"))
 		r.AddAfter("ns/a", time.Minute, because("poll"))
@@ -540,7 +540,7 @@ func TestResetClearsFailuresAndDelays(t *testing.T) {
 }
 
 // The object is recreated while the old object is still being reconciled.
-func TestKeyResetDuringFailingReconcileGetsNoBackoff(t *testing.T) {
+func TestFailedReconcileSkipsBackoffIfObjectWasRecreatedMeanwhile(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -657,7 +657,7 @@ func TestRetryKeepsPriority(t *testing.T) {
 
 // Guarantee 9: namespaces are served round-robin.
 // A backlog of 10,000 keys in one namespace must not delay other namespaces (invariant I14).
-func TestNamespacesTakeTurns(t *testing.T) {
+func TestNamespacesAreServedRoundRobin(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
 	withQueue(t, cfg, func(r *fixture) {
 		for i := range 10_000 {
@@ -827,7 +827,7 @@ func TestShutDownDropsRetryOfKeyBeingProcessed(t *testing.T) {
 }
 
 // Guarantee 10: shutdown keeps ready keys and drops delayed keys.
-// client-go's ShutDownWithDrain returns with the dirty key queued.
+// In contrast, client-go's ShutDownWithDrain does not wait for a key that was added again while being processed.
 func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		var done []string
@@ -981,7 +981,7 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 }
 
 // Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
-// The test uses far more keys than the queue keeps spare entries for, so most of the memory must be freed.
+// The queue keeps a few unused entries for reuse. The test adds far more keys than that, so most of the memory must be freed.
 func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
@@ -1081,7 +1081,7 @@ func TestExplainReportsKeyStateAndTimes(t *testing.T) {
 }
 
 // HoldBack delays a key like a backoff, but does not increase its failure count.
-func TestThrottledKeyBecomesReadyEarlyOnlyOnAddUrgent(t *testing.T) {
+func TestAddUrgentEndsThrottlingDelayButAddDoesNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := workqueue.New(workqueue.Config[string]{})
 		for _, c := range []struct {

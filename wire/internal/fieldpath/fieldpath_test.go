@@ -16,7 +16,7 @@ func TestIgnoreListMatchesDefaultAndCallerSuppliedPaths(t *testing.T) {
 	}
 }
 
-func TestIgnoreListReportsTooManyPaths(t *testing.T) {
+func TestIgnoreListRejectsMoreThanMaxPathsEntries(t *testing.T) {
 	if _, ok := make(Ignored, MaxPaths-len(alwaysIgnored)).All(); !ok {
 		t.Error("MaxPaths paths do not fit")
 	}

@@ -8,7 +8,7 @@ import (
 	"testing/iotest"
 )
 
-func TestBufferReadsOnDemand(t *testing.T) {
+func TestBufferStopsReadingOnceRequestedBytesAreAvailable(t *testing.T) {
 	b := FromReader(iotest.OneByteReader(strings.NewReader("abcde")))
 	if !b.Ensure(3) || string(b.Data) != "abc" {
 		t.Fatalf("after Ensure(3): %q, %v", b.Data, b.Err)
