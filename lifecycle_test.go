@@ -75,7 +75,7 @@ func (p *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) 
 	}
 }
 
-// installation is the controller with its webhook enabled, on a model API server that has the install manifests.
+// An installation runs the controller and its webhook against a simulated API server to which the install manifests were applied.
 type installation struct {
 	t          *testing.T
 	server     *apiserver.Server
@@ -262,7 +262,7 @@ func (i *installation) validate(bundle []byte, object string) (*admissionv1.Admi
 	return review.Response, nil
 }
 
-func TestCABundlesVerifyWebhookCertificateOnceReplicaIsReady(t *testing.T) {
+func TestWebhookCertificateIsTrustedByEveryCABundleWhenReplicaIsReady(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
 		if got := i.ready(); got != "200 OK ok" {
@@ -280,7 +280,7 @@ func TestCABundlesVerifyWebhookCertificateOnceReplicaIsReady(t *testing.T) {
 	})
 }
 
-// Watch events trigger the repair, so it takes seconds instead of waiting for a periodic check.
+// The controller watches the webhook configurations, so it must repair them within seconds.
 func TestOverwrittenWebhookConfigIsRepaired(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installation) {
 		time.Sleep(5 * time.Second)
@@ -338,7 +338,7 @@ func TestCertificateIsReplacedBeforeItExpires(t *testing.T) {
 	})
 }
 
-// wants checks that the response for path starts with begin and contains all the words.
+// wants sends a GET request to the path, and checks that the response has the given prefix and contains all the given words.
 func (i *installation) wants(path, begin string, words ...string) {
 	i.t.Helper()
 	got := i.probe(path)
@@ -382,7 +382,7 @@ func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 
 // Informers and the webhook are set up after the last startup request. If the readiness probe passed during that time,
 // the replica would receive webhook requests too early.
-func TestReplicaIsNotReadyDuringSetup(t *testing.T) {
+func TestReadinessProbeFailsWhileInformersAreStarting(t *testing.T) {
 	asked, wired := "", ""
 	setup := func(i *installation) {
 		i.random = func(resource string) rand.Source {
@@ -402,7 +402,7 @@ func TestReplicaIsNotReadyDuringSetup(t *testing.T) {
 }
 
 // An alert depends on the leader election metric, so it must be exported even before startup completes.
-func TestReplicaWaitingAtStartupReportsNotLeading(t *testing.T) {
+func TestLeaderMetricIsZeroWhileStartupWaitsForAPIServer(t *testing.T) {
 	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
 		i.server.Down()
@@ -431,8 +431,8 @@ func (u leaseListForbidden) Request(r apiserver.Request) apiserver.Verdict {
 	return apiserver.Verdict{Reject: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
 }
 
-// A leader that cannot list Leases never reconciles. Its leader election metric must make the alert fire, and /readyz must explain the problem.
-func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
+// A leader that cannot list Leases never reconciles. To alert operators, its metrics must report that it is not leading, and /readyz must say why.
+func TestLeaderIsNotReadyWhenForbiddenToListLeases(t *testing.T) {
 	var over atomic.Bool
 	setup := func(i *installation) { i.flags = []string{"--leader-elect=true"} }
 	installWith(t, apiserver.Config{Interference: leaseListForbidden{over: &over}}, setup, func(i *installation) {
@@ -448,7 +448,8 @@ func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	})
 }
 
-// When a rollout switches from sharding to leader election, the old replicas stop only after the new leader is ready, so it must not wait for them.
+// During a rollout from sharding to leader election, the old replicas stop only after the new leader is ready. If the leader's readiness depended
+// on the old replicas stopping, the rollout would deadlock.
 func TestLeaderIsReadyWhileWaitingForShardedReplicasToStop(t *testing.T) {
 	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
@@ -507,7 +508,7 @@ func TestConversionWebhookErrorOnInitialListDoesNotBlockReadiness(t *testing.T) 
 	})
 }
 
-func TestStartupCreatesMissingSettingsAndPublishesTheVersion(t *testing.T) {
+func TestStartupCreatesMissingConfigMapsAndWritesVersionToPipelinesInfo(t *testing.T) {
 	existing := func(i *installation) {
 		if _, err := i.actor.Create("configmaps", map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"enable-api-fields": "stable"},

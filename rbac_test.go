@@ -96,8 +96,8 @@ func checkGrantsAreUsed(t *testing.T, grants []simulation.Grant, used map[simula
 	}
 }
 
-// useOf counts the permissions that a request uses. A permission for a specific resource name takes precedence, so that
-// a broader one must be justified by another request.
+// useOf marks the RBAC permissions that allow a request as used. If a permission with resourceNames allows the request, only that permission is
+// marked, so that an unnecessary broader permission is still reported as unused.
 func useOf(t *testing.T, r apiserver.Request, used map[simulation.Grant]int) {
 	t.Helper()
 	suit := slices.DeleteFunc(granted(t), func(g simulation.Grant) bool { return !g.Allows(r) })

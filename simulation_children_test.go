@@ -21,7 +21,8 @@ import (
 
 // client-go draws from the global random source, so plans that run in parallel need separate processes.
 
-// childEnv passes a worker process the name of a file with one plan per line. The worker writes its results next to it.
+// childEnv names the environment variable that gives a worker process its input file, which has one simulation plan per line. The worker writes
+// its results to the same directory.
 const childEnv = "SIMULATION_CHILD"
 
 // A summary holds the results of one plan, or the totals of several.
@@ -245,8 +246,8 @@ func parallelReproducer(ctx context.Context, t *testing.T, invariant string) sim
 	}
 }
 
-// TestMutationWorkerProcess is the entry point for package mutation, which builds this binary with injected bugs. It
-// runs the plans in the file PLANTED_TASK until one violates the requested invariant.
+// TestMutationWorkerProcess is the subprocess entry point for mutation tests, which build this test binary with injected controller bugs. It runs
+// the simulations listed in the file $PLANTED_TASK until one violates the requested invariant.
 func TestMutationWorkerProcess(t *testing.T) {
 	file := os.Getenv("PLANTED_TASK")
 	if file == "" {

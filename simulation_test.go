@@ -52,13 +52,13 @@ const (
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// Defaults for the number of random seeds, of seeds checked for determinism, of runs per checked seed, and of single-fault plans per workload and
-// fault kind.
+// Default test sizes: seeds with random faults (fewSeeds), seeds checked for determinism (fewReplayed), repetitions of each checked seed
+// (fewReplays), and single-fault simulations per workload and fault kind (fewPlans).
 var fewSeeds, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
 
 func TestMain(m *testing.M) {
-	// Keep only the logging handler. The others store the real time at initialization, so their first call in a
-	// synctest bubble would sleep for decades of virtual time.
+	// Keep only apimachinery's logging error handler. Its rate-limiting handler remembers the real start time, and would sleep for decades
+	// under synctest's fake clock.
 	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
@@ -67,10 +67,10 @@ func TestMain(m *testing.M) {
 func runController(ctx context.Context, on simulation.Machine, more ...string) error {
 	args := append([]string{
 		"--pod-name=" + on.PodName, "--entrypoint-image=registry.example.com/millrace", "--workers=8", "--resolvers=git",
-		// Renewing the Lease every two seconds would dominate the simulation. The deadline is not a multiple of the
-		// retry period, because timers that fire at the same instant run in random order.
+		// Use a long Lease, because renewals every two seconds would make up most of the simulated requests. The renew deadline is not a
+		// multiple of the retry period, because timers that fire at the same instant run in random order.
 		"--leader-elect-lease-duration=45s", "--leader-elect-renew-deadline=30s", "--leader-elect-retry-period=7s",
-		"--resync-period=4m37s",   // two resyncs fall in the final idle period
+		"--resync-period=4m37s",   // short enough for two resyncs during the ten-minute check that an idle controller writes nothing
 		"--debug-bind-address=",   // a simulated machine has only one listener
 		"--webhook-bind-address=", // disable the webhook, whose random TLS keys would make simulations nondeterministic
 	}, more...)
@@ -152,8 +152,8 @@ func silenceKlog(t *testing.T) {
 	klog.SetOutput(io.Discard)
 }
 
-// simulateAndCompare runs a plan. For a single-fault plan, it also compares each run's outcome with a fault-free simulation of the same workload. The
-// clean map caches those simulations.
+// simulateAndCompare runs a plan. For a single-fault plan, it also compares each run's outcome with a fault-free simulation of the same workload.
+// The map argument caches the fault-free results.
 func simulateAndCompare(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result) *simulation.Result {
 	t.Helper()
 	r := simulate(t, p)
@@ -181,7 +181,8 @@ func fromEnvironment(name string, otherwise int) int {
 	return otherwise
 }
 
-// onlyIf skips the test if an environment variable that selects simulations, such as SEED or PLANS, is set and is not among the arguments.
+// onlyIf skips the test when the user selected other simulations with an environment variable such as SEED or PLANS. The arguments are the
+// environment variables that apply to this test.
 func onlyIf(t *testing.T, asked ...string) {
 	t.Helper()
 	others := slices.DeleteFunc([]string{seedEnv, planEnv, seedsEnv, replaysEnv, plansEnv, childEnv}, func(name string) bool {
@@ -303,35 +304,35 @@ func TestOnePlan(t *testing.T) {
 func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	for _, text := range []string{
-		// After a failover, the new leader must not recreate a child whose deletion it saw as a standby.
+		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
 		// A run that times out just after its pod loses its owner reference must not be retried while that pod runs.
 		`seed=462 workload="storm" chaos=1`,
-		// A pod that a webhook denies must be retried with backoff during the grace period.
+		// When a webhook denies a pod, the controller must back off between its attempts to create the pod.
 		`seed=211 workload="storm" chaos=1`,
-		// The controller must not delete a TaskRun's pod because a stale cache shows the TaskRun as it was before it waited for quota.
+		// A TaskRun waits for quota and then gets a pod. The controller must keep the pod even if a stale cache shows an older TaskRun status.
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
-		// A completed child must not be cancelled because the cache still shows it running.
+		// A stale cache shows a completed child run as running. The controller must not cancel the child run.
 		`seed=20787 workload="pipeline: restart in the middle" stale=taskruns:20:21`,
 		// A PipelineRun must continue without a resync if a child completes before childReferences lists it.
 		`seed=20787 workload="pipeline: retries" only="user run: blue/p" stale=pipelineruns:1:3`,
-		// Invariant I16 must allow a task not to start if another one failed before the new process saw the PipelineRun.
+		// A task fails during a controller restart, so another task never starts. The outcome check (invariant I16) must accept that.
 		`seed=20787 workload="pipeline: finally after a failure" stale=pipelineruns:1:3`,
-		// A stale view of a cancelled and completed PipelineRun must not start a task.
+		// A stale cache shows a cancelled PipelineRun as running. The controller must not start another task.
 		`seed=20787 workload="pipeline: cancel" stale=pipelineruns:8:20`,
-		// A PVC must not be recreated because a stale cache shows its pod as not started.
+		// A PVC is deleted while in use, and a stale cache shows its pod as not started. The controller must not recreate the PVC.
 		`seed=20787 workload="a claim that is lost" unseen=millrace-0.1:pods/blue/a-pod#2:taskruns/blue/a#3`,
 		// A pod that reaches the cache only after its run has completed must be stopped.
 		`seed=20787 workload="a sidecar that never comes up" stale=pods:2:7`,
-		// With keep-pod-on-cancel, a pod must not be deleted because a stale cache shows it as not started.
+		// With keep-pod-on-cancel, the controller must keep a started pod even if a stale cache shows the pod as not started.
 		`seed=20787 workload="cancel of a run whose pod is kept" stale=pods:2:5`,
-		// A terminated step must not lose its results because a stale cache shows it running.
+		// A terminated step must keep its results even if a stale cache shows the step as running.
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// If a run's pod loses its owner reference, the run must not start a retry while that pod is still running.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
-		// A pod must not be recreated if the watch shows its start and deletion during the reconcile.
+		// Watch events for a pod's start and deletion arrive during a reconcile. The controller must not recreate the pod.
 		`seed=6352222 workload="storm" chaos=1`,
 		// A PipelineRun must not wait for the quota that its own PVC uses.
 		`seed=1 workload="quota: room for one PVC" crash=3:unanswered`,

@@ -109,8 +109,8 @@ func TestTaskRunTraceHasSpansFromWatchEventToAPIWrite(t *testing.T) {
 	}
 }
 
-// The span of each child run, including a nested PipelineRun, must be a child of its parent's span.
-func TestPipelineRunTraceIncludesChildren(t *testing.T) {
+// The span of each child run, including a nested PipelineRun, must be nested under the span of the owning PipelineRun.
+func TestPipelineRunTraceIncludesSpansOfChildRuns(t *testing.T) {
 	onlyIf(t)
 	collector, r := traced(t, "pipeline: a pipeline within")
 	all := spansOf(collector)

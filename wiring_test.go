@@ -44,7 +44,7 @@ func newTestApp(t *testing.T, server http.RoundTripper) *app {
 }
 
 // Every informer must apply backpressure to its initial list. Otherwise a fast network would put the whole list in memory, uncompressed.
-func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
+func TestInformerPausesInitialListWhenItsFIFOIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newTestApp(t, bulkServer(2000))
 		ctx, stop := context.WithCancel(t.Context())
@@ -68,7 +68,7 @@ func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
 	})
 }
 
-// bulkServer is a fake API server that answers every watch with this many objects at once.
+// bulkServer is a fake API server that answers every watch with a burst of objects. Its integer value is the number of objects.
 type bulkServer int
 
 func (n bulkServer) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -186,7 +186,7 @@ func TestRunWithFinishedPodIsDequeuedBeforeNewRuns(t *testing.T) {
 	}
 }
 
-// A completed PipelineRun must be enqueued once the caches show both its completion and a running child, whichever arrives first.
+// The PipelineRun's completion and the child's creation arrive on watches in either order. Both orders must enqueue the PipelineRun.
 func TestCompletedPipelineRunIsEnqueuedIfAChildIsStillRunning(t *testing.T) {
 	for _, kind := range []struct {
 		name     string
@@ -244,7 +244,7 @@ func (c *countingServer) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("unexpected API request")
 }
 
-// runHarness starts the workers, calls fill to supply the initial lists, and calls test once they are processed.
+// runHarness starts the workers. The first callback supplies the informers' initial objects, and the second runs after they are processed.
 func runHarness(t *testing.T, fill, test func(w *harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -309,7 +309,7 @@ func (w *harness) wantDecodes(taskRuns, pipelineRuns int64) {
 	}
 }
 
-// taskRun returns completed TaskRun number i. If owned is set, PipelineRun number i owns it.
+// taskRun returns the i-th completed TaskRun, optionally owned by the i-th PipelineRun.
 func (w *harness) taskRun(i, version int, owned bool) *wire.Object {
 	w.t.Helper()
 	owners := ""
@@ -346,7 +346,7 @@ func (w *harness) pipelineRun(i int) *wire.Object {
 
 // The first reconcile of a completed run decodes it. A resync then enqueues every run, but decodes none and sends no
 // API request. Only an updated run is decoded again.
-func TestResyncOfCompletedTaskRunsDoesNoWork(t *testing.T) {
+func TestResyncOfCompletedTaskRunsDecodesNothingAndSendsNoAPIRequests(t *testing.T) {
 	const runs = 10_000
 	runHarness(t, func(w *harness) {
 		for i := range runs {
@@ -367,8 +367,8 @@ func TestResyncOfCompletedTaskRunsDoesNoWork(t *testing.T) {
 	})
 }
 
-// A resync enqueues every completed PipelineRun, but decodes none and sends no API request. A resync of their TaskRuns does not enqueue them.
-func TestResyncOfCompletedPipelineRunsDoesNoWork(t *testing.T) {
+// The test also checks that a resync of the child TaskRuns does not enqueue the PipelineRuns.
+func TestResyncOfCompletedPipelineRunsDecodesNothingAndSendsNoAPIRequests(t *testing.T) {
 	const runs = 10_000
 	runHarness(t, func(w *harness) {
 		for i := range runs {
@@ -391,7 +391,7 @@ func TestResyncOfCompletedPipelineRunsDoesNoWork(t *testing.T) {
 	})
 }
 
-func TestLateChildPredicatesMatchOnlyRunningChildOfCompletedParent(t *testing.T) {
+func TestEventPredicatesDetectRunningTaskRunOfCompletedPipelineRun(t *testing.T) {
 	facets := pipelinerun.TaskRunFacets()
 	scan := func(name, parent, succeeded string) *wire.Object { return runOf(t, facets, name, succeeded, parent) }
 	pipelineRuns, taskRuns := indexer.New(crds.ResourcePipelineRuns), indexer.New(crds.ResourceTaskRuns)
@@ -438,7 +438,7 @@ func TestLateChildPredicatesMatchOnlyRunningChildOfCompletedParent(t *testing.T)
 }
 
 // Nothing drains the CloudEvent queue in this test. If a standby replica queued events, the queue would overflow and the dropped metric would rise.
-func TestStandbyQueuesNoCloudEvents(t *testing.T) {
+func TestStandbyReplicaDoesNotEnqueueCloudEvents(t *testing.T) {
 	s := newTestApp(t, nil)
 	s.API.Settings.Take("config-events", "1", map[string]string{"sink": "http://sink.example"})
 	dropped := func(want string) {
@@ -485,7 +485,7 @@ func TestPrestartedPodEventEnqueuesItsPipelineRunOnlyOnTheLeader(t *testing.T) {
 	}
 }
 
-func TestPodLatencyIsRecordedOnlyWhenTaskRunAdoptsPrestartedPod(t *testing.T) {
+func TestLatencyOfPrestartedPodIsNotRecordedUntilATaskRunOwnsThePod(t *testing.T) {
 	left, waiting := podLeftPending(wire.NewFacetOf[corev1.Pod]("status.phase")), waitingPodOf(t, "child")
 	if left(created(waiting, false)) {
 		t.Error("recorded for a pod without a TaskRun")

@@ -12,7 +12,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The namespaces in which the simulated cleanup policy deletes finished runs, with the TTL of one and the history limit of the other.
+// Cleanup deletes finished runs after a TTL in the namespace "expiring", and beyond a history limit in the namespace "limited".
 const (
 	expiring, cleanupTTL    = "expiring", 40 * time.Second
 	limited, cleanupHistory = "limited", 1
@@ -94,7 +94,8 @@ func asFinishedRun(resource string, o *apiserver.Object) *finishedRun {
 
 type finishedRuns map[types.UID]*finishedRun
 
-// selects reports whether the cleanup policy deletes r. If stale is set, deleted runs count towards the history limit, as they may in a stale cache.
+// selects reports whether run r exceeds the cleanup TTL or history limit. If stale is true, runs that are already deleted still count towards
+// the history limit, because the controller's cache may still contain them.
 func (all finishedRuns) selects(r *finishedRun, now time.Time, stale bool) bool {
 	newer := 0
 	for _, other := range all {

@@ -22,7 +22,7 @@ const (
 	overruled  = "overruled"  // in this namespace, the global cleanup policy overrides the namespace's ConfigMap
 	misreading = "misreading" // prefix of the namespaces with an invalid ConfigMap
 
-	notice = time.Hour // how long cleanup must wait to delete a run after warning that it ignores the user's retention setting
+	notice = time.Hour // minimum time between the warning that a run's retention setting is ignored and the deletion of that run
 )
 
 // keepingLevels returns the pruner's enforcedConfigLevel setting for each namespace in which users try to protect runs from cleanup.
@@ -82,8 +82,8 @@ func (m keepMark) isOn(o *apiserver.Object) bool {
 	return ok && value == m.value
 }
 
-// keepUsers creates runs that users try to protect from cleanup. If the policy overrides the protection, cleanup deletes the run an hour after a
-// warning. Such runs are created late, so that the deletion does not fall in the final period in which the controller must not write.
+// keepUsers creates runs that users try to protect from cleanup. Where the cleanup policy overrides the protection, the controller warns and
+// deletes the run an hour later. Those runs are created late, so that the deletion cannot disturb the check that an idle controller writes nothing.
 func keepUsers(w *World) {
 	seed, late := w.Plan.Seed, w.workload.Duration-10*time.Minute
 	at := func(from time.Duration, ns, name string) time.Duration {
@@ -110,7 +110,7 @@ func keepUsers(w *World) {
 	w.creates(at(late, overruled, "run"), overruled, "run", oneStep)
 }
 
-// createsKept creates a TaskRun that m protects from cleanup. At random, it also adds a finalizer or creates a copy with the same metadata.
+// createsKept creates a TaskRun with a label or annotation that prevents cleanup. The run may randomly get a finalizer or be copied.
 func (w *World) createsKept(at time.Duration, ns string, m keepMark) {
 	seed, key := w.Plan.Seed, types.NamespacedName{Namespace: ns, Name: m.name}
 	spec, expect := oneStep(drawer(seed, key.String()))
@@ -134,7 +134,7 @@ func (w *World) createsKept(at time.Duration, ns string, m keepMark) {
 	}
 }
 
-// createsKeptChild creates a PipelineRun in which one task has the label or annotation m, which protects it from cleanup.
+// createsKeptChild creates a PipelineRun whose first task has a label or annotation that prevents cleanup.
 func (w *World) createsKeptChild(at time.Duration, ns string, m keepMark) {
 	name := "child-" + m.name
 	w.does(at, "user run", ns+"/"+name, func() {
@@ -156,7 +156,7 @@ func (w *World) addsFinalizer(created time.Duration, resource, ns, name string) 
 	w.Agenda.After(created+2*time.Minute+w.Plan.Seed.Between(0, time.Millisecond, "finalized", ns, name), set("null"))
 }
 
-// keptRuns tracks the runs and Events that noKeptRunDeleted needs.
+// keptRuns holds the runs and Events seen so far, for the check that cleanup deletes no protected run.
 type keptRuns struct {
 	runs             map[types.UID]*apiserver.Object
 	reported         map[types.UID]time.Time // the first IgnoredSetting Event of each object

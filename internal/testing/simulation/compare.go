@@ -22,7 +22,7 @@ type outcome struct {
 	Claims   int // PVCs created for the run
 }
 
-// An exception is an acceptable difference from the fault-free outcome.
+// An exception describes one way in which an injected fault is allowed to change a run's outcome.
 type exception struct {
 	workload, reason string // the workload that the exception applies to, and the alternative final reason that its runs may have
 	pods             int    // 1 allows more pods and attempts than without faults; -1 allows fewer
@@ -32,7 +32,7 @@ type exception struct {
 // notStarted is the outcome of a pipeline task that correctly got no TaskRun, because another task failed first.
 const notStarted = "not begun"
 
-// covers reports whether the exception allows the outcome got instead of want.
+// covers reports whether this exception permits the difference between a run's fault-free outcome (want) and its actual outcome (got).
 func (x exception) covers(workload string, want, got outcome) bool {
 	pods, attempts := cmp.Compare(got.Pods, want.Pods), cmp.Compare(got.Attempts, want.Attempts)
 	return x.workload == workload && x.reason == got.Reason && got.Claims == want.Claims &&
@@ -55,7 +55,7 @@ func exceptions() []exception {
 	}
 }
 
-// Compare checks invariant I16 for a plan with a single fault: every run must have the same outcome and pod count as without it.
+// Compare checks invariant I16: each run must have the same outcome and pod count in a simulation with one fault as in a fault-free simulation.
 func Compare(clean, faulty *Result) []Violation {
 	var found []Violation
 	want, got := clean.outcomes(), faulty.outcomes()

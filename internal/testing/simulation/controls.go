@@ -26,7 +26,7 @@ const (
 	catalogResolver = "catalog"
 )
 
-// controlsWorkload returns the Controls workload. With every seed, it evicts the first pod of the TaskRun "evicted".
+// controlsWorkload returns the randomized workload for fail-fast, parallelism, retries and quotas. It always includes one pod eviction.
 func controlsWorkload() Workload {
 	return Workload{
 		Name: Controls, Duration: controlsDuration, Users: controlUsers,
@@ -34,7 +34,7 @@ func controlsWorkload() Workload {
 	}
 }
 
-// controlWorkloads returns workloads for fail-fast, parallelism and retries that are short enough to inject a fault at every write.
+// controlWorkloads returns short workloads for fail-fast, parallelism and retries. Tests repeat each one with a crash at each API write in turn.
 func controlWorkloads() []Workload {
 	one := func(spec crds.PipelineSpec, expect Expect, controls map[string]string) func(*World) {
 		return func(w *World) {
@@ -132,8 +132,7 @@ func recordsFailure(e apiserver.Exchange) bool {
 	return retried || stateOf(e.Resource, e.After).failed
 }
 
-// crashesAfter kills the leader just after its next write for which matches returns true. If downtime exceeds the Lease duration, another replica
-// takes over.
+// crashesAfter may kill the leader just after its next matching API write. If the downtime exceeds the Lease duration, another replica takes over.
 func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool, at, downtime time.Duration) {
 	written := func(e apiserver.Exchange) bool { return isController(e.Actor) && e.Committed() && matches(e) }
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 30*time.Millisecond, kind), kind, downtime)
@@ -143,7 +142,7 @@ func (w *World) crashesAfter(kind string, matches func(apiserver.Exchange) bool,
 func (w *World) createsControlled(at time.Duration, ns, name string) {
 	d := dice{w.Plan.Seed, name}
 	then := d.below(16, "then")
-	const gracefulStop, cancelsChild = 2, 5 // after these actions fail-fast may never trigger, so every task must finish by itself
+	const gracefulStop, cancelsChild = 2, 5 // these user actions can prevent fail-fast, so the pipeline must not contain an endless task
 	p := drawControlled(d, then != gracefulStop && then != cancelsChild)
 	if d.happens(0.3, "prestart") {
 		p.annotations = optedIn(p.annotations)
@@ -179,8 +178,9 @@ func (w *World) createsControlled(at time.Duration, ns, name string) {
 	}
 }
 
-// publishes randomly leaves a run's pipeline embedded, or moves it to a Pipeline object or a resolver. A moved Pipeline gets either the run's
-// fail-fast, parallelism and retry annotations, or conflicting values that the run's own annotations must override.
+// publishes randomly chooses where a run's pipeline is defined: inline, in a Pipeline object or behind a remote resolver. In the last two cases,
+// the fail-fast, parallelism and retry annotations go on the Pipeline. Sometimes they go on the run and the Pipeline gets different values, to
+// test that the run's annotations take precedence.
 func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 	source := d.below(4, "source")
 	if source > 1 {
@@ -215,7 +215,7 @@ func (w *World) publishes(d dice, ns string, p *controlledPipeline) {
 	})
 }
 
-// otherValues returns the same annotation keys with different values, so that an invariant fails if the controller uses the wrong set.
+// otherValues returns a copy of the annotations with different values, for testing that a run's annotations override those of its Pipeline.
 func otherValues(controls map[string]string) map[string]string {
 	other := map[string]string{
 		crds.AnnotationFailFast: fmt.Sprint(controls[crds.AnnotationFailFast] != "true"), crds.AnnotationMaxParallel: "9",

@@ -97,7 +97,7 @@ func (p *controlledPipeline) drawLimits(d dice) {
 	}
 }
 
-// add appends t to the pipeline. At random, t runs after the first task and, if it is going to fail, gets onError: continue.
+// add appends a task to the pipeline. The task may randomly get runAfter on the first task, and a failing task may get onError: continue.
 func (p *controlledPipeline) add(d dice, t crds.PipelineTask, fails bool) {
 	if p.expect.Runs[firstTask] > 0 && d.happens(0.5, t.Name+" follows") {
 		t = after(t, firstTask)
@@ -146,7 +146,7 @@ func drawRetryPolicy(d dice) RetryPolicy {
 	}
 }
 
-// flakyStep returns a step that fails in its first attempts, and whether its TaskRun fails.
+// flakyStep returns a step that fails a random number of times, and reports whether the TaskRun will fail despite its retry policy.
 func flakyStep(d dice, policy RetryPolicy, work time.Duration) (step crds.Step, fails bool) {
 	failure, until := []string{"exit=75", "exit=75", "exit=1", "oom"}[d.below(4, "failure")], 1+d.below(flakyRetries+1, "failed attempts")
 	causes := []string{string(crds.TaskRunReasonStepOOM)}
@@ -214,8 +214,7 @@ func (p *controlledPipeline) addOtherKinds(d dice) {
 	}
 }
 
-// addFinally adds up to two finally tasks. The first takes $(tasks.status) and the matrix task's status as a param. The second takes the matrix
-// task's reason.
+// addFinally adds up to two finally tasks, whose params reference $(tasks.status) and the status and reason of the matrix task.
 func (p *controlledPipeline) addFinally(d dice) {
 	status, notify := "$(tasks.status)", pipelineTask("f-notify", "sleep=6s")
 	if p.expect.Runs[matrixTask] > 0 {
@@ -229,7 +228,7 @@ func (p *controlledPipeline) addFinally(d dice) {
 	}
 }
 
-// drawRunSettings may give the run a short timeout, and a PVC that is deleted at its end.
+// drawRunSettings may give the run a short timeout, and a PVC that is deleted when the run completes.
 func (p *controlledPipeline) drawRunSettings(d dice) {
 	limit := &metav1.Duration{Duration: time.Duration(6+d.below(20, "timeout")) * time.Second}
 	switch d.below(12, "times out") {

@@ -20,8 +20,8 @@ type disruption struct {
 	// trigger, if set, selects an API call. The disruption starts within delay after that call.
 	trigger func(apiserver.Exchange) bool
 	delay   time.Duration
-	// begin starts the disruption and returns the function that ends it, or nil. In the fault statistics, the disruption counts once if counted is
-	// set, and otherwise once per affected request.
+	// begin starts the disruption and returns a function that ends the disruption, or nil. If the counted field is true, the fault statistics count
+	// the disruption once. Otherwise they count each affected request.
 	begin   func(w *World, name string, trigger apiserver.Exchange) (end func())
 	counted bool
 }
@@ -230,7 +230,7 @@ func (w *World) damagePod(kind string, key types.NamespacedName, damage func(*co
 	w.facts.disturbOwner(o, kind)
 	w.facts.disturbNext(run, metav1.GetControllerOf(o).UID, kind)
 	w.mu.Unlock()
-	w.listen(func(e apiserver.Exchange) { // a run that is recreated with the same name is also affected by the modified pod
+	w.listen(func(e apiserver.Exchange) { // a later run with the same name needs this pod's name, so that run may fail too
 		if runCreated(e) && e.Key == run {
 			made := w.facts.Runs[e.After.GetUID()]
 			made.Disturbances = append(made.Disturbances, kind)
@@ -326,7 +326,7 @@ func removeTasks(w *World, _ string, _ apiserver.Exchange) func() {
 
 func both(a, b func()) func() { return func() { a(); b() } }
 
-// disruptLink applies begin to the network link of a random process, and returns a function that applies end.
+// disruptLink disrupts the connection between a random controller process and the API server, and returns a function that repairs it.
 func (w *World) disruptLink(name string, begin, end func(*apiserver.Link)) func() {
 	link := w.anyLink(name)
 	if link == nil {
@@ -407,7 +407,7 @@ func (w *World) counts(kind string, of func(apiserver.Exchange) bool) (over func
 	})
 }
 
-// afterNext schedules do to run once, wait after the next matching API call.
+// afterNext waits for the next matching API call, and then runs the callback once after the given delay.
 func (w *World) afterNext(is func(apiserver.Exchange) bool, wait time.Duration, do func(apiserver.Exchange)) {
 	l := &listener{}
 	l.notify = func(e apiserver.Exchange) {

@@ -1,46 +1,48 @@
-// Package simulation runs the whole controller against a model API server, model kubelets and
-// model users. It runs in virtual time, injects faults, and checks invariants.
+// Package simulation runs the whole controller against a simulated API server, kubelets and
+// users. It runs in virtual time, injects faults, and checks invariants.
 //
 //	users ───────┐                     ┌──────────────▶ Exchange ─▶ invariants, timeline, hash
 //	kubelets ────┼──▶ agenda ──▶ apiserver ◀─ Link ◀─ package main, with client-go's REST client
 //	disruptions ─┘                     ▲
 //	plan ──seed──▶ fault draws ──▶ the latency and fault of each request
 //
-// A [Plan] is a seed, a workload and its faults. The faults are random, or in a systematic plan
-// placed at one point. [Simulate] runs a plan in a testing/synctest bubble, [Shrink] minimizes a
-// failing plan, and [Result.Report] explains it. The tests are in the module's root package:
+// A [Plan] specifies one simulation: a random seed, a workload of user actions, and the faults to
+// inject. A plan has either random faults or one fault at a fixed point (a "systematic" plan).
+// [Simulate] runs a plan in a testing/synctest bubble, [Shrink] minimizes a failing plan, and
+// [Result.Report] explains the failure. The tests are in the module's root package:
 //
 //	make sim SEED=7           one seed, with its timeline
 //	make sim SEEDS=500        many seeds, in child processes
-//	PLAN='…' make sim         the plan that a failure printed
+//	PLAN='…' make sim         replay the plan that a failed test printed
 //	make sim-plans            systematic plans
-//	make sim-replay           check that a seed always gives the same hash
+//	make sim-replay           check that a seed always gives the same timeline
 //
 // # Guarantees
 //
-//  1. A plan gives the same requests and faults, at the same times, on every run of one program.
-//  2. Leaving out a fault with Plan.Only does not change the draws of other faults.
-//  3. Random faults last 50 minutes. Each run then has its own duration plus two minutes to
-//     complete. For ten minutes after that, the controller must not write.
-//  4. A plan's text form is complete, so [ParsePlan] reproduces it.
+//  1. With the same controller code, a plan always produces the same requests and faults at the same times.
+//  2. Excluding a fault with Plan.Only does not change the random numbers that decide other faults.
+//  3. Random faults are injected for 50 minutes. Each run must then complete within its expected
+//     duration plus two minutes. For ten minutes after that, the controller must not write.
+//  4. [ParsePlan] restores every field of a plan from the output of [Plan.String].
 //  5. The HTML report needs no other file.
 //  6. A killed process sends and receives nothing more, although its goroutines exit later.
 //
 // # Extending the simulation
 //
-//   - A request or event fault goes in faults.go, a lasting fault in disruption.go, and a pod
-//     fault in kubelet/faults.go.
-//   - A kind of run goes in run_templates.go, and a workload in [Workloads].
-//   - An actor starts no goroutine. It schedules its work on World.Agenda and writes through
-//     Server.Actor, as the garbage collector in world.go does.
-//   - An invariant goes in [Invariants]. invariant_test.go requires a violation that it detects.
-//   - A controller bug that an invariant must detect goes in package mutation.
-//   - A newly used resource goes in apiserver/resources.go. Every plan fails until it does.
+//   - Add faults that affect one request or watch event to faults.go, faults that last for a
+//     period to disruption.go, and pod faults to kubelet/faults.go.
+//   - Add TaskRun specs to run_templates.go, and workloads to [Workloads].
+//   - A simulated API client must not start goroutines. Schedule its work on World.Agenda and
+//     write through Server.Actor, as the garbage collector in world.go does.
+//   - Add invariants to [Invariants], each with a test case in invariant_test.go that violates it.
+//   - To prove that an invariant detects a controller bug, add the bug to package mutation.
+//   - When the controller uses a new resource, add the resource to apiserver/resources.go.
+//     Otherwise every simulation fails.
 //
-// New code must draw its delays from the seed, under labels that no other draw uses, and must not
-// depend on map order. The Go scheduler decides between two things that are due at one instant.
+// To keep simulations deterministic, derive each delay from the seed and a unique label, and do not
+// depend on map order. Avoid scheduling two actions for the same instant, because their order is random.
 //
 // # Limits
 //
-// Tests with real processes cover SIGSTOP, the OOM killer, clock jumps and a blocked stderr.
+// SIGSTOP, the OOM killer, clock jumps and a blocked stderr are not simulated. Tests with real processes cover them.
 package simulation

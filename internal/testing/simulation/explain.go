@@ -64,7 +64,7 @@ func (r *Result) runs() []string {
 	return slices.Compact(runs)
 }
 
-// runsNamedBy returns the runs that the violations name, including the TaskRuns of named PipelineRuns.
+// runsNamedBy returns the runs mentioned in the violation messages, plus the TaskRuns of each mentioned PipelineRun.
 func (r *Result) runsNamedBy(violations ...Violation) []string {
 	about := slices.DeleteFunc(r.runs(), func(run string) bool {
 		return !slices.ContainsFunc(violations, func(v Violation) bool { return namesRun(v.Message, run) })

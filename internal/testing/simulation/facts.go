@@ -15,7 +15,7 @@ import (
 
 // Facts is the state of a simulation that all invariants share.
 type Facts struct {
-	Start, FaultsEnd, QuietStart, End time.Time // each is zero until that moment is reached
+	Start, FaultsEnd, QuietStart, End time.Time // boundaries of the simulation's phases; zero until reached
 
 	Runs           map[types.UID]*Run // all TaskRuns, by UID
 	PipelineRuns   map[types.UID]*PipelineRun
@@ -29,7 +29,7 @@ type Facts struct {
 	Metrics        map[string]string // the final /metrics output of each controller pod
 	Leaks          string            // stacks of leaked goroutines
 	ObjectCounts   map[string]int    // final counts by resource; pods count only if labelled with a TaskRun
-	LatestVersions map[string]uint64 // version of the last change before the metrics were read, by resource
+	LatestVersions map[string]uint64 // each resource's latest resourceVersion at the final metrics scrape
 
 	RenewDeadline, RetryPeriod time.Duration
 
@@ -42,7 +42,7 @@ type Facts struct {
 	customRuns map[types.UID]*Run
 	faultless  bool // the plan injects no fault
 
-	Failovers int    // how often another replica took over the writes
+	Failovers int    // how often a different replica became the active controller
 	writer    string // the replica that wrote last
 
 	Exits  []UnexpectedExit
@@ -93,9 +93,9 @@ type Expect struct {
 
 	// Runs is the number of child runs of each pipeline task. An unlisted task has none.
 	Runs map[string]int `json:"runs,omitempty"`
-	// TaskWork is the Work of each TaskRun of a PipelineRun, if that is more than a few seconds.
+	// TaskWork is the maximum step time of each TaskRun of a PipelineRun. It can be omitted if the steps take only a few seconds.
 	TaskWork time.Duration `json:"taskWork,omitempty"`
-	// Partial is true if a failure stops the run at a point that depends on timing. Runs is then an upper bound.
+	// Partial is true if timing decides how many tasks start before a failure stops the run. The counts in the Runs field are then upper bounds.
 	Partial bool `json:"partial,omitempty"`
 	// Controls holds the expected fail-fast, parallelism and retry settings. If it is nil, they are not checked.
 	Controls *ExpectedControls `json:"controls,omitempty"`
@@ -226,7 +226,7 @@ func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	}
 }
 
-// disturbNext records that a fault on a deleted run's pod may change the outcome of a new run with the same name, which needs that pod name.
+// disturbNext allows a recreated run to have an unexpected outcome after a fault on the old run's pod, because both runs use the same pod name.
 func (f *Facts) disturbNext(key types.NamespacedName, gone types.UID, kind string) {
 	for uid, run := range f.Runs {
 		if run.Key == key && uid != gone && !run.Deleted && run.Completed.IsZero() {

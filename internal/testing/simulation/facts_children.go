@@ -13,25 +13,25 @@ import (
 // runVisibility records which controller processes have seen a PipelineRun.
 type runVisibility struct {
 	shownTo map[string]bool // processes that have received any version of the run
-	// failedUnobserved lists the tasks that failed while no running controller process knew the PipelineRun: the TaskRun's creator crashed right
-	// after the create, and the process that recorded the failure had not received the PipelineRun yet.
+	// failedUnobserved lists the tasks that failed during a controller restart: the controller crashed right after creating the TaskRun, and the
+	// new process marked the TaskRun as failed before receiving the PipelineRun from the API server.
 	failedUnobserved []string
 }
 
-// childVisibility records which process created a child run, and which processes could know that it existed.
+// childVisibility records which controller process created a child run, and which processes could have observed the child.
 type childVisibility struct {
 	by              string
 	creatorSurvived bool // the controller process that created the child lived to make another write for the PipelineRun
-	responseLost    bool // the create response was lost, and no process accessed the parent while the child was unfinished
+	responseLost    bool // the create response was dropped, and the controller did not read or write the PipelineRun while the child ran
 	noticed         bool // the child was updated, or the process that created it received its watch event
 	deleted         bool
 	met             []string // the other processes that could have seen the child before it was deleted
-	// forgotten is true if the child was deleted before childReferences listed it, its creator has exited, and the next
-	// process never saw it. The controller may then run the task again, which is a documented limitation.
+	// forgotten is true if a child run was deleted without a trace: status.childReferences never listed the child, and the restarted controller
+	// never saw the child. The controller may then run the task again, which is a documented limitation.
 	forgotten bool
 }
 
-// accessedBy records that a controller process is working on the PipelineRun, and so can find its existing children.
+// accessedBy records that a controller process read or wrote the PipelineRun. The process is then assumed to have seen the existing child runs.
 func (p *PipelineRun) accessedBy(actor string) {
 	for _, c := range p.Children {
 		c.responseLost = c.responseLost && c.Done
@@ -66,20 +66,20 @@ func (f *Facts) childDeleted(p *PipelineRun, c *Child) {
 	c.forgotten = f.leftNoRecord(p, c) && len(c.met) == 0
 }
 
-// forgetUnseenBy marks as forgotten the deleted child runs that the controller process actor never saw and can find no record of. The process may
-// create them again, even if another replica saw them.
+// forgetUnseenBy marks the deleted child runs that the given controller process had no way to discover. The invariants allow that process to
+// create these runs again.
 func (f *Facts) forgetUnseenBy(p *PipelineRun, actor string) {
 	for _, c := range p.Children {
 		c.forgotten = c.forgotten || c.deleted && !slices.Contains(c.met, actor) && (f.leftNoRecord(p, c) || c.looksUncreated())
 	}
 }
 
-// looksUncreated reports whether a deleted child is indistinguishable from a create request that failed.
-// Nothing is repeated if such a child is created again, because it never started.
+// looksUncreated reports whether the controller has no evidence that it created a child run, because it received neither the create response nor
+// a watch event. Such a child never started, so creating it again repeats no work.
 func (c *Child) looksUncreated() bool { return c.responseLost && !c.noticed }
 
-// remember clears the forgotten flag of each deleted child run that status.childReferences lists. The reference proves that the controller saw the
-// child, which can happen through a cluster-wide list whose items the simulation does not record.
+// remember forbids the recreation of each deleted child run that status.childReferences lists. The reference proves that the controller saw the
+// child, even if the simulation recorded no such read.
 func (p *PipelineRun) remember() {
 	for _, c := range p.Children {
 		if c.forgotten && !p.replaced(c) && references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c) {
@@ -102,8 +102,8 @@ func (f *Facts) leftNoRecord(p *PipelineRun, c *Child) bool {
 	return (f.dead[c.by] || f.exited[c.by]) && !references(apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences, c)
 }
 
-// excusedTasks returns the tasks that are allowed never to start, because another task failed before the restarted controller had seen the
-// PipelineRun. It never returns finally tasks.
+// excusedTasks returns the tasks that legitimately have no TaskRun, because another task failed during a controller restart and stopped the
+// pipeline. Finally tasks must still run, so they are not included.
 func (p *PipelineRun) excusedTasks() (names []string) {
 	last := apiserver.As[crds.PipelineRun](p.Last)
 	spec := last.Status.PipelineSpec
@@ -119,7 +119,7 @@ func (p *PipelineRun) excusedTasks() (names []string) {
 	return names
 }
 
-// stoppedBy reports whether task t failed before the restarted controller had seen the PipelineRun, and that failure stops the pipeline.
+// stoppedBy reports whether the task stopped the pipeline by failing during a controller restart.
 func (p *PipelineRun) stoppedBy(t crds.PipelineTask) bool {
 	return slices.Contains(p.failedUnobserved, t.Name) && t.OnError != crds.PipelineTaskContinue
 }
@@ -133,7 +133,7 @@ func (p *PipelineRun) expected() map[string]int {
 	return expected
 }
 
-// seeAccess records that a controller process knows a PipelineRun because it has listed, read or written it.
+// seeAccess records which PipelineRuns a controller process has seen through a list, get or write request.
 func (f *Facts) seeAccess(e apiserver.Exchange) {
 	answered := e.Verb != "watch" && e.Code == 200 && !e.Lost
 	if isController(e.Actor) && answered && listsChildren(e.Request) {
@@ -183,14 +183,15 @@ func (f *Facts) seeEvent(e apiserver.Event) {
 	}
 }
 
-// writtenBy records that a controller process made a write for the PipelineRun, which shows that it did not crash while creating earlier child runs.
+// writtenBy is called when a controller process makes an API write for the PipelineRun. It records that the process was still alive after
+// creating its earlier child runs.
 func (p *PipelineRun) writtenBy(actor string) {
 	for _, c := range p.Children {
 		c.creatorSurvived = c.creatorSurvived || c.by == actor
 	}
 }
 
-// childEnded records the child run's task in failedUnobserved if it failed before the restarted controller had seen the PipelineRun.
+// childEnded records a TaskRun failure that a restarted controller reported before it had received the parent PipelineRun.
 func (p *PipelineRun) childEnded(c *Child, e apiserver.Exchange) {
 	if e.After == nil || e.Resource != "taskruns" || apiserver.As[crds.TaskRun](e.After).Succeeded().Status != corev1.ConditionFalse {
 		return

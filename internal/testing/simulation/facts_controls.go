@@ -85,7 +85,7 @@ func isRunResource(resource string) bool {
 // A runState holds the state that TaskRuns, CustomRuns and PipelineRuns have in common.
 type runState struct {
 	done, failed bool
-	cancelled    bool   // spec.status asks it to stop
+	cancelled    bool   // spec.status asks the run to stop
 	why          string // the cancellation message
 }
 
@@ -115,7 +115,7 @@ type childHistory struct {
 	cancelled time.Time // when the controller cancelled the child run
 	ended     time.Time // when the child run completed or was deleted
 	failed    bool      // the child run completed unsuccessfully, which includes cancellation
-	stopped   bool      // a user or the controller had cancelled it before it ended
+	stopped   bool      // a user or the controller had cancelled the child run
 }
 
 func (h *childHistory) record(e apiserver.Exchange) {
@@ -128,7 +128,7 @@ func (h *childHistory) record(e apiserver.Exchange) {
 	}
 }
 
-// unfinishedAfter reports whether the child had not ended by that time.
+// unfinishedAfter reports whether the child had not ended by time t.
 func (h *childHistory) unfinishedAfter(t time.Time) bool { return h.ended.IsZero() || h.ended.After(t) }
 
 // recoveredBy reports whether, at time t, fault injection is over and the controller has had time to recover.
@@ -136,7 +136,7 @@ func (f *Facts) recoveredBy(t time.Time) bool {
 	return f.faultless || !f.FaultsEnd.IsZero() && t.Sub(f.FaultsEnd) > recoveryTime
 }
 
-// controlledRuns returns the PipelineRuns that have ExpectedControls, ordered by UID.
+// controlledRuns returns the PipelineRuns whose fail-fast, parallelism and retry behaviour is checked, ordered by UID.
 func (f *Facts) controlledRuns() (all []*PipelineRun) {
 	for _, uid := range slices.Sorted(maps.Keys(f.PipelineRuns)) {
 		if p := f.PipelineRuns[uid]; p.Expect.Controls != nil {
@@ -146,7 +146,7 @@ func (f *Facts) controlledRuns() (all []*PipelineRun) {
 	return all
 }
 
-// controlledChild returns the child run that an API call changes, if its parent has ExpectedControls.
+// controlledChild returns the child run that an API call changes, and its parent. It ignores parents whose Expect.Controls is nil.
 func (f *Facts) controlledChild(e apiserver.Exchange) (*PipelineRun, *Child) {
 	if !isRunResource(e.Resource) || !e.Committed() || e.After == nil {
 		return nil, nil

@@ -36,7 +36,7 @@ type Sample struct {
 	Objects map[string]int // the server's object counts at that time, by resource
 }
 
-// withoutTask marks the runs that may fail because all Tasks are currently deleted.
+// withoutTask is called while a fault has deleted all Tasks. It allows unfinished runs that still need to resolve a taskRef to fail.
 func (f *Facts) withoutTask() {
 	const kind = "its Task was not there"
 	for _, run := range f.Runs {

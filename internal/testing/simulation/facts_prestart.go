@@ -26,12 +26,12 @@ func (c *PrestartCounts) Add(other PrestartCounts) {
 	c.Discarded += other.Discarded
 }
 
-// A prestartedPod tracks a pod that was created ahead of its TaskRun. It is called waiting until the TaskRun adopts it.
+// A prestartedPod tracks a pod that was created before its TaskRun. The pod waits until the TaskRun adopts it by becoming its owner.
 type prestartedPod struct {
 	last    *apiserver.Object // latest version of the pod; nil after its deletion
-	parent  types.UID         // the PipelineRun that created it
+	parent  types.UID         // the PipelineRun that created the pod
 	taskRun types.UID         // the TaskRun that adopted the pod, or empty
-	faults  []string          // pod faults, which may affect a run only if it adopts the pod
+	faults  []string          // faults injected into the pod before a TaskRun adopted it
 	damaged bool              // another API client changed the pod's labels or owner reference
 }
 
@@ -93,8 +93,8 @@ func (f *Facts) needsPod(parent types.UID, name string) bool {
 	return false
 }
 
-// disturbPod records that a fault affected a pod, so its run may have a different outcome than expected. For a prestarted pod, that applies only once
-// a TaskRun adopts it.
+// disturbPod records a fault on a pod, which allows the pod's TaskRun to have an unexpected outcome. If the pod was created ahead of its TaskRun,
+// the fault is stored until the TaskRun adopts the pod.
 func (f *Facts) disturbPod(o metav1.Object, kind string) {
 	if pod := f.prestarted[o.GetUID()]; pod != nil && pod.taskRun == "" {
 		pod.faults = append(pod.faults, kind)

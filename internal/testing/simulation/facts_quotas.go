@@ -42,7 +42,7 @@ func (p *PipelineRun) waitedForQuota(c *Child) bool {
 	})
 }
 
-// finallyStart returns when the controller first tried to create a finally task's child, or zero.
+// finallyStart returns when the controller first tried to create a run for a finally task, or the zero time if it never tried.
 func (p *PipelineRun) finallyStart() (first time.Time) {
 	consider := func(task string, at time.Time) {
 		if slices.ContainsFunc(specOf(p).Finally, hasName(task)) && (first.IsZero() || at.Before(first)) {

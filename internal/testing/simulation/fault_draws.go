@@ -7,7 +7,7 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// A faultDraws decides which random faults happen, and records those that did.
+// faultDraws randomly decides which faults to inject, and records the injected faults.
 type faultDraws struct {
 	seed  schedule.Seed
 	chaos float64

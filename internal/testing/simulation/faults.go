@@ -255,7 +255,7 @@ func finalRejections() []string {
 	return []string{limitRange().Error(), webhookDenied().Error(), noServiceAccount().Error(), "because it is being terminated"}
 }
 
-// awaitedRejections returns the messages of pod rejections that are not caused by the run's spec. After these, the run must wait instead of failing.
+// awaitedRejections returns the pod creation errors after which a TaskRun must wait and retry, because the run's spec is not at fault.
 func awaitedRejections() []string {
 	return []string{"exceeded quota", webhookUnavailable().Error(), "cannot create resource"}
 }

@@ -21,7 +21,7 @@ func featureUsers(w *World) {
 	cleanupUsers(w)
 }
 
-// featureWorkloads returns workloads for the opt-in features that are short enough to inject a fault at every write.
+// featureWorkloads returns short workloads for the opt-in features. Tests repeat each one with a crash at each API write in turn.
 func featureWorkloads() []Workload {
 	return append([]Workload{
 		{Name: "concurrency group", Users: func(w *World) {

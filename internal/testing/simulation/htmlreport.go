@@ -16,7 +16,7 @@ import (
 //go:embed page.html
 var pageText string
 
-// maxRows is the timeline length above which the HTML report shows only the relevant lines.
+// maxRows is the longest timeline that the HTML report shows in full. Longer timelines are reduced to the lines that help explain a violation.
 const maxRows = 4000
 
 // page is the data for the template page.html.
@@ -58,7 +58,7 @@ type row struct {
 	Column                 int    // 1-based
 	Run                    int    // 1-based index into page.Runs, or 0
 	Fault, Breach, Matters bool
-	Next                   int // for a fault or violation, the row of the next one, or 0
+	Next                   int // row number of the next fault or violation, or 0; set only on fault and violation rows
 
 	at time.Duration
 }
@@ -142,7 +142,7 @@ func laneOf(actor string) string {
 		return kubeletLane
 	case actor == "user" || actor == "foreign writer":
 		return usersLane
-	default: // notes, built-in controllers and the server itself
+	default: // free-text lines and Kubernetes controllers share the API server's column
 		return serverLane
 	}
 }

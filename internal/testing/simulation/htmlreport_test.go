@@ -128,7 +128,7 @@ func TestHTMLReportTagsAreBalanced(t *testing.T) {
 	}
 }
 
-func TestHTMLReportPutsEachTimelineEntryInTheColumnOfItsSource(t *testing.T) {
+func TestHTMLReportHasSeparateColumnsForUsersAPIServerReplicasAndKubelets(t *testing.T) {
 	p := aTimeline().page("abcdef1")
 	var lanes []string
 	for _, l := range p.Lanes {
@@ -147,7 +147,7 @@ func TestHTMLReportPutsEachTimelineEntryInTheColumnOfItsSource(t *testing.T) {
 	}
 }
 
-func TestLongHTMLReportOmitsIrrelevantLines(t *testing.T) {
+func TestHTMLReportShortensLongTimelineButKeepsInvariantViolation(t *testing.T) {
 	r := aTimeline()
 	for range maxRows {
 		r.Lines = append(r.Lines, Line{At: time.Hour, Text: "user patch taskruns/blue/b #1 → 200", Actor: "user", Run: "blue/b"})

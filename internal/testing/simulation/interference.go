@@ -27,7 +27,7 @@ type interference struct {
 	mu     sync.Mutex
 	writes int           // number of run, pod and PVC writes received so far
 	asOf   uint64        // the stale resourceVersion for Plan.StaleRestart
-	shown  chan struct{} // non-nil while the stale view is served; closed when it ends
+	shown  chan struct{} // non-nil while the server returns outdated objects; closed when that period ends
 }
 
 func newInterference(p Plan, l *faultDraws) *interference {
@@ -70,7 +70,7 @@ func (i *interference) requestFault(r apiserver.Request, name string) apiserver.
 func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	// Never serve a stale list of a concurrency group's runs: the controller relies on a list without a resourceVersion being current.
+	// Lists of a concurrency group's runs are never made stale, because the controller requests a consistent read and depends on getting one.
 	if i.shown != nil && r.Resource == i.plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
 		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
 	}

@@ -5,7 +5,7 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// An Invariant is a property that must hold under every fault. To add one, list it in Invariants and add a violating trace to invariant_test.go.
+// An Invariant is a property that must hold under every fault. List a new invariant in Invariants, and test it in invariant_test.go.
 type Invariant struct {
 	ID          string
 	Description string

@@ -52,7 +52,7 @@ func templates(run *Run) (n int) {
 	return n
 }
 
-// generatedPVCs returns the PVCs that a pod mounts but its TaskRun does not bind by name.
+// generatedPVCs returns the pod's controller-created PVCs, meaning those that no claimName in the TaskRun's workspaces refers to.
 func generatedPVCs(pod *corev1.Pod, run *crds.TaskRun) (names []string) {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim == nil {

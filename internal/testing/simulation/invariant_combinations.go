@@ -153,7 +153,7 @@ func combinations(t crds.PipelineTask) []combination {
 	return all
 }
 
-// words returns the arguments of the task's first step that differ between combinations.
+// words substitutes the matrix combination's params into the args of the task's first step, and returns the args that changed.
 func (c combination) words(t crds.PipelineTask) (words []string) {
 	if len(c) == 0 {
 		return nil
@@ -170,7 +170,7 @@ func (c combination) words(t crds.PipelineTask) (words []string) {
 	return words
 }
 
-// ran reports whether a pod started the step for matrix combination c, either in this run or in the original run that it reruns.
+// ran reports whether a pod started the step for matrix combination c. For a rerun, pods of the original run count too.
 func (r *requestedRun) ran(t crds.PipelineTask, c combination) bool {
 	want := c.words(t)
 	return slices.ContainsFunc(r.commands[t.Name], func(words []string) bool {
@@ -199,8 +199,8 @@ func (k successCheck) failedVisibly(r *requestedRun, t crds.PipelineTask, c comb
 	return r.source != nil && k.failedVisibly(r.source, t, c)
 }
 
-// requireAllRan reports a violation if any matrix combination of task t never ran. claim says, for the error message, why all should have run. If
-// mayFail is set, a combination whose TaskRun failed counts as having run.
+// requireAllRan reports a violation if any matrix combination of the task never ran. The claim argument is included in the violation message.
+// If mayFail is true, a combination whose TaskRun failed counts as having run.
 func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFail bool, claim string) {
 	if t.TaskRef != nil && t.TaskRef.APIVersion != "" {
 		return // a custom task has no pods
@@ -211,7 +211,7 @@ func (k successCheck) requireAllRan(r *requestedRun, t crds.PipelineTask, mayFai
 	}
 }
 
-// checkStart checks that the tasks on which a new child run depends have run all their combinations.
+// checkStart checks that the tasks on which a new child run depends have run all their matrix combinations.
 func (k successCheck) checkStart(r *requestedRun, c *Child, e apiserver.Exchange) {
 	spec := k.pipelineOf(r)
 	if i := slices.IndexFunc(spec.Finally, hasName(c.Task)); i >= 0 {
@@ -250,8 +250,8 @@ func (k successCheck) checkStatusesRead(r *requestedRun, finally crds.PipelineTa
 	}
 }
 
-// checkResultsUsed checks that each task whose results the expression references ran all its matrix combinations. Failed combinations count as having
-// run, because Tekton also exposes the results of failed tasks.
+// checkResultsUsed reports a violation if the expression uses a result of a task that ran only part of its matrix. Failed combinations count as
+// having run, because Tekton also exposes the results of failed tasks.
 func (k successCheck) checkResultsUsed(r *requestedRun, expression, claim string) {
 	for _, t := range k.tasksOf(r) {
 		if strings.Contains(expression, "."+t.Name+".results.") {

@@ -82,7 +82,7 @@ var controlTraces = map[string][]tracePair{
 		// With onError: continue, a task that ran no step is acceptable only if its TaskRun failed.
 		choice(ExpectedControls{},
 			"run a; run b; run t-matrix-0; run t-matrix-1; run t-gather; run f-report; create ignored; {fail ignored|wait 1s}; end Succeeded"),
-		// A rerun may reuse the combinations that the original run completed.
+		// A rerun may reuse the matrix TaskRuns that succeeded in the original run.
 		choice(ExpectedControls{}, "{run|create} t-matrix-0; end Failed; rerun p; run t-matrix-1; create t-gather"),
 	},
 	"I30": {
@@ -209,7 +209,7 @@ func (l *fixture) controlledChild(name string, values []string) *crds.TaskRun {
 	return child
 }
 
-// runsStep creates a child, if necessary, and starts the command of its pod.
+// runsStep creates the child TaskRun if it is missing, and simulates the start of its step.
 func (l *fixture) runsStep(key types.NamespacedName, name string) {
 	l.Helper()
 	run, ok := l.server.Object("taskruns", key)

@@ -54,7 +54,7 @@ func (f *Facts) invalidTask(p *PipelineRun) string {
 	return task
 }
 
-// namedFailure returns the task that a message names. It is empty unless the message names exactly one task, and that task has failed.
+// namedFailure returns the failed task that a status message mentions. It returns "" if the message mentions any other task, or none.
 func (f *Facts) namedFailure(p *PipelineRun, message string) string {
 	named := slices.DeleteFunc(slices.Clone(specOf(p).Tasks), func(t crds.PipelineTask) bool { return !mentions(message, t.Name) })
 	if len(named) != 1 || !slices.ContainsFunc(f.failures(p), func(c *Child) bool { return c.Task == named[0].Name }) {
@@ -140,8 +140,8 @@ func (k failFastCheck) creation(p *PipelineRun, c *Child, e apiserver.Exchange) 
 	}
 }
 
-// statusesSeenBy returns the values that the finally task reportTask received for $(tasks.status) and for the matrix task's status. For any other
-// task, both are empty.
+// statusesSeenBy reads $(tasks.status) and the matrix task's status from the params of a finally TaskRun. Only the task named by the reportTask
+// constant has these values, so other tasks yield empty strings.
 func statusesSeenBy(c *Child, e apiserver.Exchange) (all, matrix string) {
 	if c.Task != reportTask {
 		return "", ""

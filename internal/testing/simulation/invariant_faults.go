@@ -32,7 +32,7 @@ func silentWatchIsDropped(f *Facts, report report) Check {
 // rejectionsAreAwaitedOrReported checks TaskRuns whose pod the API server rejects (fault 17 in README.md). Unless such a run is cancelled or times
 // out, it must keep waiting, or fail with a message that quotes a permanent rejection. Invariant I2 detects a run that waits forever.
 func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
-	refused := map[types.NamespacedName]string{} // the last rejection of each run that has no pod
+	refused := map[types.NamespacedName]string{} // the last pod creation error of each run that has no pod
 	pods := map[types.NamespacedName]int{}       // number of existing pods, by run
 	hadPod := map[types.NamespacedName]bool{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
@@ -53,7 +53,7 @@ func rejectionsAreAwaitedOrReported(_ *Facts, report report) Check {
 			return
 		}
 		if hadPod[e.Key] && after.Succeeded().Status == corev1.ConditionTrue {
-			return // a lagging watch has delivered the success of an earlier pod
+			return // an earlier pod of this run succeeded, and its watch event arrived late
 		}
 		switch crds.TaskRunReason(after.Succeeded().Reason) {
 		case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
@@ -113,7 +113,7 @@ func leaderAwaitsFirstList(metrics string) bool {
 	})
 }
 
-// listLag is how many resourceVersions a list from a lagging server is behind.
+// listLag is the number of resourceVersions by which a simulated stale list is out of date.
 const listLag = 20
 
 // processStarts maps each controller pod to the API server's resourceVersion at the time that the pod's current process sent its first request.
@@ -218,8 +218,9 @@ func (w slowReads) see(e apiserver.Exchange) {
 	}
 }
 
-// recent returns how many objects of each resource a controller may have cached: the existing ones, plus deleted ones that it may not have heard
-// about. Those were deleted in the last 15 minutes (enough for a network partition), after resourceVersion from, or during a slow read.
+// recent returns the maximum number of objects of each resource that a controller may have cached. It counts existing objects, plus objects whose
+// delete event may still be undelivered: those deleted in the last 15 minutes (enough for a network partition), after the given resourceVersion,
+// or during a slow list or watch.
 func (d *deletions) recent(s Sample, slow slowReads, from int) map[string]int {
 	counts := maps.Clone(s.Objects)
 	for resource, all := range d.byResource {

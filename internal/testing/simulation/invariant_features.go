@@ -106,8 +106,8 @@ func withinLimit(f *Facts, report report) Check {
 	}}
 }
 
-// mayStillJoin reports whether a run that is still resolving its remote Task or Pipeline could enter the concurrency group: either its own annotation
-// names the group, or it could inherit the annotation from the resolved object.
+// mayStillJoin reports whether a run that is waiting for a remote Task or Pipeline could later join the concurrency group. That is possible if
+// the run is annotated with the group, or could inherit the annotation from the remote definition.
 func mayStillJoin(resource string, o *apiserver.Object, group string) bool {
 	if o == nil || o.GetDeletionTimestamp() != nil || stateOf(resource, o).cancelled {
 		return false

@@ -10,7 +10,8 @@ import (
 	"millrace/crds"
 )
 
-// groupTraces holds test cases in which a run queued in a concurrency group starts just after an update to a run that awaits remote resolution.
+// groupTraces tests the rule that a queued run may wait for another run's remote Task only if that run is older and could join the same
+// concurrency group.
 var groupTraces = map[string][]tracePair{
 	"I18": {
 		{startsAfter(older, "", resolved), startsAfter(newer, "", resolved)},
@@ -24,8 +25,8 @@ const (
 	resolved     = `{"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"Running"}]}}`
 )
 
-// startsAfter queues a run in the concurrency group "ours", applies patch to a second run that awaits remote resolution, and starts the first. offset
-// is the second run's creation time relative to the first, and group is its concurrency group, if any.
+// startsAfter creates two TaskRuns: one queued in the concurrency group "ours", and one resolving a remote Task. It patches the resolving run and
+// then starts the queued run. The offset and group arguments set the resolving run's relative creation time and its concurrency group.
 func startsAfter(offset time.Duration, group, patch string) func(*fixture) {
 	return func(l *fixture) {
 		l.Helper()

@@ -12,7 +12,7 @@ import (
 )
 
 // podLogsAreKept checks invariant I5c: the controller deletes a started pod only on cancellation or timeout, so users can read the logs of failed
-// runs. The check runs at the end because the pod is deleted before the status records the reason.
+// runs. The check waits until the simulation ends, because the controller deletes the pod before marking the run as cancelled or timed out.
 func podLogsAreKept(f *Facts, report report) Check {
 	type removal struct {
 		pod types.NamespacedName

@@ -157,7 +157,7 @@ func noUnexpectedExit(f *Facts, report report) Check {
 				return
 			}
 			id := apiserver.As[coordinationv1.Lease](e.After).Spec.HolderIdentity
-			if id == nil || *id == "" || e.Lost { // neither a release nor a lost response counts as a renewal
+			if id == nil || *id == "" || e.Lost { // not a renewal: the leader released the Lease, or never received the response
 				return
 			}
 			holders = append(holders, change{e.At, *id})
@@ -166,8 +166,8 @@ func noUnexpectedExit(f *Facts, report report) Check {
 		OnEnd: func() {
 			for _, q := range f.Exits {
 				pod, _, _ := strings.Cut(q.Actor, ".")
-				// A leader may exit somewhat less than RenewDeadline after its last recorded Lease renewal. Its timer starts at its first attempt,
-				// which the server may have delayed by seconds, or one retry period earlier if an outage dropped the last response.
+				// Allow the leader to exit up to one RetryPeriod plus a second before RenewDeadline. After a delayed request or a lost response,
+				// the leader's own deadline timer starts earlier than the Lease renewal recorded here.
 				if begun[q.Actor] && holderAt(q.At) == pod && q.At.Sub(renewed[q.Actor]) < f.RenewDeadline-f.RetryPeriod-time.Second {
 					report("%s exited unexpectedly while holding the Lease: %v", q.Actor, q.Err)
 				}
@@ -186,7 +186,7 @@ func retriesAreRateLimited(_ *Facts, report report) Check {
 	refused := map[what][]time.Time{}
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		others := e.Verb == "list" || e.Verb == "watch" || e.Resource == "leases" || e.Resource == "events"
-		// Ignore lookups of a missing ServiceAccount, because many runs share it. Each run's retries are measured by its pod creations.
+		// Many runs look up the same missing ServiceAccount, which would look like one run retrying too fast. Ignore those lookups.
 		shared := e.Resource == "serviceaccounts" && e.Code == http.StatusNotFound
 		if !isController(e.Actor) || others || shared || e.Code < 400 {
 			return

@@ -67,8 +67,8 @@ func (o startOrder) see(e apiserver.Exchange, report report) {
 	}
 }
 
-// overtook reports whether a started run (first) jumped the queue: it has a later creationTimestamp than the other run, and also reached the
-// controller later. Both are required, because injected faults can skew the server's clock or corrupt a watch event.
+// overtook reports whether the started run jumped the queue, meaning that the other run is older and also reached the controller earlier.
+// The creationTimestamp and the arrival order must agree, because injected faults can distort either one.
 func (o startOrder) overtook(first start, run groupRun) bool {
 	known := o.arrived[arrival{first.actor, run.GetUID()}]
 	return first.GetCreationTimestamp().After(run.GetCreationTimestamp().Time) &&

@@ -11,8 +11,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// slotsTaken counts the other children that were unfinished at any time between since and the creation of c. It returns
-// the count for the whole run and the count for c's task.
+// slotsTaken counts the siblings of child run c that were unfinished at some point between the given time and the creation of c. It returns
+// one count for the whole PipelineRun and one for the pipeline task of c.
 func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) {
 	for _, other := range p.Children {
 		if other != c && !other.created.After(c.created) && other.unfinishedAfter(since) {
@@ -25,7 +25,7 @@ func (p *PipelineRun) slotsTaken(c *Child, since time.Time) (inRun, inTask int) 
 	return inRun, inTask
 }
 
-// withinParallelism checks invariant I27: a run or matrix never has more unfinished children than its limit. Only a creation can raise that number.
+// withinParallelism checks invariant I27 whenever a child run is created: a PipelineRun or matrix must stay within its parallelism limit.
 func withinParallelism(f *Facts, report report) Check {
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		p, c := f.controlledChild(e)
@@ -50,7 +50,7 @@ func withinParallelism(f *Facts, report report) Check {
 }
 
 // noIdleSlot checks invariant I27b: a ready task starts promptly, in pipeline order, when the parallelism limit allows it. This also verifies that a
-// nested pipeline inherits no limit. Invariant I2 and I16 detect a task that never starts.
+// nested pipeline inherits no limit. Invariants I2 and I16 detect a task that never starts.
 func noIdleSlot(f *Facts, report report) Check {
 	const maxDelay = 2 * time.Second
 	below := func(n, limit int) bool { return limit == 0 || n < limit }
@@ -84,7 +84,7 @@ func (p *PipelineRun) readyAt(task string, t time.Time) bool {
 	return true
 }
 
-// overtook reports whether one child run (first) started ahead of another (c) that was also ready and comes earlier in the pipeline.
+// overtook reports whether two child runs started out of order: c was ready and comes earlier in the pipeline, but the other run started before c.
 func (f *Facts) overtook(p *PipelineRun, first, c *Child) bool {
 	before := first.created.Add(-promptly)
 	if !f.recoveredBy(before) || c.created.Sub(first.created) < promptly || !p.readyAt(c.Task, before) {

@@ -26,7 +26,7 @@ func pipelineRunsComplete(f *Facts, report report) Check {
 				if run.Completed.IsZero() && !around.Deleted {
 					report("%s, nested in %s, has not completed", run.Key, around.Key)
 				}
-				continue // the parent's deadline covers a nested run
+				continue // a nested PipelineRun is checked as part of its parent
 			}
 			if run.Created.After(since) {
 				since = run.Created

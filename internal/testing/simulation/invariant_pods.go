@@ -23,7 +23,7 @@ type podRecord struct {
 	inStatus    bool            // the run's status records the start of a step
 }
 
-// podRecords tracks the pods of TaskRuns. A prestarted pod is tracked from its adoption.
+// podRecords tracks the pods of TaskRuns. A pod that was created ahead of its TaskRun is added when the TaskRun becomes its owner.
 type podRecords map[types.UID]*podRecord
 
 func (p podRecords) see(e apiserver.Exchange) {
@@ -76,7 +76,7 @@ func (p podRecords) seeEvent(e apiserver.Event) {
 	}
 }
 
-// knownTo reports whether a controller process can know that the pod's first step has started.
+// knownTo reports whether a watch event or the TaskRun's status has shown the controller process that the pod's first step started.
 func (l *podRecord) knownTo(actor string) bool {
 	return l.started && (l.deliveredTo[actor] || l.inStatus)
 }
@@ -139,8 +139,8 @@ func createdFor(e apiserver.Exchange, resource string) (run types.UID, ok bool) 
 	return "", true
 }
 
-// podNameProblem explains why the run should have no pod with this name, or returns "" if the name is valid. A delayed
-// create may belong to an earlier attempt, but never to a future one.
+// podNameProblem returns an error message if the pod name belongs to neither the current nor an earlier attempt of the run, and "" otherwise.
+// Earlier attempts are accepted because a create request can arrive late.
 func (r *Run) podNameProblem(pod string) string {
 	if r == nil {
 		return "but its run does not exist"
@@ -162,7 +162,7 @@ func podName(run string, attempt int) string {
 	return fmt.Sprint(run, "-pod-retry", attempt)
 }
 
-// atMostOneLivePod checks invariant I1: a TaskRun has at most one live pod across all attempts, and never names another run's pod.
+// atMostOneLivePod checks invariant I1: a TaskRun has at most one live pod across all attempts, and never reports another run's pod as its own.
 func atMostOneLivePod(_ *Facts, report report) Check {
 	records := podRecords{}
 	return Check{OnExchange: func(e apiserver.Exchange) {

@@ -15,8 +15,8 @@ import (
 	"millrace/internal/testing/simulation/kubelet"
 )
 
-// noEarlyStep checks part of invariant I21: a prestarted pod runs no step before it is adopted and its predecessors have completed. It observes the
-// actual start of commands instead of the pod status.
+// noEarlyStep checks part of invariant I21: a pod created ahead of its TaskRun runs no step until the TaskRun owns the pod and the preceding tasks
+// have completed. The check observes when commands actually start, instead of reading the pod status.
 func noEarlyStep(f *Facts, report report) Check {
 	return Check{OnStep: func(s kubelet.StepStart) {
 		pod := f.prestarted[s.UID]
@@ -120,8 +120,8 @@ func expectedInputs(run *crds.TaskRun, s kubelet.StepStart) (words []string, env
 	return append(kubelet.Expand(args, env), strings.Fields(substitute(step.Script))...), env, true
 }
 
-// noRepeatedStep checks invariant I23: a step of a prestarted pod runs once. Invariant I3 covers the case in which an actor other than the controller
-// deleted the earlier pod.
+// noRepeatedStep checks invariant I23: a step that ran in a prestarted pod does not run again in the same attempt. Pods that another API client
+// deleted are left to startedPodNotRecreated.
 func noRepeatedStep(f *Facts, report report) Check {
 	type stepKey struct {
 		run            types.UID

@@ -65,7 +65,7 @@ var prestartTraces = map[string][]tracePair{
 
 var podOfB = types.NamespacedName{Namespace: "blue", Name: "p-b-pod"}
 
-// prestarted starts task a, creates the prestarted pod of task b, and then applies the events.
+// prestarted starts task "a", creates the pod of task "b" ahead of its TaskRun, and then runs the named test steps.
 func (l *fixture) prestarted(events ...string) {
 	l.Helper()
 	l.facts.FaultsEnd = l.facts.Start.Add(-time.Hour)
@@ -78,7 +78,7 @@ func (l *fixture) prestarted(events ...string) {
 	l.then(events...)
 }
 
-// then runs the named test steps in order. It handles those for the prestarted pod itself, and passes the others to fixture.pipeline.
+// then runs the named test steps in order. Steps that do not involve the prestarted pod are delegated to fixture.pipeline.
 func (l *fixture) then(events ...string) {
 	l.Helper()
 	controller := l.server.Actor(leader)

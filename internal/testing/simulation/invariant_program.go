@@ -126,7 +126,7 @@ func (l *leaseLog) see(e apiserver.Exchange) {
 	}
 }
 
-// check reports a write that a controller process sent when it could no longer assume that it was the leader.
+// check reports a violation if a controller process sent a write after its leader Lease had expired or passed to another replica.
 func (l *leaseLog) check(e apiserver.Exchange, maxDelay time.Duration, report report) {
 	last, ok := l.sent[e.Actor]
 	if !ok {

@@ -17,7 +17,7 @@ type taskKey struct{ task, params string }
 // reusedOnce checks invariant I19: a rerun reuses the original run's PVC, and does not repeat a task that already succeeded unless the rerun's status
 // says that the task is repeated.
 func reusedOnce(f *Facts, report report) Check {
-	done := map[types.UID]map[taskKey]bool{} // by rerun: the tasks that had succeeded in the original run
+	done := map[types.UID]map[taskKey]bool{} // maps a rerun's UID to the tasks that had succeeded in the original run
 	return Check{OnExchange: func(e apiserver.Exchange) {
 		if _, run, ok := pipelineRunUpdate(e); ok {
 			reuses := run.Status.Annotations["millrace.dev/origin"] != ""
@@ -42,7 +42,7 @@ func reusedOnce(f *Facts, report report) Check {
 	}}
 }
 
-// announces reports whether a rerun's status says that it repeats the task.
+// announces reports whether the status of a rerun tells the user that the task will run again.
 func announces(p *PipelineRun, task string) bool {
 	type repeat struct {
 		Task string `json:"task"`

@@ -52,7 +52,7 @@ func retriedAttempt(before, after *crds.TaskRun) (crds.TaskRunStatus, bool) {
 
 const annotationFailedAttempt = "millrace.dev/failed-attempt"
 
-// heldAttempt returns the failed attempt that a run keeps in its status during a backoff.
+// heldAttempt returns the status of the last failed attempt if the TaskRun is waiting out a retry backoff.
 func heldAttempt(run *crds.TaskRun) (attempt crds.TaskRunStatus, held bool) {
 	var failure crds.Condition
 	held = json.Unmarshal([]byte(run.Status.Annotations[annotationFailedAttempt]), &failure) == nil

@@ -156,8 +156,8 @@ func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
 	return stopped && reflect.DeepEqual(before, after)
 }
 
-// completedTaskRunIsFinal checks part of invariant I5: a completed TaskRun gets no writes, pods or PVCs. A create is a violation only if its sender
-// had already observed the completion.
+// completedTaskRunIsFinal checks part of invariant I5: the controller does not update a completed TaskRun or create pods or PVCs for it. Creating
+// a pod or PVC is tolerated if the controller had not yet seen that the TaskRun completed.
 func completedTaskRunIsFinal(_ *Facts, report report) Check {
 	ended := map[types.UID]map[string]time.Time{} // when each controller process learned of the completion, by run
 	know := func(run types.UID, actor string, since time.Time) {

@@ -62,7 +62,7 @@ func TestInvariantDetectsWriteToAnotherShardsNamespace(t *testing.T) {
 	}
 }
 
-func TestInvariantRequiresShardCacheSizesToSumToServerObjectCount(t *testing.T) {
+func TestShardCacheCheckReportsWrongObjectCountsStaleCachesAndNonEmptyQueues(t *testing.T) {
 	const (
 		one   = "informer_store_objects{resource=\"pods\",tier=\"plain\"} 1\ninformer_store_resource_version{resource=\"pods\"} 5\n"
 		two   = "informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\ninformer_store_resource_version{resource=\"pods\"} 9\n"
@@ -95,7 +95,7 @@ func TestInvariantRequiresShardCacheSizesToSumToServerObjectCount(t *testing.T) 
 	}
 }
 
-func TestEachShardMustCacheAllNodes(t *testing.T) {
+func TestShardCacheCheckReportsReplicaWithMissingOrStaleNodes(t *testing.T) {
 	const text = `informer_store_objects{resource="pods",tier="plain"} 0
 informer_store_objects{resource="nodes",tier="plain"} %d
 informer_store_resource_version{resource="nodes"} %d

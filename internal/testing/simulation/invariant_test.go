@@ -79,7 +79,7 @@ func (l *fixture) run() *apiserver.Object {
 	return l.must(l.server.Actor("user").Create("taskruns", run))
 }
 
-// pod creates a pod for a run as the leader.
+// pod creates a pod for a run, acting as the leading controller replica.
 func (l *fixture) pod(name string, of *apiserver.Object) {
 	l.Helper()
 	l.must(l.server.Actor(leader).Create("pods", podFor(name, of)))
@@ -116,7 +116,7 @@ func controlledBy(run *apiserver.Object) []metav1.OwnerReference {
 	return []metav1.OwnerReference{{APIVersion: "tekton.dev/v1", Kind: "TaskRun", Name: "a", UID: run.GetUID(), Controller: &yes}}
 }
 
-// claim creates a PVC for a run as the leader.
+// claim creates a PVC for a run, acting as the leading controller replica.
 func (l *fixture) claim(name string, of *apiserver.Object) {
 	l.Helper()
 	l.must(l.server.Actor(leader).Create("persistentvolumeclaims", &corev1.PersistentVolumeClaim{
@@ -387,7 +387,7 @@ var taskRunTraces = map[string][]tracePair{
 		func(l *fixture) { l.run(); l.succeeds() },
 		func(l *fixture) { l.run(); l.status(secondAttempt); l.succeeds() }, // a violation, because no fault explains the retry
 	}, {
-		// A recreated run may fail if a fault affected the deleted run's pod, because the new run needs the same pod name.
+		// A fault affected the pod of a deleted run. A new run with the same name needs the same pod name, so the new run is allowed to fail.
 		func(l *fixture) {
 			l.recreateAndFail(func(first, _ types.UID) { l.facts.disturbNext(aRun, first, "pod loses its owner") })
 		},
@@ -456,7 +456,7 @@ func (l *fixture) stored() *apiserver.Object {
 	return o
 }
 
-// rejectedWatches reports n rejected watch requests within 30 s.
+// rejectedWatches simulates n rejected watch requests within 30 s.
 func (l *fixture) rejectedWatches(n int) {
 	for i := range n {
 		at := l.facts.Start.Add(time.Duration(i) * 29 * time.Second / time.Duration(n))
@@ -464,7 +464,7 @@ func (l *fixture) rejectedWatches(n int) {
 	}
 }
 
-func TestEachInvariantAcceptsValidAndRejectsViolatingAPICalls(t *testing.T) {
+func TestEachInvariantPassesOnCorrectAPICallsAndFailsOnIncorrectOnes(t *testing.T) {
 	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // some invariants are tested by mutating the controller
 	if err != nil {
 		t.Fatal(err)
@@ -493,7 +493,7 @@ func TestEachInvariantAcceptsValidAndRejectsViolatingAPICalls(t *testing.T) {
 	}
 }
 
-func TestWriteAfterLosingLeaseIsAViolation(t *testing.T) {
+func TestInvariantDetectsWriteByReplicaThatLostTheLeaderLease(t *testing.T) {
 	l := newFixture(t, "I8")
 	l.run()
 	thief := "millrace-1"

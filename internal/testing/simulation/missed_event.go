@@ -19,15 +19,15 @@ type withholder struct {
 	numbers numbering
 	due     chan struct{} // closed when the watch may resume
 	off     bool
-	last    int // number of changes to the delayed event's object at the time that the watch resumed
+	last    int // how many times the object in the delayed event had changed when the watch resumed
 }
 
 func newWithholder(p Plan, note func(string, ...any)) *withholder {
 	return &withholder{plan: p.MissedEvent, seed: p.Seed, note: note, numbers: newNumbering(), due: make(chan struct{})}
 }
 
-// see numbers each committed change. If it is the change that ends the stall (MissedEvent.Until) and the stalled watch itself would have to deliver
-// it, see resumes the watch now to avoid a deadlock.
+// see numbers each committed change. A stalled watch normally resumes when the change MissedEvent.Until is delivered. If that change is queued
+// on the stalled watch itself, it could never be delivered, so the watch resumes as soon as the change is committed.
 func (b *withholder) see(e apiserver.Exchange) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -37,7 +37,7 @@ func (b *withholder) see(e apiserver.Exchange) {
 	}
 }
 
-// seeEvent returns the object change in a delivered watch event. If that change is MissedEvent.Until, it resumes the stalled watch.
+// seeEvent returns the object change that a watch event carries, and resumes the stalled watch if the stall was waiting for this change.
 func (b *withholder) seeEvent(e apiserver.Event) Change {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -64,8 +64,8 @@ func (b *withholder) resumeLocked() {
 	}
 }
 
-// hides blocks the watch event that the plan delays until the watch resumes. For that event, and for later changes to the same object during the
-// stall, it returns true and tells the server to skip the event if a newer version exists.
+// hides holds back the watch event that Plan.MissedEvent selects until the watch resumes. It then tells the server to drop the versions of that
+// object that became outdated during the stall. The boolean result is false for unaffected events.
 func (b *withholder) hides(e apiserver.Event) (v apiserver.EventVerdict, due bool) {
 	u := b.plan
 	if u == nil || e.Initial || e.Type == "BOOKMARK" || e.Watch.Actor != u.Actor || e.Watch.Resource != u.Event.Resource {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// If overlapping outages were recorded separately, invariant I11 would count connection attempts against the wrong period.
-func TestOverlappingOutagesAreMerged(t *testing.T) {
+// The simulation limits connection attempts per outage. Without merging, attempts would be attributed to the wrong one of two overlapping outages.
+func TestOverlappingAPIServerOutagesAreRecordedAsOne(t *testing.T) {
 	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Config{})
 	first, second := w.takeDown(), w.takeDown()
 	first()

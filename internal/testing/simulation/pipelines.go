@@ -13,7 +13,7 @@ type pipelineCase struct {
 	name   string
 	spec   crds.PipelineSpec
 	path   string                              // path of the Pipeline, if the git resolver provides it
-	alpha  bool                                // it needs enable-api-fields: alpha
+	alpha  bool                                // the pipeline needs enable-api-fields: alpha
 	then   func(w *World, first time.Duration) // schedules further user actions; may be nil
 	expect Expect
 }

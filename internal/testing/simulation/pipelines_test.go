@@ -28,7 +28,7 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b") },
 		func(l *fixture) { l.pipeline("run", "a", "b") },
 	}, {
-		// A deleted child may be recreated only if no running controller process can know that it existed.
+		// The controller may recreate a deleted child run only if no running controller process has any record of the child.
 		func(l *fixture) { l.recreateChild(true, nothing) },
 		func(l *fixture) { l.recreateChild(false, nothing) }, // a violation: the controller process that created the child is still running
 	}, {
@@ -43,7 +43,7 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.recreateChild(true, nothing) },
 		func(l *fixture) { l.recreateChild(true, func() { l.shows(successor, "a") }) },
 	}, {
-		// After a graceful shutdown, as after a crash, the new leader may recreate a deleted child run unless the new leader itself saw it.
+		// After a graceful failover, the new leader may recreate a deleted child run only if the new leader never saw the child.
 		func(l *fixture) { l.recreateChild(false, func() { l.stopsAndShows("millrace-1.1") }) },
 		func(l *fixture) { l.recreateChild(false, func() { l.stopsAndShows(successor) }) },
 	}, {
@@ -119,7 +119,7 @@ var pipelineTraces = map[string][]tracePair{
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "told", "ends") },
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "b", "b ends", "told", "ends without") }, // the result is missing
 	}, {
-		// childReferences may omit b if the create response was lost and b was deleted before any process saw it.
+		// childReferences may omit TaskRun "b" if its create response was lost and the TaskRun was deleted before the controller saw it.
 		func(l *fixture) { l.loseCreateResponse(nothing); l.pipeline("forgotten", "fails") },
 		func(l *fixture) {
 			l.pipeline("run", "a", "a ends", "b")
@@ -147,7 +147,7 @@ var pipelineTraces = map[string][]tracePair{
 		},
 		func(l *fixture) { l.pipeline("run", "a", "a ends", "forgotten", "ends", "b") }, // the create was sent after completion
 	}, {
-		// Task b need not start if task a fails before the restarted controller has seen the PipelineRun.
+		// If task "a" fails during a controller restart, the pipeline stops, so task "b" is allowed never to start.
 		func(l *fixture) { l.failFirstTask("with c", "a", "c", nothing) },
 		func(l *fixture) {
 			l.failFirstTask("with c", "a", "c", func() { // the restarted controller received a watch event for the PipelineRun
@@ -184,7 +184,7 @@ func (l *fixture) successorListsChildren() {
 	l.facts.see(apiserver.Exchange{Request: list, Code: 200})
 }
 
-// loseCreateResponse completes task a and creates the TaskRun of task b, dropping the create response. It then runs the meanwhile callback and
+// loseCreateResponse completes task "a" and creates the TaskRun of task "b", dropping the create response. It then runs the callback and
 // deletes that TaskRun.
 func (l *fixture) loseCreateResponse(meanwhile func()) {
 	l.Helper()
@@ -196,8 +196,8 @@ func (l *fixture) loseCreateResponse(meanwhile func()) {
 	l.childGone("b")
 }
 
-// recreateChild creates the TaskRun of task a, runs the meanwhile callback, and kills the leader if dies is set. It then deletes the TaskRun and
-// recreates it as the next leader.
+// recreateChild creates the TaskRun of task "a", runs the callback, and optionally kills the leader. The TaskRun is then deleted, and the next
+// leader creates it again.
 func (l *fixture) recreateChild(dies bool, meanwhile func()) {
 	l.Helper()
 	l.pipeline("run", "a")
@@ -207,13 +207,13 @@ func (l *fixture) recreateChild(dies bool, meanwhile func()) {
 	l.must(l.server.Actor(successor).Create("taskruns", l.childOf("a")))
 }
 
-// stopsAndShows shuts down the leader, and delivers the watch event for task a's TaskRun to the controller process actor.
+// stopsAndShows shuts down the leader, and delivers the watch event for the TaskRun of task "a" to the given controller process.
 func (l *fixture) stopsAndShows(actor string) {
 	l.facts.exited[leader] = true
 	l.shows(actor, "a")
 }
 
-// shows delivers the watch event for a pipeline task's TaskRun to the controller process actor.
+// shows delivers the watch event for a pipeline task's TaskRun to the given controller process.
 func (l *fixture) shows(actor, task string) {
 	child, _ := l.server.Object("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-" + task})
 	l.facts.seeEvent(apiserver.Event{Watch: apiserver.Request{Actor: actor, Resource: "taskruns"}, Object: child})
@@ -243,8 +243,8 @@ func (l *fixture) childGone(task string) {
 	l.must(l.server.Actor("user").Delete("taskruns", types.NamespacedName{Namespace: "blue", Name: "p-" + task}, metav1.DeleteOptions{}))
 }
 
-// failFirstTask creates the first task's TaskRun as the leader and runs the meanwhile callback. The next leader then fails that TaskRun, creates the
-// finally task that last names (if any), and completes the PipelineRun without running task b.
+// failFirstTask simulates a task failure during a failover. The old leader creates the first TaskRun, and the callback runs. The new leader then
+// marks the TaskRun as failed, optionally starts a finally task, and fails the PipelineRun without running task "b".
 func (l *fixture) failFirstTask(spec, first, last string, meanwhile func()) {
 	l.Helper()
 	run := twoTasks()
@@ -263,7 +263,7 @@ func (l *fixture) failFirstTask(spec, first, last string, meanwhile func()) {
 		`{"status":{"childReferences":[`+told+`],"completionTime":"2026-01-01T00:00:09Z",`+fails))
 }
 
-func TestMissingTaskRunIsAcceptedOnlyIfAnotherTaskFailedDuringControllerRestart(t *testing.T) {
+func TestOutcomeCheckAllowsSkippedTaskWhenAnotherTaskFailsDuringControllerRestart(t *testing.T) {
 	for want, meanwhile := range map[string]func(l *fixture) func(){
 		notStarted: func(*fixture) func() { return nothing },
 		"":         func(l *fixture) func() { return func() { l.pipeline("goes on") } },
@@ -302,7 +302,7 @@ var pipelineStatus = map[string]string{
 		`"conditions":[{"type":"Succeeded","status":"False","reason":"Failed"}]}`,
 }
 
-// pipeline applies trace events in order. "run" creates the PipelineRun, a key of pipelineStatus patches its status, a
+// pipeline runs the named test steps in order. "run" creates the PipelineRun, a key of pipelineStatus patches its status, a
 // task name such as "a" creates that task's TaskRun, and "a ends" completes the TaskRun.
 func (l *fixture) pipeline(events ...string) {
 	l.Helper()
@@ -335,7 +335,7 @@ func twoTasks() *crds.PipelineRun {
 	return run
 }
 
-// childOf returns a TaskRun for a pipeline task. The task's name is the first word of event, such as "a" in "a ends".
+// childOf returns a TaskRun for the pipeline task that a test step starts with. For example, the step "a ends" refers to task "a".
 func (l *fixture) childOf(event string) *crds.TaskRun {
 	task, _, _ := strings.Cut(event, " ")
 	run, _ := l.server.Object("pipelineruns", aPipelineRun)

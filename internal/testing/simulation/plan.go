@@ -33,11 +33,11 @@ type Crash struct {
 	When  apiserver.Phase
 }
 
-// StaleRestart kills the process after a write, and temporarily serves its successor an old state of one resource. This
-// breaks the API server's consistency guarantees. The Sieve controller tester calls it time travel.
+// StaleRestart kills the controller after an API write, and temporarily serves outdated objects of one resource to the restarted controller.
+// This deliberately breaks the API server's consistency guarantees, like the "time travel" fault of the Sieve testing tool.
 type StaleRestart struct {
 	Resource   string
-	Seen, Lost int // the controller is killed after write number Lost, and then sees the resource as it was at write number Seen
+	Seen, Lost int // positions in the sequence of API writes: the state to roll back to (Seen) and the crash point (Lost)
 }
 
 // MissedEvent delays one watch event (Event) until another change (Until) reaches the controller, or for at most maxWithholdTime. Object versions

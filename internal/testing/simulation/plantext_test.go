@@ -24,7 +24,7 @@ func somePlans() []Plan {
 	}
 }
 
-func TestPlanTextRoundTrips(t *testing.T) {
+func TestParsePlanRestoresPlanFromItsString(t *testing.T) {
 	for _, p := range somePlans() {
 		again, err := ParsePlan(p.String())
 		if err != nil {

@@ -63,7 +63,7 @@ func (w *World) expiresRuns() {
 	})
 }
 
-// prestartWorkloads returns prestart workloads that are short enough to inject a fault at every write.
+// prestartWorkloads returns short workloads that create pods ahead of their TaskRuns. Tests repeat each one with a crash at each API write in turn.
 func prestartWorkloads() []Workload {
 	one := func(what pipelineTemplate) func(*World) {
 		return func(w *World) {
@@ -133,7 +133,7 @@ func (w *World) crashesNearWaitingPod(at, downtime time.Duration) {
 	w.killsAfter(written, at, w.Plan.Seed.Between(0, 3*time.Second, kind, name), kind, downtime)
 }
 
-// killsAfter waits, from the given time, for a write that matches. After delay, it randomly decides whether to kill the writing process.
+// killsAfter may kill the controller process that makes the first matching API write after the given time. The kill follows after the given delay.
 func (w *World) killsAfter(written func(apiserver.Exchange) bool, at, delay time.Duration, kind string, downtime time.Duration) {
 	name := "down for " + downtime.String()
 	w.Agenda.After(at, func() {
@@ -175,8 +175,8 @@ func (s scarcity) apply(what pipelineTemplate) pipelineTemplate {
 	}
 }
 
-// competesWithWaitingPod fills the namespace "tight" with a long task and the next task's prestarted pod. After the
-// faults, it creates a TaskRun that can start only if the controller deletes the prestarted pod.
+// competesWithWaitingPod uses up a namespace's pod capacity with a long-running task and the next task's prestarted pod. After fault injection
+// ends, it creates a TaskRun that can start only if the controller deletes the prestarted pod.
 func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 	const long = 6 * time.Minute
 	w.prestarts(at, tight, "long", limit.apply(func(draw) (crds.PipelineRunSpec, Expect) {
@@ -191,8 +191,8 @@ func (w *World) competesWithWaitingPod(at time.Duration, limit scarcity) {
 	})
 }
 
-// deleteOrphanedPods deletes the pods in the namespace "tight" whose owner reference a fault removed. The controller must not touch them, so they
-// could use up the capacity forever. Prestarted pods are left for the controller to delete.
+// deleteOrphanedPods frees capacity in the namespace "tight" by deleting pods that lost their owner reference to an injected fault. The controller
+// never deletes such pods. Prestarted pods are skipped, because the controller is responsible for deleting those.
 func (w *World) deleteOrphanedPods() {
 	for _, pod := range w.Server.Objects("pods") {
 		if pod.GetNamespace() == tight && controllerUID(pod) == "" && !isWaiting(pod) {

@@ -16,8 +16,8 @@ func prestartTemplates() []pipelineTemplate { //nolint:ireturn // The slice hold
 	}
 }
 
-// consumer returns a task that uses the value in an argument, a variable and a script. Its result
-// is the value as the script saw it, followed by the task's name.
+// consumer returns a task that takes the value as a param and uses the param in a step's args, an environment variable and a script.
+// The script writes the param, followed by the task's name, as the task's result.
 func consumer(name, value string, work time.Duration) crds.PipelineTask {
 	t := withParam(pipelineTask(name, sleeping(work), "$(params.p)"), value)
 	t.TaskSpec.Steps[0].Env = []corev1.EnvVar{{Name: "FIXED", Value: "fixed"}, {Name: "LATE", Value: "<$(params.p)>"}}
@@ -42,7 +42,8 @@ func chainOfResults(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: succeeded, Work: 2 * work, Runs: map[string]int{"a": 1, "b": 1, "c": 1}, Results: `r="$$abc`}
 }
 
-// resultWithReference passes on a result with a $(VAR) reference. Only the kubelet can expand that, so the prestarted pod must be replaced.
+// resultWithReference returns a pipeline that passes a result containing $(VAR) to the next task. The kubelet expands $(VAR) only in a pod's spec,
+// so the controller must replace the pod that it created before the result was known.
 func resultWithReference(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{
@@ -62,7 +63,7 @@ func fanIn(draw draw) (crds.PipelineRunSpec, Expect) {
 	}), Expect{Reason: succeeded, Work: left + right, Runs: map[string]int{"left": 1, "right": 1, "join": 1}, Results: "r=lrjoin"}
 }
 
-// failureBeforeTwoTasks fails in its first task, while two later tasks have prestarted pods.
+// failureBeforeTwoTasks returns a pipeline whose first task fails after the pods of two later tasks have been created in advance.
 func failureBeforeTwoTasks(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(2*time.Second, 6*time.Second, "work")
 	return executes(crds.PipelineSpec{Tasks: []crds.PipelineTask{
@@ -87,7 +88,7 @@ func matrixSuccessor(draw draw) (crds.PipelineRunSpec, Expect) {
 	return spec, expect
 }
 
-// successorTimesOut returns a pipeline in which a prestarted pod waits for the previous task for longer than its own task's timeout.
+// successorTimesOut returns a pipeline whose second task times out after 10 s. That task's pod is created early and first waits at least 30 s.
 func successorTimesOut(draw draw) (crds.PipelineRunSpec, Expect) {
 	work := draw(30*time.Second, 90*time.Second, "work")
 	endless := after(pipelineTask("endless", sleeping(time.Hour)), "top")

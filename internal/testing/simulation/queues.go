@@ -17,7 +17,7 @@ import (
 const (
 	// slowResolver names a simulated remote resolver. A param of each request tells it how long to wait and what to answer.
 	slowResolver = "slow"
-	// queueing is how long a run may wait in a concurrency group. Invariant I18 separately checks that no slot stays idle.
+	// queueing is the time allowed for a run to wait in the queue of a concurrency group.
 	queueing = 8 * time.Minute
 )
 
@@ -151,7 +151,7 @@ func (w *World) joinsWithFinalizer(at time.Duration, ns, name string, annotation
 	})
 }
 
-// joinsNested creates a PipelineRun in a concurrency group. Its nested pipeline has a task that is retried and names the same group.
+// joinsNested creates a PipelineRun in a concurrency group. The run has a nested pipeline with a retried task in the same group.
 func (w *World) joinsNested(at time.Duration, ns, name string, annotations map[string]string) {
 	w.does(at, "user run", ns+"/"+name, func() {
 		inner, _ := secondTry(drawer(w.Plan.Seed, ns+"/"+name))

@@ -21,7 +21,7 @@ const ampleQuota = 100
 
 func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Duration: d} }
 
-// quotaWorkloads returns ResourceQuota workloads that are short enough to inject a fault at every write.
+// quotaWorkloads returns short workloads with a ResourceQuota. Tests repeat each one with a crash at each API write in turn.
 func quotaWorkloads() []Workload {
 	one := func(resource string, limit int, spec crds.PipelineRunSpec, expect Expect) func(*World) {
 		return func(w *World) {
@@ -123,7 +123,7 @@ func (p *controlledPipeline) drawQuota(d dice) (resource string, limit int) {
 	}
 }
 
-// drawInterruption randomly chooses how a run that a quota blocks will end. It either sets a timeout that expires after wait and returns "", or
+// drawInterruption randomly chooses how to end a run that is blocked by a quota. It either gives the run a timeout and returns "", or
 // returns the spec.status with which the user must cancel or stop the run.
 func (p *controlledPipeline) drawInterruption(d dice, wait time.Duration) crds.PipelineRunSpecStatus {
 	const finally = 20 * time.Second

@@ -8,7 +8,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-func TestGrantWithResourceNameAllowsWatchingOnlyThatName(t *testing.T) {
+func TestRBACRuleWithResourceNameAllowsWatchingOnlyThatObject(t *testing.T) {
 	grant := Grant{Verb: "watch", Resource: "configmaps", Namespace: "here", Name: "mine"}
 	for only, want := range map[string]bool{"mine": true, "yours": false, "": false} {
 		r := apiserver.Request{Verb: "watch", Resource: "configmaps", Key: types.NamespacedName{Namespace: "here"}, OnlyName: only}

@@ -60,7 +60,7 @@ func TestReadmeListsEverySimulatedFault(t *testing.T) {
 }
 
 // Each line of scenarios.txt names an end-to-end scenario and the numbers of the faults that it covers.
-func TestReadmeCountsEndToEndScenariosPerFault(t *testing.T) {
+func TestReadmeStatesCorrectNumberOfEndToEndScenariosForEachFault(t *testing.T) {
 	list, err := os.ReadFile("../../../test/e2efaults/testdata/scenarios.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func TestReadmeCountsEndToEndScenariosPerFault(t *testing.T) {
 	}
 }
 
-func TestAtMostTenOutcomeChangesAreAllowedUnderFaultsAndEachHasAReason(t *testing.T) {
+func TestAllowlistOfChangedRunOutcomesHasAtMostTenEntriesEachWithAReason(t *testing.T) {
 	if n := len(exceptions()); n > 10 {
 		t.Errorf("got %d exceptions to the fault-free outcomes, want at most 10", n)
 	}
@@ -93,7 +93,7 @@ func TestAtMostTenOutcomeChangesAreAllowedUnderFaultsAndEachHasAReason(t *testin
 	}
 }
 
-func TestDocsStateTheNumberOfWorkloads(t *testing.T) {
+func TestDocsStateCorrectNumberOfSimulationWorkloads(t *testing.T) {
 	raw, err := os.ReadFile("../../../docs/contribute/reliability.md")
 	if err != nil {
 		t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 // GET on a reused connection, and returns the error on a new one.
 //
 // Real connection reuse depends on goroutine scheduling. The simulation therefore sets DisableKeepAlives, which turns
-// off net/http's retries, and draws from the seed whether a connection counts as reused.
+// off net/http's retries, and uses the random seed to decide which connections to treat as reused.
 type reusedConnections struct {
 	next  http.RoundTripper
 	seed  schedule.Seed
@@ -37,7 +37,7 @@ func (o *reusedConnections) RoundTrip(req *http.Request) (*http.Response, error)
 	old := req.Method == http.MethodGet && o.seed.Happens(0.5, "by an old connection", o.actor, url, nth)
 	resp, err := o.next.RoundTrip(req)
 	if err != nil {
-		// An outage breaks all requests at one instant. Without a delay for each, the Go scheduler would decide which worker sees its error first.
+		// An outage fails all open requests at the same instant. Delay each error differently, so that workers see the errors in a reproducible order.
 		select {
 		case <-time.After(o.seed.Between(time.Microsecond, time.Millisecond, "broken", o.actor, req.Method, url, nth)):
 		case <-req.Context().Done():
@@ -55,7 +55,7 @@ func (o *reusedConnections) reseedJitter() {
 	jitter.Seed(int64(o.seed.Draw("jitter", fmt.Sprint(time.Now().UnixNano())))) //nolint:staticcheck // client-go uses the global random source.
 }
 
-// count numbers the requests that have the same method and URL.
+// count assigns the request a sequence number among the requests with the same method and URL.
 func (o *reusedConnections) count(req *http.Request) string {
 	key := req.Method + " " + req.URL.String()
 	o.mu.Lock()

@@ -139,7 +139,7 @@ func greet(ns string) *crds.StepAction {
 	return a
 }
 
-// withRetries sets spec.retries, and limits the first step's scripted failure to the attempts whose retry count is below the until argument.
+// withRetries sets spec.retries. The first step stops failing when the retry count reaches the value of the "until" parameter.
 func withRetries(spec crds.TaskRunSpec, retries, until int) crds.TaskRunSpec {
 	spec.Retries = retries
 	first := &spec.TaskSpec.Steps[0]
@@ -166,8 +166,8 @@ func twiceTooSlow(draw draw) (crds.TaskRunSpec, Expect) {
 	return spec, Expect{Reason: expect.Reason, Work: 2 * expect.Work, Attempts: 2}
 }
 
-// stepTimesOutOnce exceeds a step timeout in the first attempt and then succeeds. It uses no TaskRun timeout, because
-// injected faults could make the second attempt exceed that too.
+// stepTimesOutOnce returns a TaskRun spec that exceeds a step timeout in the first attempt and then succeeds. A TaskRun timeout would not work
+// here, because injected faults could make the second attempt time out too.
 func stepTimesOutOnce(draw draw) (crds.TaskRunSpec, Expect) {
 	limit := draw(time.Second, 4*time.Second, "limit").Round(time.Second)
 	step := stepOf("try", "hang")
@@ -198,7 +198,7 @@ func withSidecar(draw draw) (crds.TaskRunSpec, Expect) {
 	return spec, Expect{Reason: succeeded, Work: 2*work + ready + 2*time.Second}
 }
 
-// sidecarThatRecovers has a sidecar that fails twice before the steps start.
+// sidecarThatRecovers returns a TaskRun spec with a sidecar that fails twice before the steps start.
 func sidecarThatRecovers(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	return addNativeSidecar(embedded(stepOf("only", sleeping(work))), "exit=1", "until=2", "ready=500ms"),
@@ -213,7 +213,7 @@ func sidecarThatNeverComes(draw draw) (crds.TaskRunSpec, Expect) {
 	return addNativeSidecar(embedded(stepOf("never")), "exit=4", "ready=never"), Expect{Reason: string(crds.TaskRunReasonSidecarFailed), Work: 45 * time.Second}
 }
 
-// stubbornSidecar has a sidecar that ignores SIGTERM. That delays the pod's end by 30 s, but must not delay the run.
+// stubbornSidecar returns a TaskRun spec whose sidecar ignores SIGTERM. The pod takes 30 s longer to stop, but the run must complete without delay.
 func stubbornSidecar(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	return withRetries(addSidecar(embedded(stepOf("try", sleeping(work), "exit=2")), "stubborn", "ready=100ms"), 1, 1),
@@ -228,7 +228,7 @@ func withWorkspace(spec crds.TaskRunSpec, to crds.WorkspaceBinding) crds.TaskRun
 	return spec
 }
 
-// ownClaim uses a volumeClaimTemplate. Both attempts of the run share the PVC.
+// ownClaim returns a TaskRun spec with a volumeClaimTemplate. Both attempts of the run share the PVC.
 func ownClaim(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	template := &corev1.PersistentVolumeClaim{Spec: minimalPVCSpec()}
@@ -248,14 +248,14 @@ func minimalPVCSpec() corev1.PersistentVolumeClaimSpec {
 	}
 }
 
-// sharedClaim uses the existing PVC "shared".
+// sharedClaim returns a TaskRun spec that mounts the existing PVC "shared".
 func sharedClaim(draw draw) (crds.TaskRunSpec, Expect) {
 	work := draw(0, 4*time.Second, "work")
 	to := crds.WorkspaceBinding{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "shared"}, SubPath: "here"}
 	return withWorkspace(embedded(stepOf("only", sleeping(work))), to), Expect{Reason: succeeded, Work: work + 6*time.Second}
 }
 
-// buildTask returns the Task "build". Its step arguments depend on edition, so that users can simulate editing it.
+// buildTask returns the Task "build". Each edition number gives different step args, to simulate a user editing the Task.
 func buildTask(ns string, edition int) *crds.Task {
 	t := &crds.Task{Spec: crds.TaskSpec{
 		Params: crds.ParamSpecs{{Name: "words"}, {Name: "token"}},

@@ -12,8 +12,8 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Scenarios returns workloads that inject their own fixed faults and have one extra check besides the invariants. Unlike Workloads, they are not
-// repeated with a crash at every write.
+// Scenarios returns workloads that inject their own fixed faults and can add a check of their own. Tests run these as they are, whereas the
+// workloads from [Workloads] are repeated with a controller crash at each API write.
 func Scenarios() []Workload {
 	refusals := []struct {
 		kind, says string
@@ -30,7 +30,7 @@ func Scenarios() []Workload {
 	for _, r := range refusals {
 		check, lasts := waitsAndSaysWhy(r.says), time.Minute
 		switch r.kind {
-		case "ServiceAccount": // the rejections stop before the controller's one-minute grace period ends
+		case "ServiceAccount": // stop rejecting the pod within a minute, after which the controller would fail the run
 			lasts = 45 * time.Second
 		case "LimitRange", "webhook":
 			check, lasts = failsAndSaysWhy(r.says, time.Minute), 90*time.Second
@@ -76,7 +76,7 @@ func flood(w *World) {
 // namespacesAreFair checks invariant I14: a backlog of runs in one namespace does not delay a run in another.
 func namespacesAreFair(f *Facts, report report) Check {
 	const namespaces = 2
-	began := map[types.NamespacedName]time.Time{} // when the controller first wrote for each run
+	began := map[types.NamespacedName]time.Time{} // time of the controller's first API write for each run
 	var told, started time.Time
 	var service time.Duration // total time from first write to pod creation
 	made, served, waiting := 0, 0, 0
@@ -153,8 +153,8 @@ func othersAreNotDelayed(f *Facts, report report) Check {
 	}}
 }
 
-// missingReferences creates runs that refer to a missing Task and a missing StepAction. The controller reads from the
-// API server before it fails them.
+// missingReferences creates runs that refer to a missing Task and a missing StepAction. Before failing the runs, the controller confirms with an
+// uncached read that the objects are missing.
 func missingReferences(w *World) {
 	w.account("blue")
 	unresolved := Expect{Reason: string(crds.TaskRunReasonFailedResolution)}

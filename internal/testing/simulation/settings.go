@@ -51,8 +51,8 @@ func lasting(work time.Duration) runTemplate {
 	}
 }
 
-// aShorterTimeout lowers the default timeout to one minute while a run has already taken longer. That run keeps its original timeout, and the next
-// run gets the new one. The change comes late enough for a crashed controller to have recovered.
+// aShorterTimeout lowers the default timeout to one minute when a run is already 65 s old. That run must keep its original timeout, and the next
+// run must get the new timeout. The 65 s leave time for the controller to recover from an injected crash.
 func aShorterTimeout(w *World) {
 	w.account("blue")
 	w.creates(soon, "blue", "before", lasting(2*time.Minute+30*time.Second))
@@ -60,7 +60,8 @@ func aShorterTimeout(w *World) {
 	w.creates(soon+70*time.Second, "blue", "after", hitsDefaultTimeout(time.Minute))
 }
 
-// settingBecomesInvalid mistypes the default timeout, so the last valid value applies. It then deletes the ConfigMap, so Tekton's default applies.
+// settingBecomesInvalid sets an invalid default timeout, and expects runs to keep the last valid value. It then deletes the ConfigMap, and expects
+// runs to get Tekton's default.
 func settingBecomesInvalid(w *World) {
 	w.account("blue")
 	w.setsDefaults(soon, "1")

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A Reproducer runs plans, possibly in parallel. It returns the index and Result.Fired of the first plan that still violates the invariant, or -1.
+// A Reproducer runs plans, possibly in parallel, and finds the first plan that still violates the invariant. It returns that plan's index, or -1,
+// and the faults and user actions that occurred in that plan.
 type Reproducer func([]Plan) (first int, fired []string)
 
 // Shrink minimizes a failing plan by removing the faults and user actions that the violation does not need. If ctx is
@@ -58,7 +59,7 @@ type shrinking struct {
 	needed []string
 }
 
-// try runs the plan with each subset and keeps the first subset that still fails, minus the faults that did not fire.
+// try simulates each subset of faults. The first subset that still fails becomes the new minimum, without any faults that were never triggered.
 func (s *shrinking) try(cases [][]string) (first int) {
 	plans := make([]Plan, len(cases))
 	for i, names := range cases {
@@ -91,7 +92,7 @@ func (s *shrinking) minimize(units [][]string) {
 	}
 }
 
-// withoutChunk returns units without part, which must be a subslice of units.
+// withoutChunk returns the first slice with the given subslice removed.
 func withoutChunk(units, part [][]string) [][]string {
 	return slices.DeleteFunc(slices.Clone(units), func(unit []string) bool {
 		return slices.ContainsFunc(part, func(p []string) bool { return &p[0] == &unit[0] })

@@ -17,7 +17,7 @@ type history struct {
 	plays int
 }
 
-// newHistory returns a history of n runs, each with four or five of nine fault kinds. Entries are one second apart.
+// newHistory fakes a simulation of n runs, each affected by four or five faults. The faults and user actions are one second apart.
 func newHistory(n int) *history {
 	h := &history{first: map[string]time.Duration{}}
 	for i := range n {
@@ -58,7 +58,7 @@ func (h *history) breaksIf(these ...string) Reproducer {
 	}
 }
 
-func TestShrinkKeepsOnlyNecessaryFaults(t *testing.T) {
+func TestShrinkKeepsOnlyFaultsNeededToReproduceTheFailure(t *testing.T) {
 	for name, matters := range map[string][]string{
 		"one run and its fault":                {"user run: blue/run-31", "fault 7: millrace-0.1 patch taskruns/blue/run-31/status #1"},
 		"two runs, one named by the violation": {"user run: blue/run-3", "user run: blue/run-31", "fault 1: millrace-0.1 patch taskruns/blue/run-3/status #1"},
@@ -81,7 +81,7 @@ func TestShrinkKeepsOnlyNecessaryFaults(t *testing.T) {
 	}
 }
 
-func TestShrinkDropsFaultsThatNoLongerFire(t *testing.T) {
+func TestShrinkRemovesFaultsThatAreNotTriggeredDuringReplay(t *testing.T) {
 	h := newHistory(60)
 	needed := "user run: blue/run-5"
 	breaks := h.breaksIf(needed)
@@ -95,7 +95,7 @@ func TestShrinkDropsFaultsThatNoLongerFire(t *testing.T) {
 	}
 }
 
-func TestCancelledShrinkReturnsSmallestPlanSoFar(t *testing.T) {
+func TestShrinkReturnsSmallestFailingPlanSoFarWhenCancelled(t *testing.T) {
 	h := newHistory(60)
 	ctx, cancel := context.WithCancel(t.Context())
 	breaks := h.breaksIf("user run: blue/run-5")
@@ -111,7 +111,7 @@ func TestCancelledShrinkReturnsSmallestPlanSoFar(t *testing.T) {
 	}
 }
 
-func TestRunNameSearchMatchesOnlyWholeNames(t *testing.T) {
+func TestSearchForRunNameDoesNotMatchAnotherRunWithTheSamePrefix(t *testing.T) {
 	for text, want := range map[string]bool{
 		"blue/run-3 has not ended":                           true,
 		"blue/run-3: step-only had ended":                    true,

@@ -13,10 +13,10 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// staggered delays each request by a time that depends on the request and its caller. The server draws latencies and faults from a request's number.
-// Without the delay, the Go scheduler would decide that number in two cases:
+// staggered is an http.RoundTripper that adds a tiny, reproducible delay to each request. The simulated server assigns latencies and faults by
+// order of arrival. Without the delay, that order would be random in two cases:
 //
-//   - The workers of a new shard range start at one instant and send similar requests.
+//   - A replica takes over a shard, and all its workers send similar requests at the same instant.
 //   - A request is cancelled at the instant it is sent, and may or may not arrive.
 type staggered struct {
 	next http.RoundTripper
@@ -38,8 +38,8 @@ func (s staggered) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// eventBody returns the body of a request that writes a Kubernetes Event. The request's delay is derived from it, because nothing else distinguishes
-// two Events that one reconcile records at the same instant.
+// eventBody returns the body of a request that writes a Kubernetes Event. Two Events from one reconcile can differ only in their bodies, so the
+// body is needed to give the two requests different delays.
 func eventBody(req *http.Request) string {
 	if req.GetBody == nil || !strings.Contains(req.URL.Path, "/events") {
 		return ""
@@ -60,7 +60,7 @@ type callerSink struct {
 	values string
 }
 
-// withCallers returns a context whose logger lets the staggered transport identify the sender of each request.
+// withCallers returns a context whose logger remembers its key-value pairs. RoundTrip reads the pairs to tell which reconcile sent a request.
 func withCallers(ctx context.Context) context.Context {
 	log := klog.FromContext(ctx)
 	return klog.NewContext(ctx, log.WithSink(callerSink{LogSink: log.GetSink()}))

@@ -11,7 +11,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-func TestInjectedRequestDelayIsDeterministicPerCaller(t *testing.T) {
+func TestSimulatedRequestLatencyIsEqualForSameCallerAndDiffersBetweenCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := &failingTransport{err: io.EOF}
 		delay := func(ctx context.Context, key string) time.Duration {

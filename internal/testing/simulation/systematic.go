@@ -9,9 +9,9 @@ import (
 
 // Systematic derives single-fault plans from a fault-free simulation, following Sieve (Sun and others, OSDI 2022):
 //
-//   - a crash at every write, in three variants;
-//   - a restart after every write, with a stale view of one resource as of an earlier write for the same run;
-//   - for every two events about a run that precede a write for it, the first is withheld until the second.
+//   - Crash: the controller is killed at one of three moments during an API write.
+//   - StaleRestart: the controller restarts after a write, and sees one resource as it was at an earlier write for the same run.
+//   - MissedEvent: a watch event about a run is held back until a later event about the same run arrives.
 func Systematic(clean *Result, most Limits) []Plan {
 	base := Plan{Seed: clean.Plan.Seed, Workload: clean.Plan.Workload}
 	return slices.Concat(
@@ -39,7 +39,7 @@ func crashes(base Plan, t *Trace) []Plan {
 func timeTravels(base Plan, t *Trace) []Plan {
 	var plans []Plan
 	for lost, w := range t.Writes {
-		next := map[string]time.Time{} // by resource: the point in time that the previous plan rolls the resource back to
+		next := map[string]time.Time{} // for each resource, the time of the stale snapshot in the last generated plan
 		for seen := lost; seen > 0; seen-- {
 			earlier := t.Writes[seen-1]
 			if !t.related(w, earlier.object) {

@@ -63,8 +63,8 @@ func (t *Trace) seeEvent(e apiserver.Event, c Change, at time.Time) {
 	}
 }
 
-// changed records that an object changed, and which runs it affects: the run that it is, the run that owns it, or the runs that reference it as their
-// Task, Pipeline or ServiceAccount.
+// changed records a change to an object, and links the object to the runs that it affects. A run affects itself, an owned object affects its
+// owner, and a Task, Pipeline or ServiceAccount affects the runs that reference it.
 func (t *Trace) changed(e apiserver.Exchange) {
 	o := object{e.Resource, e.Key}
 	if e.Committed() {
@@ -106,7 +106,7 @@ func (t *Trace) concerns(o, run object) {
 	}
 }
 
-// between counts how often objects of a resource changed in the given time range. It counts only objects related to the run that w was made for.
+// between counts the changes to a resource in the given time range, considering only objects that relate to the same run as the given write.
 func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	for _, c := range t.changes {
 		if c.object.resource == resource && c.at.After(from) && c.at.Before(to) && t.related(w, c.object) {
@@ -116,7 +116,7 @@ func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	return n
 }
 
-// before returns the changes that may have caused a write: those about the same run that the writer had received.
+// before returns the watch events that may have caused a write: the events about the same run that the controller received before writing.
 func (t *Trace) before(w Write) []Delivery {
 	var told []Delivery
 	for _, c := range t.Deliveries {
@@ -127,8 +127,8 @@ func (t *Trace) before(w Write) []Delivery {
 	return told
 }
 
-// related reports whether object o belongs to, or is used by, the run that write w was made for. Creating a TaskRun counts as a write for its
-// PipelineRun too. Updating a TaskRun does not, because the TaskRun reconciler does not read sibling TaskRuns.
+// related reports whether the object and the API write concern the same run. The creation of a TaskRun also concerns the parent PipelineRun.
+// An update of a TaskRun concerns only that TaskRun, because the TaskRun reconciler does not read sibling TaskRuns.
 func (t *Trace) related(w Write, o object) bool {
 	runs := t.runs[w.object]
 	if w.object.resource == "taskruns" && !w.creates {
@@ -143,7 +143,7 @@ type numbering struct {
 	nth   map[version]int
 }
 
-// A version of an object, or its deletion.
+// A version identifies one resourceVersion of an object, or the object's deletion.
 type version struct {
 	object
 	uid     types.UID

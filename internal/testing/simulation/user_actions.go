@@ -20,8 +20,8 @@ type UserAction struct {
 	Expect    Expect // the expected outcome, if the action creates a run
 }
 
-// UserActions returns the writes that a workload's users make without a controller, so that a test can replay them on a real cluster. It omits
-// injected rejections and restarts, and fails for a workload with several replicas or pod faults. It must be called in a testing/synctest bubble.
+// UserActions simulates a workload with no controller running and returns the users' API writes, so that a test can replay them on a real cluster.
+// Injected rejections and restarts are omitted. A workload with several replicas or pod faults is an error. Call it in a testing/synctest bubble.
 func UserActions(p Plan) ([]UserAction, error) {
 	p.Chaos, p.Crash, p.StaleRestart, p.MissedEvent = 0, nil, nil, nil
 	w := newWorld(p, Config{Invariants: []Invariant{}})

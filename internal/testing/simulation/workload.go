@@ -25,7 +25,7 @@ type Workload struct {
 
 	verbosity int // klog level
 
-	// The remaining fields are mainly for Scenarios.
+	// The remaining fields are used mainly by the workloads in scenario.go.
 	brief bool                       // stop after Duration, without waiting for runs to complete
 	quick bool                       // deliver watch events with almost no latency
 	check func(*Facts, report) Check // runs in addition to the invariants

@@ -74,7 +74,7 @@ type World struct {
 	checks   []Check
 	requests int
 	writes   int  // the controller's committed writes of runs, pods and PVCs
-	owners   int  // committed changes that may concern the garbage collector
+	owners   int  // number of API writes that may have given the garbage collector something to delete
 	busy     bool // a run, pod, PVC or Task has changed since the last call of watchForWork
 	bans     []*ban
 	downs    int // number of active disruptions that keep the server down
@@ -162,7 +162,7 @@ func (w *World) runPhases() {
 	w.scrape()
 }
 
-// mark stores the current time in *at, a field of Facts that records when a simulation phase starts or ends.
+// mark records the current time as the start or end of a simulation phase.
 func (w *World) mark(at *time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -265,7 +265,7 @@ func (w *World) onUnknownPath(path string) {
 	w.violated(Invariant{ID: "the model"})("%s is not modelled; add it to apiserver/resources.go", path)
 }
 
-// isController reports whether an actor is a controller process of the controller under test.
+// isController reports whether the API client name belongs to a process of the controller under test.
 func isController(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
 
 // podFault chooses the fault, if any, for a pod.
@@ -311,7 +311,7 @@ func (w *World) collectOrphans() {
 	w.Agenda.After(time.Second, look)
 }
 
-// changed returns the number of changes so far that may concern the garbage collector.
+// changed returns the number of API writes so far that may have given the garbage collector something to delete.
 func (w *World) changed() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -381,7 +381,7 @@ func (w *World) worked() bool {
 	return w.busy
 }
 
-// takeDown makes the server unavailable until every caller has called its up function. Overlapping calls form one Outage.
+// takeDown starts an API server outage and returns a function that ends it. Overlapping outages merge into one, which lasts until all have ended.
 func (w *World) takeDown() (up func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -448,7 +448,7 @@ func (w *World) result() *Result {
 	}
 	slices.Sort(r.Fired)
 	for _, name := range r.Fired {
-		if kind := w.draws.fired[name]; strings.HasPrefix(kind, "user ") { // onExchange does not count user actions
+		if kind := w.draws.fired[name]; strings.HasPrefix(kind, "user ") { // faults are already counted, but user actions are not
 			r.Faults[kind]++
 		}
 	}
