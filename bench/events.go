@@ -62,7 +62,7 @@ func eventExperiments() []experiment {
 		events("event-cpu-json", 0.08, large),
 		events("event-cpu-json-2k", 0.08, small),
 		events("event-cpu-proto", 0.25, pods),
-		// The "plain" variants use HTTP/1.1 without TLS, to minimize the transport's cost.
+		// The benchmarks with the suffix "-plain" use HTTP/1.1 without TLS, to minimize the CPU time spent on networking.
 		events("event-cpu-json-plain", 0.08, plain(large)),
 		events("event-cpu-json-2k-plain", 0.08, plain(small)),
 		events("event-cpu-proto-plain", 0.25, plain(pods)),

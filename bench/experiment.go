@@ -9,12 +9,12 @@ import (
 type metric struct {
 	id   string
 	unit string
-	// target is the highest acceptable ratio of Millrace's result to client-go's. If absolute is set, it limits Millrace's result itself.
+	// target is the highest acceptable ratio of Millrace's result to client-go's or, if the absolute field is true, the highest acceptable result.
 	target   float64
 	absolute bool
 	// noisy selects the lowest of the repeated measurements instead of the median. Use it for timings, which background load inflates.
 	noisy bool
-	// peerOf is set for a feature that client-go lacks. It is the ID of another metric, whose client-go result serves as the baseline.
+	// peerOf names another metric whose client-go result is the baseline for this metric. It is set when client-go lacks the measured feature.
 	peerOf string
 }
 
@@ -23,7 +23,7 @@ type experiment struct {
 	name    string
 	rounds  int
 	metrics []metric
-	// prepare sets up the data and servers that all rounds share.
+	// prepare sets up the data and servers that all repetitions of the experiment share.
 	prepare func(ctx context.Context) (*bench, error)
 }
 
@@ -41,7 +41,7 @@ func (b *bench) close() {
 	}
 }
 
-// measure runs one round for one implementation, after a garbage collection.
+// measure collects garbage, then runs the experiment once for either Millrace or client-go.
 func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, error) {
 	freeMemory()
 	numbers, err := b.run(ctx, s)
@@ -51,7 +51,7 @@ func (e experiment) measure(ctx context.Context, b *bench, s side) ([]float64, e
 	return numbers, nil
 }
 
-// sides returns the implementations to measure: Millrace, and also client-go unless all baselines are copied from other experiments.
+// sides returns the implementations to benchmark: Millrace and client-go, or only Millrace if client-go lacks the measured feature.
 func (e experiment) sides() []side {
 	for _, m := range e.metrics {
 		if m.peerOf == "" {

@@ -16,8 +16,8 @@ import (
 	"millrace/wire"
 )
 
-// reading compares a cache Get in Millrace, which decodes an uncompressed pod, with one in controller-runtime,
-// which deep-copies a struct. It cycles through all pods, because their sizes differ.
+// reading benchmarks getting a pod from the cache. Millrace decodes the pod from bytes, and controller-runtime deep-copies a struct.
+// The benchmark reads every pod in turn, because pod sizes differ.
 func reading() experiment {
 	const gets = 20_000
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.JSON, wire.Protobuf}, Objects: 500, Seed: 6}

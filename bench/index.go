@@ -62,7 +62,6 @@ func index(all []*wire.Object) *indexer.Indexer {
 	return x
 }
 
-// entry returns the FIFO entry that adds o to a store.
 func entry(o *wire.Object) fifo.Entry {
 	return fifo.Entry{Key: o.Key(), ResourceVersion: o.ResourceVersion(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}}
 }

@@ -5,9 +5,9 @@
 //	go run -C bench . -only 'event|queue'   the matching rows
 //	go test -C bench -bench . -count 5      the same as Go benchmarks, for benchstat
 //
-// An experiment alternates the two sides for several rounds, each from an empty heap. It reports
-// the minimum of times, because other load only adds to them, and the median of other values.
-// The table also goes to results.json and bench/README.md.
+// Each benchmark measures Millrace and client-go alternately, several times, and collects garbage before each measurement.
+// It reports the lowest timing, because background load can only add time, and the median of other values.
+// The results are also written to results.json and bench/README.md.
 //
 // Bench is a separate module, so that the product does not depend on controller-runtime.
 package main

@@ -31,7 +31,6 @@ type row struct {
 	oursSpread, peerSpread float64
 }
 
-// all measures the experiments one after the other.
 func (m runner) all(ctx context.Context, experiments []experiment) ([]row, error) {
 	var rows []row
 	for i, e := range experiments {
@@ -58,7 +57,7 @@ func (m runner) logf(format string, args ...any) {
 	_, _ = fmt.Fprintf(m.progress, "%2d:%02d  %s\n", d/time.Minute, d%time.Minute/time.Second, fmt.Sprintf(format, args...))
 }
 
-// one runs all rounds of an experiment, alternating which implementation goes first.
+// one runs a single experiment several times, alternating whether Millrace or client-go is measured first.
 func (m runner) one(ctx context.Context, e experiment) ([]row, error) {
 	b, err := e.prepare(ctx)
 	if err != nil {
@@ -87,7 +86,6 @@ func (m runner) one(ctx context.Context, e experiment) ([]row, error) {
 	return e.rows(numbers), nil
 }
 
-// text formats one round's values with their units.
 func (e experiment) text(numbers []float64) string {
 	parts := make([]string, len(e.metrics))
 	for i, m := range e.metrics {
@@ -111,7 +109,7 @@ func (m runner) round(ctx context.Context, e experiment, b *bench, s side, i int
 	return e.measure(ctx, b, s)
 }
 
-// rows summarizes all rounds into one row per metric.
+// rows summarizes the repeated measurements into one table row per metric.
 func (e experiment) rows(numbers map[side][][]float64) []row {
 	rows := make([]row, len(e.metrics))
 	for i, m := range e.metrics {
@@ -131,7 +129,7 @@ func column(rounds [][]float64, i int) []float64 {
 	return c
 }
 
-// summarize returns the median of numbers (the minimum for a noisy metric) and their relative range.
+// summarize returns the median of the measurements (the minimum for timings), and their range relative to that value.
 func (m metric) summarize(numbers []float64) (number, spread float64) {
 	if len(numbers) == 0 {
 		return math.NaN(), 0

@@ -17,8 +17,8 @@ import (
 
 const manyPacked = 20_000
 
-// packing measures the memory per idle, compressed object. The dictionary is trained on objects that are not measured.
-// The first metric trains it on other runs of the same Tasks. The "-new" metric trains it on different Tasks.
+// packing measures the memory per compressed object in the cache. It measures twice: with a compression dictionary
+// trained on other runs of the same Tasks, and with a dictionary trained on different Tasks (metric suffix "-new").
 func packing(resource server.Resource, f wire.Format, row string) experiment {
 	return experiment{
 		name: "heap-packed-" + row, rounds: 1,

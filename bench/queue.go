@@ -104,8 +104,8 @@ func oneWorker(q queue, keys []types.NamespacedName, times int) (took time.Durat
 	return took, float64((mallocs()-before)/uint64(times/1000)) / 1000
 }
 
-// eightWorkers returns the total CPU time with eight workers. The producer yields while the queue is long,
-// because most adds would otherwise be cheap duplicates.
+// eightWorkers returns the total CPU time with eight workers. The producer pauses while the queue is long.
+// Otherwise most added keys would already be queued, and the benchmark would measure only deduplication.
 func eightWorkers(q queue, keys []types.NamespacedName, times int) time.Duration {
 	var workers sync.WaitGroup
 	from := cpu()

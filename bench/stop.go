@@ -16,7 +16,7 @@ import (
 	"millrace/reflector"
 )
 
-// A stall is a server behaviour that leaves a reflector waiting in a given state.
+// A stall describes how the fake API server keeps a reflector blocked, so that the benchmark can time the reflector's shutdown.
 type stall struct {
 	name string
 	// watchList handles streaming list requests. list handles the fallback to a regular list.
@@ -143,7 +143,8 @@ func waitForStall(in func() bool, requests *atomic.Int64) error {
 	return fmt.Errorf("the reflector did not reach the expected state after %d requests", requests.Load())
 }
 
-// newReflector returns functions that run a reflector and report whether it is in the expected state (always true for client-go).
+// newReflector returns a function that runs a reflector, and a function that reports whether the reflector is in the expected state.
+// client-go does not expose its reflector's state, so for client-go the second function always returns true.
 func newReflector(who side, url string, m stall) (run func(context.Context), in func() bool, err error) {
 	if who == them {
 		run, err := peer.Reflector(url)

@@ -18,7 +18,7 @@ var someRows = []row{
 	{metric: metric{id: "alone", unit: "B", target: 5, absolute: true}, ours: 7, peer: math.NaN()},
 }
 
-func TestTableIsAligned(t *testing.T) {
+func TestResultsTableColumnsAreAligned(t *testing.T) {
 	var b bytes.Buffer
 	table(&b, someRows, false)
 	lines := strings.Split(b.String(), "\n")
@@ -44,7 +44,7 @@ func TestTableIsAligned(t *testing.T) {
 	}
 }
 
-func TestBenchmarkTargetLimitsEitherRatioToClientGoOrAbsoluteValue(t *testing.T) {
+func TestBenchmarkMissesTargetWhenResultExceedsRelativeOrAbsoluteLimit(t *testing.T) {
 	for _, c := range []struct {
 		r   row
 		met bool
@@ -61,7 +61,7 @@ func TestBenchmarkTargetLimitsEitherRatioToClientGoOrAbsoluteValue(t *testing.T)
 	}
 }
 
-func TestTimingsUseTheMinimumAndOtherMetricsTheMedian(t *testing.T) {
+func TestReportShowsMinimumForTimingsAndMedianForOtherMetrics(t *testing.T) {
 	numbers := []float64{12, 10, 20}
 	if n, spread := (metric{noisy: true}).summarize(numbers); n != 10 || spread != 1 {
 		t.Errorf("%v, %v", n, spread)
@@ -110,7 +110,7 @@ func TestReadmeUpdateReplacesOnlyTheResultsTable(t *testing.T) {
 	}
 }
 
-func TestReadmeUpdateKeepsSkippedBenchmarksAndDropsUnknownOnes(t *testing.T) {
+func TestReadmeKeepsResultsOfSkippedBenchmarksAndDropsDeletedBenchmarks(t *testing.T) {
 	page := []byte(beginTable + "\n\n| stop | as it was | 2 | 3 | 4 | 5 | met |\n| gone | 1 | 2 | 3 | 4 | 5 | met |\n\n" + endTable)
 	for _, ours := range []float64{8, 9} {
 		queue := row{metric: metric{id: "queue-1", unit: "ns/key", target: 1}, ours: ours, peer: 10}

@@ -8,11 +8,11 @@
 //
 // # Guarantees
 //
-//  1. Object i of a seed is always the same, and no two objects share a key or UID.
+//  1. The same seed and index always generate the same object, and no two objects share a key or UID.
 //  2. An object decodes to the same value from JSON and from protobuf.
-//  3. Its size is within a few percent of the recorded object's.
+//  3. A generated object's size is within a few percent of the recorded object's.
 //  4. A pod's owner reference and labels match its run.
-//  5. A PipelineRun's children are named after it.
+//  5. The names of a PipelineRun's children start with the PipelineRun's name.
 //  6. Each input YAML file was run twice, and each [Half] holds one of the runs. [Maker.EveryOther] splits
 //     a half by file, so that compression can be measured on Tasks that the dictionary was not trained on.
 //

@@ -24,7 +24,7 @@ type shape struct {
 	recorded  *recorded
 	variation int
 
-	// once fills the fields below lazily, because most tests use only a few shapes.
+	// once builds the templates on first use, because most tests need only a few of the recorded runs.
 	once   sync.Once
 	values []value
 	name   int // index of the run's name in values
@@ -50,7 +50,6 @@ func New(seed uint64, halves ...Half) (*Maker, error) {
 	return m, nil
 }
 
-// varied returns a shape for each variation of each recorded run.
 func varied(all []*recorded) (shapes []*shape) {
 	for _, each := range all {
 		for n := range variations {
@@ -69,7 +68,8 @@ func (m *Maker) Between(least, most int) *Maker {
 	})
 }
 
-// EveryOther returns a Maker restricted to the runs of the odd-numbered or even-numbered input files.
+// EveryOther returns a Maker that uses only the runs recorded from every second example manifest.
+// Passing true and false gives two sets of runs that have no manifest in common.
 func (m *Maker) EveryOther(odd bool) *Maker {
 	return m.only(func(s *shape) bool { return (s.recorded.file%2 == 1) == odd })
 }
@@ -84,7 +84,7 @@ func (m *Maker) only(in func(*shape) bool) *Maker {
 	}
 }
 
-// fill encodes every state of the run and its pod, and locates the values to replace in each.
+// fill builds a template from each recorded version of the run and its pod, by locating the names, UIDs and other values to randomize.
 func (s *shape) fill() {
 	r := vary(s.recorded, s.variation)
 	runs := make([][]byte, len(r.runs))
@@ -103,7 +103,7 @@ func (s *shape) fill() {
 	s.pods = map[wire.Format][]template{wire.JSON: templates(podsJSON, s.values), wire.Protobuf: templates(podsProtobuf, s.values)}
 }
 
-// Run is one TaskRun and its pod, or one PipelineRun, in all their states.
+// Run holds every version of one generated PipelineRun, or of one generated TaskRun and its pod.
 type Run struct {
 	shape *shape
 	texts []string
@@ -152,7 +152,7 @@ func (r Run) AppendPod(b []byte, f wire.Format, state int, version uint64) []byt
 	return r.shape.pods[f][state].fill(b, r.texts, text(version))
 }
 
-// FirstVersion and LastVersion bound the resourceVersions of generated objects, because templates need exactly nine digits.
+// FirstVersion and LastVersion bound the generated resourceVersions, which overwrite a nine-digit placeholder in the encoded object.
 const (
 	FirstVersion = 400_000_000
 	LastVersion  = 999_999_999

@@ -119,7 +119,7 @@ func TestChildNamesStartWithThePipelineRunName(t *testing.T) {
 	}
 }
 
-func TestGeneratedSizesMatchRecordedSizes(t *testing.T) {
+func TestGeneratedObjectsAreAboutAsLargeAsRecordedOnes(t *testing.T) {
 	for _, half := range []Half{Measured, Dictionary} {
 		m := maker(t, half)
 		for kind, of := range map[string]struct {
@@ -143,7 +143,7 @@ func TestGeneratedSizesMatchRecordedSizes(t *testing.T) {
 	}
 }
 
-func TestCompressionTrainingRunsAreDisjointFromBenchmarkedRuns(t *testing.T) {
+func TestBenchmarkedRunsAreNotUsedToTrainTheCompressionDictionary(t *testing.T) {
 	a, err := record(Measured)
 	check(t, err)
 	b, err := record(Dictionary)
@@ -173,7 +173,7 @@ func TestCompressionTrainingRunsAreDisjointFromBenchmarkedRuns(t *testing.T) {
 	}
 }
 
-func TestOddAndEvenInputFilesYieldDisjointRuns(t *testing.T) {
+func TestSplittingRecordedRunsInTwoKeepsRunsOfOneManifestTogether(t *testing.T) {
 	m := maker(t, Measured)
 	even, odd := m.EveryOther(false), m.EveryOther(true)
 	files := map[int]bool{}

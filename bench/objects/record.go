@@ -21,7 +21,7 @@ import (
 //go:embed testdata/*.zst
 var testdata embed.FS
 
-// A Half is one of two disjoint sets of recorded runs. Each input file was run twice, once for each set.
+// A Half is one of two disjoint sets of recorded runs. Each example manifest was run twice on a cluster, once for each set.
 type Half int
 
 const (
@@ -31,13 +31,13 @@ const (
 	Dictionary
 )
 
-// node is the node name given to recorded pods. Their original node name is ambiguous, because it is also the image registry's name.
+// node replaces the node name in recorded pods. The original name also occurs in image references, which must not change with the node.
 const node = "worker-01"
 
 // recorded holds every recorded version of one run and of its pod.
 type recorded struct {
 	key  types.NamespacedName
-	file int // index of the input file that defined the run
+	file int // index of the example manifest that defined the run
 	runs []*unstructured.Unstructured
 	pods []*corev1.Pod // empty if the run never had a pod
 }
@@ -96,10 +96,10 @@ func recordedRuns(name string) (map[types.NamespacedName]*recorded, error) {
 	return byKey, nil
 }
 
-// again is a namespace suffix. Each input file was recorded twice, the second time in a namespace with this suffix.
+// again is a namespace suffix. Each example manifest was recorded twice, the second time in a namespace with this suffix.
 const again = "-2"
 
-// halve selects the runs of one of the two recorded data sets, and notes which input file each run came from.
+// halve selects the runs of one of the two recorded data sets, and notes which example manifest each run came from.
 func halve(byKey map[types.NamespacedName]*recorded, half Half) []*recorded {
 	var files []string
 	for key := range byKey {

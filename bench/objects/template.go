@@ -30,7 +30,7 @@ func templates(encoded [][]byte, values []value) []template {
 	return all
 }
 
-// newTemplate finds each value in raw. If two matches overlap, the value that is earlier in the list wins.
+// newTemplate locates the values to replace in an encoded object. If two matches overlap, the value that is listed first wins.
 func newTemplate(raw []byte, values []value) template {
 	t := template{raw: raw}
 	taken := make([]bool, len(raw))
@@ -55,7 +55,7 @@ func newTemplate(raw []byte, values []value) template {
 	for i, v := range values {
 		mark(v.text, hole{value: i}, 0)
 		if at, err := time.Parse(time.RFC3339, v.text); v.kind == instant && err == nil {
-			// 0x08 is the tag of Timestamp.seconds. A pod has no other number this large, so there are no false matches.
+			// Search for the timestamp in protobuf form: the field tag 0x08, then Unix seconds. No other number in a pod is large enough to match.
 			mark("\x08"+string(seconds(at)), hole{value: i, seconds: true}, 1)
 		}
 	}
@@ -64,7 +64,7 @@ func newTemplate(raw []byte, values []value) template {
 
 func seconds(at time.Time) []byte { return binary.AppendUvarint(nil, uint64(at.Unix())) }
 
-// fill appends the object to b, with its values replaced by texts and its resourceVersion by version.
+// fill appends a copy of the template to b, with the given replacement strings and resourceVersion written into the copy.
 func (t template) fill(b []byte, texts []string, version string) []byte {
 	from := len(b)
 	b = append(b, t.raw...)

@@ -109,7 +109,7 @@ func (v value) replacement(r runRand) string {
 	}
 }
 
-// oneOf reseeds r with one of 16 seeds derived from text. This limits text to 16 replacements, so values repeat across generated runs.
+// oneOf returns a random source that yields one of only 16 replacements for a string, so that generated runs share images and nodes.
 func oneOf(text string, r runRand) runRand {
 	var sum uint64
 	for _, c := range []byte(text) {
@@ -119,7 +119,7 @@ func oneOf(text string, r runRand) runRand {
 	return r
 }
 
-// base returns a replacement for a name prefix. Within a run it is deterministic, so name and generateName agree.
+// base returns a random replacement for a name prefix. The result is constant per run, so metadata.name still starts with generateName.
 func (r runRand) base(text string) string {
 	r.Rand = rand.New(rand.NewPCG(r.name, uint64(len(text))))
 	return word(text, r)

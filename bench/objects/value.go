@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// A kind classifies a value and determines how its replacement is generated.
+// A kind is the category of a recorded string, such as UID or timestamp. It determines how the random replacement is generated.
 type kind uint8
 
 const (
@@ -27,8 +27,8 @@ const (
 	version             // the resourceVersion
 )
 
-// A value is a string that differs between two runs of the same input file. Every occurrence in a run and its pod
-// gets the same replacement, of equal length.
+// A value is a string, such as a UID, that changes each time a manifest is run. The generator replaces all occurrences
+// in a run and its pod with the same random string of equal length.
 type value struct {
 	text string
 	kind kind
@@ -147,7 +147,7 @@ func walk(v any, into *[]string) {
 }
 
 // vocabulary returns the distinct field names and string values in the JSON documents, one per line.
-// Words that occur in a field name must not be replaced.
+// The generator needs the field names so that it does not randomize a word that is also part of a field name.
 func vocabulary(encoded [][]byte) (keys, all string) {
 	names, texts := map[string]bool{}, map[string]bool{}
 	var visit func(v any)
@@ -161,7 +161,7 @@ func vocabulary(encoded [][]byte) (keys, all string) {
 			}
 		case map[string]any:
 			for key, each := range v {
-				// A "k:" key in managedFields embeds a UID, name or address, so it counts as a value.
+				// A "k:" key in managedFields contains a UID, name or address, so randomize the key like a field value.
 				if strings.HasPrefix(key, "k:") {
 					texts[key] = true
 				} else {

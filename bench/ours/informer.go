@@ -1,4 +1,4 @@
-// Package ours is Millrace's side of the benchmarks: one informer pipeline, wired as in main.go,
+// Package ours sets up Millrace for the benchmarks: one informer pipeline, wired as in main.go,
 // and a worker that drains its queue.
 package ours
 

@@ -1,6 +1,6 @@
-// Package peer is client-go's side of the benchmarks: an informer with default settings.
+// Package peer sets up client-go as the baseline of the benchmarks: an informer with default settings.
 //
-// Like Millrace's side, it has typed objects, a transform that strips the same fields, a namespace
+// The informer does the same work as Millrace's: it has typed objects, a transform that strips the same fields, a namespace
 // index, a handler that enqueues keys, and a worker that drains the queue.
 package peer
 
@@ -38,7 +38,7 @@ type Chain struct {
 	mu      sync.Mutex
 	version string        // resourceVersion of the last handled event
 	wanted  string        // resourceVersion that Reached is waiting for
-	reached chan struct{} // closed when version equals wanted
+	reached chan struct{} // closed when the event with the awaited resourceVersion has been handled
 }
 
 // Start starts an informer that watches resource r on the server at url.

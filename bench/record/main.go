@@ -1,5 +1,5 @@
 // Record saves the raw watch streams of TaskRuns and their pods while a command creates them, or
-// of PipelineRuns while a model cluster runs them.
+// of PipelineRuns while a simulated cluster runs them.
 //
 //	record -out DIR COMMAND [ARG...]
 //	record -out DIR -model MILLRACE FILE...
@@ -7,9 +7,9 @@
 // It writes one zstd-compressed stream per resource and format, and the first page of a list.
 // Frames are grouped by object and otherwise unchanged. KUBECONFIG selects the cluster.
 //
-// With -model, the given controller runs the files in a model cluster, where a step needs no image
-// and its script lists its results. PipelineRuns there lack only managedFields, which both sides of
-// the benchmarks strip.
+// With -model, the given controller binary runs the manifests in a simulated cluster. Simulated steps need no image,
+// and their scripts list the results to report. The recorded PipelineRuns lack only managedFields, which the
+// benchmarks strip anyway.
 package main
 
 import (
@@ -95,7 +95,7 @@ func run(out, program string, args []string) error {
 	return err
 }
 
-// record saves the watch events of each source while do runs.
+// record saves the events of each watch stream while the callback runs.
 func record(ctx context.Context, client rest.Interface, out string, sources []source, do func() error) (err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -24,7 +24,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// A model is a simulated cluster with a running Millrace controller. It runs the input files as record.sh does on a real cluster.
+// A model is a simulated cluster with a running Millrace controller, used to record PipelineRuns without a real cluster.
 type model struct {
 	*modelcluster.Cluster
 

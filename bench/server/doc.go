@@ -1,7 +1,7 @@
 // Package server is an API server for one resource. It encodes all responses in advance and runs in
 // a child process, so the benchmark's CPU time belongs to the client alone.
 //
-// Both sides receive the same uncompressed bytes over loopback, with HTTP/2 and TLS or with plain
+// Millrace and client-go receive the same uncompressed bytes over loopback, with HTTP/2 and TLS or with plain
 // HTTP/1.1. The child is the same program, so a program that uses this package calls [Main] first.
 //
 // # Guarantees

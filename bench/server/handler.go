@@ -84,7 +84,7 @@ func (s Spec) turn(i int) (which, round int) {
 	return (group*few + i%few) * 7919 % s.Objects, i / few % rounds
 }
 
-// appendEvent appends the state of an object for one of its updates. It skips states below the minimum size s.Least.
+// appendEvent appends the version of an object to send in a watch event. It skips versions that are smaller than the configured minimum.
 func (s Spec) appendEvent(b []byte, r objects.Run, f wire.Format, round int, version uint64) []byte {
 	n := s.states(r)
 	from := len(b)
@@ -189,7 +189,7 @@ func (h *handler) list(w http.ResponseWriter, f wire.Format, responses *encoded,
 	_, _ = w.Write(h.spec.Resource.page(f, h.spec.Listed(), next, shown))
 }
 
-// watch sends the initial frames, then the events after Begin. It returns on Expire or when the client disconnects.
+// watch sends the initial objects, then the update events once Server.Begin is called. It returns on Server.Expire or on disconnect.
 func (h *handler) watch(w http.ResponseWriter, r *http.Request, responses *encoded, initial [][]byte) {
 	h.mu.Lock()
 	begun, expired := h.begun, h.expired

@@ -90,7 +90,7 @@ func watched(t *testing.T, events *wire.EventReader, until wire.EventType) (all 
 	}
 }
 
-func TestPagedStreamedAndPlainListsMatch(t *testing.T) {
+func TestPaginatedUnpaginatedAndStreamingListsReturnTheSameObjects(t *testing.T) {
 	for _, spec := range specs {
 		s := start(t, spec)
 		for _, f := range spec.Formats {
@@ -113,7 +113,7 @@ func TestPagedStreamedAndPlainListsMatch(t *testing.T) {
 	}
 }
 
-func TestEachWatchReceivesAllPreparedEvents(t *testing.T) {
+func TestServerReplaysAllEventsToEachNewWatch(t *testing.T) {
 	s := start(t, specs[0])
 	for range 2 { // each new watch receives all events
 		var scanner wire.Scanner

@@ -27,7 +27,7 @@ type Spec struct {
 	// Events is the number of MODIFIED events that Begin sends.
 	Events int `json:"events"`
 	// Least and Most, if set, are the minimum and maximum JSON size in bytes of the completed runs to serve.
-	// The runs then come from both recorded data sets, and the minimum also applies to each watch event.
+	// With these limits, the server also serves the runs reserved for compression training, and the minimum applies to watch events too.
 	Least int `json:"least"`
 	Most  int `json:"most"`
 	// Plain selects HTTP/1.1 without TLS. The default is HTTP/2 over TLS, with a self-signed certificate.
@@ -63,7 +63,6 @@ func (s Spec) Last() string { return fmt.Sprint(s.listVersion() + uint64(s.Event
 // Listed is the resourceVersion of a list.
 func (s Spec) Listed() string { return fmt.Sprint(s.listVersion()) }
 
-// maker returns a function that generates object i.
 func (s Spec) maker() (func(i int) objects.Run, error) {
 	halves := []objects.Half{objects.Measured}
 	if s.Most > 0 {

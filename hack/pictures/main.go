@@ -1,10 +1,10 @@
-// Pictures takes the screenshots of the live page for the documentation:
+// Pictures takes the screenshots of the controller's debug page for the documentation:
 //
 //	make pictures
 //
-// It runs Millrace against a model cluster that keeps creating runs, and drives a
-// headless Chromium: wide and narrow, light and dark. With -serve it only keeps the
-// page up.
+// It runs Millrace against a simulated cluster that keeps creating runs. Headless Chromium captures
+// the page at two widths, in light and dark mode. With -serve, the command serves the page and
+// takes no screenshots.
 package main
 
 import (
@@ -38,5 +38,5 @@ func run() error {
 	return page(ctx, tools, *address, *warm, *serve)
 }
 
-// tools holds the paths of the two binaries and of the output directory.
+// tools holds the paths of the controller binary, the browser binary and the output directory.
 type tools struct{ millrace, browser, to string }

@@ -9,7 +9,7 @@ import (
 )
 
 // The image has more shades of grey than the palette can hold, and each is more frequent than the red line.
-func TestShrinkKeepsTheColourOfAThinLine(t *testing.T) {
+func TestPaletteReductionKeepsTheColourOfAThinLine(t *testing.T) {
 	full := image.NewRGBA(image.Rect(0, 0, 256, 20))
 	for x := range 256 {
 		for y := range 20 {

@@ -61,7 +61,7 @@ func (w descriptionTable) describe(typeName string, props *apiextensionsv1.JSONS
 	return nil
 }
 
-// sizeBudget leaves room for new fields below the 240,000-byte limit in package crds.
+// sizeBudget is the target size of a CRD in bytes. It leaves room for new fields below the 240,000-byte limit in package crds.
 const sizeBudget = 237_000
 
 // fitDescriptions drops the descriptions of Kubernetes fields, deepest first, until the CRD fits in
@@ -86,10 +86,11 @@ func fitDescriptions(definition *apiextensionsv1.CustomResourceDefinition) error
 // maxDepth exceeds the depth of every schema.
 const maxDepth = 40
 
-// A depthLimit is a schema visitor that drops the descriptions of Kubernetes fields below that depth, and strips externalMarker from the rest.
+// A depthLimit is a schema visitor that drops the descriptions of embedded Kubernetes fields nested deeper than the limit.
+// It removes the temporary externalMarker prefix from the descriptions that remain.
 type depthLimit int
 
-// Visit implements crd.SchemaVisitor. props is nil after a node's children.
+// Visit implements crd.SchemaVisitor. It is called with nil after all children of a node have been visited.
 func (levels depthLimit) Visit(props *apiextensionsv1.JSONSchemaProps) crd.SchemaVisitor {
 	if props == nil {
 		return levels

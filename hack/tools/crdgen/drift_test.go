@@ -47,7 +47,7 @@ func TestGenerateIsDeterministic(t *testing.T) {
 	}
 }
 
-func TestGenerateReportsLoadErrors(t *testing.T) {
+func TestCRDGenerationFailsForDirectoryWithoutGoFiles(t *testing.T) {
 	if _, err := Generate(t.TempDir()); err == nil {
 		t.Error("Generate succeeded for a directory without Go files")
 	}

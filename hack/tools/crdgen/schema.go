@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-tools/pkg/loader"
 )
 
-// parseAndTrim builds the schemas of all kinds and trims those of external types. It must run
-// before flattening, which discards the package of each type.
+// parseAndTrim builds the schemas of all kinds and shrinks the schemas of embedded Kubernetes types. It must run before
+// controller-tools inlines type references, because an inlined schema no longer shows which Go package it came from.
 func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schema.GroupKind) error {
 	table, err := parseDescriptions(descriptionsText)
 	if err != nil {
@@ -47,8 +47,8 @@ func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schem
 	return nil
 }
 
-// trimExternal removes descriptions (too large), defaults (the API server would store them in every
-// object) and list types (a list map rejects duplicate environment variables).
+// trimExternal removes three things from the schema of an embedded Kubernetes type: descriptions, which are too large; defaults,
+// which would be stored in every object; and x-kubernetes-list-type, which would reject duplicate environment variables.
 func trimExternal(props *apiextensionsv1.JSONSchemaProps) {
 	props.Description = ""
 	props.Default = nil
@@ -70,9 +70,8 @@ func postProcess(definition *apiextensionsv1.CustomResourceDefinition) error {
 	return fitDescriptions(definition)
 }
 
-// preserveUnknownFields keeps the API server from pruning a spec, so that package
-// crds/fields sees its unknown fields. The setting is not inherited by objects that have
-// their own properties, so each of them needs it.
+// preserveUnknownFields stops the API server from pruning unknown spec fields, so that Millrace can report those fields.
+// It sets x-kubernetes-preserve-unknown-fields on every nested object, because nested objects do not inherit the setting.
 func preserveUnknownFields(kind string, root *apiextensionsv1.JSONSchemaProps) {
 	if kind == "ResolutionRequest" || kind == "VerificationPolicy" {
 		return
@@ -95,7 +94,7 @@ func reflow(props *apiextensionsv1.JSONSchemaProps) {
 	props.Description = strings.Join(paragraphs, "\n\n")
 }
 
-// loosenArray gives a Schemaless array the items schema that a structural schema requires.
+// loosenArray lets an array without an items schema hold arbitrary objects. The API server requires an items schema for every array.
 func loosenArray(props *apiextensionsv1.JSONSchemaProps) {
 	if props.Type != "array" || props.Items != nil {
 		return
@@ -106,8 +105,8 @@ func loosenArray(props *apiextensionsv1.JSONSchemaProps) {
 	}
 }
 
-// allowEmptyProperty keeps a key of an object param or result that is declared as
-// "key:" with no type. The API server would otherwise drop it as a null.
+// allowEmptyProperty allows null values in the properties of an object param or result. Users can declare a property
+// as "key:" with no type, which is null in YAML, and the API server would otherwise drop that property.
 func allowEmptyProperty(props *apiextensionsv1.JSONSchemaProps) {
 	if keys := props.Properties["properties"].AdditionalProperties; keys != nil && keys.Schema != nil {
 		keys.Schema.Nullable = true
@@ -117,7 +116,7 @@ func allowEmptyProperty(props *apiextensionsv1.JSONSchemaProps) {
 // visitor calls a function for every node of a schema.
 type visitor func(*apiextensionsv1.JSONSchemaProps)
 
-// Visit implements crd.SchemaVisitor. props is nil after a node's children.
+// Visit implements crd.SchemaVisitor. It is called with nil after all children of a node have been visited.
 func (v visitor) Visit(props *apiextensionsv1.JSONSchemaProps) crd.SchemaVisitor {
 	if props != nil {
 		v(props)

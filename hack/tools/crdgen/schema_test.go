@@ -92,8 +92,8 @@ func TestValidTaskRunIsAcceptedWithoutPruning(t *testing.T) {
 	}
 }
 
-// The example manifests set every field of the Go types, so any pruned field is missing from the CRD schema.
-func TestNoKnownFieldIsPruned(t *testing.T) {
+// The example manifests set every field of the Go types. If the API server prunes a field, the CRD schema lacks that field.
+func TestCRDSchemasIncludeEveryFieldOfTheGoTypes(t *testing.T) {
 	for example, definition := range map[string]string{
 		"everything.yaml":                   "tekton.dev_taskruns.yaml",
 		"everything-pipelinerun.yaml":       "tekton.dev_pipelineruns.yaml",
@@ -109,7 +109,7 @@ func TestNoKnownFieldIsPruned(t *testing.T) {
 	}
 }
 
-func TestPipelineRunSchemaChecksTypes(t *testing.T) {
+func TestPipelineRunSchemaRejectsWrongTypesAndInvalidValues(t *testing.T) {
 	cases := []struct{ name, spec, field string }{
 		{"tasks is an object", `pipelineSpec: {tasks: {a: b}}`, "spec.pipelineSpec.tasks"},
 		{"a step of a task is a string", `pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [x]}}]}`, "spec.pipelineSpec.tasks[0].taskSpec.steps[0]"},
@@ -161,7 +161,7 @@ func TestUnknownFieldsOfASpecArePreserved(t *testing.T) {
 }
 
 // The CRD schemas must accept the manifests in test/e2e/fields without pruning, so that they can be applied while the webhook is down.
-func TestE2EFieldManifestsPassSchemaValidation(t *testing.T) {
+func TestEndToEndTestManifestsPassCRDSchemaValidation(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(folder, "..", "test", "e2e", "fields", "*.yaml"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no inputs: %v", err)

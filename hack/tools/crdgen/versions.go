@@ -30,8 +30,8 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	}
 }
 
-// serveBeta adds v1beta1 to a v1 kind, with a schema that checks types only down to depth. A second
-// full schema would make the CRD too large. Admission validates after conversion.
+// serveBeta adds v1beta1 to a v1 CRD. The v1beta1 schema checks field types only to the given depth, because a second full
+// schema would make the CRD too large. The admission webhook validates the rest after conversion to v1.
 func serveBeta(definition *apiextensionsv1.CustomResourceDefinition, depth int) {
 	beta := *definition.Spec.Versions[0].DeepCopy()
 	beta.Name, beta.Storage = "v1beta1", false

@@ -16,7 +16,7 @@ func checkAggregatedRoles(t *testing.T, in overlays) {
 	t.Helper()
 	var resources []string
 	for _, crd := range of[apiextensionsv1.CustomResourceDefinition](in["single"]) {
-		// As in Tekton, a namespace's editors must not change the policies that restrict them.
+		// As in Tekton, VerificationPolicies are excluded: users with the edit role must not be able to turn off signature checks.
 		if crd.Spec.Group == "tekton.dev" && crd.Spec.Names.Plural != "verificationpolicies" {
 			resources = append(resources, crd.Spec.Names.Plural)
 		}

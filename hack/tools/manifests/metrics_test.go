@@ -116,7 +116,7 @@ func queryProblems(t *testing.T, query string, metrics map[string]set) (all []st
 	return all
 }
 
-func TestRulesUseOnlyExportedMetrics(t *testing.T) {
+func TestPrometheusRulesQueryOnlyMetricsThatTheControllerExports(t *testing.T) {
 	metrics := exposed(t)
 	for name, rule := range allRules(t) {
 		for _, each := range queryProblems(t, rule.Expr, metrics) {
@@ -125,7 +125,7 @@ func TestRulesUseOnlyExportedMetrics(t *testing.T) {
 	}
 }
 
-// The rule and dashboard tests rely on queryProblems, so this test checks that it detects mistakes.
+// This tests the queryProblems helper itself. If the helper missed errors, the alert and dashboard tests would always pass.
 func TestQueryForUnknownMetricIsDetected(t *testing.T) {
 	metrics := exposed(t)
 	for query, want := range map[string]string{
@@ -161,7 +161,7 @@ type panel struct {
 	Targets                  []struct{ Expr string }
 }
 
-func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
+func TestDashboardQueriesOnlyMetricsThatTheControllerExports(t *testing.T) {
 	config := the[corev1.ConfigMap](t, rendered(t, "monitoring"))
 	if config.Labels["grafana_dashboard"] != "1" {
 		t.Error("the ConfigMap lacks the label grafana_dashboard=1")
@@ -203,7 +203,7 @@ func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 }
 
 // Grafana rearranges overlapping panels unpredictably.
-func TestPanelsDoNotOverlap(t *testing.T) {
+func TestDashboardPanelsDoNotOverlap(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "dashboard.json"))
 	if err != nil {
 		t.Fatal(err)

@@ -77,7 +77,7 @@ func TestDocumentedKustomizationsBuild(t *testing.T) {
 	}
 }
 
-// checkRunbookLinks checks that every alert has the full runbook URL, and that the helper ConfigMap is not in the output.
+// checkRunbookLinks checks that every alert has the full runbook URL, and that the output omits the ConfigMap that supplies the URL.
 func checkRunbookLinks(t *testing.T, built []byte) {
 	t.Helper()
 	all := bytes.Count(built, []byte(" runbook_url: "))
@@ -87,7 +87,7 @@ func checkRunbookLinks(t *testing.T, built []byte) {
 	}
 }
 
-// checkTracingOptions checks that the tracing component sets documented options and keeps the base's POD_NAME variable.
+// checkTracingOptions checks that the Deployment has the documented tracing settings, and still has the POD_NAME environment variable.
 func checkTracingOptions(t *testing.T, built []byte) {
 	t.Helper()
 	options := []byte(read(t, "docs", "operate", "configuration.md"))
@@ -110,7 +110,7 @@ func checkNamespaceOverride(t *testing.T, built []byte) {
 	}
 }
 
-// checkAlongsideTekton checks that the output omits objects that Tekton owns, which uninstalling Millrace would delete.
+// checkAlongsideTekton checks that the manifests omit objects that Tekton owns. Otherwise, uninstalling Millrace would delete those objects.
 func checkAlongsideTekton(t *testing.T, built []byte) {
 	t.Helper()
 	for _, kind := range []string{
@@ -153,7 +153,7 @@ func TestDocumentedMemorySizingMatchesBenchmarkResults(t *testing.T) {
 }
 
 // The docs on CPU sizing must cite only results that the scale benchmark reports, and must state the Deployment's actual CPU request.
-func TestDocumentedCPUSizingCitesExistingBenchmarksAndActualCPURequest(t *testing.T) {
+func TestCPUSizingDocsMatchBenchmarkNamesAndDeploymentCPURequest(t *testing.T) {
 	_, chapter, _ := strings.Cut(read(t, "docs", "operate", "scaling.md"), "\n### CPU\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	chapter = strings.Join(strings.Fields(chapter), " ")

@@ -14,8 +14,8 @@ import (
 // manifestsDir is relative to this package.
 const manifestsDir = "../../../manifests"
 
-// Overlays maps each output name to the directory to render: the overlays, the monitoring
-// component, and the CRDs, which the namespaced overlay omits.
+// Overlays maps each release file's name to its kustomize directory. There is one file per overlay, one for monitoring,
+// and one for the CRDs, because the namespaced overlay does not include CRDs.
 func Overlays(dir string) (map[string]string, error) {
 	entries, err := os.ReadDir(filepath.Join(dir, "overlays"))
 	if err != nil {
@@ -73,8 +73,8 @@ func runKustomize(root string) ([]byte, error) {
 	return text, nil
 }
 
-// kustomization returns a kustomization.yaml for dir that wraps root. kustomize accepts only a
-// relative path to root.
+// kustomization returns the text of a kustomization.yaml that includes the directory root as a resource.
+// The path is written relative to dir, because kustomize rejects absolute paths.
 func kustomization(dir, root string, release Release) (string, error) {
 	root, err := filepath.Abs(root)
 	if err != nil {
@@ -100,8 +100,7 @@ labels: [{includeSelectors: false, includeTemplates: true, pairs: {app.kubernete
 %s`, kind, path, imageOverride(release.Image), release.Version, links), nil
 }
 
-// runbookReplacements returns the kustomize replacements that point each alert's runbook_url at
-// page.
+// runbookReplacements returns the kustomize replacements that point each alert's runbook_url at the given URL.
 func runbookReplacements(page string) string {
 	if page == "" {
 		return ""

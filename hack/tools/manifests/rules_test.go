@@ -135,8 +135,8 @@ func TestEachAlertHasFiringAndNonFiringTestCases(t *testing.T) {
 	}
 }
 
-// checkLabelsExpanded detects gaps in an alert's text. A missing label expands to an empty string,
-// which promtool accepts if the expected text has the same gap.
+// checkLabelsExpanded fails if an alert's text has a blank where a label value belongs. Prometheus expands an unknown label
+// to an empty string, and promtool misses the mistake if the expected text has the same blank.
 func checkLabelsExpanded(t *testing.T, name string, texts map[string]string) {
 	t.Helper()
 	holes := regexp.MustCompile(`  |^ | [.,]|<no value>|''`)

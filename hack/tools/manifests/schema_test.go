@@ -180,8 +180,8 @@ func checkObjectsAndLabels(t *testing.T, in overlays) {
 	}
 }
 
-// The overlay tests detect typos only if the decoder is strict.
-func TestUnknownFieldIsRejected(t *testing.T) {
+// The other tests rely on this decoder to catch misspelled fields in the manifests.
+func TestManifestDecoderRejectsUnknownField(t *testing.T) {
 	for _, doc := range []string{
 		"apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec: {maxUnavailible: 1}",
 		"apiVersion: monitoring.coreos.com/v1\nkind: PodMonitor\nspec: {podMetricsEndpoints: [{ports: metrics}]}",
@@ -352,7 +352,7 @@ func checkNetworkPolicy(t *testing.T, in overlays) {
 	}
 }
 
-// Tokens of the millrace-debug ServiceAccount are passed to other components, so it must have no other permissions.
+// The millrace-debug ServiceAccount must be bound only to the debug ClusterRole, because its tokens are shared with other components.
 func checkDebugAccount(t *testing.T, in overlays) {
 	t.Helper()
 	const name = "millrace-debug"

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// The replica count, SHARDS and the Role's Lease names must agree. A mismatch causes no error at
+// The replica count, the SHARDS environment variable and the Role's Lease names must agree. A mismatch causes no error at
 // install time, but a replica without permission for its Lease stays on standby forever.
 func replicasThatShareHaveAShardEach(t *testing.T, in overlays) {
 	t.Helper()
@@ -45,7 +45,7 @@ func checkShardCount(t *testing.T, objects []runtime.Object, n int) {
 	}
 }
 
-func TestDocumentedShardCountOverrideWorks(t *testing.T) {
+func TestDocumentedKustomizationChangesTheShardCount(t *testing.T) {
 	block := ""
 	for part := range strings.SplitSeq(read(t, "docs", "operate", "scaling.md"), "\n\n") {
 		if strings.Contains(part, "count: 6") {

@@ -84,7 +84,7 @@ func Calls(log, user, namespace string) (map[string]int, error) {
 	return calls, lines.Err()
 }
 
-// A Tail reads the entries that are appended to an audit log. Create it with FromNow. Follow closes it.
+// A Tail reads the entries that are appended to an audit log. Create one with [FromNow]. [Tail.Follow] closes the file on return.
 type Tail struct {
 	name string
 	file *os.File
@@ -102,7 +102,7 @@ func FromNow(log string) (*Tail, error) {
 	return &Tail{log, f}, nil
 }
 
-// Follow calls each for every completed request, in log order, and continues across log rotation. It returns nil
+// Follow passes every completed request to the callback, in log order, and continues across log rotation. It returns nil
 // when ctx is cancelled. Call it only once.
 func (t *Tail) Follow(ctx context.Context, each func(Request)) error {
 	f := t.file

@@ -21,7 +21,7 @@ const log = `{"stage":"RequestReceived","verb":"create","user":{"username":"us"}
 {"stage":"ResponseComplete","verb":"get","user":{"username":"us"},"requestURI":"/version"}
 {"stage":"ResponseComp`
 
-func TestCallsFiltersByUserAndNamespaceAndOmitsEvents(t *testing.T) {
+func TestRequestCountsExcludeEventsAndOtherUsersAndNamespaces(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "audit.log")
 	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestMissingAuditLogIsAnError(t *testing.T) {
 }
 
 // No entry may be missed or repeated when the log is rotated, including one that was only partly written when first read.
-func TestFollowContinuesAcrossLogRotation(t *testing.T) {
+func TestAuditLogReaderMissesNoEntryWhenTheLogIsRotated(t *testing.T) {
 	const before, one, two, three = `{"stage":"ResponseComplete","verb":"before"}` + "\n",
 		`{"stage":"ResponseComplete","verb":"one","requestReceivedTimestamp":"2026-11-30T12:42:44.966193Z","responseStatus":{"code":201},` +
 			`"user":{"username":"us","extra":{"authentication.kubernetes.io/pod-name":["pod-1"]}},` +

@@ -62,8 +62,7 @@ func (t Table) Markdown() string {
 
 func (t Table) isNumber(column int) bool { return column > 0 && column <= t.NumberColumns }
 
-// ReplaceSection returns page with the text between two markers replaced by the result of
-// replace, which receives the current text.
+// ReplaceSection replaces the text between two markers in a page. The callback receives the current text and returns the new text.
 func ReplaceSection(page []byte, begin, end string, replace func(current string) string) ([]byte, error) {
 	before, rest, hasBegin := bytes.Cut(page, []byte(begin))
 	current, after, hasEnd := bytes.Cut(rest, []byte(end))
@@ -73,7 +72,7 @@ func ReplaceSection(page []byte, begin, end string, replace func(current string)
 	return slices.Concat(before, []byte(begin+replace(string(current))+end), after), nil
 }
 
-// UpdatePage rewrites the file at path with edit.
+// UpdatePage reads a file, passes its content to the callback, and writes the result back.
 func UpdatePage(path string, edit func(page []byte) ([]byte, error)) error {
 	page, err := os.ReadFile(path)
 	if err != nil {

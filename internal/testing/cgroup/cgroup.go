@@ -15,7 +15,7 @@ import (
 // root is where the kernel's cgroups are mounted.
 const root = "/sys/fs/cgroup"
 
-// Find returns the PIDs in the pod with this UID whose executable has the base name program. An empty result is
+// Find returns the PIDs of the processes that run the named program in the given pod. An empty result is
 // not an error, because the container may be restarting.
 func Find(uid, program string) ([]int, error) {
 	pids, err := processes(root, uid)

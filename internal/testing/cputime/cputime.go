@@ -14,8 +14,8 @@ import (
 // tries is the maximum number of times that Within runs the work.
 const tries = 3
 
-// Within fails the test if do uses more CPU time than bound on every try. It measures the whole process, including
-// the garbage collector, so other goroutines should be idle. It stops at the first try that meets the bound.
+// Within fails the test if the callback exceeds the CPU time limit in three attempts in a row.
+// It measures the whole process, including the garbage collector, so other goroutines should be idle.
 func Within(tb testing.TB, bound time.Duration, what string, do func()) {
 	tb.Helper()
 	least := time.Duration(1<<63 - 1)

@@ -24,7 +24,7 @@ import (
 	"millrace/crds"
 )
 
-// A Server is not safe for concurrent use.
+// A Server is an in-memory fake API server. It is not safe for concurrent use.
 type Server struct {
 	Objects map[string]map[string][]byte // by resource, then name
 	Version int                          // the latest resourceVersion
@@ -77,7 +77,7 @@ func (s *Server) Remove(resource, name string) {
 	s.OnEvent(resource, watch.Deleted, object)
 }
 
-// Get serves a call that reads an object.
+// Get simulates an API request that reads an object.
 func Get[T any](s *Server, call, resource, name string) (*T, error) {
 	if apply, err := s.Begin(call, nil); !apply || err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func Get[T any](s *Server, call, resource, name string) (*T, error) {
 	return object, json.Unmarshal(raw, object)
 }
 
-// Update serves a call that changes an object, and returns the object's resourceVersion.
+// Update simulates an API request that changes an object, and returns the object's resourceVersion.
 // As on a real API server, an update that changes nothing keeps the version.
 func (s *Server) Update(call string, body any, resource, name string, change func([]byte) ([]byte, error)) (string, error) {
 	apply, fault := s.Begin(call, body)
@@ -124,7 +124,7 @@ func MergePatch(patch []byte) func([]byte) ([]byte, error) {
 	}
 }
 
-// HasClaim serves a call that reads a PVC.
+// HasClaim simulates an API request that checks whether a PVC exists.
 func (s *Server) HasClaim(_ context.Context, key types.NamespacedName) (bool, error) {
 	if apply, err := s.Begin("get claim", nil); !apply || err != nil {
 		return false, err
@@ -132,7 +132,7 @@ func (s *Server) HasClaim(_ context.Context, key types.NamespacedName) (bool, er
 	return s.Claims[key.Name], nil
 }
 
-// CreateClaim serves a call that creates a PVC.
+// CreateClaim simulates an API request that creates a PVC.
 func (s *Server) CreateClaim(_ context.Context, claim *corev1.PersistentVolumeClaim) error {
 	apply, err := s.Begin("create claim", claim)
 	switch {

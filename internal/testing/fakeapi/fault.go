@@ -30,7 +30,7 @@ var ErrLost = errors.New("connection reset by peer")
 // Begin records an API call. It returns whether the server should execute the call, and the injected error, if any.
 func (s *Server) Begin(description string, body any) (apply bool, err error) {
 	n := len(s.Calls)
-	s.Calls, s.Bodies = append(s.Calls, description), append(s.Bodies[:n], body) // a test may have reset Calls
+	s.Calls, s.Bodies = append(s.Calls, description), append(s.Bodies[:n], body) // truncate Bodies to match, in case the test has cleared Calls
 	if s.Faults[n] != 0 && s.OnFault != nil {
 		s.OnFault()
 	}

@@ -11,14 +11,14 @@
 //
 //  1. Traffic that no fault selects passes unchanged and unbuffered. Watches are requested
 //     uncompressed, because the proxy parses them.
-//  2. A fault affects only the requests that its [Selector] matches, within its bounds.
+//  2. A fault affects only the requests that its [Selector] matches, from match number From to To.
 //  3. A request that is rejected or lost before the server acts never reaches the server. If only
 //     the response is lost, the server has applied the request.
-//  4. A process that is killed at a write receives nothing more.
+//  4. A client that a fault kills during an API write receives no further data.
 //  5. A watch ends as planned: cleanly, within an event, with a reset, with 410, or never.
 //  6. An event can be duplicated, delayed past the next or dropped. Other events keep their order.
 //  7. Connections can be refused, reset or left half-open, and recover at the same address.
-//  8. Every exchange is recorded on arrival, with the server's status even if the client missed it.
+//  8. Every request is recorded on arrival. The server's status code is recorded even if the client never receives the response.
 //
 // [Proxy.Run] serves until its context ends and waits for its handlers. Each watch has a goroutine
 // that reads ahead, and closing the watch waits for it.

@@ -13,8 +13,8 @@ import (
 
 // A Fault describes a failure, and the requests or watch events to inject it into.
 //
-// The proxy implements these fields of Verdict: RequestDelay, ResponseDelay, Reject, Lose, Hang, Kill,
-// BytesPerSecond, Slow, End and Mute. Lag, AsOf and Bookmarks need the simulated server; use Query and On.Event instead.
+// The proxy supports these fields of the embedded Verdict: RequestDelay, ResponseDelay, Reject, Lose, Hang, Kill, BytesPerSecond, Slow,
+// End and Mute. The fields Lag, AsOf and Bookmarks work only in the simulated API server; set Fault.Query or Selector.Event instead.
 type Fault struct {
 	// On selects the requests or watch events. The zero value selects every request.
 	On Selector
@@ -24,7 +24,7 @@ type Fault struct {
 	Event apiserver.EventVerdict
 	// Drop discards the watch event instead of forwarding it to the client.
 	Drop bool
-	// Signal is sent to the client process in the phase that Kill specifies. The default, SIGKILL, also aborts the request.
+	// Signal is sent to the client process at the point of the request given by Verdict.Kill. The default, SIGKILL, also aborts the request.
 	Signal syscall.Signal
 	// Query rewrites the request's query parameters.
 	Query func(url.Values)
@@ -40,7 +40,7 @@ type Selector struct {
 	Namespace, Name string
 	// Filter is an optional extra condition on the request.
 	Filter func(apiserver.Request) bool
-	// Event selects watch events of this type, or of all types if it is Any. If it is empty, requests are selected.
+	// Event is the type of watch event to match, such as MODIFIED, or "*" for all types. If empty, the selector matches requests instead.
 	Event string
 	// From and To limit the fault to a range of the matches, counted from 1 in arrival order. 0 means no limit.
 	From, To int
@@ -84,7 +84,7 @@ func (o Selector) Matches(r apiserver.Request) bool {
 	return o.stream(r) && is(o.Namespace, r.Key.Namespace) && is(o.Name, r.Key.Name)
 }
 
-// stream is like Matches but ignores the namespace and name, which for a watch come from each event.
+// stream is like Matches but ignores the namespace and name. For a watch, those are compared with each event's object instead.
 func (o Selector) stream(r apiserver.Request) bool {
 	return is(o.Verb, r.Verb) && is(o.Resource, resource(r)) && (o.Filter == nil || o.Filter(r))
 }
@@ -107,7 +107,7 @@ func is(want, have string) bool {
 	return want == "" || want == have
 }
 
-// IsWorkloadWrite reports whether the request is one of the API writes at which a simulation can crash the controller.
+// IsWorkloadWrite reports whether the request writes a run, a pod or a PVC.
 func IsWorkloadWrite(r apiserver.Request) bool { return simulation.IsWorkloadWrite(r) }
 
 // An activeFault is a Fault with counts of how often it has matched and been injected.

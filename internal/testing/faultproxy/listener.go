@@ -11,7 +11,7 @@ type faultListener struct {
 	address string
 
 	mu       sync.Mutex
-	changed  chan struct{} // closed and replaced whenever listener or closed changes
+	changed  chan struct{} // closed and replaced whenever listening stops or resumes
 	listener net.Listener  // nil while connections are refused
 	port     port          // reserves the address while connections are refused
 	closed   bool
@@ -136,8 +136,8 @@ func (d *faultListener) reset() {
 	}
 }
 
-// silence drops all traffic on existing connections without closing them. If all is true, it does the same to new
-// connections until open is called.
+// silence drops all traffic on existing connections without closing them.
+// With all=true, it also drops traffic on new connections until open is called.
 func (d *faultListener) silence(all bool) {
 	d.mu.Lock()
 	d.quiet = all

@@ -8,9 +8,9 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Faults converts a simulation plan, so that a failure found in simulation can be tried against a real API server.
-// It ignores the seed and rejects random faults. It also rejects StaleRestart, which needs a resourceVersion that
-// is known only at run time; use [AsOf] for that.
+// Faults converts a simulation's faults to proxy faults, so that a simulated failure can be replayed against a real API server.
+// It ignores the seed, and returns an error for random faults and for a restart with a stale cache.
+// For a stale cache, call [AsOf] once the resourceVersion is known.
 func Faults(p simulation.Plan) ([]Fault, error) {
 	switch {
 	case p.Chaos > 0:
@@ -28,13 +28,13 @@ func Faults(p simulation.Plan) ([]Fault, error) {
 	return faults, nil
 }
 
-// Crash returns a Fault that kills the client process at the write that c specifies.
+// Crash returns a Fault that kills the client process during the specified API write.
 func Crash(c simulation.Crash) Fault {
 	return Fault{On: Selector{Filter: IsWorkloadWrite}.Nth(c.Write), Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: c.When}}
 }
 
 // MissedEvent returns a Fault that delays a watch event for at most the given time, and drops it if the object changes
-// again meanwhile. It ignores the condition u.Until, which a proxy cannot observe.
+// again meanwhile. The simulation's extra condition for ending the delay (u.Until) is ignored, because a proxy cannot observe it.
 func MissedEvent(u simulation.MissedEvent, wait time.Duration) Fault {
 	return Fault{
 		On:    Selector{Verb: "watch", Resource: u.Event.Resource, Namespace: u.Event.Key.Namespace, Name: u.Event.Key.Name, Event: Any}.Nth(u.Event.Nth),

@@ -26,7 +26,7 @@ type Config struct {
 	Listener net.Listener
 	// Actor is an optional name for the client in recorded exchanges.
 	Actor string
-	// Signal signals the client process and, for SIGKILL, waits for it to exit. It may be nil if no fault sets Kill.
+	// Signal sends a signal to the client process and, for SIGKILL, waits for the exit. It is needed only for faults that signal the client.
 	Signal func(syscall.Signal)
 }
 
@@ -138,8 +138,8 @@ func (p *Proxy) AcceptConnections() error { return p.listener.open() }
 // Reset closes every connection with a TCP RST.
 func (p *Proxy) Reset() { p.listener.reset() }
 
-// Silence drops all traffic on existing connections without closing them. If all is true, it does the same to new
-// connections until AcceptConnections is called.
+// Silence drops all traffic on existing connections without closing them.
+// With all=true, it also drops traffic on new connections until AcceptConnections is called.
 func (p *Proxy) Silence(all bool) { p.listener.silence(all) }
 
 // Exchanges returns a copy of the recorded requests, in arrival order.
@@ -164,7 +164,7 @@ func (p *Proxy) Matching(on Selector) []Exchange {
 	return some
 }
 
-// Await blocks until the recorded exchanges satisfy condition, or until ctx is cancelled.
+// Await blocks until the recorded requests satisfy the condition, or until ctx is cancelled.
 func (p *Proxy) Await(ctx context.Context, condition func([]Exchange) bool) error {
 	for {
 		p.mu.Lock()
@@ -181,7 +181,7 @@ func (p *Proxy) Await(ctx context.Context, condition func([]Exchange) bool) erro
 	}
 }
 
-// note runs change under the lock and notifies the callers of Await.
+// note runs the callback under the lock and notifies the callers of Await.
 func (p *Proxy) note(change func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

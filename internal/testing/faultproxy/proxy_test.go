@@ -180,7 +180,7 @@ func TestFaultAppliesOnlyToTheSelectedRangeOfRequests(t *testing.T) {
 	}
 }
 
-func TestServerAppliesWriteWhenResponseIsDroppedButNotWhenRequestIs(t *testing.T) {
+func TestDroppingRequestPreventsWriteButDroppingResponseDoesNot(t *testing.T) {
 	for name, c := range map[string]struct {
 		v    apiserver.Verdict
 		done int
@@ -233,7 +233,7 @@ func TestCrashFaultKillsClientAtTheSpecifiedWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.Plan(faults...)
-		w.send("POST", "/apis/coordination.k8s.io/v1/namespaces/blue/leases", "{}") // the fault ignores Lease writes when counting writes
+		w.send("POST", "/apis/coordination.k8s.io/v1/namespaces/blue/leases", "{}") // a Lease write does not count toward the crash
 		w.send("POST", pods, podNamed("a"))
 		if len(w.signals) != 0 {
 			t.Fatalf("%v: killed at the first write", when)
@@ -325,7 +325,7 @@ func (w *fixture) watchWithFault(f faultproxy.Fault, events ...string) ([]string
 var sampleEvents = []string{event("ADDED", "a", "1"), event("MODIFIED", "a", "2"), event("ADDED", "b", "3"),
 	event("MODIFIED", "a", "4"), event("BOOKMARK", "", "5")}
 
-func TestWatchEndsAsTheFaultSpecifies(t *testing.T) {
+func TestProxyCanCloseResetExpireOrStallAWatch(t *testing.T) {
 	second := faultproxy.Selector{Verb: "watch", Resource: "pods", Namespace: "blue", Name: "a", Event: faultproxy.Any}.Nth(2)
 	for how, c := range map[apiserver.WatchEnd]struct {
 		lines []string

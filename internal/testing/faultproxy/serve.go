@@ -15,13 +15,13 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// errBroken aborts a response on behalf of an injected fault.
+// errBroken is returned when an injected fault aborts a response.
 var errBroken = errors.New("response aborted by an injected fault")
 
 // errLate means that no watch event arrived before the timeout.
 var errLate = errors.New("timed out waiting for a watch event")
 
-// deliveryDelay gives a response time to reach the client before an AfterResponse fault kills the client.
+// deliveryDelay is the wait between sending a response and killing the client, so that the response arrives first.
 const deliveryDelay = 50 * time.Millisecond
 
 // A call holds the state of one in-flight request.
@@ -189,8 +189,7 @@ func modifyResponse(resp *http.Response) error {
 	return nil
 }
 
-// committed reads the whole response to a write, so the write is known to be complete, and records the new
-// resourceVersion.
+// committed reads the API server's whole response to a write request, and records the object's new resourceVersion.
 func (c *call) committed(resp *http.Response) error {
 	body, err := io.ReadAll(resp.Body)
 	resp.Body.Close() //nolint:errcheck // the body has been read

@@ -144,7 +144,7 @@ func (s *stream) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// next applies faults to the next event, and prepares either its bytes or the end of the stream for Read.
+// next reads one watch event and injects any matching fault. It then buffers the event's bytes for Read, or ends the stream.
 func (s *stream) next() error {
 	e, err := s.take(nil)
 	if err != nil {
@@ -194,7 +194,7 @@ func (s *stream) next() error {
 	return nil
 }
 
-// take returns the next watch event. If a timeout channel is given, it bypasses the buffered events and waits for one from the server.
+// take returns the next buffered watch event, or waits for one from the server. With a timeout channel, take reads only from the server.
 func (s *stream) take(late <-chan time.Time) (Event, error) {
 	if len(s.ahead) > 0 && late == nil {
 		e := s.ahead[0]

@@ -41,8 +41,8 @@ func TestHTTPClientCanReadFromTheSimulatedServer(t *testing.T) {
 	}
 }
 
-// One script checks its kubeconfig and exits. The other runs until it is interrupted.
-func TestProgramReportsExitOnceAndRemovesItsKubeconfig(t *testing.T) {
+// Two shell scripts stand in for the controller binary. One checks its kubeconfig and exits, and the other runs until SIGINT.
+func TestChildProcessExitIsReportedOnceAndItsKubeconfigIsDeleted(t *testing.T) {
 	c := started(t)
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)

@@ -1,5 +1,5 @@
 // Package released compares the program's flags, config keys, routes and metrics with
-// the committed lists in the folder lists. A list has one entry on each line, and a
+// those of past releases, stored under lists/. A list has one entry on each line, and a
 // comment names the release that added the entries below it.
 package released
 
@@ -14,8 +14,8 @@ import (
 
 const lists = "internal/testing/released/lists"
 
-// Check fails the test if the program's current entries, such as its flags, differ from the named list of released entries.
-// With UPDATE=1 it appends new entries instead. It never removes an entry.
+// Check fails the test if the program's current flags, config keys, routes or metrics differ from the named list of released ones.
+// With UPDATE=1, Check appends new entries to the list instead. It never removes an entry.
 func Check(t *testing.T, name string, current []string) {
 	t.Helper()
 	list := filepath.Join(lists, name+".txt")

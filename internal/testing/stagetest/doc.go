@@ -2,9 +2,9 @@
 //
 //	script ──▶ server ──list, watch──▶ reflector ──▶ fifo ─┤step├▶ indexer ──▶ handler ──▶ workqueue ─┤worker├
 //
-// The reflector runs freely, as in production. Deltas wait in the FIFO until the script runs step,
-// and keys wait in the queue until it runs a worker, so a script can inspect the state between two
-// stages. Time passes only with advance.
+// The reflector runs continuously, as in production. Deltas wait in the FIFO until the script's "step" command,
+// and keys wait in the queue until its "worker" command, so a script can inspect the state between two
+// stages. Only the "advance" command moves the clock.
 //
 // A file in testdata has comments, commands and their output:
 //

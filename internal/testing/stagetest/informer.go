@@ -183,8 +183,8 @@ func (w *World) printPending(name string, c *informer, of func(types.NamespacedN
 	}
 }
 
-// note records the reflector's state for CaughtUp. Call it after printing, so that the output is complete when
-// CaughtUp returns true.
+// note records the reflector's state and resourceVersion. Print the reflector's output first, because
+// World.CaughtUp treats the output as complete once the state is recorded.
 func (w *World) note(c *informer, state reflector.State) {
 	version := c.source.Status().ResourceVersion
 	w.mu.Lock()

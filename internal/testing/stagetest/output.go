@@ -66,7 +66,7 @@ func (w *World) entry(e fifo.Entry) string {
 	return fmt.Sprintf("%s: %s", entryName(e), strings.Join(deltas, "; "))
 }
 
-// entryName is the key of an entry; a bookmark has none.
+// entryName returns the name to print for a FIFO entry: the object's key, unless the entry is a bookmark.
 func entryName(e fifo.Entry) string {
 	if e.Key.Name == "" {
 		return "(no object)"

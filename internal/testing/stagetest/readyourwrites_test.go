@@ -57,7 +57,7 @@ func withStream(t *testing.T, test func(s *stream)) {
 	})
 }
 
-// reconcile records the cache's resourceVersion and whether the cache is flagged as possibly stale, then calls s.write.
+// reconcile records the cache's resourceVersion and whether the cache is flagged as possibly stale, then simulates the test's API write.
 func (s *stream) reconcile(_ context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	saw := "at " + s.pods.ResourceVersion()
 	if s.gate.InDoubt(key) {
@@ -130,7 +130,7 @@ func TestReconcileWaitsForWatchEventOfItsOwnWrite(t *testing.T) {
 
 // A write to an object outside the watch's selector produces no event. Only a bookmark shows that the cache has
 // passed the write's resourceVersion.
-func TestBookmarkUnblocksReconcileWhenWriteHasNoEvent(t *testing.T) {
+func TestBookmarkEndsWaitForCacheWhenWriteProducesNoWatchEvent(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()
@@ -142,7 +142,7 @@ func TestBookmarkUnblocksReconcileWhenWriteHasNoEvent(t *testing.T) {
 }
 
 // The written object is deleted while the watch is down, so the cache never observes it.
-func TestRelistUnblocksReconcileWhenWrittenObjectIsDeleted(t *testing.T) {
+func TestRelistEndsWaitForCacheWhenWrittenObjectWasDeleted(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()
@@ -151,9 +151,9 @@ func TestRelistUnblocksReconcileWhenWrittenObjectIsDeleted(t *testing.T) {
 	})
 }
 
-// If the watch never delivers a reconciler's own write, the worker waits for it three times, ten seconds each.
-// It then reconciles anyway, and tells the reconciler that the cache may be stale.
-func TestStalledWatchFlagsCacheAsStaleAfterThreeTimeouts(t *testing.T) {
+// If the watch never delivers the event for a reconciler's write, the worker waits for the cache three times, ten seconds each.
+// The worker then calls the reconciler anyway, with a flag that says that the cache may be stale.
+func TestReconcileProceedsWithStaleCacheAfterThreeCacheWaitsTimeOut(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue()
@@ -173,7 +173,7 @@ func TestStalledWatchFlagsCacheAsStaleAfterThreeTimeouts(t *testing.T) {
 
 // After an etcd restore, resourceVersions go backward, so waiting for an earlier write to reach the cache is
 // pointless.
-func TestEtcdRestoreFlagsCacheAsStaleImmediately(t *testing.T) {
+func TestReconcileStopsWaitingAndTreatsCacheAsStaleAfterEtcdRestore(t *testing.T) {
 	withStream(t, func(s *stream) {
 		s.wrote("13")
 		s.enqueue() // the worker now blocks waiting for the cache

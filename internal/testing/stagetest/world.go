@@ -90,8 +90,8 @@ func (w *World) Run(ctx context.Context) error {
 	return errors.Join(err, w.parts.Wait())
 }
 
-// Unavailable reports whether the server is down. Reflectors then retry on a timer, so a caller that runs a script
-// in real time should not pause.
+// Unavailable reports whether the fake API server is down. An interactive caller should not wait for user input during an outage,
+// because the reflectors keep retrying in real time.
 func (w *World) Unavailable() bool { return w.down }
 
 // printf adds a line to the current command's output.
@@ -108,7 +108,7 @@ func (w *World) printf(stage, format string, args ...any) {
 	w.output = append(w.output, line{place, fmt.Sprintf("%-9s %s", stage, fmt.Sprintf(format, args...))})
 }
 
-// printResourcef is like printf for a stage that belongs to one resource. Those stages run concurrently, so their
+// printResourcef is like printf, for output from one resource's informer. Informers run concurrently, so their
 // lines are sorted by resource to keep the output deterministic.
 func (w *World) printResourcef(stage, resource, format string, args ...any) {
 	w.mu.Lock()
@@ -144,7 +144,7 @@ func (w *World) uid(of types.UID) string {
 }
 
 // asked prints how an enqueue changed a key's state in the workqueue. It also prints why the key was enqueued,
-// unless an event handler has already done so.
+// unless an event handler has already printed the reason.
 func (w *World) asked(key types.NamespacedName, asked workqueue.Asked) {
 	w.enqueued[key] = true
 	by, due := "", ""

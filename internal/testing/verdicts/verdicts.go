@@ -22,8 +22,8 @@ const (
 // minCases is the minimum number of cases per verdict. It keeps the test from passing on empty test data.
 const minCases = 10
 
-// Play passes each object in the named test data files to the judge callback, as YAML, with the webhook's decision about it.
-// It skips objects whose YAML starts with a key of except; the value gives the reason. A key that matches nothing fails the test.
+// Play calls the callback with each YAML object in the named test data files, and with the admission webhook's decision on that object.
+// The "except" map lists objects to skip, as YAML prefix to reason. A prefix that matches no object fails the test.
 func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}

@@ -38,7 +38,7 @@ func (a Actor) Create(resource string, object any) (*Object, error) {
 	})
 }
 
-// Change reads an object, applies change and updates the object. It retries on conflict.
+// Change reads an object, modifies it with the callback and writes it back. It retries on conflict.
 func Change[T any](a Actor, resource, subresource string, key types.NamespacedName, change func(*T)) (*Object, error) {
 	for {
 		before, ok := a.server.Object(resource, key)

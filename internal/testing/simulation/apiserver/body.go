@@ -32,7 +32,6 @@ type body struct {
 	invalid field.ErrorList // schema violations
 }
 
-// bodies decodes request bodies.
 type bodies struct {
 	strict, proto runtime.Decoder
 	shapes        map[*Resource]func() *shape

@@ -28,7 +28,7 @@ const (
 	ManyManagers             // 10,000 entries of managedFields
 )
 
-// The sizes for the corruptions Huge and ManyManagers.
+// These constants set the size of the oversized objects that the server can inject into responses.
 const (
 	hugeBytes    = 1_500_000
 	manyManagers = 10_000
@@ -185,7 +185,7 @@ func managed(o *Object) *Object {
 			FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{}}`),
 		}
 	}
-	// Set the entries on the typed object only, because converting each of them to unstructured is slow.
+	// Set managedFields on the typed object only, because converting 10,000 entries to unstructured is slow.
 	object := newObject(o.resource, u, o.version)
 	typed := object.typed()
 	typed.(metav1.Object).SetManagedFields(entries) //nolint:forcetypeassert // every kind implements metav1.Object

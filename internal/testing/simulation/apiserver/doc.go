@@ -32,9 +32,8 @@
 //
 // # Guarantees
 //
-//  1. No two things happen at one instant if [Interference] gives each a different delay.
-//  2. Exchanges are reported in store order, under the store's lock. A callback must not call
-//     the server.
+//  1. No two requests or watch events are handled at the same instant if [Interference] gives each a different delay.
+//  2. Requests are passed to Config.OnExchange in commit order, under the store's lock. The callback must not call the server.
 //  3. Returned objects are shared and immutable.
 //  4. [Server.Run] returns after every connection has closed and every handler has returned.
 package apiserver

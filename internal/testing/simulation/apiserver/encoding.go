@@ -16,7 +16,7 @@ type form struct {
 	binary, partial bool
 }
 
-// negotiate picks the first supported form in an Accept header. For custom resources, only PartialObjectMetadata and
+// negotiate picks the first supported encoding in an Accept header. For custom resources, only PartialObjectMetadata and
 // Status responses support protobuf.
 func negotiate(accept string, builtIn bool) (f form, ok bool) {
 	if accept == "" {

@@ -24,7 +24,8 @@ type Request struct {
 	Nth         int    // 1 for the first of several identical requests, 2 for the second, and so on
 }
 
-// String names the request in timelines. The name also seeds the request's random delays and faults, so a new format changes every simulation.
+// String names the request in the simulation's log. The name also seeds the request's random delays and faults,
+// so changing the format changes the course of every simulation.
 func (r Request) String() string {
 	path := r.Resource
 	if r.Key.Namespace != "" {
@@ -70,7 +71,7 @@ type Exchange struct {
 	Reason string    // status reason of an error response
 	// Message is the error message of a rejected write.
 	Message string
-	// Owner is set when the store rejects a create. It is the UID in the rejected object's controller owner reference.
+	// Owner is the UID of the object's controlling owner. It is set only for a rejected create request.
 	Owner types.UID
 	// Fault names the injected fault, if any.
 	Fault string

@@ -28,19 +28,19 @@ const (
 
 // A Verdict specifies the latency and faults of a request. The zero value means no delay and no fault.
 type Verdict struct {
-	// Fault is the fault's name in timelines and counts, or empty.
+	// Fault is the name of the injected fault in logs and statistics, or empty.
 	Fault string
 	// RequestDelay and ResponseDelay are the network latencies to and from the server.
 	RequestDelay, ResponseDelay time.Duration
 	// Reject, if set, is returned instead of executing the request.
 	Reject *apierrors.StatusError
-	// Lose is the phase at which the connection breaks. With Hang, it instead stays silent until the client gives up.
+	// Lose is the phase of the request at which the connection breaks. If Hang is true, the connection hangs instead of breaking.
 	Lose Phase
 	Hang bool
 	// Kill is the phase at which the client process is killed. It sends and receives nothing afterwards.
 	Kill Phase
-	// Late applies when the client is killed before the server executes its request. The server then executes the request
-	// after this delay, or drops it if Late is zero.
+	// Late simulates a request that is still in transit when its client is killed. The server executes the request
+	// after this delay, or drops the request if Late is zero.
 	Late time.Duration
 	// BytesPerSecond throttles the response while Slow returns true. Zero means no limit.
 	BytesPerSecond int
@@ -49,7 +49,7 @@ type Verdict struct {
 	Lag int
 	// AsOf, if not zero, serves a list at this resourceVersion even if the request requires newer data.
 	AsOf uint64
-	// End ends a watch as soon as it is open.
+	// End, if set, makes the server terminate a watch immediately after accepting it.
 	End WatchEnd
 	// Mute accepts a watch but never sends an event.
 	Mute bool
@@ -85,8 +85,8 @@ type Event struct {
 type EventVerdict struct {
 	Fault string
 	Delay time.Duration
-	// Skip drops the event if the object has a newer version after Delay. If it drops an ADDED, the next event becomes
-	// ADDED.
+	// Skip drops the event if the object changes again while the event is delayed.
+	// After a dropped ADDED event, the object's next MODIFIED event is sent as ADDED.
 	Skip bool
 	// Twice sends the event twice.
 	Twice bool

@@ -29,7 +29,6 @@ type rules struct {
 	check func(before, after runtime.Object) field.ErrorList
 }
 
-// ruled adapts a function on *T to a function on runtime.Object.
 func ruled[T any](f func(*T)) func(runtime.Object) {
 	return func(o runtime.Object) { f(any(o).(*T)) } //nolint:forcetypeassert // the server passes only objects of type T
 }
@@ -44,7 +43,6 @@ func checked[T any](f func(before, after *T) field.ErrorList) func(before, after
 	}
 }
 
-// orElse assigns value if the target has its zero value.
 func orElse[T comparable](at *T, value T) {
 	var zero T
 	if *at == zero {

@@ -92,8 +92,8 @@ func (s *Server) beginLocked(a call, o internalversion.ListOptions) (version uin
 	return s.lagLocked(a, floor), "", nil
 }
 
-// wantsExactVersion reports whether a list needs one exact resourceVersion. A limit with a resourceVersion but no
-// resourceVersionMatch implies that.
+// wantsExactVersion reports whether a list must be served at exactly the requested resourceVersion.
+// As in Kubernetes, resourceVersionMatch defaults to Exact if the request has both a limit and a nonzero resourceVersion.
 func wantsExactVersion(o internalversion.ListOptions) bool {
 	return o.ResourceVersionMatch == metav1.ResourceVersionMatchExact ||
 		o.ResourceVersionMatch == "" && o.Limit > 0 && o.ResourceVersion != "" && o.ResourceVersion != "0"

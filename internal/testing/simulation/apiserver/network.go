@@ -173,7 +173,7 @@ func (l *Link) Partition() {
 	}
 }
 
-// Heal ends a partition. Connections that carried data during it break.
+// Heal ends a network partition. A connection breaks if data was sent on it during the partition.
 func (l *Link) Heal() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -45,8 +45,7 @@ func newObject(r *Resource, u *unstructured.Unstructured, version uint64) *Objec
 	return o
 }
 
-// Key returns the object's namespace and name. It and the following getters are cached, because unstructured lookups
-// are slow.
+// Key returns the object's namespace and name. The value is cached, because reading fields of an unstructured object is slow.
 func (o *Object) Key() types.NamespacedName { return o.key }
 
 // GetNamespace implements metav1.Object.
@@ -102,8 +101,8 @@ func decoded[T any](o *Object, into T) T {
 	return into
 }
 
-// withOwnMetadata returns a shallow copy with deep-copied metadata. Other top-level fields may be replaced, but not
-// modified.
+// withOwnMetadata returns a copy whose metadata is safe to modify. Spec and status are shared with the original,
+// so the caller must not modify them in place.
 func (o *Object) withOwnMetadata() *unstructured.Unstructured {
 	fields := maps.Clone(o.Object)
 	fields["metadata"] = runtime.DeepCopyJSONValue(fields["metadata"])

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// Versions of an object share their unchanged fields, and callers share the typed form, so aliasing bugs are possible.
+// Stored versions of an object share memory for unchanged fields, so a buggy write could modify an earlier version.
 func TestLaterWritesDoNotMutateEarlierVersions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := apiserver.New(apiserver.Config{})

@@ -10,8 +10,8 @@ import (
 
 type quotaKey struct{ namespace, resource string }
 
-// SetQuota acts as a ResourceQuota on the number of objects of a resource in a namespace. Unlike a
-// cluster, the model frees quota at once, and does not charge for a create that fails later.
+// SetQuota limits the number of objects of a resource in a namespace, like a ResourceQuota.
+// Unlike in a real cluster, quota is freed immediately, and a failed create uses no quota.
 func (s *Server) SetQuota(namespace, resource string, limit int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

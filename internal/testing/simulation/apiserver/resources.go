@@ -17,7 +17,7 @@ import (
 	"millrace/crds"
 )
 
-// A Resource describes one API resource of the model.
+// A Resource describes one API resource that the simulated server supports.
 type Resource struct {
 	schema.GroupVersionResource
 
@@ -87,7 +87,7 @@ func resources() map[string]*Resource {
 	return byName
 }
 
-// A definition is a CustomResourceDefinition with an opaque spec. Creating one does not add a resource to the model.
+// A definition is a CustomResourceDefinition with an opaque spec. Creating one does not make the server serve a new resource.
 type definition struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`

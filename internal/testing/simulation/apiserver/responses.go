@@ -2,8 +2,8 @@ package apiserver
 
 import "sync"
 
-// inFlight counts running handlers. An accepted connection may deliver a request after the server has closed. Adding it
-// to the WaitGroup while Run waits could panic, or leave the handler running after Run returns.
+// inFlight counts running HTTP handlers and rejects new ones after shutdown. A plain WaitGroup is not enough: an open connection
+// can deliver a request after shutdown, and that handler's Add would race with the Wait in Server.Run.
 type inFlight struct {
 	mu       sync.Mutex
 	over     bool // no new handler may start

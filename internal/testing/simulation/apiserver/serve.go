@@ -321,7 +321,7 @@ func respond(w http.ResponseWriter, a call, out outcome, unknown []string, refus
 	_, _ = w.Write(a.form.encoded(a.inRequestedVersion(out.object)))
 }
 
-// deletedStatus returns the response to a completed delete. A pod delete returns the pod instead.
+// deletedStatus returns the Status response to a completed delete. It is not used for pods, where the response is the deleted pod.
 func deletedStatus(a call, o *Object) metav1.Status {
 	return metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{
 		Name: o.GetName(), Group: a.resource.Group, Kind: a.Resource, UID: o.GetUID(),

@@ -19,7 +19,7 @@ type Config struct {
 	OnExchange func(Exchange)
 	// OnEvent is called for each watch event that the server sends, and also when a fault ends the watch instead of sending the event.
 	OnEvent func(Event, EventVerdict)
-	// OnSilentWatch is called when a client closes a watch that has been silent since the given time.
+	// OnSilentWatch is called when a client closes a watch that an injected fault has stalled. It receives the time when the stall began.
 	OnSilentWatch func(watch Request, since time.Time)
 	// OnUnknownPath is called for a request to a path that is not modelled. The response is 404.
 	OnUnknownPath func(path string)
@@ -123,14 +123,14 @@ func (s *Server) numbered(r Request) Request {
 		r.Group = resource.Group
 	}
 	named := r
-	named.Labels = "" // Request.String omits the label selector
+	named.Labels = "" // count requests that differ only in label selector together, because they are logged under one name
 	s.asked[named]++
 	r.Nth = s.asked[named]
 	return r
 }
 
-// commitLocked stores after under a new resourceVersion, or removes the object if after is nil. It returns the object
-// for the watch event.
+// commitLocked stores an object's new state under a new resourceVersion, or removes the object if the new state is nil.
+// It returns the object to send in the watch event.
 func (s *Server) commitLocked(r *Resource, key types.NamespacedName, before, after *Object) (committed *Object) {
 	s.version++
 	c := change{version: s.version, before: before}
@@ -269,8 +269,8 @@ func (s *Server) Backup() Backup {
 	return b
 }
 
-// Restore replaces the store with a backup, and adds bump to its resourceVersion. It discards the history and ends all
-// watches.
+// Restore replaces the store with a backup, and raises the backup's resourceVersion by the given amount.
+// It discards the history and ends all watches.
 //
 // Kubernetes recommends a bump beyond every resourceVersion that clients have seen (etcdutl snapshot restore
 // --bump-revision --mark-compacted).

@@ -24,7 +24,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// Keep only the logging handler. The others use real time, which does not work in a synctest bubble.
+	// Keep only apimachinery's logging error handler. Its other error handlers use the real clock, which does not work under testing/synctest.
 	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
@@ -106,7 +106,7 @@ func TestPodCreateAndUpdateWorkInJSONAndProtobuf(t *testing.T) {
 	}
 }
 
-func TestPatchHonoursPreconditionsDryRunAndPatchTypes(t *testing.T) {
+func TestPatchSupportsPreconditionsDryRunJSONPatchAndStrategicMerge(t *testing.T) {
 	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		made, _ := r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
 		patch := func(kind types.PatchType, text string, options metav1.PatchOptions) (*corev1.Pod, error) {
@@ -212,7 +212,7 @@ func TestListAtExactResourceVersionReturnsThatSnapshot(t *testing.T) {
 	})
 }
 
-func TestWatchSendsEventsForMatchingObjects(t *testing.T) {
+func TestWatchSendsEventsForObjectsThatMatchItsLabelSelector(t *testing.T) {
 	for _, encoding := range encodings {
 		withServer(t, encoding, nil, func(ctx context.Context, r *fixture) {
 			made, _ := r.pods.Create(ctx, pod("old"), metav1.CreateOptions{})
@@ -293,7 +293,8 @@ func TestEtcdRestoreWithRevisionBumpExpiresOldResourceVersions(t *testing.T) {
 	})
 }
 
-// A watch that is open during an etcd restore must not send later events. Its client would resume from them and never relist the restored state.
+// A watch that is open during an etcd restore must send no more events. Otherwise the client would resume from a post-restore
+// resourceVersion, skip the relist, and keep its outdated cache.
 func TestWatchOpenedBeforeEtcdRestoreSendsNoLaterEvents(t *testing.T) {
 	slow := script{event: func(apiserver.Event) apiserver.EventVerdict {
 		return apiserver.EventVerdict{Delay: 10 * time.Second}
@@ -336,7 +337,7 @@ func (s script) Event(e apiserver.Event) apiserver.EventVerdict {
 	return s.event(e)
 }
 
-func TestWriteIsStoredWhenResponseIsLostButNotWhenRequestIs(t *testing.T) {
+func TestLosingRequestPreventsWriteButLosingResponseDoesNot(t *testing.T) {
 	for _, when := range []apiserver.Phase{apiserver.BeforeActing, apiserver.BeforeResponse} {
 		lose := script{request: func(r apiserver.Request) (v apiserver.Verdict) {
 			if r.Verb == "create" {
@@ -425,7 +426,7 @@ func TestInjectedFaultsCanTerminateAWatch(t *testing.T) {
 	}
 }
 
-func TestOrphansListsObjectsWhoseOwnersAreDeleted(t *testing.T) {
+func TestObjectIsListedAsOrphanWhenItsOwnersAreDeleted(t *testing.T) {
 	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		owner, _ := r.pods.Create(ctx, pod("owner"), metav1.CreateOptions{})
 		child := pod("child")

@@ -213,7 +213,7 @@ func await(ctx context.Context, changed <-chan struct{}, then time.Time) bool {
 	return ctx.Err() == nil
 }
 
-// pending returns the changes after the watch's position, and advances the position to the latest resourceVersion.
+// pending returns the store changes that this watch has not yet read, and marks them as read.
 func (f *watcher) pending() (missed []change, changed <-chan struct{}, end WatchEnd) {
 	s := f.server
 	s.mu.Lock()
@@ -245,7 +245,7 @@ func (f *watcher) pause() time.Duration {
 func (f *watcher) staySilent() {
 	since := time.Now()
 	<-f.r.Context().Done()
-	if !f.link.disruptedSince(since) { // do not blame the client for closing late if a network fault may have delayed it
+	if !f.link.disruptedSince(since) { // a network fault would distort the measured time until the client closed the watch
 		f.server.cfg.OnSilentWatch(f.Request, since)
 	}
 }
@@ -279,7 +279,7 @@ func (f *watcher) sendChange(c change) bool {
 	}
 }
 
-// sendEvent sends an event with the delay and fault that Interference chooses. It returns false if the watch ends.
+// sendEvent sends an event with any injected delay and fault. It returns false if the watch ends.
 func (f *watcher) sendEvent(e Event) bool {
 	f.n++
 	e.Watch, e.N = f.Request, f.n

@@ -78,7 +78,7 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 
 // writePlan describes the effect of a write before it is committed.
 type writePlan struct {
-	after *Object // the new state; the same pointer as before for a no-op
+	after *Object // the new state; points to the stored object if the write changes nothing
 	gone  bool    // remove the object after the update
 	// responseOnly is true if the new state is returned to the client but not stored.
 	responseOnly bool
@@ -300,7 +300,7 @@ func changedBy(w *write, before *Object) (*unstructured.Unstructured, *apierrors
 	return u, nil
 }
 
-// jsonPatchOp must keep its name, which appears in decoding errors as it does on a real server.
+// jsonPatchOp is one JSON patch operation. Do not rename it: decoding errors include the type name and must match a real server's.
 type jsonPatchOp struct {
 	Op string `json:"op"`
 }
@@ -329,7 +329,7 @@ func patched(w write, before *Object) ([]byte, *apierrors.StatusError) {
 			return nil, apierrors.NewBadRequest(err.Error())
 		}
 		raw, err := p.Apply(before.JSON())
-		if err != nil { // a failed test operation also returns 422, not 409
+		if err != nil { // even a failed JSON patch "test" operation returns 422, not 409
 			return nil, apierrors.NewGenericServerResponse(http.StatusUnprocessableEntity, "", schema.GroupResource{}, "", err.Error(), 0, false)
 		}
 		return raw, nil
@@ -374,7 +374,7 @@ func patchPreconditions(patch []byte) (uid types.UID, resourceVersion string) {
 	return uid, resourceVersion
 }
 
-// planUpdate restores the server-managed fields of an updated object and validates it.
+// planUpdate copies server-managed fields, such as creationTimestamp, from the stored object to the updated one, and validates the result.
 func planUpdate(w write, before *Object, changed *unstructured.Unstructured) (writePlan, *apierrors.StatusError) {
 	r := w.resource
 	if len(w.invalid) > 0 {
@@ -431,8 +431,8 @@ func validateUpdate(w write, before *Object, u *unstructured.Unstructured) *apie
 	return invalid(w, u, errs)
 }
 
-// applySubresource keeps only the status of a write to /status, and everything but the status of other writes. For
-// built-in kinds, a write to /status may also change metadata.
+// applySubresource implements the status subresource. A write to the main resource cannot change the status.
+// A write to /status changes only the status and, for built-in kinds, metadata.
 func applySubresource(w write, before *Object, changed *unstructured.Unstructured) *unstructured.Unstructured {
 	switch {
 	case !w.resource.status:

@@ -17,7 +17,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// Keep only the logging handler. The others use real time, which does not work in a synctest bubble.
+	// Keep only apimachinery's logging error handler. Its other error handlers use the real clock, which does not work under testing/synctest.
 	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // apimachinery has no setter
 	os.Exit(m.Run())
 }
@@ -45,7 +45,7 @@ func scripts(t *testing.T) (all []*conformance.Script) {
 // namespace has an unusual name, because every occurrence of it in a response is replaced with a placeholder before comparison.
 const namespace = "dialogue-of-the-model"
 
-// model runs a function against a new model API server. It must be called in a synctest bubble.
+// model runs a function against a new simulated API server. It must be called in a synctest bubble.
 func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	t.Helper()
 	s := apiserver.New(apiserver.Config{})
@@ -60,7 +60,7 @@ func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	transport := &http.Transport{DialContext: s.Connect("dialogue").Dial}
 	play(&conformance.Server{
 		URL: "http://apiserver", Client: &http.Client{Transport: transport},
-		Compact: func(context.Context) error { return nil }, // the model starts with its early history compacted
+		Compact: func(context.Context) error { return nil }, // no-op: the simulated server's oldest resourceVersions are already compacted
 		Pause: func(ctx context.Context) error {
 			s.Actor("collector").Collect()
 			time.Sleep(time.Second)

@@ -72,7 +72,7 @@ func codecs() serializer.CodecFactory {
 	return serializer.NewCodecFactory(kinds)
 }
 
-// readEvents reads take events from a watch, or all of them if take is 0.
+// readEvents reads the given number of events from a watch. Zero means all events.
 func readEvents(body io.Reader, binary bool, take int) (any, error) {
 	next := nextJSON(body)
 	if binary {

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// mask replaces server-specific values with stable placeholders. It preserves equality, and the order of
-// resourceVersions.
+// mask replaces UIDs, resourceVersions and generated names with placeholders, so that two servers' responses can be compared.
+// Equal values get equal placeholders, and resourceVersions keep their order.
 type mask struct {
 	namespace string
 	names     map[string]string // placeholders for UIDs and generated names
@@ -44,7 +44,7 @@ func masked(namespace string, answers []*answer) []string {
 	return lines
 }
 
-// learn collects the values that need placeholders.
+// learn collects the UIDs, resourceVersions and generated names in a response, for later replacement with placeholders.
 func (m *mask) learn(value any) {
 	switch x := value.(type) {
 	case []any:
@@ -120,7 +120,6 @@ func (m *mask) record(a *answer) string {
 	return strings.TrimSpace(out.String())
 }
 
-// value masks the value of a field recursively.
 func (m *mask) value(field string, value any) any {
 	switch x := value.(type) {
 	case []any:
@@ -151,8 +150,8 @@ func (m *mask) value(field string, value any) any {
 	}
 }
 
-// isBookmark reports whether an event is a bookmark. A real server may send the final bookmark of a watch twice,
-// because it schedules bookmarks in whole seconds.
+// isBookmark reports whether an event is a bookmark. Repeated bookmarks are ignored when responses are compared,
+// because a real server may send the final bookmark of a watch twice.
 func isBookmark(event any) bool {
 	x, _ := event.(map[string]any)
 	return x["type"] == "BOOKMARK"
@@ -161,7 +160,7 @@ func isBookmark(event any) bool {
 func (m *mask) object(field string, x map[string]any) map[string]any {
 	all := make(map[string]any, len(x))
 	for key, each := range x {
-		// The model does not track managedFields.
+		// The simulated server does not track managedFields.
 		if key == "managedFields" && field == "metadata" {
 			continue
 		}
@@ -174,8 +173,8 @@ func (m *mask) object(field string, x map[string]any) map[string]any {
 	return all
 }
 
-// version returns the placeholder for a resourceVersion: its rank among the script's objects, such as v3. A list or
-// bookmark gets the rank of the latest object version that it includes, followed by "+".
+// version returns the placeholder for a resourceVersion. The third-oldest object version in the responses becomes "v3".
+// The resourceVersion of a list or bookmark becomes "v3+" if it is at least v3 and below v4.
 func (m *mask) version(v uint64, ofServer bool) string {
 	i, found := slices.BinarySearch(m.versions, v)
 	switch {

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A Server is a real or model API server that scripts run against.
+// A Server is a real or simulated API server that the conformance tests run against.
 type Server struct {
 	// URL is the server's base URL. Client provides the transport and credentials.
 	URL    string
@@ -27,7 +27,7 @@ type Server struct {
 	Pause func(context.Context) error
 }
 
-// exchangeTimeout limits how long one exchange is retried. The garbage collector discovers new CRDs only every 30 s,
+// exchangeTimeout limits how long one request is retried. The garbage collector discovers new CRDs only every 30 s,
 // and a slow machine takes longer.
 const exchangeTimeout = 5 * time.Minute
 

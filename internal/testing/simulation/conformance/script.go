@@ -131,7 +131,7 @@ func (s *Script) String() string {
 }
 
 // Compare returns a diff between the simulated server's response and the recorded one, or "" if they match.
-// If the script declares a known difference, Compare instead reports a problem only if they match.
+// For a response that is marked as a known difference, the check is inverted: matching responses are reported as a problem.
 func (e *Exchange) Compare(answer string) string {
 	switch {
 	case e.Differs == "" && answer != e.Answer:

@@ -60,7 +60,7 @@ func TestResponseMustMatchRecordingUnlessMarkedAsDifferent(t *testing.T) {
 	}
 }
 
-// runAgainst runs a sample script against a server with two canned responses. It returns them with placeholders for server-specific values.
+// runAgainst runs a sample script against a stub server, and returns the two responses with UIDs and versions replaced by placeholders.
 func runAgainst(t *testing.T, first, second string) []string {
 	t.Helper()
 	answers := []string{first, second}
@@ -82,7 +82,7 @@ func runAgainst(t *testing.T, first, second string) []string {
 	return got
 }
 
-func TestPlaceholdersPreserveEqualityAndResourceVersionOrder(t *testing.T) {
+func TestNormalizedResponsesKeepUIDEqualityAndResourceVersionOrder(t *testing.T) {
 	one, other := "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 	got := runAgainst(t,
 		`{"metadata":{"name":"a","namespace":"here","uid":"`+one+`","resourceVersion":"7000","creationTimestamp":"2026-01-01T00:00:00Z","managedFields":[{}]}}`,

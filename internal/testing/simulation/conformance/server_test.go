@@ -34,7 +34,7 @@ var update = flag.Bool("update", false, "record the responses again")
 const scriptDir = "testdata"
 
 // TestTheServerAnswersAsRecorded checks that the recorded responses still match a real API server. It applies the CRDs
-// itself. Millrace must not be installed, because the model has no webhooks or CEL rules. The scripts run in parallel,
+// itself. Millrace must not be installed, because the simulated server has no webhooks or CEL rules. The scripts run in parallel,
 // because they mostly wait.
 func TestTheServerAnswersAsRecorded(t *testing.T) {
 	server := connect(t)
@@ -95,7 +95,7 @@ func runScript(t *testing.T, server realServer, file string) (exchanges, equal i
 	return len(answers), equal, err
 }
 
-// applyCRDs applies the project's CRDs, reduced to what the model supports: no conversion and no CEL rules.
+// applyCRDs applies the project's CRDs, reduced to what the simulated server supports: no conversion and no CEL rules.
 func applyCRDs(t *testing.T, server realServer) {
 	t.Helper()
 	files, err := filepath.Glob("../../../../crds/*.dev_*.yaml")
@@ -127,14 +127,13 @@ func applyCRDs(t *testing.T, server realServer) {
 	}
 }
 
-// storedFirst reports whether a CRD's first version is v1, in which case the others need conversion.
+// storedFirst reports whether a CRD's first version is v1. The other versions of such a CRD need the conversion webhook.
 func storedFirst(versions []any) bool {
 	first := versions[0].(map[string]any)
 	return first["name"] == "v1"
 }
 
-// withoutRules removes all CEL rules from a schema. It also turns pruning back on, because the model has no webhook to
-// handle the unknown fields of a spec.
+// withoutRules removes all CEL rules from a schema and enables pruning of unknown fields, to match the simulated server.
 func withoutRules(node any) {
 	switch node := node.(type) {
 	case map[string]any:

@@ -82,8 +82,8 @@ func (k *Kubelet) provisionLocked(key types.NamespacedName, c *claim) {
 	})
 }
 
-// claimsBound reports whether all PVCs of a pod are bound. A missing or unbound PVC marks the pod Unschedulable, unless
-// the PVC was waiting for its first consumer.
+// claimsBound reports whether all PVCs of a pod are bound. It marks the pod Unschedulable if a PVC is missing or unbound.
+// For an unbound WaitForFirstConsumer PVC, it starts provisioning instead.
 func (k *Kubelet) claimsBound(m *podState) bool {
 	k.mu.Lock()
 	var why string

@@ -111,7 +111,7 @@ func (m *podState) kill(code int32, graceful bool) {
 }
 
 // close sets the final phase of a pod whose containers have stopped. Containers that never started get
-// ContainerStatusUnknown, unless an init container blocked them.
+// ContainerStatusUnknown, but only if the pod had finished initializing.
 func (m *podState) close() {
 	m.ended = true
 	m.phase = corev1.PodSucceeded

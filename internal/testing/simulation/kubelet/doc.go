@@ -12,13 +12,13 @@
 //
 //	sleep=5s exit=3 oom hang result=name=value step-result=name=value
 //
-// With attempt=1 until=2, the step fails (exit, oom or hang) only in attempts before the second.
-// A sidecar runs until it is stopped, unless it has exit or oom; until then counts its restarts.
-// These words set when its probes succeed, and make it ignore SIGTERM:
+// With "attempt=1 until=2", the step fails (exit, oom or hang) only in attempts before the second.
+// A sidecar runs until it is stopped, unless it has "exit" or "oom". For a sidecar, "until" counts restarts.
+// These words set when a sidecar's probes succeed, and make the sidecar ignore SIGTERM:
 //
 //	ready=2s ready=never stubborn
 //
-// The containers of a waiting pod run, but its steps wait for their late values (release.go).
+// In a pod that was created early, the containers start but the steps wait for an annotation with their final arguments (release.go).
 //
 // A pod is Pending until its PVCs are bound. A PVC binds after a delay, or with the storage class
 // [FirstConsumer] when a pod needs it. Only the node [SmallNode] can be full.
@@ -28,6 +28,6 @@
 //  1. All delays are drawn from the seed and the pod's name, so the same pods behave the same.
 //  2. A container terminates once, and a completed pod's phase never changes.
 //  3. A deleted pod gets SIGTERM, is reported as completed, and is then removed. Containers that
-//     had not started get ContainerStatusUnknown, unless an init container blocked them.
+//     had not started get ContainerStatusUnknown, if the pod had finished initializing.
 //  4. A pod is Pending while a step container is waiting, and Running while a sidecar runs.
 package kubelet

@@ -9,7 +9,7 @@ import (
 var reference = regexp.MustCompile(`\$\$|\$\([^)]*\)`)
 
 // Expand does what a kubelet does to each argument: $$ becomes $, and $(NAME) becomes the value of
-// a defined variable.
+// a defined environment variable.
 func Expand(args []string, env map[string]string) []string {
 	expanded := make([]string, len(args))
 	for i, arg := range args {
@@ -26,7 +26,7 @@ func Expand(args []string, env map[string]string) []string {
 	return expanded
 }
 
-// Environment returns a container's variables. Each value can refer to earlier ones.
+// Environment returns a container's environment variables. Each value can refer to earlier ones.
 func Environment(variables []corev1.EnvVar) map[string]string {
 	env := map[string]string{}
 	for _, v := range variables {

@@ -48,13 +48,13 @@ const (
 	oomKilled       = "OOMKilled"
 )
 
-// The kubelet's messages for a pod that a stopping node rejects, and for one that used too much storage.
+// These are the kubelet's status messages for a pod rejected during node shutdown, and for a pod that exceeded its storage limit.
 const (
 	ShuttingDown     = "Pod was rejected as the node is shutting down."
 	overStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
 
-// A faultType defines one kind of pod fault. Its do function injects the fault from the simulation's event loop, if the pod still exists.
+// A faultType defines one kind of pod fault, such as eviction: its probability, the eligible pods and the function that injects it.
 type faultType struct {
 	kind   string
 	chance float64
@@ -65,7 +65,7 @@ type faultType struct {
 
 func faultTypes() []faultType {
 	const (
-		common, rare   = 0.03, 0.3 // faults that apply to few pods get the higher probability
+		common, rare   = 0.03, 0.3 // probability per eligible pod; higher for faults for which pods are rarely eligible
 		anyTime, early = 12 * time.Second, 50 * time.Millisecond
 	)
 	return []faultType{
@@ -249,8 +249,7 @@ func (k *Kubelet) delete(m *podState) {
 	_, _ = user.Delete("pods", m.key, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &m.uid}})
 }
 
-// addCondition writes only the pod's conditions. It is for unscheduled pods and lost nodes, which report no container
-// states.
+// addCondition updates only status.conditions. It is used when no kubelet reports on the pod: before scheduling, or while the node is down.
 func (k *Kubelet) addCondition(m *podState) {
 	conditions := slices.Clone(m.conditions)
 	k.changeStatus(m, func(s *corev1.PodStatus) { s.Conditions = conditions })

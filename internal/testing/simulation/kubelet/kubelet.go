@@ -26,7 +26,7 @@ type Config struct {
 	OnStep func(StepStart)
 }
 
-// A StepStart records that a step's command has started. The pod status cannot show this, because the container starts earlier and waits.
+// A StepStart records that a step's command has started. The pod status shows only when the step's container started, which is earlier.
 type StepStart struct {
 	Pod       types.NamespacedName
 	UID       types.UID
@@ -79,7 +79,7 @@ type podState struct {
 	unbound    bool // the pod is waiting for a PVC
 	started    metav1.Time
 	init, main []*container
-	phase      corev1.PodPhase // the final phase, once ended is set
+	phase      corev1.PodPhase // the final phase, set when the pod terminates
 	unknown    bool            // the phase is temporarily Unknown
 	reason     string
 	message    string

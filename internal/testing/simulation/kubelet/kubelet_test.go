@@ -152,7 +152,7 @@ func TestLoweringActiveDeadlineFailsThePod(t *testing.T) {
 	}
 }
 
-func TestEachPodFaultLeadsToItsExpectedState(t *testing.T) {
+func TestInjectedPodFaultsProduceTheExpectedPhaseAndExitCodes(t *testing.T) {
 	ends := map[string]string{
 		"deleted":                      "gone",
 		"deleted before it starts":     "gone",

@@ -90,7 +90,7 @@ func (k *Kubelet) collectOrphan(m *podState) {
 	})
 }
 
-// rebootNode restarts the node. Its container runtime then reports that it lost the containers.
+// rebootNode restarts the node. Containers that were running before the reboot are then reported as terminated.
 func (k *Kubelet) rebootNode(m *podState) {
 	if m.over() {
 		return

@@ -9,7 +9,7 @@ import (
 
 func markedReady(pod *apiserver.Object) bool { return pod.GetAnnotations()["tekton.dev/ready"] != "" }
 
-// projectReady updates the downward API volume at the pod's next sync.
+// projectReady makes the pod's ready annotation visible in the downward API volume, after the kubelet's sync delay.
 func (k *Kubelet) projectReady(m *podState) {
 	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "ready", func(m *podState) {
 		m.ready = true

@@ -11,7 +11,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// lateValues returns the annotation that supplies the final step arguments to a pod that was created early, and so lets its steps run.
+// lateValues returns the annotation that holds the final step arguments. A pod created before its inputs are known waits for this annotation.
 func lateValues(pod *apiserver.Object) string {
 	return pod.GetAnnotations()["millrace.dev/late-values"]
 }
@@ -21,7 +21,7 @@ func awaitsRelease(c corev1.Container) bool {
 	return len(c.Command) == 4 && c.Command[0] == entrypointPath && c.Command[1] == "await"
 }
 
-// projectLateValues updates the downward API volume at the pod's next sync.
+// projectLateValues makes the annotation with the final step arguments visible in the downward API volume, after the kubelet's sync delay.
 func (k *Kubelet) projectLateValues(m *podState, values string) {
 	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "release", func(m *podState) {
 		m.release(values)
@@ -29,7 +29,7 @@ func (k *Kubelet) projectLateValues(m *podState, values string) {
 	})
 }
 
-// release unblocks the steps of a pod that was created early, by giving them their final arguments. It does nothing if values is empty.
+// release passes the final arguments to steps whose pod was created before its inputs were known. An empty string leaves the steps waiting.
 func (m *podState) release(values string) {
 	for _, c := range m.main {
 		if c.step.held && values != "" {

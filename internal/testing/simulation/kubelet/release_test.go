@@ -32,7 +32,7 @@ func TestPrestartedPodRunsStepOnlyAfterAnnotationSuppliesArguments(t *testing.T)
 	}
 }
 
-func TestExpandResolvesEscapesAndDefinedVariables(t *testing.T) {
+func TestArgumentExpansionReplacesEnvVarReferencesAndDoubleDollars(t *testing.T) {
 	env := kubelet.Environment([]corev1.EnvVar{{Name: "A", Value: "a$(B)"}, {Name: "B", Value: "$(A)$$"}})
 	got := kubelet.Expand([]string{"$(B)", "$$(A)", "$(C)", "$$$", "$(A"}, env)
 	if want := []string{"a$(B)$", "$(A)", "$(C)", "$$", "$(A"}; !slices.Equal(got, want) {

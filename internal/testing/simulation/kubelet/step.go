@@ -52,7 +52,7 @@ type program struct {
 	own     [][2]string
 	oom     bool
 
-	attempt, until int // a nonzero until is the first attempt in which the command no longer fails
+	attempt, until int // the current attempt, and the first attempt that ignores the scripted failure (0 for none)
 
 	// The remaining fields apply to sidecars.
 	ready    time.Duration
@@ -104,7 +104,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.Func("script", "", func(piece string) error { script += piece; return nil })
 	f.Func("script_gzip", "", func(piece string) error {
 		text, err := decompress(piece)
-		script += strings.ReplaceAll(text, "$", "$$") // escaped like the value of -script
+		script += strings.ReplaceAll(text, "$", "$$") // escape dollar signs, as the uncompressed -script flag does
 		return err
 	})
 	f.StringVar(&s.marker, "marker", "", "")
@@ -165,7 +165,7 @@ func (m *podState) result(ref string) (string, bool) {
 	return "", false
 }
 
-// parseProgram parses words such as sleep=5s, and ignores unknown ones.
+// parseProgram parses the directives of a simulated command, such as sleep=5s, and ignores other words.
 func parseProgram(words []string) program {
 	var p program
 	for _, word := range words {
@@ -249,7 +249,7 @@ func (s step) message(began metav1.Time, o outcome) string {
 	return string(raw)
 }
 
-// awaitTurn starts a step's command if the previous step has succeeded, and skips it if that step has failed.
+// awaitTurn starts step i's command if the previous step has succeeded, and skips step i if the previous step has failed.
 func (k *Kubelet) awaitTurn(m *podState, i int) {
 	c := m.main[i]
 	before := succeeded

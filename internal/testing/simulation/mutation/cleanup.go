@@ -43,7 +43,7 @@ func cleanupMutations() []Mutation {
 	}
 }
 
-// retentionMutation returns a mutation that makes cleanup delete a run that it must keep. The %s in
+// retentionMutation returns a mutation that makes the controller prune a run that should be retained. The %s in
 // newFormat becomes an expression that is true while the mutation is active.
 func retentionMutation(name, description, old, newFormat string) Mutation {
 	return Mutation{

@@ -10,9 +10,9 @@
 //
 // # Guarantees
 //
-//  1. Each mutation violates the invariant that it names in one of its plans.
-//     testdata/caught.golden lists them.
-//  2. With no mutation active, the same binary and plans violate nothing.
+//  1. Each mutation causes a violation of its CaughtBy invariant in at least one of its simulations.
+//     testdata/caught.golden lists the mutations.
+//  2. With no mutation active, the same simulations violate no invariant.
 //  3. A mutation's old text must occur exactly once, so a code change cannot silently disable it.
 //
 // To add a mutation, add it to [Mutations] and run the tests with -update. An undetected mutation

@@ -13,8 +13,8 @@ import (
 type Mutation struct {
 	Name        string // the value of PLANTED_FAULT that activates the mutation
 	Description string // the resulting misbehavior
-	// Old must occur exactly once in the Go files under Dir, which is relative to the module root.
-	// The Dir "." excludes subdirectories. New replaces Old and guards the bug with mutated(Name).
+	// Old is the source text to replace. It must occur exactly once in the Go files under Dir, a path from the module root
+	// ("." excludes subdirectories). New is the replacement, which must enable the bug only if mutated(Name) is true.
 	Dir, Old, New string
 	// Plans lists the simulations to run, in order, until one detects the bug.
 	Plans []simulation.Plan
@@ -39,7 +39,7 @@ func summarizePlan(p simulation.Plan) string {
 	return p.Workload
 }
 
-// seed affects only timing, because these plans inject no random faults.
+// seed is the random seed of the mutation tests' simulations. It affects only timing, because no random faults are injected.
 const seed schedule.Seed = 1
 
 // workloadOnly returns a single plan that runs the workload with no additional faults.
@@ -47,7 +47,7 @@ func workloadOnly(workload string) []simulation.Plan {
 	return []simulation.Plan{{Seed: seed, Workload: workload}}
 }
 
-// staleRestarts returns simulation plans that restart the controller after its second API write, its third, and so on up to writes.
+// staleRestarts returns simulation plans that each restart the controller after a different API write, from the second to the given limit.
 // The restarted controller gets a stale cache, which shows the resource as it was one or two writes earlier.
 func staleRestarts(workload, resource string, writes int) []simulation.Plan {
 	var plans []simulation.Plan

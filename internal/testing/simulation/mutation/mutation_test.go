@@ -49,7 +49,7 @@ func buildMutatedBinary(t *testing.T) string {
 	return binary
 }
 
-// A workerTask lists the simulations for a child process to run. The process stops at the first violation of the invariant named in Until.
+// A workerTask lists the simulations for a child process to run, and names the invariant whose first violation stops the process.
 type workerTask struct {
 	Plans []simulation.Plan
 	Until string
@@ -173,7 +173,7 @@ func isCaught(t *testing.T, binary string, m Mutation) bool {
 	return false
 }
 
-func TestEachMutationMatchesTheSourceExactlyOnce(t *testing.T) {
+func TestTextReplacedByEachMutationOccursOnceInTheSource(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range Mutations() {
 		if names[m.Name] || !strings.Contains(m.New, fmt.Sprintf("mutated(%q)", m.Name)) && !strings.Contains(m.New, fmt.Sprintf("mutatedAfter(%q", m.Name)) {
@@ -203,7 +203,7 @@ func TestDocsStateTheCurrentNumberOfMutations(t *testing.T) {
 }
 
 // testdata/caught.golden must list the current mutations, because docs/contribute/reliability.md links to it.
-func TestMutationListIsCurrent(t *testing.T) {
+func TestGoldenFileListsTheCurrentMutations(t *testing.T) {
 	var got bytes.Buffer
 	got.WriteString("mutation | effect | directory | workload | caught by\n--- | --- | --- | --- | ---\n")
 	for _, m := range Mutations() {

@@ -111,7 +111,7 @@ func applyMutations(source string, mutations []Mutation) (string, error) {
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+$`)
 
-// helperSource returns a file, in the same package as source, with the helpers that mutations call.
+// helperSource generates a Go file with the helper functions that mutated code calls, in the package of the given source file.
 func helperSource(source string) string {
 	return packageClause.FindString(source) + `
 

@@ -1,4 +1,4 @@
-// Package schedule orders the concurrent events of a simulation by a seed.
+// Package schedule puts the concurrent events of a simulation in a reproducible order, derived from a random seed.
 //
 //	kubelets, users, disruptions ──▶ Agenda ──▶ one goroutine, in time order
 //	server ──▶ Seed.Between(labels…) ──▶ the delay of this request or event
@@ -9,9 +9,9 @@
 //
 // # Guarantees
 //
-//  1. The same seed and labels always give the same draw, independently of other draws. Removing
+//  1. The same seed and labels always give the same random value, regardless of other calls. Removing
 //     one fault from a plan therefore leaves the others unchanged.
 //  2. An [Agenda] runs its functions one at a time on the goroutine that called Run, by due time
 //     and then in the order in which they were added.
-//  3. Run returns after its context ends and the current function returns. It drops the rest.
+//  3. Run returns after its context ends and the current function returns. Pending functions never run.
 package schedule

@@ -20,7 +20,7 @@ func ExampleSeed() {
 	// Output: true false
 }
 
-func TestLabelsWithSameConcatenationGiveDifferentRandomValues(t *testing.T) {
+func TestRandomValueDiffersWhenSameInputTextIsSplitDifferently(t *testing.T) {
 	if schedule.Seed(1).Draw("ab", "c") == schedule.Seed(1).Draw("a", "bc") {
 		t.Error(`("ab", "c") and ("a", "bc") give the same draw`)
 	}
@@ -69,7 +69,7 @@ func TestScheduledFunctionsRunInTimeOrder(t *testing.T) {
 	})
 }
 
-func TestFunctionScheduledAheadOfPendingOneRunsOnTime(t *testing.T) {
+func TestNewlyScheduledFunctionIsNotDelayedByOneThatIsDueLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := schedule.NewAgenda()
 		begun, at := time.Now(), time.Time{}

@@ -8,7 +8,7 @@ import (
 // A Seed determines every random choice of a simulation.
 type Seed uint64
 
-// Draw returns a pseudo-random number that depends only on the seed and the labels in words.
+// Draw returns a pseudo-random number that depends only on the seed and the given strings.
 func (s Seed) Draw(words ...string) uint64 {
 	// This is FNV-1a with 0xff as a separator. The splitmix64 finalizer is needed because the high bits of FNV hardly
 	// depend on the last bytes.
@@ -45,7 +45,7 @@ func (s Seed) Between(low, high time.Duration, words ...string) time.Duration {
 	return low + time.Duration(s.Draw(words...)%uint64(high-low))
 }
 
-// Source returns an independent random source for the given labels.
+// Source returns a random source that depends only on the seed and the given strings.
 func (s Seed) Source(words ...string) rand.Source {
 	return rand.NewPCG(s.Draw(words...), uint64(s))
 }
