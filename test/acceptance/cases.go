@@ -22,8 +22,8 @@ import (
 type sample struct {
 	Name    string `json:"name"`
 	Verdict string `json:"verdict"` // accept or refuse
-	// Paths lists field paths. The rejection must name one of them, or a parent or child of one. If it is empty, any
-	// rejection passes.
+	// Paths lists the fields that are expected to be invalid. The API server's error must name one of these fields,
+	// its parent or its child. If Paths is empty, any rejection passes.
 	Paths  []string       `json:"paths"`
 	Object map[string]any `json:"object"`
 }
@@ -91,7 +91,7 @@ func answerOf(err error) answer {
 	a := answer{refused: true, message: response.Message}
 	if response.Details != nil {
 		for _, cause := range response.Details.Causes {
-			if cause.Field != "<nil>" { // the cause "some rules were not checked" has no field
+			if cause.Field != "<nil>" { // skip the API server's note "some rules were not checked", which names no field
 				a.fields = append(a.fields, cause.Field)
 			}
 		}
@@ -174,7 +174,7 @@ func tryCases(ctx context.Context, out io.Writer, c *cluster, samples []sample) 
 	return failed, err
 }
 
-// line formats a sample's result as one line of output.
+// line formats the result of an admission test case as one line of output.
 func (s sample) line(a answer, width int) string {
 	wrong := strings.Join(strings.Fields(s.judge(a)), " ") // a rejection of several fields spans several lines
 	switch {

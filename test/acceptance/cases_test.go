@@ -58,7 +58,7 @@ func TestAdmissionCasePassesOnlyWithTheExpectedResponseAndFieldPath(t *testing.T
 	}
 }
 
-func TestFailureLineIncludesTheServerMessage(t *testing.T) {
+func TestReportOfFailedAdmissionCaseIncludesTheAPIServerError(t *testing.T) {
 	s := sample{Name: "x", Verdict: "refuse", Paths: []string{"spec.a"}}
 	line := s.line(answerOf(refusedByWebhook(http.StatusForbidden, "spec.b")), 5)
 	if want := "fail  x      refused, but at none of spec.a: admission webhook denied the request: no"; line != want {
@@ -66,7 +66,7 @@ func TestFailureLineIncludesTheServerMessage(t *testing.T) {
 	}
 }
 
-func TestMalformedCaseFileIsAnError(t *testing.T) {
+func TestReadingMalformedAdmissionCasesReturnsAnError(t *testing.T) {
 	for name, text := range map[string]string{
 		"no list":          `{}`,
 		"an empty list":    `[]`,

@@ -12,8 +12,8 @@ import (
 type expectation struct {
 	refused bool   // kubectl create must fail
 	status  string // the status of the Succeeded condition
-	reason  string // "" for any
-	message string // a part of the message; "" for any
+	reason  string // the expected condition reason; "" matches any reason
+	message string // a substring of the expected message; "" matches any message
 }
 
 var expectLine = regexp.MustCompile(`(?m)^#\s*expect:\s*(\S+)((?:\s+\w+=(?:"(?:[^"\\]|\\.)*"|\S+))*)\s*$`)

@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-func TestExpectCommentIsParsedAndDefaultsToSuccess(t *testing.T) {
+func TestExpectedOutcomeIsReadFromYAMLCommentAndDefaultsToSuccess(t *testing.T) {
 	for text, want := range map[string]expectation{
 		"kind: TaskRun\n": {status: "True"},
 		"# expect: Succeeded=False reason=Failed\nkind: TaskRun":            {status: "False", reason: "Failed"},
@@ -16,7 +16,7 @@ func TestExpectCommentIsParsedAndDefaultsToSuccess(t *testing.T) {
 	}
 }
 
-func TestMalformedExpectCommentIsAnError(t *testing.T) {
+func TestMalformedExpectedOutcomeCommentIsRejected(t *testing.T) {
 	for _, text := range []string{
 		"# expect: Success=True\n", "# expect: Succeeded=True because=x\n", "# expect:\n", "x # expect: Succeeded=True\n",
 	} {
@@ -26,7 +26,7 @@ func TestMalformedExpectCommentIsAnError(t *testing.T) {
 	}
 }
 
-func TestExpectationIsUnreachableOnceRunCompletesWithAnotherOutcome(t *testing.T) {
+func TestRunIsReportedAsMismatchOnlyAfterItCompletesWithTheWrongOutcome(t *testing.T) {
 	want := expectation{status: "True"}
 	for c, unreachable := range map[condition]bool{
 		{}:                                  false,

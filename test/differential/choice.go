@@ -35,7 +35,8 @@ func (c chooser) take() bool {
 	return true
 }
 
-// chance returns true with the given probability. Shrinking forces it to false, so callers must generate less YAML for false.
+// chance returns true with the given probability. Shrink minimizes a failing test case by forcing chance to return false,
+// so callers must generate the simpler YAML in the false branch.
 func (c chooser) chance(name string, percent uint64) bool {
 	c = c.at(name)
 	return c.hash("")%100 < percent && c.take()

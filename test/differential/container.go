@@ -48,8 +48,7 @@ func (g *generator) addPodTemplate(c chooser, to object, percent uint64) {
 	}
 }
 
-// workspaceBinding returns a binding of the workspace "w". needsParam is true if it refers to the
-// param "cfg".
+// workspaceBinding returns a random volume binding for the workspace "w". needsParam is true if the binding contains $(params.cfg).
 func (g *generator) workspaceBinding(c chooser, mayUseParam bool) (binding object, needsParam bool) {
 	c, binding = c.at("binding"), object{"name": "w"}
 	name := pick(c, "name", configNames()...)

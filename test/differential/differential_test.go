@@ -65,7 +65,7 @@ func TestSameSeedGeneratesTheSameYAML(t *testing.T) {
 	}
 }
 
-func TestShrinkMinimizesInputWhileItStillFails(t *testing.T) {
+func TestShrinkReducesFailingYAMLToASmallValidCaseThatStillFails(t *testing.T) {
 	differs := func(in Input) bool {
 		return bytes.Contains(in.YAML, []byte("envFrom:")) && bytes.Contains(in.YAML, []byte("onError:"))
 	}
@@ -80,7 +80,7 @@ func TestShrinkMinimizesInputWhileItStillFails(t *testing.T) {
 			checkValid(t, candidate)
 			return differs(candidate)
 		})
-		// A minimal input needs at most 8 random choices: envFrom and onError each need one, plus three for the enclosing task and step.
+		// Generating envFrom takes at most 4 random choices, including those that add its task and step. So does onError, for a total of 8.
 		if !differs(small) || len(small.choices) > 8 {
 			t.Errorf("seed %d: %d of %d choices remain:\n%s", seed, len(small.choices), len(in.choices), small.YAML)
 		}

@@ -17,7 +17,7 @@ const (
 	Alpha   Profile = "alpha"
 )
 
-// FeatureFlags returns the keys of the feature-flags ConfigMap that the profile's inputs need.
+// FeatureFlags returns the feature-flags ConfigMap entries that must be set to run the YAML generated for this profile.
 func (p Profile) FeatureFlags() map[string]string {
 	if p != Alpha {
 		return nil
@@ -40,7 +40,7 @@ type Input struct {
 	choices []string
 }
 
-// Generate returns the input for a seed.
+// Generate returns a random test case. The same seed and options always produce the same YAML.
 func Generate(seed int, options Options) Input {
 	return generate(seed, options, func(string) bool { return true })
 }
@@ -66,8 +66,8 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	return Input{YAML: bytes.Join(documents, []byte("---\n")), seed: seed, options: options, choices: c.taken}
 }
 
-// Shrink minimizes a failing input. It removes randomly chosen features, large groups first, and keeps each removal
-// if differs reports that the smaller input still fails.
+// Shrink minimizes a failing test case by removing parts of its YAML, large parts first. It keeps a removal only if
+// the callback reports that the smaller test case still fails.
 func (in Input) Shrink(differs func(Input) bool) Input {
 	tried := map[string]bool{}
 	for size, shrunk := max(len(in.choices)/2, 1), false; ; shrunk = false {
@@ -115,7 +115,7 @@ func (g *generator) create(kind, name string, spec object) {
 	g.objects = append(g.objects, object{"apiVersion": apiVersion, "kind": kind, "metadata": object{"name": name}, "spec": spec})
 }
 
-// configObjects returns one ConfigMap for each value of the param "cfg".
+// configObjects returns the ConfigMaps that the generated run may refer to, or nil if the run uses none.
 func (g *generator) configObjects() (objects []object) {
 	for _, name := range configNames() {
 		if g.usesConfig {

@@ -32,13 +32,14 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 			effective = caller(name).generate(c.at("value"), t)
 			if text, _ := effective.content.(string); t == stringType && strings.Contains(text, "$(steps.") &&
 				(strings.Count(text, "$(") > 1 || strings.Contains(text, "puts.")) {
-				// Add a prefix: Tekton and Millrace differ if a StepAction param starts with an artifact, or with a step result plus another variable.
+				// Tekton and Millrace differ if a StepAction param starts with an artifact reference, or starts with a step result
+				// and contains a second $(...) reference. Prepend "-" to avoid generating either case.
 				effective.content = "-" + text
 			}
 			p.passed = append(p.passed, object{"name": name, "value": effective.content})
 		}
 		if whole, _ := effective.content.(string); t == arrayType && strings.HasPrefix(whole, "$(steps.") {
-			delete(declared, "default") // Not generated, because Tekton and Millrace differ: an array step result that replaces a StepAction's default.
+			delete(declared, "default") // Do not generate an array step result that replaces a StepAction's default: Tekton and Millrace differ there.
 		}
 		if hasDefault || !embedded || !c.chance("undeclared", 35) {
 			p.declared = append(p.declared, declared)
@@ -48,7 +49,7 @@ func (g *generator) params(c chooser, caller func(name string) scope, embedded b
 	return p
 }
 
-// forAll returns a lookup function that lets every param's value refer to the same set of variables, s.
+// forAll returns a function that maps every param name to the same scope.
 func forAll(s scope) func(string) scope { return func(string) scope { return s } }
 
 // when generates random `when` expressions, most of which evaluate to true.

@@ -23,8 +23,8 @@ type pipeline struct {
 	scope     scope // the variables that the next task can use: pipeline params and the results of earlier tasks
 	results   scope // the task results that the Pipeline's own results can refer to
 	tasks     []string
-	statuses  []string // the variables that only finally tasks can use
-	artifacts []string // the variables that only embedded tasks can use
+	statuses  []string // task status references, which only finally tasks can use
+	artifacts []string // artifact references, which only tasks with an inline taskSpec can use
 	runSpecs  []any    // the run's taskRunSpecs
 
 	mayLackResults bool // an earlier task may fail or be skipped
@@ -65,7 +65,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("workspaces", object{"name": "w"})
 	}
 	p.runParams = literalScope().with(params.variables...)
-	// Not generated, because Tekton and Millrace differ: a literal "$(WORD)" in a pipeline task, directly or through a param.
+	// Do not generate a literal "$(WORD)" in a pipeline task, directly or through a param: Tekton and Millrace differ there.
 	p.scope = p.runParams.withoutText("$(").withStrings(pick(c, "context", "context.pipelineRun.name", "context.pipeline.name"))
 	names := []string{"fetch", "build", "test"}
 	if p.nested {
@@ -75,7 +75,7 @@ func (p *pipeline) generate(c chooser, params params) {
 		p.spec.add("tasks", p.task(c.at(name), name, false))
 	}
 	if p.nested {
-		return // Not generated, because Tekton and Millrace differ: results of a nested Pipeline.
+		return // Do not generate results of a nested Pipeline: Tekton and Millrace differ there.
 	}
 	for _, name := range c.at("results").some(40, "a", "list", "obj") {
 		from := p.results
@@ -105,7 +105,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 		pt["when"] = p.when(c, p.scope)
 	}
 	embedded := !c.chance("ref", 40)
-	// Not generated, because Tekton and Millrace differ: a nested Pipeline in a run that stops after a failure.
+	// Do not generate a nested Pipeline in a run that stops after a failure: Tekton and Millrace differ there.
 	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
 	if nests && embedded {
 		p.explicit = true
@@ -123,13 +123,13 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 			hasWorkspace: bindsWorkspace, workspaceNeedsParam: p.workspaceNeedsParam}
 		child.generate(c.at("nested"), params)
 		child.addTo(pt)
-		return pt // Not generated, because Tekton and Millrace differ: a finally task that reads the status of a nested Pipeline.
+		return pt // Do not generate a finally task that reads the status of a nested Pipeline: Tekton and Millrace differ there.
 	}
 
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
 	if embedded {
 		t.scope = p.inheritedScope(params)
-		// Not generated, because Tekton and Millrace differ: an artifact reference in a param, or in a task that does not run after the producer.
+		// Do not generate an artifact reference in a param, or in a task that does not run after the producer: Tekton and Millrace differ there.
 		if finally || pt["runAfter"] != nil {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
@@ -155,7 +155,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	return pt
 }
 
-// scopeOfParam returns the variables that may appear in the value of a pipeline task's param.
+// scopeOfParam returns the $(...) references that may appear in the value of a pipeline task's param.
 func (p *pipeline) scopeOfParam(name string, embedded bool) scope {
 	if !embedded || !p.runParams.has("params."+name) {
 		return p.scope
@@ -172,27 +172,27 @@ func (p *pipeline) inheritedScope(own params) scope {
 	s := p.runParams.with(own.variables...)
 	for _, outer := range p.runParams.variables {
 		if i := slices.IndexFunc(own.variables, func(v variable) bool { return v.name == outer.name }); i >= 0 {
-			// The task's param shadows a pipeline param, so it may have either value. Leave its length unknown so that no array
-			// index is generated, because Tekton and Millrace differ on indexing such a param.
+			// Tekton and Millrace differ on indexing a task param that has the same name as a pipeline param. Record no
+			// array length for such a param, so that the generator never indexes it.
 			s = s.with(variable{outer.name, outer.kind, value{literals: outer.literals + own.variables[i].literals}})
 		}
 	}
 	return s
 }
 
-// matrix generates a matrix and declares its params in the task. Matrix params never shadow other params, and include
-// entries never add a value to a matrix param, because Tekton and Millrace differ in those cases.
+// matrix generates a random matrix and declares the matrix params in the task. It avoids two cases in which Tekton and Millrace differ:
+// a matrix param with the same name as another param, and a matrix.include entry that adds a new value to a matrix param.
 func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 	matrix := object{}
 	params.declared = append(params.declared, object{"name": "os", "default": "none"}, object{"name": "extra", "default": "none"})
-	// Not generated, because Tekton and Millrace differ: a task's status as a matrix value.
+	// Do not generate a task's status as a matrix value: Tekton and Millrace differ there.
 	s := p.scope.without(func(v variable) bool { return v.name == "tasks.status" || slices.Contains(p.statuses, v.name) })
-	if p.mayLackResults { // Not generated, because Tekton and Millrace differ: a matrix over the result of a skipped task.
+	if p.mayLackResults { // Do not generate a matrix over the result of a skipped task: Tekton and Millrace differ there.
 		s = s.without(func(v variable) bool { return strings.Contains(v.name, ".results.") })
 	}
 	os, extra := s.array(c.at("os")), s.withoutNUL().text(c.at("extra"))
 	if os.minLength == 0 && len(p.tasks) > 1 && !strings.Contains(fmt.Sprint(os.content), ".results.") {
-		os = value{content: []any{"linux"}} // Not generated, because Tekton and Millrace differ: an empty matrix after another task.
+		os = value{content: []any{"linux"}} // Do not generate an empty matrix after another task: Tekton and Millrace differ there.
 	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
 	if !c.chance("includeOnly", 20) {
@@ -219,7 +219,7 @@ func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {
 		case !fansOut:
 			p.scope, p.results = p.scope.with(v), p.results.with(v)
 		case !slices.ContainsFunc(t.results, func(r variable) bool { return r.kind != stringType }):
-			v.kind = arrayType // Not generated, because Tekton and Millrace differ: a matrix task's result in a pipeline result.
+			v.kind = arrayType // Do not generate a matrix task's result in a pipeline result: Tekton and Millrace differ there.
 			p.scope = p.scope.with(v)
 		}
 	}

@@ -38,12 +38,12 @@ func (t *task) step(c chooser, name string) object {
 	}
 	container["image"] = image
 	t.addEnv(c, container, runtime, 35)
-	addUser(c, container, 20) // Not generated, because Tekton and Millrace differ: a securityContext on a step that refers to a StepAction.
+	addUser(c, container, 20) // Do not generate a securityContext on a step that refers to a StepAction: Tekton and Millrace differ there.
 	addWorkingDir(c, container, static)
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
-	if !guarded { // Not generated, because Tekton and Millrace differ: a result that is missing because its step was skipped.
+	if !guarded { // Do not generate a result that is missing because its step was skipped: Tekton and Millrace differ there.
 		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
 	}
 	asCommand := c.chance("command", 30)
@@ -62,11 +62,12 @@ func (t *task) stepWhen(c chooser, s scope) []any {
 	if c.chance("whenEnv", 15) {
 		return []any{object{"input": "$(KUBERNETES_SERVICE_PORT)", "operator": "in", "values": []any{"443"}}}
 	}
-	// Not generated, because Tekton and Millrace differ: a step's when expression that refers to an env variable containing JSON.
+	// Do not generate a step's when expression that refers to an env variable containing JSON: Tekton and Millrace differ there.
 	return t.when(c, s.without(isArtifact).withoutText("$("))
 }
 
-// printFiles returns shell commands that print the workspace's files and earlier exit codes, and test if steps can share files in sharedDir.
+// printFiles returns shell commands that print the workspace's files and the exit codes of earlier steps. The commands may also
+// read and write files in t.sharedDir, so that the log shows whether one step sees the files of another.
 func (t *task) printFiles(c chooser, step string) (script string) {
 	if t.hasWorkspace {
 		script += "echo $(workspaces.w.bound) $(workspaces.w.path); grep -Hs '' $(workspaces.w.path)/* || true\n"
@@ -97,11 +98,11 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 		}
 	}
 	if isAction {
-		return script // Not generated, because Tekton and Millrace differ: a StepAction's script that writes a task result.
+		return script // Do not generate a StepAction's script that writes a task result: Tekton and Millrace differ there.
 	}
 	for _, name := range c.at("results").some(35, resultNames()...) {
 		if slices.Contains(stepResults, name) {
-			continue // Not generated, because Tekton and Millrace differ: a step that writes a task result and a step result with the same name.
+			continue // Do not generate a step that writes a task result and a step result with the same name: Tekton and Millrace differ there.
 		}
 		if v, command := resultValue(c.at("results").at(name), name, taskResultScope(name)); t.declareResult(name, v) {
 			t.spec.add("results", declaration(name))
@@ -125,7 +126,7 @@ func taskResultScope(name string) scope {
 
 func stepResultScope(name string) scope {
 	s := taskResultScope(name).withoutNUL()
-	if typeOf(name) == stringType { // Not generated, because Tekton and Millrace differ: a string step result that parses as an array or object.
+	if typeOf(name) == stringType { // Do not generate a string step result that parses as an array or object: Tekton and Millrace differ there.
 		return s.withoutLiterals(`["x"]`).withoutLiterals(`{"k"`)
 	}
 	return s

@@ -25,7 +25,7 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 	t.spec = object{}
 	t.spec.add("params", declaredParams...)
 	context := []string{"context.taskRun.name", "context.taskRun.namespace", "context.task.name"}
-	if embedded || !t.retries { // Not generated, because Tekton and Millrace differ: the retry count in a referenced Task.
+	if embedded || !t.retries { // Do not generate the retry count in a referenced Task: Tekton and Millrace differ there.
 		context = append(context, "context.task.retry-count")
 	}
 	t.scope = t.scope.withStrings(pick(c, "context", context...))

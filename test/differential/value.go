@@ -15,7 +15,7 @@ const (
 	configName valueType = "config"
 )
 
-// paramNames are shared by runs, Pipelines, Tasks and StepActions, so that their params shadow each other.
+// paramNames returns the param names to generate. Runs, Pipelines, Tasks and StepActions all use these names, to test name collisions.
 func paramNames() []string { return []string{"a", "b", "list", "obj", "cfg"} }
 
 func configNames() []string { return []string{"dev", "prod", "test"} }
@@ -49,7 +49,7 @@ func declaration(name string) object {
 // otherScript is Japanese text, with three bytes per character.
 const otherScript = "\u65e5\u672c\u8a9e"
 
-// awkwardStrings returns literals that are likely to expose quoting and substitution bugs. A and B are env variables.
+// awkwardStrings returns literals that are likely to expose quoting and substitution bugs.
 func awkwardStrings() []string {
 	return []string{
 		"plain", "other", "", "$$", "$", "$(A)", "$$(A)", "$(B) x", `{"k":"v"}`, `{"n":1}`, `["x"]`, `"q"`, "null", "007",
@@ -64,7 +64,7 @@ type value struct {
 	literals  string // all literal text that the value can contain after substitution, used to filter out unsuitable values
 }
 
-// A variable can be referred to as $(name).
+// A variable is a Tekton variable, such as a param or result, that the generated YAML can refer to as $(name).
 type variable struct {
 	name string
 	kind valueType
@@ -102,7 +102,7 @@ func (s scope) without(remove func(variable) bool) scope {
 	return s
 }
 
-// withoutText removes the variables and literals that contain text.
+// withoutText returns a copy of the scope without the values that contain the given substring.
 func (s scope) withoutText(text string) scope {
 	return s.withoutLiterals(text).without(func(v variable) bool { return strings.Contains(v.literals, text) })
 }

@@ -124,7 +124,7 @@ func (s space) getRun(kind, name string) (r run) {
 // patience is the timeout of every wait. It is long enough for a slow, busy machine.
 const patience = 5 * time.Minute
 
-// eventually polls a condition, and fails the test if it is still false after patience.
+// eventually polls a condition, and fails the test if the condition is still false after five minutes.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
 	poll := time.NewTicker(100 * time.Millisecond)
@@ -138,7 +138,7 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// until waits for a TaskRun to satisfy wanted, and returns the TaskRun.
+// until waits for a TaskRun to satisfy the given predicate, and returns the TaskRun.
 func (s space) until(name, what string, wanted func(run) bool) (last run) {
 	s.t.Helper()
 	defer func() {

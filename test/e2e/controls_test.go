@@ -79,7 +79,7 @@ func TestParallelismLimitDelaysTaskRunCreation(t *testing.T) {
 	}
 }
 
-func TestRetryPolicyRetriesAnEvictionButNotExit1(t *testing.T) {
+func TestRetryPolicyRetriesEvictedPodButNotFailedStep(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -120,7 +120,7 @@ spec:
 	s.untilReason("r-busy", "TaskRunCancelled")
 }
 
-func TestInvalidAnnotationIsRejectedWithItsName(t *testing.T) {
+func TestPipelineWithInvalidMillraceAnnotationIsRejected(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create("{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskRef: {name: t}}]}}")

@@ -50,7 +50,7 @@ func taskYAML(step string) string {
 	return "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{" + step + "}]}}"
 }
 
-// requireSignature makes a new key the only one that may sign Pipelines.
+// requireSignature generates and returns a signing key, and makes the namespace require that key's signature on Pipelines.
 func (s space) requireSignature() ed25519.PrivateKey {
 	s.t.Helper()
 	public, private, _ := ed25519.GenerateKey(nil)
@@ -71,9 +71,9 @@ func signedPipeline(spec string, key ed25519.PrivateKey) string {
 	return fmt.Sprintf(format, base64.StdEncoding.EncodeToString(ed25519.Sign(key, sum)), spec)
 }
 
-// startPipeline creates the PipelineRun "run" and returns the API server's rejection message, if any. way selects the source of
-// the Pipeline: embedded, by name, a built-in or external resolver, or a rerun of a failed run. For a rerun, change is called
-// between the original run's failure and the rerun.
+// startPipeline creates the PipelineRun "run" and returns the API server's rejection message, if any. The first argument selects
+// how the run gets its Pipeline: embedded, by name, from a built-in or external resolver, or by rerunning a failed run.
+// For a rerun, the callback runs after the original run fails and before the rerun starts.
 func (s space) startPipeline(way string, files *fileServer, spec, pipeline string, change func()) (rejection string) {
 	s.t.Helper()
 	manifest := runYAML("PipelineRun", "run", "pipelineRef: "+files.serve("pipeline", pipeline))

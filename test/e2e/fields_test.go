@@ -43,13 +43,13 @@ func (s space) expectMiscasedFieldsToApply() {
 	s.wantField("pipelinerun/lax", ".status.skippedTasks[*].name", "deploy")
 }
 
-func TestFieldNamesWithWrongCaseStillApply(t *testing.T) {
+func TestFieldNamesInRunSpecsAreCaseInsensitive(t *testing.T) {
 	s := newSpace(t)
 	s.expectMiscasedFieldsToApply()
 	s.wantField("pipelinerun/lax", ".spec.pipelineSpec.tasks[1].runAfter[0]", "test")
 }
 
-func TestUnknownFieldsThatResembleWhenAreRejected(t *testing.T) {
+func TestMisnamedOrMisplacedWhenExpressionsAreRejected(t *testing.T) {
 	s := newSpace(t)
 	for _, validate := range []string{"--validate=false", "--validate=strict"} {
 		out, err := s.try(s.input("misspelt-guard-lax"), "create", validate, "-f", "-")
@@ -110,7 +110,7 @@ func TestEmptyFieldsFromGoClientsDoNotChangeTheSpec(t *testing.T) {
 	s.wantField("pipelinerun/beta", ".spec", spec)
 }
 
-func TestControllerChecksUnknownFieldsDuringWebhookOutage(t *testing.T) {
+func TestRunWithMisspelledFieldFailsEvenIfWebhookIsDown(t *testing.T) {
 	s := newSpace(t)
 	// Simulate a webhook outage by changing the port. Removing the Service's endpoints would not break existing connections.
 	usePort := func(port string, admitted bool) {

@@ -72,8 +72,8 @@ func (s pageShell) run(script string) string {
 	return string(out)
 }
 
-// compare runs each line that starts with "$ ", and expects the lines below it as the output, apart
-// from generated names and times.
+// compare runs each "$ command" line of a console transcript, and checks that the command prints the lines that follow it.
+// Generated names and times are ignored.
 func (s pageShell) compare(session string) {
 	s.t.Helper()
 	for entry := range strings.SplitSeq(strings.TrimPrefix(session, "$ "), "\n$ ") {

@@ -34,7 +34,7 @@ func newLogsSession(t *testing.T) *logsSession {
 	return &logsSession{space: s, env: append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+path, "NS="+s.ns)}
 }
 
-// record runs a command and saves its output for the golden file, except messages about long waits, which depend on cluster speed.
+// record runs a command and saves its output for comparison with the golden file. It drops "is waiting" lines, which depend on timing.
 func (s *logsSession) record(command string) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
@@ -63,7 +63,7 @@ func (s *logsSession) compareWith(golden string) {
 	}
 }
 
-func TestLogsCommandOutputAndRunSelectionFlags(t *testing.T) {
+func TestLogsCommandPrintsLogsAndExitStatusOfSelectedRun(t *testing.T) {
 	t.Parallel()
 	s := newLogsSession(t)
 	s.create(runYAML("TaskRun", "stuck", "podTemplate: {priorityClassName: nope}, taskSpec: {steps: [{image: busybox, script: 'true'}]}"))

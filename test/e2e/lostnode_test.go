@@ -33,7 +33,7 @@ func (s space) fault(kind, node string) {
 	}
 }
 
-// prefers returns a pod template with a preferred affinity for node, which tolerates an unreachable node for the given seconds.
+// prefers returns a pod template with a preferred affinity for the given node. The pod tolerates an unreachable node for the given seconds.
 func prefers(node string, seconds int) string {
 	return fmt.Sprintf(`{tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: %d}],
   affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution:

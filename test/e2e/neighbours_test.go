@@ -35,7 +35,8 @@ func TestServerSideApplyKeepsOtherControllersFields(t *testing.T) {
 	s.must("patch", "taskrun", "r", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
 }
 
-// mutatePods makes admission append an item named "added" to spec.<list> of each new pod in the namespace that matches condition.
+// mutatePods sets up a mutating admission policy for the namespace's pods that match a CEL condition. The policy appends
+// an item named "added" to the given list in the pod spec, such as volumes.
 func (s space) mutatePods(condition, list string) {
 	s.t.Helper()
 	s.create(fmt.Sprintf(`
@@ -94,7 +95,7 @@ func (s space) wantNoWaitingPod(run string) {
 	}
 }
 
-func TestPodWithSchedulingGateIsNotPrestarted(t *testing.T) {
+func TestPodWithSchedulingGateIsNotCreatedAheadOfItsTask(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.mutatePods("object.metadata.name == 'r-b-pod'", "schedulingGates")
@@ -104,7 +105,7 @@ func TestPodWithSchedulingGateIsNotPrestarted(t *testing.T) {
 }
 
 // PriorityClasses affect every namespace, so this test is not parallel.
-func TestPodThatCouldPreemptIsNotPrestarted(t *testing.T) {
+func TestPodThatCouldPreemptOthersIsNotCreatedAheadOfItsTask(t *testing.T) {
 	s := newSpace(t)
 	t.Cleanup(func() { s.kubectl("delete", "priorityclass", s.ns, "--ignore-not-found") })
 	for run, flags := range map[string][]string{"negative": {"--value=-1"}, "global": {"--value=5", "--global-default"}} {
@@ -115,7 +116,7 @@ func TestPodThatCouldPreemptIsNotPrestarted(t *testing.T) {
 	}
 }
 
-func TestRunsUnderRestrictedPodSecurity(t *testing.T) {
+func TestRunSucceedsUnderRestrictedPodSecurity(t *testing.T) {
 	s := newSpace(t)
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	s.configure("feature-flags", "set-security-context=true")

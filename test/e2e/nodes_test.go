@@ -115,7 +115,7 @@ func TestNodesPodsSharingAPVCAreColocated(t *testing.T) {
 	}
 }
 
-func TestNodesConsecutiveTasksStayOnTheirNode(t *testing.T) {
+func TestNodesConsecutiveTasksOfAPipelineRunUseTheSameNode(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
 	const runs = 6 // more runs than nodes, so that every node also has pods of other runs
 	for i := range runs {
@@ -137,14 +137,14 @@ func TestNodesPodsSpreadWithoutCoscheduling(t *testing.T) {
 	}
 }
 
-func TestNodesRunLeavesCordonedNodeOncePVCIsFree(t *testing.T) {
+func TestNodesNextTaskMovesOffCordonedNodeOncePVCIsUnused(t *testing.T) {
 	s := newNodeSpace(t, "workspaces")
 	s.create(diskRun("r", "slow"+withDisk, "quick"+withDisk, "next, runAfter: [quick]"+withDisk))
 	s.nodeOf("r-quick")
 	cordoned := s.nodeOf("r-slow")
 	s.kubectl("cordon", cordoned)
 	s.finish("r-quick")
-	s.untilPod("r-next", ".status.conditions[*].message", "pod affinity") // the disk is still in use
+	s.untilPod("r-next", ".status.conditions[*].message", "pod affinity") // unschedulable while task "slow" uses the PVC on the cordoned node
 	s.finish("r-slow")
 	from := time.Now()
 	if node := s.nodeOf("r-next"); node == cordoned {

@@ -20,7 +20,7 @@ func readYAML(t *testing.T, name string) string {
 	return string(text)
 }
 
-func TestInjectedSidecarIsAwaitedAndStopped(t *testing.T) {
+func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
 	s := newSpace(t)
 	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar.setup"), "spec-mesh", s.ns))
 	t.Cleanup(func() { s.kubectl("delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", s.ns) })
@@ -39,7 +39,7 @@ func TestInjectedSidecarIsAwaitedAndStopped(t *testing.T) {
 	})
 }
 
-func TestAdmissionRejectsSidecarInPodAnnotatedNoSidecars(t *testing.T) {
+func TestPodWithNoSidecarsAnnotationIsRejectedIfItHasASidecar(t *testing.T) {
 	s := newSpace(t)
 	const step = "{name: step-a, image: busybox}"
 	for spec, rejected := range map[string]bool{
@@ -56,7 +56,7 @@ func TestAdmissionRejectsSidecarInPodAnnotatedNoSidecars(t *testing.T) {
 	}
 }
 
-func TestFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
+func TestFeatureFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 	s := newSpace(t)
 	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true", "results-from=sidecar-logs")
 	eventually(t, "the webhook to accept CEL", func() bool {
@@ -64,7 +64,7 @@ func TestFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 		return err == nil
 	})
 	r := s.untilReason("flags", "Succeeded")
-	if got := fmt.Sprint(r.Status.Results); got != "[{ran yes} {linked it's}]" { // as in Tekton, results from the log come first
+	if got := fmt.Sprint(r.Status.Results); got != "[{ran yes} {linked it's}]" { // as in Tekton, results read from logs are listed before the other results
 		t.Errorf("results: %s", got)
 	}
 	if got := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {

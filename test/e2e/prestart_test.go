@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// gatedPipelineRun returns a PipelineRun whose first task, "a", blocks until openGate is called and then writes value
-// to its result "r". next is the YAML of the remaining tasks.
+// gatedPipelineRun returns a PipelineRun whose first task, "a", blocks until openGate is called and then writes the given
+// value to its result "r". The last argument is the YAML of the remaining tasks.
 func gatedPipelineRun(name string, prestart bool, value, next string) string {
 	return fmt.Sprintf(`---
 apiVersion: tekton.dev/v1
@@ -44,7 +44,7 @@ func (s space) openGate(run string, code int) {
 	s.must("exec", run+"-a-pod", "-c", "step-s", "--", "sh", "-c", fmt.Sprintf("echo %d >/workspace/exit", code))
 }
 
-// untilWaitingPod waits until a task's prestarted pod is running, and returns the pod's UID.
+// untilWaitingPod waits until the pod that was created ahead of the given TaskRun is running, and returns the pod's UID.
 func (s space) untilWaitingPod(taskRun string) (uid string) {
 	s.t.Helper()
 	eventually(s.t, "the waiting pod of "+taskRun, func() bool {
@@ -90,7 +90,7 @@ func TestPrestartedPodGetsTheSameParamsAsANormalPod(t *testing.T) {
 	s.openGate("plain", 0)
 	s.untilPipelineRun("plain", "Succeeded")
 
-	// The pod that was created early must not have run a step yet. It had time to do so, because a whole other run has completed.
+	// Task b's pod was created early, but must not run a step while task a is still blocked.
 	if log := s.must("logs", "early-b-pod", "-c", "step-args"); log != "" {
 		t.Errorf("a step ran early and logged %q", log)
 	}

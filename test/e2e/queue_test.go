@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestConcurrencyGroupQueuesAndSupersedesRuns(t *testing.T) {
+func TestRunInBusyConcurrencyGroupWaitsOrCancelsOlderRuns(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -117,7 +117,7 @@ spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: busybox, scri
 }
 
 // The test acts as the external resolver, so that it controls how long the ResolutionRequest takes.
-func TestSlowResolutionKeepsConcurrencyQueueOrder(t *testing.T) {
+func TestQueuedRunsStartInOrderEvenIfARemoteResolverIsSlow(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`

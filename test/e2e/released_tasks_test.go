@@ -18,7 +18,7 @@ func TestRunWaitsForItsServiceAccount(t *testing.T) {
 	s.untilReason("r", "Succeeded")
 }
 
-func TestRunRecoversWhenQuotaRequiringLimitsIsDeleted(t *testing.T) {
+func TestRunSucceedsOnceTheQuotaRejectingItsPodIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")
@@ -32,7 +32,7 @@ func TestRunRecoversWhenQuotaRequiringLimitsIsDeleted(t *testing.T) {
 	s.untilReason("r", "Succeeded")
 }
 
-func TestDescriptionsAndImageResultsSurviveARerun(t *testing.T) {
+func TestRerunKeepsPipelineDescriptionAndResultsOfReusedTasks(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(`
@@ -97,9 +97,9 @@ spec:
 	s.wantField("taskrun/r-b", ".status.results[0].value", "0:777 1000:755 1000:777")
 }
 
-// Kubernetes splits 12 KiB of termination messages among a pod's containers. An extra init container for workingDir would leave
-// this pod's steps less than 4 KiB each for results. The second step sleeps so that the controller writes the status
-// before it reads the first step's log.
+// Kubernetes splits 12 KiB of termination messages among a pod's containers, so an extra init container that creates
+// workingDir leaves each step less room for results. A 3,800-byte result must still reach the TaskRun status.
+// The second step sleeps to force a status update before the controller reads the first step's log.
 func TestWorkingDirDoesNotLowerTheResultSizeLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)

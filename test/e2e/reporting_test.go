@@ -8,7 +8,7 @@ import (
 )
 
 // The expected condition reasons and message prefixes match Tekton's.
-func TestUserErrorsHaveTektonReasons(t *testing.T) {
+func TestInvalidRunsFailWithTheSameReasonsAsInTekton(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(scenario(t, "user-errors") + "---\n" + scenario(t, "stepspecs-unknown-step"))
@@ -38,7 +38,7 @@ func TestUserErrorsHaveTektonReasons(t *testing.T) {
 	}
 }
 
-func TestRunFailsIfQuotaKeepsRejectingPodWithoutLimits(t *testing.T) {
+func TestRunFailsIfQuotaRequiresLimitsThatItsPodLacks(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "quota", "q", "--hard=limits.memory=4Gi")

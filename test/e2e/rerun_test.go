@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestRerunReusesPVCAndFailsIfItWasDeleted(t *testing.T) {
+func TestRerunReusesOriginalPVCOrFailsIfThePVCWasDeleted(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.must("create", "-f", "../../examples/rerun.yaml")

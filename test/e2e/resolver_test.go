@@ -76,8 +76,8 @@ func runYAML(kind, name, spec string) string {
 	return fmt.Sprintf("---\n{apiVersion: tekton.dev/v1, kind: %s, metadata: {name: %s}, spec: {%s}}\n", kind, name, spec)
 }
 
-// completes waits for a run to complete. Each string of want must appear in its reason, its message or the given
-// JSONPath fields.
+// completes waits for a run to complete, and checks that each expected string appears in the run's condition reason,
+// its condition message or the given JSONPath fields.
 func (s space) completes(object, fields string, want ...string) {
 	s.t.Helper()
 	s.must("wait", object, "--for=jsonpath={.status.completionTime}", "--timeout="+patience.String())

@@ -165,7 +165,7 @@ func TestCancelledTaskRunTerminatesItsSteps(t *testing.T) {
 	}
 }
 
-func TestInitContainerCanDeliverTheEntrypoint(t *testing.T) {
+func TestRunSucceedsWithEntrypointCopiedByAnInitContainer(t *testing.T) {
 	s := newSpace(t)
 	set := func(value string) {
 		s.kubectl("-n", "tekton-pipelines", "set", "env", "deployment/millrace-controller", "ENTRYPOINT_MODE"+value)

@@ -17,9 +17,9 @@ import (
 	"millrace/crds"
 )
 
-// soakTask appends its pod's UID to a file once a second, and "done" at its end. All nodes share the
-// directory, even when partitioned, so the files show what ran independently of Kubernetes. A step
-// keeps running while the file hold-NODE exists, so that a fault on that node finds work to disrupt.
+// soakTask appends its pod's UID to a file once a second, and then "done". Even a partitioned node can write to the
+// shared directory, so the files show which pods really ran. The step keeps running while the file hold-NODE exists,
+// so that the node still has running pods when the test makes it fail.
 const soakTask = `
 apiVersion: tekton.dev/v1
 kind: Task

@@ -109,7 +109,7 @@ func (s space) copyAsDashboard(source, name string) {
 	s.create(string(raw))
 }
 
-func TestSupersededRunsCanBeCopiedAndQueuedRunsCancelled(t *testing.T) {
+func TestDashboardRerunAndTknCancelWorkInConcurrencyGroups(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	const (

@@ -101,7 +101,7 @@ func TestV1beta1ObjectsAreConvertedAndRun(t *testing.T) {
 	}
 }
 
-func TestStartedRunRejectsSpecEditsButAllowsLabels(t *testing.T) {
+func TestStartedRunRejectsSpecEditsButAllowsLabelEdits(t *testing.T) {
 	s := newSpace(t)
 	s.create(strings.Replace(validRun, `script: "true"`, `script: "sleep 60"`, 1))
 	s.until("fine", "started", firstStepRuns)

@@ -17,8 +17,8 @@ import (
 	"millrace/crds"
 )
 
-// restored restores an etcd backup while the controller runs, with the revision bumped and compacted as etcd
-// recommends. The cache must drop the runs created after the backup, and runs that completed after it must complete again.
+// restored restores an etcd backup while the controller is running. Runs created after the backup must disappear from the
+// controller's cache. Runs that the restore reverted from completed to running must complete again.
 func restored(s *testEnv) {
 	s.withoutLease() // keeps the same controller process alive through the outage
 	s.start()
@@ -126,7 +126,7 @@ func (c *cluster) stop(parts ...string) error {
 	return nil
 }
 
-// bumpRevision writes to etcd until its revision exceeds past, and then compacts it. This has the effect of
+// bumpRevision writes to etcd until its revision exceeds the given one, and then compacts etcd. This has the effect of
 // etcdutl's --bump-revision --mark-compacted.
 func (c *cluster) bumpRevision(ctx context.Context, past int) error {
 	key := base64.StdEncoding.EncodeToString([]byte("raised"))

@@ -198,7 +198,7 @@ func (s *testEnv) rate(from, to time.Time) (resource string, perSecond float64) 
 	return resource, perSecond
 }
 
-// checkRequestRate fails if any resource got more than one request per second since from, apart from a small initial burst.
+// checkRequestRate fails if the controller sent over one request per second for any resource since the given time, allowing a small burst.
 func (s *testEnv) checkRequestRate(from time.Time) {
 	s.t.Helper()
 	const atFirst = 6

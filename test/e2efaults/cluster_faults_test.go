@@ -144,8 +144,8 @@ func kubeletStopped(s *testEnv) {
 	s.checkRecovery()
 }
 
-// nodeLost suspends the kubelet until the node is NotReady, and then adds the out-of-service taint, which
-// force-deletes its pods. Kubernetes would not evict them itself, because it assumes a network fault when no node is Ready.
+// nodeLost suspends the kubelet until the node is NotReady, and then adds the out-of-service taint to force-delete the node's pods.
+// The taint is needed because Kubernetes stops evicting pods when all nodes are NotReady, and this cluster has only one node.
 func nodeLost(s *testEnv) {
 	s.start()
 	s.create("a", slow(600))

@@ -70,7 +70,7 @@ func sigtermAtWrite(write int) func(*testEnv) {
 			On:      faultproxy.Selector{Filter: faultproxy.IsWorkloadWrite}.Nth(write),
 			Verdict: apiserver.Verdict{Fault: "told to stop at a write", Kill: apiserver.BeforeActing}, Signal: syscall.SIGTERM,
 		})
-		// Watch the Lease, because the restarted controller may acquire it before a read could show the release.
+		// Use a watch to see the Lease being released. Polling could miss the release, because the restarted controller reacquires the Lease.
 		leases, err := s.cluster.leases.Leases(s.ns).Watch(s.ctx, metav1.ListOptions{ResourceVersion: "0"})
 		if err != nil {
 			s.fatalf("watch the Lease: %v", err)

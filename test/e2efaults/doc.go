@@ -18,9 +18,9 @@
 // several replicas or pod faults run only in the simulation.
 //
 // The controller is a local process, so a test can signal it, and it is restarted as a kubelet
-// would. checks_test.go ends every scenario with these checks: a new run succeeds; all runs have
-// their expected outcomes and pods (I1, I2, I3); no write follows a run's completion (I5) or lacks
-// a precondition or a Lease (I8); and no process exited by itself. timeline.txt, beside the
+// would restart it. checks_test.go ends every scenario with these checks: a new run succeeds; all runs have
+// their expected outcomes and pods (invariants I1, I2, I3); no completed run is written to (I5); writes have
+// preconditions and come from the Lease holder (I8); and no controller exited unexpectedly. timeline.txt, beside the
 // controller's log, lists the requests.
 //
 // # Limits

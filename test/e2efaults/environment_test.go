@@ -29,7 +29,7 @@ import (
 // A testEnv holds one scenario's resources: a namespace, a controller that handles only the scenario's runs, and a
 // fault proxy between that controller and the API server.
 type testEnv struct {
-	*replica // the first replica
+	*replica // the controller replica that every scenario has
 
 	t        *testing.T
 	ctx      context.Context //nolint:containedctx // the test's context
@@ -381,7 +381,7 @@ func (s *testEnv) awaitFault(fault string) {
 	}
 }
 
-// awaitRequest waits for a matching request that was sent after from and got HTTP 200.
+// awaitRequest waits for a matching request that was sent after the given time and got HTTP 200.
 func (s *testEnv) awaitRequest(from time.Time, within time.Duration, on faultproxy.Selector) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.ctx, time.Until(from.Add(within)))
@@ -401,5 +401,5 @@ func (s *testEnv) awaitExit(r *replica, l *process) *process {
 	return l
 }
 
-// kill sends SIGKILL to the first replica immediately, instead of at a chosen request.
+// kill sends SIGKILL to the first controller replica.
 func (s *testEnv) kill() { s.signal(syscall.SIGKILL) }

@@ -146,8 +146,8 @@ func newSemaphore(n int) *semaphore {
 	return p
 }
 
-// queue reserves the next position in line, and is not safe for concurrent use. take blocks until a slot is free,
-// and leave releases that slot.
+// queue reserves the caller's place in the semaphore's FIFO order, and is not safe for concurrent use. The returned
+// function blocks until it acquires a slot, and then returns a function that releases the slot.
 func (p *semaphore) queue() (take func() (leave func())) {
 	mine, next := p.next, make(chan struct{})
 	p.next = next

@@ -72,7 +72,7 @@ func leaderStopped(s *testEnv) {
 	s.checkRecovery()
 }
 
-// checkNoWrites fails if the first replica sent a successful write for a run between from and to.
+// checkNoWrites fails if the first controller replica sent a successful write for a run in the given time range.
 func (s *testEnv) checkNoWrites(from, to time.Time) {
 	s.t.Helper()
 	for _, x := range s.proxy.Exchanges() {

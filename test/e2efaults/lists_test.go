@@ -100,8 +100,8 @@ func truncatedList(s *testEnv) {
 	s.checkRecovery()
 }
 
-// malformedItem makes one TaskRun in a list undecodable. The other run must complete during the fault, and the
-// affected run after it.
+// malformedItem corrupts one of two TaskRuns in list responses. The intact TaskRun must complete anyway, and the
+// corrupted TaskRun must complete once the responses are valid again.
 func malformedItem(s *testEnv) {
 	s.create("bad", slow(2))
 	s.create("good", slow(2))
@@ -127,7 +127,7 @@ func malformedItem(s *testEnv) {
 	s.checkRecovery()
 }
 
-// corruptItem makes the JSON object whose metadata contains text undecodable, by setting its labels to a number.
+// corruptItem finds the JSON object whose metadata contains the given text, and sets its labels to a number so that decoding fails.
 func corruptItem(b []byte, text string) []byte {
 	before, _, ok := bytes.Cut(b, []byte(text))
 	const key = `"metadata":{`

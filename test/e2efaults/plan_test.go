@@ -11,9 +11,8 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// plans returns scenarios that replay fault schedules from the simulator on the real cluster, for runs with several steps, tasks or
-// retries. Only four writes per run are certain to happen and can be targeted, because the controller skips the running status
-// if a step finishes quickly.
+// plans returns scenarios that replay the simulator's fault schedules on a real cluster. A schedule selects a controller write
+// by number, and must assume only four writes per run, because the controller skips the Running status update for a fast step.
 func plans() []scenario {
 	return []scenario{
 		planned("plan-three-steps-killed", []int{13}, `seed=1 workload="three steps, the middle one fails" crash=3:unanswered`),
@@ -36,7 +35,7 @@ func planned(name string, numbers []int, text string) scenario {
 }
 
 // The PLAN environment variable holds the simulation plan to replay.
-func TestAPlanFromTheSimulationReplaysOnACluster(t *testing.T) {
+func TestAPlanOfSimulatedFaultsGivesTheSameOutcomeOnARealCluster(t *testing.T) {
 	text := os.Getenv("PLAN")
 	if text == "" {
 		t.Skip("PLAN is not set")

@@ -115,8 +115,8 @@ func outOfMemory(s *testEnv) {
 	s.checkRecovery()
 }
 
-// checkRejectedPod creates a run while pod creation fails with the given code. The run must report the error,
-// retry at a low rate, and succeed after lift removes the cause.
+// checkRejectedPod creates a run while pod creation fails with the given HTTP status. The run must report the error,
+// retry at a low rate, and succeed after the callback removes the cause.
 func (s *testEnv) checkRejectedPod(code int, message string, lift func()) {
 	s.t.Helper()
 	from := time.Now()
@@ -179,8 +179,8 @@ func noServiceAccount(s *testEnv) {
 	s.checkRecovery()
 }
 
-// namespaceTerminating keeps a run in a terminating namespace with a finalizer. The controller cannot recreate the
-// run's pod, and must not retry in a hot loop.
+// namespaceTerminating deletes a namespace while a finalizer keeps one of its runs from being deleted. The controller
+// cannot recreate the run's pod in the terminating namespace, and must not retry in a hot loop.
 func namespaceTerminating(s *testEnv) {
 	s.start()
 	going := s.ns + "-going"

@@ -70,7 +70,7 @@ func withoutPermission(resource string, verbs ...string) func(*testEnv) {
 		restoreVerbs := s.revokeVerbs(resource, verbs...)
 		s.sleep(2 * time.Second) // wait for the RBAC authorizer to see the change
 		from := time.Now()
-		s.proxy.Reset() // a watch is authorized only when it starts
+		s.proxy.Reset() // drop the open watches, because RBAC is checked only when a watch starts
 		s.create("amidst", quick)
 		s.forbidden(from)
 		s.sleep(15 * time.Second)
@@ -82,8 +82,7 @@ func withoutPermission(resource string, verbs ...string) func(*testEnv) {
 	}
 }
 
-// checkBackoff fails if the controller repeated a forbidden request more often than exponential backoff from a few
-// milliseconds allows.
+// checkBackoff fails if the controller retried a request that got HTTP 403 too often to have used exponential backoff.
 func (s *testEnv) checkBackoff(from time.Time) {
 	s.t.Helper()
 	counts := map[string]int{}
@@ -99,7 +98,7 @@ func (s *testEnv) checkBackoff(from time.Time) {
 	}
 }
 
-// forbidden waits until a request sent after from gets HTTP 403.
+// forbidden waits until a request sent after the given time gets HTTP 403.
 func (s *testEnv) forbidden(from time.Time) { s.t.Helper(); s.awaitStatusCode(from, 403) }
 
 func (s *testEnv) awaitStatusCode(from time.Time, code int) {
@@ -109,7 +108,7 @@ func (s *testEnv) awaitStatusCode(from time.Time, code int) {
 	})
 }
 
-// withoutCreatingPods revokes the controller's permission to create pods. A run must wait, and succeed once it is restored.
+// withoutCreatingPods revokes the controller's permission to create pods. A run must wait, and succeed once the permission is restored.
 func withoutCreatingPods(s *testEnv) {
 	s.start()
 	restoreVerbs := s.revokeVerbs("pods", "create")

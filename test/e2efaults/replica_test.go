@@ -32,7 +32,7 @@ type replica struct {
 
 	mu      sync.Mutex
 	history []*process
-	held    chan struct{} // blocks restarts between hold and resume; closed otherwise
+	held    chan struct{} // the controller is not restarted until this channel is closed
 }
 
 // A process is one execution of a replica's controller binary.

@@ -41,7 +41,7 @@ func responses() []scenario {
 	)
 }
 
-// errorBurst drops the open watches and fails all requests except those for Leases for 20 s. Runs created before
+// errorBurst simulates a 20 s outage: it drops the open watches and fails all non-Lease requests. Runs created before
 // and during the outage must still succeed.
 func errorBurst(e *apierrors.StatusError) func(*testEnv) {
 	return func(s *testEnv) {

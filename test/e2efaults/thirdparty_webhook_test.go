@@ -116,7 +116,7 @@ func (f *policyWebhook) setAddress(address string) {
 	})
 }
 
-// certify gives the webhook a serving certificate that expires at until.
+// certify gives the webhook a serving certificate that expires at the given time.
 func (f *policyWebhook) certify(until time.Time) {
 	f.testEnv.t.Helper()
 	certificate, err := f.authority.Sign(until)
@@ -177,8 +177,8 @@ func (f *policyWebhook) review(w http.ResponseWriter, r *http.Request) {
 	w.Write(answer) //nolint:errcheck // the API server may have timed out
 }
 
-// listen opens a listener in the node's network namespace. The OS thread then switches back instead of exiting,
-// because its exit would kill any controller that it started (Pdeathsig).
+// listen opens a listener in the node's network namespace, and then returns the OS thread to its original namespace.
+// The thread must stay alive: if it exited, Pdeathsig would kill the controller processes started from that thread.
 func (c *cluster) listen(address string) (l net.Listener, err error) {
 	node, err := c.pid("node")
 	if err != nil {

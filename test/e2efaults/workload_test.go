@@ -138,8 +138,8 @@ func (s *testEnv) forCluster(object []byte) ([]byte, error) {
 //go:embed testdata/words.sh
 var stepInterpreter string
 
-// rewriteSteps replaces each simulated "sim" command with a shell script that interprets the step's arguments. A
-// StepAction's name is used as its step name.
+// rewriteSteps makes the simulator's steps runnable in real containers, by replacing their fake command "sim" with a shell
+// script. The script receives the name of the step or StepAction as $0.
 func rewriteSteps(v, of any) {
 	switch v := v.(type) {
 	case map[string]any:
@@ -159,8 +159,8 @@ func rewriteSteps(v, of any) {
 	}
 }
 
-// checkOutcome waits for a run to complete with the same reason as in the simulation. If a user action changed the
-// run, it may have any outcome or be deleted.
+// checkOutcome waits for a run to complete, and checks that its condition reason matches the simulation's. It skips that
+// check if the workload edited or deleted the run.
 func (s *testEnv) checkOutcome(d simulation.UserAction, changed bool) {
 	s.t.Helper()
 	var got struct {

@@ -69,8 +69,8 @@ func deletingLost(v apiserver.Verdict) func(*testEnv) {
 	}
 }
 
-// foreignWriter patches a run continuously, so that the controller's writes conflict. On a slow machine they all
-// do, so the run only has to complete soon after the patching stops.
+// foreignWriter patches a run continuously, so that the controller's writes conflict. On a slow machine every write
+// may conflict, so the test requires only that the run completes soon after the patching stops.
 func foreignWriter(s *testEnv) {
 	s.start()
 	s.create("a", slow(3))

@@ -167,8 +167,8 @@ func taskRun(what map[string]any) func(string) map[string]any {
 	}
 }
 
-// command sleeps long enough for the kubelet to see the container running. The kubelet notices an earlier exit
-// only at its next relist, which would add up to a second of noise.
+// command returns a container command that sleeps long enough for the kubelet to see the container running. If the container
+// exited sooner, the kubelet would notice only at its next poll, which would add up to a second of noise.
 func command() []any { return []any{"sleep", "0.5"} }
 
 func podDone(o *unstructured.Unstructured) (bool, error) {

@@ -140,7 +140,7 @@ func TestIndexLookupsWorkWithEveryEncodingAndTransform(t *testing.T) {
 	}
 }
 
-func TestJSONOnlyTransformFailsAtStartupWithProtobuf(t *testing.T) {
+func TestProtobufInformerFailsAtStartupIfItsTransformRequiresJSON(t *testing.T) {
 	for want, fn := range map[error]transform.Func{
 		wire.ErrPath:        transform.Chain(transform.Default(), transform.Cut(wire.Path{"spec", "containers"})),
 		wire.ErrNoUnmarshal: transform.Typed(func(*map[string]any) {}),

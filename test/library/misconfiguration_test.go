@@ -38,7 +38,7 @@ func TestInformerConfiguredWithWrongKindFailsBeforeCacheSync(t *testing.T) {
 	}
 }
 
-func TestTransformThatStripsAnUnknownFieldFailsEvenWithNoObjects(t *testing.T) {
+func TestProtobufInformerFailsAtStartupIfTransformStripsANonexistentField(t *testing.T) {
 	for _, paged := range []bool{false, true} {
 		i := informer{config: reflector.Config{Format: wire.Protobuf, PagedListOnly: paged}, transform: transform.Cut(wire.Path{"status"}), noPods: true}
 		if out := i.run(t); out.err != nil || !out.synced {

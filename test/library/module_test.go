@@ -79,7 +79,7 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 		Namespace: key.Namespace, Name: key.Name, Finalizers: []string{"example.com/other"}, Annotations: map[string]string{"example.com/mirror": ""},
 	}}))
 	expect(mirrored+"one", "patch configmaps", "create secrets")
-	// The new Secret's watch event is delayed. The controller must wait for its cache, or this change would make it create the Secret again.
+	// Update the ConfigMap before the new Secret reaches the controller's cache. The controller must not try to create the Secret again.
 	must(user.Patch("configmaps", "", key, `{"data":{"token":"two"}}`))
 	expect(mirrored+"two", "patch secrets")
 	must(user.Patch("secrets", "", key, `{"data":{"token":"eA=="}}`))

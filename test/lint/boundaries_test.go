@@ -35,7 +35,7 @@ func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	}
 }
 
-// If the reconcilers import a folder under internal, no package in that folder may depend on the reconcilers.
+// If a package under reconcile/ imports a package under internal/X, no package under internal/X may depend on reconcile/.
 func TestReconcilersHaveNoImportCycleBetweenFolders(t *testing.T) {
 	folder := func(importPath string) string {
 		parts := strings.Split(importPath, "/")

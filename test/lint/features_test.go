@@ -35,7 +35,7 @@ func TestLabelAndAnnotationKeysAreDeclaredOnce(t *testing.T) {
 	}
 }
 
-// A feature's code must not spread over many files. Its own packages, the API types, and controller and CLI setup code do not count.
+// The limit keeps features such as rerun from spreading through the code. API types and controller and CLI setup files are not counted.
 func TestEachFeatureIsReferencedByAtMost12FilesOutsideItsPackages(t *testing.T) {
 	code := productCode(t)
 	for feature, pattern := range map[string]string{

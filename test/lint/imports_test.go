@@ -66,7 +66,7 @@ func (p pkg) imports() []string {
 	return slices.Compact(all)
 }
 
-func TestPackagesImportOnlyWhatTheTableAllows(t *testing.T) {
+func TestPackagesImportOnlyAllowlistedPackages(t *testing.T) {
 	table := allowedImports(t)
 	for _, p := range packages(t) {
 		name := strings.TrimPrefix(p.ImportPath, "millrace/")
@@ -87,7 +87,7 @@ func TestPackagesImportOnlyWhatTheTableAllows(t *testing.T) {
 	}
 }
 
-func TestImportTableNamesExistingPackages(t *testing.T) {
+func TestImportAllowlistNamesOnlyExistingPackages(t *testing.T) {
 	table := allowedImports(t)
 	exists := map[string]bool{}
 	for _, p := range packages(t) {
@@ -102,7 +102,7 @@ func TestImportTableNamesExistingPackages(t *testing.T) {
 	}
 }
 
-func TestImportTableHasNoCycle(t *testing.T) {
+func TestImportAllowlistHasNoCycle(t *testing.T) {
 	table := allowedImports(t)
 	var visit func(name string, path []string)
 	visit = func(name string, path []string) {
@@ -118,7 +118,7 @@ func TestImportTableHasNoCycle(t *testing.T) {
 	}
 }
 
-func TestNoForbiddenImports(t *testing.T) {
+func TestClientGoInformersControllerRuntimeKnativeAndTektonAreNotImported(t *testing.T) {
 	for _, p := range packages(t) {
 		imports := p.imports()
 		if p.ImportPath == "millrace/test/oracle" {

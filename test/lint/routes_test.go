@@ -18,7 +18,7 @@ var (
 	routeFolders = []string{".", "internal/manager", "internal/inspect", "webhook"}
 )
 
-func TestReleasedRoutesStillExist(t *testing.T) {
+func TestReleasedHTTPRoutesStillExist(t *testing.T) {
 	var entries []string
 	for name, text := range sources(t, ".go") {
 		if strings.HasSuffix(name, "_test.go") || !slices.Contains(routeFolders, filepath.Dir(name)) {

@@ -94,7 +94,7 @@ func TestTestsNamedInDocsExist(t *testing.T) {
 	}
 }
 
-// The checks of test names in docs would pass trivially if their pattern matched nothing.
+// Other tests use a regexp to find the test names that the docs cite. Those tests would pass trivially if the regexp matched nothing.
 func TestRegexpForTestNamesInDocsMatchesOnlyTestNames(t *testing.T) {
 	of := tests(t)
 	n := 0

@@ -61,8 +61,8 @@ func (w *auditRecorder) record(r audit.Request) {
 	}
 }
 
-// creations counts how many times each object was created in a namespace, by name. A create whose sender was
-// killed before the response counts only if no other create of that name succeeded.
+// creations counts the successful create requests in a namespace, by object name. If an object's only create requests got
+// no response because the controller was killed, the object counts as created once.
 func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -82,7 +82,7 @@ func (w *auditRecorder) creations(ns, resource string) map[string]int {
 	return counts
 }
 
-// next finds a new leader's first Lease renewal after the given time, and its first write to a run. eligible selects the pods to consider.
+// next returns a new leader's first Lease renewal and first write after the given time. It considers only pods that the predicate accepts.
 func (w *auditRecorder) next(after time.Time, eligible func(pod string) bool) (renewal, write audit.Request, both bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -81,7 +81,7 @@ func (c *cluster) namespace(t *testing.T, name string) {
 	})
 }
 
-// within polls a condition, and fails the test if it is still false after limit.
+// within polls a condition, and fails the test if the condition is still false after the given timeout.
 func within(t *testing.T, limit time.Duration, what string, is func() bool) {
 	t.Helper()
 	poll := time.NewTicker(time.Second / 4)

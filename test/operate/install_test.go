@@ -69,8 +69,8 @@ func newInstallTest(t *testing.T) *installTest {
 	return p
 }
 
-// registry starts a registry for the documented push commands and returns its address. The node does not pull from
-// it, because the devcluster's registry mirrors every host.
+// registry starts an image registry for the documented push commands and returns its address. Images are only pushed here:
+// the test cluster redirects all pulls to its own registry.
 func (p *installTest) registry() string {
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	p.t.Cleanup(server.Close)

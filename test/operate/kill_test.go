@@ -17,7 +17,7 @@ import (
 	"millrace/internal/testing/cgroup"
 )
 
-// extraRounds is how often the test repeats each additional way of stopping the leader, such as SIGTERM or pod deletion.
+// extraRounds is the number of failovers to measure for each secondary way of stopping the leader, such as SIGTERM or pod deletion.
 const extraRounds = 5
 
 // underway is how long a killed leader's last request may take to reach the API server. A new leader cannot appear
@@ -37,7 +37,7 @@ var (
 	killed     = failureMode{"killed, and started again", 20 * time.Second, true, kill}
 	gone       = failureMode{"killed, and its pod is gone", 20 * time.Second, false, killAndDelete}
 	terminated = failureMode{"told to stop (SIGTERM)", 5 * time.Second, false, terminate}
-	// Pod deletion has no time limit, because the delay until SIGTERM depends on the kubelet.
+	// The test sets no failover deadline for pod deletion, because the kubelet decides when to send SIGTERM.
 	deleted = failureMode{"its pod is deleted", 0, false, remove}
 )
 

@@ -41,8 +41,8 @@ func leadersOf(renewals, writes []audit.Request) (l leaders) {
 	return l
 }
 
-// problems reports writes by non-leaders. It also reports a log with no leader or no leader writes, so that the
-// check cannot pass without evidence.
+// problems returns a message for each write by a replica that was not the leader. An audit log without any write by a
+// leader is also a problem, so that an empty log cannot pass.
 func (l leaders) problems() []string {
 	wrong := slices.Clone(l.others)
 	if l.led == 0 || l.held == 0 {
@@ -51,7 +51,7 @@ func (l leaders) problems() []string {
 	return wrong
 }
 
-func TestAuditCheckFailsOnNonLeaderWritesOrIfNoLeaderWrote(t *testing.T) {
+func TestAuditLogCheckPassesOnlyIfWritesExistAndAllComeFromTheLeader(t *testing.T) {
 	at := func(second int, pod, resource string) audit.Request {
 		return audit.Request{Received: time.Unix(int64(second), 0), Pod: pod, Verb: "update", Resource: resource}
 	}

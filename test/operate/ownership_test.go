@@ -39,8 +39,8 @@ func (h ownerHistory) moves() (n int) {
 	return n
 }
 
-// problems checks the writes made while shards were being reassigned. It reports a namespace with no writes, and
-// one that returned to an earlier replica, which means that two replicas owned it at once.
+// problems checks the writes made during resharding. It reports each namespace that had no writes, or in which
+// replica A wrote again after replica B took over, which means that both replicas owned the namespace at once.
 func (h ownerHistory) problems(namespaces []string) (wrong []string) {
 	for _, ns := range namespaces {
 		turns := h[ns]
@@ -54,8 +54,7 @@ func (h ownerHistory) problems(namespaces []string) (wrong []string) {
 	return wrong
 }
 
-// steadyStateProblems is like problems, but also requires a single replica per namespace. It applies while shard
-// assignments are stable.
+// steadyStateProblems reports each namespace that did not have exactly one writing replica. Use it while shard assignments are stable.
 func (h ownerHistory) steadyStateProblems(namespaces []string) []string {
 	wrong := h.problems(namespaces)
 	for _, ns := range namespaces {

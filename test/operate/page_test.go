@@ -88,7 +88,7 @@ func commands(t *testing.T) (all []block) {
 	return all
 }
 
-func TestEachDocSectionRunByTheInstallTestHasCommands(t *testing.T) {
+func TestInstallDocSectionsEachContainCommands(t *testing.T) {
 	all := commands(t)
 	for page, headings := range chapters {
 		for _, heading := range headings {
@@ -99,8 +99,8 @@ func TestEachDocSectionRunByTheInstallTestHasCommands(t *testing.T) {
 	}
 }
 
-// The release test runs only the commands in the release's README, so the manual's copies must be identical.
-func TestReleaseReadmeMatchesTheManual(t *testing.T) {
+// Only the release README's install and uninstall commands are tested against a release, so the manual must show the same commands.
+func TestReleaseReadmeAndManualShowTheSameInstallAndUninstallCommands(t *testing.T) {
 	for _, c := range []struct{ page, heading, releaseHeading string }{
 		{installPage, "From a release", "Install"},
 		{upgradePage, "Uninstall", "Uninstall"},

@@ -14,7 +14,7 @@ func (p *installTest) checkUserRoles() {
 	p.wantForbidden("kubectl --as=vi -n try create -f examples/hello.yaml")
 	p.wantForbidden("kubectl --as=ed -n default create -f examples/hello.yaml")
 	sh(p.t, p.new.dir, "kubectl --as=ed -n try create -f examples/hello.yaml")
-	// Wait as both users while the run is still in progress, so that both need the watch permission.
+	// Run kubectl wait as the editor and as the viewer before the run completes, to check that both roles may watch TaskRuns.
 	const ended = " -n try wait --for=condition=Succeeded taskrun --all --timeout=180s"
 	sh(p.t, p.new.dir, "kubectl --as=vi"+ended+" & kubectl --as=ed"+ended+" && wait $!")
 	if out := sh(p.t, p.new.dir, "kubectl --as=vi -n try get tasks,taskruns -o name"); strings.Count(out, "hello") != 2 {

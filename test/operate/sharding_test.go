@@ -23,7 +23,7 @@ type shardingTest struct {
 	*installTest
 	audited *auditRecorder
 	work    []*workload
-	worker  ownerHistory // the replicas that wrote in each namespace since the last change completed
+	worker  ownerHistory // the replicas that wrote in each namespace since the last resharding completed
 }
 
 // scaleShards goes from one replica to four shards, then two, then four, and back to one replica.
@@ -104,8 +104,8 @@ func (c *shardingTest) rollOut(kustomization, apply string, replicas int) {
 	})
 }
 
-// checkOwnership checks that no namespace returned to an earlier replica during the change that started at from,
-// and that each namespace has had a single owner since.
+// checkOwnership checks a resharding that started at the given time. No replica may write in a namespace after another
+// replica has taken it over, and after the resharding each namespace must have exactly one writer.
 func (c *shardingTest) checkOwnership(from time.Time) {
 	c.t.Helper()
 	over := time.Now()

@@ -64,8 +64,8 @@ func (p *installTest) loadStrayBundle() {
 	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" bundle:1")
 }
 
-// checkRollbackPreflight tests the documented pre-rollback command. It must fail and name a running PipelineRun that limits
-// matrix parallelism, which older releases do not support, and must pass once that run has completed.
+// checkRollbackPreflight tests the command that the docs say to run before a rollback. While a PipelineRun uses a feature that older
+// releases lack (a matrix parallelism limit), the command must fail and name that run. After the run completes, the command must pass.
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)

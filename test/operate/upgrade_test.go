@@ -61,8 +61,8 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	sh(p.t, p.new.dir, "kubectl delete namespace "+ns+" "+heldNamespace)
 }
 
-// holdParamRun starts a run with two tasks that use one param. The returned function
-// releases the first task and checks that the second gets the same value.
+// holdParamRun starts a two-task PipelineRun that blocks in its first task. The returned function, called after the upgrade,
+// unblocks the run and checks that both tasks received the same param value.
 func (p *installTest) holdParamRun(old docRunner) (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-param-default.yaml")
@@ -81,8 +81,8 @@ func (p *installTest) holdParamRun(old docRunner) (check func()) {
 	}
 }
 
-// holdQueuedRun queues a run behind another. The returned function checks that it is
-// still queued, and that it runs when the slot is free.
+// holdQueuedRun starts two runs in one concurrency group. The returned function checks that the second run is
+// still queued, lets the first run complete, and waits for the second to succeed.
 func (p *installTest) holdQueuedRun() (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-holder.yaml")
@@ -99,8 +99,8 @@ func (p *installTest) holdQueuedRun() (check func()) {
 	}
 }
 
-// holdRerun starts a rerun with the older version's CLI. The returned function checks
-// that its last task gets the result of the reused task, which does not run again.
+// holdRerun reruns a failed PipelineRun with the older release's CLI, and blocks the rerun midway. The returned function unblocks
+// the rerun, and checks that it uses the result of the original build task instead of building again.
 func (p *installTest) holdRerun(old docRunner) (check func()) {
 	p.t.Helper()
 	p.createHeld("upgrade-rerun.yaml")

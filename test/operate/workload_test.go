@@ -112,7 +112,7 @@ func (w *workload) failed() error {
 	return w.failure
 }
 
-// run keeps runs in flight until drain is closed, and then waits for the remaining ones.
+// run keeps creating runs until the drain channel is closed, and then waits for the remaining runs.
 func (w *workload) run(ctx context.Context, drain <-chan struct{}) error {
 	poll := time.NewTicker(time.Second)
 	defer poll.Stop()
@@ -219,8 +219,8 @@ func (w *workload) checkRuns(ctx context.Context) (there int, err error) {
 	return there + len(pods.Items), nil
 }
 
-// checkNotRecreated returns an error if the name was seen earlier with another UID. Objects live longer than the
-// polling interval, so none is missed.
+// checkNotRecreated returns an error if an object with this name was seen earlier with another UID. Polling cannot miss
+// an object, because every object exists for longer than the polling interval.
 func (w *workload) checkNotRecreated(name, uid string) error {
 	if first, known := w.uids[name]; known && first != uid {
 		return fmt.Errorf("%s was created twice: %s and %s", name, first, uid)

@@ -96,8 +96,8 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 var errRefused = errors.New("injected transform error")
 
-// clientGoTransform strips the same fields as transform.Default. It fails for the resourceVersions that the script
-// marks for rejection.
+// clientGoTransform strips the same fields as transform.Default. It returns an error for the resourceVersions at which
+// the test scenario injects a transform failure.
 func (s *side) clientGoTransform(o any) (any, error) {
 	if s.rejects(o.(metav1.Object).GetResourceVersion()) {
 		return nil, errRefused

@@ -11,7 +11,7 @@
 // in-memory server in a testing/synctest bubble. A failing script is shrunk step by step.
 //
 // The objects are arbitrary JSON, pods in protobuf or JSON, or the traffic that bench/objects
-// recorded. The seed also switches packing and facets on or off, which must not change the result.
+// recorded. The seed also switches cache compression and field extraction (facets) on or off, which must not change the result.
 //
 // # Compared
 //
@@ -29,8 +29,8 @@
 //
 // # Intended differences
 //
-// Each is a constant with its reason in exceptions_test.go or queue_exceptions_test.go, and has a
-// script that fails without it.
+// Each intended difference from client-go is a documented constant in exceptions_test.go or queue_exceptions_test.go,
+// and has a script that reproduces the difference.
 //
 // Only this package may import client-go's tools/cache and util/workqueue.
 package oracle

@@ -34,11 +34,11 @@ const (
 
 // delivery describes how the fake servers delivered an object's last change.
 type delivery struct {
-	ours, theirs bool   // true if that informer received the change as a watch event
-	rejected     string // the object's last resourceVersion, if it was corrupted or rejected
+	ours, theirs bool   // whether Millrace (ours) and client-go (theirs) received the change as a watch event
+	rejected     string // the object's last resourceVersion, if the test made that version fail to decode or transform
 }
 
-// matchException returns the intended difference, if any, that explains why the two events differ.
+// matchException returns the intended difference, if any, that explains why Millrace and client-go delivered different events.
 func matchException(ours, theirs handlerEvent, watched delivery) (exception, bool) {
 	switch {
 	case watched.rejected != "":
@@ -57,7 +57,7 @@ func matchException(ours, theirs handlerEvent, watched delivery) (exception, boo
 // observedDeletion reports whether the event is a deletion with a known final state.
 func (t handlerEvent) observedDeletion() bool { return t.What == "deleted" && !t.Unknown }
 
-// isListEquivalentOf reports whether t is the event that a relist would produce for the same change as the watch event seen.
+// isListEquivalentOf reports whether an informer that missed the given watch event would produce event t when it relists.
 func (t handlerEvent) isListEquivalentOf(seen handlerEvent) bool {
 	switch {
 	case seen.observedDeletion():

@@ -106,8 +106,8 @@ func (b *informerPair) stripTypeMeta(ours cacheSnapshot) (mismatch string) {
 	return mismatch
 }
 
-// dropRejected removes an object from both snapshots if they disagree on it and its latest version was corrupted
-// or rejected.
+// dropRejected excludes from the cache comparison the objects that differ after an injected decoding or transform failure.
+// Millrace refetches such objects, and client-go does not.
 func (b *informerPair) dropRejected(ours, theirs cacheSnapshot) string {
 	for key := range b.ours.rejected {
 		if b.ours.rejectedVersion(key) != "" && diff("", theirs.Objects[key], ours.Objects[key]) != "" {
@@ -221,8 +221,8 @@ func TestCacheAndEventsMatchClientGoAfterEachFault(t *testing.T) {
 	r.requireAllResponses(t)
 }
 
-// requireAllResponses fails unless the scripts together triggered every kind of server response, a single-object
-// refetch, compression and decompression.
+// requireAllResponses checks the coverage of the random scenarios. Together they must trigger every kind of server response,
+// and make Millrace refetch, compress and decompress an object.
 func (r *coverage) requireAllResponses(t *testing.T) {
 	t.Helper()
 	if !requireFullCoverage {
@@ -256,7 +256,7 @@ func TestFinalCacheMatchesClientGoAfterContinuousFaults(t *testing.T) {
 	r.requireAllResponses(t)
 }
 
-// cachesAndTheirOwnEvents compares the two caches, and checks each cache against its own handler events.
+// cachesAndTheirOwnEvents compares Millrace's cache with client-go's, and checks that each informer's events agree with its cache.
 func (b *informerPair) cachesAndTheirOwnEvents() string {
 	return b.caches() + prefix("client-go: ", b.theirs.diffEventsWithCache()) + prefix("ours: ", b.ours.diffEventsWithCache())
 }
@@ -302,7 +302,7 @@ func TestResyncDeliversSameObjectsAsClientGo(t *testing.T) {
 	})
 }
 
-// An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
+// The comparison with client-go tolerates a list of known differences. An obsolete entry in that list could hide a bug.
 func TestEveryAllowedDifferenceFromClientGoInformerIsReproduced(t *testing.T) {
 	for _, each := range []struct {
 		needs    exception

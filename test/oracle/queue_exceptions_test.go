@@ -27,8 +27,8 @@ const (
 	// the extra Done and ignores it.
 	unpairedDone queueException = "an extra Done is ignored"
 
-	// If a delay expires while a worker holds the key, client-go adds the key immediately, so it survives a
-	// shutdown. Millrace applies the delay at Done, so an earlier shutdown drops the key.
+	// If a key's AddAfter delay expires while a worker is processing the key, client-go requeues the key immediately.
+	// Millrace requeues the key when the worker calls Done, so a shutdown before Done drops the key.
 	dueAtDone queueException = "shutdown drops a delay that expired during processing"
 )
 
@@ -91,7 +91,7 @@ var queueScenarios = map[queueException]string{
 	dueAtDone:       "Add a, Get, AddAfter a 10ms, wait 20ms, ShutDown, Done a",
 }
 
-// An allowed difference that never occurs only weakens the comparison with client-go and could hide a bug.
+// The comparison with client-go tolerates a list of known differences. An obsolete entry in that list could hide a bug.
 func TestEveryAllowedDifferenceFromClientGoQueueIsReproduced(t *testing.T) {
 	for x, scenario := range queueScenarios {
 		t.Run(string(x), func(t *testing.T) {
@@ -136,7 +136,7 @@ func readOp(t *testing.T, words string) op {
 
 // client-go's ShutDownWithDrain returns while a dirty key is still queued. Millrace's Drain waits until that key
 // is processed too.
-func TestDrainWaitsForDirtyKeysUnlikeClientGo(t *testing.T) {
+func TestDrainWaitsForKeyRequeuedDuringProcessingUnlikeClientGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueues()
 		for _, words := range []string{"Add a", "Get", "Add a"} {

@@ -89,8 +89,8 @@ func (q *queues) do(t *testing.T, o op) (mismatch string) {
 	return mismatch
 }
 
-// fail requeues a key with backoff in both queues. Millrace has three methods for this. All must match client-go's
-// AddRateLimited, as long as nothing caps the backoff or ends it early.
+// fail requeues a key with backoff in both queues. It calls AddRateLimited on client-go's queue, and the method named by o.Do
+// on Millrace's queue, with arguments that should give the same delay.
 func (q *queues) fail(o op) {
 	q.failed[o.Key] = true
 	q.theirs.AddRateLimited(o.Key)

@@ -26,7 +26,7 @@ type resource struct {
 	typed bool
 	// format is the encoding of responses. It may be JSON even if the client prefers protobuf.
 	format wire.Format
-	// label is the indexed label key, and values are the values to look up. No object has the last value.
+	// label is the label key to index. The tests look up each entry of the values field; the last entry matches no object.
 	label  string
 	values []string
 	// facets are the fields that Millrace extracts from each raw object without decoding it.

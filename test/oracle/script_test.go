@@ -249,7 +249,7 @@ func (a *generator) fault() {
 		a.holdOverRelist()
 	case 10: // an object is malformed or fails the transform
 		a.steps = append(a.steps, step{do: []verb{corrupt, reject}[a.IntN(2)], key: a.name()})
-	case 11: // no fault
+	case 11: // inject no fault in this round
 	}
 }
 
@@ -266,8 +266,7 @@ func (a *generator) holdOverRelist() {
 	a.add(compact, up, moment, moment, moment, moment, moment, moment, release)
 }
 
-// outage appends steps that take the server down, change objects and bring it back. Any steps passed as arguments run
-// just before it comes back.
+// outage appends steps that stop the server, change objects and restart the server. The given extra steps run just before the restart.
 func (a *generator) outage(last ...verb) {
 	a.down()
 	a.changes(a.IntN(6))

@@ -37,7 +37,7 @@ type server struct {
 	played    int                          // number of recorded changes replayed
 	toCorrupt map[int]bool                 // resourceVersions to corrupt in their first watch event
 	toReject  map[int]bool                 // resourceVersions that the transform rejects once
-	rejected  map[types.NamespacedName]int // each key's last corrupted or rejected resourceVersion
+	rejected  map[types.NamespacedName]int // each object's last resourceVersion that was made to fail decoding or the transform
 	early     bool                         // close streaming lists before their final bookmark
 	began     time.Time
 	asked     []time.Time    // arrival time of each request
@@ -198,7 +198,7 @@ func (s *server) play(do step) {
 
 func (s *server) cutLocked(how verb) { s.cuts, s.cut = s.cuts+1, how }
 
-// markBadLocked marks the current resourceVersion to be corrupted or rejected once.
+// markBadLocked injects a one-time fault for the current resourceVersion: a malformed watch event or a transform error.
 func (s *server) markBadLocked(do step) {
 	s.rejected[do.key] = s.version
 	if do.do == corrupt {
@@ -417,7 +417,7 @@ func (s *server) watch(w http.ResponseWriter, r *http.Request) {
 	s.streamEvents(w, r, v)
 }
 
-// view tracks one watch's progress: the last resourceVersion sent, and the disconnect and bookmark requests handled.
+// view holds one watch's position: the last resourceVersion sent, and how many of the test's disconnect and bookmark steps it has seen.
 type view struct{ version, cuts, marked int }
 
 func (s *server) viewLocked(version int) view { return view{version, s.cuts, s.marked} }
@@ -472,7 +472,7 @@ func (s *server) hangUp(w http.ResponseWriter, how verb) {
 	}
 }
 
-// missedLocked returns the events after version and marks them as sent.
+// missedLocked returns the events after the given resourceVersion and marks them as sent.
 func (s *server) missedLocked(version int) []change {
 	i, _ := slices.BinarySearchFunc(s.history, version+1, func(c change, v int) int { return cmp.Compare(c.version, v) })
 	missed := slices.Clone(s.history[i:])
@@ -499,8 +499,7 @@ func (s *server) sentAsEvent(key types.NamespacedName) (sent bool) {
 	return sent
 }
 
-// rejectedVersion returns the object's latest resourceVersion if that version was corrupted or rejected, and ""
-// otherwise.
+// rejectedVersion returns the object's latest resourceVersion if the test made that version fail to decode or transform, or else "".
 func (s *server) rejectedVersion(key types.NamespacedName) (rejected string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -96,7 +96,7 @@ func newExecutionOf(t *testing.T, client cluster, text []byte) *execution {
 		text = withPrestart(t, text)
 	}
 	core := client.CoreV1()
-	// Keep the name 11 characters long, as in the recordings, because its length affects how derived names are truncated.
+	// The expected outcomes were recorded with an 11-character namespace name. Another length would truncate derived names differently.
 	ns, err := core.Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "parity"}}, metav1.CreateOptions{})
 	check(t, err)
 	check(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
@@ -161,7 +161,7 @@ func (e *execution) await(t *testing.T, awaited []createdRun) error {
 	})
 }
 
-// poll lists the runs until ready is true for all of them. The polling interval grows over time, to avoid adding load
+// poll lists the runs until all of them satisfy the predicate. The polling interval grows over time, to avoid adding load
 // to a machine that is already slow.
 func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	t.Helper()
@@ -174,7 +174,7 @@ func (e *execution) poll(t *testing.T, ready func(run) bool) error {
 	})
 }
 
-// outcome returns the runs' state in the format of expected.json. It collects expensive values only if want contains their keys.
+// outcome returns the runs' state in the format of expected.json. Values that are slow to fetch are included only if they are expected.
 func (e *execution) outcome(t *testing.T, want map[string]any) map[string]any {
 	t.Helper()
 	if e.rejected {

@@ -59,8 +59,8 @@ func (r run) sortKey() (params []string) {
 	return params
 }
 
-// An outcome describes runs in the format of expected.json: "PATH PROPERTY" keys, where
-// a path such as run0/build#1/compile names a run, a child and a step.
+// An outcome describes runs in the format of expected.json. Each key is "PATH PROPERTY". For example, the path
+// run0/build#1/compile means step "compile" in the first TaskRun of task "build" in the file's first run.
 type outcome struct {
 	t      *testing.T
 	pods   typedcorev1.PodInterface
@@ -93,7 +93,7 @@ func (o *outcome) add(r run, path string) {
 		if len(order) > 1 {
 			o.values[path+" result order"] = order
 		}
-		// A pod reaches its final phase later than its TaskRun, so wait for it only if the expected outcome includes the phase.
+		// Waiting for the pod to complete after its TaskRun takes time, so wait only if the expected outcome includes the pod's phase.
 		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.succeeded() == "True" {
 			o.values[key] = o.finalPhase(r.Status.PodName)
 		}

@@ -57,7 +57,7 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	}
 }
 
-// checkOutcome takes YAML files with identical content, runs one of them, and compares the outcome with each file's recorded outcome.
+// checkOutcome runs a YAML file once, and compares the outcome with the expected outcome of every identical copy of that file.
 func checkOutcome(t *testing.T, client cluster, copies []string, expected map[string]map[string]any, promises map[string][]promise) {
 	t.Helper()
 	want, promised := map[string]any{}, []promise{}

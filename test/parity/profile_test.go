@@ -27,7 +27,7 @@ func selectedProfile(t *testing.T) differential.Profile {
 	return p
 }
 
-// needsFlags is a Task that the webhook accepts only with the alpha feature flags, so it shows when they have taken effect.
+// needsFlags is a Task that is valid only with the alpha feature flags. Submitting it shows whether the webhook has loaded the flags.
 const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
 	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
 

@@ -52,7 +52,7 @@ func loadRecording(t *testing.T, release string) recording {
 	return recorded
 }
 
-// parentPath returns the path of the run that a step or child belongs to, or "".
+// parentPath drops the last element of a path such as "run0/build". It returns "" for a path with one element.
 func parentPath(path string) string { return path[:max(strings.LastIndex(path, "/"), 0)] }
 
 // factsOf summarizes the results of a file's runs as short strings, such as "run0 succeeded" or "TaskRuns 3".
@@ -90,8 +90,8 @@ func isPromise(fact string) bool {
 // run returns the top-level run that the recorded outcome is about, such as "run0" for "run0/build succeeded".
 func (p promise) run() string { return p.fact[:strings.IndexAny(p.fact, "/ ")] }
 
-// loadWrong returns the recorded outcomes that were bugs and need not be reproduced, as "FILE: FACT". wrong.txt
-// has the format of a recording, with an indented reason after each group of lines.
+// loadWrong reads wrong.txt, which lists the outcomes of earlier releases that were bugs and need not be reproduced.
+// The returned keys have the form "FILE: OUTCOME". Indented lines in wrong.txt explain the bugs.
 func loadWrong(t *testing.T) map[string]bool {
 	t.Helper()
 	wrong, unexplained := map[string]bool{}, ""
@@ -130,7 +130,7 @@ func loadPromises(t *testing.T) map[string][]promise {
 func brokenPromises(promises []promise, values map[string]any) (problems []string) {
 	for _, p := range promises {
 		path, property, _ := strings.Cut(p.fact, " ")
-		// Running a step that an earlier release skipped is a regression only if the step's TaskRun still does not succeed.
+		// An earlier release may have skipped this step after a failed step. Running it now is a regression, unless the TaskRun now succeeds.
 		ranAfterFailure := values[path+" log"] != nil && values[parentPath(path)+" succeeded"] != "True"
 		if property == "succeeded" && values[p.fact] != "True" || property == "skipped" && ranAfterFailure {
 			problems = append(problems, fmt.Sprintf("on release %s, %s; now: %s", p.release, p.fact, strings.Join(factsOf(values), ", ")))
@@ -149,7 +149,7 @@ func TestEveryYAMLInputHasARecordedOutcomeForEveryRelease(t *testing.T) {
 	}
 }
 
-func TestKnownBugListRefersOnlyToRecordedReleaseOutcomes(t *testing.T) {
+func TestListOfBugsInEarlierReleasesHasNoStaleEntries(t *testing.T) {
 	unused := loadWrong(t)
 	for _, release := range releases(t) {
 		for file, facts := range loadRecording(t, release) {

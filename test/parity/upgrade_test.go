@@ -43,8 +43,8 @@ type pausedInput struct {
 	pods     []types.UID // the pods that ran before the upgrade
 }
 
-// TestUpgradeBetweenTasks starts each recorded input whose PipelineRuns all succeeded, pauses it
-// between two tasks and upgrades. Every run must then succeed without repeating a task.
+// TestUpgradeBetweenTasks starts PipelineRuns on an earlier release, pauses each between two tasks, and upgrades Millrace.
+// Every PipelineRun must then succeed without repeating a task.
 func TestUpgradeBetweenTasks(t *testing.T) {
 	if *release == "" || *upgradeCommand == "" {
 		t.Skip("run make e2e-install")
@@ -85,14 +85,14 @@ func TestUpgradeBetweenTasks(t *testing.T) {
 	}
 }
 
-// canPause reports whether a file suits the upgrade test: it has only PipelineRuns, they succeeded on the release
-// with no exemption in wrong.txt, and no timeout could expire during the pause.
+// canPause reports whether the upgrade test can use a YAML file. All of the file's runs must be PipelineRuns that succeeded on the
+// earlier release. Files with a known bug (wrong.txt), or with a timeout that could expire during the upgrade, are excluded.
 func canPause(t *testing.T, file string, facts []string, wrong map[string]bool) bool {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
 	check(t, err)
 	broken := slices.ContainsFunc(facts[:len(facts)-1], func(fact string) bool { return !isPromise(fact) || wrong[file+": "+fact] })
-	broken = broken || wrong[file+": "+facts[len(facts)-1]] // the last recorded entry is the TaskRun count, which may also be a known bug
+	broken = broken || wrong[file+": "+facts[len(facts)-1]] // also exclude the file if the release created the wrong number of TaskRuns
 	return len(facts) > 1 && !broken && !slices.Contains(kindsIn(t, file), crds.KindTaskRun) && !shortTimeout.Match(text)
 }
 

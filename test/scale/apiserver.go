@@ -59,7 +59,7 @@ func (s benchEnv) restartAPIServer(ctx context.Context, p *process, namespace st
 		return err
 	}
 	start := time.Now()
-	// This process runs in the node's network namespace. Run up.sh in the host's, which the parent process (scale.sh) uses.
+	// The benchmark runs in the node's network namespace, but up.sh needs the host's network, so enter the parent process's namespace.
 	if out, err := exec.CommandContext(ctx, "nsenter", fmt.Sprintf("--net=/proc/%d/ns/net", os.Getppid()), "devcluster/up.sh").CombinedOutput(); err != nil {
 		return fmt.Errorf("restart the API server: %w: %s", err, out)
 	}

@@ -198,7 +198,7 @@ func (s benchEnv) measureRestart(ctx context.Context, p *process, c restartCase,
 	began := time.Now()
 	_ = p.cmd.Process.Signal(c.signal)
 	defer func() { <-p.ended }()
-	// After SIGTERM the process serves its webhook for five more seconds, but starts no runs.
+	// Let the controller handle the signal first. After SIGTERM it starts no runs, although it serves its webhook for five more seconds.
 	if err := pause(ctx, pollInterval); err != nil {
 		return p, 0, err
 	}

@@ -22,7 +22,7 @@ func copyOf(t *testing.T, n int, namespace string) runCopy {
 	return made
 }
 
-func TestCopiedRunAndPodReferToEachOther(t *testing.T) {
+func TestGeneratedTaskRunAndItsPodReferToEachOther(t *testing.T) {
 	made := copyOf(t, 42, "completed-07")
 	var run head
 	if err := json.Unmarshal([]byte(made.taskRun), &run); err != nil {
@@ -54,7 +54,7 @@ func TestCopiedRunAndPodReferToEachOther(t *testing.T) {
 	}
 }
 
-func TestRunCopiesAreDeterministicAndDistinct(t *testing.T) {
+func TestGeneratedTaskRunsAreReproducibleAndDifferFromEachOther(t *testing.T) {
 	a, b, again := copyOf(t, 1, "n"), copyOf(t, 2, "n"), copyOf(t, 1, "n")
 	if a != again {
 		t.Error("generating copy 1 twice gave different results")
@@ -70,14 +70,14 @@ func TestRunCopiesAreDeterministicAndDistinct(t *testing.T) {
 	}
 }
 
-// after returns the text between the first occurrence of begin and the next double quote.
+// after returns the text between the first occurrence of the given marker and the next double quote.
 func after(text, begin string) string {
 	_, rest, _ := strings.Cut(text, begin)
 	value, _, _ := strings.Cut(rest, `"`)
 	return value
 }
 
-func TestSeededEtcdEntriesUseTheAPIServerEncoding(t *testing.T) {
+func TestObjectsWrittenDirectlyToEtcdUseTheAPIServerKeysAndEncoding(t *testing.T) {
 	o, err := newOriginal()
 	if err != nil {
 		t.Fatal(err)

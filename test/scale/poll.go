@@ -9,7 +9,7 @@ import (
 // pollInterval is long enough that polling costs the controller only about 1% of a core.
 const pollInterval = 100 * time.Millisecond
 
-// poll calls done until it returns true or an error, or until ctx is cancelled.
+// poll calls the condition function until it returns true or an error, or until ctx is cancelled.
 func poll(ctx context.Context, what string, done func() (bool, error)) error {
 	for {
 		if yes, err := done(); yes || err != nil {

@@ -99,7 +99,7 @@ func (p *process) ready(ctx context.Context) error {
 	})
 }
 
-// until polls done, and returns an error if the controller exits first.
+// until polls a condition, and returns an error if the controller exits before the condition is true.
 func (p *process) until(ctx context.Context, what string, done func() (bool, error)) error {
 	return poll(ctx, "the controller to "+what, func() (bool, error) {
 		select {

@@ -20,7 +20,7 @@ func TestRatioIsOmittedIfBaselineScenarioWasNotMeasured(t *testing.T) {
 	}
 }
 
-func TestRoundsAreSummarizedByMedianButLostEventsByMaximum(t *testing.T) {
+func TestBenchmarkReportsMedianThroughputAndWorstCountOfLostEvents(t *testing.T) {
 	got := median([]numbers{{"rate": 9, "events-final-missing": 9}, {"rate": 1, "events-final-missing": 1}, {"rate": 2, "events-final-missing": 2}})
 	if want := (numbers{"rate": 2, "events-final-missing": 9}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -22,7 +22,7 @@ type result struct {
 	Numbers numbers `json:"numbers"`
 }
 
-// report prints the results table. If the flags ask for it, it also updates the results file and the documentation page.
+// report prints the results table. Depending on the command-line flags, it also updates the results file and the documentation page.
 func report(w io.Writer, o options, measured []result) error {
 	_, _ = fmt.Fprint(w, cells(measured, rows()))
 	if o.results == "" {
@@ -75,7 +75,7 @@ const (
 	endTable   = "<!-- end of the table of bench-scale -->"
 )
 
-// withTable returns the Markdown page with the results table between its marker comments regenerated.
+// withTable regenerates the results table in a Markdown page, and returns the updated page.
 func withTable(page []byte, all []result) ([]byte, error) {
 	return benchreport.ReplaceSection(page, beginTable, endTable, func(string) string {
 		if len(all) == 0 {

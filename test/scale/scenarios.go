@@ -62,16 +62,17 @@ func parts(runs int) []part {
 	}
 }
 
-// alternates reports whether the scenario is taskruns-few or its bare-pod baseline, which are measured in
-// alternating rounds.
+// alternates reports whether this is the small TaskRun benchmark or its bare-pod baseline. These two take turns running,
+// so that changes in machine load affect both equally.
 func (p part) alternates() bool { return p.name == "taskruns-few" || p.name == "floor" }
 
-// groups returns the scenarios that match only. Scenarios that must be measured in alternating rounds are grouped; the rest stand alone.
+// groups returns the scenarios whose names match the regexp. The small TaskRun benchmark and its bare-pod baseline share
+// a group, so that they take turns running. Every other scenario gets its own group.
 func groups(all []part, only *regexp.Regexp) (selected [][]part) {
 	for _, p := range all {
 		switch {
 		case !only.MatchString(p.name):
-		case p.alternates() && len(selected) > 0: // the alternating scenarios are first in the list
+		case p.alternates() && len(selected) > 0: // the two scenarios that take turns are listed first, so their group is selected[0]
 			selected[0] = append(selected[0], p)
 		default:
 			selected = append(selected, []part{p})

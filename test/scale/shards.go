@@ -60,8 +60,8 @@ func benchmarkSharding(ctx context.Context, s benchEnv, auditLog string) error {
 	return nil
 }
 
-// measureReplicas prints a table row for each of n replicas. It returns the cache size of a single unsharded
-// replica, as the baseline for later calls.
+// measureReplicas benchmarks n controller replicas and prints a table row for each. It returns the cache size measured
+// with n=1, which the caller passes to later calls as the baseline.
 func (s benchEnv) measureReplicas(ctx context.Context, n int, where []string, auditLog string, whole float64) (float64, error) {
 	all, err := s.startReplicas(ctx, n)
 	if err != nil {

@@ -36,7 +36,7 @@ Cold restart after SIGTERM               –             4.2 s  ≤ 5 s      met
 	}
 }
 
-func TestRerunningSomeScenariosKeepsSavedResultsOfTheOthers(t *testing.T) {
+func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 	path, page := filepath.Join(t.TempDir(), "results.json"), filepath.Join(t.TempDir(), "page.md")
 	if err := os.WriteFile(page, []byte("before\n"+beginTable+"\nstale\n"+endTable+"\nbehind\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -73,8 +73,8 @@ func (w workload) bodies() (func(n int) []byte, error) {
 // lanes is the number of parallel task chains in each PipelineRun.
 const lanes = 10
 
-// asPipelineRun builds a PipelineRun with pipelineTasks copies of the TaskRun's Task. They form parallel chains,
-// in which each task uses a result of the previous one.
+// asPipelineRun builds a PipelineRun in which every task is a copy of the given TaskRun's Task. The tasks form parallel
+// chains, in which each task uses a result of the previous task.
 func asPipelineRun(taskRun []byte) ([]byte, error) {
 	var run struct {
 		Spec struct {
@@ -125,7 +125,7 @@ func (c *cluster) createOne(ctx context.Context, prefix, namespace string) (stri
 	return h.Metadata.Name, err
 }
 
-// inParallel calls do for 0 to n-1 from a pool of workers, and stops at the first error.
+// inParallel invokes the callback for each index from 0 to n-1 on a pool of workers, and stops at the first error.
 func inParallel(ctx context.Context, n int, do func(context.Context, int) error) error {
 	all, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64

@@ -79,8 +79,8 @@ func (w *writeTracker) checkAllWritten(where []string) error {
 	return nil
 }
 
-// passedOnce returns an error if a namespace changed owner more than once. It also does so if none changed owner,
-// because then no failover was tested.
+// passedOnce checks the failover after a replica is killed: at least one namespace must have moved to another replica,
+// and no namespace may have moved twice.
 func (w *writeTracker) passedOnce() error {
 	for namespace, ownerChanges := range w.ownerChanges {
 		if ownerChanges > 1 {

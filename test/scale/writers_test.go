@@ -39,7 +39,7 @@ func trackLines(t *testing.T, lines ...string) (w *writeTracker, err error) {
 	return w, err
 }
 
-func TestWriteTrackerFailsIfANamespaceHasNoWrites(t *testing.T) {
+func TestAuditLogCheckFailsIfNoReplicaWroteInAnExpectedNamespace(t *testing.T) {
 	for _, lines := range [][]string{nil, {line(0, "create", "a")}, {line(0, "create", "a"), line(1, "get", "b")}} {
 		if _, err := trackLines(t, lines...); err == nil {
 			t.Errorf("no error after %q", lines)
@@ -51,7 +51,7 @@ func TestWriteTrackerFailsIfANamespaceHasNoWrites(t *testing.T) {
 	}
 }
 
-func TestShardFailoverCheckFailsIfNoNamespaceMovesOrOneMovesTwice(t *testing.T) {
+func TestFailoverCheckRequiresAnOwnerChangeButAtMostOnePerNamespace(t *testing.T) {
 	for why, c := range map[string]struct {
 		want  string
 		lines []string

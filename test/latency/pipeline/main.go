@@ -94,7 +94,7 @@ func run(args []string) error {
 	}
 	for _, s := range sides {
 		if s.name == bare || s.name == prestart {
-			continue // these setups use the same cluster as the current build, which needs only one warm-up
+			continue // these two setups share a cluster with another setup, whose warm-up run is enough
 		}
 		if _, err := noop(ctx, s, "warm-up"); err != nil { // a warm-up run pulls the images before timing starts
 			return fmt.Errorf("%s, warm-up: %w", s.name, err)

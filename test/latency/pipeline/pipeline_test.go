@@ -16,7 +16,7 @@ func totals(values ...float64) (samples []sample) {
 	return samples
 }
 
-func TestSavingResultsKeepsThoseOfWorkloadsThatWereNotRerun(t *testing.T) {
+func TestSavingOneBenchmarkResultKeepsOtherSavedResults(t *testing.T) {
 	path, page := filepath.Join(t.TempDir(), "results.json"), filepath.Join(t.TempDir(), "page.md")
 	for file, content := range map[string]string{path: "[]", page: beginTables + endTables} {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

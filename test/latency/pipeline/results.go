@@ -18,7 +18,7 @@ type result struct {
 	Samples  map[string][]sample `json:"samples"` // keyed by the compared setup, such as bare pods or Tekton
 }
 
-// save merges new results into the JSON file at path, and regenerates the results tables in the Markdown file page.
+// save merges new results into the given JSON file, and regenerates the results tables in the given Markdown file.
 func save(path, page string, measured []result) error {
 	// Take a file lock, because benchmarks for two Kubernetes versions may save their results at the same time.
 	lock, err := os.Open(page)
