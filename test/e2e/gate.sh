@@ -120,11 +120,12 @@ unpack_sshd() {
 
 e2e() { go test -count=1 -timeout 1h "$@" -tags e2e -v ./test/e2e; }
 
-# core_e2e runs the tests of pipelines and their main features.
+# core_e2e runs the tests of pipelines and their main features. It leaves two to .ci/run: the kill -9 test is slow,
+# and the outage test removes the webhook's endpoints, which does not stop Kubernetes 1.34 from calling the webhook.
 core_e2e() {
   local tests
   tests=$(sed -n 's/^func \(Test[^(]*\).*/\1/p' test/e2e/{getting_started,pipeline,controls,prestart,rerun,resolver,webhook}_test.go | paste -sd'|')
-  e2e -run "^($tests)\$" -skip Kill9
+  e2e -run "^($tests)\$" -skip 'Kill9|WebhookOutage'
 }
 
 if [ "${1:-}" = e2e ]; then
