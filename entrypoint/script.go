@@ -33,7 +33,7 @@ func (s *stepRunner) appendCompressedScript(encoded string) error {
 	text, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(compressed[gzipHeaderBytes:])), int64(remaining)+1))
 	switch {
 	case err != nil:
-		return fmt.Errorf("want gzip in base64: %w", err)
+		return fmt.Errorf("want base64-encoded gzip data: %w", err)
 	case len(text) > remaining:
 		return fmt.Errorf("the script exceeds %d MiB", maxScriptBytes>>20)
 	}

@@ -101,9 +101,9 @@ func TestInvalidCompressedScriptIsRejected(t *testing.T) {
 		pieces []string
 		want   string
 	}{
-		"not base64": {[]string{"echo hello"}, "want gzip in base64"},
-		"not gzip":   {[]string{"ZWNobyBoZWxsbyB3b3JsZA=="}, "want gzip in base64"},
-		"truncated":  {[]string{valid[:24]}, "want gzip in base64"},
+		"not base64": {[]string{"echo hello"}, "want base64-encoded gzip data"},
+		"not gzip":   {[]string{"ZWNobyBoZWxsbyB3b3JsZA=="}, "want base64-encoded gzip data"},
+		"truncated":  {[]string{valid[:24]}, "want base64-encoded gzip data"},
 		"too large":  {[]string{half, half}, "the script exceeds 16 MiB"},
 	} {
 		args := []string{"-step", "0"}
