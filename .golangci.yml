@@ -153,8 +153,7 @@ linters:
   exclusions:
     generated: lax
     paths:
-      # Development tooling and build output are not part of the product.
-      - devcluster
+      # Build output.
       - \.build
     rules:
       # Close is deferred only for readers. Writers are closed explicitly, and that error is checked.

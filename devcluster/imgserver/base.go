@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -26,7 +27,7 @@ const (
 )
 
 func putBaseImages(s store, pauseFile string) error {
-	for image, make := range map[string]func() (v1.Image, error){
+	for image, build := range map[string]func() (v1.Image, error){
 		baseName:  busyboxImage,
 		pauseName: func() (v1.Image, error) { return pauseImage(pauseFile) },
 	} {
@@ -34,7 +35,7 @@ func putBaseImages(s store, pauseFile string) error {
 		if err != nil {
 			return err
 		}
-		built, err := make()
+		built, err := build()
 		if err != nil {
 			return fmt.Errorf("%s: %w", image, err)
 		}
@@ -72,7 +73,7 @@ func busyboxImage() (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	applets, err := exec.Command("/bin/busybox", "--list").Output()
+	applets, err := exec.CommandContext(context.Background(), "/bin/busybox", "--list").Output()
 	if err != nil {
 		return nil, fmt.Errorf("busybox --list: %w", err)
 	}

@@ -51,7 +51,7 @@ func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if errors.Is(err, errNotFound) || errors.Is(err, fs.ErrNotExist) {
 		writeError(w, http.StatusNotFound, "MANIFEST_UNKNOWN")
 	} else if err != nil {
-		log.Printf("imgserver: %s %s: %v", req.Method, req.URL, err)
+		log.Printf("imgserver: %q %q: %q", req.Method, req.URL, err) //nolint:gosec // the values are quoted
 		writeError(w, http.StatusInternalServerError, "UNKNOWN")
 	}
 }
@@ -95,7 +95,7 @@ func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository,
 	if err != nil {
 		return err
 	}
-	defer f.Close() //nolint:errcheck // opened for reading
+	defer f.Close()
 	mediaType, err := mediaTypeOf(f)
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (r registry) blob(w http.ResponseWriter, req *http.Request, reference strin
 	if err != nil {
 		return err
 	}
-	defer f.Close() //nolint:errcheck // opened for reading
+	defer f.Close()
 	return send(w, req, f, digest, "application/octet-stream")
 }
 

@@ -8,6 +8,7 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"io"
@@ -24,13 +25,11 @@ func main() {
 	to := flag.String("to", "", "`address` to dial")
 	netns := flag.String("netns", "", "`file` of the network namespace to dial in; default: this one")
 	flag.Parse()
-	if err := run(*listen, *to, *netns); err != nil {
-		log.Fatal("relay: ", err)
-	}
+	log.Fatal("relay: ", run(*listen, *to, *netns))
 }
 
 func run(listen, to, netns string) error {
-	l, err := net.Listen("tcp", listen)
+	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", listen)
 	if err != nil {
 		return err
 	}
@@ -44,7 +43,7 @@ func run(listen, to, netns string) error {
 			return err
 		}
 		go func() {
-			if err := forward(c.(*net.TCPConn), to, dial); err != nil {
+			if err := forward(c.(*net.TCPConn), to, dial); err != nil { //nolint:forcetypeassert // the listener is TCP
 				log.Print("relay: ", err)
 			}
 		}()
@@ -53,18 +52,19 @@ func run(listen, to, netns string) error {
 
 // forward dials the address and copies data to and from c. It closes both connections when both directions are done.
 func forward(c *net.TCPConn, to string, dial func(string) (net.Conn, error)) error {
-	defer c.Close() //nolint:errcheck // all data has been copied
+	defer c.Close()
 	d, err := dial(to)
 	if err != nil {
 		return err
 	}
-	defer d.Close() //nolint:errcheck // all data has been copied
+	defer d.Close()
+	server := d.(*net.TCPConn) //nolint:forcetypeassert // dial uses TCP
 	back := make(chan struct{})
 	go func() {
 		defer close(back)
-		pipe(c, d.(*net.TCPConn))
+		pipe(c, server)
 	}()
-	pipe(d.(*net.TCPConn), c)
+	pipe(server, c)
 	<-back
 	return nil
 }
@@ -84,7 +84,7 @@ func pipe(to, from *net.TCPConn) {
 // so one goroutine, locked to its thread for the life of the program, does all the dialing.
 func dialer(netns string) (func(string) (net.Conn, error), error) {
 	if netns == "" {
-		return func(to string) (net.Conn, error) { return net.Dial("tcp", to) }, nil
+		return func(to string) (net.Conn, error) { return new(net.Dialer).DialContext(context.Background(), "tcp", to) }, nil
 	}
 	type answer struct {
 		conn net.Conn
@@ -95,7 +95,7 @@ func dialer(netns string) (func(string) (net.Conn, error), error) {
 		runtime.LockOSThread()
 		entered <- enter(netns)
 		for to := range requests {
-			c, err := net.Dial("tcp", to)
+			c, err := new(net.Dialer).DialContext(context.Background(), "tcp", to)
 			answers <- answer{c, err}
 		}
 	}()
@@ -117,7 +117,7 @@ func enter(netns string) error {
 	if err != nil {
 		return err
 	}
-	defer f.Close() //nolint:errcheck // opened for reading
+	defer f.Close()
 	if err := unix.Setns(int(f.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("entering %s: %w", netns, err)
 	}
