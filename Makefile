@@ -153,13 +153,13 @@ unit-quick: ### unit quick: test the main module, without the race detector and 
 
 # SIMULATION runs the tests that match $(1). It filters go test's own output, so that the summary is the last line.
 SIMULATION = $(GO) test -count=1 -timeout 0 -v -run '$(1)' . | \
-	grep --line-buffered -v -E '^(=== RUN|PASS$$|--- (PASS|SKIP)|ok  )|_test.go:[0-9]+: .*ask for others$$'
+	grep --line-buffered -v -E '^(=== RUN|PASS$$|--- (PASS|SKIP)|ok  )|_test.go:[0-9]+: .*select other simulations$$'
 
 sim: ## run the controller in a simulated cluster with injected faults (SEED=7: one seed)
 	$(VARIANT)
 
 sim-random: ### sim random: SEEDS (100) runs with random faults, starting at seed FROM (random); SEED=7 or PLAN='…' repeats one
-	@$(if $(PLAN)$(SEED),SEED=$(SEED) $(call SIMULATION,^TestOnePlan$$),echo FROM=$(FROM); SEEDS=$(SEEDS) FROM=$(FROM) $(call SIMULATION,RandomFaults))
+	@$(if $(PLAN)$(SEED),SEED=$(SEED) $(call SIMULATION,^TestSelectedFaultPlanBreaksNoInvariant$$),echo FROM=$(FROM); SEEDS=$(SEEDS) FROM=$(FROM) $(call SIMULATION,RandomFaults))
 
 sim-features: ### sim features: random faults on concurrency groups, reruns and cleanup, with a leader and then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)

@@ -189,7 +189,7 @@ func onlyIf(t *testing.T, asked ...string) {
 		return os.Getenv(name) == "" || slices.Contains(asked, name)
 	})
 	if len(others) > 0 {
-		t.Skipf("%q ask for others", others)
+		t.Skipf("%q select other simulations", others)
 	}
 }
 
@@ -279,8 +279,8 @@ func checkPrestartCoverage(t *testing.T, s summary) {
 	}
 }
 
-// TestOnePlan runs the plan that PLAN or SEED specifies, and prints its timeline.
-func TestOnePlan(t *testing.T) {
+// TestSelectedFaultPlanBreaksNoInvariant runs the plan that PLAN or SEED specifies, and prints its timeline.
+func TestSelectedFaultPlanBreaksNoInvariant(t *testing.T) {
 	p := randomPlan(fromEnvironment(seedEnv, 1))
 	var err error
 	switch text := os.Getenv(planEnv); {

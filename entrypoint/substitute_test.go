@@ -89,7 +89,7 @@ func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 
 func TestReferencesRejectPathTraversal(t *testing.T) {
 	for _, ref := range []string{"../x", "x", "x/", "/x", "step-0/../x", "step-0/..", "./x", "step-0/a/b"} {
-		newPod(t).step([]string{"-marker", "m"}, "echo", "$(m="+ref+")").wantExit(exitFailed).wantStderr("want step/result")
+		newPod(t).step([]string{"-marker", "m"}, "echo", "$(m="+ref+")").wantExit(exitFailed).wantStderr("want the format STEP/RESULT")
 	}
 }
 

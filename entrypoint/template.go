@@ -28,7 +28,7 @@ func validateResultRef(ref string) error {
 	result, _, _ := strings.Cut(rest, "[")
 	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." ||
 		result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
-		return fmt.Errorf("%q: want step/result", ref)
+		return fmt.Errorf("%q: want the format STEP/RESULT", ref)
 	}
 	return nil
 }

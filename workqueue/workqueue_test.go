@@ -197,7 +197,7 @@ func TestKeyWithSeveralAddAfterCallsBecomesReadyAtEarliestTime(t *testing.T) {
 }
 
 // Unlike in client-go, a reconcile can replace an earlier requeue delay with a later one.
-func TestAddAfterDuringReconcileReplacesDelayRequestedBeforeReconcile(t *testing.T) {
+func TestRequeueDelayFromRunningReconcileReplacesOlderDelay(t *testing.T) {
 	withQueue(t, workqueue.Config[string]{}, func(r *fixture) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		time.Sleep(30 * time.Second)

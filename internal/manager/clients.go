@@ -187,7 +187,7 @@ func entrypointImage(ctx context.Context, cfg config.Config, core typedcorev1.Co
 	}
 	pod, err := core.Pods(cfg.Namespace).Get(ctx, cfg.PodName, metav1.GetOptions{})
 	if err != nil {
-		return "", fmt.Errorf("find the entrypoint image (or set --entrypoint-image): %w", err)
+		return "", fmt.Errorf("cannot detect the entrypoint image; set --entrypoint-image: %w", err)
 	}
 	index := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == controllerContainer })
 	return pod.Spec.Containers[max(index, 0)].Image, nil

@@ -9,7 +9,7 @@ import (
 
 // After a NotFound response, reconciles skip the run for AbsentFor to let the delete event arrive. If it does not arrive,
 // each reconcile reads the run from the API server. A recreated run with the same name is not affected.
-func TestRunIsSkippedBrieflyAfterNotFoundAndThenReadFromTheAPIServer(t *testing.T) {
+func TestDeletedRunInStaleCacheIsSkippedForTenSecondsThenRechecked(t *testing.T) {
 	var a Absent
 	key, now := types.NamespacedName{Namespace: "ci", Name: "build"}, time.Unix(0, 0)
 	look := func(what string, uid types.UID, at time.Time, wantWait time.Duration, wantAsk bool) {

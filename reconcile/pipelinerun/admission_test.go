@@ -15,7 +15,7 @@ import (
 
 // This test runs the admission test cases through the planner. A run that admission rejects, or warns will fail,
 // must fail before it creates a child. Every other run must start.
-func TestPipelineRunFailsToStartOnlyIfAdmissionRejectsItOrWarnsOfFailure(t *testing.T) {
+func TestReconcilerAndWebhookAgreeOnWhichPipelineRunsAreInvalid(t *testing.T) {
 	verdicts.Play(t, []string{"pipeline", "graph", "matrix", "when", "pipelinevariables", "pipelinerun"}, map[string]string{
 		"# It does not take one of both, as Tekton has it.":      "the planner supports it",
 		"# Tekton takes no text before the first reference.":     "the planner supports it",

@@ -239,7 +239,7 @@ func (g *randomRun) event() bool {
 	return true
 }
 
-// interpret updates the interpreter's task states from the current children.
+// interpret computes each task's expected state from the current child runs.
 func (g *randomRun) interpret() {
 	for _, f := range g.tasks {
 		if f.state == "running" {

@@ -49,7 +49,7 @@ func TestNewControllerDoesNotRecreateAChildWhoseDeletionItObserved(t *testing.T)
 	}
 }
 
-func TestForgettingARunKeepsTheDeletedChildListOfANewerRunWithTheSameName(t *testing.T) {
+func TestFreeingAnOldRunsStateKeepsTheStateOfARecreatedRun(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.settle(nil)
 	NewDeletedChildren(c.rec).Record(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))

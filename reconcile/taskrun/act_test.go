@@ -376,7 +376,7 @@ func TestUndecodableRunFailsValidation(t *testing.T) {
 	})
 }
 
-func TestRunsThatAreMissingBeingDeletedOrManagedElsewhereCauseNoAPICalls(t *testing.T) {
+func TestNoAPICallsForDeletedTerminatingOrUnmanagedTaskRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, change := range map[string]func(c *cluster){
 			"gone": func(c *cluster) { c.server.removeRun() },

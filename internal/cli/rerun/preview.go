@@ -118,7 +118,7 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, api rest.Interface,
 	pipeline, err := call.Get[crds.Pipeline](ctx, tektonRequest(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
-		p.warnf("Pipeline %q has been deleted; pass --failed to use the copy in the earlier run", key.Name)
+		p.warnf("Pipeline %q has been deleted; pass --failed, which uses the spec stored in the earlier run", key.Name)
 		return nil
 	case err != nil:
 		p.warnf("cannot check whether Pipeline %q has changed: %v", key.Name, err)

@@ -125,7 +125,7 @@ func (l *limits) validate(path string, global *limits) error {
 		case *n < 0:
 			return fmt.Errorf("%s.%s: %d is negative: use 0 or more, or remove the field", path, written, *n)
 		case global != nil && *n > global.maxForNamespaces(s):
-			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s",
+			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower the value, or raise the limit in %s",
 				path, written, *n, global.maxForNamespaces(s), globalConfigKey)
 		}
 	}

@@ -56,7 +56,7 @@ func (f *Facts) withoutTask() {
 	}
 }
 
-// onSilentWatch records that a client closed a silent watch.
+// onSilentWatch records that a client closed a watch that a fault had stalled.
 func (w *World) onSilentWatch(watch apiserver.Request, since time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -9,7 +9,7 @@ said=$(mktemp) failed=0
 trap 'rm -f "$said"; KEEP="" devcluster/down.sh' EXIT
 devcluster/up.sh
 eval "$(devcluster/env.sh)"
-go test -count=1 -tags e2e -run '^TestTheServerAnswersAsRecorded$' -v ./internal/testing/simulation/conformance "$@" >"$said" || failed=1
+go test -count=1 -tags e2e -run '^TestRealAPIServerMatchesRecordedResponses$' -v ./internal/testing/simulation/conformance "$@" >"$said" || failed=1
 KEEP="" devcluster/down.sh
 trap 'rm -f "$said"' EXIT
 grep -v -E '^(=== RUN|PASS$|ok  |--- PASS)' "$said"

@@ -33,10 +33,10 @@ var update = flag.Bool("update", false, "record the responses again")
 
 const scriptDir = "testdata"
 
-// TestTheServerAnswersAsRecorded checks that the recorded responses still match a real API server. It applies the CRDs
+// TestRealAPIServerMatchesRecordedResponses checks that the recorded responses still match a real API server. It applies the CRDs
 // itself. Millrace must not be installed, because the simulated server has no webhooks or CEL rules. The scripts run in parallel,
 // because they mostly wait.
-func TestTheServerAnswersAsRecorded(t *testing.T) {
+func TestRealAPIServerMatchesRecordedResponses(t *testing.T) {
 	server := connect(t)
 	applyCRDs(t, server)
 	files, err := filepath.Glob(scriptDir + "/*.txt")
