@@ -178,7 +178,7 @@ FEW := RandomFaults|ShardsWriteOnly|TestSimulationIsDeterministic|SystematicFaul
 
 sim-few: ### sim few: a few simulations of each kind with fixed seeds, and the check for unused RBAC permissions
 	@$(call SIMULATION,$(FEW))
-	$(GO) test -run NeverOverlap ./internal/leader
+	$(GO) test -run ReplicasNeverReconcile ./internal/leader
 
 sim-shards: ### sim shards: simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
 	$(GO) test -count=1 -timeout 0 -run 'ShardsWriteOnly|ShardedSimulationIs' .
