@@ -35,7 +35,7 @@ func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 	}))
 	code, out, errOut := runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/build")
 	if code != exitFailed || out != "[a : s] from step-s\n[c : s] from step-s\n" ||
-		errOut != "millrace: log of step s of ci/b: dial tcp 10.0.0.7:10250: connect: no route to host\n" {
+		errOut != "millrace: read the log of step s in TaskRun ci/b: dial tcp 10.0.0.7:10250: connect: no route to host\n" {
 		t.Errorf("%d\n%s%s", code, out, errOut)
 	}
 	code, out, errOut = runCLI(t, nil, "logs", "--kubeconfig="+kubeconfig, "ci/a", "--sidecars")

@@ -203,9 +203,9 @@ func TestDeletedPodIsReported(t *testing.T) {
 	r := run("build", "a")
 	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
 	s.taskRuns["build"] = r
-	wantPrintError(t, s, "log of step a of ci/build: pod build-pod is gone")
+	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: pod build-pod is gone")
 	s.taskRuns["build"] = run("build", "a") // Repeat with a TaskRun that has not completed.
-	wantPrintError(t, s, "log of step a of ci/build: pod build-pod is gone")
+	wantPrintError(t, s, "read the log of step a in TaskRun ci/build: pod build-pod is gone")
 	s.taskRuns["build"].Status.PodName = "" // Repeat with a TaskRun that has no pod yet.
 	wantLines(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: no controller has reported a status")
 }
@@ -239,7 +239,7 @@ func TestLogOfAStepThatNeverStartedIsNotReportedAsMissing(t *testing.T) {
 	s.taskRuns["build"] = r
 	var out strings.Builder
 	err := Print(t.Context(), s, types.NamespacedName{Namespace: "ci", Name: "build"}, Config{Follow: true}, &out)
-	if err == nil || err.Error() != "log of step b of ci/build: pod build-pod is gone" {
+	if err == nil || err.Error() != "read the log of step b in TaskRun ci/build: pod build-pod is gone" {
 		t.Errorf("%v, printed %q", err, out.String())
 	}
 }

@@ -226,8 +226,8 @@ func TestLogIsReportedAsIncompleteIfTheNodeIsLostDuringAStep(t *testing.T) {
 			})
 		})
 		wantNumberedLines(t, printed, "s", 7)
-		const want = "log of step s of ci/build: output may be incomplete: pod build-pod is gone\n" +
-			"log of step after of ci/build: pod build-pod is gone"
+		const want = "read the log of step s in TaskRun ci/build: output may be incomplete: pod build-pod is gone\n" +
+			"read the log of step after in TaskRun ci/build: pod build-pod is gone"
 		if err == nil || err.Error() != want {
 			t.Errorf("%v\nwant\n%s", err, want)
 		}
@@ -312,7 +312,7 @@ func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 						time.Sleep(time.Minute)
 						s.succeed("build", "s")
 					})
-					if (err != nil) != c.more || c.more && err.Error() != "log of step s of ci/build: output may be incomplete: pod build-pod is gone" {
+					if (err != nil) != c.more || c.more && err.Error() != "read the log of step s in TaskRun ci/build: output may be incomplete: pod build-pod is gone" {
 						t.Error(err)
 					}
 					wantLines(t, got+"--\n", append(c.want, "--")...)
@@ -365,7 +365,7 @@ func TestUnreadableLogOfOneTaskDoesNotStopLogsOfOtherTasks(t *testing.T) {
 			})
 		})
 		wantNumberedLines(t, printed, "right : s", 600)
-		if err == nil || err.Error() != "log of step s of ci/build-left: gave up after 5m0s: connection reset by peer" {
+		if err == nil || err.Error() != "read the log of step s in TaskRun ci/build-left: gave up after 5m0s: connection reset by peer" {
 			t.Error(err)
 		}
 		if took := time.Since(begun); took > 12*time.Minute {
